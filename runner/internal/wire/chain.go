@@ -174,7 +174,11 @@ func (c *chain) change(i int) {
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
 	c.runs(applied)
 	fmt.Fprintf(&c.b, "_r '%s' %s; [ $_rc = 0 ] ", applied, sh.Quote(string(apply)))
-	if !l.Always {
+	switch {
+	case l.Always:
+	case i+1 == c.failed: // nothing follows, so the host need not know whether it had an effect
+		fmt.Fprintf(&c.b, "&& _r '%s' \"$_P%d\" ", probed, l.Task)
+	default:
 		fmt.Fprintf(&c.b, "&& _v '%s' \"$_P%d\" %s ", probed, l.Task, l.Guard)
 	}
 	fmt.Fprintf(&c.b, "|| %s\n", stop(c.failed))

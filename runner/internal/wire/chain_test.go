@@ -79,12 +79,26 @@ func TestChainPassesOnWhatAProbePrints(t *testing.T) {
 		s := open(t, wire.Options{})
 		dir := sh.Word(t.TempDir())
 		body := "printf 'a\\0b\\377\\n\\n'; head -c 300000 /dev/zero; printf 'no newline'; echo words >&2"
-		rs := probe(t, s, "cd "+dir+"; if [ -e made ]; then "+sh.Script(body)+"; fi")
+		rs := probe(t, s, "cd "+dir+"; if [ -e made ]; then "+sh.Script(body)+"; fi", ":")
 		var b wire.Batch
-		b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: "touch " + dir + "/made"}})
+		b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: "touch " + dir + "/made"}}, wire.Probe{Task: 1})
 		r := do(t, s, &b)[1]
 		if want := "a\x00b\xff\n\n" + strings.Repeat("\x00", 300000) + "no newline"; r.Stdout != want || r.Stderr != "words\n" || r.Status != 0 {
 			t.Errorf("status %d, %d bytes: %.60q, %q", r.Status, len(r.Stdout), r.Stdout, r.Stderr)
+		}
+	})
+}
+
+func TestLinkWithoutAProbeExpectsNoOutput(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		s := open(t, wire.Options{})
+		probe(t, s, "", "")
+		got := chain(t, s, []wire.Link{
+			{Task: 0, Guard: wire.Guard(""), Script: "echo runs", Always: true},
+			{Task: 1, Guard: wire.Guard("output"), Script: "echo never", Always: true},
+		}, 2)
+		if want := "apply 0 runs |stale 1 |probe 1 "; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 }

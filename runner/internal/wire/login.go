@@ -11,6 +11,9 @@ var ErrOutdated = errors.New("the shell's login is outdated")
 // users count, since playbooks add many others. Of a directory, it only counts that it exists.
 //
 //	_fresh  succeed if none of them has changed since
+//
+// The database is only read again if its files have changed. They come last in the state, under names
+// that no other file has.
 const watching = `_watched=$(
 ` + watchedPaths + `)
 _login() {
@@ -18,11 +21,16 @@ _login() {
 '
   set --
   for _s in $_watched; do if [ -d "$_s" ]; then echo "$_s"; elif [ -e "$_s" ]; then set -- "$@" "$_s"; fi; done
-  stat -L -c '%n %i %s %z' -- "$@"
-  grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" /etc/passwd /etc/group /var/lib/extrausers/group
+  exec stat -L -c '%n %i %s %z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
-_fresh() { [ "$(_login)" = "$_was" ]; }
-_was=$(_login)
+_users() {
+  exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" /etc/passwd /etc/group /var/lib/extrausers/group
+} 2>/dev/null </dev/null
+_fresh() {
+  _is=$(_login)
+  [ "$_is" = "$_was" ] || { [ "${_is%%/././*}" = "${_was%%/././*}" ] && [ "$(_users)" = "$_were" ] && _was=$_is; }
+}
+_was=$(_login) _were=$(_users)
 `
 
 // deciding defines a shell function, in addition to [watching].

@@ -10,13 +10,18 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // logIn returns a function that runs a batch in a shell that has run the profile, and returns the output.
 func logIn(t *testing.T, home string, profile sh.Script) func(*wire.Batch) string {
-	conn, err := local.Dialer{}.Dial(t.Context(), inventory.Host{Name: "here"})
+	return logInWith(t, local.Dialer{}, home, profile)
+}
+
+func logInWith(t *testing.T, dialer transport.Dialer, home string, profile sh.Script) func(*wire.Batch) string {
+	conn, err := dialer.Dial(t.Context(), inventory.Host{Name: "here"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,6 +98,30 @@ func TestWatchAfterABatchSeesTheChangesOfTheNext(t *testing.T) {
 			b.Recheck(func() { outdated = true })
 			if do(&b); outdated != (file == ".profile") {
 				t.Errorf("after a change to %s, outdated is %t", file, outdated)
+			}
+		}
+	})
+}
+
+func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		groups := filepath.Join(t.TempDir(), "group")
+		if err := os.WriteFile(groups, []byte("ann:x:1000:\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		do := logInWith(t, local.Prefix(func(inventory.Host) []string {
+			return []string{"unshare", "-rm", "sh", "-c", `mount --bind "$0" /etc/group && exec "$@"`, groups}
+		}), t.TempDir(), "USER=ann")
+		var first wire.Batch
+		first.Watch()
+		do(&first)
+		for _, member := range []string{"bob", "eve", "ann"} {
+			var b wire.Batch
+			outdated := false
+			b.Run(0, "echo "+sh.Word("staff:x:50:"+member)+" >>"+sh.Word(groups))
+			b.Recheck(func() { outdated = true })
+			if do(&b); outdated != (member == "ann") {
+				t.Errorf("once %s is in a group, outdated is %t", member, outdated)
 			}
 		}
 	})

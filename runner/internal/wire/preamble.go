@@ -63,6 +63,7 @@ case $_s in '' | *[!0-9]*) hrun_ahead= ;; *) hrun_ahead=$((_s-%d)) ;; esac
 %s_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
 _r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; _m "end $1 $_rc"; }
 _g() {
+  [ -n "$1" ] || { [ "$2" = ` + emptyDigest + ` ]; return; }
   _d=$( { { ( _e "$1" ) </dev/null 7>&-; echo $? >&7; } | sha256sum 7>&-; } 7>&1 2>/dev/null 9>&- )
   [ "${_d%%%%[!0-9]*}" = 0 ] && [ "${_d#*[!0-9]}" = "$2  -" ]
 }
@@ -79,6 +80,9 @@ _self() { read -r _s </proc/self/stat; set -- ${_s##*") "}; _pgid=$3 _s=; read -
 [ -z "${hrun_tools-}" ] || _self() { set -- $(hrun-self); _pgid=$1 _s=$2; }
 _self; _m "hello $_pgid $_s"
 `
+
+// emptyDigest is the [Guard] of a task without a probe, such as most commands.
+const emptyDigest = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
 // marking defines _m.
 const marking = `_m() { printf '\n%s %s\n' "$_N" "$1"; printf '\n%s %s\n' "$_N" "$1" >&2; }
