@@ -42,6 +42,33 @@ handlers: [{name: note, shell: 'echo handled >>{{ dir }}/log'}]`)))
 	}
 }
 
+func TestDelegatedCommandTakesOneRoundTrip(t *testing.T) {
+	l, _ := newCrowd(t, 1)
+	site := l.plays(l.onWeb("\n- {command: 'true', loop: [1, 2, 3, 4], delegate_to: lb}"))
+	if lb := l.apply(site).Hosts["lb"]; lb.Trips != 5 { // with the lock
+		t.Errorf("%+v", lb.Counts)
+	}
+}
+
+func TestBatchesShareTheShellsOfADelegate(t *testing.T) {
+	l, _ := newCrowd(t, 4)
+	l.apply(l.plays(l.onWeb(`
+- {shell: 'read -r s </proc/self/stat; set -- $s; touch {{ there }}/shell.$5; ` + meet(2) + `', delegate_to: lb, timeout: 100}
+- {shell: 'rm {{ there }}/at.*; ls {{ there }} | grep -c ^shell >>{{ there }}/log', delegate_to: lb, run_once: true}
+serial: 2`)))
+	l.expect(l.read("lb/log"), "2 2")
+}
+
+func TestDelegateThatIsLostBetweenCommandsIsReachedAgain(t *testing.T) {
+	l, _ := newCrowd(t, 2)
+	l.apply(l.plays(l.onWeb(`
+- {shell: 'read -r s </proc/self/stat; set -- $s; echo $5 >{{ dir }}/shell; ` + meet(2) + `', delegate_to: lb, timeout: 100}
+- {shell: 'kill -KILL -$(cat {{ dir }}/shell)'}
+- {wait_for: {timeout: 1}}
+- {shell: 'echo next >>{{ there }}/log', delegate_to: lb}`)))
+	l.expect(l.read("lb/log"), "next next")
+}
+
 func TestDelegatedCommandsSeeANewLogin(t *testing.T) {
 	l, _ := newCrowd(t, 3)
 	l.write("a/.bashrc", "export COLOR=red")

@@ -107,6 +107,30 @@ func TestHostThatIsInSyncHoldsUpNoChain(t *testing.T) {
 	}
 }
 
+func TestEditsInStepNeedNoProbeOfTheirOwn(t *testing.T) {
+	l := newSeriesLab(t, "a", "b")
+	site := l.play("\nmax_fail_percentage: 0\ntasks:\n- file: {path: '{{ dir }}/d', state: directory}" + put("d/x") + put("y") + put("z"))
+	for host, got := range l.apply(site).Hosts {
+		if got.Changed != 4 || got.Trips != 6 { // the lock, the probes, and one for each task
+			t.Errorf("%s: %+v", host, got.Counts)
+		}
+	}
+}
+
+func TestOutdatedObservationDecidesNothing(t *testing.T) {
+	l := newSeriesLab(t, "a", "b")
+	l.apply(l.play(tell + `
+max_fail_percentage: 0
+tasks:
+- {file: {path: "{{ dir }}/d", state: directory}}
+- {shell: "cd {{ dir }}; printf same >same; chmod 640 same; echo first >lines; touch made"}` + put("same", "notify: tell") + `
+- {lineinfile: {path: "{{ dir }}/lines", line: second, create: true}}
+- {shell: "echo ran >>{{ dir }}/log", args: {creates: "{{ dir }}/made"}}`))
+	for _, host := range []string{"a", "b"} {
+		l.expect(l.read(host+"/lines")+", "+l.read(host+"/log"), "first second, ")
+	}
+}
+
 func TestNoEditFollowsOneThatHasFailed(t *testing.T) {
 	const last = "\n- {shell: 'echo ran >>{{ dir }}/log'}"
 	for name, c := range map[string]struct{ program, script, task string }{
@@ -301,6 +325,9 @@ func TestChainsOfEditsChangeNoResult(t *testing.T) {
 			random, hosts := rand.New(rand.NewPCG(seed, 0)), []string{"a", "b"}[:1+seed%2]
 			pick := func(from []string) string { return from[random.IntN(len(from))] }
 			body := tell + "\nvars: {dir: '{{ playbook_dir }}/w/{{ inventory_hostname }}'}\ntasks:"
+			if seed%4 == 3 { // no host goes ahead, so edits are sent on outdated observations
+				body = "\nmax_fail_percentage: 0" + body
+			}
 			for n := range 12 {
 				task := strings.NewReplacer("PATH", pick(paths), "src: source", "src: w/source").Replace(pick(tasks) + pick(keywords))
 				if strings.Contains(task, "common") || strings.Contains(task, "/w/source") { // only one host, or they would race

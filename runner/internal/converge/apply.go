@@ -95,7 +95,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
 		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early && timed}
-		if len(plans) > 1 {
+		if len(plans) > 1 || it.presumed {
 			l.Edit = it.edit
 		}
 		if l.Login, l.Notify = it.step.Login, it.notify; !p.change.Empty() {
@@ -106,7 +106,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 				break
 			}
 			set(&written, w.Path, true)
-			if l.Edit == nil && !it.early || l.Edit != nil && l.Edit.Status != "" && !l.Edit.Wide {
+			if l.Edit == nil && !it.early && !it.presumed || l.Edit != nil && l.Edit.Status != "" && !l.Edit.Wide {
 				l.Writer = it.writer()
 			}
 		}

@@ -17,6 +17,8 @@ import (
 const (
 	redials   = 3 // attempts to reach a host that was lost
 	maxLosses = 3 // lost connections in a row without a task result in between
+
+	maxSilence = 30 * time.Second // see [Host.responsive]
 )
 
 // connection decides when to connect a host's session, and when to give up.
@@ -80,6 +82,14 @@ func (c *connection) reach(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// responsive reports whether the shell may get a change without a round trip before it. That trip would
+// find a lost connection while nothing can have run. So it is only saved if the shell has answered
+// recently, and the run has not since waited for something, such as a reboot.
+func (h *Host) responsive() bool {
+	answered, resumed := h.session.Status().Answered, h.fleet.resumed.Load()
+	return time.Since(answered) < maxSilence && (resumed == nil || answered.After(*resumed))
 }
 
 func (c *connection) addWork(n int) {

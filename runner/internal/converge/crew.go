@@ -120,19 +120,11 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*membe
 // job runs the hosts in rounds, between which all of them are paused. Others may be nil.
 func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
 	crew := newCrew(hosts, work, failed)
-	visited := map[*Host]bool{}
-	defer func() {
-		for h := range visited {
-			h.lanes.close()
-		}
-	}()
+	for _, h := range hosts {
+		h.lanes.close()
+	}
 	round := func(due []*member) {
 		for ; len(due) > 0; due = f.delegations(w, crew) {
-			for _, k := range due {
-				if k.ticket != nil {
-					visited[k.ticket.desk.delegate] = true
-				}
-			}
 			began := f.changes.Load()
 			f.parallel(w, len(due), func(i int) {
 				since := began

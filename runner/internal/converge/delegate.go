@@ -150,17 +150,22 @@ func (it *item) delegate(ctx context.Context) error {
 // work returns how a host probes the remote item, and how it then converges it.
 func (away *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
 	if away.desk == nil {
-		return d.observe, d.converge
+		return d.observeVisit, d.converge
 	}
 	observed := false
 	observe = func(ctx context.Context, items []*item) error {
+		if !d.isLane && !d.Lock.held() { // the probe takes the lock, which lanes need
+			if err := d.observeVisit(ctx, items); err != nil {
+				return err
+			}
+		}
 		if !d.isLane {
 			if err := away.desk.offer(ctx); err != nil {
 				return err
 			}
 		}
 		observed = true
-		return d.observe(ctx, items)
+		return d.observeVisit(ctx, items)
 	}
 	converge = func(ctx context.Context, items []*item) error {
 		if observed { // the changes of the wave's other steps are no reason to probe again; the chain has a guard
@@ -172,6 +177,16 @@ func (away *delegation) work(d *Host) (observe, converge func(context.Context, [
 		return d.converge(ctx, items)
 	}
 	return observe, converge
+}
+
+// observeVisit is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
+func (h *Host) observeVisit(ctx context.Context, items []*item) error {
+	for _, it := range items {
+		if it.held != nil && it.task.Probe() == "" && h.responsive() {
+			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id}, h.seen.now())
+		}
+	}
+	return h.observe(ctx, items)
 }
 
 // serve calls work for a remote item. A failed task only concerns its owner; a failed

@@ -93,13 +93,14 @@ type Fleet struct {
 	cfg     Config
 	mu      sync.RWMutex // for hosts
 	hosts   map[string]*Host
-	changes atomic.Int64 // counts apply scripts on all hosts; the clock that dates observations
-	sleeps  atomic.Int64 // how often that clock was advanced without a change
-	expired atomic.Int64 // see [Fleet.expire]
-	planned atomic.Bool  // check mode: some host would change
-	halted  atomic.Bool  // a flow has stopped the run
-	pardons sync.Map     // see [program.Driver.Pardon]
-	peers   *peers       // nil unless the run is distributed
+	changes atomic.Int64              // counts apply scripts on all hosts; the clock that dates observations
+	sleeps  atomic.Int64              // how often that clock was advanced without a change
+	resumed atomic.Pointer[time.Time] // when that last happened; see [Host.responsive]
+	expired atomic.Int64              // see [Fleet.expire]
+	planned atomic.Bool               // check mode: some host would change
+	halted  atomic.Bool               // a flow has stopped the run
+	pardons sync.Map                  // see [program.Driver.Pardon]
+	peers   *peers                    // nil unless the run is distributed
 
 	machines machines        // check mode
 	staged   map[string]bool // see [Fleet.BeginStage]

@@ -207,26 +207,37 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 	var enlisted []*item
 	defer func() { d.keep(enlisted) }()
 	var proposed *offer
+	first := true
 	work := func() error {
 		for proposed = nil; !it.reported && !d.inSyncBySimilar(it); {
-			if err := d.observe(it, ahead); err != nil {
-				return err
+			it.presumed = first && d.presume(it)
+			if first = false; !it.presumed {
+				if err := d.observe(it, ahead); err != nil {
+					return err
+				}
 			}
 			p := it.plan()
 			if it.step.DryRun && !d.Check() && p.err == nil && !p.change.Empty() {
 				p.report(report.Planned)
 				break
 			}
-			if proposed = d.propose(p, ahead); proposed != nil {
+			if o := d.propose(p, ahead); o != nil && it.presumed { // other hosts rely on an offer
+				continue
+			} else if proposed = o; o != nil {
 				break
 			}
-			if err := d.beforeChange(p); err != nil {
-				return err
+			if !it.presumed {
+				if err := d.beforeChange(p); err != nil {
+					return err
+				}
 			}
 			chain := d.chainAfter(p)
 			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
 			enlisted = append(enlisted, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
+			if it.presumed && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
+				h.notePending(h.inventory, it.notify)
+			}
 			if d.afterChain(chain.items); err != nil {
 				return err
 			}
@@ -248,7 +259,7 @@ func (d *driver) Sleep(pause time.Duration, title, why string) error {
 	h := d.host
 	d.held = nil
 	defer func() { // any host may change meanwhile
-		h.fleet.sleeps.Add(1)
+		h.fleet.noteSleep()
 		h.seen.touch()
 	}()
 	h.events.Progress(d.flow.stage, h.Name, title, why)

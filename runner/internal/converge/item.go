@@ -56,6 +56,7 @@ type item struct {
 	early bool          // it is chained before the flow has come to it
 	edit  *program.Edit // of its change, if that is part of a chain
 
+	presumed bool // its plan rests on an outdated observation; see [driver.presume]
 	overlaps bool // it is delegated, and runs in a wave; see lanes.go
 
 	verdict

@@ -120,7 +120,7 @@ func (t *ticket) take(ctx context.Context) *Host {
 	}
 	h, untried := at.next()
 	close(t.served)
-	if !untried || h.works(ctx) {
+	if !untried || h.responsive() || h.works(ctx) {
 		return h
 	}
 	if h.session.Close(); h.visits > 0 { // it has worked before, but its connection is gone
@@ -179,7 +179,8 @@ func (h *Host) works(ctx context.Context) bool {
 	return h.session.Connect(ctx, 1) == nil && h.session.Do(ctx, session.Batch{Overlaps: true}, func(session.Result) {}) == nil
 }
 
-// lanes are the further shells of a delegate. They last until the end of the job.
+// lanes are the further shells of a delegate. They serve all batches of a play, and last until the
+// delegate is part of a job itself, or gives up its lock.
 type lanes struct {
 	mu    sync.Mutex
 	open  []*Host

@@ -2,6 +2,7 @@ package converge
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
@@ -84,9 +85,15 @@ func (o *observations) reset(items []*item) {
 	o.primed = false
 }
 
+// noteSleep says that the run has waited for something else than its hosts.
+func (f *Fleet) noteSleep() {
+	f.sleeps.Add(1)
+	f.resumed.Store(new(time.Now()))
+}
+
 // expire invalidates the observations of all hosts, including those that are at work.
 func (f *Fleet) expire() {
-	f.sleeps.Add(1)
+	f.noteSleep()
 	now := f.changes.Add(1)
 	for was := f.expired.Load(); was < now && !f.expired.CompareAndSwap(was, now); {
 		was = f.expired.Load()

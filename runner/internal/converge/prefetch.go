@@ -126,6 +126,28 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	})
 }
 
+// maxPresumed is the longest script that is sent although it may turn out to be of no use.
+const maxPresumed = 32 << 10
+
+// presume reports whether the item's change is sent without a new probe, because its outdated observation
+// calls for one. The guard of the chain then confirms that observation, or else replaces it.
+func (d *driver) presume(it *item) bool {
+	h := d.host
+	if it.seen == nil || it.seen.Err != nil || it.started != nil || h.seen.valid(it) || !h.seen.primed || it.step.Probing != (program.Probing{}) ||
+		d.Check() || d.Reviewed() || h.fleet.cfg.NoLookahead || !h.responsive() || d.lacksAtHome(it.notify) {
+		return false
+	}
+	p := it.plan()
+	if p.fixable() && p.change.Expected != "" { // an earlier task has probably created its directory
+		p = it.planFrom(p.change.Expected)
+	}
+	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxPresumed {
+		return false
+	}
+	h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Stdout: p.from}, spent)
+	return true
+}
+
 // inSyncBySimilar reports the item as in sync if it has no observation of its own, and that
 // of a similar task shows it.
 func (d *driver) inSyncBySimilar(it *item) bool {

@@ -57,6 +57,8 @@ type Status struct {
 	BootID    string // empty until the shell has responded
 	Responded bool   // an earlier shell did, so a host that is now unreachable is lost
 	Trips     int    // batches sent by all shells
+
+	Answered time.Time // when the shell finished its last batch; zero if it is known to be gone
 }
 
 // Status returns the state of the session.
@@ -68,6 +70,9 @@ func (s *Session) Status() Status {
 		st.Open, st.Lock, st.BootID = true, open.lock, open.wire.Boot()
 		st.Locked = open.lock.Take && open.wire.Trips > 0 && open.broken == nil
 		st.Trips += open.wire.Trips
+		if open.broken == nil && !open.wire.Exited() {
+			st.Answered = open.answered
+		}
 	}
 	for _, other := range s.kept {
 		st.Trips += other.Status().Trips

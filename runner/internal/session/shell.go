@@ -17,16 +17,17 @@ import (
 
 // shell is one sh process on a host.
 type shell struct {
-	cfg     *Config
-	conn    transport.Conn
-	wire    *wire.Session
-	lock    Lock        // that it takes with its first batch
-	defined map[int]int // see [Batch.encode]
-	login   freshness
-	entered bool // see [wire.Batch.Enter]
-	guest   bool
-	broken  error // why it cannot run another batch
-	watch   atomic.Pointer[watchdog]
+	cfg      *Config
+	conn     transport.Conn
+	wire     *wire.Session
+	lock     Lock        // that it takes with its first batch
+	defined  map[int]int // see [Batch.encode]
+	login    freshness
+	entered  bool // see [wire.Batch.Enter]
+	guest    bool
+	broken   error     // why it cannot run another batch
+	answered time.Time // its last batch
+	watch    atomic.Pointer[watchdog]
 }
 
 // leastPatience keeps a short dial timeout, meant for hosts that are down, from failing
@@ -68,6 +69,7 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 	})
 	if s.broken == nil {
 		s.login.end(b, before)
+		s.answered = time.Now()
 	}
 	if Stalled(s.broken) {
 		s.abandon()

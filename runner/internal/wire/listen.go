@@ -31,6 +31,7 @@ func (s *Session) listen() {
 	}()
 	go func() {
 		_ = s.shell.Wait() // for its time only; why is asked for once all is read
+		s.exited.Store(true)
 		overdue := time.NewTimer(drain)
 		defer overdue.Stop()
 		select {
@@ -40,6 +41,9 @@ func (s *Session) listen() {
 		}
 	}()
 }
+
+// Exited reports whether the shell is known to have ended. It is safe for concurrent use.
+func (s *Session) Exited() bool { return s.exited.Load() }
 
 // progress gives a line to Progress, unless no script has printed it that the
 // shell was asked for.

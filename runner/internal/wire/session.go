@@ -40,6 +40,7 @@ type Session struct {
 	options  Options
 	out, err chan part
 	once     sync.Once
+	exited   atomic.Bool
 	batch    atomic.Pointer[Batch] // that is being answered, or nil
 
 	mu      sync.Mutex
