@@ -76,6 +76,9 @@ func (e *OccupiedError) Error() string {
 // Validate checks the paths, mode, owner, Strip and archive suffix.
 func (x Extracted) Validate() error {
 	errs := []error{file.CheckPath(x.Source), file.Directory{Path: x.Into, Mode: x.Mode, Owner: x.Owner}.Validate()}
+	if x.Mode == file.KeepMode || slices.Contains(strings.Split(x.Owner, ":"), "-") {
+		errs = append(errs, errors.New("an extracted directory cannot keep its mode, or a part of its owner"))
+	}
 	f, err := formatOf(x.Source)
 	errs = append(errs, err)
 	if f.zip && strings.ContainsAny(x.Source, `*?[\`) {

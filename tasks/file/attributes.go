@@ -47,7 +47,7 @@ func (a Attributes) Validate() error {
 	if a.Mode == 0 && a.Owner == "" {
 		errs = append(errs, errors.New("set Mode, Owner or both"))
 	}
-	if a.Recursive && (a.Owner == "" || system(a.Path)) {
+	if a.Recursive && (chownArg(a.Owner) == "" || system(a.Path)) {
 		errs = append(errs, fmt.Errorf("cannot apply owner %q recursively to %s: Recursive needs an Owner and a non-system path", a.Owner, a.Path))
 	}
 	return errors.Join(append(errs, CheckPath(a.Path), checkMode(a.Mode), checkOwner(a.Owner))...)
@@ -77,6 +77,7 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {
 		return c, err
 	}
+	a.Owner = chownArg(a.Owner)
 	was, err := parse(a.Path, got)
 	if err != nil {
 		return c, err

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -13,6 +14,9 @@ import (
 // overwrites, so the task fails if another process takes the number first. A
 // secret's backup is readable only by the user who writes it.
 func (r replacement) keep() sh.Script {
+	if r.datedBackup {
+		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then ` + stage.BackUp(`"../$n"`) + `; fi`
+	}
 	if !r.backup {
 		return ""
 	}

@@ -29,10 +29,17 @@ type body struct {
 	verify sh.Script
 	secret bool
 	backup bool
+
+	datedBackup bool
+	ifAbsent    bool
+	keepsMode   bool // see [body.under]
 }
 
 func (b body) check() error {
-	for _, err := range []error{CheckPath(b.path), b.source.check(), checkMode(b.mode), checkOwner(b.owner)} {
+	if b.backup && b.datedBackup {
+		return errors.New("set either Backup or DatedBackup, not both")
+	}
+	for _, err := range []error{CheckPath(b.path), b.source.check(), checkMode(b.mode &^ KeepMode), checkKept(b.mode), checkOwner(b.owner)} {
 		if err != nil {
 			return err
 		}
@@ -43,12 +50,15 @@ func (b body) check() error {
 // probe extends look with the file's digest. If that differs, it adds the size
 // and, if it may be shown, the body.
 func (b body) probe() sh.Script {
+	if b.ifAbsent {
+		return b.umask() + look(b.path, b.owner, "", "")
+	}
 	text := sh.Script(`:`)
 	if !b.secret {
 		text = `if [ "$size" -le ` + readLimit + ` ]; then ` + readText + ` && { [ ${#text} != "$size" ] || printf %s "$text"; }
 elif [ "$size" -le ` + sh.Script(strconv.Itoa(shown)) + ` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$size" ]; then cat "$p"; fi`
 	}
-	return look(b.path, b.owner, `h=$(`+hash(b.source, `"$p"`)+`) &&
+	return b.umask() + look(b.path, b.owner, `h=$(`+hash(b.source, `"$p"`)+`) &&
 case $h in
 `+sh.Script(b.source.digest())+`*) echo "${h%% *}" ;;
 *) echo "${h%% *} $size" && `+text+` ;;
@@ -59,9 +69,15 @@ func (b body) plan(got string) (c tasks.Change, err error) {
 	if err := b.check(); err != nil {
 		return c, err
 	}
+	head, umask, got := cutUmask(got)
+	b = b.under(umask, 0o666)
 	was, err := parse(b.path, got)
 	if err != nil {
-		return planWithoutParent(err, b.replace)
+		c, err = planWithoutParent(err, b.replace)
+		return expecting(head, c), err
+	}
+	if b.ifAbsent && (was.kind == "file" || was.kind == "link") {
+		return c, nil
 	}
 	if c, err = b.replace(was); err != nil {
 		return c, err
@@ -71,12 +87,19 @@ func (b body) plan(got string) (c tasks.Change, err error) {
 
 // replace plans the change from the current state.
 func (b body) replace(was state) (c tasks.Change, err error) {
+	probe := b.probe // of the task as it was written
+	if !b.keepsMode {
+		c.Warning = mode.Warning(b.path, b.mode)
+	}
+	b = b.over(was)
 	write := replacement{
-		path: b.path, source: b.source, mode: octal(b.mode), owner: b.owner, verify: b.verify,
-		secret: b.secret, link: was.kind == "link", backup: b.backup,
+		path: b.path, source: b.source, mode: octal(b.mode), owner: was.completed(b.owner), verify: b.verify,
+		secret: b.secret, link: was.kind == "link", backup: b.backup, datedBackup: b.datedBackup,
 		owned: was.kind == "file" && was.owned(b.owner),
 	}
-	c.Warning = mode.Warning(b.path, b.mode)
+	if write.link && b.datedBackup {
+		return c, &KindError{Path: b.path, Is: was.article() + ", which DatedBackup cannot keep"}
+	}
 	if !b.secret { // whose diff has no content anyway
 		defer func() { markPrivate(c.Steps, was, b.mode) }()
 	}
@@ -94,7 +117,7 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 			c.Add(tasks.Step{Op: first.Op, Field: "mode", Was: "none", Want: withOwner(octal(b.mode), b.owner), Do: ":"}) // the first step sets both
 		}
 		if !write.link {
-			c.Write = write.describe(b.probe(), c, tasks.OldFile{})
+			c.Write = write.describe(probe(), c, tasks.OldFile{})
 		}
 		return c, nil
 	case "file":
@@ -113,7 +136,7 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	}
 	c.Differ("mode", was.mode, octal(b.mode), inPlace(b.path, sh.Cmd("chmod", octal(b.mode), opened)))
 	if old.digest != b.source.digest() {
-		c.Write = write.describe(b.probe(), c, tasks.OldFile{SHA256: old.digest, Mode: was.mode, IDs: was.ids, Owner: was.owner})
+		c.Write = write.describe(probe(), c, tasks.OldFile{SHA256: old.digest, Mode: was.mode, IDs: was.ids, Owner: was.owner})
 	}
 	return c, nil
 }
@@ -147,7 +170,11 @@ func withOwner(mode, owner string) string {
 // sample includes the text if it may be shown, as the probe would for a task
 // that wants different content.
 func (b body) sample() (before, after string) {
-	after = present("file", b.mode, b.owner) + b.source.digest()
+	after = present("file", b.under(usualUmask, 0o666).mode, b.owner)
+	if b.ifAbsent {
+		return "absent\n", after
+	}
+	after += b.source.digest()
 	if text, ok := b.source.text(); ok && !b.secret && printable(text) {
 		return "absent\n", fmt.Sprintf("%s %d\n%s", after, len(text), text)
 	}

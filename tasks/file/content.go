@@ -17,7 +17,7 @@ import (
 type Content struct {
 	Path  string      // absolute
 	Body  string      // empty makes an empty file
-	Mode  fs.FileMode // 0 means 0644
+	Mode  fs.FileMode // 0 means 0644; see also [KeepMode]
 	Owner string      // user:group, by name or ID; empty keeps the current owner
 
 	// Verify is an optional command that validates the new file before it
@@ -28,6 +28,13 @@ type Content struct {
 	Verify sh.Script
 
 	Backup bool // keep the old file; see the package documentation
+
+	// DatedBackup keeps the old file as Ansible does: as PATH.NUMBER.DATE@TIME~, with
+	// its own mode and owner. It excludes Backup, and a link at Path.
+	DatedBackup bool
+
+	// IfAbsent only creates the file. A file or link at Path is left as it is.
+	IfAbsent bool
 }
 
 var (
@@ -39,7 +46,10 @@ func (f Content) body() body {
 	if f.Mode == 0 {
 		f.Mode = 0o644
 	}
-	return body{path: f.Path, source: Source{Text: f.Body}, mode: f.Mode, owner: f.Owner, verify: f.Verify, backup: f.Backup}
+	return body{
+		path: f.Path, source: Source{Text: f.Body}, mode: f.Mode, owner: f.Owner, verify: f.Verify,
+		backup: f.Backup, datedBackup: f.DatedBackup, ifAbsent: f.IfAbsent,
+	}
 }
 
 // Validate checks the path, mode and owner.

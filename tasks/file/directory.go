@@ -19,12 +19,15 @@ import (
 // Plan returns a [KindError].
 type Directory struct {
 	Path  string      // absolute
-	Mode  fs.FileMode // 0 means 0755
+	Mode  fs.FileMode // 0 means 0755; see also [KeepMode]
 	Owner string      // user:group, by name or ID; empty keeps the current owner
 
 	// Parents creates missing parent directories, as mkdir -p does: with mode 0755, and
 	// owned by the user that hrun runs as. Existing parents are never changed.
 	Parents bool
+
+	// ParentsAlike is like Parents, but those that it creates get Mode and Owner too.
+	ParentsAlike bool
 }
 
 var (
@@ -46,24 +49,37 @@ func (d Directory) String() string { return "directory " + d.Path }
 
 // Probe prints type, mode and owner.
 func (d Directory) Probe() sh.Script {
-	if !d.Parents {
-		return lookThrough(d.Path, d.Owner, "")
+	if !d.makesParents() {
+		return d.body().umask() + lookThrough(d.Path, d.Owner, "")
 	}
-	// The nearest ancestor stands in for the parent, so the output stays the same when
-	// an earlier task creates some of the parents.
-	const nearest = `until [ -e "$d" ] || [ -L "$d" ]; do d=${d%/*} d=${d:-/}; done
+	return d.body().umask() + lookFrom(nearest()+follow(), d.Path, d.Owner, "", "")
+}
+
+func (d Directory) makesParents() bool { return d.Parents || d.ParentsAlike }
+
+// nearest starts a look in which the nearest ancestor stands in for the parent, so the output stays
+// the same when an earlier task creates some of the parents.
+func nearest() sh.Script {
+	return `until [ -e "$d" ] || [ -L "$d" ]; do d=${d%/*} d=${d:-/}; done
 [ -d "$d" ] || { printf 'blocked by %s\n' "$d"; exit; }
-`
-	return lookFrom(nearest+link.CheckFound(`"$d"`)+follow(), d.Path, d.Owner, "", "")
+` + link.CheckFound(`"$d"`)
+}
+
+// blocked returns an error if [nearest] has found no directory.
+func blocked(got string) error {
+	if parent, ok := strings.CutPrefix(got, "blocked by "); ok {
+		return &KindError{Path: strings.TrimSuffix(parent, "\n"), Is: "not a directory"}
+	}
+	return nil
 }
 
 // Question implements [tasks.Questioner].
 func (d Directory) Question() tasks.Question {
 	plain := sh.Script("[ $kind != link ]")
-	if d.Parents {
+	if d.makesParents() {
 		plain += " && [ $kind != missing ]"
 	}
-	return question(d.Probe(), "state", d.Path, d.Owner, plain)
+	return d.body().asking(question(d.Probe(), "state", d.Path, d.Owner, plain))
 }
 
 // Plan compares owner and mode.
@@ -71,42 +87,57 @@ func (d Directory) Plan(got string) (c tasks.Change, err error) {
 	if err := d.Validate(); err != nil {
 		return c, err
 	}
-	if parent, ok := strings.CutPrefix(got, "blocked by "); ok {
-		return c, &KindError{Path: strings.TrimSuffix(parent, "\n"), Is: "not a directory"}
+	head, umask, got := cutUmask(got)
+	if err := blocked(got); err != nil {
+		return c, err
 	}
 	was, err := parse(d.Path, got)
 	if err != nil {
-		return planWithoutParent(err, d.make)
+		c, err = planWithoutParent(err, func(was state) (tasks.Change, error) { return d.make(was, umask) })
+		return expecting(head, c), err
 	}
 	d.Path = was.at
-	if c, err = d.make(was); err != nil {
+	if c, err = d.make(was, umask); err != nil {
 		return c, err
 	}
 	return c, was.nobody
 }
 
 // make plans the change from the current state.
-func (d Directory) make(was state) (c tasks.Change, err error) {
-	b := d.body()
+func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error) {
+	b := d.body().under(umask, 0o777).over(was)
 	c.Warning = mode.Warning(d.Path, d.Mode)
 	// Five digits: with fewer, chmod(1) leaves the set-id bits of a directory.
 	chmod := sh.Cmd("chmod", fmt.Sprintf("%05s", octal(b.mode)), opened)
 	var chown sh.Script
-	if d.Owner != "" {
-		chown = sh.Cmd("chown", d.Owner, opened)
+	if b.owner != "" {
+		chown = sh.Cmd("chown", b.owner, opened)
 	}
 	switch was.kind {
 	case "absent":
-		// Keep the directory private until its owner and mode are set.
-		mkdir := link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path)))
-		first := sh.Lines(d.makeParents(), mkdir, inPlace(d.Path, stage.LabelDirectory(opened), chown, chmod))
+		create := func(p string) sh.Script {
+			name := "./" + path.Base(p)
+			if b.keepsMode { // the kernel knows what it inherits from its parent
+				mkdir := link.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Cmd("mkdir", name))
+				return sh.Lines(mkdir, inPlace(p, stage.LabelDirectory(opened), chown))
+			}
+			// Keep the directory private until its owner and mode are set.
+			return sh.Lines(link.In(path.Dir(p), sh.Cmd("mkdir", "-m", "700", name)), inPlace(p, stage.LabelDirectory(opened), chown, chmod))
+		}
+		first := create(d.Path)
+		for p := path.Dir(d.Path); d.ParentsAlike && p != "/"; p = path.Dir(p) {
+			first = sh.Lines(sh.Group(sh.Cmd("test", "-d", p)+" || "+sh.Group(create(p))), first)
+		}
+		if d.Parents && !d.ParentsAlike {
+			first = sh.Lines(makeParents(d.Path, usualUmask), first)
+		}
 		summary := b.created("")
 		summary.Complete = true
-		c.Add(tasks.Step{Field: "directory", Was: "absent", Want: "present, mode " + withOwner(octal(b.mode), d.Owner), Do: first, Summary: summary})
+		c.Add(tasks.Step{Field: "directory", Was: "absent", Want: "present, mode " + withOwner(octal(b.mode), b.owner), Do: first, Summary: summary})
 		return c, nil
 	case "directory":
-		if d.Owner != "" && !was.owned(d.Owner) {
-			c.Differ("owner", was.owner, d.Owner, inPlace(d.Path, chown))
+		if !was.owned(b.owner) {
+			c.Differ("owner", was.owner, b.owner, inPlace(d.Path, chown))
 		}
 		c.Differ("mode", was.mode, octal(b.mode), inPlace(d.Path, chmod))
 		return c, nil
@@ -115,17 +146,17 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 }
 
 // makeParents differs from mkdir -p in that it follows only trusted links.
-func (d Directory) makeParents() (s sh.Script) {
-	for p := path.Dir(d.Path); d.Parents && p != "/"; p = path.Dir(p) {
+func makeParents(of string, umask fs.FileMode) (s sh.Script) {
+	for p := path.Dir(of); p != "/"; p = path.Dir(p) {
 		name := sh.Word("./" + path.Base(p))
 		create := sh.Lines("mkdir -p "+name, stage.LabelDirectory(name))
-		s = sh.Lines(link.In(path.Dir(p), "umask 022", sh.Group("[ -d "+name+" ] || "+sh.Group(create))), s)
+		s = sh.Lines(link.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Group("[ -d "+name+" ] || "+sh.Group(create))), s)
 	}
 	return s
 }
 
 // Sample simulates a directory that does not exist yet.
 func (d Directory) Sample() (before, after string) {
-	b := d.body()
+	b := d.body().under(usualUmask, 0o777)
 	return "absent\n", present("directory", b.mode, b.owner)
 }

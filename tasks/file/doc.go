@@ -1,7 +1,8 @@
 // Package file manages files, directories and links: whole files ([Content],
 // [Secret], [Upload], [Download]), parts of shared files ([Line], [Block],
 // [Settings], [Replace]), paths and their attributes ([Directory], [Link],
-// [Absent], [Attributes]), and directory trees ([Tree]).
+// [Absent], [Attributes], [Stat]), and directory trees ([Tree]). [EditLine],
+// [EditBlock], [EditText] and [EditINI] edit files as Ansible's modules do.
 //
 // Files are replaced atomically, so a reader sees either the old or the new
 // content. The new file is staged next to the old one under a name that starts
@@ -16,8 +17,8 @@
 // The file is synced (fsync(2)) before the rename and its directory after it,
 // so a completed write survives a host crash.
 //
-// Only a [Directory] with Parents creates the parents of its path. For other
-// tasks, if the parent is missing, Plan returns a [MissingError], so that the task
+// Only a [Directory] with Parents or ParentsAlike, and an Edit task with Create,
+// creates the parents of its path. For other tasks, if the parent is missing, Plan returns a [MissingError], so that the task
 // waits for an earlier [Directory].
 //
 // # Modes and owners
@@ -25,6 +26,9 @@
 // Write modes in octal, as for chmod(1): 0o644 or 0o2775. The constants of
 // io/fs work too. A mode that looks like a decimal number is an error, or a
 // warning if it is also a valid mode, such as 400.
+//
+// In an Owner, "-" leaves the user or the group as it is: "app:-" or "-:adm".
+// Only [Tree] needs both.
 //
 // A user other than root cannot give a file away, so a task fails rather than
 // replace a file that belongs to another user, or to a group that it is not in.
@@ -34,8 +38,8 @@
 // A symbolic link in a path is trusted, and followed, only if it was created by
 // root, the user that hrun runs as, or the user who invoked sudo(8). Any other
 // link fails the task, even in check mode: a directory's owner could use it to
-// make hrun write, chown or remove files anywhere. [Line], [Block] and
-// [Settings] also follow a trusted link at Path itself.
+// make hrun write, chown or remove files anywhere. [Line], [Block],
+// [Settings] and the Edit tasks other than [EditINI] also follow a trusted link at Path itself.
 //
 // # Backups
 //

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"io/fs"
 	"path"
 	"strings"
 
@@ -9,7 +10,13 @@ import (
 )
 
 func (b body) effects() tasks.Effects {
-	return model{view{path: b.path, owner: b.owner, more: b.printBody}, b.change}.effects()
+	v := view{path: b.path, owner: b.owner, more: b.printBody}
+	if b.ifAbsent {
+		v.more = nil
+	}
+	return masked{v, func(f effect.File, umask fs.FileMode, s effect.State) error {
+		return b.under(umask, 0o666).change(f, s)
+	}}.effects()
 }
 
 // Effects implements [tasks.Declarer].
@@ -50,7 +57,8 @@ func (s Settings) Effects(string) tasks.Effects { return s.text().effects(s.Plan
 
 // Effects implements [tasks.Declarer].
 func (d Directory) Effects(got string) tasks.Effects {
-	m := model{view{path: d.Path, owner: d.Owner, follows: effect.Directory, parents: d.Parents}, d.change}
+	m := masked{view{path: d.Path, owner: d.Owner, follows: effect.Directory, parents: d.makesParents()}, d.change}
+	_, _, got = cutUmask(got)
 	return creating(got, m.effects())
 }
 

@@ -183,10 +183,10 @@ func (s state) String() string {
 // article is String with an article.
 func (s state) article() string { return "a " + s.String() }
 
-// owned reports whether the owner matches want, by name or ID.
+// owned reports whether the owner matches want, by name or ID. A part that is left out matches any.
 func (s state) owned(want string) bool {
-	user, group, _ := strings.Cut(want, ":")
+	user, group, _ := strings.Cut(chownArg(want), ":")
 	name, groupName, _ := strings.Cut(s.owner, ":")
 	uid, gid, _ := strings.Cut(s.ids, ":")
-	return (user == name || user == uid) && (group == groupName || group == gid)
+	return (user == "" || user == name || user == uid) && (group == "" || group == groupName || group == gid)
 }

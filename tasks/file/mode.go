@@ -13,7 +13,7 @@ func octal(m fs.FileMode) string { return mode.Octal(m) }
 
 func checkMode(m fs.FileMode) error { return mode.Check(m) }
 
-var ownerForm = lazyregexp.New(`^[^:\s-][^:\s]*:[^:\s-][^:\s]*$`)
+var ownerForm = lazyregexp.New(`^(-|[^:\s-][^:\s]*):(-|[^:\s-][^:\s]*)$`)
 
 func checkOwner(owner string) error {
 	if owner != "" && !ownerForm().MatchString(owner) {

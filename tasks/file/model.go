@@ -47,26 +47,31 @@ func bits(m fs.FileMode) uint32 {
 }
 
 func attributes(mode uint32, owner string) effect.Attributes {
-	user, group, _ := strings.Cut(owner, ":")
+	user, group, _ := strings.Cut(chownArg(owner), ":")
 	return effect.Attributes{Mode: mode, Owner: user, Group: group}
 }
 
 // write replaces f with a regular file. Without an owner, that keeps the old one.
 func write(f effect.File, c effect.Content, mode uint32, owner string, s effect.State) error {
-	switch {
-	case f.Type == effect.Directory || f.Type == effect.Special || parentless(f):
+	if f.Type == effect.Directory || f.Type == effect.Special || parentless(f) {
 		return effect.ErrUnpredictable
-	case f.Type == effect.Regular && owner == "":
-		owner = f.User + ":" + f.Group
 	}
-	return s.Write(f.Path, c, attributes(mode, owner))
+	a := attributes(mode, owner)
+	if f.Type == effect.Regular {
+		a.Owner, a.Group = cmp.Or(a.Owner, f.User), cmp.Or(a.Group, f.Group)
+	}
+	return s.Write(f.Path, c, a)
 }
 
 // parentless reports whether nothing can be created in the place of f.
 func parentless(f effect.File) bool { return f.Orphan || f.Blocked }
 
 func (b body) change(f effect.File, s effect.State) error {
+	if b.ifAbsent && (f.Type == effect.Regular || f.Type == effect.Link) {
+		return nil
+	}
 	if f.Type == effect.Regular {
+		b = b.over(stateOf(f))
 		old, err := s.Content(f)
 		if err != nil {
 			return err
@@ -102,23 +107,41 @@ func edited(f effect.File, s effect.State, plan func(got string) (tasks.Change, 
 	return write(f, effect.Text(c.Steps[0].Want), f.Mode, "", s)
 }
 
-func (d Directory) change(f effect.File, s effect.State) error {
-	mode := bits(d.body().mode)
+func (d Directory) change(f effect.File, umask fs.FileMode, s effect.State) error {
+	b := d.body().under(umask, 0o777)
 	switch {
 	case f.Type == effect.Directory:
-		return s.Set(f.Path, attributes(mode, d.Owner))
-	case f.Type != effect.Absent || f.Blocked || f.Orphan && !d.Parents:
+		return s.Set(f.Path, attributes(bits(b.over(stateOf(f)).mode), d.Owner))
+	case f.Type != effect.Absent || f.Blocked || f.Orphan && !d.makesParents():
 		return effect.ErrUnpredictable
 	case f.Orphan:
-		if err := makeParent(path.Dir(d.Path), s); err != nil {
+		parents := b
+		if !d.ParentsAlike {
+			parents = body{mode: 0o755, keepsMode: true}
+		}
+		if err := parents.makeParent(path.Dir(d.Path), s); err != nil {
 			return err
 		}
 	}
-	return s.Mkdir(f.Path, attributes(mode, d.Owner))
+	return b.mkdir(f.Path, s)
+}
+
+// mkdir creates a directory with the mode and owner. If the mode is left to the kernel, the
+// directory inherits the set-group-ID bit.
+func (b body) mkdir(dir string, s effect.State) error {
+	a := attributes(bits(b.mode), b.owner)
+	if b.keepsMode {
+		above, err := s.Stat(path.Dir(dir))
+		if err != nil {
+			return err
+		}
+		a.Mode |= above.Mode & setGID
+	}
+	return s.Mkdir(dir, a)
 }
 
 // makeParent does what mkdir -p does to a missing directory.
-func makeParent(dir string, s effect.State) error {
+func (b body) makeParent(dir string, s effect.State) error {
 	f, err := s.Lstat(dir)
 	switch {
 	case err != nil:
@@ -126,15 +149,11 @@ func makeParent(dir string, s effect.State) error {
 	case f.Type != effect.Absent:
 		return effect.ErrUnpredictable // a link that leads nowhere
 	case f.Orphan:
-		if err := makeParent(path.Dir(dir), s); err != nil {
+		if err := b.makeParent(path.Dir(dir), s); err != nil {
 			return err
 		}
 	}
-	above, err := s.Stat(path.Dir(dir))
-	if err != nil {
-		return err
-	}
-	return s.Mkdir(f.Path, effect.Attributes{Mode: 0o755 | above.Mode&setGID})
+	return b.mkdir(f.Path, s)
 }
 
 func (a Absent) change(f effect.File, s effect.State) error {
@@ -174,13 +193,7 @@ func (a Attributes) change(f effect.File, s effect.State) error {
 
 // modeOnceOwned returns the mode that chown(2) leaves.
 func (a Attributes) modeOnceOwned(f effect.File) uint32 {
-	switch {
-	case a.Owner == "" || f.Type == effect.Directory || stateOf(f).owned(a.Owner):
-		return f.Mode
-	case f.Mode&groupExecute != 0:
-		return f.Mode &^ (setUID | setGID)
-	}
-	return f.Mode &^ setUID
+	return uint32(stateOf(f).modeOnceOwned(a.Owner))
 }
 
 func (t Tree) change(root effect.File, s effect.State) error {
@@ -188,7 +201,7 @@ func (t Tree) change(root effect.File, s effect.State) error {
 	if err != nil {
 		return effect.ErrUnpredictable
 	}
-	if err := t.root().change(root, s); err != nil {
+	if err := t.root().change(root, usualUmask, s); err != nil {
 		return err
 	}
 	for _, e := range entries {
@@ -198,7 +211,7 @@ func (t Tree) change(root effect.File, s effect.State) error {
 		}
 		switch e.kind() {
 		case "directory":
-			err = Directory{Mode: e.permissions(), Owner: t.Owner}.change(f, s)
+			err = Directory{Mode: e.permissions(), Owner: t.Owner}.change(f, usualUmask, s)
 		case "link":
 			err = Link{Target: e.Target, Force: true}.change(f, s)
 		default:

@@ -134,15 +134,18 @@ func question(probe sh.Script, need, path, wantedOwner string, then sh.Script) t
 	}
 	head := sh.Script("path_head $1")
 	if owner.Look(wantedOwner) != "" {
-		head += " " + sh.Word(wantedOwner)
+		head += " " + sh.Word(state{ids: "0:0"}.completed(wantedOwner))
 	}
 	return tasks.Question{Probe: probe, Query: queryPaths, Subject: need + ":" + path, Answer: sh.Lines(head, then)}
 }
 
 func (b body) question() tasks.Question {
+	if b.ifAbsent {
+		return b.asking(question(b.probe(), "state", b.path, b.owner, ""))
+	}
 	args := []string{b.source.digest(), strconv.Itoa(shown)}
 	if b.secret {
 		args = args[:1]
 	}
-	return question(b.probe(), "digest", b.path, b.owner, sh.Cmd("path_digest", args...))
+	return b.asking(question(b.probe(), "digest", b.path, b.owner, sh.Cmd("path_digest", args...)))
 }

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"io/fs"
 
 	"github.com/hrun-dev/hrun/tasks"
@@ -45,7 +46,7 @@ func (f Secret) Validate() error {
 	if f.Body.IsZero() {
 		return errEmptySecret
 	}
-	return f.body().check()
+	return cmp.Or(f.body().check(), checkMode(f.Mode))
 }
 
 func (f Secret) String() string { return "file " + f.Path }
@@ -58,8 +59,8 @@ func (f Secret) Question() tasks.Question { return f.body().question() }
 
 // Plan compares content, owner and mode, and shows nothing of the content.
 func (f Secret) Plan(got string) (tasks.Change, error) {
-	if f.Body.IsZero() {
-		return tasks.Change{}, errEmptySecret
+	if err := f.Validate(); err != nil {
+		return tasks.Change{}, err
 	}
 	return f.body().plan(got)
 }

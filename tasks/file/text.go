@@ -35,8 +35,17 @@ func (x Text) Validate() error { return CheckPath(x.Path) }
 
 // Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (x Text) Probe() sh.Script {
-	follow := "if " + link.FollowedFile(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
-	return lookFrom(link.Check(path.Dir(x.Path))+follow, x.Path, "", `if [ "$size" -gt `+sh.Script(strconv.Itoa(editable))+` ]; then echo large; else echo text; cat "$p"; fi`, "")
+	return lookFrom(link.Check(path.Dir(x.Path))+followFile(), x.Path, "", wholeText(), "")
+}
+
+// followFile resolves $p if it is a trusted link to a regular file.
+func followFile() sh.Script {
+	return "if " + link.FollowedFile(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
+}
+
+// wholeText prints the content of a file that can be edited.
+func wholeText() sh.Script {
+	return `if [ "$size" -gt ` + sh.Script(strconv.Itoa(editable)) + ` ]; then echo large; else echo text; cat "$p"; fi`
 }
 
 // Question stands in for Probe, for tasks that implement [tasks.Questioner].

@@ -2,6 +2,7 @@ package file
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -42,6 +43,9 @@ func (t Tree) Validate() error {
 	if err := t.root().Validate(); err != nil {
 		return err
 	}
+	if t.Mode == KeepMode || chownArg(t.Owner) != t.Owner {
+		return errors.New("a tree cannot keep its mode, or a part of its owner")
+	}
 	if t.Purge && system(t.Path) {
 		return fmt.Errorf("refusing to purge system path %s", t.Path)
 	}
@@ -66,7 +70,7 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 			return c, err
 		}
 	}
-	if c, err = t.root().make(root); err != nil {
+	if c, err = t.root().make(root, usualUmask); err != nil {
 		return tasks.Change{}, err
 	}
 	was, err := readTree(t.Path, root)
@@ -103,7 +107,7 @@ func (t Tree) plan(e Entry, was state) (tasks.Change, error) {
 	p := path.Join(t.Path, e.Name)
 	switch e.kind() {
 	case "directory":
-		return Directory{Path: p, Mode: e.permissions(), Owner: t.Owner}.make(was)
+		return Directory{Path: p, Mode: e.permissions(), Owner: t.Owner}.make(was, usualUmask)
 	case "link":
 		return Link{Path: p, Target: e.Target, Force: true}.point(was)
 	}

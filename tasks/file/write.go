@@ -23,6 +23,8 @@ type replacement struct {
 	secret bool      // only the owner may ever read the candidate
 	link   bool      // the path is currently a symbolic link
 	backup bool      // keep the old file
+
+	datedBackup bool
 }
 
 // file returns the replacement for the writer that modules use too.
@@ -77,7 +79,7 @@ func (r replacement) step(op tasks.Op, was, want string) tasks.Step {
 // replacement, or nil if that does more than a write can.
 func (r replacement) describe(probe sh.Script, c tasks.Change, old tasks.OldFile) *tasks.Write {
 	text, known := r.source.text()
-	if !known || r.verify != "" || r.backup && old != (tasks.OldFile{}) {
+	if !known || r.verify != "" || (r.backup || r.datedBackup) && old != (tasks.OldFile{}) {
 		return nil
 	}
 	w := &tasks.Write{Probe: probe, Steps: slices.Clone(c.Steps), Path: r.path, Body: text, Mode: cmp.Or(r.mode, old.Mode), Private: r.secret, Old: old}

@@ -168,6 +168,22 @@ func usages() map[string]recipes.RoleFunc {
 			h.Do(file.Directory{Path: "/srv/shop", Mode: 0o750, Owner: "shop:shop"})
 			return nil
 		},
+		"file.EditBlock": func(h *recipes.Host) error {
+			h.Do(file.EditBlock{Path: "/etc/hosts", Marker: "# {mark} shop", Body: "192.0.2.7 db"})
+			return nil
+		},
+		"file.EditINI": func(h *recipes.Host) error {
+			h.Do(file.EditINI{Path: "/etc/shop.ini", Section: "web", Option: "port", Value: "8080", Create: true})
+			return nil
+		},
+		"file.EditLine": func(h *recipes.Host) error {
+			h.Do(file.EditLine{Path: "/etc/login.defs", Match: `^UMASK\s`, Line: "UMASK 027"})
+			return nil
+		},
+		"file.EditText": func(h *recipes.Host) error {
+			h.Do(file.EditText{Path: "/etc/fstab", Match: `^(?!#)(.*\sswap\s)`, With: `#\1`})
+			return nil
+		},
 		"file.Line systemd.Reload": func(h *recipes.Host) error {
 			reload := h.Handler("reload ssh", systemd.Reload("ssh"))
 			h.DoThen(file.Line{
@@ -198,6 +214,15 @@ func usages() map[string]recipes.RoleFunc {
 				Path:     "/etc/systemd/journald.conf",
 				Settings: []file.Setting{{Section: "Journal", Key: "SystemMaxUse", Value: "1G"}},
 			}, restart)
+			return nil
+		},
+		"file.Stat": func(h *recipes.Host) error {
+			h.After(h.Task(file.Stat{Path: "/etc/resolv.conf"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "file" {
+					h.Do(file.Attributes{Path: "/etc/resolv.conf", Mode: 0o644})
+				}
+				return nil
+			})
 			return nil
 		},
 		"file.Tree": func(h *recipes.Host) error {

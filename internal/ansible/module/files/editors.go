@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/files/edit"
+	"github.com/hrun-dev/hrun/internal/edit"
 )
 
 // rewriteOf reads the arguments that the editing modules share.

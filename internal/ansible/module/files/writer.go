@@ -76,7 +76,7 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 	replace := file.Script()
 	first.Do = sh.Lines(
 		module.If(w.Parents && !old.Exists(), makeDirectories(path.Dir(old.At), w.Directories)),
-		module.If(w.Backup && old.Exists() && !f.Dangling, hostfile.BackUp(sh.Word(old.At))),
+		module.If(w.Backup && old.Exists() && !f.Dangling, stage.BackUp(sh.Word(old.At))),
 		replace, a.Label(old.At),
 	)
 	if b.inline() {

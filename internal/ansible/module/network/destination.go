@@ -60,7 +60,7 @@ if [ "$new" != "$old" ]; then
 	[ -d "${dest%/*}/" ] && [ -w "${dest%/*}/" ] ||
 		{ printf 'Could not replace %s: its directory is missing or not writable\n' "$dest" >&2; exit 1; }
 	case $t in /*) body=$t/body ;; *) body=$PWD/$t/body ;; esac
-` + module.If(d.Backup, `	if [ -f "$dest" ]; then `+hostfile.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit; fi
+` + module.If(d.Backup, `	if [ -f "$dest" ]; then `+stage.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit; fi
 `) + file.Script() + ` || exit
 fi
 `

@@ -92,7 +92,7 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 			prepare = sh.Cmd("mkdir", "-p", path.Dir(at))
 		}
 	case e.Backup:
-		prepare = hostfile.BackUp(`"$p"`)
+		prepare = stage.BackUp(`"$p"`)
 	}
 	if e.Prune && text == "" {
 		step.Op, step.Want, step.Do = tasks.Remove, "absent", `rm "$p"`

@@ -1,12 +1,136 @@
 package typed
 
-import "github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+import (
+	"path"
+	"strings"
 
-func fileRules() map[string]Rule { return map[string]Rule{"file": fileRule} }
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+func fileRules() map[string]Rule {
+	return map[string]Rule{
+		"file": fileRule, "stat": statRule, "template": templateRule, "copy": copyRule, "get_url": getURLRule,
+		"lineinfile": lineRule, "blockinfile": blockRule, "replace": replaceRule, "ini_file": iniRule,
+	}
+}
+
+// fileTask returns the work of one task of package file.
+func fileTask(typ string, at gocode.Expr, fields ...gocode.Field) Work {
+	return Work{Tasks: []gocode.Expr{gocode.Struct("file."+typ, append([]gocode.Field{gocode.F("Path", at)}, fields...)...)}}
+}
+
+// followedBy returns the tasks of both.
+func (w Work) followedBy(next Work) Work {
+	next.Tasks = append(w.Tasks, next.Tasks...)
+	return next
+}
 
 func fileRule(c *Call) Work {
-	if state := c.Choice("state", "file"); state != "absent" {
-		return c.Refuse("no task is equivalent to state=%s", state)
+	c.Honor("unsafe_writes")
+	if c.Flag("recurse", false) {
+		return c.Refuse("no task follows links as recurse does")
 	}
-	return Work{Tasks: []gocode.Expr{gocode.Struct("file.Absent", gocode.F("Path", c.Text("path")), gocode.F("Recursive", gocode.Bool(true)))}}
+	state := c.Choice("state", "")
+	if state == "absent" {
+		c.Honor("mode", "owner", "group", "follow", "force")
+		return fileTask("Absent", hostPath(c, "path", c.Get("path", Text, gocode.Expr{})), gocode.F("Recursive", gocode.Bool(true)))
+	}
+	if state == "link" {
+		return linkRule(c)
+	}
+	c.Honor("force")
+	at := c.Get("path", Text, gocode.Expr{})
+	if state == "directory" {
+		if !c.Flag("follow", true) {
+			return c.Refuse("file.Directory follows a link")
+		}
+		at, _ = cutSlash(at)
+		return directoryTask(hostPath(c, "path", at), fileMode(c, keepMode(), true), fileOwner(c))
+	}
+	c.Honor("follow") // the tasks fail at a link
+	switch at = hostPath(c, "path", at); {
+	case state == "":
+		return attributesTask(c, at)
+	case state == "touch" && c.Choice("modification_time", "") == "preserve" && c.Choice("access_time", "") == "preserve":
+		create := fileTask("Content", at, gocode.F("Mode", fileMode(c, keepMode(), false)), gocode.F("Owner", fileOwner(c)), gocode.F("IfAbsent", gocode.Bool(true)))
+		return create.followedBy(attributesTask(c, at))
+	}
+	return c.Refuse("no task is equivalent to state=%s", state)
+}
+
+func directoryTask(at, mode, owner gocode.Expr) Work {
+	dir, constant := at.Text()
+	return fileTask("Directory", at, gocode.F("Mode", mode), gocode.F("Owner", owner),
+		gocode.F("ParentsAlike", gocode.Bool(!constant || !standardDirectory(path.Dir(dir)))))
+}
+
+func attributesTask(c *Call, at gocode.Expr) Work {
+	mode, owner := fileMode(c, gocode.Int(0), false), fileOwner(c)
+	if owner.IsZero() && (!c.Has("mode") || c.MayOmit("mode")) {
+		return c.Refuse("it may have no attribute to set")
+	}
+	if !relativeMode(c) {
+		return fileTask("Attributes", at, gocode.F("Mode", mode), gocode.F("Owner", owner))
+	}
+	return c.Refuse("its mode differs between files and directories")
+}
+
+func linkRule(c *Call) Work {
+	at, target, force := hostPath(c, "path", c.Get("path", Text, gocode.Expr{})), c.Get("src", Text, gocode.Expr{}), c.Flag("force", false)
+	link := fileTask("Link", at, gocode.F("Target", target), gocode.F("Force", gocode.Bool(force)))
+	adjusts := c.Has("mode") || c.Has("owner") || c.Has("group")
+	switch sample := samplePath(target); {
+	case target.IsZero():
+		return c.Refuse("it has no src")
+	case expandsOnHost(sample):
+		return c.Refuse("the host expands src")
+	case !c.Flag("follow", true) && adjusts:
+		return c.Refuse("no task sets the owner of a link")
+	case force && !adjusts:
+		if first := target.Parts()[0]; first.Const == nil {
+			c.Require(gocode.Not(gocode.Call("strings.HasPrefix", first, gocode.String("~"))), "the target of a link cannot start with ~")
+		}
+		return link
+	case !path.IsAbs(sample):
+		target = gocode.Concat(parentOf(at), gocode.String("/"), target)
+	}
+	target = hostPath(c, "src", target)
+	if adjusts { // they are those of the target, which therefore has to exist
+		return attributesTask(c, target).followedBy(link)
+	}
+	exists := gocode.Struct("expect.That", gocode.F("Condition", gocode.Struct("condition.Path", gocode.F("Path", target))))
+	return Work{Tasks: []gocode.Expr{exists}}.followedBy(link)
+}
+
+func parentOf(p gocode.Expr) gocode.Expr {
+	if text, constant := p.Text(); constant {
+		return gocode.String(path.Dir(text))
+	}
+	return gocode.Call("path.Dir", p)
+}
+
+func statRule(c *Call) Work {
+	c.Honor("changed_when", "check_mode", "get_checksum", "checksum_algorithm", "get_mime", "get_attributes", "get_selinux_context")
+	at := c.Get("path", Text, gocode.Expr{})
+	if sample := samplePath(at); expandsOnHost(sample) || (file.Stat{Path: sample}).Validate() != nil {
+		return c.Refuse("only the host knows its path in full")
+	}
+	w := fileTask("Stat", at, gocode.F("Follow", c.Bool("follow", false)))
+	w.Result = func(key, result string) (gocode.Expr, Kind, bool) {
+		found := gocode.Code("%s.Stdout", result)
+		if key == "stat.exists" {
+			return gocode.Binary(found, "!=", gocode.String("")), Bool, true
+		}
+		kind, ok := map[string]string{"stat.isreg": "file", "stat.isdir": "directory", "stat.islnk": "link"}[key]
+		return gocode.Binary(found, "==", gocode.String(kind)), Bool, ok
+	}
+	return w
+}
+
+// standardDirectory reports whether every Linux host has the directory.
+func standardDirectory(dir string) bool {
+	const all = " / /etc /home /opt /root /run /srv /tmp /usr /usr/bin /usr/lib /usr/local /usr/local/bin /usr/local/lib " +
+		"/usr/local/share /usr/sbin /usr/share /var /var/cache /var/lib /var/log /var/run /var/spool /var/tmp "
+	return strings.Contains(all, " "+dir+" ") && !strings.Contains(dir, " ")
 }

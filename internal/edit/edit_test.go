@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/files/edit"
+	"github.com/hrun-dev/hrun/internal/edit"
 )
 
 // Ansible joins the two lines, and adds the line again on the next run.

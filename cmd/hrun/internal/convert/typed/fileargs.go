@@ -1,0 +1,211 @@
+package typed
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// samplePath returns a path with a harmless name in place of each part that is not a literal.
+func samplePath(p gocode.Expr) string {
+	var sample strings.Builder
+	for i, part := range p.Parts() {
+		text, constant := part.Text()
+		switch {
+		case constant || part.IsZero():
+			sample.WriteString(text)
+		case i == 0:
+			sample.WriteString("/x")
+		default:
+			sample.WriteString("x")
+		}
+	}
+	return sample.String()
+}
+
+var hostExpansion = lazyregexp.New(`^~|\$[A-Za-z_{]`)
+
+// expandsOnHost reports whether Ansible would put a home directory or an environment variable in a path.
+func expandsOnHost(p string) bool { return hostExpansion().MatchString(p) }
+
+// hostPath returns the path that an argument has, or refuses one that the tasks take differently.
+func hostPath(c *Call, name string, p gocode.Expr) gocode.Expr {
+	parts := slices.Clone(p.Parts())
+	for i, part := range parts {
+		if text, constant := part.Text(); constant {
+			parts[i] = gocode.String(strings.ReplaceAll(text, "//", "/"))
+		}
+	}
+	p = gocode.Concat(parts...)
+	if sample := samplePath(p); expandsOnHost(sample) {
+		c.Refuse("the host expands %s", name)
+	} else if file.CheckPath(sample) != nil {
+		c.Refuse("%s is not a clean, absolute path", name)
+	}
+	return p
+}
+
+// cutSlash removes the slash at the end of a path, if it is written with one.
+func cutSlash(p gocode.Expr) (_ gocode.Expr, found bool) {
+	parts := slices.Clone(p.Parts())
+	last, _ := parts[len(parts)-1].Text()
+	if !strings.HasSuffix(last, "/") {
+		return p, false
+	}
+	parts[len(parts)-1] = gocode.String(strings.TrimRight(last, "/"))
+	return gocode.Concat(parts...), true
+}
+
+func keepMode() gocode.Expr { return gocode.Code("file.KeepMode") }
+
+// fileMode returns the argument mode, or the fallback.
+func fileMode(c *Call, fallback gocode.Expr, directory bool) gocode.Expr {
+	if !c.Has("mode") {
+		return fallback
+	}
+	c.Honor("mode")
+	if symbolic, ok := symbolicMode(c); ok {
+		return absoluteMode(c, symbolic, directory)
+	}
+	mode := c.Get("mode", Mode, keepModeOr(fallback))
+	switch bits, constant := mode.Const.(fs.FileMode); {
+	case constant && (file.Content{Path: "/x", Mode: bits}).Validate() != nil:
+		c.Refuse("mode %#o looks like a mistake", uint32(bits))
+	case !constant && c.Err == nil:
+		mode = nonzeroMode(c, mode, fallback)
+	}
+	return mode
+}
+
+// keepModeOr returns a fallback that is not 0, so that it can be told from the mode 0000.
+func keepModeOr(fallback gocode.Expr) gocode.Expr {
+	if fallback.Const == 0 {
+		return keepMode()
+	}
+	return fallback
+}
+
+// nonzeroMode guards against the mode 0000, which the tasks take for their default.
+func nonzeroMode(c *Call, mode, fallback gocode.Expr) gocode.Expr {
+	c.Require(gocode.Binary(mode, "!=", gocode.Int(0)), "a mode cannot be 0000")
+	if fallback.Const == 0 && c.MayOmit("mode") {
+		return c.Get("mode", Mode, fallback)
+	}
+	return mode
+}
+
+// symbolicMode returns a mode that is a literal with letters.
+func symbolicMode(c *Call) (fileattr.Mode, bool) {
+	if !c.Has("mode") {
+		return "", false
+	}
+	if _, err := c.Argument("mode", Mode, keepMode()); err == nil {
+		return "", false
+	}
+	e, err := c.Argument("mode", Text, gocode.Expr{})
+	text, _ := e.Text()
+	mode, invalid := fileattr.ParseMode(text, false)
+	return mode, err == nil && invalid == nil && strings.ContainsAny(text, "+-=")
+}
+
+// absoluteMode returns the permissions of a symbolic mode that does not depend on the old ones.
+func absoluteMode(c *Call, mode fileattr.Mode, directory bool) gocode.Expr {
+	bits := mode.Apply(0, directory)
+	for _, umask := range []uint32{0, 0o777} {
+		if under := mode.Under(umask); under.Apply(0, directory) != bits || under.Apply(0o7777, directory) != bits {
+			c.Refuse("mode %s depends on the old mode", mode)
+		}
+	}
+	if bits == 0 || (file.Content{Path: "/x", Mode: fs.FileMode(bits)}).Validate() != nil {
+		c.Refuse("no task takes the mode %s", mode)
+	}
+	e := gocode.Code("0o%o", bits)
+	e.Const = fs.FileMode(bits)
+	return e
+}
+
+// relativeMode reports whether the mode gives a directory other permissions than a file.
+func relativeMode(c *Call) bool {
+	mode, symbolic := symbolicMode(c)
+	return symbolic && mode.Apply(0, true) != mode.Apply(0, false)
+}
+
+// fileOwner returns the arguments owner and group as one, or zero.
+func fileOwner(c *Call) gocode.Expr {
+	part := func(name string) gocode.Expr {
+		e := c.Get(name, Text, gocode.String("-"))
+		if e.Const == "" {
+			return gocode.String("-")
+		}
+		return e
+	}
+	owner := gocode.Concat(part("owner"), gocode.String(":"), part("group"))
+	text, constant := owner.Text()
+	if text == "-:-" {
+		return gocode.Expr{}
+	}
+	if constant && (file.Content{Path: "/x", Owner: text}).Validate() != nil {
+		c.Refuse("no task takes the owner %s", text)
+	}
+	return owner
+}
+
+// writeFields returns the fields for the arguments that all modules have that replace a file.
+func writeFields(c *Call, mode gocode.Expr) []gocode.Field {
+	if c.Flag("unsafe_writes", false) {
+		c.Refuse("no task has unsafe_writes")
+	}
+	return []gocode.Field{
+		gocode.F("Mode", fileMode(c, mode, false)), gocode.F("Owner", fileOwner(c)),
+		gocode.F("Verify", validator(c)), gocode.F("DatedBackup", c.Bool("backup", false)),
+	}
+}
+
+// validator returns the argument validate as a script to which a path is appended. Ansible splits it
+// into words after templating, so a variable may only be part of the program's path.
+func validator(c *Call) gocode.Expr {
+	parts := c.Get("validate", Text, gocode.Expr{}).Parts()
+	command, constant := parts[len(parts)-1].Text()
+	if parts[0].IsZero() || len(parts) == 1 && constant && command == "" {
+		return gocode.Expr{}
+	}
+	var program gocode.Expr
+	if len(parts) > 1 {
+		rest, args, _ := strings.Cut(command, " ")
+		program, command = gocode.Concat(append(slices.Clone(parts[:len(parts)-1]), gocode.String(rest))...), args
+	}
+	words, err := shellwords.Split(command, false)
+	if !constant || err != nil || strings.ContainsAny(samplePath(program), " \t\n'\"\\%$~") || strings.ContainsAny(command, "$~") ||
+		strings.Count(command, "%") != 1 || !strings.Contains(command, "%s") {
+		c.Refuse("validate is not a plain command")
+		return gocode.Expr{}
+	}
+	appended := words[len(words)-1] == "%s"
+	if appended {
+		words = words[:len(words)-1]
+	}
+	for i, word := range words {
+		words[i] = sh.Quote(word)
+		if before, after, found := strings.Cut(word, "%s"); found {
+			words[i] = strings.TrimPrefix(sh.Quote(before), "''") + `"$1"` + strings.TrimPrefix(sh.Quote(after), "''")
+		}
+	}
+	if len(words) > 0 && !program.IsZero() {
+		words[0] = " " + words[0]
+	}
+	if !program.IsZero() {
+		program = gocode.Call("sh.Word", program)
+	}
+	line := gocode.Concat(program, gocode.String(strings.Join(words, " ")))
+	if appended {
+		return line
+	}
+	return gocode.Concat(gocode.String("verify() { "), line, gocode.String("; }; verify"))
+}
