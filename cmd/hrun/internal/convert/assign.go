@@ -1,0 +1,197 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// value translates a value to a type. A template stays Jinja if it has to and may.
+func (u *unit) value(c context, n value.Node, typ *shape.Type, orJinja bool) (e gocode.Expr, err error) {
+	err = u.attempt(func() (err error) {
+		t := u.translator(c)
+		if typ.Kind != shape.Text || !n.IsTemplate() {
+			e, err = t.Node(n, typ, "")
+			return err
+		}
+		v, err := t.Template(n.Text)
+		if err == nil {
+			e, err = t.As(v, shape.Text)
+		}
+		return err
+	})
+	if err != nil && orJinja && n.IsTemplate() && typ.Concrete() && !slices.Contains(wordsOf(n.Text), "omit") {
+		return u.jinja(c, "vars.Eval["+u.types.Go(typ, "")+"]", n, u.usesOf(n))
+	}
+	return e, err
+}
+
+// assignable returns the variables that a task sets, or why Go cannot assign them here.
+func (u *unit) assignable(c context, entries []value.Entry, included bool) (all []*variable, err error) {
+	if c.loop || c.try || len(c.afters) > 0 {
+		err = errors.New("it is in a loop, or depends on the run")
+	}
+	for _, e := range entries {
+		_, isLocal := c.local(e.Key)
+		if !shape.IsKey(e.Key) || isMagic(e.Key) || isLocal || slices.Contains(u.registered, e.Key) || e.Place.Sealed {
+			return nil, fmt.Errorf("it sets %s", e.Key)
+		}
+		v := u.variable(e.Key)
+		v.assigned, v.Tested = true, true
+		if (included || !e.Value.HasTemplate()) && !slices.ContainsFunc(v.values, func(n value.Node) bool { return n.Place == e.Value.Place }) {
+			v.values = append(v.values, e.Value)
+		}
+		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) || v.fixed && !u.isTyped(v) {
+			err = fmt.Errorf("the interpreter needs %s", e.Key)
+		}
+		all = append(all, v)
+	}
+	return all, err
+}
+
+// assign returns the assignment of a variable, in the form that [unit.isTyped] says.
+func (u *unit) assign(c context, v *variable, e gocode.Expr) string {
+	if u.isTyped(v) && v.Pointer() {
+		e = expr.Address(e, v.Type)
+	}
+	replaces := !slices.Contains(c.unset, v.Name)
+	if v.written != nil && replaces && u.isTyped(v) {
+		u.note(c.task.Place, Differs, "an extra variable or a role parameter no longer overrides what this assigns to %s", v.Name)
+	}
+	u.assigned[v.Name], u.known = u.assigned[v.Name] || replaces, u.known.With(v.code())
+	u.thaw(v.Name)
+	return v.code() + " = " + e.Code + "\n"
+}
+
+// asText returns a value as a literal of type vars.YAML.
+func asText(n value.Node) gocode.Expr { return gocode.Indented(yamltext.Embedded(n)) }
+
+func (u *unit) setFact(c context, args value.Layer) (statement, error) {
+	all, err := u.assignable(c, args, false)
+	if err != nil {
+		return statement{}, err
+	}
+	var values []gocode.Expr
+	for i, v := range all {
+		n := args[i].Value
+		if _, isBool := value.ParseBool(n.Text); n.Kind == value.Text && (isBool || c.task.KeyValue && !n.IsTemplate()) || v.Name == "cacheable" ||
+			slices.ContainsFunc(all[:i], func(earlier *variable) bool { return slices.Contains(u.closure(c, u.usesOf(n)).names, earlier.Name) }) {
+			return statement{}, fmt.Errorf("the value of %s depends on how Ansible sets it", v.Name)
+		}
+		var e gocode.Expr
+		u.attempt(func() error { // it tells the type
+			u.translator(c).Node(n, v.Type, v.field)
+			return errors.ErrUnsupported
+		})
+		switch {
+		case u.isTyped(v):
+			e, err = u.value(c, n, v.Type, true)
+		case !n.HasTemplate():
+			e = asText(n)
+		case n.IsTemplate():
+			e, err = u.jinja(c, "vars.Eval[vars.YAML]", n, u.usesOf(n))
+		default:
+			err = fmt.Errorf("the type of %s is not known", v.Name)
+		}
+		if err != nil {
+			return statement{}, err
+		}
+		values = append(values, e)
+	}
+	var s statement
+	for i, v := range all {
+		s.body += u.assign(c, v, values[i])
+	}
+	return s, nil
+}
+
+func (u *unit) includeVars(c context, ch choice) (statement, error) {
+	files := map[string]value.Node{}
+	var problem error
+	for _, o := range ch.options {
+		root, err := u.loader.File(filepath.Join(u.dir, o.file))
+		if err != nil || root.Kind != value.Mapping && root.Kind != value.Null {
+			return statement{}, fmt.Errorf("%s cannot be read", o.file)
+		}
+		if _, err := u.assignable(c, root.Pairs, true); err != nil {
+			problem = err
+		}
+		files[o.file] = root
+	}
+	if problem != nil {
+		return statement{}, problem
+	}
+	frozen := map[string][]decision{}
+	s, err := u.choose(c, ch, func(c context, file string) (s statement) {
+		c.locals = nil
+		for i, e := range files[file].Pairs {
+			v, code := u.variable(e.Key), asText(e.Value)
+			if u.isTyped(v) {
+				// Ansible evaluates it where it is used, which is the same as long as what it reads stays.
+				read := u.closure(c, u.usesOf(e.Value)).names
+				later := slices.ContainsFunc(files[file].Pairs[i:], func(e value.Entry) bool { return slices.Contains(read, e.Key) })
+				typed, err := u.value(c, e.Value, v.Type, false)
+				if code = typed; err != nil || later || gocode.Identifiers(code.Code)["need"] {
+					u.decide(decision{is: lazy, name: v.Name})
+				}
+				for _, name := range read {
+					frozen[name] = append(frozen[name], decision{is: lazy, name: v.Name})
+				}
+			}
+			s.body += u.assign(c, v, code)
+		}
+		return s
+	})
+	for name, decisions := range frozen {
+		u.frozen[name] = append(u.frozen[name], decisions...)
+	}
+	return s, err
+}
+
+// check writes a call of assert or fail as a return of an error.
+func (u *unit) check(c context, args value.Layer) (statement, error) {
+	var failed expr.Value
+	message := textOf("failed as requested")
+	if that, ok := args.Get("that"); ok {
+		var holds expr.Value
+		var texts []string
+		for _, n := range itemsOf(that) {
+			t := u.translator(c).Assuming(holds)
+			t.Asserting, t.Depth = true, c.depth
+			v, err := u.condition(c, t, n, true)
+			if err != nil {
+				return statement{}, err
+			}
+			if holds = expr.And(holds, v); v.Const != true {
+				texts = append(texts, strings.Join(strings.Fields(n.Text), " "))
+			}
+		}
+		failed, message = expr.Not(holds), value.Node{Kind: value.Verbatim, Text: "assertion failed: " + strings.Join(texts, " and ")}
+	} else if c.task.Module == "assert" {
+		return statement{}, errors.New("it has no conditions")
+	}
+	for _, e := range args {
+		switch e.Key {
+		case "msg", "fail_msg":
+			message = e.Value
+		case "that", "quiet", "success_msg":
+		default:
+			return statement{}, fmt.Errorf("the argument %s has no equivalent", e.Key)
+		}
+	}
+	return u.guarded(c, failed, func(c context) (s statement, err error) {
+		e := gocode.String(message.Text)
+		if message.Kind != value.Verbatim {
+			e, err = u.value(c, message, shape.New(shape.Text), true)
+		}
+		return statement{body: u.failure(e), ends: true}, err
+	})
+}

@@ -1,0 +1,269 @@
+package expr
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// optional translates what a test or a default allows to be undefined.
+func (t Translator) optional(x syntax.Expr) (Value, error) {
+	v, err := t.expr(x)
+	if err == nil && (v.Uncertain || v.Key != nil || v.Nil == Omit || gocode.Identifiers(v.Code)["need"]) {
+		err = ErrUnsupported
+	}
+	if err == nil && v.Slot != nil && !t.Known[v.Code] {
+		v.Slot.Tested = true
+	}
+	return v, err
+}
+
+func (t Translator) isNone(x syntax.Expr) (Value, error) {
+	v, err := t.expr(x)
+	if err != nil {
+		return v, err
+	}
+	if v.Pointer && v.Nil == Null && v.Type.Concrete() {
+		return Not(notNil(v)), nil
+	}
+	// A role that tests for null expects it, but Bind would turn it into nil or a zero value.
+	if v, err = t.Plain(v); err != nil || !t.Asserting && v.Source != "" {
+		return v, ErrUnsupported
+	}
+	return Of(gocode.Bool(false), shape.Bool), nil
+}
+
+func (t Translator) test(n *syntax.Filter) (Value, error) {
+	args := n.Positional
+	switch n.Name {
+	case "defined", "undefined":
+		v, err := t.optional(n.Subject)
+		c := Of(gocode.Bool(true), shape.Bool)
+		if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
+			if c = notNil(v); !v.Type.Concrete() {
+				err = v.Mismatch()
+			}
+		}
+		if n.Name == "undefined" {
+			c = Not(c)
+		}
+		return c, err
+	case "none":
+		return t.isNone(n.Subject)
+	case "string", "boolean", "number", "integer", "iterable", "sequence", "mapping":
+		return t.isType(n)
+	case "changed", "change", "failed", "failure", "skipped", "skip":
+		return t.outcome(n.Subject, map[byte]string{'c': "changed", 'f': "failed", 's': "skipped"}[n.Name[0]])
+	case "success", "succeeded", "successful":
+		v, err := t.outcome(n.Subject, "failed")
+		return Not(v), err
+	case "in":
+		if len(args) == 1 {
+			return t.contains(args[0], n.Subject)
+		}
+	case "version", "version_compare":
+		return t.version(n)
+	case "match", "search":
+		if len(args) != 1 {
+			break
+		}
+		if text, ok := constant[string](args[0]); ok && regexp.QuoteMeta(text) == text {
+			return t.function(map[string]string{"match": "strings.HasPrefix", "search": "strings.Contains"}[n.Name], shape.Bool, n.Subject, args[0])
+		}
+	}
+	return Value{}, ErrUnsupported
+}
+
+func (t Translator) outcome(x syntax.Expr, key string) (Value, error) {
+	v, err := t.expr(x)
+	if err != nil {
+		return v, err
+	} else if v.Key == nil {
+		return v, ErrUnsupported
+	}
+	return v.Key(key)
+}
+
+// isType translates a test of a type. One that a role asserts is left to Go; any other says that
+// the variable has several types.
+func (t Translator) isType(n *syntax.Filter) (Value, error) {
+	v, err := t.plain(n.Subject)
+	if err != nil {
+		return v, err
+	}
+	k := map[string]shape.Kind{"string": shape.Text, "boolean": shape.Bool, "number": shape.Int, "integer": shape.Int, "mapping": shape.Struct}[n.Name]
+	switch {
+	case !t.Asserting:
+		v.Type.Kind = shape.Opaque
+	case k == shape.Unknown && v.Type.Kind == shape.List && v.Type.Concrete(), k != shape.Unknown && k != shape.Struct && v.Type.Want(k):
+		if gocode.Identifiers(v.Code)["need"] {
+			break
+		}
+		t.Checked(v.Source)
+		return Of(gocode.Bool(true), shape.Bool), nil
+	}
+	return v, v.Mismatch()
+}
+
+// version translates a comparison of a distribution's version, which only has numbers.
+func (t Translator) version(n *syntax.Filter) (Value, error) {
+	v, err := t.plain(n.Subject)
+	if err != nil || len(n.Positional) != 2 || !strings.HasPrefix(v.Source, "ansible_distribution_") || !strings.HasSuffix(v.Source, "version") {
+		return v, ErrUnsupported
+	}
+	other, err := t.text(n.Positional[0])
+	text, _ := other.Text()
+	written, _ := constant[string](n.Positional[1])
+	operator := strings.NewReplacer("lt", "<", "le", "<=", "gt", ">", "ge", ">=", "eq", "==", "ne", "!=").Replace(written)
+	if err != nil || text == "" || strings.Trim(text, "0123456789.") != "" || !slices.Contains(strings.Fields("< <= > >= == !="), operator) {
+		return v, ErrUnsupported
+	}
+	return Of(gocode.Binary(gocode.Call("compareVersions", v.Expr, other), operator, gocode.Int(0)), shape.Bool), nil
+}
+
+// function calls a function of texts.
+func (t Translator) function(name string, result shape.Kind, args ...syntax.Expr) (Value, error) {
+	var all []gocode.Expr
+	for _, x := range args {
+		e, err := t.text(x)
+		if err != nil {
+			return Value{}, err
+		}
+		all = append(all, e)
+	}
+	v := Of(gocode.Call(name, all...), result)
+	if result == shape.List {
+		v.Type.Item.Kind = shape.Text
+	}
+	return v, nil
+}
+
+// textFunction translates the filters and methods that are functions of package strings or path.
+func (t Translator) textFunction(name string, subject syntax.Expr, args []syntax.Expr) (Value, error) {
+	f, ok := map[string]struct {
+		name   string
+		args   int
+		result shape.Kind
+	}{
+		"lower": {"strings.ToLower", 0, shape.Text}, "upper": {"strings.ToUpper", 0, shape.Text},
+		"trim": {"strings.TrimSpace", 0, shape.Text}, "strip": {"strings.TrimSpace", 0, shape.Text},
+		"basename": {"path.Base", 0, shape.Text}, "dirname": {"path.Dir", 0, shape.Text},
+		"replace": {"strings.ReplaceAll", 2, shape.Text}, "split": {"strings.Split", 1, shape.List},
+		"startswith": {"strings.HasPrefix", 1, shape.Bool}, "endswith": {"strings.HasSuffix", 1, shape.Bool},
+		"find": {"strings.Index", 1, shape.Int},
+	}[name]
+	if !ok || len(args) != f.args || name == "split" && isConstant(args[0], "") {
+		return Value{}, ErrUnsupported
+	}
+	return t.function(f.name, f.result, append([]syntax.Expr{subject}, args...)...)
+}
+
+func (t Translator) method(n *syntax.Call) (Value, error) {
+	m, ok := n.Function.(*syntax.Attribute)
+	if !ok || len(n.Named) > 0 || n.Star != nil || n.StarStar != nil {
+		return Value{}, ErrUnsupported
+	}
+	return t.textFunction(m.Name, m.Of, n.Positional)
+}
+
+func (t Translator) filter(n *syntax.Filter) (Value, error) {
+	args := n.Positional
+	t.Asserting = false
+	switch {
+	case n.Name == "default" || n.Name == "d":
+		return t.byDefault(n)
+	case n.Name == "ternary" && len(args) == 2:
+		return t.choose(n.Subject, later(args[0]), later(args[1]))
+	case n.Name == "join" && len(args) == 1:
+		v, err := t.plain(n.Subject)
+		if err != nil {
+			return v, err
+		} else if !v.Type.Want(shape.List) || !v.Type.Item.Want(shape.Text) {
+			return v, v.Mismatch()
+		}
+		separator, err := t.text(args[0])
+		return Of(gocode.Call("strings.Join", v.Expr, separator), shape.Text), err
+	case len(args) > 0:
+		return t.textFunction(n.Name, n.Subject, args)
+	case n.Name == "string":
+		e, err := t.text(n.Subject)
+		return Of(e, shape.Text), err
+	case !slices.Contains(strings.Fields("bool int length count list mandatory"), n.Name):
+		return t.textFunction(n.Name, n.Subject, args)
+	}
+	v, err := t.plain(n.Subject)
+	switch counts := n.Name == "length" || n.Name == "count"; {
+	case err != nil:
+		return v, err
+	case n.Name == "int" && v.Type.Kind == shape.Text:
+		return Of(gocode.Call("toInt", v.Expr), shape.Int), nil
+	case n.Name == "mandatory", n.Name == "int" && v.Type.Want(shape.Int), n.Name == "bool" && v.Type.Want(shape.Bool), n.Name == "list" && v.Type.Want(shape.List):
+		return v, nil
+	case counts && v.Type.Kind == shape.Text:
+		return Of(gocode.Code("len([]rune(%s))", v), shape.Int), nil
+	case counts && v.Type.Kind == shape.List && v.Type.Concrete():
+		return Of(gocode.Call("len", v.Expr), shape.Int), nil
+	}
+	return v, v.Mismatch()
+}
+
+// byDefault translates the filter default.
+func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
+	args := n.Positional
+	if len(args) == 0 {
+		args = []syntax.Expr{&syntax.Constant{Value: ""}}
+	}
+	v, err := t.optional(n.Subject)
+	lacks := v.Pointer && v.Nil == Undefined && !t.Known[v.Code]
+	if err != nil || len(args) > 1 || v.Secret && lacks {
+		return v, ErrUnsupported
+	} else if !lacks {
+		return v, nil
+	}
+	v.Slot = nil
+	if name, ok := args[0].(*syntax.Name); ok && name.Name == "omit" {
+		v.Nil = Omit
+		return v, nil
+	}
+	if list, ok := args[0].(*syntax.List); ok && len(list.Items) == 0 {
+		if !v.Type.Want(shape.List) {
+			return v, v.Mismatch()
+		}
+		return t.Or(v, gocode.Code("nil")), nil
+	}
+	t.Depth++
+	other, err := t.expr(args[0])
+	if text, ok := other.Text(); err == nil && ok {
+		if bits, octal := shape.ModeOf(value.Node{Kind: value.Text, Text: text}); octal && v.Type.Kind == shape.Mode {
+			return t.Or(v, gocode.Code("0o%o", uint32(bits))), nil
+		} else if octal && v.Type.Kind == shape.Unknown { // its use will tell
+			return Value{Expr: gocode.Code("unknown"), Type: v.Type, Source: v.Source}, nil
+		}
+	}
+	switch {
+	case err != nil:
+		return v, err
+	case other.Key != nil || other.Secret || other.Pointer && other.Nil == Null || other.Type.Kind == shape.Unknown && v.Type.Kind == shape.Unknown:
+		return v, ErrUnsupported
+	case !shape.Unify(v.Type, other.Type):
+		if v.Type.Inferred {
+			v.Type.Kind = shape.Opaque
+		}
+		return v, v.Mismatch()
+	case other.Pointer && !t.Known[other.Code]:
+		v.Expr, v.Nil, v.Source = gocode.Call("cmp.Or", v.Expr, other.Expr), other.Nil, other.Source
+		return v, nil
+	}
+	other, err = t.Plain(other)
+	return t.Or(v, other.Expr), err
+}
+
+// Or returns what a pointer leads to, or else a fallback of the same type.
+func (Translator) Or(v Value, fallback gocode.Expr) Value {
+	return Value{Expr: gocode.Call("or", v.Expr, fallback), Type: v.Type, Source: v.Source, Depth: v.Depth}
+}

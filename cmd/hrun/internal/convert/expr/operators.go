@@ -1,0 +1,223 @@
+package expr
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+)
+
+// Not returns the negation of a condition.
+func Not(v Value) Value {
+	return Value{Expr: gocode.Not(v.Expr), Type: v.Type, IfTrue: v.IfFalse, IfFalse: v.IfTrue}
+}
+
+// And returns a condition that holds if both do. The first may be zero.
+func And(a, b Value) Value {
+	if a.IsZero() || a.Const == true {
+		return b
+	}
+	v := Of(gocode.And(a.Expr, b.Expr), shape.Bool)
+	v.IfTrue = slices.Concat(a.IfTrue, b.IfTrue)
+	return v
+}
+
+// Assuming returns the translator for what is evaluated only if a condition holds.
+func (t Translator) Assuming(c Value) Translator {
+	if !c.IsZero() && c.Const != true {
+		t.Known, t.Depth = t.Known.With(c.IfTrue...), t.Depth+1
+	}
+	return t
+}
+
+// condition translates an expression of which only the truth matters.
+func (t Translator) condition(x syntax.Expr) (Value, error) {
+	switch n := x.(type) {
+	case *syntax.Unary:
+		if n.Operator == "not" {
+			t.Asserting = false
+			v, err := t.condition(n.Operand)
+			return Not(v), err
+		}
+	case *syntax.Binary:
+		if n.Operator == "and" || n.Operator == "or" {
+			return t.logical(n, Translator.condition)
+		}
+	case *syntax.Filter:
+		// Whatever its type, a default that is false only says that the variable may be undefined.
+		if (n.Name == "default" || n.Name == "d") && !n.Test && len(n.Named) == 0 && (len(n.Positional) == 0 || isConstant(n.Positional[0], false, "", nil, int64(0))) {
+			v, err := t.optional(n.Subject)
+			if err != nil {
+				return v, err
+			}
+			if v.Nil = Null; t.Guess && v.Type.Kind == shape.Unknown && len(n.Positional) > 0 && isConstant(n.Positional[0], false) {
+				v.Type.Want(shape.Bool)
+			}
+			return t.truth(v)
+		}
+	}
+	v, err := t.expr(x)
+	if err != nil {
+		return v, err
+	}
+	return t.truth(v)
+}
+
+func (t Translator) logical(n *syntax.Binary, operand func(Translator, syntax.Expr) (Value, error)) (Value, error) {
+	flip := func(v Value) Value { return v }
+	if n.Operator == "or" {
+		flip, t.Asserting = Not, false
+	}
+	left, err := operand(t, n.Left)
+	if err != nil || flip(left).Const == false {
+		return left, err
+	}
+	right, err := operand(t.Assuming(flip(left)), n.Right)
+	return flip(And(flip(left), flip(right))), err
+}
+
+func notNil(v Value) Value {
+	c := Of(gocode.Binary(v.Expr, "!=", gocode.Code("nil")), shape.Bool)
+	c.IfTrue = []string{v.Code}
+	return c
+}
+
+func (t Translator) truth(v Value) (Value, error) {
+	if v.Pointer && v.Nil == Null && !t.Known[v.Code] {
+		c, err := t.Assuming(notNil(v)).truth(v)
+		return And(notNil(v), c), err
+	}
+	v, err := t.Plain(v)
+	if err != nil {
+		return v, err
+	}
+	switch v.Type.Kind {
+	case shape.Bool:
+		return v, nil
+	case shape.Text:
+		return Of(gocode.Binary(v.Expr, "!=", gocode.String("")), shape.Bool), nil
+	case shape.Int:
+		return Of(gocode.Binary(v.Expr, "!=", gocode.Int(0)), shape.Bool), nil
+	case shape.List:
+		if v.Type.Concrete() {
+			return Of(gocode.Binary(gocode.Call("len", v.Expr), ">", gocode.Int(0)), shape.Bool), nil
+		}
+	}
+	return v, v.Mismatch()
+}
+
+// operands returns two values of the same type.
+func (t Translator) operands(left, right syntax.Expr) (a, b Value, err error) {
+	if a, err = t.plain(left); err == nil {
+		b, err = t.plain(right)
+	}
+	if err == nil && !shape.Unify(a.Type, b.Type) {
+		err = ErrUnsupported
+	}
+	return a, b, err
+}
+
+func (t Translator) binary(n *syntax.Binary) (Value, error) {
+	t.Asserting = false
+	switch n.Operator {
+	case "and", "or": // these return an operand, which is the truth only of booleans
+		return t.logical(n, func(t Translator, x syntax.Expr) (Value, error) {
+			v, err := t.plain(x)
+			if err == nil && v.Type.Kind != shape.Bool {
+				err = v.Mismatch()
+			}
+			return v, err
+		})
+	case "~":
+		left, err := t.text(n.Left)
+		if err != nil {
+			return Value{}, err
+		}
+		right, err := t.text(n.Right)
+		return Of(gocode.Concat(left, right), shape.Text), err
+	}
+	a, b, err := t.operands(n.Left, n.Right)
+	switch {
+	case err != nil:
+		return a, err
+	case a.Type.Kind == shape.Int && slices.Contains([]string{"+", "-", "*"}, n.Operator):
+		return Of(gocode.Binary(a.Expr, n.Operator, b.Expr), shape.Int), nil
+	case a.Type.Kind == shape.Text && n.Operator == "+":
+		return Of(gocode.Concat(a.Expr, b.Expr), shape.Text), nil
+	case a.Type.Kind == shape.List && n.Operator == "+" && len(a.Code) > 4 && len(b.Code) > 4: // an empty literal has no type
+		return Value{Expr: gocode.Call("slices.Concat", a.Expr, b.Expr), Type: a.Type}, nil
+	}
+	return a, ErrUnsupported
+}
+
+func (t Translator) comparison(n *syntax.Comparison) (Value, error) {
+	if len(n.Operators) > 1 {
+		return Value{}, ErrUnsupported
+	}
+	t.Asserting = false
+	left, operator, right := n.Operands[0], n.Operators[0], n.Operands[1]
+	equality := operator == "==" || operator == "!="
+	var v Value
+	var err error
+	switch list, isList := right.(*syntax.List); {
+	case operator == "in" || operator == "not in":
+		v, err = t.contains(right, left)
+	case equality && isConstant(right, nil):
+		v, err = t.isNone(left)
+	case equality && isList && len(list.Items) == 0:
+		if v, err = t.plain(left); err == nil && (!v.Type.Want(shape.List) || !v.Type.Concrete()) {
+			err = v.Mismatch()
+		}
+		v = Of(gocode.Binary(gocode.Call("len", v.Expr), "==", gocode.Int(0)), shape.Bool)
+	default:
+		return t.compare(left, operator, right)
+	}
+	if operator == "not in" || operator == "!=" {
+		v = Not(v)
+	}
+	return v, err
+}
+
+func (t Translator) compare(left syntax.Expr, operator string, right syntax.Expr) (Value, error) {
+	a, b, err := t.operands(left, right)
+	equality := operator == "==" || operator == "!="
+	switch {
+	case err != nil:
+		return a, err
+	case a.Type.Kind == shape.Bool && equality && b.Const != nil:
+		if b.Const != (operator == "==") {
+			a = Not(a)
+		}
+		return a, nil
+	case a.Type.Kind == shape.Text || a.Type.Kind == shape.Int || a.Type.Kind == shape.Bool && equality:
+		return Of(gocode.Binary(a.Expr, operator, b.Expr), shape.Bool), nil
+	}
+	return a, ErrUnsupported
+}
+
+func (t Translator) contains(whole, part syntax.Expr) (Value, error) {
+	all, err := t.plain(whole)
+	if err != nil {
+		return all, err
+	}
+	if all.Type.Kind == shape.Text {
+		e, err := t.text(part)
+		return Of(gocode.Call("strings.Contains", all.Expr, e), shape.Bool), err
+	}
+	one, err := t.plain(part)
+	if err != nil {
+		return one, err
+	}
+	if all.Type.Kind != shape.List || !shape.Unify(all.Type.Item, one.Type) || one.Type.Kind > shape.Bool {
+		return all, all.Mismatch()
+	}
+	if items, literal := all.Items(); literal && len(items) <= 2 {
+		var either []gocode.Expr
+		for _, item := range items {
+			either = append(either, gocode.Binary(one.Expr, "==", item))
+		}
+		return Of(gocode.Or(either...), shape.Bool), nil
+	}
+	return Of(gocode.Call("slices.Contains", all.Expr, one.Expr), shape.Bool), nil
+}

@@ -1,0 +1,135 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// needHandlers notes that the handlers must be declared by now. That happens as late as possible,
+// since they may read what the first tasks assign.
+func (u *unit) needHandlers(c context) {
+	if len(c.path) > 0 {
+		u.decide(decision{is: needsHandler, task: c.path[0].task()})
+	}
+}
+
+// declareHandlers returns the declarations of all handlers, the first time that it is called.
+func (u *unit) declareHandlers(outer context) (code string) {
+	if len(u.handlerCode) > 0 {
+		return ""
+	}
+	for _, t := range u.handlers {
+		c := context{task: t, handler: true, outer: outer.outer, depth: 1}
+		err := u.attempt(func() error {
+			u.count(t, true)
+			e, err := u.typedHandler(c, t)
+			u.handlerCode[t] = e
+			return err
+		})
+		if c.yaml = true; err != nil {
+			u.note(t.Place, StaysYAML, "handler %s: %v", titleOf(t), err)
+			known := u.known
+			u.known = u.previous.known // it reads the fields when the role has returned
+			u.handlerCode[t] = u.embed(c, "playbook.Handler", t, t.When)
+			u.known = known
+		}
+		switch name := u.handlerName(t); {
+		case !slices.Contains(u.previous.log.used, t):
+		case u.decided[decision{is: shared, task: t}]:
+			u.fields = append(u.fields, name+" *recipes.Handler")
+			code += "r." + name + " = "
+		default:
+			code += name + " := "
+		}
+		code += u.handlerCode[t] + "\n"
+	}
+	return code
+}
+
+// finishHandlers notes the results that handlers read, once all are known.
+func (u *unit) finishHandlers(c context) {
+	for _, t := range u.handlers {
+		read := u.usesWithin(t)
+		read.add(u.conditionUses(t.When...))
+		for _, name := range u.closure(c, read).names {
+			if slices.Contains(u.registered, name) && (t.Register == nil || t.Register.Text != name) {
+				u.needResult(c, name)
+			}
+		}
+	}
+}
+
+func (u *unit) handlerName(t *project.Task) string {
+	name := t.Name
+	if name == "" || textOf(name).IsTemplate() {
+		name = t.Module + " handler"
+	}
+	words := strings.Fields(strings.ToLower(name[strings.LastIndex(name, "|")+1:]))
+	name = strings.Join(words[:min(len(words), 4)], " ")
+	return u.nameOf(t, gocode.Unexported(name), gocode.Unexported(name+" handler"))
+}
+
+func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
+	twice := slices.ContainsFunc(u.handlers, func(other *project.Task) bool { return other != t && other.Name == t.Name })
+	switch {
+	case t.Block != nil || isAction(t.Module) || t.Name == "" || twice || textOf(t.Name).IsTemplate() || slices.ContainsFunc(t.Args, hasComputedKey):
+		return "", errors.New("it has no equivalent")
+	case u.decided[decision{is: yamlHandler, task: t}]:
+		return "", errors.New("it reads a variable that is assigned after it is notified")
+	}
+	has := []bool{t.When != nil, t.Listen != nil, t.Loop != nil, u.isRead(t), t.Until != nil || t.Retries != nil, t.Async != nil, t.FailedWhen != nil}
+	if i := slices.Index(has, true); i >= 0 {
+		return "", noEquivalent(strings.Fields("when listen loop register until async failed_when")[i])
+	}
+	work, s, err := u.work(c, t)
+	if err != nil {
+		return "", err
+	} else if work.Action.IsZero() || s.checks != "" {
+		return "", errors.New("the module has no typed action")
+	}
+	for _, e := range s.keywords {
+		if e.Key != "tags" && (e.Key != "environment" || !s.hasEnvironment) {
+			return "", noEquivalent(e.Key)
+		}
+	}
+	return fmt.Sprintf("h.Handler(%s, %s)", gocode.String(t.Name), work.Action), nil
+}
+
+// notified returns the option that notifies handlers by their names and topics.
+func (u *unit) notified(c context, names []value.Node) (string, error) {
+	var all []string
+	u.needHandlers(c)
+	for _, n := range names {
+		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return t.Block != nil || textOf(t.Name).IsTemplate() }) {
+			return "", errors.New("which handlers it notifies is not known")
+		}
+		before, named := len(all), false
+		for _, t := range slices.Backward(u.handlers) {
+			if (t.Name != n.Text || named) && !slices.ContainsFunc(t.Listen, n.Same) {
+				continue
+			}
+			named, u.log.used = named || t.Name == n.Text, append(u.log.used, t)
+			if len(c.files) > 0 {
+				u.decide(decision{is: shared, task: t})
+			}
+			name := u.handlerName(t)
+			if u.decided[decision{is: shared, task: t}] {
+				name = "r." + name
+			}
+			all = slices.Insert(all, before, name)
+		}
+		if len(all) == before {
+			if u.origin.Role == nil {
+				return "", errors.New("it notifies a handler of a role")
+			}
+			all = append(all, fmt.Sprintf("playbook.Notified(h, %s)", gocode.String(n.Text)))
+		}
+	}
+	return ".Notify(" + strings.Join(all, ", ") + ")", nil
+}

@@ -1,0 +1,248 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/typed"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+func isConstant(n value.Node, want bool) bool {
+	b, ok := value.ParseBool(n.Text)
+	return ok && b == want
+}
+
+func areConstant(all []value.Node, want bool) bool { return len(all) == 1 && isConstant(all[0], want) }
+
+func noEquivalent(keyword string) error {
+	return fmt.Errorf("its keyword %s has no equivalent", keyword)
+}
+
+// leaf writes a call of a module in Go.
+func (u *unit) leaf(c context, t *project.Task) (statement, error) {
+	when := slices.Concat(c.when, t.When)
+	switch {
+	case slices.ContainsFunc(t.Args, hasComputedKey) || textOf(t.Module).IsTemplate():
+		return statement{}, errors.New("its arguments are computed")
+	case t.Async != nil:
+		return statement{}, noEquivalent("async")
+	case t.Register != nil && (u.is(yamlResult, t.Register.Text) || slices.Contains(u.exported, t.Register.Text)):
+		return statement{}, fmt.Errorf("the interpreter needs its result %s", t.Register.Text)
+	case isAction(t.Module):
+		return u.action(c, t, when)
+	}
+	if t.Register != nil && t.Loop != nil && u.isRead(t) {
+		return statement{}, errors.New("the result of its loop is read")
+	}
+	changed, when := u.ifChanged(c, when)
+	return u.repeated(c, t.Loop, when, func(c context) (statement, error) {
+		work, source, err := u.work(c, t)
+		if err != nil {
+			return statement{}, err
+		}
+		options, err := u.options(c, t, source)
+		if err != nil {
+			return statement{}, err
+		} else if len(work.Tasks) != 1 && (u.isRead(t) || strings.Contains(options, ".IgnoreFailure(")) {
+			return statement{}, errors.New("it would be several tasks")
+		}
+		if t.Register != nil && !u.isRead(t) && t.Until == nil && t.ChangedWhen == nil && t.FailedWhen == nil {
+			u.note(t.Place, Differs, "%s is no longer registered, since the role does not read it", t.Register.Text)
+		}
+		s := statement{body: source.checks}
+		for _, task := range work.Tasks {
+			s.body += u.register(c, &result{work: work, skippable: changed != "", neverFails: areConstant(t.FailedWhen, false)}, "h.Task("+task.Code+")"+options+changed)
+		}
+		return s, nil
+	})
+}
+
+// isRead reports whether another task reads the result of one.
+func (u *unit) isRead(task *project.Task) (read bool) {
+	if task.Register == nil {
+		return false
+	} else if read, ok := u.resultIsRead[task]; ok {
+		return read
+	}
+	u.within(func(t *project.Task) {
+		all := u.conditionUses(t.When...)
+		if t.Block == nil && t.Module != "include_tasks" || t.Vars != nil || t.Loop != nil {
+			all.add(u.usesWithin(t))
+		}
+		all = u.closure(context{}, all)
+		sets := t.Register != nil && t.Register.Text == task.Register.Text && !slices.Contains(u.conditionUses(t.When...).names, task.Register.Text) &&
+			!slices.Contains(u.usesOf(listOf(t.Args)).names, task.Register.Text)
+		read = read || !sets && (all.opaque || slices.Contains(slices.Concat(all.names, all.indirect), task.Register.Text))
+	}, slices.Concat(u.tasks, u.handlers)...)
+	u.resultIsRead[task] = read
+	return read
+}
+
+// action writes a task that only directs the play.
+func (u *unit) action(c context, t *project.Task, when []value.Node) (statement, error) {
+	args, checks := argumentsOf(t), t.Module == "assert" || t.Module == "fail"
+	for _, e := range c.effective(t.Keywords) {
+		harmless := strings.HasPrefix(e.Key, "become") || slices.Contains(strings.Fields("vars environment module_defaults check_mode diff connection notify delegate_to"), e.Key) ||
+			e.Key == "tags" && !slices.ContainsFunc(itemsOf(e.Value), func(n value.Node) bool { return n.Text == "never" || n.IsTemplate() }) ||
+			e.Key == "run_once" && checks || e.Key == "no_log" && t.Module == "include_vars" || e.Key == "any_errors_fatal" && !checks
+		if !harmless && !isConstant(e.Value, false) {
+			return statement{}, noEquivalent(e.Key)
+		}
+	}
+	if u.isRead(t) || t.Until != nil || t.FailedWhen != nil || t.ChangedWhen != nil && !areConstant(t.ChangedWhen, false) {
+		return statement{}, errors.New("its result matters")
+	}
+	loop := t.Loop
+	write := func(context) (statement, error) { return statement{}, errors.New("it has no equivalent") }
+	switch message, _ := args.Get("msg"); {
+	case t.Module == "set_fact":
+		write = func(c context) (statement, error) { return u.setFact(c, args) }
+	case t.Module == "include_vars" && len(args) == 1:
+		ch, err := u.choice(c, t, t.Target())
+		if _, named := args.Get("name"); err != nil || named {
+			return statement{}, errNoChoice
+		} else if ch.looped {
+			loop = nil
+		}
+		write = func(c context) (statement, error) { return u.includeVars(c, ch) }
+	case checks && !c.try:
+		write = func(c context) (statement, error) { return u.check(c, args) }
+	case t.Module == "meta" && t.Target().Text == "flush_handlers":
+		write = func(c context) (statement, error) {
+			u.needHandlers(c)
+			return statement{body: "h.Flush()\n"}, nil
+		}
+	case t.Module == "debug" && len(args) == 1 && message.Kind == value.Text:
+		write = func(c context) (statement, error) {
+			e, err := u.value(c, message, shape.New(shape.Text), false)
+			if text, constant := e.Text(); constant && !strings.Contains(text, "%") {
+				return statement{body: fmt.Sprintf("h.Debug(%s)\n", e)}, err
+			}
+			return statement{body: fmt.Sprintf("h.Debug(\"%%s\", %s)\n", e)}, err
+		}
+	}
+	return u.repeated(c, loop, when, write)
+}
+
+// work applies the rule of a task's module.
+func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
+	m := u.modules[t.Module]
+	if m.Names == nil || u.rules[m.Names[0]] == nil && u.rules[t.Module] == nil || u.hasPlugin(t.Action) {
+		return typed.Work{}, nil, errors.New("the module has no typed task")
+	}
+	rule := u.rules[t.Module]
+	if rule == nil {
+		rule = u.rules[m.Names[0]]
+	}
+	s := &source{unit: u, c: c, keywords: c.effective(t.Keywords)}
+	call := &typed.Call{Source: s, Title: t.Module, Handler: c.handler, Kept: u.isRead(t), Unchanged: areConstant(t.ChangedWhen, false)}
+	if name := strings.Join(strings.Fields(t.Name), " "); name != "" && !textOf(name).IsTemplate() {
+		call.Title = name
+	}
+	if n, ok := s.keywords.Get("check_mode"); ok {
+		call.Always = isConstant(n, false)
+	}
+	for _, e := range argumentsOf(t) {
+		p, ok := m.Param(e.Key)
+		if _, twice := s.args.Get(p.Name); !ok || twice || p.Secret && e.Value.Kind != value.Null {
+			return typed.Work{}, nil, fmt.Errorf("the argument %s has no equivalent", e.Key)
+		} else if e.Value.Kind != value.Null {
+			s.args.Set(p.Name, e.Value)
+			call.Given = append(call.Given, p.Name)
+		}
+	}
+	work := rule(call)
+	switch unread := call.Unread(); {
+	case call.Err != nil:
+		return work, s, call.Err
+	case unread == "changed_when" || unread == "check_mode":
+		return work, s, noEquivalent(unread)
+	case unread != "":
+		return work, s, fmt.Errorf("the argument %s has no equivalent", unread)
+	case t.ChangedWhen != nil && !call.Unchanged && !(areConstant(t.ChangedWhen, true) && m.Command && !call.Has("creates") && !call.Has("removes")):
+		return work, s, noEquivalent("changed_when")
+	}
+	return work, s, nil
+}
+
+// options returns the calls of a step's methods that stand for a task's keywords.
+func (u *unit) options(c context, t *project.Task, s *source) (code string, err error) {
+	_, notifies := s.keywords.Get("notify")
+	ignored := areConstant(t.FailedWhen, false) && !notifies
+	if t.FailedWhen != nil && !ignored {
+		return "", noEquivalent("failed_when")
+	}
+	for _, e := range s.keywords {
+		seconds, isNumber := shape.IntOf(e.Value)
+		become, _ := s.keywords.Get("become")
+		switch {
+		case e.Key == "vars", e.Key == "environment" && s.hasEnvironment, e.Key == "check_mode" && isConstant(e.Value, false):
+		case e.Key == "become_user" && isConstant(become, true):
+		case e.Key == "become" && isConstant(become, true):
+			user := gocode.String("root")
+			if n, ok := s.keywords.Get("become_user"); ok {
+				user, err = u.value(c, n, shape.New(shape.Text), true)
+			}
+			code += ".As(" + user.Code + ")"
+		case e.Key == "notify":
+			var handlers string
+			handlers, err = u.notified(c, itemsOf(e.Value))
+			code += handlers
+		case e.Key == "tags":
+			var tags []gocode.Expr
+			for _, n := range itemsOf(e.Value) {
+				if n.IsTemplate() || strings.ContainsAny(n.Text, ", \t\n") || slices.Contains([]string{"", "all", "tagged", "untagged"}, n.Text) {
+					return "", noEquivalent("tags")
+				}
+				tags = append(tags, gocode.String(n.Text))
+			}
+			code += gocode.Call(".Tags", tags...).Code
+		case e.Key == "timeout" && isNumber:
+			code += fmt.Sprintf(".Timeout(%d * time.Second)", seconds)
+		case e.Key == "ignore_errors" && isConstant(e.Value, true) && !notifies:
+			ignored = true
+		case e.Key != "become" && isConstant(e.Value, false) && e.Key != "diff":
+		default:
+			err = noEquivalent(e.Key)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	if t.Until != nil || t.Retries != nil {
+		retry, err := u.retry(c, t)
+		if code += retry; err != nil || areConstant(t.FailedWhen, false) {
+			return "", noEquivalent("until")
+		}
+	}
+	if ignored {
+		code += ".IgnoreFailure()"
+	}
+	return code, nil
+}
+
+// retry returns the option for a task that is repeated until it succeeds.
+func (u *unit) retry(c context, t *project.Task) (string, error) {
+	if t.Register == nil || len(t.Until) != 1 {
+		return "", errors.ErrUnsupported
+	}
+	test, ok := strings.CutPrefix(strings.Join(strings.Fields(t.Until[0].Text), " "), t.Register.Text)
+	if !ok || !slices.Contains([]string{" is success", " is succeeded", " is successful", " is not failed"}, test) {
+		return "", errors.ErrUnsupported
+	}
+	numbers := []int{3, 5} // Ansible's defaults
+	for i, n := range []*value.Node{t.Retries, t.Delay} {
+		if n != nil {
+			if numbers[i], ok = shape.IntOf(*n); !ok || numbers[i] < 1 {
+				return "", errors.ErrUnsupported
+			}
+		}
+	}
+	return fmt.Sprintf(".Retry(%d, %d*time.Second)", numbers[0]+1, numbers[1]), nil
+}

@@ -1,0 +1,139 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+func loopVariable(l *project.Loop) string {
+	if l.Var != nil {
+		return l.Var.Text
+	}
+	return "item"
+}
+
+// repeated writes a task with its conditions and its loop, which may be nil.
+func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write func(context) (statement, error)) (statement, error) {
+	outside := len(when)
+	if loop != nil {
+		// Ansible looks at the conditions before it complains about an undefined list.
+		own := project.Task{Loop: loop}
+		if i := slices.IndexFunc(when, func(n value.Node) bool { return u.readsOwn(c, &own, n) }); i >= 0 {
+			outside = i
+		}
+	}
+	condition, err := u.conditions(c, when[:outside])
+	if err != nil {
+		return statement{}, err
+	}
+	c.unset = with(c.unset, undefinedBy(when)...)
+	return u.guarded(c, condition, func(c context) (statement, error) {
+		if loop == nil {
+			return write(c)
+		}
+		return u.loop(c, loop, func(c context) (statement, error) { return u.repeated(c, nil, when[outside:], write) })
+	})
+}
+
+func (u *unit) loop(c context, loop *project.Loop, write func(context) (statement, error)) (statement, error) {
+	lookup := project.ShortName(loop.Lookup)
+	if lookup != "" && lookup != "items" && lookup != "list" {
+		return statement{}, fmt.Errorf("it loops with the lookup %s", lookup)
+	} else if loop.Pause != nil || loop.Extended != nil || loop.BreakWhen != nil {
+		return statement{}, errors.New("its loop_control has no equivalent")
+	}
+	name := loopVariable(loop)
+	items, problem := u.items(c, loop.Items, lookup == "items", name)
+	if items.Type == nil || items.Type.Kind != shape.List {
+		return statement{}, problem
+	}
+	c = u.block(c)
+	c.depth, c.loop = c.depth+1, true
+	declare := func(name string, typ *shape.Type) string {
+		var names gocode.Names
+		names.Reserve(u.reserved()...)
+		for _, l := range c.locals {
+			names.Reserve(l.Code)
+		}
+		code := names.Take(true, gocode.Unexported(name), gocode.Unexported(name+" item"))
+		c.locals = with(c.locals, local{name: name, Value: expr.Value{Expr: gocode.Code("%s", code), Type: typ, Source: name, Depth: c.depth}})
+		return code
+	}
+	index, item := "_", declare(name, items.Type.Item)
+	if loop.IndexVar != nil {
+		index = declare(loop.IndexVar.Text, shape.New(shape.Int))
+	}
+	known := u.known
+	s, err := write(c) // even without the items, since it tells their type
+	if u.known = known; err == nil && (problem != nil || !items.Type.Concrete()) {
+		err = errors.New("the type of its items is not known")
+	}
+	if err != nil || s.body == "" {
+		return statement{}, err
+	}
+	used := gocode.Identifiers(s.code())
+	head := "for "
+	if !used[index] {
+		index = "_"
+	}
+	if used[item] {
+		head += index + ", " + item + " := "
+	} else if index != "_" {
+		head += index + " := "
+	}
+	if s.ends && !s.isConditional() {
+		return statement{}, errors.New("it fails at its first item")
+	}
+	return statement{body: head + "range " + items.Code + " {\n" + s.code() + "}\n"}, nil
+}
+
+// items translates what a task loops over. With an error, it may still return their type.
+func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr.Value, err error) {
+	t := u.translator(c)
+	if flatten && len(n.Items) == 1 && n.Items[0].IsTemplate() {
+		if u.attempt(func() error {
+			if v, err = t.Template(n.Items[0].Text); err == nil && v.Type != nil && v.Type.Kind == shape.List {
+				n = n.Items[0]
+			}
+			return errors.ErrUnsupported
+		}); n.Kind == value.List && (err != nil || v.Type == nil || v.Type.Kind == shape.Unknown) {
+			return expr.Value{}, errors.New("its item may be a list")
+		}
+	}
+	if n.Kind == value.List {
+		v.Type = u.literal(n, name).Type
+		hint := c.task.Module
+		if hint == "include_tasks" {
+			hint = name
+		}
+		v.Expr, err = t.Node(n, v.Type, hint+" items")
+	} else if !n.IsTemplate() {
+		return v, errors.New("its loop is not a list")
+	} else if err = u.attempt(func() (err error) {
+		if v, err = t.Template(n.Text); err == nil {
+			v, err = t.Plain(v)
+		}
+		if err == nil && !v.Type.Want(shape.List) {
+			err = v.Mismatch()
+		}
+		return err
+	}); err != nil {
+		v = expr.Value{Type: u.literal(n, name).Type}
+		v.Type.Want(shape.List)
+		v.Type.Walk(func(t *shape.Type) { t.Closed = false })
+		if v.Expr, err = u.jinja(c, "vars.Eval["+u.types.Go(v.Type, name+"s")+"]", n, u.usesOf(n)); err != nil {
+			return expr.Value{}, err
+		}
+	}
+	if flatten && v.Type.Kind == shape.List && v.Type.Item.Kind == shape.List {
+		return expr.Value{}, errors.New("it flattens a list of lists")
+	}
+	return v, err
+}

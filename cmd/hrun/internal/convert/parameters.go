@@ -1,0 +1,220 @@
+package convert
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+func (p *pkg) newUnit(name string, origin project.Origin) *unit {
+	u := &unit{
+		pkg: p, name: name, stateName: "state", origin: origin, pass: &pass{},
+		literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
+	}
+	p.units = append(p.units, u)
+	return u
+}
+
+// define adds the variables of a mapping, which may be nil, with their comments.
+func (u *unit) define(all *value.Node, fixed bool) {
+	if all == nil {
+		return
+	}
+	lines := map[string][]int{}
+	for _, e := range all.Pairs {
+		lines[e.Place.File] = append(lines[e.Place.File], e.Place.Line)
+	}
+	comments := map[string]map[int]string{}
+	for _, e := range all.Pairs {
+		if e.Place.Sealed || e.Value.Place.Sealed {
+			u.fail(value.Place{File: e.Place.File}.Errorf("the file is encrypted, and its variables would be readable in the Go source; encrypt single values instead"))
+			continue
+		} else if !shape.IsKey(e.Key) {
+			u.fail(e.Place.Errorf("%q is not a valid name for a variable", e.Key))
+			continue
+		}
+		if comments[e.Place.File] == nil {
+			source, _ := os.ReadFile(e.Place.File) // the loader has read it
+			comments[e.Place.File] = yamltext.Comments(string(source), lines[e.Place.File])
+		}
+		v := u.variable(e.Key)
+		v.written, v.values, v.fixed, v.fact = &e.Value, []value.Node{e.Value}, fixed, false
+		v.Type, v.Null, v.comment = &shape.Type{}, e.Value.Kind == value.Null, comments[e.Place.File][e.Place.Line]
+	}
+}
+
+// prepare finds what does not change from pass to pass.
+func (u *unit) prepare() {
+	u.within(func(t *project.Task) {
+		if t.Register != nil && t.Register.Kind != value.Text {
+			u.fail(t.Place.Errorf("a register with several names cannot be converted"))
+		} else if t.Register != nil && !slices.Contains(u.registered, t.Register.Text) {
+			u.registered = append(u.registered, t.Register.Text)
+		}
+	}, slices.Concat(u.tasks, u.handlers)...)
+	for _, e := range u.spec.Pairs {
+		u.specify(e)
+	}
+	u.prefix = commonPrefix(u.variables)
+	u.nameFields()
+	var jinja string
+	for _, file := range u.files("templates") {
+		jinja += u.text(file)
+	}
+	for _, v := range u.variables {
+		for _, n := range v.values {
+			v.Type.Add(n)
+		}
+		if v.written != nil && v.written.IsTemplate() && v.Type.Kind == shape.Unknown {
+			u.likeTable(v)
+		}
+		// An empty default often stands for a value of another type.
+		matches := func(pattern string) bool {
+			return regexp.MustCompile(strings.ReplaceAll(pattern, "NAME", `\b`+regexp.QuoteMeta(v.Name)+`\b`)).MatchString(jinja)
+		}
+		isFalse := v.Type.Kind == shape.Bool && isConstant(*v.written, false)
+		if v.written != nil && v.Type.Kind < shape.List && v.Type.Kind != shape.Unknown && !v.specified &&
+			(matches(`for [\w, ]+ in NAME\s*(-?%|\.items|\|)|NAME\s*\|\s*join|NAME is (not )?(string|iterable|mapping|sequence)`) || isFalse && matches(`if NAME\s*-?%`) && matches(`\{\{-?\s*NAME\s*-?\}\}`)) {
+			v.Type.Kind = shape.Opaque
+		}
+	}
+}
+
+// likeTable gives a variable that is looked up in a table, such as one by distribution, the type of its entries.
+func (u *unit) likeTable(v *variable) {
+	found := regexp.MustCompile(`^\{\{\s*(\w+)\[[^]]+\]\s*(\||\}\})`).FindStringSubmatch(v.written.Text)
+	if found == nil || slices.ContainsFunc(wordsOf(v.written.Text), func(w string) bool { return w == "join" || w == "length" }) {
+		return
+	}
+	if table := u.find(found[1]); table != nil && table.written != nil {
+		for _, e := range table.written.Pairs {
+			if e.Value.Kind != value.Mapping {
+				v.Type.Add(e.Value)
+			}
+		}
+	}
+}
+
+// specify applies an option of the argument spec.
+func (u *unit) specify(option value.Entry) {
+	get := func(key string) value.Node {
+		n, _ := option.Value.Get(key)
+		return n
+	}
+	if !shape.IsKey(option.Key) {
+		return
+	}
+	kinds := map[string]shape.Kind{"": shape.Text, "str": shape.Text, "path": shape.Text, "int": shape.Int, "bool": shape.Bool, "list": shape.List}
+	v := u.variable(option.Key)
+	v.specified, v.secret, v.Needed = true, isConstant(get("no_log"), true), isConstant(get("required"), true)
+	if k := kinds[get("type").Text]; k != shape.Unknown && (v.written == nil || v.Null || v.written.IsTemplate() || k == shape.List) {
+		if v.Type = shape.New(k); k == shape.List && get("elements").Text != "" && get("elements").Text != "list" {
+			v.Type.Item.Kind = kinds[get("elements").Text]
+		}
+	}
+	if description := itemsOf(get("description")); len(description) > 0 {
+		v.comment = ""
+		for _, line := range description {
+			v.comment += line.Text + "\n"
+		}
+	}
+	if get("options").Kind != value.Null {
+		u.notes = append(u.notes, Note{option.Place, Differs, "the keys of " + option.Key + " are checked only as far as the tasks read them"})
+	}
+}
+
+// choices returns the checks that the argument spec asks for, beyond those of the types.
+func (u *unit) choices(c context) (code string) {
+	for _, option := range u.spec.Pairs {
+		choices, _ := option.Value.Get("choices")
+		required, _ := option.Value.Get("required")
+		v := u.find(option.Key)
+		if v == nil || len(choices.Items) == 0 && (!isConstant(required, true) || v.written != nil || u.isTyped(v)) {
+			continue
+		}
+		condition, message := option.Key+" is defined", option.Key+" is required"
+		if len(choices.Items) > 0 {
+			var texts []string
+			for _, n := range choices.Items {
+				texts = append(texts, n.Text)
+			}
+			list := strings.ReplaceAll(yamltext.Line(choices), "null", "none")
+			if v.Type.Kind == shape.Text || v.Type.Kind == shape.List {
+				list = fmt.Sprintf("%q", texts)
+				list = strings.ReplaceAll(list, `" "`, `", "`)
+			}
+			test := option.Key + " in " + list
+			if v.Type.Kind == shape.List {
+				test = option.Key + " | difference(" + list + ") | length == 0"
+			}
+			if v.Null {
+				test = option.Key + " is none or " + test
+			}
+			condition, message = option.Key+" is not defined or "+test, option.Key+" must be one of: "+strings.Join(texts, ", ")
+		}
+		c.task = &project.Task{Keywords: project.Keywords{Place: option.Place}}
+		holds, err := u.condition(c, u.translator(c), value.Node{Place: option.Place, Kind: value.Text, Text: condition}, true)
+		if err == nil && holds.Const == nil {
+			code += statement{condition: expr.Not(holds).Expr, body: u.failure(gocode.String(message))}.code()
+		}
+	}
+	return code
+}
+
+// commonPrefix returns the words that most defaults start with, such as "nginx_".
+func commonPrefix(all []*variable) (best string) {
+	count := map[string]int{}
+	var total int
+	for _, v := range all {
+		if !v.fixed {
+			total++
+			for i, r := range v.Name {
+				if r == '_' && i > 0 {
+					count[v.Name[:i+1]]++
+				}
+			}
+		}
+	}
+	for prefix, n := range count {
+		if n > 1 && n*2 > total && prefix != "ansible_" && (n > count[best] || n == count[best] && len(prefix) > len(best)) {
+			best = prefix
+		}
+	}
+	return best
+}
+
+// nameFields gives each variable its field. The role's own come first, and so get the plain names.
+func (u *unit) nameFields() {
+	var names gocode.Names
+	names.Reserve("On", "Flat", u.name)
+	for _, private := range []bool{false, true} {
+		for _, v := range u.variables {
+			bare := strings.TrimLeft(v.Name, "_")
+			if private != (bare != v.Name) {
+				continue
+			}
+			short := strings.TrimPrefix(bare, u.prefix)
+			if v.fact {
+				short = strings.TrimPrefix(bare, "ansible_")
+			} else if short == "" || short[0] <= '9' {
+				short = bare
+			}
+			other := "the " + short
+			if private {
+				other = "default " + short
+			} else if v.fact {
+				other = "host " + short
+			}
+			v.field = names.Take(false, gocode.Exported(short), gocode.Exported(other))
+		}
+	}
+}

@@ -1,0 +1,209 @@
+package convert
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/typed"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// result is what a task registers. Go has the task's step and, in a function of After, its result,
+// under the same name.
+type result struct {
+	name, code string
+	at         context
+	work       typed.Work // zero if the task stays YAML
+	earlier    *result    // of the same name
+	skippable  bool
+	neverFails bool
+	stepless   bool // it is part of a task that stays YAML
+}
+
+// register notes the result of a task, and returns the statement that keeps its step if that is needed.
+func (u *unit) register(c context, r *result, step string) string {
+	t := c.task
+	if t.Register == nil {
+		return step + "\n"
+	}
+	r.name, r.at, r.earlier = t.Register.Text, c, u.results[t.Register.Text]
+	r.code = u.nameOf(t, gocode.Unexported(r.name), gocode.Unexported(r.name+" result"))
+	u.results[r.name] = r
+	u.produced[t]++
+	switch {
+	case !slices.Contains(u.previous.log.used, t):
+		return step + "\n"
+	case !u.decided[decision{is: shared, task: t}]:
+		return r.code + " := " + step + "\n"
+	case c.loop || u.produced[t] > 1: // the field could keep an earlier step
+		u.decide(decision{is: yamlResult, name: r.name})
+		r.stepless = true
+	}
+	u.fields = append(u.fields, r.code+" recipes.Step")
+	return "r." + r.code + " = " + step + "\n"
+}
+
+// needResult notes that the interpreter reads a result.
+func (u *unit) needResult(c context, name string) {
+	u.decide(decision{is: yamlResult, name: name})
+	for r := u.results[name]; r != nil; r = r.earlier {
+		for _, block := range r.at.guards { // a task that is skipped registers that
+			if !slices.Contains(c.guards, block) {
+				u.decide(decision{is: pushedDown, task: block})
+			}
+		}
+	}
+}
+
+// usable reports whether Go has the result that the current task would see.
+func (u *unit) usable(c context, r *result) bool {
+	skipped := slices.ContainsFunc(r.at.includes, func(t *project.Task) bool { return !slices.Contains(c.includes, t) })
+	if r.stepless || skipped && r.earlier != nil || c.yaml && u.is(yamlResult, r.name) || u.produced[r.at.task] < u.previous.produced[r.at.task] && skipped {
+		return false
+	}
+	for _, after := range r.at.afters { // the function that has the step must also have this task
+		if slices.ContainsFunc(c.afters, func(p position) bool { return p.task() == after.task() }) {
+			continue
+		}
+		i := slices.IndexFunc(c.path, func(p position) bool { return p.list[0] == after.list[0] })
+		if i < 0 {
+			return false
+		}
+		u.until[after.task()] = max(u.until[after.task()], c.path[i].index)
+	}
+	return true
+}
+
+// step returns the code of a result's step.
+func (u *unit) step(c context, r *result) string {
+	t, scope := r.at.task, r.at.scope
+	u.log.used = append(u.log.used, t)
+	if len(scope) > len(c.scope) || !slices.Equal(scope, c.scope[:len(scope)]) || len(scope) == 0 && len(c.files) > 0 {
+		u.decide(decision{is: shared, task: t})
+	}
+	if u.decided[decision{is: shared, task: t}] {
+		return "r." + r.code
+	}
+	return r.code
+}
+
+// readResult translates a result.
+func (u *unit) readResult(c context, r *result) (expr.Value, error) {
+	if !u.usable(c, r) {
+		return expr.Value{}, runtimeError{r.name}
+	}
+	var keys func(prefix string) expr.Value
+	keys = func(prefix string) expr.Value {
+		return expr.Value{Key: func(key string) (expr.Value, error) {
+			v, ok := r.key(prefix + key)
+			if !ok && prefix+key == "stat" {
+				return keys("stat."), nil
+			} else if !ok {
+				return v, runtimeError{r.name + "." + prefix + key}
+			}
+			if !slices.Contains(c.open, r) {
+				u.decide(decision{opens, r.name, c.task})
+			}
+			return v, nil
+		}}
+	}
+	return keys(""), nil
+}
+
+func (r *result) key(key string) (expr.Value, bool) {
+	switch {
+	case key == "changed":
+		return expr.Of(gocode.Code("%s.Changed", r.code), shape.Bool), true
+	case key == "skipped":
+		return expr.Of(gocode.Code("%s.Skipped", r.code), shape.Bool), true
+	case key == "failed" && r.neverFails:
+		return expr.Of(gocode.Bool(false), shape.Bool), true
+	case key == "failed":
+		return expr.Of(gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil")), shape.Bool), true
+	case r.work.Result == nil:
+		return expr.Value{}, false
+	}
+	e, kind, ok := r.work.Result(key, r.code)
+	v := expr.Value{Expr: e, Type: typeOf(kind), Uncertain: r.skippable || r.at.depth > 0}
+	return v, ok
+}
+
+// unopened returns the results that a task reads, and that no function around it has.
+func (u *unit) unopened(c context, t *project.Task) (needed []*result) {
+	for _, name := range u.registered {
+		if r := u.results[name]; r != nil && u.decided[decision{opens, name, t}] && !slices.Contains(c.open, r) &&
+			(!u.is(yamlResult, name) || !slices.Contains(u.previous.log.tasks, counted{t, false})) && u.usable(c, r) {
+			needed = append(needed, r)
+		}
+	}
+	return needed
+}
+
+// after writes the current task, and those that belong with it, in a function that gets a result. It
+// returns the index of the last one, which is less than to.
+func (u *unit) after(c context, needed []*result, to int) (statement, int) {
+	at, r := c.path[len(c.path)-1], needed[0]
+	last := min(max(at.index, u.until[at.task()]), to-1)
+	for last+1 < to && u.decided[decision{opens, r.name, at.list[last+1]}] {
+		last = min(max(last+1, u.until[at.list[last+1]]), to-1)
+	}
+	step := u.step(c, r)
+	c.path, c.afters, c.open = c.path[:len(c.path)-1], with(c.afters, at), with(c.open, r)
+	f := u.function(c, ", "+r.code+" recipes.Result", func(c context) (string, bool) { return u.span(c, at.list, at.index, last+1) })
+	return statement{body: fmt.Sprintf("h.After(%s, %s)\n", step, f)}, last
+}
+
+// ifChanged takes a condition that only asks whether earlier tasks have changed something out of a
+// list, and returns it as an option of a step.
+func (u *unit) ifChanged(c context, when []value.Node) (option string, rest []value.Node) {
+	for i, n := range when {
+		tree, err := syntax.ParseExpression(n.Text)
+		if err != nil || len(c.afters) > 0 {
+			continue
+		}
+		var steps []string
+		names := changedResults(tree.Body[0].(*syntax.Output).Value)
+		for _, name := range names {
+			if r := u.results[name]; r != nil && len(r.at.afters) == 0 && u.usable(c, r) {
+				steps = append(steps, u.step(c, r))
+			}
+		}
+		if len(names) > 0 && len(steps) == len(names) {
+			return ".IfChanged(" + strings.Join(steps, ", ") + ")", slices.Delete(slices.Clone(when), i, i+1)
+		}
+	}
+	return "", when
+}
+
+// changedResults returns the names in "a is changed or b.changed", or nil for another expression.
+func changedResults(x syntax.Expr) []string {
+	nameOf := func(x syntax.Expr, ok bool) []string {
+		if n, is := x.(*syntax.Name); is && ok {
+			return []string{n.Name}
+		}
+		return nil
+	}
+	switch n := x.(type) {
+	case *syntax.Attribute:
+		return nameOf(n.Of, n.Name == "changed")
+	case *syntax.Filter:
+		if n.Name == "bool" {
+			return changedResults(n.Subject)
+		}
+		return nameOf(n.Subject, n.Name == "changed" && n.Test)
+	case *syntax.Binary:
+		left, right := changedResults(n.Left), changedResults(n.Right)
+		if test, ok := n.Left.(*syntax.Filter); ok && n.Operator == "and" && slices.Equal(nameOf(test.Subject, test.Name == "defined"), right) {
+			return right
+		} else if n.Operator == "or" && left != nil && right != nil {
+			return append(left, right...)
+		}
+	}
+	return nil
+}

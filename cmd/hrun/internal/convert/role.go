@@ -1,0 +1,88 @@
+package convert
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Role converts the role in a directory. The error lists all that cannot be converted.
+func Role(dir string, o Options) (*Package, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	play := &project.Play{Dir: filepath.Dir(dir)}
+	loaded, err := o.Loader.Role(dir, project.RoleOptions{}, project.Origin{Play: play})
+	if err != nil {
+		return nil, err
+	}
+	role, tasks := loaded.Tasks[0].Role, loaded.Tasks[0].Block.Tasks
+	p := newPackage(dir, o)
+	if len(p.files("tasks")) == 0 {
+		return nil, fmt.Errorf("%s has no tasks to convert", o.Loader.Shown(dir))
+	}
+	u := p.newUnit("Role", project.Origin{Play: play, Role: role})
+	u.tasks = tasks[len(role.Dependencies):]
+	u.define(role.Defaults, false)
+	u.define(role.Vars, true)
+	if len(u.tasks) > 0 && u.tasks[0].Module == "validate_argument_spec" && filepath.Base(filepath.Dir(u.tasks[0].Place.File)) == "meta" {
+		u.spec, _ = u.tasks[0].Args[0].Get("argument_spec")
+		u.tasks = u.tasks[1:]
+	}
+	for _, h := range loaded.Handlers {
+		if h.Role == role && !slices.ContainsFunc(h.Block.Tasks, func(t *project.Task) bool { return t.Role != nil }) {
+			u.handlers = append(u.handlers, flatten(h.Block.Tasks)...)
+		}
+	}
+	for _, dependency := range tasks[:len(role.Dependencies)] {
+		p.keep["meta"] = true
+		p.notes = append(p.notes, Note{dependency.Place, Differs, "a playbook still runs the dependency " + dependency.Role.Name + " first, but a Go recipe must do so itself"})
+	}
+	if err := u.convert(); err != nil {
+		return nil, err
+	}
+	name := filepath.Base(dir)
+	return p.finish("is the role "+name+", in Go", u.roleTest())
+}
+
+// flatten replaces the imports and blocks that only group handlers by what they hold.
+func flatten(handlers []*project.Task) (all []*project.Task) {
+	for _, t := range handlers {
+		if t.Block != nil && len(keywords(t.Keywords))+len(t.When)+len(t.Block.Rescue)+len(t.Block.Always) == 0 {
+			all = append(all, flatten(t.Block.Tasks)...)
+		} else {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// written returns a task as it is in its file.
+func (p *pkg) written(t *project.Task) (value.Node, error) {
+	root, err := p.loader.File(t.Place.File)
+	if err != nil {
+		return root, err
+	}
+	var found []value.Node
+	var search func(list value.Node)
+	search = func(list value.Node) {
+		for _, n := range list.Items {
+			if n.Place.Line == t.Place.Line && !slices.ContainsFunc(found, n.Same) {
+				found = append(found, n)
+			}
+			for key := range strings.FieldsSeq("block rescue always pre_tasks tasks post_tasks handlers") {
+				inner, _ := n.Get(key)
+				search(inner)
+			}
+		}
+	}
+	if search(root); len(found) != 1 {
+		return root, t.Place.Errorf("several tasks start on this line; put each on its own")
+	}
+	return found[0], nil
+}

@@ -1,0 +1,185 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// unit is a role or a play, which becomes one type with a method On.
+type unit struct {
+	*pkg
+	name, stateName string // of its types
+	origin          project.Origin
+	tasks, handlers []*project.Task
+	spec            value.Node       // the options of its argument spec
+	inherited       project.Keywords // of a play
+	prologue        string           // of On
+	foreign         []string         // the variables that other plays set
+	exported        []string         // the names that other plays or roles may read
+
+	variables  []*variable
+	registered []string // by any task
+	prefix     string   // of most variables
+	literals   map[value.Place]*shape.Slot
+	guess      bool
+
+	decided map[decision]bool
+	until   map[*project.Task]int // the index of the last task in the After that a task opens
+
+	*pass
+	previous *pass
+}
+
+// pass is one attempt to write a unit. Writing a task can show that an earlier one should have been
+// written otherwise; that is recorded as a decision, and the unit is written again.
+type pass struct {
+	known    expr.Known // also has the assigned fields that are not pointers
+	results  map[string]*result
+	tainted  map[string]bool       // the interpreter may have set these
+	taint    taint                 // and these, whose names are not known
+	frozen   map[string][]decision // to take if the variable is assigned later
+	assigned map[string]bool       // true if that may replace a value of the host's
+	produced map[*project.Task]int // how often a task with a result was written
+
+	handlerCode map[*project.Task]string
+	functions   []function
+	fields      []string // unexported ones of the state
+	scopes      int
+	returns     int // of errors, from the current function
+
+	stateless bool // the unit has only its parameters
+
+	log  log
+	body string // of On
+	code string
+}
+
+// log is what an attempt that fails takes back.
+type log struct {
+	notes []Note
+	reads []string        // variables, by Go code
+	used  []*project.Task // results and handlers, by Go code
+	tasks []counted
+	keep  []string // directories
+}
+
+type counted struct {
+	task  *project.Task
+	typed bool
+}
+
+// decision is something that an earlier pass has found out about a variable or a task.
+type decision struct {
+	is   verdict
+	name string
+	task *project.Task
+}
+
+type verdict int
+
+const (
+	dynamic      verdict = iota // only the interpreter assigns the variable
+	lazy                        // the variable stays YAML, although its type is known
+	maybe                       // the variable is read where it may not have been assigned
+	yamlResult                  // the interpreter needs the result
+	opens                       // the task reads the result, so it is in a function of After
+	shared                      // the task's step or handler is used outside its block of Go
+	pushedDown                  // the block's conditions are those of each of its tasks
+	yamlHandler                 // the handler reads a variable that is assigned later
+	needsHandler                // the handlers are declared before this task of the main file
+)
+
+func (u *unit) decide(d decision) { u.decided[d] = true }
+
+func (u *unit) is(v verdict, name string) bool { return u.decided[decision{is: v, name: name}] }
+
+// attempt calls try, and forgets what it has logged if it fails.
+func (u *unit) attempt(try func() error) error {
+	before, known, returns := u.log, u.known, u.returns
+	err := try()
+	if err != nil {
+		u.log, u.known, u.returns = before, known, returns
+	}
+	return err
+}
+
+func (u *unit) note(at value.Place, kind NoteKind, format string, args ...any) {
+	u.log.notes = append(u.log.notes, Note{at, kind, fmt.Sprintf(format, args...)})
+}
+
+// maxPasses is far more than any role has needed.
+const maxPasses = 500
+
+// convert writes the unit until nothing new is learned.
+func (u *unit) convert() error {
+	u.prepare()
+	u.pass = &pass{}
+	for range maxPasses {
+		if len(u.errs) > 0 {
+			return errors.Join(u.errs...)
+		}
+		types, decisions, until := u.learned(), len(u.decided), maps.Clone(u.until)
+		u.write()
+		switch {
+		case u.learned() != types: // a decision may rest on a type that was not known
+			u.decided, u.until = map[decision]bool{}, map[*project.Task]int{}
+		case len(u.decided) != decisions || !maps.Equal(until, u.until) || u.code != u.previous.code:
+		case !u.guess:
+			u.guess = true
+		default:
+			return errors.Join(u.errs...)
+		}
+	}
+	return errors.New("the converter does not come to a result, which is a bug")
+}
+
+// learned returns all that is known about types.
+func (u *unit) learned() string {
+	all := []string{fmt.Sprint(u.guess)}
+	for _, v := range u.variables {
+		all = append(all, v.State()+fmt.Sprint(v.assigned, len(v.values)))
+	}
+	for _, s := range u.literals {
+		all = append(all, s.State())
+	}
+	slices.Sort(all)
+	return strings.Join(all, "\n")
+}
+
+func (u *unit) write() {
+	u.previous, u.pass = u.pass, &pass{
+		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},
+		produced: map[*project.Task]int{}, handlerCode: map[*project.Task]string{},
+	}
+	for _, v := range u.variables {
+		v.Given = v.written != nil || v.fact || v.assigned && !u.is(maybe, v.Name)
+		for _, n := range v.values {
+			v.Type.Add(n)
+		}
+	}
+	for _, name := range u.foreign {
+		u.tainted[name] = true
+	}
+	c := context{outer: []project.Keywords{u.inherited}, main: true}
+	checks := u.choices(c)
+	body, ends := u.list(c, u.tasks)
+	if !ends {
+		body += u.declareHandlers(c) + "return nil\n"
+		u.finishHandlers(c)
+		for _, v := range u.variables { // the rest of a playbook sees them
+			if _, is := u.assigned[v.Name]; is {
+				u.observe(c, v)
+			}
+		}
+	}
+	u.body = checks + body
+	u.code = u.declarations() + u.methods()
+}

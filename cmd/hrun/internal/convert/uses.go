@@ -1,0 +1,256 @@
+package convert
+
+import (
+	"bytes"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// uses is what some Jinja reads.
+type uses struct {
+	names     []string
+	optional  map[string]bool // by name: every use allows it to be undefined
+	indirect  []string        // the texts that may name a variable, as in hostvars
+	templates []string        // that it loads; "*" is any
+	runtime   string          // what it calls that must run when its task does
+	fragile   bool            // it looks up a computed key without a default
+	opaque    bool            // it cannot be read
+}
+
+func (a *uses) add(b uses) {
+	for _, name := range b.names {
+		if a.optional == nil {
+			a.optional = map[string]bool{}
+		}
+		if slices.Contains(a.names, name) {
+			a.optional[name] = a.optional[name] && b.optional[name]
+		} else {
+			a.names, a.optional[name] = append(a.names, name), b.optional[name]
+		}
+	}
+	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
+	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
+}
+
+// usesOf returns what the templates in a value read.
+func (p *pkg) usesOf(n value.Node) (all uses) {
+	if n.IsTemplate() {
+		return p.usesIn(n.Text)
+	}
+	for _, item := range n.Items {
+		all.add(p.usesOf(item))
+	}
+	for _, e := range n.Pairs {
+		all.add(p.usesOf(value.Node{Kind: value.Text, Text: e.Key}))
+		all.add(p.usesOf(e.Value))
+	}
+	return all
+}
+
+// conditionUses returns what conditions read.
+func (p *pkg) conditionUses(conditions ...value.Node) (all uses) {
+	for _, n := range conditions {
+		if all.add(p.conditionUses(n.Items...)); n.IsTemplate() {
+			all.add(p.usesIn(n.Text))
+			all.add(p.usesIn("{{ " + strings.NewReplacer("{{", "", "}}", "").Replace(n.Text) + " }}"))
+		} else if n.Kind == value.Text {
+			all.add(p.usesIn("{{ " + n.Text + " }}"))
+		}
+	}
+	return all
+}
+
+func (p *pkg) usesIn(text string) (all uses) {
+	if all, ok := p.parsed[text]; ok {
+		return all
+	}
+	defer func() { p.parsed[text] = all }()
+	template, err := jinja.Parse(text, jinja.Syntax{})
+	tree, errTree := syntax.Parse(text, syntax.Options{LiteralBackslashes: true})
+	if err != nil || errTree != nil {
+		return uses{runtime: "a template that cannot be parsed", opaque: true, indirect: wordsOf(text)}
+	}
+	found := template.Uses()
+	for _, v := range found.Variables {
+		if v.Name == "ansible_facts" && v.Key != "" {
+			v.Name = "ansible_" + v.Key
+		}
+		all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: v.Need == jinja.Optional || slices.Contains(found.Locals, v.Name)}})
+	}
+	for _, t := range found.Templates {
+		all.templates = append(all.templates, t.Name)
+	}
+	for _, call := range tree.Calls {
+		name, _ := call.Function.(*syntax.Name)
+		switch plugin := pluginOf(call); {
+		case plugin == "template" && len(found.Templates) == 0:
+			found.Dynamic = true
+		case plugin == "vars" || plugin == "varnames":
+			all.add(uses{names: []string{"vars"}})
+		case call.Lookup() && !slices.Contains(strings.Fields("template env first_found dict items list flattened subelements nested together sequence"), plugin):
+			all.runtime = "the lookup " + plugin
+		case name != nil && name.Name == "now":
+			all.runtime = "the time"
+		}
+	}
+	for _, f := range tree.Filters {
+		if slices.Contains(strings.Fields("random shuffle password_hash strftime exists file directory"), f.Name) {
+			all.runtime = "the value of " + f.Name
+		}
+	}
+	if found.Dynamic {
+		all.templates = append(all.templates, "*")
+	}
+	for _, inner := range found.Texts {
+		if slices.Contains(all.names, "hostvars") || slices.Contains(all.names, "vars") {
+			all.indirect = append(all.indirect, inner)
+		}
+		if jinja.IsTemplate(inner) && len(inner) < len(text) {
+			all.add(p.usesIn(inner))
+		}
+	}
+	computed := strings.NewReplacer("['", "", `["`, "", " [", "", "([", "").Replace(text)
+	all.fragile = strings.Contains(computed, "[") && !strings.Contains(text, "default") || strings.Contains(text, "first") || strings.Contains(text, "mandatory")
+	return all
+}
+
+// pluginOf returns the name of a lookup plugin, or "".
+func pluginOf(call *syntax.Call) string {
+	if call.Lookup() && len(call.Positional) > 0 {
+		if c, ok := call.Positional[0].(*syntax.Constant); ok {
+			name, _ := c.Value.(string)
+			return strings.TrimPrefix(name, "ansible.builtin.")
+		}
+	}
+	return ""
+}
+
+func wordsOf(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool {
+		return r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
+	})
+}
+
+// templateUses returns what a template of the role reads, or any if the name is "*".
+func (p *pkg) templateUses(name string) (all uses) {
+	for _, file := range p.files("templates") {
+		if name != "*" && path.Base(file) != path.Base(name) {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(p.dir, file))
+		if err != nil || bytes.HasPrefix(text, []byte(value.VaultHeader)) {
+			return uses{runtime: "a template that cannot be read", opaque: true}
+		}
+		all.add(p.usesIn(string(text)))
+	}
+	return all
+}
+
+// closure adds what the variables and templates that are used read in turn.
+func (u *unit) closure(c context, direct uses) (all uses) {
+	all.add(direct)
+	var loaded []string
+	for names, templates := 0, 0; names < len(all.names) || templates < len(all.templates); {
+		if names == len(all.names) {
+			if name := all.templates[templates]; !slices.Contains(loaded, name) {
+				loaded = append(loaded, name)
+				all.add(u.templateUses(name))
+			}
+			templates++
+			continue
+		}
+		name := all.names[names]
+		if l, ok := c.local(name); ok && l.node != nil {
+			all.add(u.usesOf(*l.node))
+		} else if v := u.find(name); !ok && v != nil {
+			for _, n := range v.values {
+				all.add(u.usesOf(n))
+			}
+		}
+		names++
+	}
+	return all
+}
+
+// expose returns the arguments that give Jinja its variables. If the Jinja is evaluated while the
+// play is built, it fails for what is only known later.
+func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
+	all := u.closure(c, direct)
+	if all.runtime != "" && !c.yaml {
+		return nil, runtimeError{all.runtime}
+	}
+	for _, name := range all.indirect {
+		if v := u.find(name); v != nil && v.assigned && c.yaml { // another host sees only what the interpreter has
+			u.decide(decision{is: dynamic, name: name})
+		}
+		all.names = append(all.names, name)
+	}
+	if all.opaque {
+		all.names = append(all.names, u.registered...)
+	}
+	args = []gocode.Expr{gocode.Code("%s", u.self())}
+	named := func(name string, e gocode.Expr) {
+		args = append(args, gocode.Call("vars.Named", gocode.String(name), e))
+	}
+	for _, l := range c.locals { // a variable of the inventory may read these too
+		if inner, _ := c.local(l.name); l.node == nil && inner.Code == l.Code && (l.Type.Concrete() || slices.Contains(all.names, l.name)) {
+			l.Type.Expose()
+			named(l.name, l.Expr)
+		}
+	}
+	for _, name := range all.names {
+		l, isLocal := c.local(name)
+		switch {
+		case isLocal && (l.node == nil || c.yaml):
+			continue
+		case isLocal:
+			v, err := u.expand(c, u.translator(c), l)
+			if err == nil {
+				v, err = u.translator(c).Plain(v)
+			}
+			if err != nil || !v.Type.Concrete() {
+				return nil, runtimeError{name}
+			}
+			v.Type.Expose()
+			named(name, v.Expr)
+			continue
+		case !c.yaml:
+			if err := u.available(name); err != nil {
+				return nil, err
+			}
+		case slices.Contains(u.registered, name):
+			u.needResult(c, name)
+		}
+		if v := u.find(name); v != nil {
+			v.Type.Expose()
+			u.observe(c, v)
+		}
+	}
+	if !c.yaml && len(c.afters) > 0 && slices.ContainsFunc(all.names, func(name string) bool { return strings.HasPrefix(name, "ansible_") }) {
+		u.log.reads = append(u.log.reads, u.variable("ansible_os_family").Name) // a function of After cannot gather facts
+	}
+	return args, nil
+}
+
+// jinja returns a call of a function of package vars that evaluates some text.
+func (u *unit) jinja(c context, function string, n value.Node, direct uses) (gocode.Expr, error) {
+	args, err := u.expose(c, direct)
+	if err != nil {
+		return gocode.Expr{}, err
+	}
+	text := n.Text
+	if function == "vars.When" {
+		text = strings.TrimSpace(text)
+	}
+	u.note(n.Place, StaysJinja, "%s", strings.Join(strings.Fields(text), " "))
+	u.count(c.task, false)
+	return gocode.Call(function, append([]gocode.Expr{gocode.Code("h"), gocode.String(text)}, args...)...), nil
+}

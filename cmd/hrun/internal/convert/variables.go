@@ -1,0 +1,234 @@
+package convert
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// variable is one that the role defines, assigns or reads.
+type variable struct {
+	*shape.Slot
+	field   string
+	comment string
+	written *value.Node  // in the defaults or, if fixed, in the role's variables; may be nil
+	values  []value.Node // that it can have, as written
+
+	fixed, fact bool
+	assigned    bool // by include_vars or set_fact
+	specified   bool // by the argument spec
+	secret      bool // by that spec
+}
+
+func (v *variable) code() string { return "r." + v.field }
+
+// isSecret reports whether the field is an sh.Secret. A default such as "root" would be masked
+// wherever that word appears.
+func (v *variable) isSecret() bool {
+	named := slices.ContainsFunc([]string{"password", "passwd", "_pass", "secret", "token", "_api_key"}, func(end string) bool { return strings.HasSuffix(v.Name, end) })
+	return (named || v.secret) && v.Type.Kind == shape.Text && !v.assigned && (v.written == nil || v.written.Text == "")
+}
+
+func (u *unit) find(name string) *variable {
+	if i := slices.IndexFunc(u.variables, func(v *variable) bool { return v.Name == name }); i >= 0 {
+		return u.variables[i]
+	}
+	return nil
+}
+
+// variable returns a variable, and adds it if it is new.
+func (u *unit) variable(name string) *variable {
+	v := u.find(name)
+	if v == nil {
+		v = &variable{Slot: &shape.Slot{Name: name, Type: &shape.Type{}}}
+		if k := factKind(name); k != shape.Unknown {
+			if v.Type, v.fact, v.Given = shape.New(k), true, true; k == shape.List {
+				v.Type.Item.Kind = shape.Text
+			}
+		}
+		u.variables = append(u.variables, v)
+		u.nameFields()
+	}
+	return v
+}
+
+// factKind returns the kind of a fact that every host has and that a role does not change, or Unknown.
+func factKind(name string) shape.Kind {
+	const texts = `os_family distribution distribution_major_version distribution_version distribution_release architecture machine system
+		kernel pkg_mgr service_mgr virtualization_type virtualization_role hostname fqdn nodename domain`
+	short, isFact := strings.CutPrefix(name, "ansible_")
+	switch {
+	case isFact && slices.Contains(strings.Fields(texts), short):
+		return shape.Text
+	case isFact && (short == "processor_vcpus" || short == "memtotal_mb"):
+		return shape.Int
+	case name == "group_names":
+		return shape.List
+	}
+	return shape.Unknown
+}
+
+// isMagic reports whether Ansible, and not the user, gives a variable its value.
+func isMagic(name string) bool {
+	const magic = "groups hostvars vars role_path role_name role_names playbook_dir play_hosts environment omit item"
+	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "inventory_") || slices.Contains(strings.Fields(magic), name)
+}
+
+// runtimeError says that only the interpreter has a value, so not even Jinja can evaluate it while
+// the play is built.
+type runtimeError struct{ what string }
+
+func (e runtimeError) Error() string { return e.what + " is only known during the run" }
+
+func isRuntime(err error) bool { return errors.As(err, &runtimeError{}) }
+
+// taint is a set of variables that a task has set without naming them.
+type taint struct{ facts, foreign, all bool }
+
+// available returns an error if a variable has no value that the build could know.
+func (u *unit) available(name string) error {
+	v := u.find(name)
+	during := slices.Contains(strings.Fields("hostvars vars play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name)
+	for _, prefix := range []string{"ansible_play_", "ansible_failed_", "ansible_loop", "ansible_role_", "ansible_parent_"} {
+		during = during || strings.HasPrefix(name, prefix)
+	}
+	own := v != nil && (v.written != nil || v.assigned)
+	changes := factKind(name) == shape.Unknown || slices.Contains(strings.Fields("ansible_hostname ansible_fqdn ansible_nodename ansible_domain ansible_kernel"), name)
+	gathered := strings.HasPrefix(name, "ansible_") && name != "ansible_managed" || strings.HasPrefix(name, "getent_") || name == "packages" || name == "services"
+	if during || u.tainted[name] || slices.Contains(u.registered, name) || u.taint.facts && !own && gathered && changes ||
+		!isMagic(name) && (u.taint.all || u.taint.foreign && !own) {
+		return runtimeError{name}
+	}
+	return nil
+}
+
+// local is a variable of a loop, which has a Value, or one of the keyword vars, which has a node.
+type local struct {
+	name string
+	expr.Value
+	node *value.Node
+}
+
+func (c context) local(name string) (local, bool) {
+	for _, l := range slices.Backward(c.locals) {
+		if l.name == name {
+			return l, true
+		}
+	}
+	return local{}, false
+}
+
+// translator returns the translator for the current place.
+func (u *unit) translator(c context) expr.Translator {
+	return expr.Translator{
+		Types: &u.types, Known: u.known, Depth: c.depth, Guess: u.guess,
+		Variable: func(t expr.Translator, name string) (expr.Value, error) { return u.read(c, t, name) },
+		Checked:  func(name string) { u.log.reads = append(u.log.reads, name) },
+	}
+}
+
+// read translates a variable.
+func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, error) {
+	if l, ok := c.local(name); ok && l.node == nil {
+		return l.Value, nil
+	} else if ok {
+		return u.expand(c, t, l)
+	}
+	if r := u.results[name]; r != nil && !c.handler {
+		return u.readResult(c, r)
+	}
+	if name == "ansible_facts" {
+		return expr.Value{Key: func(key string) (expr.Value, error) { return u.read(c, t, "ansible_"+key) }}, nil
+	}
+	switch err := u.available(name); {
+	case err != nil:
+		return expr.Value{}, err
+	case name == "inventory_hostname":
+		return expr.Of(gocode.Code("h.Name"), shape.Text), nil
+	case u.find(name) == nil && factKind(name) == shape.Unknown && isMagic(name) || !shape.IsKey(name) || c.literal:
+		return expr.Value{}, fmt.Errorf("%s has no type", name)
+	}
+	v := u.variable(name)
+	if u.isLazy(v) {
+		return expr.Value{}, fmt.Errorf("%s must be evaluated where it is used", name)
+	}
+	if u.observe(c, v); v.Type.Kind == shape.Opaque {
+		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
+	}
+	u.log.reads = append(u.log.reads, name)
+	read := expr.Read(v.code(), name, v.Slot, 0)
+	read.Secret = v.isSecret()
+	return read, nil
+}
+
+// observe notes that a variable is read at the current place, by Go or by Jinja.
+func (u *unit) observe(c context, v *variable) {
+	if v.assigned && v.written == nil && !u.known[v.code()] {
+		u.decide(decision{is: maybe, name: v.Name})
+	}
+	switch {
+	case c.handler && !c.yaml:
+		u.frozen[v.Name] = append(u.frozen[v.Name], decision{is: yamlHandler, task: c.task})
+	case len(c.afters) > 0: // the function runs after the role has returned
+		u.frozen[v.Name] = append(u.frozen[v.Name], decision{is: dynamic, name: v.Name})
+	}
+}
+
+// expand translates a variable of the keyword vars, which is evaluated where it is used.
+func (u *unit) expand(c context, t expr.Translator, l local) (expr.Value, error) {
+	if v := u.find(l.name); slices.Contains(c.expanding, l.name) || v != nil && v.assigned || u.available(l.name) != nil {
+		return expr.Value{}, runtimeError{l.name} // which one wins depends on where it is written
+	}
+	c.expanding = append(slices.Clip(c.expanding), l.name)
+	t.Variable = u.translator(c).Variable
+	if l.node.IsTemplate() {
+		return t.Template(l.node.Text)
+	}
+	slot := u.literal(*l.node, l.name)
+	e, err := t.Node(*l.node, slot.Type, l.name)
+	return expr.Value{Expr: e, Type: slot.Type, Source: l.name, Depth: -1}, err
+}
+
+// literal returns what is known about a value that a task spells out, and that no inventory can replace.
+func (u *unit) literal(n value.Node, name string) *shape.Slot {
+	at := n.Place
+	at.Base = name
+	slot := u.literals[at]
+	if slot == nil {
+		slot = &shape.Slot{Name: at.String() + name, Type: &shape.Type{}}
+		u.literals[at] = slot
+	}
+	slot.Type.Add(n)
+	slot.Type.Add(n) // which finds the keys that only later items have
+	slot.Type.Walk(func(t *shape.Type) {
+		t.Closed = true
+		for _, key := range t.Keys {
+			key.Given = !key.Tested
+		}
+	})
+	return slot
+}
+
+// isLazy reports whether a variable's templates must be evaluated where it is used, because Bind
+// could fail at them or come to another value.
+func (u *unit) isLazy(v *variable) bool {
+	if u.is(lazy, v.Name) {
+		return true
+	}
+	if v.written == nil || !v.written.HasTemplate() {
+		return false
+	}
+	all := u.closure(context{}, u.usesOf(*v.written))
+	return all.runtime != "" || all.fragile || slices.ContainsFunc(all.names, func(name string) bool {
+		other := u.find(name)
+		own := other != nil && other.written != nil
+		return other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || name == "item" ||
+			!own && !isMagic(name) && !all.optional[name]
+	})
+}

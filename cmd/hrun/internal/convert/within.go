@@ -1,0 +1,195 @@
+package convert
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// within calls visit for tasks, and for all that they hold or may include. It does not enter other roles.
+func (u *unit) within(visit func(*project.Task), tasks ...*project.Task) {
+	seen := map[string]bool{}
+	var walk func([]*project.Task)
+	walk = func(tasks []*project.Task) {
+		for _, t := range tasks {
+			if visit(t); t.Block != nil && t.Role == nil {
+				walk(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always))
+			}
+			if t.Module != "include_tasks" {
+				continue
+			}
+			for _, file := range u.mayInclude(t) {
+				if included, err := u.load(file); err == nil && !seen[file] {
+					seen[file] = true
+					walk(included)
+				}
+			}
+		}
+	}
+	walk(tasks)
+}
+
+// load returns the tasks of a file, which is relative to the role.
+func (u *unit) load(file string) ([]*project.Task, error) {
+	included, err := u.loader.Tasks(filepath.Join(u.dir, file), u.origin)
+	if err != nil {
+		return nil, err
+	}
+	return included.Tasks, nil
+}
+
+// mayInclude returns the files that a call of include_tasks can name.
+func (u *unit) mayInclude(t *project.Task) (files []string) {
+	c := context{}
+	if t.Vars != nil {
+		for _, e := range t.Vars.Pairs {
+			c.locals = append(c.locals, local{name: e.Key, node: &e.Value})
+		}
+	}
+	if choice, err := u.choice(c, t, t.Target()); err == nil {
+		for _, o := range choice.options {
+			files = append(files, o.file)
+		}
+		return files
+	}
+	return slices.DeleteFunc(slices.Clone(u.files("tasks")), isMain)
+}
+
+func isMain(file string) bool {
+	return strings.Count(file, "/") == 1 && strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)) == "main"
+}
+
+// usesWithin returns what tasks read, apart from the conditions of the outermost ones.
+func (u *unit) usesWithin(tasks ...*project.Task) (all uses) {
+	u.within(func(t *project.Task) {
+		if !slices.Contains(tasks, t) || len(tasks) > 1 {
+			all.add(u.conditionUses(t.When...))
+		}
+		args := argumentsOf(t)
+		all.add(u.conditionUses(slices.Concat(t.ChangedWhen, t.FailedWhen, t.Until)...))
+		for _, key := range []string{"that", "var"} {
+			if n, ok := args.Get(key); ok && (t.Module == "assert" || t.Module == "debug") {
+				all.add(u.conditionUses(n))
+			}
+		}
+		written, _ := u.written(t) // a task that is not found is reported where it is embedded
+		for _, e := range written.Pairs {
+			if !slices.Contains([]string{"when", "block", "rescue", "always"}, e.Key) {
+				all.add(u.usesOf(e.Value))
+			}
+		}
+		if src, _ := args.Get("src"); t.Module == "template" && (src.IsTemplate() || src.Text == "") {
+			all.templates = append(all.templates, "*")
+		} else if t.Module == "template" {
+			all.templates = append(all.templates, src.Text)
+		}
+	}, tasks...)
+	return all
+}
+
+// argumentsOf returns the arguments of a task that are not in a template of several.
+func argumentsOf(t *project.Task) (all value.Layer) {
+	for _, n := range t.Args {
+		for _, e := range n.Pairs {
+			all.Set(e.Key, e.Value)
+		}
+	}
+	return all
+}
+
+// setWithin returns the variables that a task is known to set, or any in it.
+func (u *unit) setWithin(task *project.Task) (names []string) {
+	u.within(func(t *project.Task) {
+		args := argumentsOf(t)
+		if t.Register != nil {
+			names = append(names, t.Register.Text)
+		}
+		switch name, named := args.Get("name"); {
+		case t.Module == "set_fact":
+			for _, e := range args {
+				names = append(names, e.Key)
+			}
+		case t.Module == "include_vars" && named:
+			names = append(names, name.Text)
+		case t.Module == "include_vars":
+			files := u.files("vars")
+			if choice, err := u.choice(context{}, t, t.Target()); err == nil {
+				files = nil
+				for _, o := range choice.options {
+					files = append(files, o.file)
+				}
+			}
+			for _, file := range files {
+				root, err := u.loader.File(filepath.Join(u.dir, file))
+				if err != nil {
+					u.fail(err)
+				}
+				for _, e := range root.Pairs {
+					names = append(names, e.Key)
+				}
+			}
+		case t.Role != nil || t.Module == "include_role":
+			for _, name := range u.exportedBy(t) {
+				if v := u.find(name); v != nil && slices.Contains(u.wordsOfRole(t), "set "+name) {
+					names = append(names, name)
+				}
+			}
+		}
+	}, task)
+	return names
+}
+
+// staysInRole reports whether a call of include_vars reads only files of the role.
+func (u *unit) staysInRole(t *project.Task) bool {
+	if _, named := argumentsOf(t).Get("name"); named {
+		return true
+	}
+	written, _ := u.written(t)
+	text := yamltext.Line(written)
+	return len(u.files("vars")) > 0 && (strings.Contains(text, "role_path") || strings.Contains(text, ".yml") || strings.Contains(text, ".yaml")) &&
+		!strings.Contains(text, "playbook_dir") && !strings.Contains(text, "inventory_dir") && !strings.HasPrefix(t.Target().Text, "/")
+}
+
+// exportedBy returns the variables and results of this role that another one mentions. If that one
+// cannot be read, those are all.
+func (u *unit) exportedBy(t *project.Task) (names []string) {
+	words := u.wordsOfRole(t)
+	names = slices.Clone(u.registered)
+	for _, v := range u.variables {
+		names = append(names, v.Name)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return words != nil && !slices.Contains(words, name) })
+}
+
+// wordsOfRole returns the words in the files of the role that a task runs, or nil. A key that is
+// indented, as in set_fact, is also there after "set ".
+func (u *unit) wordsOfRole(t *project.Task) (words []string) {
+	role := t.Role
+	if options, _ := t.RoleOptions(); role == nil && !t.Target().IsTemplate() {
+		if included, err := u.loader.Role(t.Target().Text, options, u.origin); err == nil {
+			role = included.Tasks[0].Role
+		}
+	}
+	if role == nil {
+		return nil
+	} else if words, ok := u.roleWords[role.Dir]; ok {
+		return words
+	}
+	for _, file := range listFiles(role.Dir, ".") {
+		text, _ := os.ReadFile(filepath.Join(role.Dir, file)) // what cannot be read mentions nothing
+		words = append(words, wordsOf(string(text))...)
+		for line := range strings.Lines(string(text)) {
+			if key, _, ok := strings.Cut(line, ":"); ok && (strings.HasPrefix(file, "tasks/") || strings.HasPrefix(file, "vars/")) {
+				words = append(words, "set "+strings.TrimSpace(key))
+			}
+		}
+	}
+	slices.Sort(words)
+	u.roleWords[role.Dir] = slices.Compact(words)
+	return u.roleWords[role.Dir]
+}
