@@ -130,11 +130,13 @@ func TestDrawingOfThePackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	all, rows := imports(t), map[string]int{}
-	for i, m := range regexp.MustCompile(`(?m)^[│▼] +(\S+)`).FindAllStringSubmatch(string(design), -1) {
-		if _, err := os.Stat(m[1]); err != nil {
-			t.Error(err)
+	for i, m := range regexp.MustCompile(`(?m)^[│▼] +((?:\S+, )*\S+)`).FindAllStringSubmatch(string(design), -1) {
+		for pkg := range strings.SplitSeq(m[1], ", ") {
+			if _, err := os.Stat(pkg); err != nil {
+				t.Error(err)
+			}
+			rows[pkg] = i + 1
 		}
-		rows[m[1]] = i + 1
 	}
 	row := func(pkg string) int {
 		for rows[pkg] == 0 && pkg != "." && path.Dir(pkg) != "runner" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -37,7 +38,7 @@ END { show() }' /etc/apk/world /lib/apk/db/installed "$@"`
 
 // manual adds installed packages to the world file.
 func (apk) manual(s Set, specs []string) sh.Script {
-	return sh.Lines(sh.Group(await(apkLocks, "", s.LockTimeout)), sh.Cmd("apk", append([]string{"add", "--wait", seconds(s.LockTimeout)}, specs...)...)+" >&2")
+	return sh.Lines(sh.Group(installer.Await(apkLocks, "", s.LockTimeout)), sh.Cmd("apk", append([]string{"add", "--wait", installer.Seconds(s.LockTimeout)}, specs...)...)+" >&2")
 }
 
 // offers lists only available upgrades. An Alpine version is an upstream
@@ -58,8 +59,8 @@ func oldApkLists(age time.Duration) sh.Script {
 // transaction checks that all packages are available before it changes
 // anything.
 func (a apk) transaction(s Set, c changes) sh.Script {
-	common := []string{"--wait", seconds(s.LockTimeout)}
-	do := []sh.Script{sh.Group(await(apkLocks, "", s.LockTimeout))}
+	common := []string{"--wait", installer.Seconds(s.LockTimeout)}
+	do := []sh.Script{sh.Group(installer.Await(apkLocks, "", s.LockTimeout))}
 	if len(c.install)+len(c.upgrade) > 0 {
 		fetch := "	" + sh.Cmd("apk", slices.Concat([]string{"update"}, common)...) + ` >&2 || {
 		` + unfetched("apk update") + `

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -37,7 +38,7 @@ fi`
 
 // manual marks packages as manually installed.
 func (apt) manual(s Set, specs []string) sh.Script {
-	return sh.Lines(sh.Group(await(aptLocks, "", s.LockTimeout)), sh.Cmd("apt-mark", append([]string{"manual", "--"}, unversioned(specs)...)...)+" >&2")
+	return sh.Lines(sh.Group(installer.Await(aptLocks, "", s.LockTimeout)), sh.Cmd("apt-mark", append([]string{"manual", "--"}, unversioned(specs)...)...)+" >&2")
 }
 
 // readOnly stops apt from writing its caches and planner log, at a cost of up
@@ -55,7 +56,7 @@ printf '%s\n' "$policy" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } 
 
 // transaction makes all changes at once.
 func (a apt) transaction(s Set, c changes) sh.Script {
-	do := []sh.Script{sh.Group(await(aptLocks, "", s.LockTimeout)), sh.Group(repair)}
+	do := []sh.Script{sh.Group(installer.Await(aptLocks, "", s.LockTimeout)), sh.Group(repair)}
 	if len(c.install)+len(c.upgrade) > 0 {
 		do = append(do, sh.Group(refreshApt(c.sought(), s.age())))
 	}
@@ -91,7 +92,7 @@ func unattended(timeout time.Duration, args ...string) sh.Script {
 	return sh.Cmd("env", append([]string{
 		"DEBIAN_FRONTEND=noninteractive", "APT_LISTCHANGES_FRONTEND=none", "NEEDRESTART_MODE=l",
 		"apt-get", "-q", "-y",
-		"-o", "DPkg::Lock::Timeout=" + seconds(timeout), // in case another process takes the lock first
+		"-o", "DPkg::Lock::Timeout=" + installer.Seconds(timeout), // in case another process takes the lock first
 		"-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold",
 		"-o", "Dpkg::Use-Pty=0",
 	}, args...)...) + " >&2"

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -16,7 +17,7 @@ type dnf struct{}
 var dnfLocks = []string{"/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock"}
 
 func (dnf) await(timeout time.Duration) sh.Script {
-	return sh.Group(await(dnfLocks, "/var/cache/dnf/*_lock.pid /var/lib/dnf/*_lock.pid", timeout))
+	return sh.Group(installer.Await(dnfLocks, "/var/cache/dnf/*_lock.pid /var/lib/dnf/*_lock.pid", timeout))
 }
 
 // present looks for the database, because rpm would make an empty one, and for

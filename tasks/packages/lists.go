@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -51,7 +52,7 @@ func (l Lists) Plan(got string) (c tasks.Change, err error) {
 	case unmanaged + "\n":
 		return c, errUnmanaged
 	case "old\n":
-		do = sh.Lines(sh.Group(await(aptLocks, "", l.LockTimeout)), sh.Group(fetch))
+		do = sh.Lines(sh.Group(installer.Await(aptLocks, "", l.LockTimeout)), sh.Group(fetch))
 	case "old dnf\n":
 		do = sh.Lines(dnf{}.await(l.LockTimeout), dnf{}.run(l.age())+" --refresh makecache >&2")
 	default:

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
@@ -52,7 +53,7 @@ func TestAwaitNamesTheHolder(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		files, release := locked(t)
 		h := taskstest.NewHost(t, kind, nil)
-		r := h.Run(await(files, "", time.Second))
+		r := h.Run(installer.Await(files, "", time.Second))
 		who := fmt.Sprintf("process %d (%s", os.Getpid(), os.Args[0])
 		for _, want := range []string{"waiting up to 1 s for " + who, "gave up after 1 s of waiting for " + who, "which holds " + files[1]} {
 			if r.Status != 100 || !strings.Contains(r.Stderr, want) {
@@ -60,7 +61,7 @@ func TestAwaitNamesTheHolder(t *testing.T) {
 			}
 		}
 		release()
-		if r := h.Run(await(files, "", time.Second)); r.Status != 0 || r.Stderr != "" {
+		if r := h.Run(installer.Await(files, "", time.Second)); r.Status != 0 || r.Stderr != "" {
 			t.Errorf("%s: after the release exited with %d and printed %q", kind, r.Status, r.Stderr)
 		}
 	}
@@ -70,7 +71,7 @@ func TestAwaitGoesOnWhenReleased(t *testing.T) {
 	h := debiantest.NewHost(t, "dash")
 	debiantest.Write(t, h, "lock", "")
 	debiantest.OnSleep(t, h, hold(t, filepath.Join(h.Root, "lock")))
-	r := h.Run(await([]string{"/lock"}, "", time.Minute))
+	r := h.Run(installer.Await([]string{"/lock"}, "", time.Minute))
 	if r.Status != 0 || !strings.Contains(r.Stderr, "waiting up to 60 s") {
 		t.Errorf("exited with %d and printed %q", r.Status, r.Stderr)
 	}
@@ -102,7 +103,7 @@ func TestAwaitKnowsOtherLocks(t *testing.T) {
 		if err := c.lock(); err != nil {
 			t.Fatal(err)
 		}
-		r := taskstest.NewHost(t, "busybox", nil).Run(await(append(c.files, dir+"/none"), c.processes, time.Second))
+		r := taskstest.NewHost(t, "busybox", nil).Run(installer.Await(append(c.files, dir+"/none"), c.processes, time.Second))
 		if held := r.Status == 100 && strings.Contains(r.Stderr, fmt.Sprintf("process %d (", os.Getpid())); held != c.holds || !held && r.Status != 0 {
 			t.Errorf("%s: exited with %d and printed %q", c.name, r.Status, r.Stderr)
 		}

@@ -3,7 +3,9 @@ package packages
 import (
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -132,4 +134,12 @@ func words(s []string) sh.Script {
 		return ""
 	}
 	return sh.Cmd(s[0], s[1:]...)
+}
+
+// Await returns a script that waits until none of the files is locked, for
+// tasks that share files with a package manager. A zero timeout means 5
+// minutes. The script names the lock holder on standard error, and exits with
+// status 100 on timeout.
+func Await(files []string, timeout time.Duration) sh.Script {
+	return installer.Await(files, "", timeout)
 }

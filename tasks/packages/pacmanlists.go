@@ -3,6 +3,7 @@ package packages
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -75,5 +76,5 @@ holder() {
 	done
 	echo "$lock, which no process has open: remove it if pacman is not running"
 }
-` + untilReleased(timeout)
+` + installer.UntilReleased(timeout)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
@@ -232,7 +233,7 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 // kernels are unneeded.
 func (u Upgraded) upgrade() sh.Script {
 	do := []sh.Script{
-		sh.Group(await(aptLocks, "", u.LockTimeout)),
+		sh.Group(installer.Await(aptLocks, "", u.LockTimeout)),
 		sh.Group(repair),
 		sh.Group("if " + oldLists(u.age()) + "; then\n" + fetch + "\nfi"),
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -32,8 +33,8 @@ func (z zypper) transaction(s Set, c changes) sh.Script {
 
 func awaitZypper(timeout time.Duration) sh.Script {
 	return sh.Lines(
-		sh.Group(await(dnfLocks, "/run/zypp.pid", timeout)),
-		"export ZYPP_LOCK_TIMEOUT="+sh.Script(seconds(timeout)), // in case another process takes the lock first
+		sh.Group(installer.Await(dnfLocks, "/run/zypp.pid", timeout)),
+		"export ZYPP_LOCK_TIMEOUT="+sh.Script(installer.Seconds(timeout)), // in case another process takes the lock first
 	)
 }
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks"
@@ -30,12 +30,7 @@ func (h *host) exports(k *keywords) (script sh.Script) {
 			if name := own.print(key); name == "HOME" && h.expandsHomeFirst() {
 				continue
 			} else if identifier().MatchString(name) {
-				script += "export " + sh.Script(name) + "=" + sh.Word(own.print(v)) + "\n"
-				if name == "LC_ALL" { // or commands would take C for hrun's own setting
-					script += "hrun_locale=$LC_ALL\n"
-				} else if name == "PATH" {
-					script += login.KeepTools
-				}
+				script += login.Export(name, own.print(v))
 			} else {
 				own.err = n.Place.Errorf("%q is not the name of an environment variable", name)
 			}

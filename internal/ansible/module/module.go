@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Module is one of Ansible's modules.
@@ -197,12 +196,4 @@ func (c *Call) DefaultsFor(m Module) (*Args, error) {
 		return nil, err
 	}
 	return m.Bind(given)
-}
-
-// If returns the script if the condition holds, and otherwise nothing.
-func If(condition bool, s sh.Script) sh.Script {
-	if condition {
-		return s
-	}
-	return ""
 }

@@ -7,7 +7,3 @@ import "github.com/hrun-dev/hrun/internal/effect"
 type Overlapping interface {
 	Overlaps() (claims []effect.Claim, ok bool)
 }
-
-// MaxOverlapping is the length of the longest script that may overlap. A longer one may need an
-// upload, which removes the unused uploads of other shells.
-const MaxOverlapping = 256 << 10

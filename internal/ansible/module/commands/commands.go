@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/launch"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/shellwords"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -50,7 +51,7 @@ func command(c *module.Call) (module.Result, error) {
 func shell(c *module.Call) (module.Result, error) {
 	text := line(c)
 	if c.Has("argv") {
-		text = join(c.Strings("argv"))
+		text = launch.Join(c.Strings("argv"))
 	}
 	if strings.TrimSpace(text) == "" {
 		return module.Result{"rc": 256}, cmp.Or(c.Err(), errNoCommand)
@@ -76,12 +77,12 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 		c.Warn("the argument warn of command and shell has no effect")
 	}
 	r.Creates, r.Removes, r.Strip = c.String("creates"), c.String("removes"), c.Bool("strip_empty_ends", true)
-	p := process{Title: r.title(), Directory: c.String("chdir"), Script: launch(words)}
-	p.Declared = declared{Line: join(r.Argv), Creates: r.Creates, Removes: r.Removes}
+	p := launch.Process{Title: r.title(), Directory: c.String("chdir"), Script: launch.Program(words)}
+	p.Declared = launch.Declared{Line: launch.Join(r.Argv), Creates: r.Creates, Removes: r.Removes}
 	if r.Shell {
 		p.Declared.Line = r.title()
 	}
-	p.Guard = guard(p.Directory, login.Glob(r.Creates), login.Glob(r.Removes))
+	p.Guard = launch.Guard(p.Directory, login.Glob(r.Creates), login.Glob(r.Removes))
 	if input := c.String("stdin"); input != "" {
 		if c.Bool("stdin_add_newline", true) {
 			input += "\n"
@@ -91,7 +92,7 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 	if c.Async > 0 {
 		return startJob(c, p, r)
 	}
-	e, err := p.run(c)
+	e, err := run(p, c)
 	if e == nil && err == nil && c.DryRun {
 		return r.unstarted("Command would have run if not in check mode"), nil
 	} else if e == nil {
@@ -113,28 +114,23 @@ func raw(c *module.Call) (module.Result, error) {
 	if name := c.String("executable"); name != "" {
 		program = sh.Word(name)
 	}
-	p := process{Title: text, Declared: declared{Line: text}, Direct: true}
+	p := launch.Process{Title: text, Declared: launch.Declared{Line: text}, Direct: true}
 	p.Script = login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text)
-	return plain(p.run(c))
+	return plain(run(p, c))
 }
-
-// storedDirectory stands for [login.ProgramDirectory] at the start of a process's script. Saved plans
-// have digests of this text.
-const storedDirectory = `hrun_copy=$(mktemp -d "$HOME/.hrun-script.XXXXXX" 2>/dev/null || mktemp -d) || exit
-`
 
 func script(c *module.Call) (module.Result, error) {
 	name, arguments, err := firstWord(line(c))
 	if err != nil {
 		return nil, cmp.Or(c.Err(), err)
 	}
-	p := process{Title: strings.TrimSpace(name + arguments), Directory: c.String("chdir"), Direct: true}
+	p := launch.Process{Title: strings.TrimSpace(name + arguments), Directory: c.String("chdir"), Direct: true}
 	if p.Directory != "" && !strings.HasPrefix(p.Directory, "/") {
 		c.Invalid("chdir %s is relative; give an absolute path", p.Directory)
 	}
 	creates, removes := c.String("creates"), c.String("removes")
-	p.Declared = declared{Line: "script" + arguments, Creates: creates, Removes: removes}
-	p.Guard = guard("", optional(creates), optional(removes))
+	p.Declared = launch.Declared{Line: "script" + arguments, Creates: creates, Removes: removes}
+	p.Guard = launch.Guard("", optional(creates), optional(removes))
 	path, err := c.Find("files", name)
 	if err != nil {
 		return nil, err
@@ -146,16 +142,16 @@ func script(c *module.Call) (module.Result, error) {
 	if decrypted && !c.Bool("decrypt", true) {
 		c.Invalid("%s is encrypted, and cannot run with decrypt: false", name)
 	}
-	p.Script = storedDirectory + `trap 'rm -rf "$hrun_copy"' 0
+	p.Script = launch.StoredDirectory + `trap 'rm -rf "$hrun_copy"' 0
 trap 'exit 143' HUP TERM
 hrun_script=$hrun_copy/` + sh.Word(filepath.Base(path)) + "\n" +
 		sh.Feed(body, `cat >"$hrun_script"`) + ` && chmod 700 "$hrun_script" || exit
 ` + sh.Subshell(login.StoredEnvironment+"exec /bin/sh -c "+sh.Word(c.String("executable")+` "$0"`+arguments)+` "$hrun_script"`)
-	e, err := p.run(c)
+	e, err := run(p, c)
 	switch {
-	case e != nil && e.Found == created:
+	case e != nil && e.Found == launch.Created:
 		return module.Result{"skipped": true, "msg": creates + " exists, matching creates option"}, err
-	case e != nil && e.Found == removed:
+	case e != nil && e.Found == launch.Removed:
 		return module.Result{"skipped": true, "msg": "skipped, since " + removes + " does not exist"}, err
 	}
 	return plain(e, err)

@@ -13,7 +13,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/launch"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -42,11 +43,11 @@ hrun_boot=; { read -r hrun_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
 // supervisor runs a job in a process group of its own, and records how it ends. Both
 // scripts are piped, so that neither shows in a process list. The text is part of the
 // digests of saved plans.
-func supervisor(p process, limit time.Duration) sh.Script {
+func supervisor(p launch.Process, limit time.Duration) sh.Script {
 	return `{ f=$hrun_job; unset hrun_job
 ` + procgroup.Signal + `(umask 077; : >"$f.out"; : >"$f.err"; : >"$f.new")
 start=$(date +%s.%N)
-` + "printf %s " + sh.Word("{ "+string(piped(p.started()))+"\nexit\n} </dev/null\n") + ` | setsid sh >>"$f.out" 2>>"$f.err" &
+` + "printf %s " + sh.Word("{ "+string(launch.Piped(p.Started()))+"\nexit\n} </dev/null\n") + ` | setsid sh >>"$f.out" 2>>"$f.err" &
 job=$!
 { sleep ` + sh.Script(strconv.Itoa(int(math.Ceil(limit.Seconds())))) + ` && : >"$f.late" && signal_group KILL $job; } &
 wait $job
@@ -62,7 +63,7 @@ kill 0
 
 // startJob starts the process in the background. There is a job even if the guard finds
 // nothing to do, because a later task will ask for it.
-func startJob(c *module.Call, p process, r report) (module.Result, error) {
+func startJob(c *module.Call, p launch.Process, r report) (module.Result, error) {
 	directory, err := jobDirectory(c)
 	if err != nil {
 		return nil, err
@@ -71,19 +72,19 @@ func startJob(c *module.Call, p process, r report) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	start := directory + p.verdict() + `command -v setsid >/dev/null || { echo 'async needs the program setsid' >&2; exit 1; }
+	start := directory + p.Verdict() + `command -v setsid >/dev/null || { echo 'async needs the program setsid' >&2; exit 1; }
 (umask 077; mkdir -p "$hrun_jobs") && hrun_job=$(mktemp "$hrun_jobs/j$$.XXXXXX") &&
 printf '%s\n' ` + sh.Word(jobFormat) + ` "$hrun_boot" ` + sh.Word(string(stored)) + ` "$hrun_found" >"$hrun_job" || exit
-if [ "$hrun_found" = ` + due + ` ]; then
+if [ "$hrun_found" = ` + launch.Due + ` ]; then
 	export hrun_job hrun_login hrun_locale hrun_path
 	printf %s ` + sh.Word(string(supervisor(p, c.Async))) + ` | setsid sh || exit
 fi
 printf %s "$hrun_job"`
-	o, err := c.Do(process{Title: p.Title, Script: start, Declared: declared{Line: p.Declared.Line}, Job: true})
+	o, err := c.Do(launch.Process{Title: p.Title, Script: start, Declared: launch.Declared{Line: p.Declared.Line}, Job: true})
 	if err != nil || o.Planned {
 		return nil, err
 	}
-	file := printed(o.Stdout)
+	file := launch.Printed(o.Stdout)
 	return module.Result{"ansible_job_id": path.Base(file), "results_file": file, "started": true, "finished": false}, nil
 }
 
@@ -103,13 +104,13 @@ func asyncStatus(c *module.Call) (module.Result, error) {
 	if cleanup {
 		action = `rm "$f" && echo erased`
 	}
-	o, err := c.Do(process{Title: "async_status " + id, Script: directory + `f=$hrun_jobs/` + sh.Word(id) + `
+	o, err := c.Do(launch.Process{Title: "async_status " + id, Script: directory + `f=$hrun_jobs/` + sh.Word(id) + `
 printf '%s\n' "$f" "$hrun_boot"
 if [ -f "$f" ]; then ` + action + "; fi"})
 	if err != nil || o.Planned {
 		return module.Result{"changed": false}, err
 	}
-	file, rest, _ := strings.Cut(printed(o.Stdout), "\n")
+	file, rest, _ := strings.Cut(launch.Printed(o.Stdout), "\n")
 	boot, job, _ := strings.Cut(rest, "\n")
 	result := module.Result{"changed": false, "ansible_job_id": id, "results_file": file, "started": true, "finished": true, "stdout": "", "stderr": ""}
 	switch {
@@ -136,7 +137,7 @@ func readJob(job, boot string) (module.Result, error) {
 		return nil, errors.New("the job was not started by this version of hrun")
 	}
 	switch {
-	case lines[3] != due:
+	case lines[3] != launch.Due:
 		return r.result(ending{Found: lines[3]})
 	case len(lines) == 5 && lines[1] != boot:
 		return nil, errors.New("the host rebooted before the job finished")
@@ -148,7 +149,7 @@ func readJob(job, boot string) (module.Result, error) {
 	if _, err := fmt.Sscan(lines[4], &status, &start, &end, &size); err != nil || size < 0 || size > len(lines[5]) {
 		return nil, errors.New("the output of the job is incomplete")
 	}
-	e := ending{Found: due, Stdout: printed(lines[5][:size]), Stderr: printed(lines[5][size:]), Start: instant(start), End: instant(end)}
+	e := ending{Found: launch.Due, Stdout: launch.Printed(lines[5][:size]), Stderr: launch.Printed(lines[5][size:]), Start: instant(start), End: instant(end)}
 	if status == "late" {
 		return module.Result{"stdout": e.Stdout, "stderr": e.Stderr, "msg": "Timeout exceeded"}, errors.New("the job was killed at its time limit")
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 )
 
 // report is what the result of command or shell needs to know about the call. A job stores it.
@@ -20,13 +20,6 @@ type report struct {
 }
 
 var errStatus = errors.New("non-zero return code")
-
-func join(argv []string) string {
-	if len(argv) == 0 {
-		return ""
-	}
-	return string(sh.Cmd(argv[0], argv[1:]...))
-}
 
 func (r report) cmd() any {
 	if r.Shell {
@@ -57,19 +50,19 @@ func (r report) result(e ending) (module.Result, error) {
 		return result, errors.New(message)
 	}
 	switch {
-	case e.Found == created:
+	case e.Found == launch.Created:
 		result["stdout"], result["msg"] = "skipped, since "+r.Creates+" exists", "the command was not run: "+r.Creates+" exists"
 		return result, nil
-	case e.Found == removed:
+	case e.Found == launch.Removed:
 		result["stdout"], result["msg"] = "skipped, since "+r.Removes+" does not exist", "the command was not run: "+r.Removes+" does not exist"
 		return result, nil
-	case e.Found == noDirectory, e.Status == 1 && e.Stderr == cannotEnter:
+	case e.Found == launch.NoDirectory, e.Status == 1 && e.Stderr == launch.CannotEnter:
 		return fail(nil, "cannot change directory to chdir, so the command was not run")
-	case e.Status == 2 && e.Stderr == notFound:
-		result["cmd"] = join(r.Argv)
+	case e.Status == 2 && e.Stderr == launch.NotFound:
+		result["cmd"] = launch.Join(r.Argv)
 		return fail(2, "[Errno 2] No such file or directory: "+r.Argv[0])
-	case e.Status == 13 && e.Stderr == notAllowed:
-		result["cmd"] = join(r.Argv)
+	case e.Status == 13 && e.Stderr == launch.NotAllowed:
+		result["cmd"] = launch.Join(r.Argv)
 		return fail(13, "[Errno 13] Permission denied: "+r.Argv[0])
 	}
 	if r.Strip {

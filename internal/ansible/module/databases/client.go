@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -29,7 +29,7 @@ func (missingError) MissingProgram() {}
 // that lacks the client is left to the bridge.
 func do(c *module.Call, all ...tasks.Task) (module.Outcome, error) {
 	o, err := c.Do(all...)
-	if installer.Failed(err) && errors.As(err, new(interface{ MissingProgram() })) {
+	if pkgcall.Failed(err) && errors.As(err, new(interface{ MissingProgram() })) {
 		err = module.Unsupportedf("%v", err)
 	}
 	return o, err
@@ -41,7 +41,7 @@ func doEach(c *module.Call, all ...tasks.Task) (outcomes []module.Outcome, first
 	outcomes = make([]module.Outcome, len(all))
 	for i, task := range all {
 		o, err := do(c, task)
-		if outcomes[i] = o; installer.Failed(err) {
+		if outcomes[i] = o; pkgcall.Failed(err) {
 			return outcomes, err
 		}
 		first = cmp.Or(first, err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -310,7 +310,7 @@ func postgresqlSchema(c *module.Call) (module.Result, error) {
 	var waits error
 	for _, s := range all {
 		o, err := do(c, s)
-		if installer.Failed(err) {
+		if pkgcall.Failed(err) {
 			return module.Result{"schema": name}, err
 		}
 		if waits = cmp.Or(waits, err); o.Changed { // a new schema has its owner

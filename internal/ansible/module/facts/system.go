@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

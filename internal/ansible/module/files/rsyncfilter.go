@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 )
 
 // filterFile has rules for its directory and all below it. rsync reads it at both ends, and also in

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/shellwords"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -2,7 +2,7 @@ package firewalls
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/ufw"
@@ -46,11 +46,11 @@ func runUFW(c *module.Call) (module.Result, error) {
 	// A task that waits does not keep the others from being probed.
 	var first error
 	do := func(wanted bool, t tasks.Task) {
-		if !wanted || installer.Failed(first) {
+		if !wanted || pkgcall.Failed(first) {
 			return
 		}
 		_, err := c.Do(t)
-		if first == nil || installer.Failed(err) {
+		if first == nil || pkgcall.Failed(err) {
 			first = err
 		}
 	}

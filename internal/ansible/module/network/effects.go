@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 )
 
 // Effects takes the file from the probe, which knows its name in a directory.

@@ -13,9 +13,10 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -188,7 +189,7 @@ func (e exchange) Outbound() bool { return e.ReadOnly }
 
 // Overlaps implements [module.Overlapping]. What a server does may satisfy creates or removes.
 func (e exchange) Overlaps() ([]effect.Claim, bool) {
-	return nil, e.Into.Path+e.Creates+e.Removes == "" && len(e.script()) <= module.MaxOverlapping
+	return nil, e.Into.Path+e.Creates+e.Removes == "" && len(e.script()) <= hosttask.MaxOverlapping
 }
 
 func (e exchange) Probe() sh.Script {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/rpmtest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/susetest"
@@ -32,18 +33,24 @@ publish() {
 }
 `
 
-func TestPacman(t *testing.T) {
-	t.Parallel()
-	h := scratchtest.New(t, "dash", Modules(), nil)
-	h.Host = debiantest.Bare(t, "dash")
-	debiantest.Write(t, h.Host, "etc/pacman.conf", "[options]\nArchitecture = auto\nSigLevel = Never\n[toys]\nServer = file:///repo\n")
-	debiantest.Write(t, h.Host, "var/lib/pacman/local/ALPM_DB_VERSION", "9\n")
-	debiantest.Write(t, h.Host, "var/lib/pacman/local/base-1-1/desc", "%NAME%\nbase\n\n%VERSION%\n1-1\n\n")
-	debiantest.Write(t, h.Host, "var/lib/pacman/local/base-1-1/files", "%FILES%\n")
+// arch returns a host with the real pacman, and a repository.
+func arch(t *testing.T) *taskstest.Host {
+	h := debiantest.Bare(t, "dash")
+	debiantest.Write(t, h, "etc/pacman.conf", "[options]\nArchitecture = auto\nSigLevel = Never\n[toys]\nServer = file:///repo\n")
+	debiantest.Write(t, h, "var/lib/pacman/local/ALPM_DB_VERSION", "9\n")
+	debiantest.Write(t, h, "var/lib/pacman/local/base-1-1/desc", "%NAME%\nbase\n\n%VERSION%\n1-1\n\n")
+	debiantest.Write(t, h, "var/lib/pacman/local/base-1-1/files", "%FILES%\n")
 	if err := h.Run(archRepository + `publish lib 1-1 provides:PROVIDES virtual; publish app 1-1 depend:DEPENDS lib
 publish g1 1-1 group:GROUPS toys; publish g2 1-1 group:GROUPS toys; touch -d yesterday toys.db`).Err(); err != nil {
 		t.Fatal(err)
 	}
+	return h
+}
+
+func TestPacman(t *testing.T) {
+	t.Parallel()
+	h := scratchtest.New(t, "dash", Modules(), nil)
+	h.Host = arch(t)
 	h.Expect("pacman", args{"update_cache": true}, want{"changed": true, "cache_updated": true})
 	h.Expect("pacman", args{"name": "app"}, want{"changed": true, "packages": []string{"app", "lib"}})
 	fails(t, h, "pacman", args{"name": "lib", "state": "absent"}, "required by app")

@@ -1,6 +1,9 @@
 package services
 
-import "github.com/hrun-dev/hrun/internal/ansible/module"
+import (
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
+)
 
 // Modules returns the modules of this package.
 func Modules() []module.Module {
@@ -25,7 +28,7 @@ func serviceModule() module.Module {
 
 func systemdModule() module.Module {
 	return module.Module{
-		Names: []string{"systemd", "systemd_service"}, Run: func(c *module.Call) (module.Result, error) { return manage(c, systemd) },
+		Names: []string{"systemd", "systemd_service"}, Run: func(c *module.Call) (module.Result, error) { return manage(c, initsys.Systemd) },
 		Params: []module.Param{
 			{Name: "name", Aliases: []string{"service", "unit"}},
 			{Name: "state", Choices: []string{"reloaded", "restarted", "started", "stopped"}},
@@ -47,7 +50,7 @@ func systemdModule() module.Module {
 
 func sysvinitModule() module.Module {
 	return module.Module{
-		Names: []string{"sysvinit"}, Run: func(c *module.Call) (module.Result, error) { return manage(c, sysv) },
+		Names: []string{"sysvinit"}, Run: func(c *module.Call) (module.Result, error) { return manage(c, initsys.SysV) },
 		Params: []module.Param{
 			{Name: "name", Aliases: []string{"service"}, Required: true},
 			{Name: "state", Choices: []string{"reloaded", "restarted", "started", "stopped"}},

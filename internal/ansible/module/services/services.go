@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -13,7 +14,7 @@ import (
 
 func anyService(c *module.Call) (module.Result, error) {
 	use := strings.ToLower(c.String("use"))
-	manager := map[string]string{"systemd": systemd, "systemd_service": systemd, "sysvinit": sysv}[use[strings.LastIndexByte(use, '.')+1:]]
+	manager := map[string]string{"systemd": initsys.Systemd, "systemd_service": initsys.Systemd, "sysvinit": initsys.SysV}[use[strings.LastIndexByte(use, '.')+1:]]
 	if err := inheritDefaults(c, manager); err != nil {
 		return nil, err
 	}
@@ -39,9 +40,9 @@ func inheritDefaults(c *module.Call, manager string) error {
 		manager = strings.TrimSpace(o.Before)
 	}
 	switch manager {
-	case systemd:
+	case initsys.Systemd:
 		c.Inherit(forSystemd)
-	case sysv:
+	case initsys.SysV:
 		c.Inherit(forSysv)
 	}
 	return nil
@@ -52,19 +53,21 @@ type initSystem struct{}
 
 func (initSystem) String() string                    { return "init system" }
 func (initSystem) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
-func (initSystem) Sample() (before, after string)    { return systemd + "\n", systemd + "\n" }
+func (initSystem) Sample() (before, after string) {
+	return initsys.Systemd + "\n", initsys.Systemd + "\n"
+}
 
 func (initSystem) Probe() sh.Script {
-	return `if [ -d /run/systemd/system ]; then echo ` + systemd + `
-elif command -v rc-service >/dev/null; then echo ` + openRC + `
-else echo ` + sysv + `
+	return `if [ -d /run/systemd/system ]; then echo ` + initsys.Systemd + `
+elif command -v rc-service >/dev/null; then echo ` + initsys.OpenRC + `
+else echo ` + initsys.SysV + `
 fi`
 }
 
 // manage runs a service's module. An empty manager means the host's own.
 func manage(c *module.Call, manager string) (module.Result, error) {
-	s := service{
-		Name: c.String("name"), Manager: manager, State: c.Choice("state", "", reloaded, restarted, started, stopped),
+	s := initsys.Service{
+		Name: c.String("name"), Manager: manager, State: c.Choice("state", "", initsys.Reloaded, initsys.Restarted, initsys.Started, initsys.Stopped),
 		Enabled: readToggle(c, "enabled"), Masked: readToggle(c, "masked"),
 		Scope: c.Choice("scope", "system", "user", "global"), Force: c.Bool("force", false), NoBlock: c.Bool("no_block", false),
 		Arguments: c.String("arguments"), Pattern: c.String("pattern"), Runlevel: c.String("runlevel"), Runlevels: c.Strings("runlevels"),
@@ -73,7 +76,7 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 	var all []tasks.Task
 	for _, verb := range []string{"reload", "reexec"} {
 		if c.Bool("daemon_"+verb, false) {
-			all = append(all, s.daemon(verb))
+			all = append(all, daemon(s, verb))
 		}
 	}
 	wanted := s.State != "" || s.Enabled != "" || s.Masked != ""
@@ -82,7 +85,7 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 		c.Invalid("missing required arguments: name")
 	case !wanted && manager == "" && s.Name != "" && len(all) == 0: // Ansible reports the status if the host has systemd
 		c.Unsupported("nothing to do: set state, enabled, masked, daemon_reload or daemon_reexec")
-	case !wanted && !c.Has("daemon_reload") && !c.Has("daemon_reexec") && s.Name == "", !wanted && manager != systemd && len(all) == 0:
+	case !wanted && !c.Has("daemon_reload") && !c.Has("daemon_reexec") && s.Name == "", !wanted && manager != initsys.Systemd && len(all) == 0:
 		c.Invalid("nothing to do: set state, enabled, masked, daemon_reload or daemon_reexec")
 	case strings.ContainsAny(s.Name, "*?["):
 		c.Invalid("name %q is a glob pattern; name one service, or use a loop", s.Name)
@@ -108,7 +111,7 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 		}
 		all = nil
 	}
-	full, err := s.fullStatus(c)
+	full, err := fullStatus(s, c)
 	if err != nil {
 		return module.Result{"changed": false}, err
 	}
@@ -116,43 +119,34 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 	if err != nil {
 		return module.Result{"changed": false}, err // a reload of systemd does not count
 	}
-	result["changed"], result["status"] = o.Changed, allProperties(properties(o.Before), full)
-	if manager == sysv {
-		result["status"] = s.scriptStatus(o)
+	result["changed"], result["status"] = o.Changed, allProperties(initsys.Properties(o.Before), full)
+	if manager == initsys.SysV {
+		result["status"] = scriptStatus(s, o)
 	}
-	if strings.Contains(o.Before, "\n"+forecastMark) {
+	if strings.Contains(o.Before, "\n"+initsys.ForecastMark) {
 		result["status"] = jinja.Unknown{Cause: "the earlier change to " + s.Name}
 	}
 	if s.Enabled != "" {
-		result["enabled"] = s.Enabled == on
+		result["enabled"] = s.Enabled == initsys.On
 	}
 	switch s.State {
-	case started, restarted, reloaded:
-		result["state"] = started
-	case stopped:
-		result["state"] = stopped
+	case initsys.Started, initsys.Restarted, initsys.Reloaded:
+		result["state"] = initsys.Started
+	case initsys.Stopped:
+		result["state"] = initsys.Stopped
 	}
 	return result, nil
 }
 
-// A toggle is on, off, or empty for a property that is left alone.
-type toggle string
-
-const (
-	on  toggle = "yes"
-	off toggle = "no"
-)
-
-func toggleOf(b bool) toggle {
-	if b {
-		return on
-	}
-	return off
-}
-
-func readToggle(c *module.Call, name string) toggle {
+func readToggle(c *module.Call, name string) initsys.Toggle {
 	if !c.Has(name) {
 		return ""
 	}
-	return toggleOf(c.Bool(name, false))
+	return initsys.ToggleOf(c.Bool(name, false))
+}
+
+// daemon returns the task for daemon_reload or daemon_reexec. No probe can tell whether it
+// is needed, because generators may read any file.
+func daemon(s initsys.Service, verb string) tasks.Task {
+	return work{Name: "systemd", Verb: verb, Script: s.Systemctl("daemon-" + verb)}
 }

@@ -3,11 +3,11 @@ package services
 import (
 	"fmt"
 	"net"
-	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -17,68 +17,6 @@ type (
 	args = scratchtest.Args
 	want = module.Result
 )
-
-func TestPlans(t *testing.T) {
-	unit := func(active, file string) string {
-		return "systemd\nId=web.service\nLoadState=loaded\nActiveState=" + active + "\nUnitFileState=" + file + "\n"
-	}
-	for _, tt := range []struct {
-		s         service
-		got, want string // the steps, or the error
-	}{
-		{service{State: started, Enabled: on}, unit("activating", "static"), ""},
-		{service{State: started, Enabled: on}, unit("failed", "enabled-runtime"), "enabled started"},
-		{service{State: stopped, Enabled: off}, unit("deactivating", "generated") + "is-enabled=enabled\n", "disabled stopped"},
-		{service{Enabled: on}, unit("active", "indirect") + "also=enabled disabled\n", "enabled"},
-		{service{Enabled: on}, unit("active", "indirect") + "also=enabled static\n", ""},
-		{service{Enabled: off}, unit("active", "indirect") + "also=enabled disabled\n", "disabled"},
-		{service{State: reloaded}, unit("inactive", "enabled"), "started"},
-		{service{State: reloaded}, unit("active", "enabled"), "reloaded"},
-		{service{State: restarted}, unit("active", "enabled"), "restarted"},
-		{service{State: started, Enabled: on, Masked: off}, unit("inactive", "masked"), "unmasked enabled started"},
-		{service{State: stopped, Enabled: off, Masked: on}, unit("active", "enabled"), "disabled masked stopped"},
-		{service{State: started}, unit("inactive", "masked"), "unit web.service is masked, so it cannot be enabled or started"},
-		{service{State: stopped}, "systemd\nLoadState=not-found\n", "Could not find the requested service web: host"},
-		{service{Masked: on}, "systemd\nLoadState=not-found\n", "masked"},
-		{service{State: started, Enabled: on}, "unit files\nUnitFileState=disabled\nignores-commands=yes\n", "enabled"},
-		{service{State: started}, "unit files\nUnitFileState=disabled\ncannot-control=no bus\n", "cannot control web: no bus"},
-		{service{State: started}, "unit files\nUnitFileState=\ncannot-control=no bus\n", "Could not find the requested service web: host"},
-		{service{State: started, Enabled: on}, "openrc\ncrashed\nboot\n", "enabled started"},
-		{service{State: started, Enabled: on, Runlevel: "boot"}, "openrc\nstopped\nboot\npattern=started\n", ""},
-		{service{State: started}, "openrc\nunknown\n", "Could not find the requested service web: host"},
-		{service{Enabled: on, Runlevels: []string{"2", "3"}}, "sysv\nstatus=started\nrunlevels=25\n", "enabled"},
-		{service{Enabled: off, Runlevels: []string{"3"}}, "sysv\nstatus=started\nrunlevels=25\n", ""},
-		{service{Masked: on}, "sysv\nstatus=started\nrunlevels=\n", "cannot mask or unmask web: systemd does not manage it"},
-	} {
-		tt.s.Name, tt.s.Scope = "web", "system"
-		c, err := tt.s.Plan(tt.got)
-		var got []string
-		for _, step := range c.Steps {
-			got = append(got, step.Want)
-		}
-		if err != nil {
-			got = []string{err.Error()}
-		}
-		if strings.Join(got, " ") != tt.want {
-			t.Errorf("%+v after %q: got %q, want %q", tt.s, tt.got, got, tt.want)
-		}
-		taskstest.Syntax(t, "scripts", sh.Lines(sh.Subshell(tt.s.Probe()), c.Script()))
-	}
-}
-
-func TestUnitsShareAQuery(t *testing.T) {
-	h := taskstest.NewHost(t, "busybox", map[string]string{"systemctl": `gap=
-for unit; do
-	case $3 in Names,*) names="Names=other.service $unit\n" ;; esac
-	case $unit in *.service) printf "${gap}Id=$unit\n${names}ActiveState=active\n"; gap='\n' ;; esac
-done`})
-	a, b := service{Name: "a", Scope: "system", Enabled: on}, service{Name: "b", Scope: "system"}
-	for _, s := range []service{a, b} {
-		if answer, ok := h.Answer(s, a, b); !ok || answer != h.Probe(s) {
-			t.Errorf("%s: the answer is %q, %t; the probe prints %q", s, answer, ok, h.Probe(s))
-		}
-	}
-}
 
 func TestWaitFor(t *testing.T) {
 	for _, kind := range []string{"dash", "busybox"} {
@@ -142,24 +80,12 @@ func TestServiceTakesTheDefaultsOfItsManager(t *testing.T) {
 	h.Check = true
 	h.Call.Defaults = func(m module.Module) (*jinja.Dict, error) {
 		if m.Names[0] == "systemd" {
-			return jinja.DictOf("unit", "web", "state", stopped), nil
+			return jinja.DictOf("unit", "web", "state", initsys.Stopped), nil
 		}
 		return jinja.DictOf("name", "other"), nil
 	}
-	h.Expect("service", args{"use": "systemd"}, want{"name": "web", "state": stopped})
-	h.Expect("service", args{"use": "systemd", "state": started}, want{"name": "web", "state": started})
-}
-
-func TestUnknownStatusIsNotStopped(t *testing.T) {
-	h := scratchtest.New(t, "dash", nil, nil)
-	s := service{Name: "web", State: stopped}
-	probe := sh.Script(strings.ReplaceAll(string(s.probeScript()), "/etc/init.d", h.Root))
-	for status, fails := range map[string]bool{"3": false, "4": true, "126": true} {
-		r := h.Run(sh.Cmd("printf", `#!/bin/sh\nexit %s\n`, status) + ` >"$ROOT/web"; chmod +x "$ROOT/web"` + "\n" + probe)
-		if (r.Status != 0) != fails || strings.Contains(r.Stdout, "status=stopped") == fails {
-			t.Errorf("status %s: got %+v, want a failure: %t", status, r, fails)
-		}
-	}
+	h.Expect("service", args{"use": "systemd"}, want{"name": "web", "state": initsys.Stopped})
+	h.Expect("service", args{"use": "systemd", "state": initsys.Started}, want{"name": "web", "state": initsys.Started})
 }
 
 func TestLinksCountThatSystemdHasNotNoticed(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -25,14 +26,14 @@ func (unitStatus) Effects(string) effect.Effects     { return effect.Effects{} }
 
 // fullStatus returns the output of systemctl show, if the playbook can read it and systemd answers.
 // The service's own probe tells why it does not.
-func (s service) fullStatus(c *module.Call) (string, error) {
-	if !c.Kept || s.Manager == sysv || s.Scope == "global" {
+func fullStatus(s initsys.Service, c *module.Call) (string, error) {
+	if !c.Kept || s.Manager == initsys.SysV || s.Scope == "global" {
 		return "", nil
 	}
 	if c.Expect != nil {
 		c.Expect(s)
 	}
-	o, err := c.Do(unitStatus{s.unit(), s.systemctl("show", "--", s.unit()) + " 2>/dev/null || :"})
+	o, err := c.Do(unitStatus{s.Unit(), s.Systemctl("show", "--", s.Unit()) + " 2>/dev/null || :"})
 	return o.Before, err
 }
 
@@ -60,7 +61,7 @@ func allProperties(status map[string]any, shown string) map[string]any {
 }
 
 // scriptStatus returns the status of sysvinit: what was done about the runlevels, and about the state.
-func (s service) scriptStatus(o module.Outcome) map[string]any {
+func scriptStatus(s initsys.Service, o module.Outcome) map[string]any {
 	entry := func() map[string]any {
 		return map[string]any{"changed": false, "rc": nil, "stdout": nil, "stderr": nil}
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -36,12 +36,12 @@ type awaited struct {
 }
 
 func readAwaited(c *module.Call, state string) awaited {
-	path, gone := c.String("path"), state == stopped || state == "absent"
+	path, gone := c.String("path"), state == "stopped" || state == "absent"
 	p := port{cmp.Or(c.String("host"), "127.0.0.1"), c.Int("port", 0), max(c.Int("connect_timeout", 5), 1)}
 	switch {
 	case path != "" && p.number != 0:
 		c.Invalid("port and path are mutually exclusive")
-	case path != "" && (state == stopped || state == "drained"):
+	case path != "" && (state == "stopped" || state == "drained"):
 		c.Invalid("state=%s applies to a port; for a path, use present or absent", state)
 	case c.Has("exclude_hosts") && state != "drained":
 		c.Invalid("exclude_hosts works only with state=drained")
@@ -67,7 +67,7 @@ func readAwaited(c *module.Call, state string) awaited {
 var errTimeout = errors.New("timed out")
 
 func waitFor(c *module.Call) (module.Result, error) {
-	state := c.Choice("state", started, "absent", "drained", "present", stopped)
+	state := c.Choice("state", "started", "absent", "drained", "present", "stopped")
 	delay, timeout, every := max(c.Int("delay", 0), 0), max(c.Int("timeout", 300), 0), max(c.Int("sleep", 1), 0)
 	a, pattern := readAwaited(c, state), c.String("search_regex")
 	re, err := pyregexp.Compile(pattern, pyregexp.Multiline)

@@ -3,37 +3,41 @@ package apt
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 func apt(c *module.Call) (module.Result, error) {
 	c.Exclusive("deb", "name", "upgrade")
 	o := readOptions(c)
-	state := c.Choice("state", present, absent, latest, "build-dep", "fixed")
+	state := c.Choice("state", aptget.Present, aptget.Absent, aptget.Latest, "build-dep", "fixed")
 	upgrade := c.Choice("upgrade", "no", "yes", "safe", "full", "dist")
-	names := installer.Names(c, "name")
-	if state == latest && slices.Contains(names, "*") {
+	names := pkgcall.Names(c, "name")
+	if state == aptget.Latest && slices.Contains(names, "*") {
 		if len(names) > 1 {
 			c.Invalid("the name * upgrades everything and must stand alone; install other packages in a task of their own")
 		}
 		names, upgrade = nil, "yes"
 	}
-	if c.String("deb") != "" && state != present {
+	if c.String("deb") != "" && state != aptget.Present {
 		c.Invalid("deb works only with state=present")
 	}
-	specs := parseSpecs(c, names)
+	specs, err := aptget.ParseSpecs(names, state)
+	if err != nil {
+		c.Invalid("%w", err)
+	}
 	clean, autoclean := c.Bool("clean", false), c.Bool("autoclean", false)
 	alone := len(names) == 0 && upgrade == "no" && c.String("deb") == ""
-	lists := lists{Valid: c.Int("cache_valid_time", 0), Update: readUpdate(c, o.LockTimeout), Grace: int(c.PlanAge.Seconds())}
-	refresh := c.Bool("update_cache", false) || lists.Valid != 0
+	update := aptget.Lists{Valid: c.Int("cache_valid_time", 0), Update: readUpdate(c, o.LockTimeout), Grace: int(c.PlanAge.Seconds())}
+	refresh := c.Bool("update_cache", false) || update.Valid != 0
 	if err := c.Err(); err != nil {
 		return nil, err
 	}
@@ -41,46 +45,45 @@ func apt(c *module.Call) (module.Result, error) {
 	var restored module.Outcome
 	var waits error
 	if o.Policy != "" {
-		if restored, waits = c.Do(ownPolicy{}); installer.Failed(waits) {
+		if restored, waits = c.Do(aptget.OwnPolicy{}); pkgcall.Failed(waits) {
 			return nil, waits
 		}
 	}
 	if clean {
-		out, err := c.Do(installer.Work{Title: "apt-get clean", Do: o.locked("apt-get clean"), Alters: effect.Tree.Of(downloads)})
+		out, err := c.Do(installer.Work{Title: "apt-get clean", Do: o.Locked("apt-get clean"), Alters: effect.Tree.Of(aptget.Downloads)})
 		if err != nil || alone {
-			return withMessage(installer.Output(out, err)), err
+			return withMessage(pkgcall.Output(out, err)), err
 		}
 	}
 	cache := module.Result{"cache_updated": false}
 	if refresh {
 		var err error
-		if cache, err = lists.converge(c); installer.Failed(err) || alone {
+		if cache, err = convergeLists(c, update); pkgcall.Failed(err) || alone {
 			return cache, cmp.Or(err, waits)
 		}
 		waits = cmp.Or(waits, err)
 	}
 
 	var result module.Result
-	var err error
 	switch {
 	case upgrade == "yes" || upgrade == "safe":
-		result, err = o.simulated("upgrade", "--with-new-pkgs").converge(c)
+		result, err = convergeSimulated(c, o.Simulated("upgrade", "--with-new-pkgs"))
 		result = withMessage(result)
 	case upgrade != "no":
-		result, err = o.simulated("dist-upgrade").converge(c)
+		result, err = convergeSimulated(c, o.Simulated("dist-upgrade"))
 		result = withMessage(result)
 	case c.String("deb") != "":
-		result, err = archives{Sources: installer.Names(c, "deb"), Options: o}.converge(c)
+		result, err = convergeArchives(c, aptget.Archives{Sources: pkgcall.Names(c, "deb"), Options: o})
 	case alone && autoclean:
-		result, err = o.simulated("autoclean").converge(c)
+		result, err = convergeSimulated(c, o.Simulated("autoclean"))
 	case alone && o.Autoremove:
-		result, err = o.simulated("autoremove").converge(c)
+		result, err = convergeSimulated(c, o.Simulated("autoremove"))
 	case alone:
 		result = module.Result{}
 	case state == "build-dep":
-		result, err = o.simulated("build-dep", append([]string{"--"}, names...)...).converge(c)
+		result, err = convergeSimulated(c, o.Simulated("build-dep", append([]string{"--"}, names...)...))
 	default:
-		result, err = selection{Specs: specs, State: state, Options: o}.converge(c)
+		result, err = convergeSelection(c, aptget.Selection{Specs: specs, State: state, Options: o})
 	}
 	delete(cache, "changed")
 	maps.Copy(result, cache)
@@ -112,24 +115,17 @@ var (
 // report returns the result of a task that may have run apt-get. Playbooks test for some
 // of Ansible's messages.
 func report(o module.Outcome, err error) module.Result {
-	r := installer.Output(o, err)
+	r := pkgcall.Output(o, err)
 	if err == nil {
 		r["changed"] = o.Changed
 	} else if m := unknownPackage().FindStringSubmatch(o.Stderr); m != nil {
-		r["msg"] = noPackage(m[1]).Error()
+		r["msg"] = aptget.NoPackage(m[1]).Error()
 	} else if m := unknownVersion().FindStringSubmatch(o.Stderr); m != nil {
-		r["msg"] = noVersion(m[2] + "=" + m[1]).Error()
+		r["msg"] = aptget.NoVersion(m[2] + "=" + m[1]).Error()
 	} else if o.Status > 0 && strings.Contains(o.Stderr, " s of waiting for ") {
 		r["msg"] = "Failed to lock apt, which another process may be using: " + strings.TrimSpace(o.Stderr)
 	} else if o.Status > 0 {
 		r["msg"] = cmp.Or(strings.TrimSpace(o.Stderr), err.Error())
 	}
 	return r
-}
-
-func noPackage(name string) error {
-	return errors.New("No package matching '" + name + "' is in apt's lists; check the name, or set update_cache")
-}
-func noVersion(spec string) error {
-	return errors.New("apt has no installation candidate for " + spec)
 }

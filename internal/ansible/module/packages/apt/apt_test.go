@@ -1,14 +1,13 @@
 package apt
 
 import (
-	"cmp"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
@@ -62,9 +61,11 @@ func TestInstall(t *testing.T) {
 	h.Expect("apt", args{"name": "aa=1.0,bb>=1", "cache_valid_time": 3600}, want{"changed": false, "cache_updated": false})
 	h.Expect("apt", args{"name": "cc,dd*", "state": "absent"}, want{"changed": false})
 	run(t, h, "[ ! -e /opt/asked ]")
-	of := func(state, name string) tasks.Task { return selection{State: state, Specs: []spec{{Name: name}}} }
-	for _, task := range []tasks.Task{of(present, "aa"), of(absent, "cc"), mark{Name: "bb"}} {
-		if got, ok := h.Answer(task, of(present, "bb"), of(present, "nosuch")); !ok || got != h.Probe(task) {
+	of := func(state, name string) tasks.Task {
+		return aptget.Selection{State: state, Specs: []aptget.Spec{{Name: name}}}
+	}
+	for _, task := range []tasks.Task{of(aptget.Present, "aa"), of(aptget.Absent, "cc"), aptget.Mark{Name: "bb"}} {
+		if got, ok := h.Answer(task, of(aptget.Present, "bb"), of(aptget.Present, "nosuch")); !ok || got != h.Probe(task) {
 			t.Errorf("%s: the answer is %q, %t", task, got, ok)
 		}
 	}
@@ -86,14 +87,14 @@ func TestPolicyIsRestoredAfterACrash(t *testing.T) {
 	}
 	for _, own := range []string{"", "own\n"} {
 		run(t, h, "mkdir -p /opt; rm -f /opt/policy*; "+module.If(own != "", "echo own >/opt/policy-rc.d"))
-		if got := run(t, h, at(withPolicy("101", "/opt/policy-rc.d; echo $?"))+"; trap - 0"); got != "101\n" {
+		if got := run(t, h, at(aptget.WithPolicy("101", "/opt/policy-rc.d; echo $?"))+"; trap - 0"); got != "101\n" {
 			t.Errorf("the policy exits with %q", got)
 		}
-		c, err := ownPolicy{}.Plan(run(t, h, at(ownPolicy{}.Probe())))
+		c, err := aptget.OwnPolicy{}.Plan(run(t, h, at(aptget.OwnPolicy{}.Probe())))
 		if err != nil || c.Empty() {
 			t.Fatalf("the policy that is left goes unnoticed: %v", err)
 		}
-		if got := run(t, h, at(c.Script()+"\n"+ownPolicy{}.Probe())+"\ncat /opt/policy* 2>/dev/null || :"); got != own {
+		if got := run(t, h, at(c.Script()+"\n"+aptget.OwnPolicy{}.Probe())+"\ncat /opt/policy* 2>/dev/null || :"); got != own {
 			t.Errorf("got %q, want %q", got, own)
 		}
 	}
@@ -133,15 +134,4 @@ esac >"$to"`)
 	h.Expect("apt_key", args{"id": id, "keyserver": "keys.example.org"}, want{"changed": true, "after": []string{id[24:]}})
 	h.Expect("apt_key", args{"data": string(key)}, want{"changed": false, "short_id": id[32:]})
 	h.Expect("apt_key", args{"data": "<html>"}, want{"failed": true})
-}
-
-func TestCompareVersions(t *testing.T) {
-	ordered := strings.Fields("1.0~~ 1.0~rc1 1.0 1.0-1~bpo 1.0-1 1.0-1+b1 1.0-02 1.0a 1.0+dfsg 1.0.1 1.2 1.10 1:0.1 10:0")
-	for _, a := range ordered {
-		for _, b := range ordered {
-			if compareVersions(a, b) != cmp.Compare(slices.Index(ordered, a), slices.Index(ordered, b)) {
-				t.Errorf("%s and %s are in the wrong order", a, b)
-			}
-		}
-	}
 }

@@ -8,7 +8,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pgpkey"
 	"github.com/hrun-dev/hrun/tasks"
@@ -34,7 +35,7 @@ func deb822Repository(c *module.Call) (module.Result, error) {
 	dest, key := sourcesDirectory+slug+".sources", keyrings+"/"+slug
 	mode := cmp.Or(fileattr.ReadMode(c.Args, "mode"), "644").Apply(0o644, false)
 	result := module.Result{"dest": dest, "key_filename": nil, "repo": nil}
-	if c.Choice("state", present, absent) == absent {
+	if c.Choice("state", aptget.Present, aptget.Absent) == aptget.Absent {
 		_, err := c.Do(file.Absent{Path: dest}, file.Absent{Path: key + ".asc"}, file.Absent{Path: key + ".gpg"})
 		return result, err
 	}

@@ -1,8 +1,8 @@
 package apt
 
 import (
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

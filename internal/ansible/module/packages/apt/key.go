@@ -10,8 +10,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/pgpkey"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -22,7 +23,7 @@ func aptKey(c *module.Call) (module.Result, error) {
 	c.Exclusive("data", "file", "keyserver", "url")
 	k := trustedKey{
 		ID: installer.KeyID(c.String("id")), Keyring: c.String("keyring"), Data: c.String("data"),
-		Absent: c.Choice("state", present, absent) == absent, Verify: c.Bool("validate_certs", true),
+		Absent: c.Choice("state", aptget.Present, aptget.Absent) == aptget.Absent, Verify: c.Bool("validate_certs", true),
 	}
 	source := cmp.Or(c.String("file"), c.String("url"))
 	switch server := c.String("keyserver"); {

@@ -1,17 +1,13 @@
 package apt
 
 import (
-	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-func (d download) Outbound() bool { return installer.IsRemote(d.URL) }
-func (a archives) Outbound() bool {
-	return a.Copies == nil && slices.ContainsFunc(a.Sources, installer.IsRemote)
-}
+func (d download) Outbound() bool   { return installer.IsRemote(d.URL) }
 func (k trustedKey) Outbound() bool { return k.Fetched == "" && installer.IsRemote(k.Source) }
 
 func (k trustedKey) Having(got string) tasks.Task {

@@ -11,8 +11,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
@@ -24,9 +25,9 @@ const sourcesDirectory = "/etc/apt/sources.list.d/"
 func aptRepository(c *module.Call) (module.Result, error) {
 	c.Require("repo")
 	c.Bool("install_python_apt", true)
-	state := c.Choice("state", present, absent)
+	state := c.Choice("state", aptget.Present, aptget.Absent)
 	s := source{
-		Repo: strings.TrimSpace(c.String("repo")), Absent: state == absent, Filename: c.String("filename"), Codename: c.String("codename"),
+		Repo: strings.TrimSpace(c.String("repo")), Absent: state == aptget.Absent, Filename: c.String("filename"), Codename: c.String("codename"),
 		Mode: fileattr.ReadMode(c.Args, "mode"), Verify: c.Bool("validate_certs", true),
 	}
 	if update := readUpdate(c, 60); c.Bool("update_cache", true) {

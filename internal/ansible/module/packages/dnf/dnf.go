@@ -6,25 +6,18 @@ import (
 	"cmp"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
-const (
-	present = "present"
-	absent  = "absent"
-	latest  = "latest"
-)
-
-var comparison = lazyregexp.New(`^([^\s<>=]+)\s*([<>]=?|=)\s*(\S+)$`)
-
 func dnf(c *module.Call) (module.Result, error) {
 	c.Exclusive("best", "nobest")
-	t := transaction{
+	t := yum.Transaction{
 		Root: strings.TrimSuffix(c.String("installroot"), "/"), Options: readOptions(c), LockTimeout: c.Int("lock_timeout", 30),
 		Refresh: c.Bool("update_cache", false), UpdateOnly: c.Bool("update_only", false), Autoremove: c.Bool("autoremove", false),
 		Downgrade: c.Bool("allow_downgrade", false), Verify: c.Bool("validate_certs", true),
@@ -36,36 +29,35 @@ func dnf(c *module.Call) (module.Result, error) {
 			t.Filters = append(t.Filters, "--"+flag)
 		}
 	}
-	switch state := c.Choice("state", "", present, "installed", absent, "removed", latest); {
-	case state == absent || state == "removed" || state == "" && t.Autoremove:
-		t.State = absent
-	case state == latest:
-		t.State = latest
+	switch state := c.Choice("state", "", yum.Present, "installed", yum.Absent, "removed", yum.Latest); {
+	case state == yum.Absent || state == "removed" || state == "" && t.Autoremove:
+		t.State = yum.Absent
+	case state == yum.Latest:
+		t.State = yum.Latest
 	default:
-		t.State = present
+		t.State = yum.Present
 	}
-	if t.DownloadOnly && (t.State == absent || t.Autoremove) {
+	if t.DownloadOnly && (t.State == yum.Absent || t.Autoremove) {
 		c.Unsupported("in hrun, download_only cannot be combined with state: absent or autoremove, which remove packages")
 	}
-	if t.Autoremove && t.State != absent {
+	if t.Autoremove && t.State != yum.Absent {
 		c.Invalid("autoremove goes alone, or with state: absent")
 	}
 	for _, name := range list(c, "name") {
-		if isFile(name) && t.State == absent {
+		if yum.IsFile(name) && t.State == yum.Absent {
 			c.Unsupported("hrun removes a package only by its name, and not by a file or a URL")
 		}
-		if m := comparison().FindStringSubmatch(name); m != nil {
-			name = strings.Join(m[1:], " ")
-		} else if name[0] == '-' || strings.ContainsAny(name, " \t\n") && name[0] != '@' && !isFile(name) {
-			c.Invalid("%q is not a package: give several as a list, or with commas between them", name)
+		name, err := yum.ParseSpec(name)
+		if err != nil {
+			c.Invalid("%w", err)
 		}
 		t.Specs = append(t.Specs, name)
 	}
-	if err := t.leaveToAnsible(c); err != nil {
+	if err := leaveToAnsible(c, t); err != nil {
 		return nil, err
 	}
 
-	o, err := installer.WithCopies(c, t.Specs, ".rpm", t.Verify, func(copies installer.Copies) (module.Outcome, error) {
+	o, err := pkgcall.WithCopies(c, t.Specs, ".rpm", t.Verify, func(copies installer.Copies) (module.Outcome, error) {
 		t.Copies = copies
 		return c.Do(t)
 	})
@@ -83,17 +75,17 @@ func dnf(c *module.Call) (module.Result, error) {
 	if err != nil && c.Direct { // a download does not count
 		return module.Result{"changed": false}, err
 	}
-	if err != nil || o.Planned && !t.onlyRefreshes() { // which changes no package
+	if err != nil || o.Planned && !t.OnlyRefreshes() { // which changes no package
 		return nil, err
 	}
 	packages := reported().FindAllString(o.Stdout, -1)
 	changed, message := packages != nil || strings.Contains(o.Stdout, ": module "), ""
-	if t.onlyRefreshes() {
+	if t.OnlyRefreshes() {
 		message = "Cache updated"
 	} else if !changed {
 		message = "Nothing to do"
 	}
-	results := append(append([]string{}, t.remarks(o)...), packages...)
+	results := append(append([]string{}, t.Remarks(o.Before, o.Stdout)...), packages...)
 	return module.Result{"changed": changed, "rc": 0, "results": results, "msg": message}, nil
 }
 
@@ -110,40 +102,21 @@ func version(c *module.Call) int {
 
 // leaveToAnsible returns an error if the host has dnf 5, and its command would not do what Ansible's
 // module does. That also knows groups by their names, and fails for an excluded package that is installed.
-func (t transaction) leaveToAnsible(c *module.Call) error {
+func leaveToAnsible(c *module.Call, t yum.Transaction) error {
 	i := slices.IndexFunc(t.Specs, func(spec string) bool {
-		return isGroup(spec) || slices.ContainsFunc(list(c, "exclude"), func(pattern string) bool {
+		return yum.IsGroup(spec) || slices.ContainsFunc(list(c, "exclude"), func(pattern string) bool {
 			excluded, _ := path.Match(pattern, spec)
-			return excluded && !t.upgradesAll()
+			return excluded && !t.UpgradesAll()
 		})
 	})
 	if i < 0 {
 		return nil
 	}
-	o, err := c.Do(installer.Read{Title: "version of dnf", Script: t.findDNF() + "! dnf5 || echo 5"})
+	o, err := c.Do(installer.Read{Title: "version of dnf", Script: t.FindDNF() + "! dnf5 || echo 5"})
 	if err == nil && o.Before != "" {
 		return module.Unsupportedf("with dnf 5, hrun takes no group or excluded package, such as %s", t.Specs[i])
 	}
 	return err
-}
-
-// remarks returns the results that concern modules, and the packages that update_only leaves out.
-func (t transaction) remarks(o module.Outcome) (all []string) {
-	is, _ := parse(o.Before) // Plan has read it
-	for i, spec := range t.Specs {
-		name, _, _ := strings.Cut(strings.ReplaceAll(spec[1:], "/", ":"), ":")
-		enabled := " module " + name + " enabled "
-		was, now := strings.Contains(o.Stdout, "Removed:"+enabled), strings.Contains(o.Stdout, "Installed:"+enabled)
-		switch {
-		case isGroup(spec) && now && !was:
-			all = append(all, "Module "+spec[1:]+" installed.")
-		case isGroup(spec) && was && !now:
-			all = append(all, "Module "+spec[1:]+" removed.")
-		case t.UpdateOnly && t.State != absent && !isGroup(spec) && !isFile(spec) && t.match(is, spec) < 0 && !is.provided[strconv.Itoa(i)]:
-			all = append(all, "Packages providing "+spec+" not installed due to update_only specified")
-		}
-	}
-	return all
 }
 
 // complaint returns dnf's error without the advice that follows it, which is about its command line.
@@ -167,7 +140,7 @@ var (
 
 // list returns a list argument, whose items may be lists with commas again.
 func list(c *module.Call, param string) (items []string) {
-	for _, item := range installer.Names(c, param) {
+	for _, item := range pkgcall.Names(c, param) {
 		for part := range strings.SplitSeq(item, ",") {
 			items = append(items, strings.TrimSpace(part))
 		}
@@ -195,4 +168,11 @@ func readOptions(c *module.Call) (options []string) {
 	add(c.Bool("best", false) || !c.Bool("nobest", true), "--setopt=best=True")
 	add(!c.Bool("best", true) || c.Bool("nobest", false), "--setopt=best=False")
 	return options
+}
+
+func readSettings(c *module.Call) yum.Settings {
+	return yum.Settings{
+		Signatures: !c.Bool("disable_gpg_check", false), Certificates: c.Bool("sslverify", true),
+		WeakDependencies: c.Bool("install_weak_deps", true), SkipBroken: c.Bool("skip_broken", false),
+	}
 }

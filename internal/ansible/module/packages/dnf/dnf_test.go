@@ -1,14 +1,13 @@
 package dnf
 
 import (
-	"cmp"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
-	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/rpmtest"
 )
@@ -43,7 +42,7 @@ func TestInstall(t *testing.T) {
 	h.Expect("dnf", args{"name": "aa > 1.0"}, want{"changed": true, "results": nil})
 	h.Expect("dnf", args{"name": "aa cc"}, want{"failed": true})
 	h.Expect("dnf", args{"name": "/nosuch.rpm"}, want{"failed": true})
-	if _, ok := h.Answer(transaction{Specs: []string{"aa"}, State: present}); !ok {
+	if _, ok := h.Answer(yum.Transaction{Specs: []string{"aa"}, State: yum.Present}); !ok {
 		t.Error("the question has no answer")
 	}
 }
@@ -62,41 +61,12 @@ func TestKey(t *testing.T) {
 	h.Expect("rpm_key", args{"key": "0xcaade579"}, want{"failed": true})
 }
 
-func TestCompareVersions(t *testing.T) {
-	ordered := strings.Fields("1.0~rc1 1.0 1.0^git 1.0a 1.0b 1.0.0 1.0.1 1.02 1.10")
-	for i, a := range ordered {
-		for j, b := range ordered {
-			if compareVersions(a, b) != cmp.Compare(i, j) {
-				t.Errorf("%s and %s are in the wrong order", a, b)
-			}
-		}
-	}
-}
-
 func TestDownloadOnlyRemovesNothing(t *testing.T) {
 	h := scratchtest.New(t, "dash", Modules(), map[string]string{"rpm": ":", "dnf": ":"})
 	for _, a := range []args{{"state": "absent"}, {"autoremove": true}, {"state": "latest", "autoremove": true}} {
 		a["name"], a["download_only"] = "aa", true
 		if _, err := h.Module("dnf", a); err == nil || !strings.Contains(err.Error(), "download_only cannot") {
 			t.Errorf("%v: got %v, want a refusal", a, err)
-		}
-	}
-}
-
-func TestRemovalNeedsItsDryRun(t *testing.T) {
-	h := scratchtest.New(t, "dash", Modules(), nil)
-	for answer, want := range map[string]string{
-		"Transaction Summary:": "removed\n",
-		"Removing dependent packages:\n bb\nTransaction Summary:": "",
-		"Failed to open the database":                             "",
-	} {
-		r := h.Host.Run("dnf=false answer=" + sh.Word(answer) + `
-dnf5() { :; }
-run() { if [ "$1" = --assumeno ]; then echo "$answer"; false; else echo removed; fi; }
-set -- aa
-` + transaction{}.remove())
-		if r.Stdout != want || (r.Err() == nil) != (want != "") {
-			t.Errorf("after %q: got %q and %v, want %q", answer, r.Stdout, r.Err(), want)
 		}
 	}
 }

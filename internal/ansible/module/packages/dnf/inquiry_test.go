@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/tasks/taskstest/rpmtest"
 )
 
@@ -32,7 +33,7 @@ func TestPatternsAndProviders(t *testing.T) {
 	h.Expect("dnf", args{"name": "a*"}, did())
 	h.Check = false
 	h.Expect("dnf", args{"name": "virtual", "state": "absent"}, did("Removed: aa-2.0-1.noarch"))
-	if _, ok := h.Answer(transaction{Specs: []string{"virtual", "ab"}, State: absent}); !ok {
+	if _, ok := h.Answer(yum.Transaction{Specs: []string{"virtual", "ab"}, State: yum.Absent}); !ok {
 		t.Error("the question has no answer")
 	}
 }

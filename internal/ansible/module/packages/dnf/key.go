@@ -6,8 +6,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/internal/pgpkey"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/repository"
@@ -16,7 +17,7 @@ import (
 
 func rpmKey(c *module.Call) (module.Result, error) {
 	c.Require("key")
-	k := signingKey{Key: c.String("key"), Absent: c.Choice("state", present, absent) == absent, Verify: c.Bool("validate_certs", true)}
+	k := signingKey{Key: c.String("key"), Absent: c.Choice("state", yum.Present, yum.Absent) == yum.Absent, Verify: c.Bool("validate_certs", true)}
 	for _, text := range list(c, "fingerprint") {
 		if k.Fingerprints = append(k.Fingerprints, installer.KeyID(text)); installer.KeyID(text) == "" {
 			c.Invalid("%q is not a fingerprint", text)

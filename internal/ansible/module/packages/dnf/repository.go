@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,11 +29,11 @@ const (
 
 func yumRepository(c *module.Call) (module.Result, error) {
 	c.Require("name")
-	state := c.Choice("state", present, absent)
+	state := c.Choice("state", yum.Present, yum.Absent)
 	r := repoSection{ID: c.String("name")}
 	r.Path = hostfile.Join(cmp.Or(c.String("reposdir"), "/etc/yum.repos.d"), cmp.Or(c.String("file"), r.ID)+".repo")
 	all, attributes := []tasks.Task{r}, fileattr.Read(c.Args)
-	if state == present {
+	if state == yum.Present {
 		if !c.Has("baseurl") && !c.Has("metalink") && !c.Has("mirrorlist") {
 			c.Invalid("a repository needs baseurl, mirrorlist or metalink")
 		}

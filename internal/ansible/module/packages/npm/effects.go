@@ -3,8 +3,8 @@ package npm
 import (
 	"path"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 )
 
 // global is a package outside any project. It keeps its dependencies to itself.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 )
 
 const (

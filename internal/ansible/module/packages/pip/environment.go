@@ -3,7 +3,7 @@ package pip
 import (
 	"cmp"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/pyreq"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

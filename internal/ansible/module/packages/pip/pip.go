@@ -9,8 +9,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pyreq"
 	"github.com/hrun-dev/hrun/internal/shellwords"
@@ -44,7 +45,7 @@ func pip(c *module.Call) (module.Result, error) {
 	}
 
 	o, err := c.Do(r)
-	result := installer.Output(o, err)
+	result := pkgcall.Output(o, err)
 	for _, key := range []string{"version", "requirements", "virtualenv"} {
 		result[key] = c.Value(key)
 	}
@@ -58,7 +59,7 @@ func pip(c *module.Call) (module.Result, error) {
 	if err == nil && o.Planned && c.Expect == nil && r.onlyUpgrades(o.Before, o.Change) && r.upToDate(c) {
 		result["changed"] = false
 	}
-	if !installer.Ran(o, err) || strings.HasPrefix(o.Before, toCreate) {
+	if !pkgcall.Ran(o, err) || strings.HasPrefix(o.Before, toCreate) {
 		return result, err
 	}
 	result["changed"] = strings.Contains(o.Stdout, "Successfully installed") || strings.Contains(o.Stdout, "Successfully uninstalled")
@@ -73,7 +74,7 @@ func pip(c *module.Call) (module.Result, error) {
 
 // readNames joins what was split at the commas of versions and extras, as in "a>1,<3".
 func readNames(c *module.Call) (names []string) {
-	for _, item := range installer.Names(c, "name") {
+	for _, item := range pkgcall.Names(c, "name") {
 		for part := range strings.SplitSeq(item, ",") {
 			switch last := len(names) - 1; {
 			case strings.TrimSpace(part) == "":
