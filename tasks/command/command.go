@@ -1,6 +1,7 @@
 // Package command runs scripts, for work that no other task covers. A [Command]
 // runs unless its work is done, a [Run] always runs, and a [Read] only reads a
-// value. An [Action] is a handler's script.
+// value. An [Action] is a handler's script. An [Exec] runs a program in the
+// surroundings of a login.
 package command
 
 import (

@@ -1,7 +1,8 @@
 // Package packages manages packages with the host's package manager. [Set]
 // installs and removes them with apt, dnf, apk, zypper or pacman. [Upgraded]
 // upgrades some or all of them, with any of these but apk. [Lists] refreshes
-// the package lists of apt or dnf.
+// the package lists of apt or dnf. [Request] and [Refresh] follow the rules of
+// Ansible's modules instead, and the rest of this text does not apply to them.
 //
 // The apply scripts are non-interactive and wait for the package manager's
 // locks. They keep configuration files that were written before their package

@@ -163,9 +163,11 @@ func (u User) add(now account) sh.Script {
 	switch {
 	case u.Group != "":
 		option("-g", u.Group)
+	case slices.Contains(now.known, u.Name) && u.DefaultGroup:
+		args = append(args, "-N")
 	case slices.Contains(now.known, u.Name):
 		option("-g", u.Name)
-	default:
+	case !u.DefaultGroup:
 		args = append(args, "-U")
 	}
 	option("-G", strings.Join(u.Groups.Names, ","))

@@ -26,6 +26,10 @@ type User struct {
 	Group  string
 	Groups Membership // supplementary groups; they must exist
 
+	// DefaultGroup leaves the primary group of a new user without Group to useradd(8), as Ansible
+	// does. If a group with the user's name exists, the user then gets the host's default group.
+	DefaultGroup bool
+
 	Home       string // changing it does not move existing files
 	CreateHome bool   // create a missing home directory from /etc/skel, with the mode that login.defs(5) sets
 	Shell      string // absolute path; not checked for existence

@@ -98,7 +98,9 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if len(plans) > 1 || it.presumed {
 			l.Edit = it.edit
 		}
-		if l.Login, l.Notify = it.step.Login, it.notify; !p.change.Empty() {
+		if l.Login, l.Notify = it.step.Login, it.notify; !p.mayCount() {
+			l.Notify = nil
+		} else if !p.change.Empty() {
 			l.Notify = it.markersToWrite()
 		}
 		if w := p.change.Write; w != nil {
@@ -120,7 +122,9 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		links = append(links, l)
 		if !p.change.Empty() {
-			handlers.add(it)
+			if p.counts() {
+				handlers.add(it)
+			}
 			if !p.change.Always && (l.Edit == nil || l.Edit.Status == "") {
 				unverified = p
 			}

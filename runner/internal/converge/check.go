@@ -77,8 +77,9 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 	} else if err := p.record(ctx, result == report.Planned); err != nil {
 		return err
 	}
-	p.report(result)
-	it.host.markers.add(it)
+	if p.report(result); p.counts() || result != report.Planned {
+		it.host.markers.add(it)
+	}
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -101,7 +102,7 @@ func (p plan) report(r report.Result) {
 	if len(e.Steps) > 0 || failed {
 		it.owner.labelLeftover(&e, it.leftBehind())
 	}
-	if r == report.Changed || r == report.Planned {
+	if (r == report.Changed || r == report.Planned) && p.counts() {
 		it.noteNotified()
 	}
 	e.Command = p.command(e)
@@ -120,8 +121,8 @@ func (p plan) discount(e *report.Event) {
 	obsolete := it.marker() != nil && p.from == program.Satisfied
 	switch {
 	case it.held != nil: // the flow decides
-	case e.Result == report.Planned && (obsolete || it.housekeeping() || p.needless()),
-		e.Result == report.Changed && it.housekeeping(),
+	case e.Result == report.Planned && (obsolete || it.housekeeping() || p.needless() || !p.counts()),
+		e.Result == report.Changed && (it.housekeeping() || !p.counts()),
 		e.Result == report.Changed && (obsolete || it.endsUpdate() || p.change.Waits && len(it.step.Notify) == 0):
 		e.Result = report.OK
 		it.owner.Outcome.discounted++
@@ -167,16 +168,16 @@ func (p plan) verdict(r report.Result) verdict {
 	case report.Waiting:
 		v.differs, v.unknown = true, true
 	case report.Planned:
-		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure && !p.item.exact, true
+		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure && !p.item.exact, p.counts()
 	case report.Changed:
-		v.result.Changed = true
+		v.result.Changed = p.counts()
 	default:
 		if seen := p.item.seen; output == nil && seen != nil && seen.Err != nil {
 			output = seen
 		}
 	}
 	if output != nil && (r != report.Changed || output.Err == nil) {
-		v.result.Status, v.result.Stdout, v.result.Stderr = output.Status, output.Stdout, output.Stderr
+		v.result.Status, v.result.Stdout, v.result.Stderr = output.Status, launch.Printed(output.Stdout), launch.Printed(output.Stderr)
 		v.result.Cut = output.Cut
 	}
 	return v
@@ -214,7 +215,7 @@ func (p plan) reportChanged(found string) {
 	if started := p.item.started; started != nil {
 		p.change, p.from = started.change, started.from
 	}
-	p.change.Found = found
+	p.change.Found = p.note(found)
 	if !p.item.reported {
 		p.report(report.Changed)
 	}

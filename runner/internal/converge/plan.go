@@ -120,7 +120,7 @@ func (p plan) settled() bool { return p.inSync() && p.tentative() == nil }
 // expected returns the result of a task that goes as planned.
 func (p plan) expected() program.Result {
 	if !p.change.Empty() || p.item.intended() || p.item.started != nil {
-		return program.Result{Changed: true}
+		return program.Result{Changed: p.counts()}
 	}
 	return program.Result{Skipped: p.skipped, Stdout: p.change.Output}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -155,7 +156,7 @@ func (d *driver) events(v program.Verdict) (events []report.Event) {
 		case e.Result == report.Planned && v.Waits != nil && !v.Changed: // the task as a whole waits
 			continue
 		case e.Result == report.Planned:
-			e.Result, e.Found, e.Opaque = report.OK, "this does not count as a change", false
+			e.Result, e.Found, e.Opaque = report.OK, uncounted.Note, false
 		case v.Changed:
 			e.Result = report.Changed
 		default:

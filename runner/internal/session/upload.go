@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -51,7 +52,13 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Login != nil && l.Login.Become.Enabled { // see [Session.splitChain]
 		notify = nil
 	}
-	script := program.MarkPending(notify, asUser(l.User, l.Login, l.Change.Script()), unchanged)
+	record := func(change, unchanged sh.Script) sh.Script { return program.MarkPending(notify, change, unchanged) }
+	script := asUser(l.User, l.Login, l.Change.Script())
+	if len(notify) > 0 && uncounted.Judged(l.Change.Script()) {
+		script = uncounted.Retracting(script, record)
+	} else {
+		script = record(script, unchanged)
+	}
 	if len(script) < uploadAbove {
 		l.wire.Script = script
 		return nil

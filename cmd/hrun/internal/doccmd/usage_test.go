@@ -45,6 +45,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/reboot"
 	"github.com/hrun-dev/hrun/tasks/repository"
 	"github.com/hrun-dev/hrun/tasks/selinux"
+	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/sudo"
 	"github.com/hrun-dev/hrun/tasks/sysctl"
@@ -119,6 +120,22 @@ func usages() map[string]recipes.RoleFunc {
 				h.Do(file.Content{Path: "/etc/app-version", Body: r.Stdout})
 				return nil
 			})
+			return nil
+		},
+		"command.Exec": func(h *recipes.Host) error {
+			h.Task(command.Exec{Line: "make install", Directory: "~/src/shop", Creates: "/usr/local/bin/shop"})
+			return nil
+		},
+		"packages.Request packages.Refresh": func(h *recipes.Host) error {
+			h.Task(packages.Refresh{Manager: packages.APT, CacheAge: time.Hour})
+			h.Task(packages.Request{Names: []string{"mail-transport-agent", "php8.2-*"}, State: packages.Absent})
+			return nil
+		},
+		"service.Service service.Action service.DaemonReload": func(h *recipes.Host) error {
+			restart := h.Handler("restart shop", service.Action{Name: "shop", State: service.Restarted})
+			h.Task(file.Content{Path: "/etc/default/shop", Body: "PORT=8080\n"}).Notify(restart)
+			h.Task(service.DaemonReload{})
+			h.Task(service.Service{Name: "shop", State: service.Started, Enabled: new(true)})
 			return nil
 		},
 		"command.Run": func(h *recipes.Host) error {
