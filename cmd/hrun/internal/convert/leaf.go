@@ -157,6 +157,7 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 			call.Given = append(call.Given, p.Name)
 		}
 	}
+	call.Examples = s.examples
 	work := rule(call)
 	switch unread := call.Unread(); {
 	case call.Err != nil:

@@ -2,6 +2,7 @@ package typed
 
 import (
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 
@@ -48,6 +49,40 @@ func hostPath(c *Call, name string, p gocode.Expr) gocode.Expr {
 		c.Refuse("the host expands %s", name)
 	} else if file.CheckPath(sample) != nil {
 		c.Refuse("%s is not a clean, absolute path", name)
+	}
+	return p
+}
+
+// anyExample reports whether the role's own values give an argument a text with a property.
+func anyExample(c *Call, name string, has func(string) bool) bool {
+	return slices.ContainsFunc(c.Examples(name), has)
+}
+
+// elsewhere reports whether only the host knows where a path leads.
+func elsewhere(p string) bool { return !path.IsAbs(p) || expandsOnHost(p) }
+
+// pathArgument is [hostPath] for an argument that may need cleaning with the role's own values. A slash
+// at its end means nothing for a directory.
+func pathArgument(c *Call, name string, directory bool) gocode.Expr {
+	p, slash := c.Get(name, Text, gocode.Expr{}), false
+	if directory {
+		p, slash = cutSlash(p)
+	}
+	if p = hostPath(c, name, p); p.Const != nil {
+		return p
+	}
+	var unclean bool
+	for _, example := range c.Examples(name) {
+		if slash {
+			example = strings.TrimSuffix(example, "/")
+		}
+		if elsewhere(example) || strings.Contains(example+"/", "/../") || !directory && strings.HasSuffix(example, "/") {
+			c.Refuse("%s can be %s", name, example)
+		}
+		unclean = unclean || path.Clean(example) != example
+	}
+	if unclean {
+		return gocode.Call("path.Clean", p)
 	}
 	return p
 }

@@ -8,8 +8,7 @@ import (
 
 // editTask adds the fields that all editing tasks have.
 func editTask(c *Call, typ string, fields ...gocode.Field) Work {
-	at := hostPath(c, "path", c.Get("path", Text, gocode.Expr{}))
-	return fileTask(typ, at, append(fields, writeFields(c, gocode.Int(0))...)...)
+	return fileTask(typ, pathArgument(c, "path", false), append(fields, writeFields(c, gocode.Int(0))...)...)
 }
 
 // nonempty returns an argument for which the module, unlike the task, tells empty text from none.

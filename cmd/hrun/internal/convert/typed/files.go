@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
-	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 func fileRules() map[string]Rule {
@@ -34,29 +33,44 @@ func fileRule(c *Call) Work {
 	state := c.Choice("state", "")
 	if state == "absent" {
 		c.Honor("mode", "owner", "group", "follow", "force")
-		return fileTask("Absent", hostPath(c, "path", c.Get("path", Text, gocode.Expr{})), gocode.F("Recursive", gocode.Bool(true)))
+		return fileTask("Absent", pathArgument(c, "path", false), gocode.F("Recursive", gocode.Bool(true)))
 	}
 	if state == "link" {
 		return linkRule(c)
 	}
 	c.Honor("force")
-	at := c.Get("path", Text, gocode.Expr{})
+	at := pathArgument(c, "path", state == "directory")
 	if state == "directory" {
 		if !c.Flag("follow", true) {
 			return c.Refuse("file.Directory follows a link")
 		}
-		at, _ = cutSlash(at)
-		return directoryTask(hostPath(c, "path", at), fileMode(c, keepMode(), true), fileOwner(c))
+		return directoryTask(at, fileMode(c, keepMode(), true), fileOwner(c))
 	}
 	c.Honor("follow") // the tasks fail at a link
-	switch at = hostPath(c, "path", at); {
+	switch {
 	case state == "":
 		return attributesTask(c, at)
-	case state == "touch" && c.Choice("modification_time", "") == "preserve" && c.Choice("access_time", "") == "preserve":
-		create := fileTask("Content", at, gocode.F("Mode", fileMode(c, keepMode(), false)), gocode.F("Owner", fileOwner(c)), gocode.F("IfAbsent", gocode.Bool(true)))
-		return create.followedBy(attributesTask(c, at))
+	case state == "touch":
+		return touchRule(c, at)
 	}
 	return c.Refuse("no task is equivalent to state=%s", state)
+}
+
+func touchRule(c *Call, at gocode.Expr) (w Work) {
+	times := c.Choice("modification_time", "now") + " " + c.Choice("access_time", "now")
+	if times == "preserve preserve" || !c.Has("mode") || c.MayOmit("mode") { // touch(1) would not have the login's umask
+		w = fileTask("Content", at, gocode.F("Mode", keepMode()), gocode.F("IfAbsent", gocode.Bool(true)))
+	}
+	if times == "now now" {
+		script := gocode.Call("sh.Cmd", gocode.String("touch"), gocode.String("--"), at)
+		w.Tasks = append(w.Tasks, gocode.Struct("command.Run", gocode.F("Name", gocode.Concat(gocode.String("touch "), at)), gocode.F("Script", script)))
+	} else if times != "preserve preserve" {
+		return c.Refuse("no task sets the times of a file")
+	}
+	if times == "now now" && !c.Has("mode") && !c.Has("owner") && !c.Has("group") {
+		return w
+	}
+	return w.followedBy(attributesTask(c, at))
 }
 
 func directoryTask(at, mode, owner gocode.Expr) Work {
@@ -77,13 +91,13 @@ func attributesTask(c *Call, at gocode.Expr) Work {
 }
 
 func linkRule(c *Call) Work {
-	at, target, force := hostPath(c, "path", c.Get("path", Text, gocode.Expr{})), c.Get("src", Text, gocode.Expr{}), c.Flag("force", false)
+	at, target, force := pathArgument(c, "path", false), c.Get("src", Text, gocode.Expr{}), c.Flag("force", false)
 	link := fileTask("Link", at, gocode.F("Target", target), gocode.F("Force", gocode.Bool(force)))
 	adjusts := c.Has("mode") || c.Has("owner") || c.Has("group")
 	switch sample := samplePath(target); {
 	case target.IsZero():
 		return c.Refuse("it has no src")
-	case expandsOnHost(sample):
+	case expandsOnHost(sample) || anyExample(c, "src", expandsOnHost):
 		return c.Refuse("the host expands src")
 	case !c.Flag("follow", true) && adjusts:
 		return c.Refuse("no task sets the owner of a link")
@@ -92,15 +106,19 @@ func linkRule(c *Call) Work {
 			c.Require(gocode.Not(gocode.Call("strings.HasPrefix", first, gocode.String("~"))), "the target of a link cannot start with ~")
 		}
 		return link
-	case !path.IsAbs(sample):
-		target = gocode.Concat(parentOf(at), gocode.String("/"), target)
+	case path.IsAbs(sample):
+		target = pathArgument(c, "src", true)
+	default:
+		target = hostPath(c, "src", gocode.Concat(parentOf(at), gocode.String("/"), target))
 	}
-	target = hostPath(c, "src", target)
 	if adjusts { // they are those of the target, which therefore has to exist
 		return attributesTask(c, target).followedBy(link)
 	}
-	exists := gocode.Struct("expect.That", gocode.F("Condition", gocode.Struct("condition.Path", gocode.F("Path", target))))
-	return Work{Tasks: []gocode.Expr{exists}}.followedBy(link)
+	return expectation(gocode.Struct("condition.Path", gocode.F("Path", target))).followedBy(link)
+}
+
+func expectation(condition gocode.Expr) Work {
+	return Work{Tasks: []gocode.Expr{gocode.Struct("expect.That", gocode.F("Condition", condition))}}
 }
 
 func parentOf(p gocode.Expr) gocode.Expr {
@@ -113,7 +131,7 @@ func parentOf(p gocode.Expr) gocode.Expr {
 func statRule(c *Call) Work {
 	c.Honor("changed_when", "check_mode", "get_checksum", "checksum_algorithm", "get_mime", "get_attributes", "get_selinux_context")
 	at := c.Get("path", Text, gocode.Expr{})
-	if sample := samplePath(at); expandsOnHost(sample) || (file.Stat{Path: sample}).Validate() != nil {
+	if elsewhere(samplePath(at)) || anyExample(c, "path", elsewhere) {
 		return c.Refuse("only the host knows its path in full")
 	}
 	w := fileTask("Stat", at, gocode.F("Follow", c.Bool("follow", false)))

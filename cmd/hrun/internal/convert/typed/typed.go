@@ -86,6 +86,10 @@ type Call struct {
 	Always    bool // it has check_mode: false; the same
 	Kept      bool // a later task reads its result
 
+	// Examples returns texts that an argument comes to with the values that the role itself has for
+	// its variables. An unknown part is "x", or "/x" at the start. They are hints, and prove nothing.
+	Examples func(name string) []string
+
 	Err error // why the call stays YAML
 
 	read []string

@@ -1,0 +1,77 @@
+defaults:
+  who: daemon
+  slashed: "{{ root }}/p/"
+  private: ~/.cache
+states:
+  none: "true"
+  file: echo a >p; chmod 4755 p; echo t >target
+  directory: mkdir -p p/q; chown bin:bin p; chmod 2770 p; echo t >target
+  link: mkdir target; ln -s target p
+  dangling: ln -s gone p; echo t >target
+  setgid: chgrp bin .; chmod 2755 .; echo t >target
+cases:
+  directory:
+    tasks: [file: {path: "{{ root }}/p/", state: directory}]
+  parents:
+    tasks: [file: {path: "{{ root }}/p/q/r", state: directory, mode: "0751", owner: "{{ who }}", group: daemon}]
+  bareparents:
+    tasks: [file: {path: "{{ root }}/p/q/r", state: directory, owner: daemon}]
+  symbolic:
+    tasks: [file: {path: "{{ root }}/p", state: directory, mode: "u=rwX,go=rX"}]
+    states: [directory, setgid]
+  absent:
+    tasks: [file: {path: "{{ root }}/p", state: absent}]
+  absentbelow:
+    tasks: [file: {path: "{{ root }}/p/q", state: absent}]
+  link:
+    tasks: [file: {dest: "{{ root }}/p", src: target, state: link}]
+  forced:
+    tasks: [file: {dest: "{{ root }}/p", src: "{{ root }}/target", state: link, force: true}]
+  ownedlink:
+    tasks: [file: {dest: "{{ root }}/p", src: "{{ root }}/target", state: link, owner: daemon, mode: "0750"}]
+    states: [none, link, dangling, setgid]
+  mode:
+    tasks: [file: {path: "{{ root }}/p", mode: "0750"}]
+    fails: [link, dangling]
+  owner:
+    tasks: [file: {path: "{{ root }}/p", group: daemon}]
+    fails: [link, dangling]
+  touch:
+    tasks: [file: {path: "{{ root }}/p", state: touch, mode: "0600", modification_time: preserve, access_time: preserve}]
+    fails: [directory, link, dangling]
+  touched:
+    tasks: [file: {path: "{{ root }}/p", state: touch, mode: "0600"}]
+    fails: [link, dangling]
+  baretouch:
+    tasks: [file: {path: "{{ root }}/p", state: touch}]
+    states: [none, file, link]
+  unclean:
+    tasks:
+      - {file: {path: "{{ item }}", state: directory}, loop: ["{{ slashed }}", "{{ root }}/q"]}
+      - copy: {content: a, dest: "{{ slashed }}/a"}
+    states: [none]
+  home:
+    tasks: [file: {path: "{{ private }}/a", state: absent}]
+    stays: path can be ~/.cache/a
+  stat:
+    tasks:
+      - {stat: {path: "{{ root }}/p", get_checksum: false}, register: p}
+      - {copy: {content: "", dest: "{{ root }}/exists"}, when: p.stat.exists}
+      - {copy: {content: "", dest: "{{ root }}/isdir"}, when: p.stat.exists and p.stat.isdir}
+      - {copy: {content: "", dest: "{{ root }}/isreg"}, when: p.stat.exists and p.stat.isreg}
+      - {copy: {content: "", dest: "{{ root }}/islnk"}, when: p.stat.islnk is defined and p.stat.islnk}
+  followed:
+    tasks:
+      - {stat: {path: "{{ root }}/p", follow: true}, register: p}
+      - {copy: {content: "", dest: "{{ root }}/missing"}, when: not p.stat.exists}
+      - {copy: {content: "", dest: "{{ root }}/isdir"}, when: p.stat.exists and p.stat.isdir}
+  statbelow:
+    tasks:
+      - {stat: {path: "{{ root }}/p/q"}, register: p}
+      - {copy: {content: "", dest: "{{ root }}/exists"}, when: p.stat.exists}
+  recurse:
+    tasks: [file: {path: /srv/p, state: directory, owner: daemon, recurse: true}]
+    stays: recurse
+  hard:
+    tasks: [file: {path: /srv/p, src: /srv/q, state: hard}]
+    stays: state=hard
