@@ -182,17 +182,25 @@ func firstFound(available []string, names ...string) string {
 	c.includes = with(c.includes, c.task)
 	before, code := u.known, "switch "+subject.Code+" {\n"
 	var after expr.Known
+	var heads, bodies []string
 	if ch.optional {
 		after = before.With()
 	}
 	for i, o := range ch.options {
 		u.known = before
 		s := write(u.block(c), o.file)
-		code += fmt.Sprintf("case %s:\n%s", cases[i], s.code())
+		if same := slices.Index(bodies, s.code()); same >= 0 {
+			heads[same] += ", " + cases[i].Code
+		} else {
+			heads, bodies = append(heads, cases[i].Code), append(bodies, s.code())
+		}
 		if after == nil {
 			after = u.known.With()
 		}
 		after = both(after, u.known)
+	}
+	for i, head := range heads {
+		code += fmt.Sprintf("case %s:\n%s", head, bodies[i])
 	}
 	if u.known = after; !ch.optional && ch.names[len(ch.names)-1].IsTemplate() {
 		kind := map[string]string{"include_vars": "variables", "include_tasks": "tasks"}[c.task.Module]

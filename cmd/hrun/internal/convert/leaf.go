@@ -185,6 +185,10 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 		switch {
 		case e.Key == "vars", e.Key == "environment" && s.hasEnvironment, e.Key == "check_mode" && isConstant(e.Value, false):
 		case e.Key == "become_user" && isConstant(become, true):
+		case e.Key == "become_user" && become.Kind == value.Null && u.prologue != "": // the play becomes
+			var user gocode.Expr
+			user, err = u.value(c, e.Value, shape.New(shape.Text), true)
+			code += ".As(" + user.Code + ")"
 		case e.Key == "become" && isConstant(become, true):
 			user := gocode.String("root")
 			if n, ok := s.keywords.Get("become_user"); ok {

@@ -42,8 +42,13 @@ type pkg struct {
 	notes   []Note
 	errs    []error
 
-	all          []string // the files
+	// What does not change from pass to pass.
+	made         map[*project.Task]value.Node // the YAML of tasks that are in no file
 	named        []string
+	listed       map[string][]string
+	included     map[*project.Task][]string
+	taskUses     map[*project.Task]uses
+	templates    map[string]uses
 	parsed       map[string]uses
 	roleWords    map[string][]string
 	resultIsRead map[*project.Task]bool
@@ -53,6 +58,7 @@ func newPackage(dir string, o Options) *pkg {
 	p := &pkg{
 		loader: o.Loader, dir: dir, pkgName: gocode.PackageName(cmp.Or(o.Package, filepath.Base(dir))),
 		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
+		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
 		parsed: map[string]uses{}, roleWords: map[string][]string{}, resultIsRead: map[*project.Task]bool{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
@@ -114,10 +120,16 @@ func listFiles(root, dir string) (files []string) {
 
 // files returns those below a directory of the role.
 func (p *pkg) files(dir string) []string {
-	if p.all == nil {
-		p.all = listFiles(p.dir, ".")
+	return cached(p.listed, dir, func() []string { return listFiles(p.dir, dir) })
+}
+
+func cached[K comparable, V any](cache map[K]V, key K, compute func() V) V {
+	v, ok := cache[key]
+	if !ok {
+		v = compute()
+		cache[key] = v
 	}
-	return slices.DeleteFunc(slices.Clone(p.all), func(file string) bool { return dir != "." && !strings.HasPrefix(file, dir+"/") })
+	return v
 }
 
 // text returns the content of a file of the role, or "".

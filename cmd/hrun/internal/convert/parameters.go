@@ -18,7 +18,7 @@ import (
 func (p *pkg) newUnit(name string, origin project.Origin) *unit {
 	u := &unit{
 		pkg: p, name: name, stateName: "state", origin: origin, pass: &pass{},
-		literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
+		byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
 	}
 	p.units = append(p.units, u)
 	return u

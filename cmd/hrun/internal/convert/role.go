@@ -64,6 +64,9 @@ func flatten(handlers []*project.Task) (all []*project.Task) {
 
 // written returns a task as it is in its file.
 func (p *pkg) written(t *project.Task) (value.Node, error) {
+	if n, ok := p.made[t]; ok {
+		return n, nil
+	}
 	root, err := p.loader.File(t.Place.File)
 	if err != nil {
 		return root, err

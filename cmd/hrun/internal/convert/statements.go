@@ -226,8 +226,8 @@ func (u *unit) function(c context, parameters string, write func(context) (strin
 // group writes a block or an import.
 func (u *unit) group(c context, t *project.Task) (statement, error) {
 	b := t.Block
-	for _, name := range u.usesWithin(b.Rescue...).names {
-		if strings.HasPrefix(name, "ansible_failed_") {
+	for _, name := range u.usesWithin(t).names {
+		if strings.HasPrefix(name, "ansible_failed_") && len(b.Rescue) > 0 {
 			return statement{}, runtimeError{name}
 		}
 	}

@@ -23,9 +23,11 @@ type unit struct {
 	inherited       project.Keywords // of a play
 	prologue        string           // of On
 	foreign         []string         // the variables that other plays set
+	afterRoles      bool             // an earlier play has run roles, which may have set any
 	exported        []string         // the names that other plays or roles may read
 
 	variables  []*variable
+	byName     map[string]*variable
 	registered []string // by any task
 	prefix     string   // of most variables
 	literals   map[value.Place]*shape.Slot
@@ -165,6 +167,7 @@ func (u *unit) write() {
 			v.Type.Add(n)
 		}
 	}
+	u.taint.foreign = u.afterRoles
 	for _, name := range u.foreign {
 		u.tainted[name] = true
 	}

@@ -30,8 +30,8 @@ func (a *uses) add(b uses) {
 		if a.optional == nil {
 			a.optional = map[string]bool{}
 		}
-		if slices.Contains(a.names, name) {
-			a.optional[name] = a.optional[name] && b.optional[name]
+		if before, has := a.optional[name]; has {
+			a.optional[name] = before && b.optional[name]
 		} else {
 			a.names, a.optional[name] = append(a.names, name), b.optional[name]
 		}
@@ -162,7 +162,7 @@ func (u *unit) closure(c context, direct uses) (all uses) {
 		if names == len(all.names) {
 			if name := all.templates[templates]; !slices.Contains(loaded, name) {
 				loaded = append(loaded, name)
-				all.add(u.templateUses(name))
+				all.add(cached(u.templates, name, func() uses { return u.templateUses(name) }))
 			}
 			templates++
 			continue

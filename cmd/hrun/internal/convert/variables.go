@@ -3,6 +3,7 @@ package convert
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -36,10 +37,7 @@ func (v *variable) isSecret() bool {
 }
 
 func (u *unit) find(name string) *variable {
-	if i := slices.IndexFunc(u.variables, func(v *variable) bool { return v.Name == name }); i >= 0 {
-		return u.variables[i]
-	}
-	return nil
+	return u.byName[name]
 }
 
 // variable returns a variable, and adds it if it is new.
@@ -52,8 +50,9 @@ func (u *unit) variable(name string) *variable {
 				v.Type.Item.Kind = shape.Text
 			}
 		}
-		u.variables = append(u.variables, v)
-		u.nameFields()
+		if u.variables, u.byName[name] = append(u.variables, v), v; u.previous != nil {
+			u.nameFields()
+		}
 	}
 	return v
 }
@@ -89,7 +88,10 @@ func (e runtimeError) Error() string { return e.what + " is only known during th
 func isRuntime(err error) bool { return errors.As(err, &runtimeError{}) }
 
 // taint is a set of variables that a task has set without naming them.
-type taint struct{ facts, foreign, all bool }
+type taint struct {
+	facts        []string // patterns, without "ansible_"
+	foreign, all bool     // those that the role does not define, and any
+}
 
 // available returns an error if a variable has no value that the build could know.
 func (u *unit) available(name string) error {
@@ -100,8 +102,12 @@ func (u *unit) available(name string) error {
 	}
 	own := v != nil && (v.written != nil || v.assigned)
 	changes := factKind(name) == shape.Unknown || slices.Contains(strings.Fields("ansible_hostname ansible_fqdn ansible_nodename ansible_domain ansible_kernel"), name)
-	gathered := strings.HasPrefix(name, "ansible_") && name != "ansible_managed" || strings.HasPrefix(name, "getent_") || name == "packages" || name == "services"
-	if during || u.tainted[name] || slices.Contains(u.registered, name) || u.taint.facts && !own && gathered && changes ||
+	short, isFact := strings.CutPrefix(name, "ansible_")
+	gathered := name != "ansible_managed" && slices.ContainsFunc(u.taint.facts, func(pattern string) bool {
+		matches, _ := path.Match(strings.TrimPrefix(pattern, "ansible_"), short)
+		return matches && (isFact || pattern != "*") || name == "ansible_facts"
+	})
+	if during || u.tainted[name] || slices.Contains(u.registered, name) || !own && gathered && changes ||
 		!isMagic(name) && (u.taint.all || u.taint.foreign && !own) {
 		return runtimeError{name}
 	}

@@ -23,7 +23,7 @@ func (u *unit) within(visit func(*project.Task), tasks ...*project.Task) {
 			if t.Module != "include_tasks" {
 				continue
 			}
-			for _, file := range u.mayInclude(t) {
+			for _, file := range cached(u.included, t, func() []string { return u.mayInclude(t) }) {
 				if included, err := u.load(file); err == nil && !seen[file] {
 					seen[file] = true
 					walk(included)
@@ -64,10 +64,15 @@ func isMain(file string) bool {
 	return strings.Count(file, "/") == 1 && strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)) == "main"
 }
 
-// usesWithin returns what tasks read, apart from the conditions of the outermost ones.
-func (u *unit) usesWithin(tasks ...*project.Task) (all uses) {
+// usesWithin returns what a task reads, apart from its own conditions.
+func (u *unit) usesWithin(task *project.Task) (all uses) {
+	all.add(cached(u.taskUses, task, func() uses { return u.findUses(task) }))
+	return all
+}
+
+func (u *unit) findUses(task *project.Task) (all uses) {
 	u.within(func(t *project.Task) {
-		if !slices.Contains(tasks, t) || len(tasks) > 1 {
+		if t != task {
 			all.add(u.conditionUses(t.When...))
 		}
 		args := argumentsOf(t)
@@ -88,7 +93,7 @@ func (u *unit) usesWithin(tasks ...*project.Task) (all uses) {
 		} else if t.Module == "template" {
 			all.templates = append(all.templates, src.Text)
 		}
-	}, tasks...)
+	}, task)
 	return all
 }
 

@@ -202,7 +202,9 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 		m := u.modules[t.Module]
 		switch {
 		case t.Role != nil || t.Module == "include_role":
-			u.taint.foreign, u.taint.facts = true, true
+			if u.taint.foreign = true; u.wordsOfRole(t) == nil || slices.ContainsFunc(u.wordsOfRole(t), isFactsModule) {
+				u.taint.facts = append(u.taint.facts, "*")
+			}
 			for _, name := range u.exportedBy(t) {
 				if v := u.find(name); slices.Contains(u.registered, name) {
 					u.needResult(c, name)
@@ -217,13 +219,24 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 				u.decide(decision{is: dynamic, name: v.Name})
 				u.thaw(v.Name)
 			}
-		case m.Facts != nil || t.Block == nil && m.Names == nil && !isAction(t.Module):
-			u.taint.facts = true
+		case m.Facts != nil:
+			for _, pattern := range m.Facts {
+				if before, _, computed := strings.Cut(pattern, "{"); computed {
+					pattern = before + "*"
+				}
+				u.taint.facts = append(u.taint.facts, pattern)
+			}
+		case isFactsModule(t.Module) || u.hasPlugin(t.Action):
+			u.taint.facts, u.taint.foreign = append(u.taint.facts, "*"), true
 		}
 		if t != task && t.Register != nil {
 			u.results[t.Register.Text] = &result{name: t.Register.Text, at: c, stepless: true, earlier: u.results[t.Register.Text]}
 		}
 	}, task)
+}
+
+func isFactsModule(name string) bool {
+	return name == "setup" || strings.HasSuffix(name, "_facts") && name != "ansible_facts"
 }
 
 func hasComputedKey(n value.Node) bool {

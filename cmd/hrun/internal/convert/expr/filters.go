@@ -264,6 +264,10 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 }
 
 // Or returns what a pointer leads to, or else a fallback of the same type.
-func (Translator) Or(v Value, fallback gocode.Expr) Value {
-	return Value{Expr: gocode.Call("or", v.Expr, fallback), Type: v.Type, Source: v.Source, Depth: v.Depth}
+func (t Translator) Or(v Value, fallback gocode.Expr) Value {
+	e := gocode.Call("or", v.Expr, fallback)
+	if gocode.Identifiers(fallback.Code)["need"] { // it may fail, so it is only evaluated if it is used
+		e = gocode.Code("orElse(%s, func() %s { return %s })", v, t.Types.Go(v.Type, ""), fallback)
+	}
+	return Value{Expr: e, Type: v.Type, Source: v.Source, Depth: v.Depth}
 }

@@ -13,6 +13,13 @@ func need[T any](h *recipes.Host, p *T, name string) T {
 }`,
 		"or": `// or returns the value of a variable, or the fallback if it has none.
 func or[T any](p *T, fallback T) T { return *cmp.Or(p, &fallback) }`,
+		"orElse": `// orElse returns the value of a variable, and calls the fallback if it has none.
+func orElse[T any](p *T, fallback func() T) T {
+	if p == nil {
+		return fallback()
+	}
+	return *p
+}`,
 		"choose": `func choose[T any](condition bool, then, otherwise T) T {
 	if condition {
 		return then

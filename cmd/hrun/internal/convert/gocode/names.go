@@ -3,7 +3,6 @@ package gocode
 import (
 	"go/token"
 	"go/types"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -16,10 +15,12 @@ func words(name string) []string {
 
 // Exported returns a name as an exported identifier: "tls_cert" becomes TLSCert.
 func Exported(name string) string {
-	const initialisms = " acl api ca cpu db dns gid gpg http https id ip json ldap ntp os pam pid smtp sql ssh ssl tcp tls ttl udp uid uri url uuid xml "
+	const initialisms = " acl api ca cpu db dns gid gpg http https id ip json ldap ntp os pam pid ppa smtp sql ssh ssl tcp tls ttl udp uid uri url uuid xml "
 	var out string
 	for _, w := range words(name) {
-		if strings.Contains(initialisms, " "+strings.ToLower(w)+" ") {
+		if strings.HasPrefix(w, "ipv") {
+			out += "IP" + w[2:]
+		} else if strings.Contains(initialisms, " "+strings.ToLower(w)+" ") {
 			out += strings.ToUpper(w)
 		} else {
 			out += strings.ToUpper(w[:1]) + w[1:]
@@ -52,16 +53,23 @@ func PackageName(name string) string {
 }
 
 // Names hands out the identifiers of one scope. The zero value has none taken.
-type Names struct{ taken []string }
+type Names struct{ taken map[string]bool }
 
 // Reserve takes identifiers as they are.
-func (n *Names) Reserve(names ...string) { n.taken = append(n.taken, names...) }
+func (n *Names) Reserve(names ...string) {
+	if n.taken == nil {
+		n.taken = map[string]bool{}
+	}
+	for _, name := range names {
+		n.taken[name] = true
+	}
+}
 
 // Take returns the first of some identifiers that is free, or else the last with a number. It avoids
 // keywords and, for a local one, the names of packages and of what Go predeclares.
 func (n *Names) Take(local bool, names ...string) string {
 	free := func(name string) bool {
-		return !slices.Contains(n.taken, name) && !token.IsKeyword(name) && (!local || importPath(name) == "" && types.Universe.Lookup(name) == nil)
+		return !n.taken[name] && !token.IsKeyword(name) && (!local || importPath(name) == "" && types.Universe.Lookup(name) == nil)
 	}
 	for i := 0; ; i++ {
 		name := names[min(i, len(names)-1)]
