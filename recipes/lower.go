@@ -28,8 +28,12 @@ func (s *Stage) lower() []program.Segment {
 	if s.late != nil {
 		lowered[0].Late = (&lowering{stage: s}).step(Work{Task: *s.late})
 	}
+	var tags program.StepTags
+	if s.play != nil {
+		tags = program.StepTagsOf(s.play.Context())
+	}
 	for _, h := range s.Hosts {
-		l := lowering{stage: s, host: h, working: working}
+		l := lowering{stage: s, host: h, working: working, tags: tags}
 		for i, seg := range segments {
 			if part := seg.Of[h.Name]; part != nil {
 				lowered[i].Parts[h.Name] = l.part(part)
@@ -43,7 +47,8 @@ func (s *Stage) lower() []program.Segment {
 type lowering struct {
 	stage   *Stage
 	host    *Host
-	working map[string]bool // the hosts of the stage
+	working map[string]bool  // the hosts of the stage
+	tags    program.StepTags // may be nil
 
 	prefix  string // of the IDs
 	count   int
@@ -116,6 +121,9 @@ func (l *lowering) step(w Work) *program.Step {
 	s := &program.Step{
 		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify),
 		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller,
+	}
+	if l.tags != nil {
+		l.tags[s] = w.tags
 	}
 	switch t := w.Task.(type) {
 	case handlerTask:

@@ -19,20 +19,28 @@ func WithCode(ctx context.Context, dirs []string) context.Context {
 func (in *Inputs) AddCode(ctx context.Context) {
 	dirs, _ := ctx.Value(codeKey{}).([]string)
 	for _, dir := range dirs {
-		root := os.DirFS(dir)
-		add := func(name string, entry fs.DirEntry, err error) error {
-			if err == nil && entry.Type().IsRegular() {
-				in.AddFile(filepath.Join(".", name), filepath.Join(dir, name))
-			}
-			return nil // the recipe was compiled, so it needs nothing that cannot be read
-		}
-		for _, pattern := range codePatterns(root) {
-			names, _ := fs.Glob(root, pattern)
-			for _, name := range names {
-				_ = fs.WalkDir(root, name, add)
-			}
+		for _, name := range CodeFiles(dir) {
+			in.AddFile(filepath.Join(".", name), filepath.Join(dir, name))
 		}
 	}
+}
+
+// CodeFiles returns the names of the Go files in a directory, and of the files that they embed.
+func CodeFiles(dir string) (files []string) {
+	root := os.DirFS(dir)
+	add := func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			files = append(files, name)
+		}
+		return nil // the package was compiled, so it needs nothing that cannot be read
+	}
+	for _, pattern := range codePatterns(root) {
+		names, _ := fs.Glob(root, pattern)
+		for _, name := range names {
+			_ = fs.WalkDir(root, name, add)
+		}
+	}
+	return files
 }
 
 func codePatterns(root fs.FS) (patterns []string) {

@@ -14,6 +14,11 @@ import (
 // SourceDir returns the directory of a recipe's Go file, which -trimpath names by its import path,
 // or else that of the executable. The inventory, which may be nil, knows where the project is.
 func SourceDir(ctx context.Context, inv *inventory.Inventory, source string) string {
+	for _, r := range CompiledRoles(ctx) { // it may have no go.mod
+		if r.Package == path.Dir(withoutVersion(source)) {
+			return r.Dir
+		}
+	}
 	type key string
 	return PerBuild(ctx, key(source), func() string { return findSource(inv, source) })
 }
@@ -43,10 +48,7 @@ func findSource(inv *inventory.Inventory, source string) string {
 // a directory, or in those that they replace with a directory.
 func inModulesAround(dir, source string) (files []string) {
 	dir, _ = filepath.Abs(dir)
-	if module, rest, versioned := strings.Cut(source, "@"); versioned {
-		_, rest, _ = strings.Cut(rest, "/")
-		source = path.Join(module, rest)
-	}
+	source = withoutVersion(source)
 	for last := ""; dir != last; last, dir = dir, filepath.Dir(dir) {
 		text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
 		for line := range strings.Lines(string(text)) {
@@ -66,4 +68,13 @@ func inModulesAround(dir, source string) (files []string) {
 		}
 	}
 	return files
+}
+
+func withoutVersion(source string) string {
+	module, rest, versioned := strings.Cut(source, "@")
+	if !versioned {
+		return source
+	}
+	_, rest, _ = strings.Cut(rest, "/")
+	return path.Join(module, rest)
 }

@@ -56,6 +56,7 @@ type Step struct {
 	Site     *Site  // may be nil; see [Step.Where]
 	Source   string // of a hidden step: stands for its digest; see [Verdict.Source]
 	Hidden   bool   // its diff and its output are not shown
+	Quiet    bool   // a branch reads its output, so that is not shown as progress
 	Terse    bool   // its diff shows no values
 	Harmless bool   // if it always runs, that leaves the host as it is, so check mode need not wait for it
 	DryRun   bool   // its change is only planned, also when the run applies changes

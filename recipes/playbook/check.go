@@ -25,6 +25,7 @@ type preflight struct {
 	run      *interp.Run
 	filter   program.Filter
 	plays    []*project.Play
+	running  []*interp.Play                     // in the same order
 	hosts    map[*project.Play][]inventory.Host // that the run selects
 	patterns map[*project.Play]string
 	tags     []string
@@ -43,7 +44,7 @@ func newPreflight(run *interp.Run) *preflight {
 // add returns a play's flow, which reports to the preflight once a stage adopts it.
 func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.Host, play *interp.Play) program.Flow {
 	flow := play.Flow()
-	f.plays, f.patterns[tree] = append(f.plays, tree), play.Pattern()
+	f.plays, f.patterns[tree], f.running = append(f.plays, tree), play.Pattern(), append(f.running, play)
 	flow.Adopted = func(flow *program.Flow, selected bool) {
 		play.Adopt(flow.Filter, selected)
 		f.filter, f.walker.Selects = flow.Filter, flow.Filter.Selects
@@ -51,7 +52,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 			includes := program.Selection(p.Context())
 			f.hosts[tree] = slices.DeleteFunc(slices.Clone(hosts), func(h inventory.Host) bool { return !includes(h.Name) })
 		}
-		outline := f.walker.Outline(tree)
+		outline := f.withGoTasks(f.walker.Outline(tree), tree, play)
 		f.tags, f.opaque, flow.Tags = append(f.tags, outline.Tags...), f.opaque || outline.Opaque, outline.Tags
 		for _, t := range outline.Tasks {
 			_, bare, _ := strings.Cut(t.Name, " : ")
@@ -69,6 +70,9 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 
 // report returns what is certain to fail, and warns of what may.
 func (f *preflight) report(p *recipes.Play, startAt string) error {
+	if err := f.rehearse(p, startAt); err != nil {
+		return err
+	}
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	doubts, err := lint.Report(lint.Checker{
 		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),

@@ -115,7 +115,7 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 	return interp.New(interp.Options{
 		Context: p.Context(), Inventory: p.Inventory, Localhost: localhost(p.Inventory),
 		RolesPath: b.RolesPath, CollectionsPath: b.CollectionsPath, Settings: settings, FlushCache: b.FlushCache,
-		StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
+		GoRoles: goRoles(p), StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
 		CheckCommands: b.CheckCommands || program.CheckCommands(p.Context()), FirstStage: len(p.Stages),
 		PlanAge: program.PlanAge(p.Context()), ForPlan: program.ForPlan(p.Context()),

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -59,9 +61,17 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := play.MissingGoRoles(); err != nil {
+		return nil, err
+	}
 	w := work{play.Role(params)}
 	return func(h *recipes.Host) error {
 		play.Assign(h.Name)
+		if _, listed := p.Inventory.Host(h.Name); listed && run.UsesGo() && !program.Listing(p.Context()) && program.Selection(p.Context())(h.Name) && !p.Filtered() {
+			var rehearsal interp.Rehearsal
+			rehearsal.Play(play, []string{h.Name})
+			h.AddError(rehearsal.Err())
+		}
 		return w.On(h)
 	}, nil
 }

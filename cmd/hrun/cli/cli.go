@@ -139,7 +139,11 @@ func (p *Program) config() invocation.Config {
 		c.Getenv = os.Getenv
 	}
 	for _, r := range p.Recipes {
-		c.Catalog.Recipes = append(c.Catalog.Recipes, r.entry())
+		if r.role != nil {
+			c.Catalog.Roles = append(c.Catalog.Roles, *r.role)
+		} else {
+			c.Catalog.Recipes = append(c.Catalog.Recipes, r.entry())
+		}
 	}
 	return c
 }

@@ -1,7 +1,11 @@
 package cli
 
 import (
+	"reflect"
+
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -24,7 +28,8 @@ type Recipe struct {
 	// is nil if the recipe has no instances.
 	Instance func(inv *inventory.Inventory, name, variable string) (recipes.Recipe, error)
 
-	source Source // set by OfSource
+	source Source                // set by OfSource
+	role   *program.CompiledRole // set by OfRole, and then nothing else is
 }
 
 // Of registers a recipe under a name. Its parameters are decoded from the inventory
@@ -80,6 +85,21 @@ func OfSource[R any, P interface {
 		made := defaults()
 		return made, inv.Parameters(name, made)
 	}}
+}
+
+// OfRole registers the Go role in a directory, for the playbooks that name it. It is no recipe of its own.
+// Defaults may be nil. A program that lists its roles itself only sets the source's Dir, which may
+// then be relative to the working directory.
+func OfRole[R any, P interface {
+	*R
+	recipes.Role
+}](defaults func() R, source Source) Recipe {
+	return Recipe{role: &program.CompiledRole{Dir: paths.Real(source.Dir), Digest: source.Digest, Package: reflect.TypeFor[R]().PkgPath(), New: func() any {
+		if defaults == nil {
+			return P(new(R))
+		}
+		return P(new(defaults()))
+	}}}
 }
 
 // entry returns the recipe as the commands see it.

@@ -43,6 +43,8 @@ var chainRules = [...]chainRule{
 	{fields: "Keywords.Place Keywords.Name Keywords.When Keywords.Tags Keywords.Vars Keywords.ModuleDefaults"},
 	{fields: "Loop.Items Loop.Lookup Loop.Var Loop.IndexVar Loop.Label Loop.Extended Loop.ExtendedAllItems"},
 
+	{fields: "Keywords.Code"}, // a typed task joins no chain
+
 	// They become part of the step.
 	{fields: "Keywords.Environment Keywords.Timeout Keywords.CheckMode Keywords.Diff Keywords.NoLog"},
 

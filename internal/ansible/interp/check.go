@@ -131,8 +131,11 @@ func (c *call) mayInclude(o *outcome) {
 	if _, err := guess.dispatch(); err != nil {
 		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
 		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
+		c.foreseeHandlers()
 		for i, h := range c.handlers {
-			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
+			if !h.isStandIn() {
+				c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
+			}
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.others.setPending(c.walker, &c.run.localPending)

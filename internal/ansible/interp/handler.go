@@ -28,6 +28,10 @@ type handler struct {
 	marker string // its name on the host; see [notification]
 	usage  *usage // shared with lookaheads
 
+	// For Go roles; see gohandlers.go.
+	owner    *project.Task // the stand-in in whose place it runs; nil if it is written in a file
+	declared bool          // of a stand-in: its handlers have been added
+
 	notifications
 }
 
@@ -53,7 +57,7 @@ func (w *walker) addHandlers(tasks []*project.Task, sc *scope) {
 		}
 		own := *sc
 		own.handler, own.rescuable, own.keywords.Notify = true, false, nil
-		own.unknown, own.unreported, own.carryover = nil, false, nil
+		own.unknown, own.unreported, own.carryover, own.steps = nil, false, nil, nil
 		if i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.task == t }); i >= 0 {
 			w.handlers[i].scope, w.handlers[i].group, w.handlers[i].usage = &own, group, &usage{}
 		} else {
@@ -209,8 +213,11 @@ func (c *call) record(o *outcome) error {
 func (w *walker) flush(sc *scope, last bool) error {
 	w.unsure() // only the real walk knows what earlier runs have left pending
 	if last && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
+		w.foreseeHandlers()
 		for i := range w.handlers {
-			w.claim(i)
+			if h := w.handlers[i]; !h.isStandIn() && !h.isCondition() {
+				w.claim(i)
+			}
 		}
 	}
 	defer w.expect(func(a *walker) error { return a.flush(sc, false) })()
@@ -219,7 +226,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 			return errors.New("the handlers keep notifying each other")
 		}
 		for i := 0; i < len(w.handlers); i++ {
-			if err := w.runHandler(i, sc.below(pass, i+1)); err != nil {
+			if err := w.runInPlace(i, sc.below(pass, i+1)); err != nil {
 				return err
 			}
 		}
@@ -230,7 +237,9 @@ func (w *walker) flush(sc *scope, last bool) error {
 	return nil
 }
 
-func (h handler) due() bool { return h.notified || h.maybe != nil || len(h.earlier) > 0 }
+func (h handler) due() bool { return h.pending() && !h.isCondition() }
+
+func (h handler) pending() bool { return h.notified || h.maybe != nil || len(h.earlier) > 0 }
 
 // runHandler runs a handler that is due: for each earlier run whose values differ, and then for this one.
 func (w *walker) runHandler(i int, at *scope) error {

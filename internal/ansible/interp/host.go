@@ -24,6 +24,8 @@ type host struct {
 	request  *module.Call  // may be nil
 	limit    time.Duration // of async
 	readOnly bool          // its probe may be a command, which must not run ahead of time
+
+	next []*program.Step // probed together with those that it does
 }
 
 func (h *host) Do(ts ...tasks.Task) (module.Outcome, error) {
@@ -57,7 +59,7 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 	c := h.call
 	for i, s := range steps {
 		o, err = c.attempt(to, s, func(changing bool, peek program.Peek) {
-			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, steps[i+1:], changing) })
+			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
 		c.reached++

@@ -73,6 +73,9 @@ func (c *call) dispatch() (module.Result, error) {
 	if err := c.refusal(); err != nil {
 		return nil, err
 	}
+	if result, ok, err := c.dispatchGo(); ok {
+		return result, err
+	}
 	k := keywords{view: c.view}
 	action := k.title(c.task.Action, c.task.Place)
 	if c.gathersOtherwise() {

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
@@ -66,16 +67,26 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 		}
 		if t.Role != nil {
 			s.lookups(p, v.scope, extendBy(extendBy(nil, t.Role.Defaults), t.Role.Vars)...)
-			s.below("role "+filepath.Base(t.Role.Name), t.Role.Dir, contentDirs()...)
+			s.role(filepath.Base(t.Role.Name), t.Role.Dir)
 		}
 		if v.opaque { // it may lead to any role
 			s.hostVars = s.hostVars || t.Module == "include_role"
 			s.roles(label, filepath.Join(dir, "roles"))
+			for dir := range s.run.options.GoRoles {
+				s.role(filepath.Base(dir), dir)
+			}
 		}
 		if t.Block == nil {
 			s.task(p, t, v.scope)
 		}
 	})
+}
+
+func (s *scan) role(name, dir string) {
+	s.below("role "+name, dir, contentDirs()...)
+	if project.IsGoRole(dir) {
+		s.below("role "+name, dir, pin.CodeFiles(dir)...)
+	}
 }
 
 func (s *scan) roles(label, dir string) {
@@ -85,7 +96,7 @@ func (s *scan) roles(label, dir string) {
 	entries, _ := os.ReadDir(dir) // most playbooks have none
 	for _, e := range entries {
 		if !checkout.IsClutter(e.Name()) {
-			s.below("role "+e.Name(), filepath.Join(dir, e.Name()), contentDirs()...)
+			s.role(e.Name(), filepath.Join(dir, e.Name()))
 		}
 	}
 }

@@ -107,6 +107,9 @@ func (r *Run) Pin(in *pin.Inputs) {
 			}
 		}
 	}
+	if r.UsesGo() { // its source does not spell out the names that it reads
+		m.indirect, m.words["groups"] = true, true
+	}
 	r.pinInventory(in, m)
 	r.pinSettings(in)
 	for pair := range r.reads.values.Range {

@@ -65,6 +65,8 @@ type Options struct {
 	Ask                           func(question string, private bool) (string, error)
 	FirstStage                    int // tells its prompts from those of the job's other runs
 
+	GoRoles map[string]GoRole // by the real path of their directory
+
 	// These serve until the first host starts, and the engine takes over.
 	Warn, Conceal func(string)
 }
@@ -103,6 +105,7 @@ type Run struct {
 	crossReads  bool        // see [Run.readsHostVars]
 	unpublished atomic.Bool // hosts keep their variables to their own worker
 
+	usesGo atomic.Bool // a loader has come to a Go role
 	muted  atomic.Bool // warnings are dropped
 	asking sync.Mutex  // held while the user is asked
 
@@ -121,11 +124,13 @@ type hostState struct {
 	clock  *jinja.Dict          // the fact date_time as it really is, if a plan has replaced it
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see login.go
+
+	goFacts map[string]string // see [Arrival.Facts]
 }
 
 // New returns a run without plays.
 func New(o Options) *Run {
-	r := &Run{options: o, modules: map[string]module.Module{}, actions: map[string]action{}, hosts: map[string]*hostState{}, stepping: o.Step, sources: map[string]bool{}, handlers: map[string]int{}}
+	r := &Run{options: o, modules: map[string]module.Module{}, actions: goActions(), hosts: map[string]*hostState{}, stepping: o.Step, sources: map[string]bool{}, handlers: map[string]int{}}
 	r.workDir, _ = os.Getwd()
 	r.observeLoad()
 	r.source, r.files = sync.OnceValue(r.digestSources), sync.OnceValues(r.scanFiles)
@@ -177,7 +182,7 @@ func (r *Run) newLoader(read func(string) (value.Node, error), warn func(string)
 	return project.NewLoader(project.Options{
 		RolesPath: r.options.RolesPath, CollectionsPath: r.options.CollectionsPath, Defaults: r.options.Settings.Keywords,
 		PrivateVars: r.options.Settings.PrivateRoleVars != nil && *r.options.Settings.PrivateRoleVars,
-		Read:        read, Warn: warn, Entered: entered,
+		Read:        read, Warn: warn, Entered: entered, GoVariables: r.goVariables,
 		Expand: func(template value.Node, around []value.Node) (string, error) {
 			return r.vars.View("", vars.State{}, vars.Scope{Play: around}).Text(template)
 		},

@@ -39,7 +39,8 @@ type scope struct {
 	unknown    *jinja.Unknown // whether the include or the rescue around it is reached; nil if it is
 	unreported bool           // it is in a rescue that is reported as a whole
 
-	carryover *carryover // nil unless it is in a handler that is a carryover
+	steps     []placedStep // of Go roles, that it is in
+	carryover *carryover   // nil unless it is in a handler that is a carryover
 }
 
 func (p *Play) scope() *scope {
@@ -87,6 +88,7 @@ func (sc *scope) enter(own *project.Keywords) *scope {
 		inner.keywords.Notify = own.Notify
 	}
 	inner.vars = extendBy(sc.vars, own.Vars)
+	inner.enterStep(own)
 	return &inner
 }
 

@@ -183,9 +183,9 @@ func (d *decoder) outcome() *outcome {
 // file's directory differs between workers, so that is left out.
 func (w *walker) taskKey(t *project.Task, sc *scope) string {
 	if !w.driver.Shared() {
-		return sc.id() + " " + t.Place.String()
+		return sc.sharedID() + " " + t.Place.String()
 	}
-	return fmt.Sprintf("%s %s:%d", sc.id(), portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
+	return fmt.Sprintf("%s %s:%d", sc.sharedID(), portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
 }
 
 // addition is a call of add_host or group_by.

@@ -25,6 +25,11 @@ import (
 // suppose adds what a waiting call may alter to the forecast, besides the steps that it has done. It
 // reports whether that includes a command.
 func (c *call) suppose() (opaque bool) {
+	if s := c.typedStep(); s != nil {
+		return c.reached == 0 && c.supposeTask(s.Task, false, false)
+	} else if c.isGoInclude(c.task) {
+		return false
+	}
 	guess := *c
 	guess.try, guess.view = try{}, c.quietView()
 	k := keywords{view: guess.view}

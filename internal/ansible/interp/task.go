@@ -36,6 +36,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if !w.selects(t, sc, &k) && k.err == nil {
 		return nil
 	}
+	if len(sc.keywords.Notify) > 0 && !sc.handler {
+		w.foreseeHandlers()
+	}
 	var once *shared
 	forAll := w.runsOnce(t, sc, &k)
 	if forAll {
@@ -51,7 +54,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if err := w.throttle(sc, atOnce); err != nil {
 		return err
 	}
-	if w.run.options.Step && !sc.unreported && t.Module != "meta" {
+	if w.run.options.Step && !sc.unreported && t.Module != "meta" && !w.isGoInclude(t) {
 		if yes, err := w.others.confirm(w, t, sc); !yes {
 			return err
 		}
@@ -99,6 +102,9 @@ func metaAction(t *project.Task) string {
 
 // selects reports whether the run's tags and its first task let the task run.
 func (w *walker) selects(t *project.Task, sc *scope, k *keywords) bool {
+	if t.Module == project.GoRole && sc.role() != nil {
+		return w.selectsGoRole(sc, k)
+	}
 	if !w.started && t != w.gather {
 		for _, name := range []string{t.Name, sc.qualified(t.Name)} {
 			matches, _ := path.Match(w.run.options.StartAt, name)
@@ -188,6 +194,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 		w.executed++
 	}
 	w.register(t, sc, nil, o.result)
+	w.noteOutcome(t, sc, o)
 	if err := w.mode().finish(w, t, sc, o); err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ func (s *visitor) include(v foundTask, outer *scope) {
 	options, constant := t.RoleOptions()
 	var included *project.Included
 	switch name := t.Target(); { // an earlier task may yet write what fails to load
-	case !constant || name.IsTemplate():
+	case !constant || name.IsTemplate() || s.play.isGoInclude(t):
 	case t.Module == "include_role":
 		included, _ = s.loader.Role(name.Text, options, from)
 	default:

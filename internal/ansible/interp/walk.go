@@ -29,6 +29,7 @@ type walker struct {
 	public         []*project.Role // whose variables all tasks see
 	finished       []string        // the keys of the roles that have run
 	handlers       []handler
+	results        *stepResult // of the steps of Go roles, the latest first
 
 	started  bool  // it has reached Options.StartAt
 	at       []int // the position of its latest wait
@@ -69,7 +70,9 @@ func (w *walker) list(tasks []*project.Task, sc *scope, i int) error {
 }
 
 func (w *walker) node(t *project.Task, sc *scope) error {
-	switch {
+	switch code, _ := t.Code.(*goStep); {
+	case code != nil && code.If != nil:
+		return w.ifChanged(t, code, sc)
 	case t.Block == nil:
 		return w.task(t, sc)
 	case t.Role != nil:

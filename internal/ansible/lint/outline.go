@@ -23,6 +23,8 @@ type Entry struct {
 	Tags    []string
 	Handler bool
 	Opaque  bool // an include whose tasks are not listed
+
+	Go *project.Role // whose tasks or handlers it stands for, whatever the run selects; may be nil
 }
 
 // Outline lists the tasks and tags of a play.
@@ -37,6 +39,10 @@ func (w Walker) Outline(play *project.Play) Outline {
 		o.Opaque = o.Opaque || v.Opaque
 		for _, tag := range v.AllTags {
 			tags[tag] = true
+		}
+		if v.isGo() {
+			o.Tasks = append(o.Tasks, Entry{Tags: v.AllTags, Handler: v.Handler, Go: v.In})
+			return
 		}
 		if v.Block != nil || !v.Selected || v.Handler && handlers[v.Place] {
 			return

@@ -50,6 +50,11 @@ type Visit struct {
 // Certain reports whether the task runs on every host that has not failed.
 func (v Visit) Certain() bool { return v.Reached && len(v.When) == 0 && v.Loop == nil }
 
+// isGo reports whether the task stands for the tasks or the handlers of a Go role.
+func (v Visit) isGo() bool {
+	return v.In != nil && v.In.Go && (v.Module == project.GoRole || v.Module == project.GoHandlers)
+}
+
 // Walk visits the tasks of a play in order, and then its handlers.
 func (w Walker) Walk(play *project.Play, visit func(Visit)) {
 	k := walk{Walker: w, play: play, visit: visit, ran: map[string]bool{}, guesses: map[*project.Included]bool{}}
@@ -145,6 +150,7 @@ func (k *walk) tasks(tasks []*project.Task, outer frame) {
 		case t.Module == "include_tasks" || t.Module == "include_role":
 			k.include(v, outer)
 		default:
+			v.Opaque = v.isGo()
 			k.visit(v)
 			k.mayEnd = k.mayEnd || v.Selected && t.Module == "meta" && !slices.Contains([]string{"flush_handlers", "noop", "reset_connection", "clear_facts"}, t.Target().Text)
 		}

@@ -48,6 +48,9 @@ type Options struct {
 	// may hold plugins. It may be nil.
 	Entered func(dir string, playbook bool)
 
+	// GoVariables returns the defaults and the variables of a Go role. It and they may be nil.
+	GoVariables func(dir string) (defaults, vars *value.Node)
+
 	// Warn gets each warning once. It may be nil.
 	Warn func(string)
 }

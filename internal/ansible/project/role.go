@@ -79,7 +79,14 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	}
 	meta := ld.roleMeta(r)
 	r.Params = u.params
+	if r.Go = IsGoRole(r.Dir); r.Go {
+		u.RoleOptions = ld.goOptions(r, u.RoleOptions, t.Place)
+	}
 	r.Defaults, r.Vars = ld.roleVars(r, "defaults", u.DefaultsFrom, t.Place), ld.roleVars(r, "vars", u.VarsFrom, t.Place)
+	if r.Go && ld.o.GoVariables != nil {
+		defaults, vars := ld.o.GoVariables(r.Dir)
+		r.Defaults, r.Vars = overlay(r.Defaults, defaults), overlay(r.Vars, vars)
+	}
 	r.collections = slices.Concat(texts(get(meta, "collections")), s.play.collections)
 	if r.Collection != "" {
 		r.collections = append([]string{r.Collection}, r.collections...)
@@ -94,13 +101,20 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	}
 	forHandlers := s
 	forHandlers.handlers = true
-	if handlers := ld.taskFile(ld.roleFile(r, "handlers", u.HandlersFrom, t.Place), t.Place, forHandlers); len(handlers) > 0 {
+	handlers := ld.taskFile(ld.roleFile(r, "handlers", u.HandlersFrom, t.Place), t.Place, forHandlers)
+	if r.Go {
+		handlers = append(handlers, ld.standIn(r, GoHandlers))
+	}
+	if len(handlers) > 0 {
 		s.into.Handlers = append(s.into.Handlers, s.nest(handlers)...)
 	}
 	if !u.NoValidation {
 		t.Block.Tasks = append(t.Block.Tasks, ld.validation(r, meta, cmp.Or(u.TasksFrom, "main"))...)
 	}
 	t.Block.Tasks = append(t.Block.Tasks, ld.taskFile(ld.roleFile(r, "tasks", u.TasksFrom, t.Place), t.Place, s)...)
+	if r.Go {
+		t.Block.Tasks = append(t.Block.Tasks, ld.standIn(r, GoRole))
+	}
 	return true
 }
 

@@ -59,6 +59,8 @@ type Keywords struct {
 	DelegateTo, DelegateFacts, RunOnce, Throttle, Timeout    *value.Node
 	CheckMode, Diff, NoLog                                   *value.Node
 	IgnoreErrors, IgnoreUnreachable, AnyErrorsFatal          *value.Node
+
+	Code any // the step of a Go role that the interpreter has made the task for; may be nil
 }
 
 // Task is a call of a module, or else a Block: a block, an import or a role.
@@ -114,6 +116,7 @@ type Role struct {
 	Name       string // without its collection
 	Collection string // may be empty
 	Dir        string
+	Go         bool // see [IsGoRole]
 
 	Defaults, Vars *value.Node // mappings; may be nil
 	Params         *value.Node // the keys of its entry that are not keywords; may be nil

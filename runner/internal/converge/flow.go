@@ -54,7 +54,7 @@ func (h *Host) addFlow(it *item) {
 
 // child returns an item for a step of a flow.
 func (it *item) child(s *program.Step) *item {
-	child := &item{step: s, scope: it.scope, task: s.Task, host: it.host, owner: it.host, quiet: s.Hidden || s.Bridged}
+	child := &item{step: s, scope: it.scope, task: s.Task, host: it.host, owner: it.host, quiet: s.Hidden || s.Bridged || s.Quiet}
 	child.notify, child.dynamic = slices.Concat(s.Notify, it.notify), true
 	return child
 }

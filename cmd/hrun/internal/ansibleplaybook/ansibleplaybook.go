@@ -36,7 +36,8 @@ const Name = "ansible-playbook"
 func Run(ctx context.Context, in *invocation.Invocation, args []string) (status int, err error) {
 	line, err := parse(args)
 	in.Name, in.WarningPrefix, in.ErrorPrefix = "hrun", "[WARNING]: ", "[ERROR]: "
-	in.Config.Catalog, in.Config.Getenv = catalog.Catalog{OnlyPlaybooks: true}, line.environment(ctx, in.Config.Getenv)
+	in.Config.Catalog = catalog.Catalog{OnlyPlaybooks: true, Compile: in.Config.Catalog.Compile, Roles: in.Config.Catalog.Roles}
+	in.Config.Getenv = line.environment(ctx, in.Config.Getenv)
 	var books *apply.Playbooks
 	if err == nil {
 		books, err = apply.ParsePlaybooks(in, line.flags())
@@ -51,6 +52,9 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	case err != nil:
 		_, _ = fmt.Fprintf(in.Stderr, "%s\n%s: error: %s\n", usage, Name, human.Clean(err.Error()))
 		return usageError, nil
+	}
+	if err := in.SwitchProgram(ctx, line.playbooks); err != nil {
+		return generalError, err
 	}
 	settings, log, err := configure(ctx, in, line, books)
 	if err != nil {

@@ -37,6 +37,10 @@ func plannedRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlag
 			return nil, &cmderr.UntrustedError{Why: "the plan names " + code + ", and its signature cannot be verified"}
 		}
 	}
+	_, config := f.inventory.Project()
+	if config != "" {
+		return names, in.SwitchProgramOf(ctx, names, config)
+	}
 	return names, in.SwitchProgram(ctx, names)
 }
 

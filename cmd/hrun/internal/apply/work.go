@@ -68,9 +68,9 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	}
 	if cmderr.Is[*runner.NoHostError](err) && f.inventory.OnlyPlaybooks && f.listing() && !f.listHosts {
 		w.draft, err = o.Filter.Build(ctx, nil, inv, nil, all...)
-		return w, err
+		return w, in.SwitchForRoles(ctx, err)
 	}
-	if err != nil {
+	if err := in.SwitchForRoles(ctx, err); err != nil {
 		return nil, err
 	}
 	w.draft = w.Play()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -18,7 +19,14 @@ type Catalog struct {
 	OnlyPlaybooks bool // every name is that of a playbook
 
 	Recipes []Recipe
+	Roles   []program.CompiledRole
 	Compile bool // directories are accepted as recipes
+}
+
+// MayRecompile reports whether the program is hrun itself, or one that it has compiled.
+func (c Catalog) MayRecompile() bool {
+	return c.Compile || slices.ContainsFunc(c.Recipes, func(r Recipe) bool { return r.Digest != "" }) ||
+		slices.ContainsFunc(c.Roles, func(r program.CompiledRole) bool { return r.Digest != "" })
 }
 
 // Recipe is a recipe that can be named on the command line. See cli.Recipe for the fields.

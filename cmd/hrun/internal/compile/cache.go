@@ -8,12 +8,14 @@ import (
 	"path/filepath"
 	"runtime"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 )
 
-// Cached returns the program for the recipes in dirs, unless it was never built or one of
+// Cached returns the program for the packages, unless it was never built or one of
 // its sources has changed. It starts no process.
-func Cached(dirs []string) (program string, ok bool) {
-	e, err := entryOf(dirs)
+func Cached(wanted Packages) (program string, ok bool) {
+	e, err := entryOf(wanted)
 	if err != nil {
 		return "", false
 	}
@@ -38,12 +40,16 @@ const manifest = "sources.json"
 // entry is the cache directory of one set of recipes.
 type entry struct{ dir string }
 
-func entryOf(dirs []string) (entry, error) {
+func entryOf(wanted Packages) (entry, error) {
 	root, err := os.UserCacheDir()
 	if err != nil {
 		return entry{}, err
 	}
-	key := append([]string{runtime.GOOS, runtime.GOARCH}, dirs...)
+	key := append([]string{runtime.GOOS, runtime.GOARCH}, wanted.Recipes...)
+	if len(wanted.Roles) > 0 { // they may have no go.mod to say which hrun they use
+		version, clone := gotool.OwnModule()
+		key = append(append(key, version, clone), wanted.Roles...)
+	}
 	for _, name := range []string{"GOFLAGS", "GOWORK", "GOENV", "GOTOOLCHAIN", "GOEXPERIMENT", "CGO_ENABLED"} {
 		key = append(key, os.Getenv(name))
 	}

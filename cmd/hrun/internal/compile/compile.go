@@ -1,8 +1,9 @@
-// Package compile builds hrun together with recipes from a user's module, and caches the
-// program by the content of its sources. It never writes to that module.
+// Package compile builds hrun together with a user's recipes and roles, and caches the
+// program by the content of its sources. It never writes to the user's directories.
 package compile
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,10 +16,13 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 )
 
-// Build compiles the recipes in dirs, which are absolute and belong to one module, and
-// returns the path of the program. Try [Cached] first.
-func Build(ctx context.Context, dirs []string) (program string, err error) {
-	cache, err := entryOf(dirs)
+// Packages are the absolute directories that a program is built from. Those of the recipes belong to
+// one module.
+type Packages struct{ Recipes, Roles []string }
+
+// Build compiles the packages, and returns the path of the program. Try [Cached] first.
+func Build(ctx context.Context, wanted Packages) (program string, err error) {
+	cache, err := entryOf(wanted)
 	if err != nil {
 		return "", err
 	}
@@ -27,8 +31,17 @@ func Build(ctx context.Context, dirs []string) (program string, err error) {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	b := builder{dirs: dirs, scratch: scratch}
+	b := builder{dirs: wanted.Recipes, scratch: scratch, overlay: map[string]string{}}
+	if len(b.dirs) > 0 {
+		b.home = b.dirs[0]
+	}
+	if err := b.findRoles(wanted.Roles); err != nil {
+		return "", err
+	}
 	if err := b.prepare(ctx); err != nil {
+		return "", err
+	}
+	if err := b.writeOverlay(); err != nil {
 		return "", err
 	}
 	sources, digest, err := b.sources(ctx)
@@ -46,17 +59,20 @@ func Build(ctx context.Context, dirs []string) (program string, err error) {
 
 // builder is one compilation.
 type builder struct {
-	dirs    []string
+	dirs    []string // of the recipes
+	home    string   // where go runs
 	scratch string
+	overlay map[string]string
 
 	env     struct{ GOMOD, GOWORK, GOMODCACHE, GOROOT, GOENV string }
 	recipes []recipe
+	roles   []role
 	flags   []string // for go list and go build
 }
 
 // prepare finds the recipes, and checks that their module has all that they import.
 func (b *builder) prepare(ctx context.Context) error {
-	dir := b.dirs[0]
+	dir := cmp.Or(b.home, b.scratch)
 	env, err := gotool.Run(ctx, dir, "env", "-json", "GOMOD", "GOWORK", "GOMODCACHE", "GOROOT", "GOENV")
 	if err != nil {
 		return err
@@ -64,10 +80,13 @@ func (b *builder) prepare(ctx context.Context) error {
 	if err := json.Unmarshal([]byte(env), &b.env); err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
+	if b.home == "" {
+		return b.implyModule()
+	}
 	if b.env.GOMOD == "" || b.env.GOMOD == os.DevNull {
 		return errors.New(`it is not in a Go module; "hrun init DIR" creates one`)
 	}
-	packages, err := gotool.List(ctx, dir, append([]string{"-deps"}, b.dirs...)...)
+	packages, err := gotool.List(ctx, dir, append([]string{"-deps", b.home}, b.dirs...)...)
 	if err != nil {
 		return err
 	}
@@ -76,7 +95,7 @@ func (b *builder) prepare(ctx context.Context) error {
 		if p.Module.Path == gotool.Hrun {
 			hrun = p.Module.Dir
 		}
-		if !p.DepOnly {
+		if !p.DepOnly && len(b.dirs) > 0 {
 			r, err := inspect(p)
 			if err != nil {
 				return err
@@ -85,6 +104,9 @@ func (b *builder) prepare(ctx context.Context) error {
 		}
 	}
 	if hrun == "" || b.env.GOWORK != "" && b.env.GOWORK != "off" { // vendored, or in a workspace
+		if i := slices.IndexFunc(b.roles, func(r role) bool { return r.implied }); i >= 0 {
+			return fmt.Errorf("%s is in no module that requires hrun, so it cannot be compiled with one that is vendored or in a workspace", b.roles[i].dir)
+		}
 		return nil
 	}
 	return b.copyModule(hrun)
@@ -104,18 +126,31 @@ func (b *builder) copyModule(hrun string) error {
 		sums = slices.Concat(sums, text, []byte("\n"))
 	}
 	b.flags = []string{"-mod=mod", "-modfile=" + b.path("go.mod")}
-	return errors.Join(os.WriteFile(b.path("go.mod"), mod, 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
+	lines, err := b.linkRoles()
+	return errors.Join(err, os.WriteFile(b.path("go.mod"), append(mod, lines...), 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
 }
 
 // sources returns the files that the program depends on and that can change.
 func (b *builder) sources(ctx context.Context) (s sources, digest string, err error) {
-	packages, err := gotool.List(ctx, b.dirs[0], slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)...)
+	args := slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)
+	for _, r := range b.roles {
+		args = append(args, r.importPath)
+	}
+	packages, err := gotool.List(ctx, b.home, args...)
+	if err != nil && b.home == b.scratch {
+		return nil, "", err
+	}
 	if err != nil {
 		return nil, "", fmt.Errorf("%w\nThe module needs a current version of hrun. If it vendors its dependencies, run: go mod edit -tool %s/cmd/hrun && go mod tidy && go mod vendor", err, gotool.Hrun)
 	}
 	s = sources{}
 	s.addFiles(b.env.GOENV, b.env.GOWORK, filepath.Join(b.env.GOROOT, "VERSION"))
-	s.addModules(b.dirs[0])
+	if b.home != b.scratch {
+		s.addModules(b.home)
+	}
+	for _, r := range b.roles {
+		s.addModules(r.dir)
+	}
 	for _, p := range packages {
 		if !p.Standard && !strings.HasPrefix(p.Dir, b.env.GOMODCACHE+string(filepath.Separator)) {
 			s.add(p.Dir, append(p.EmbedPatterns, "*.go", "*.[chs]")...)
@@ -127,20 +162,25 @@ func (b *builder) sources(ctx context.Context) (s sources, digest string, err er
 	return s, digest, err
 }
 
-// link compiles a main package that an overlay places below the first recipe, so that the
-// recipe may be an internal package.
+const mainPackage = "./hrun-main"
+
+// writeOverlay places the main package below the first recipe, so that this may be an internal package.
+func (b *builder) writeOverlay() error {
+	b.overlay[filepath.Join(b.home, mainPackage, "main.go")] = b.path("main.txt")
+	overlay, err := json.Marshal(map[string]map[string]string{"Replace": b.overlay})
+	b.flags = append(b.flags, "-overlay", b.path("overlay.json"))
+	return errors.Join(err, os.WriteFile(b.path("overlay.json"), overlay, 0o600))
+}
+
 func (b *builder) link(ctx context.Context, digest string) (string, error) {
-	const main = "./hrun-main"
-	overlay, err := json.Marshal(map[string]map[string]string{"Replace": {filepath.Join(b.dirs[0], main, "main.go"): b.path("main.go")}})
-	err = errors.Join(err, os.WriteFile(b.path("overlay.json"), overlay, 0o600), os.WriteFile(b.path("main.go"), mainSource(b.recipes, digest), 0o600))
-	if err != nil {
+	if err := os.WriteFile(b.path("main.txt"), mainSource(b.recipes, b.roles, digest), 0o600); err != nil {
 		return "", err
 	}
-	build := []string{"build", "-buildvcs=false", "-ldflags=-s", "-overlay", b.path("overlay.json"), "-o", b.path("hrun")}
+	build := []string{"build", "-buildvcs=false", "-ldflags=-s", "-o", b.path("hrun")}
 	if gotool.OwnSettings().TrimPath {
 		build = append(build, "-trimpath")
 	}
-	_, err = gotool.Run(ctx, b.dirs[0], slices.Concat(build, b.flags, []string{main})...)
+	_, err := gotool.Run(ctx, b.home, slices.Concat(build, b.flags, []string{mainPackage})...)
 	return b.path("hrun"), err
 }
 

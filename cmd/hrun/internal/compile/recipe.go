@@ -50,11 +50,19 @@ func inspect(p gotool.Package) (recipe, error) {
 
 // mainSource returns the main package. It is compiled against the version of hrun in the
 // user's module, so it may only use exported APIs that all such versions have.
-func mainSource(recipes []recipe, digest string) []byte {
+func mainSource(recipes []recipe, roles []role, digest string) []byte {
 	var imports, list strings.Builder
 	for i, r := range recipes {
 		fmt.Fprintf(&imports, "import r%d %q\n", i, r.ImportPath)
 		fmt.Fprintf(&list, "cli.OfSource[r%d.Recipe](%q, %q, cli.Source{Dir: %q, Digest: %q}),\n", i, r.Name, r.summary, r.Dir, digest)
+	}
+	for i, r := range roles {
+		defaults := "nil"
+		if r.defaults {
+			defaults = fmt.Sprintf("role%d.Defaults", i)
+		}
+		fmt.Fprintf(&imports, "import role%d %q\n", i, r.importPath)
+		fmt.Fprintf(&list, "cli.OfRole[role%d.Role](%s, cli.Source{Dir: %q, Digest: %q}),\n", i, defaults, r.dir, digest)
 	}
 	return fmt.Appendf(nil, `package main
 import "os"

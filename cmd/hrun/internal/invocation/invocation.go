@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -58,6 +59,8 @@ type Invocation struct {
 	changed atomic.Bool
 	words   []string // of the command line, after the name
 	atExit  func(error, func(error) int) error
+
+	unavailable error // why the Go roles near the playbooks are not compiled
 }
 
 // New returns an invocation with the streams of the command. Its prompts end with ctx.
@@ -82,7 +85,7 @@ type contextKey struct{}
 
 // Attach returns a context in which [Action] finds the invocation.
 func (in *Invocation) Attach(ctx context.Context) context.Context {
-	return context.WithValue(ctx, contextKey{}, in)
+	return context.WithValue(program.WithRoles(ctx, in.Config.Catalog.Roles), contextKey{}, in)
 }
 
 // Action adapts the body of a command to cobra. The command's context must come from

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -38,10 +37,10 @@ type origin struct {
 // published version, which works on any machine, to the clone that contains the program.
 func createModule(ctx context.Context, dir string, from origin) (module, error) {
 	m := module{Name: packageName(paths.Abs(dir))}
-	clone := cloneAround(from.program)
+	clone := gotool.CloneAround(from.program)
 	switch {
 	case from.clone != "":
-		if clone = cloneAround(paths.Abs(from.clone)); clone == "" {
+		if clone = gotool.CloneAround(paths.Abs(from.clone)); clone == "" {
 			return m, cmderr.Usagef("--clone %s is not a clone of hrun", from.clone)
 		}
 	case !strings.ContainsAny(from.version, "(+"): // not "(devel)" or "+dirty"
@@ -102,16 +101,6 @@ func packageName(dir string) string {
 		return "site"
 	}
 	return name
-}
-
-// cloneAround returns the clone of hrun that contains the absolute path, or "".
-func cloneAround(path string) string {
-	for last := ""; path != last; last, path = path, filepath.Dir(path) {
-		if text, _ := os.ReadFile(filepath.Join(path, "go.mod")); strings.HasPrefix(string(text), "module "+gotool.Hrun+"\n") {
-			return path
-		}
-	}
-	return ""
 }
 
 // relative returns the path from dir, which need not exist yet, to a clone. It starts with

@@ -1,0 +1,224 @@
+package interp
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// This file runs the code of Go roles before any host is contacted. What only the run will show is unknown then.
+
+// UsesGo reports whether a loader of the run has come to a Go role.
+func (r *Run) UsesGo() bool { return r.usesGo.Load() }
+
+// MissingGoRoles returns a [*NotCompiledError] for each Go role that the play names and the program lacks.
+func (p *Play) MissingGoRoles() error {
+	var dirs []string
+	var errs []error
+	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
+		if r := v.task.Role; r != nil && r.Go {
+			if dir := paths.Real(r.Dir); p.run.options.GoRoles[dir] == nil && !slices.Contains(dirs, dir) {
+				dirs, errs = append(dirs, dir), append(errs, &NotCompiledError{Name: fullName(r), Dir: dir})
+			}
+		}
+	})
+	return errors.Join(errs...)
+}
+
+// Rehearsal finds the errors that the Go roles of a run are bound to have. The zero value is at its start.
+type Rehearsal struct {
+	state  vars.State // has what earlier tasks may set as unknown
+	doubts bool       // they may set any variable
+
+	faults []*rehearsed
+}
+
+// rehearsed is an error that some hosts have.
+type rehearsed struct {
+	role  string
+	err   error
+	hosts []string
+}
+
+// Play goes through the next play of the run.
+func (h *Rehearsal) Play(p *Play, hosts []string) {
+	conditional, mayEnd := map[value.Place]bool{}, false
+	h.forget("ansible_failed_task", "ansible_failed_result")
+	for _, q := range p.tree.Prompts {
+		h.forget(q.Name)
+	}
+	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
+		t, sc := v.task, v.scope
+		conditional[t.Place] = len(t.When) > 0 || t.Loop != nil
+		mayEnd = mayEnd || t.Module == "meta" && strings.HasPrefix(metaAction(t), "end_")
+		switch {
+		case t.Module == project.GoHandlers:
+		case t.Module != project.GoRole || sc.role() == nil:
+			h.note(p, v)
+		case !v.selected || mayEnd || sc.keywords.IgnoreErrors != nil || slices.ContainsFunc(sc.guessed, func(at value.Place) bool { return conditional[at] }):
+			h.doubt()
+		default:
+			h.role(p, sc, hosts)
+		}
+	})
+}
+
+func (h *Rehearsal) forget(names ...string) {
+	for _, name := range names {
+		h.state = h.state.WithSet(name, jinja.Unknown{Cause: theRun})
+	}
+}
+
+func (h *Rehearsal) doubt() { h.state, h.doubts = h.state.WithUnknownNames(theRun), true }
+
+// note accounts for the variables that a task may set.
+func (h *Rehearsal) note(p *Play, v foundTask) {
+	t := v.task
+	if t.Register != nil {
+		h.forget(t.Register.Text)
+		for _, e := range t.Register.Pairs {
+			h.forget(e.Key)
+		}
+	}
+	m, native := p.run.modules[t.Module]
+	switch a := p.run.actions[t.Module]; {
+	case t.Block != nil:
+	case t.Module == "set_fact":
+		for _, args := range t.Args {
+			for _, e := range args.Pairs {
+				if h.forget(e.Key); jinja.IsTemplate(e.Key) {
+					h.doubt()
+				}
+			}
+			if args.Kind != value.Mapping {
+				h.doubt()
+			}
+		}
+	case v.opaque || !native || a.defines || a.addsHosts || len(m.Facts) > 0 || t.Module == "include_role":
+		h.doubt()
+	}
+}
+
+// role runs the code of the scope's role for the hosts that are certain to come to it.
+func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
+	var assigned []string
+	doubts := false
+	for _, host := range hosts {
+		w := p.previewWalker(host)
+		w.state = h.state
+		layers, complete := w.early(sc)
+		k := keywords{view: p.run.vars.View(host, w.state, layers)}
+		if holds, _ := k.all(sc.keywords.When); !holds || k.err != nil || !complete || !w.ahead.certain {
+			doubts = doubts || k.err != nil || !complete || !w.ahead.certain
+			continue
+		}
+		work, err := w.build(sc, w.arrival(sc, layers))
+		faults := leaves(err)
+		sure := !h.doubts && w.ahead.certain && len(work.Needs) == 0 && !slices.ContainsFunc(faults, isUnknown)
+		for _, fault := range faults {
+			if sure || errors.As(fault, new(*inventory.ParameterError)) && !isUnknown(fault) && !errors.As(fault, new(jinja.Undefined)) {
+				h.add(fullName(sc.role()), host, fault)
+			}
+		}
+		for s := range program.Walk(work.Steps...) {
+			doubts = doubts || s.Kind == program.Stream || s.Kind == program.After
+		}
+		for _, edit := range vars.Record(nil, work.Assigned.Assign) {
+			assigned, doubts = append(assigned, edit.Name), doubts || edit.Kind != vars.EditSet
+		}
+		doubts = doubts || !sure
+	}
+	if h.forget(assigned...); doubts {
+		h.doubt()
+	}
+}
+
+// early returns the layers of a scope before the run, and whether the play's files could be read.
+func (w *walker) early(sc *scope) (l vars.Scope, complete bool) {
+	complete = w.readVarsFiles(w.scope()) == nil
+	l = w.layers(sc, nil)
+	l.Magic, l.Foreign = earlyMagic{l.Magic}, w.unsure
+	l.Gather = func(*inventory.Host) (vars.State, error) {
+		w.unsure()
+		return vars.State{}, jinja.Unknown{Cause: theFacts}
+	}
+	return l, complete
+}
+
+// earlyMagic lacks the variables that only a running play has.
+type earlyMagic struct{ jinja.Mapping }
+
+func (m earlyMagic) Get(key any) (any, error) {
+	switch key {
+	case "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts", "ansible_check_mode", "ansible_run_tags",
+		"ansible_skip_tags", "ansible_forks", "ansible_limit":
+		return nil, jinja.Unknown{Cause: theRun}
+	}
+	return m.Mapping.Get(key)
+}
+
+// leaves returns the errors that one joins.
+func leaves(err error) (all []error) {
+	if input, ok := err.(*program.InputError); ok {
+		err = input.Err
+	}
+	joined, ok := err.(interface{ Unwrap() []error })
+	if !ok && err != nil {
+		return []error{err}
+	} else if ok {
+		for _, inner := range joined.Unwrap() {
+			all = append(all, leaves(inner)...)
+		}
+	}
+	return all
+}
+
+func (h *Rehearsal) add(role, host string, err error) {
+	i := slices.IndexFunc(h.faults, func(f *rehearsed) bool { return f.role == role && f.err.Error() == err.Error() })
+	if i < 0 {
+		i, h.faults = len(h.faults), append(h.faults, &rehearsed{role: role, err: err})
+	}
+	if f := h.faults[i]; !slices.Contains(f.hosts, host) {
+		f.hosts = append(f.hosts, host)
+	}
+}
+
+// Err returns each error once.
+func (h *Rehearsal) Err() error {
+	errs := make([]error, len(h.faults))
+	for i, f := range h.faults {
+		hosts := f.hosts[0]
+		if len(f.hosts) > 1 {
+			hosts += fmt.Sprintf(" and %d more", len(f.hosts)-1)
+		}
+		errs[i] = fmt.Errorf("role %s on %s: %w", f.role, hosts, f.err)
+	}
+	return errors.Join(errs...)
+}
+
+// GoTasks returns the tasks and the handlers that a Go role of the play has for a host, as far as
+// that is known before the run. The host may be empty.
+func (p *Play) GoTasks(role *project.Role, host string) (list, handlers []*project.Task) {
+	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
+		if r := v.scope.role(); v.task.Module == project.GoRole && r != nil && r.Key == role.Key && list == nil {
+			w := p.previewWalker(host)
+			layers, _ := w.early(v.scope)
+			a := w.arrival(v.scope, layers)
+			a.Lenient = true
+			work, _ := w.build(v.scope, a) // a rehearsal reports it
+			t := w.translator(work, v.scope)
+			list = t.tasks(work.Steps, nil)
+			handlers = t.handlers()
+		}
+	})
+	return list, handlers
+}

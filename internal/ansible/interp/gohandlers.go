@@ -1,0 +1,198 @@
+package interp
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Among the play's handlers, a Go role has a stand-in, in whose place its own ones run. They are known once
+// the host comes to the role. If a task may notify one before that, the role's code runs only for their
+// names, and again if such a foreseen handler is due.
+
+// goCondition is the module of a handler that never runs. It only records that a task with IfChanged is due.
+const goCondition = "Go condition"
+
+func (h handler) isStandIn() bool   { return h.task.Module == project.GoHandlers && h.owner == nil }
+func (h handler) isCondition() bool { return h.task.Module == goCondition }
+
+// handlers returns those of the role.
+func (t *translator) handlers() (list []*project.Task) {
+	for _, s := range t.work.Handlers {
+		own := *s
+		own.Title, own.Task = s.Marker.Name, actionTask{name: s.Marker.Name, action: s.Marker.Action}
+		task := t.start(&own, nil)
+		task.Action, task.Module = goTask, goTask
+		list = append(list, task)
+	}
+	return list
+}
+
+func (t *translator) condition(s *program.Step) *project.Task {
+	return &project.Task{Keywords: project.Keywords{Name: plain(s.Marker.Name)}, Action: goCondition, Module: goCondition}
+}
+
+// actionTask runs the action of a handler.
+type actionTask struct {
+	name   string
+	action tasks.Action
+	boot   string // the ID that a reboot has to change; empty for other actions
+}
+
+func (a actionTask) String() string               { return "handler " + a.name }
+func (actionTask) Sample() (before, after string) { return "", "" }
+
+func (a actionTask) Probe() sh.Script {
+	return module.If(a.boot != "", readBootID)
+}
+
+func (a actionTask) Plan(got string) (tasks.Change, error) {
+	steps := []tasks.Step{{Field: "handler", Want: a.name, Op: tasks.Run, Do: a.action.Do()}}
+	switch r, reboots := a.action.(tasks.Rebooter); {
+	case !reboots || a.boot == "":
+		return tasks.Change{Steps: steps, Always: true}, nil
+	case got == a.boot:
+		return tasks.Change{Steps: steps, Reboots: r.Reboots()}, nil
+	}
+	return tasks.Change{}, nil
+}
+
+const readBootID sh.Script = "cat /proc/sys/kernel/random/boot_id"
+
+// withBoot completes the task of a handler that reboots the host. It returns other tasks as they are.
+func (c *call) withBoot(t tasks.Task) (tasks.Task, error) {
+	a, _ := t.(actionTask)
+	if _, reboots := a.action.(tasks.Rebooter); !reboots {
+		return t, nil
+	}
+	o, err := c.doTyped(&program.Step{}, factProbe{name: "boot", script: readBootID})
+	a.boot = o.Before
+	return a, err
+}
+
+func (a actionTask) Secrets() []sh.Secret {
+	if s, ok := a.action.(tasks.Secretive); ok {
+		return s.Secrets()
+	}
+	return nil
+}
+
+// declare gives the stand-in of a role its handlers. One that it has by that name stays notified.
+func (w *walker) declare(role *project.Role, list []*project.Task) {
+	at := slices.IndexFunc(w.handlers, func(h handler) bool { return h.isStandIn() && h.scope.role() == role })
+	w.handlers[at].declared = true
+	standIn := w.handlers[at]
+	for _, t := range list {
+		h := handler{task: t, scope: standIn.scope, group: standIn.group, marker: w.markerOf(t, standIn.scope), usage: &usage{}, owner: standIn.task}
+		i := slices.IndexFunc(w.handlers, func(other handler) bool { return other.owner == h.owner && other.marker == h.marker })
+		if i < 0 {
+			w.handlers = append(w.handlers, h)
+			continue
+		}
+		old := w.handlers[i]
+		if was, now := actionOf(old.task), actionOf(t); old.notified && was != "" && was != now {
+			w.notice(warning.PlaybookTask.Labelf("%s: the role %s has replaced its notified handler %q with a different one, and as in Ansible only that "+
+				"one runs; give each use of the role its own name for it", t.Place, fullName(role), t.Name))
+		}
+		h.notifications = old.notifications
+		w.handlers[i] = h
+	}
+}
+
+// actionOf returns the script of a typed handler, or "".
+func actionOf(t *project.Task) sh.Script {
+	if code, ok := t.Code.(*goStep); ok && t.Module == goTask {
+		return code.Task.(actionTask).action.Do()
+	}
+	return ""
+}
+
+// foreseeHandlers adds those of the Go roles that the host has not come to.
+func (w *walker) foreseeHandlers() {
+	for i := range w.handlers {
+		if h := w.handlers[i]; h.isStandIn() && !h.declared {
+			sc := h.scope.enter(&h.task.Keywords)
+			work, _ := w.foresee(sc) // the role reports it, if the host comes to that
+			list := w.translator(work, sc).handlers()
+			for j, t := range list {
+				list[j] = &project.Task{Keywords: h.task.Keywords, Action: project.GoHandlers, Module: project.GoHandlers, Listen: t.Listen}
+				list[j].Name, list[j].Code = handlerName(t), t.Code
+			}
+			w.declare(sc.role(), list)
+		}
+	}
+}
+
+// runForeseenHandler includes the handler as the role declares it now.
+func runForeseenHandler(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
+	work, err := c.buildKnowing()
+	if err != nil {
+		return nil, err
+	}
+	t := c.translator(work, c.scope)
+	list := slices.DeleteFunc(t.handlers(), func(h *project.Task) bool { return handlerName(h) != c.task.Name })
+	if len(list) == 0 {
+		t.err = cmp.Or(t.err, fmt.Errorf("the role no longer declares the handler %q", c.task.Name))
+	}
+	if t.err != nil {
+		return nil, invalidError{t.err}
+	}
+	return nil, c.include(&project.Included{Tasks: list}, false)
+}
+
+// runInPlace runs the handler that is written at a place in the list, or those of a stand-in.
+func (w *walker) runInPlace(i int, at *scope) error {
+	h := w.handlers[i]
+	if h.owner != nil {
+		return nil
+	} else if !h.isStandIn() {
+		return w.runHandler(i, at)
+	}
+	for j, n := 0, 0; j < len(w.handlers); j++ {
+		if w.handlers[j].owner == h.task {
+			n++
+			if err := w.runHandler(j, at.below(n)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// ifChanged runs a step if its condition is pending, and then removes the record of that.
+func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
+	name := plain(code.If.Marker.Name)
+	i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.isCondition() && h.task.Name == name && h.scope.role() == code.of.role })
+	if trial := *w; !trial.selectsAny([]*project.Task{t}, sc) { // it stays pending
+		w.handlers[i].own = nil
+		return nil
+	}
+	w.unsure()
+	w.claim(i)
+	h, task, step := w.handlers[i], *t, *code.Step
+	own := *code
+	step.If, own.Step, task.Code = nil, &step, &own
+	switch {
+	case h.notified || len(h.earlier) > 0:
+	case h.maybe != nil:
+		sc = sc.onlyIf(jinja.Unknown{Cause: "an earlier task"}, t.Place)
+	default:
+		task.When = extend([]value.Node{vars.Written(false).At(t.Place)}, t.When...)
+	}
+	if err := w.node(&task, sc); err != nil {
+		w.handlers[i].own = nil // or the end of the play would remove it
+		return err
+	}
+	w.handlers[i].notifications = notifications{}
+	return w.clearRecords(i, h.notifications)
+}

@@ -1,0 +1,270 @@
+package interp
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// A role that is written in Go is a dynamic include. When a host comes to it, its code runs with the
+// variables there, and its steps become tasks (gosteps.go) and handlers (gohandlers.go) of the play.
+
+// GoRole is a role that is compiled into the program. It is safe for concurrent use.
+type GoRole interface {
+	// Variables returns the role's defaults and variables. Either may be nil.
+	Variables() (defaults, vars *value.Node)
+
+	// Build runs the role's code for one host. The work is valid even with an error, but may be incomplete.
+	Build(Arrival) (*GoWork, error)
+}
+
+// Arrival is where a host has come to a Go role.
+type Arrival struct {
+	Host  inventory.Host
+	Vars  *vars.Run
+	View  func(own vars.Ranked) *vars.View // with the role's own variables
+	Facts map[string]string                // what their probes have printed, by name
+
+	// Lenient says that only the names of the handlers and the tags matter. The error is then nil unless
+	// the role has ended early.
+	Lenient bool
+}
+
+// GoWork is what a Go role wants of a host.
+type GoWork struct {
+	Steps, Handlers []*program.Step
+	Become          bool
+	Assigned        vars.Ranked          // what the rest of the play gets to see
+	Needs           map[string]sh.Script // the probes of missing facts, without which the rest is void
+
+	Secrets, Warnings []string
+
+	Tags   func(*program.Step) [][]string
+	Place  func(*program.Step) value.Place
+	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
+}
+
+// NotCompiledError says that a playbook uses a Go role that the program lacks.
+type NotCompiledError struct{ Name, Dir string }
+
+func (e *NotCompiledError) Error() string {
+	return fmt.Sprintf("the role %s is written in Go, and this program was not compiled with it; the command hrun compiles the roles "+
+		"that a playbook names or that are in its roles_path, and other programs list theirs with cli.OfRole", e.Name)
+}
+
+// maxFactRounds is how often a role is built again because it has asked for more facts.
+const maxFactRounds = 8
+
+// goActions returns the actions that only Go roles lead to. No playbook can name them.
+func goActions() map[string]action {
+	return map[string]action{
+		project.GoRole:     {includes: true, run: runGoRole},
+		project.GoHandlers: {includes: true, run: runForeseenHandler},
+		goAfter:            {includes: true, run: runBranch},
+	}
+}
+
+func (r *Run) goVariables(dir string) (defaults, vars *value.Node) {
+	r.usesGo.Store(true)
+	if role := r.options.GoRoles[paths.Real(dir)]; role != nil {
+		return role.Variables()
+	}
+	return nil, nil
+}
+
+// arrival returns the host's place in a scope. Layers is [walker.layers], or like it.
+func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
+	a := Arrival{Host: w.run.vars.Host(w.host), Vars: w.run.vars}
+	a.Host.Connection.Become.Enabled = false // so that it shows if the role asks for it
+	w.run.with(w.host, func(h *hostState) { a.Facts = maps.Clone(h.goFacts) })
+	state := w.state
+	a.View = func(own vars.Ranked) *vars.View {
+		return w.run.vars.View(w.host, own.Assign(state), sc.over(layers, own))
+	}
+	return a
+}
+
+// over adds the variables of a Go role to the scope's layers. Those of blocks and tasks outrank a role's.
+func (sc *scope) over(l vars.Scope, own vars.Ranked) vars.Scope {
+	l.Defaults, l.Locals = extend(l.Defaults, own.Defaults), withLocals(l.Locals, own.Locals)
+	l.Play = slices.Insert(slices.Clone(l.Play), len(l.Play)-len(sc.vars), own.Vars)
+	return l
+}
+
+// build runs the code of the scope's role.
+func (w *walker) build(sc *scope, a Arrival) (*GoWork, error) {
+	r := sc.role()
+	dir := paths.Real(r.Dir)
+	role := w.run.options.GoRoles[dir]
+	if role == nil {
+		return &GoWork{}, &NotCompiledError{Name: fullName(r), Dir: dir}
+	}
+	work, err := role.Build(a)
+	for _, secret := range work.Secrets {
+		w.run.conceal(secret)
+	}
+	w.run.vars.Mask(work.Assigned)
+	return work, err
+}
+
+// foresee returns what the scope's role would do now, whatever is wrong with its variables. It has no effects.
+func (w *walker) foresee(sc *scope) (*GoWork, error) {
+	layers := w.layers(sc, nil)
+	layers.Ahead, layers.Record = true, nil
+	a := w.arrival(sc, layers)
+	a.Lenient = true
+	return w.build(sc, a)
+}
+
+// buildKnowing builds the call's role until it has the facts that it asks for.
+func (c *call) buildKnowing() (*GoWork, error) {
+	a := c.arrival(c.scope, c.layers(c.scope, c.locals))
+	for range maxFactRounds {
+		work, err := c.build(c.scope, a)
+		if err != nil {
+			return nil, invalidError{err}
+		}
+		if len(work.Needs) == 0 {
+			for _, text := range work.Warnings {
+				c.notice(text)
+			}
+			return work, nil
+		}
+		if a.Facts, err = c.gatherFor(work, a.Facts); err != nil {
+			return nil, err
+		}
+	}
+	return nil, invalidError{fmt.Errorf("the role still asks for new facts after %d rounds", maxFactRounds)}
+}
+
+// gatherFor adds the facts that a role needs to those that are known. They hold for the rest of the run.
+func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]string, error) {
+	own := *c
+	own.scope, own.notify, own.target = c.scope.enter(&project.Keywords{Place: c.task.Place, Become: becomes(work)}), nil, nil
+	own.scope.keywords.DelegateTo, own.scope.keywords.Environment = nil, nil
+	names := slices.Sorted(maps.Keys(work.Needs))
+	probes := make([]tasks.Task, len(names))
+	for i, name := range names {
+		probes[i] = factProbe{name: name, script: work.Needs[name]}
+	}
+	found := map[string]string{}
+	maps.Copy(found, known)
+	for i, name := range names {
+		o, err := own.doTyped(&program.Step{}, probes[i], probes[i+1:]...)
+		if err != nil {
+			return nil, err
+		}
+		found[name] = o.Before
+	}
+	if c.sure() {
+		c.run.with(c.host, func(h *hostState) { h.goFacts = found })
+	}
+	return found, nil
+}
+
+// factProbe is a task that only reads.
+type factProbe struct {
+	program.Declaration
+	name   string
+	script sh.Script
+}
+
+func (f factProbe) String() string { return "fact " + f.name }
+
+func (f factProbe) Probe() sh.Script {
+	if now := time.Now(); strings.Contains(string(f.script), "hrun_sent") {
+		return sh.Script(fmt.Sprintf("hrun_sent=%d.%09d\n", now.Unix(), now.Nanosecond())) + f.script
+	}
+	return f.script
+}
+
+func (factProbe) Effects(string) tasks.Effects { return tasks.Effects{Reads: tasks.Path.Of("/proc")} }
+
+func becomes(work *GoWork) *value.Node {
+	if work.Become {
+		return new(vars.Written(true))
+	}
+	return nil
+}
+
+func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
+	work, err := c.buildKnowing()
+	if err != nil {
+		return nil, err
+	}
+	t := c.translator(work, c.scope)
+	list, handlers := t.tasks(work.Steps, nil), t.handlers()
+	if t.err != nil {
+		return nil, invalidError{t.err}
+	}
+	role, doubt := c.scope.role(), c.outer.unknown
+	if err := c.include(&project.Included{Tasks: list}, false); err != nil {
+		return nil, err
+	}
+	run := c.then
+	c.then = func(w *walker) error {
+		w.declare(role, extend(handlers, t.conditions...))
+		assign := func(w *walker) error {
+			if edits := vars.Record(nil, work.Assigned.Assign); doubt == nil && len(edits) > 0 {
+				w.affect(work.Assigned.Assign)
+			} else if doubt != nil {
+				for name := range work.Assigned.Set.All {
+					w.forget([]string{name.(string)}, doubt.Cause)
+				}
+				w.forgetRoles([]*project.Role{{Vars: &work.Assigned.Included}}, *doubt)
+			}
+			return nil
+		}
+		done := w.expect(assign)
+		err := run(w)
+		if done(); err == nil || err == errEndRole {
+			_ = assign(w) // which never fails
+		}
+		return err
+	}
+	return nil, nil
+}
+
+// selectsGoRole reports whether a Go role has a task that the run selects. Its tasks may have tags of their
+// own, and a role that is left out must not fail for want of a variable.
+func (w *walker) selectsGoRole(sc *scope, k *keywords) bool {
+	if w.started && w.filter.Selects(k.tags(sc)) {
+		return true
+	}
+	work, err := w.foresee(sc)
+	if len(work.Needs) > 0 || errors.As(err, new(*NotCompiledError)) {
+		return true
+	}
+	if trial := *w; trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc) {
+		return true
+	}
+	if err != nil {
+		w.notice(warning.NoMatch.Labelf("the role %s is left out without a look at all of its tasks: %v", fullName(sc.role()), err))
+	}
+	return false
+}
+
+func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {
+	return slices.ContainsFunc(list, func(t *project.Task) bool {
+		sc := outer.enterBlock(t)
+		if b := t.Block; b != nil {
+			return w.selectsAny(slices.Concat(b.Tasks, b.Rescue, b.Always), sc)
+		}
+		return w.selects(t, sc, &keywords{view: w.quietly(sc, nil)})
+	})
+}

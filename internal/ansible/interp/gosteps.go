@@ -1,0 +1,211 @@
+package interp
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// The modules of a typed task, and of Host.After.
+const (
+	goTask  = "Go task"
+	goAfter = "Go branch"
+)
+
+// goStep is the [project.Keywords.Code] of a task that stands for a step of a Go role.
+type goStep struct {
+	*program.Step
+	of *translator
+
+	notify []value.Node // besides the handlers that its tasks name or inherit
+	follow [][]string   // the tags of what it reacts to
+	key    string       // is the same on all hosts, even if they differ in the steps before it
+}
+
+// translator turns the steps of one use of a Go role into tasks.
+type translator struct {
+	run     *Run
+	work    *GoWork
+	role    *project.Role
+	selects func(tags []string) bool // given those that the role inherits
+	at      string                   // the role's position
+
+	seen       map[value.Place]int
+	conditions []*project.Task // see [translator.condition]
+	err        error
+}
+
+func (w *walker) translator(work *GoWork, sc *scope) *translator {
+	inherited, filter := (&keywords{view: w.quietly(sc, nil)}).tags(sc), w.filter
+	return &translator{
+		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(sc.position), seen: map[value.Place]int{},
+		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
+	}
+}
+
+// plain keeps a text from being a template. A title may quote what a host has printed.
+func plain(text string) string {
+	if !jinja.IsTemplate(text) {
+		return text
+	}
+	return strings.ReplaceAll(text, "{", "{ ")
+}
+
+func (t *translator) refuse(s *program.Step, why string) {
+	t.err = errors.Join(t.err, t.work.Place(s).Errorf("%s: %s", s.Title, why))
+}
+
+// tasks translates a list of steps. Follow has the tags of the steps that they react to.
+func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*project.Task) {
+	for _, s := range steps {
+		switch task := t.start(s, follow); {
+		case s.Kind == program.Try:
+			list = append(list, t.block(task, s.Block, follow))
+		case s.Kind == program.Handler: // of Host.Flush
+			task.Name, task.Action, task.Module = "", "meta", "meta"
+			task.Args = []value.Node{vars.Written(jinja.DictOf(project.FreeForm, "flush_handlers"))}
+			list = append(list, task)
+		case s.Kind == program.After:
+			code := task.Code.(*goStep)
+			for source := range program.Walk(slices.Concat(t.work.Steps, steps)...) {
+				if source.Name == s.Branch.Of {
+					code.follow, source.Quiet = extend(follow, t.work.Tags(source)...), true
+				}
+			}
+			task.Action, task.Module, task.Tags = goAfter, goAfter, t.tags(s, code.follow)
+			task.RunOnce = new(vars.Written(false))
+			list = append(list, task)
+		case s.Kind == program.Barrier:
+			t.refuse(s, "a role that a playbook calls cannot have a barrier; use two roles, or two plays")
+		case s.Query != nil:
+			t.refuse(s, "a role that a playbook calls cannot have a deferred task; use Host.After, or hostvars")
+		case s.Kind == program.Stream:
+			list = append(list, t.written(task, s))
+		default:
+			task.Action, task.Module = goTask, goTask
+			list = append(list, task)
+		}
+	}
+	return list
+}
+
+// start returns a task with the keywords that stand for a step's options.
+func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
+	task, code := &project.Task{}, &goStep{Step: s, of: t, follow: follow}
+	task.Name, task.Place, task.Code = plain(s.Title), t.work.Place(s), code
+	task.Place.File = t.run.Loader.Shown(task.Place.File)
+	t.seen[task.Place]++
+	code.key = fmt.Sprint(t.at, task.Place.Line, t.seen[task.Place])
+	task.Tags, task.Become = t.tags(s, follow), becomes(t.work)
+	for _, m := range s.Notify {
+		code.notify = append(code.notify, vars.Written(plain(m.Name)).At(task.Place))
+	}
+	if s.If != nil {
+		t.conditions = append(t.conditions, t.condition(s.If))
+	}
+	if s.IgnoreFailure {
+		task.IgnoreErrors = new(vars.Written(true))
+	}
+	if s.On != nil {
+		t.delegate(task, s)
+	}
+	if s.User != "" { // a keyword would lose against the inventory
+		task.Vars = new(vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", s.User)))
+	}
+	return task
+}
+
+func (t *translator) delegate(task *project.Task, s *program.Step) {
+	name := s.On.Name
+	_, listed := t.run.options.Inventory.Host(name)
+	switch task.Become = nil; {
+	case s.On.Connection.Kind == inventory.Local:
+		if task.Become = new(vars.Written(false)); !listed {
+			name = t.run.options.Localhost.Name
+		}
+	case !listed:
+		t.refuse(s, "a role that a playbook calls can only delegate to a host of the inventory, or to the control node")
+	}
+	task.DelegateTo = new(vars.Written(name))
+}
+
+// tags returns those of a step. It runs if any call that has added it is selected, or any step
+// that it follows.
+func (t *translator) tags(s *program.Step, follow [][]string) (nodes []value.Node) {
+	sets := t.work.Tags(s)
+	for _, other := range follow {
+		sets = extend(sets, extend(sets[0], other...))
+	}
+	for _, tag := range sets[max(slices.IndexFunc(sets, t.selects), 0)] {
+		nodes = append(nodes, vars.Written(tag))
+	}
+	return nodes
+}
+
+func (t *translator) block(task *project.Task, b *program.Block, follow [][]string) *project.Task {
+	body := t.tasks(b.Body, follow)
+	for s := range program.Walk(b.Body...) {
+		if s.Kind != program.Try {
+			follow = extend(follow, t.work.Tags(s)...)
+		}
+	}
+	rescue := t.tasks(b.Rescue, follow)
+	if len(rescue) == 0 && b.Recovers {
+		rescue = []*project.Task{{Block: &project.Block{}}}
+	}
+	if len(rescue) > 0 && !b.Recovers {
+		again := &project.Task{Action: "fail", Module: "fail"}
+		again.Name, again.Place, again.Tags = "rolled back", rescue[0].Place, t.tags(task.Code.(*goStep).Step, follow)
+		again.Args = []value.Node{{Kind: value.Mapping, Pairs: []value.Entry{
+			value.Pair(again.Place, "msg", value.Node{Place: again.Place, Kind: value.Text, Text: "{{ ansible_failed_result.msg | default('a task has failed') }}"}),
+		}}}
+		rescue = append(rescue, again)
+	}
+	return &project.Task{
+		Keywords: project.Keywords{Place: task.Place},
+		Block:    &project.Block{Tasks: body, Rescue: rescue, Always: t.tasks(b.Always, follow)},
+	}
+}
+
+// written completes a task that stands for YAML.
+func (t *translator) written(task *project.Task, s *program.Step) *project.Task {
+	t.refuse(s, "in a role that a playbook calls, include it with playbook.Task")
+	task.Block = &project.Block{}
+	return task
+}
+
+// enterStep is the part of [scope.enter] for a task that stands for a step.
+func (sc *scope) enterStep(own *project.Keywords) {
+	code, ok := own.Code.(*goStep)
+	if ok {
+		sc.steps = extend(sc.steps, placedStep{code, len(sc.position)})
+	}
+	for _, s := range sc.steps {
+		if len(own.Notify) > 0 || s.goStep == code {
+			sc.keywords.Notify = extend(sc.keywords.Notify, s.notify...)
+		}
+	}
+}
+
+// placedStep is a step around a scope, with the length of its position.
+type placedStep struct {
+	*goStep
+	depth int
+}
+
+// sharedID is like [scope.id], but the same for the hosts that come to one line of a Go role.
+func (sc *scope) sharedID() string {
+	if len(sc.steps) == 0 || sc.handler {
+		return sc.id()
+	}
+	s := sc.steps[len(sc.steps)-1]
+	return fmt.Sprint(s.key, sc.position[min(s.depth, len(sc.position)):])
+}

@@ -1,0 +1,192 @@
+package interp
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// This file runs the typed tasks of Go roles, and the work that depends on their results.
+
+// typedStep returns the step whose task the call runs, or nil.
+func (c *call) typedStep() *program.Step {
+	if code, ok := c.task.Code.(*goStep); ok && c.task.Module == goTask {
+		return code.Step
+	}
+	return nil
+}
+
+// dispatchGo is [call.dispatch] for what a Go role has led to. It reports false for other tasks.
+func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
+	if s := c.typedStep(); s != nil {
+		t, err := c.withBoot(s.Task)
+		if err != nil {
+			return nil, true, err
+		}
+		o, err := c.doTyped(s, t)
+		result := stepResult{Result: program.Result{Changed: o.Changed, Err: err, Status: o.Status, Stdout: o.Stdout, Stderr: c.driver.Mask(o.Stderr), Cut: o.Cut}}
+		if o.Planned && (o.Change.Always || s.IgnoreFailure && !o.Exact) {
+			result.unknown = jinja.Unknown{Cause: c.mention()}
+		}
+		if !isUnknown(err) {
+			c.noteResult(c.scope, result)
+		}
+		return nil, true, err
+	}
+	if r := c.scope.role(); r != nil && r.Go && (c.task.Module == project.GoRole || c.task.Code != nil) {
+		if c.isGoInclude(c.task) {
+			result, err := c.run.actions[c.task.Module].run(c, nil, nil)
+			return result, true, err
+		}
+	}
+	return nil, false, nil
+}
+
+// isGoInclude reports whether a task has one of the [goActions].
+func (p *Play) isGoInclude(t *project.Task) bool {
+	return p.includes(t) && p.run.actions[t.Module].Names == nil
+}
+
+// doTyped converges a task with the limits of a step. The probes of the next ones share its round trip.
+func (c *call) doTyped(limits *program.Step, t tasks.Task, next ...tasks.Task) (module.Outcome, error) {
+	to, err := c.locateTarget()
+	if err != nil {
+		return module.Outcome{}, err
+	}
+	h := &host{call: c, args: &module.Args{}, limit: limits.Timeout}
+	all := append([]tasks.Task{t}, next...)
+	if to.login.Become.Enabled {
+		for i, t := range all {
+			all[i] = inEnvironment{t, "umask 022\n"}
+		}
+	}
+	steps, err := h.steps(to, all)
+	if err != nil {
+		return module.Outcome{}, err
+	}
+	for _, s := range steps {
+		s.Attempts, s.Delay, s.Quiet = limits.Attempts, limits.Delay, limits.Quiet
+		if !to.login.Become.Enabled { // as in a recipe, its scripts have hrun's own umask and PATH
+			s.Login = nil
+		}
+	}
+	h.next = steps[1:]
+	return c.mode().do(h, to, steps[:1])
+}
+
+// stepResult is how a task of a step has turned out. Lookaheads share the list.
+type stepResult struct {
+	program.Result
+	unknown error // check mode: why it is not known
+
+	of      *GoWork
+	name    string
+	earlier *stepResult
+}
+
+func (w *walker) noteResult(sc *scope, r stepResult) {
+	for _, s := range sc.steps {
+		if s.Name != "" {
+			r.of, r.name, r.earlier = s.of.work, s.Name, w.results
+			w.results = new(r)
+		}
+	}
+}
+
+// noteOutcome keeps the outcome of a task that is written in YAML, or that waits, for Host.After.
+func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
+	if len(sc.steps) == 0 || o.result == nil {
+		return
+	}
+	failed, _ := o.result.Get("failed")
+	r := stepResult{Result: program.Result{Changed: o.changed, Skipped: o.skipped}, unknown: o.waits}
+	switch {
+	case o.waits != nil:
+	case t.Module == goTask || w.includes(t) && failed != true:
+		return
+	default:
+		r.Stdout, r.unknown = jinja.ToJSON(o.result)
+		if status, _ := o.result.Get("rc"); status != nil {
+			n, _ := status.(int64)
+			r.Status = int(n)
+		}
+		if message, _ := o.result.Get("msg"); failed == true {
+			r.Err = errors.New(w.driver.Mask(fmt.Sprint(message)))
+		}
+	}
+	w.noteResult(sc, r)
+}
+
+// resultOf combines the results of a step's tasks. The output is that of the last one that has run.
+func (w *walker) resultOf(work *GoWork, name string) (all program.Result, unknown error) {
+	all.Skipped = true
+	for r := w.results; r != nil; r = r.earlier {
+		switch {
+		case r.of != work || r.name != name:
+		case r.unknown != nil:
+			return all, r.unknown
+		case all.Skipped:
+			all = r.Result
+		default:
+			all.Changed = all.Changed || r.Changed
+		}
+	}
+	return all, nil
+}
+
+// runBranch includes what a function of Host.After adds. If a check does not know the result, it
+// includes what the usual ones would lead to.
+func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
+	code := c.task.Code.(*goStep)
+	result, unknown := c.resultOf(code.of.work, code.Branch.Of)
+	results, guesses := []program.Result{result}, c.outer.unknown != nil
+	switch {
+	case guesses:
+		results = []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}}
+	case unknown != nil:
+		return nil, unknown
+	}
+	t := *code.of // a lookahead may expand it too
+	t.at, t.seen, t.conditions, t.err = code.key, map[value.Place]int{}, nil, nil
+	var list []*project.Task
+	for _, r := range results {
+		e, err := t.work.Expand(code.Branch, r, c.arrival(c.scope, c.layers(c.scope, c.locals)))
+		for _, secret := range e.Secrets {
+			c.run.conceal(secret.Reveal())
+		}
+		if err != nil && !guesses {
+			return nil, invalidError{err}
+		}
+		for _, text := range e.Warnings {
+			c.notice(text)
+		}
+		list = append(list, t.tasks(e.Steps, code.follow)...)
+	}
+	if t.err != nil && !guesses {
+		return nil, invalidError{t.err}
+	}
+	if guesses {
+		c.outer = new(*c.outer)
+		c.outer.unreported = true
+	}
+	if err := c.include(&project.Included{Tasks: list}, false); err != nil {
+		return nil, err
+	}
+	run := c.then
+	c.then = func(w *walker) error {
+		w.declare(t.role, t.conditions)
+		for i := range w.handlers {
+			if h := &w.handlers[i]; guesses && h.owner != nil && h.scope.role() == t.role && h.maybe == nil { // another result may notify any
+				h.maybe = *c.outer.unknown
+			}
+		}
+		return run(w)
+	}
+	return nil, nil
+}

@@ -1,0 +1,284 @@
+package playbook
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/scope"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Notified returns a handler of the playbook that calls the role, by its name or by a topic that it
+// listens to, for [recipes.Step.Notify]. As in Ansible, a task that changes something fails if there is
+// no such handler. Outside a playbook it fails the build, except in a unit test.
+func Notified(h *recipes.Host, name string) *recipes.Handler {
+	if i := slices.IndexFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Name == name }); i >= 0 {
+		return h.Handlers[i]
+	}
+	if p := h.Play(); p != nil && buildingOf(p.Context()) == nil && program.RebuildOf[*recipes.Play](p.Context()) == nil {
+		h.AddError(fmt.Errorf("the handler %q belongs to a playbook, but none has called the role; declare it before the role", name))
+	}
+	return h.Handler(name, program.PlaybookHandler{})
+}
+
+// goRole is a role in Go that the playbooks of a recipe can call.
+type goRole struct {
+	program.CompiledRole
+	outer *recipes.Play
+	turn  *sync.Mutex // as in a recipe, no two roles run at the same time
+
+	declared ansible.Ranked
+	places   sync.Map // by [program.Caller]
+}
+
+// goRoles returns those that are compiled into the program, by their directories.
+func goRoles(p *recipes.Play) map[string]interp.GoRole {
+	return program.PerBuild(p.Context(), p, func() map[string]interp.GoRole {
+		all, turn := map[string]interp.GoRole{}, &sync.Mutex{}
+		for _, compiled := range program.CompiledRoles(p.Context()) {
+			r := &goRole{CompiledRole: compiled, outer: p, turn: turn}
+			r.declare()
+			all[r.Dir] = r
+		}
+		return all
+	})
+}
+
+// errDeclared ends a role once it has shown its variables.
+var errDeclared = errors.New("the variables are known")
+
+// declare finds the variables. Those that are no defaults are only in the struct that On binds. Errors are
+// left for the hosts to meet.
+func (r *goRole) declare() {
+	role := r.New().(recipes.Role)
+	fields := decode.BoundFields(reflect.Indirect(reflect.ValueOf(role)))
+	note := func() { r.declared, _ = scope.Declared(fields, value.Place{File: r.Dir, Base: r.Dir}) }
+	note()
+	local := localhost(r.outer.Inventory)
+	run := ansible.New(ansible.Options{Context: r.outer.Context(), Inventory: r.outer.Inventory, Localhost: local, Warn: func(string) {}, Conceal: func(string) {}})
+	b := &building{role: r, walk: &scope.Walk{Run: run, Lenient: true, Bound: func(bound []decode.FlatField) {
+		fields = bound
+		note()
+		panic(errDeclared)
+	}}}
+	b.walk.View = func(own ansible.Ranked) *ansible.View {
+		return run.View("", ansible.State{}, own.Over(ansible.Scope{Ahead: true}))
+	}
+	b.run(interp.Arrival{Host: local, Lenient: true}, role, nil)
+}
+
+func (r *goRole) Variables() (defaults, vars *value.Node) {
+	orNil := func(n value.Node) *value.Node {
+		if len(n.Pairs) == 0 {
+			return nil
+		}
+		return &n
+	}
+	return orNil(r.declared.Defaults), orNil(r.declared.Vars)
+}
+
+// building is one run of a Go role's code.
+type building struct {
+	role    *goRole
+	walk    *scope.Walk
+	arrival interp.Arrival
+	bound   []decode.FlatField
+	tags    program.StepTags
+
+	play  *recipes.Play
+	stage *recipes.Stage
+	ended error // what the role has returned
+
+	assigned ansible.Ranked
+	atEnd    []func() // called once the role has returned
+}
+
+type buildingKey struct{}
+
+// buildingOf returns nil unless the context is that of a role that a playbook has called.
+func buildingOf(ctx context.Context) *building {
+	b, _ := ctx.Value(buildingKey{}).(*building)
+	return b
+}
+
+// flushes is the first handler of the host. It makes each call of Flush show among the steps.
+const flushes = "(the handlers of the play)"
+
+// recipeFunc adapts a function to [recipes.Recipe].
+type recipeFunc func(*recipes.Play) error
+
+func (f recipeFunc) Build(p *recipes.Play) error { return f(p) }
+
+// run builds a play of one stage and one host. Secrets may be nil.
+func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secrets) (faults []error) {
+	b.arrival, b.tags = a, program.StepTags{}
+	ctx := context.WithValue(b.tags.In(b.walk.In(b.role.outer.Context())), buildingKey{}, b)
+	if a.Lenient {
+		ctx = program.WithListing(ctx)
+	}
+	everything := recipes.Filter{Tags: []string{"all", recipes.Never}} // the play selects the tasks
+	_, err := everything.Build(ctx, recipes.Facts{a.Host.Name: a.Facts}, b.role.outer.Inventory, secrets, recipeFunc(func(p *recipes.Play) error {
+		b.play = p
+		b.stage = p.Stage(filepath.Base(b.role.Dir), []inventory.Host{a.Host}, recipes.RoleFunc(func(h *recipes.Host) error {
+			h.Handler(flushes, program.PlaybookHandler{})
+			if b.ended = protect(func() error { return role.On(h) }); b.ended != nil {
+				return b.ended
+			}
+			return b.finish(h)
+		}))
+		return nil
+	}))
+	if all, ok := errors.AsType[*multierror.Error](err); ok {
+		faults = all.Errors
+	}
+	for i, fault := range faults {
+		if ofHost, ok := errors.AsType[*program.HostWorkError](fault); ok {
+			faults[i] = ofHost.Err
+		}
+	}
+	return faults
+}
+
+// finish takes the variables that the role has assigned.
+func (b *building) finish(h *recipes.Host) error {
+	for _, f := range b.atEnd {
+		f()
+	}
+	sc, err := scope.Of(h)
+	if err == nil {
+		b.assigned, err = sc.Rank(b.bound)
+	}
+	return err
+}
+
+// protect returns a panic as an error, with the line that has caused it.
+func protect(f func() error) (err error) {
+	defer func() {
+		recovered := recover()
+		if recovered == nil {
+			return
+		}
+		counters := make([]uintptr, 16)
+		frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
+		frame, more := frames.Next()
+		for more && strings.HasPrefix(frame.Function, "runtime.") {
+			frame, more = frames.Next()
+		}
+		err = fmt.Errorf("%s:%d: the role has panicked: %v", filepath.Base(frame.File), frame.Line, recovered)
+	}()
+	return f()
+}
+
+func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
+	r.turn.Lock()
+	defer r.turn.Unlock()
+	b := &building{role: r}
+	b.walk = &scope.Walk{Run: a.Vars, View: a.View, Lenient: a.Lenient, Bound: func(fields []decode.FlatField) { b.bound = append(b.bound, fields...) }}
+	faults := b.run(a, r.New().(recipes.Role), r.outer.Secrets)
+	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, Expand: b.expand}
+	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
+	faults = append(faults, b.needs(work), b.lower(work))
+	if a.Lenient {
+		return work, b.ended
+	}
+	return work, errors.Join(faults...)
+}
+
+// needs adds the facts that the role has asked for in vain.
+func (b *building) needs(work *interp.GoWork) (err error) {
+	work.Needs = map[string]sh.Script{}
+	for _, n := range b.play.Needs() {
+		switch {
+		case n.Refused != nil:
+			err = errors.Join(err, fmt.Errorf("fact %s: %w", n.Name, n.Refused))
+		case n.Host.Name != b.arrival.Host.Name || n.Probe == "":
+			err = errors.Join(err, fmt.Errorf("a role that a playbook calls cannot ask for the %s; use hostvars", n))
+		default:
+			work.Needs[n.Name] = n.Probe
+		}
+	}
+	return err
+}
+
+// lower adds the host's steps and handlers.
+func (b *building) lower(work *interp.GoWork) error {
+	if len(b.play.Stages) > 1 {
+		return errors.New("a role that a playbook calls cannot add stages")
+	} else if len(b.stage.Hosts) == 0 {
+		return nil
+	}
+	h := b.stage.Hosts[0]
+	if i := slices.IndexFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Rolling != nil }); i >= 0 {
+		return fmt.Errorf("handler %q: a role that a playbook calls cannot have a rolling handler; give the play the keyword serial", h.Handlers[i].Name)
+	} else if h.Rolling != nil {
+		return errors.New("a role that a playbook calls cannot be a rolling update; give the play the keyword serial")
+	}
+	steps := program.Unwrap(b.stage.Handle())[0].Parts[h.Name].Work
+	n := len(steps) - len(h.Handlers)
+	work.Handlers = slices.DeleteFunc(slices.Clone(steps[n:]), func(s *program.Step) bool { return s.Marker.Action == program.PlaybookHandler{} })
+	work.Steps, work.Become = withOneFlush(steps[:n]), h.Connection.Become.Enabled
+	return nil
+}
+
+// withOneFlush leaves one step of each call of Flush.
+func withOneFlush(steps []*program.Step) []*program.Step {
+	for _, s := range steps {
+		if b := s.Block; b != nil {
+			b.Body, b.Rescue, b.Always = withOneFlush(b.Body), withOneFlush(b.Rescue), withOneFlush(b.Always)
+		}
+	}
+	return slices.DeleteFunc(steps, func(s *program.Step) bool { return s.Kind == program.Handler && s.Marker.Name != flushes })
+}
+
+func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arrival) (e program.Expansion, err error) {
+	b.role.turn.Lock()
+	defer b.role.turn.Unlock()
+	b.walk.View, b.arrival = a.View, a
+	err = protect(func() (err error) {
+		e, err = branch.Expand(r)
+		return err
+	})
+	e.Steps = withOneFlush(e.Steps)
+	return e, err
+}
+
+func (b *building) tagsOf(s *program.Step) [][]string {
+	if sets := b.tags[s]; sets != nil {
+		return sets
+	}
+	return [][]string{nil}
+}
+
+// placeOf returns the line that has added a step.
+func (r *goRole) placeOf(s *program.Step) value.Place {
+	if known, ok := r.places.Load(s.Caller); ok {
+		return known.(value.Place)
+	}
+	at, text := value.Place{File: r.Dir, Base: r.Dir}, s.Caller.String()
+	if i := strings.LastIndex(text, ":"); i >= 0 {
+		dir := program.SourceDir(r.outer.Context(), r.outer.Inventory, text[:i])
+		at.File = filepath.Join(cmp.Or(dir, r.Dir), filepath.Base(text[:i]))
+		at.Line, _ = strconv.Atoi(text[i+1:])
+	}
+	r.places.Store(s.Caller, at)
+	return at
+}
