@@ -17,6 +17,11 @@ func Of(path string) int {
 	if err != nil {
 		return -1
 	}
+	return In(info)
+}
+
+// In returns the owner in a file's description, or -1 if it has none.
+func In(info os.FileInfo) int {
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
 		return int(stat.Uid)
 	}

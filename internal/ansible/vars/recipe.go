@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -162,9 +162,10 @@ func (v *View) RenderFS(fsys fs.FS, src string) (string, error) {
 			variables.path, err = name, missing
 		}
 	} else if err == nil {
-		variables.path = filepath.Join(v.search()[0], name)
-		if _, err := os.Stat(variables.path); err != nil { // an embedded file has no time, and no owner
-			variables.path, variables.fsys = name, fsys
+		variables.path, variables.fsys = name, fsys
+		original := filepath.Join(v.search()[0], name)
+		if info, err := variables.stat(); err == nil && info.ModTime().IsZero() && fileowner.Of(original) >= 0 {
+			variables.path, variables.fsys = original, nil // embedding drops the time and the owner
 		}
 	}
 	if err != nil {
@@ -174,14 +175,17 @@ func (v *View) RenderFS(fsys fs.FS, src string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	inner := v.fresh()
+	inner, dir := v.fresh(), ""
+	if variables.fsys == nil {
+		dir = filepath.Dir(variables.path)
+	}
 	variables.inner = inner
 	inner.scope.Magic = variables
 	got, err := inner.execute(value.Place{File: name}, func(env jinja.Environment) (any, error) {
 		env.Load = func(included string) (string, string, error) {
 			file, source, err := v.run.readFS(fsys, included, "templates", ".", path.Dir(name))
 			if errors.Is(err, fs.ErrNotExist) {
-				return inner.loader(filepath.Dir(variables.path))(included)
+				return inner.loader(dir)(included)
 			}
 			return source, file, err
 		}

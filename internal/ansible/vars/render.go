@@ -133,6 +133,17 @@ func (t templateVariables) stat() (fs.FileInfo, error) {
 	return os.Stat(t.path)
 }
 
+// owner returns the user who owns the template. An embedded one belongs to whoever runs it.
+func (t templateVariables) owner() int {
+	if t.fsys == nil {
+		return fileowner.Of(t.path)
+	}
+	if info, err := t.stat(); err == nil && fileowner.In(info) >= 0 {
+		return fileowner.In(info)
+	}
+	return os.Geteuid()
+}
+
 func (t templateVariables) Keys() ([]any, error) {
 	if t.outer.scope.Magic == nil {
 		return nil, nil
@@ -158,7 +169,7 @@ func (t templateVariables) Get(key any) (any, error) {
 	case "template_host":
 		return os.Hostname()
 	case "template_uid":
-		return fileowner.Name(fileowner.Of(t.path)), nil
+		return fileowner.Name(t.owner()), nil
 	case "template_run_date":
 		t.outer.volatile()
 		now := func() (any, error) { return time.Now().Format(timestamp), nil }
