@@ -30,6 +30,18 @@ func ParseYAML(text string, at value.Place) (value.Node, error) {
 	return n.At(at), err
 }
 
+// OneLine returns the text of [ParseYAML] on one line, for a listing.
+func OneLine(text string) string {
+	if !strings.Contains(text, "\n") {
+		return text
+	}
+	n, err := ParseYAML(text, value.Place{})
+	if err != nil {
+		return strconv.Quote(text)
+	}
+	return flowYAML(n)
+}
+
 // unindented removes the tabs that the lines of a Go string have in common, since YAML has none.
 func unindented(text string) string {
 	lines, least := strings.Split(text, "\n"), len(text)
@@ -57,7 +69,7 @@ func withSpaces(text string) string {
 	return out.String()
 }
 
-// flowYAML writes an evaluated node on one line, so that it is never evaluated again.
+// flowYAML writes a node on one line.
 func flowYAML(n value.Node) string {
 	var parts []string
 	switch n = n.Typed(); n.Kind {
@@ -84,7 +96,7 @@ func flowYAML(n value.Node) string {
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
-	if strings.Contains(n.Text, "{") {
+	if n.Kind == value.Verbatim && strings.Contains(n.Text, "{") {
 		return "!unsafe " + strconv.Quote(n.Text)
 	}
 	return strconv.Quote(n.Text)

@@ -5,6 +5,7 @@ package parameter
 import (
 	"encoding"
 	"fmt"
+	"io/fs"
 	"net/netip"
 	"reflect"
 	"slices"
@@ -13,9 +14,11 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Parameter is a field of a recipe that an inventory can set.
@@ -33,12 +36,21 @@ func List(defaults recipes.Recipe) []Parameter {
 	return fieldsOf("", reflect.Indirect(reflect.ValueOf(defaults)))
 }
 
-// Flat is like [List], for the fields of the recipe's flat structs; see package recipes/vars.
+// Flat is like [List], for the fields of the recipe's flat structs; see package recipes/vars. It
+// leaves out those that the role or Ansible sets.
 func Flat(defaults recipes.Recipe) (all []Parameter) {
 	for _, f := range decode.FlatFields(reflect.Indirect(reflect.ValueOf(defaults))) {
-		if !slices.ContainsFunc(all, func(p Parameter) bool { return p.Name == f.Name }) { // roles may share one
-			all = append(all, withNested(f.Name, f.Struct, f.Field, f.Value)...)
+		listed := slices.ContainsFunc(all, func(p Parameter) bool { return p.Name == f.Name }) // roles may share one
+		if listed || f.Fixed() || f.Assigned() || f.OfAnsible() && f.Value.IsZero() && f.Written() == "" {
+			continue
 		}
+		rows := withNested(f.Name, f.Struct, f.Field, f.Value)
+		if text := f.Written(); text != "" {
+			if rows[0].Default = decode.OneLine(text); f.HasSecret() && !strings.HasPrefix(text, "{{") && text != "null" {
+				rows[0].Default = sh.Masked
+			}
+		}
+		all = append(all, rows...)
 	}
 	for i := range all {
 		all[i].Flat = true
@@ -82,12 +94,16 @@ func typeOf(t reflect.Type) string {
 	switch {
 	case t == reflect.TypeFor[time.Duration]():
 		return "duration"
+	case t == reflect.TypeFor[fs.FileMode]():
+		return "mode"
 	case t == reflect.TypeFor[netip.Prefix]():
 		return "CIDR"
 	case t == reflect.TypeFor[netip.AddrPort]():
 		return "IP:port"
 	case t == reflect.TypeFor[netip.Addr]():
 		return "IP"
+	case decode.IsYAML(t):
+		return "value"
 	case isText(t):
 		return strings.ToLower(t.Name())
 	}
@@ -133,6 +149,17 @@ func format(v reflect.Value) string {
 		return format(v.Elem())
 	case v.Type() == reflect.TypeFor[time.Duration]():
 		return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(fmt.Sprint(v))
+	case v.Type() == reflect.TypeFor[fs.FileMode]():
+		mode, _ := decode.Encode(v, value.Node{})
+		return mode.Text
+	case decode.IsYAML(v.Type()):
+		return decode.OneLine(v.String())
+	case v.Kind() == reflect.Map:
+		for key, item := range v.Seq2() {
+			items = append(items, format(key)+": "+format(item))
+		}
+		slices.Sort(items)
+		return "{" + strings.Join(items, ", ") + "}"
 	case v.Kind() == reflect.Slice:
 		for _, item := range v.Seq2() {
 			items = append(items, format(item))
