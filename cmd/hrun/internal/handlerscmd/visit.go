@@ -39,7 +39,7 @@ func (v visit) on(d program.Driver, in inventory.Host) error {
 	for i, account := range accounts {
 		d.Login(account)
 		// The first round trip in an account lists its records.
-		if _, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: v.stage, Task: nothing{}}, nil); err != nil {
+		if _, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: v.stage, Task: listable{}}, nil); err != nil {
 			return err
 		}
 		for _, r := range d.Claim("", func(program.Record) bool { return true }) {
@@ -51,13 +51,21 @@ func (v visit) on(d program.Driver, in inventory.Host) error {
 	return nil
 }
 
-// nothing is a task that is always in sync.
-type nothing struct{}
+// listable is a task that is in sync if the account's records can be listed, and fails otherwise.
+// Any other run takes a directory that it cannot read for an empty one.
+type listable struct{}
 
-func (nothing) String() string                    { return "nothing" }
-func (nothing) Probe() sh.Script                  { return ":" }
-func (nothing) Sample() (before, after string)    { return "", "" }
-func (nothing) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+func (listable) String() string                    { return "pending handlers" }
+func (listable) Probe() sh.Script                  { return visible }
+func (listable) Sample() (before, after string)    { return "", "" }
+func (listable) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+
+// visible fails if the permissions of a directory may hide a record.
+const visible sh.Script = `for dir in "$hrun_state" "$hrun_state"/owed; do
+  if [ -d "$dir" ] && [ ! -x "$dir" ]; then echo "cannot look into $dir" >&2; exit 2; fi
+done
+if [ -d "$dir" ] && [ ! -r "$dir" ]; then echo "cannot look into $dir" >&2; exit 2; fi
+`
 
 // dropping returns the function that removes the records with the names, which are by host.
 func dropping(names map[string][]string) func(program.Driver, program.Record) error {
@@ -87,7 +95,7 @@ type removal struct {
 func (r removal) String() string { return r.marker.Label() }
 
 func (r removal) Probe() sh.Script {
-	return `[ ! -e "$hrun_state"/owed/` + sh.Word(r.marker.File()) + ` ] || echo pending`
+	return visible + `[ ! -e "$hrun_state"/owed/` + sh.Word(r.marker.File()) + ` ] || echo pending`
 }
 
 func (removal) Sample() (before, after string) { return "pending\n", "" }
