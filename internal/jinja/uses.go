@@ -31,16 +31,69 @@ type Uses struct {
 	Locals    []string // the names that it binds anywhere
 	Texts     []string // its constant strings and attributes
 	Dynamic   bool     // it loads a template by a computed name
+
+	// Mentions are the variables that it reads where it has not bound them, in the order of its text.
+	Mentions []Mention
+}
+
+// Mention is a variable, or a part of one.
+type Mention struct {
+	Name string
+	Path []any // each is a string or an int64
+}
+
+// MentionOf returns the mention that an expression is, if it is one.
+func MentionOf(x syntax.Expr) (r Mention, ok bool) {
+	switch x := x.(type) {
+	case *syntax.Name:
+		return Mention{Name: x.Name}, true
+	case *syntax.Attribute:
+		r, ok = MentionOf(x.Of)
+		r.Path = append(r.Path, x.Name)
+	case *syntax.Item:
+		if key, constant := x.Key.(*syntax.Constant); constant && (is[string](key.Value) || is[int64](key.Value)) {
+			r, ok = MentionOf(x.Of)
+			r.Path = append(r.Path, key.Value)
+		}
+	}
+	return r, ok
 }
 
 // Uses returns what the template reads and binds.
-func (t *Template) Uses() Uses {
-	var u Uses
-	u.statements(t.tree.Body, Always)
-	return u
+func (t *Template) Uses() Uses { return UsesOf(t.tree, nil) }
+
+// UsesOf is like [Template.Uses]. If included is not nil, it adds the uses of the templates that
+// share this one's variables. Included returns such a template, or nil to leave it out.
+func UsesOf(tree *syntax.Tree, included func(name string) *syntax.Tree) Uses {
+	u := finder{included: included}
+	u.statements(tree.Body, Always)
+	return u.Uses
 }
 
-func (u *Uses) statements(body []syntax.Statement, need Need) {
+// finder walks all branches of a template.
+type finder struct {
+	Uses
+	bound    []string // the locals that are in scope
+	included func(name string) *syntax.Tree
+}
+
+// scope starts a body whose locals end with it, and returns the function that ends it.
+func (u *finder) scope(names ...string) (end func()) {
+	before := len(u.bound)
+	u.define(names...)
+	return func() { u.bound = u.bound[:before] }
+}
+
+func (u *finder) scoped(body []syntax.Statement, need Need, names ...string) {
+	defer u.scope(names...)()
+	u.statements(body, need)
+}
+
+func (u *finder) define(names ...string) {
+	u.Locals, u.bound = append(u.Locals, names...), append(u.bound, names...)
+}
+
+func (u *finder) statements(body []syntax.Statement, need Need) {
 	for _, statement := range body {
 		maybe := min(need, Sometimes)
 		switch n := statement.(type) {
@@ -52,52 +105,71 @@ func (u *Uses) statements(body []syntax.Statement, need Need) {
 			u.read(need, n.Condition)
 			u.statements(slices.Concat(n.Then, n.Else), maybe)
 		case *syntax.For:
-			u.Locals = append(u.Locals, "loop")
-			u.bind(n.Target)
 			u.read(need, n.Items)
+			end := u.scope(append([]string{"loop"}, targets(n.Target)...)...)
 			u.read(maybe, n.Condition)
-			u.statements(slices.Concat(n.Body, n.Else), maybe)
+			u.statements(n.Body, maybe)
+			end()
+			u.scoped(n.Else, maybe)
 		case *syntax.Set: // an undefined value can be assigned
-			u.bind(n.Target)
 			u.read(maybe, n.Value)
+			u.define(targets(n.Target)...)
 		case *syntax.With:
+			var names []string
 			for _, set := range n.Sets {
-				u.statements([]syntax.Statement{set}, need)
+				u.read(maybe, set.Value)
+				names = append(names, targets(set.Target)...)
 			}
-			u.statements(n.Body, need)
+			u.scoped(n.Body, need, names...)
 		case *syntax.Macro:
+			u.bound = append(u.bound, n.Name)
 			u.read(need, n)
 		case *syntax.Block:
-			u.Locals = append(u.Locals, "self", "super")
-			u.statements(n.Body, maybe)
+			u.scoped(n.Body, maybe, "self", "super")
 		case *syntax.Extends:
-			u.load(need, n.Template)
+			u.include(need, n.Template)
 			need = maybe
 		case *syntax.Include:
 			if n.IgnoreMissing {
-				u.load(Optional, n.Template)
+				u.include(Optional, n.Template)
+			} else {
+				u.include(need, n.Template)
+			}
+		case *syntax.Import:
+			if n.Context {
+				u.include(need, n.Template)
 			} else {
 				u.load(need, n.Template)
 			}
-		case *syntax.Import:
-			u.Locals = append(append(u.Locals, n.Module), n.Aliases...)
-			u.load(need, n.Template)
+			u.define(append([]string{n.Module}, n.Aliases...)...)
 		}
 	}
 }
 
-func (u *Uses) bind(target syntax.Expr) {
-	switch n := target.(type) {
+// targets returns the names that an assignment sets.
+func targets(x syntax.Expr) (names []string) {
+	switch n := x.(type) {
 	case *syntax.Name:
-		u.Locals = append(u.Locals, n.Name)
+		return []string{n.Name}
 	case *syntax.Tuple:
-		for _, inner := range n.Items {
-			u.bind(inner)
+		for _, item := range n.Items {
+			names = append(names, targets(item)...)
+		}
+	}
+	return names
+}
+
+// include is like load, for a template that sees this one's variables.
+func (u *finder) include(need Need, x syntax.Expr) {
+	u.load(need, x)
+	if name, ok := constantText([]syntax.Expr{x}, 0); ok && u.included != nil {
+		if tree := u.included(name); tree != nil {
+			u.scoped(tree.Body, need)
 		}
 	}
 }
 
-func (u *Uses) load(need Need, x syntax.Expr) {
+func (u *finder) load(need Need, x syntax.Expr) {
 	if name, ok := constantText([]syntax.Expr{x}, 0); ok {
 		u.Templates = append(u.Templates, Use{Name: name, Line: x.Position().Line, Need: need})
 	} else {
@@ -107,9 +179,10 @@ func (u *Uses) load(need Need, x syntax.Expr) {
 }
 
 // read notes the variables of expressions, which may be nil.
-func (u *Uses) read(need Need, all ...syntax.Expr) {
+func (u *finder) read(need Need, all ...syntax.Expr) {
 	maybe := min(need, Sometimes)
 	for _, x := range all {
+		before := len(u.Mentions)
 		switch n := x.(type) {
 		case *syntax.Constant:
 			if text, ok := n.Value.(string); ok {
@@ -144,37 +217,52 @@ func (u *Uses) read(need Need, all ...syntax.Expr) {
 			u.read(need, n.Operands[:2]...)
 			u.read(maybe, n.Operands[2:]...)
 		case *syntax.Conditional:
+			u.read(maybe, n.Then)
 			u.read(need, n.Condition)
-			u.read(maybe, n.Then, n.Else)
+			u.read(maybe, n.Else)
 		case *syntax.Capture:
-			u.statements(n.Body, need)
+			u.scoped(n.Body, need)
 		case *syntax.Macro:
-			u.Locals = append(append(u.Locals, n.Name, "varargs", "kwargs", "caller"), n.Parameters...)
+			u.Locals = append(u.Locals, n.Name)
 			u.read(maybe, n.Defaults...)
-			u.statements(n.Body, maybe)
+			u.scoped(n.Body, maybe, append([]string{"varargs", "kwargs", "caller"}, n.Parameters...)...)
 		case *syntax.Call:
 			u.call(need, n)
 		case *syntax.Filter:
 			u.read(min(need, subjectNeed(n)), n.Subject)
 			u.arguments(maybe, n.Arguments)
 		}
+		if r, ok := MentionOf(x); ok && len(u.Mentions) > before {
+			u.Mentions[before] = r // the outermost expression has the whole path
+		}
 	}
 }
 
-func (u *Uses) member(need Need, of syntax.Expr, key string) {
+func (u *finder) member(need Need, of syntax.Expr, key string) {
 	if n, ok := of.(*syntax.Name); !ok {
 		u.read(need, of)
 	} else if !isGlobal(n.Name) && n.Name != "omit" {
 		u.Variables = append(u.Variables, Use{Name: n.Name, Key: key, Line: n.Line, Need: need})
+		if !slices.Contains(u.bound, n.Name) {
+			u.Mentions = append(u.Mentions, Mention{Name: n.Name})
+		}
 	}
 }
 
-func (u *Uses) arguments(need Need, a syntax.Arguments) {
+func (u *finder) arguments(need Need, a syntax.Arguments) {
 	u.read(need, slices.Concat(a.Positional, a.Named, []syntax.Expr{a.Star, a.StarStar})...)
 }
 
-func (u *Uses) call(need Need, n *syntax.Call) {
+func (u *finder) call(need Need, n *syntax.Call) {
+	before := len(u.Mentions)
 	u.read(need, n.Function)
+	if _, ok := MentionOf(n.Function); ok && len(u.Mentions) > before { // what is called is no data
+		if method, ok := n.Function.(*syntax.Attribute); ok {
+			u.Mentions[before], _ = MentionOf(method.Of)
+		} else {
+			u.Mentions = u.Mentions[:before]
+		}
+	}
 	if !n.Lookup() {
 		u.arguments(min(need, Sometimes), n.Arguments)
 		return

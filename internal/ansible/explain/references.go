@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -88,170 +89,21 @@ func (r reference) within(n value.Node, at value.Place) (_ value.Node, _ value.P
 	return n, at, true
 }
 
-// referenceOf returns the reference that an expression is, if it is one.
-func referenceOf(x syntax.Expr) (r reference, ok bool) {
-	switch x := x.(type) {
-	case *syntax.Name:
-		return reference{name: x.Name}, true
-	case *syntax.Attribute:
-		r, ok = referenceOf(x.Of)
-		r.path = append(r.path, x.Name)
-	case *syntax.Item:
-		if key, constant := x.Key.(*syntax.Constant); constant {
-			switch key.Value.(type) {
-			case string, int64:
-				r, ok = referenceOf(x.Of)
-				r.path = append(r.path, key.Value)
-			}
-		}
-	}
-	return r, ok
-}
-
 // onlyReference returns the reference that a template consists of, if it does.
 func onlyReference(tree *syntax.Tree) (reference, bool) {
 	if len(tree.Body) == 1 {
 		if output, ok := tree.Body[0].(*syntax.Output); ok {
-			return referenceOf(output.Value)
+			r, ok := jinja.MentionOf(output.Value)
+			return reference{r.Name, r.Path}, ok
 		}
 	}
 	return reference{}, false
 }
 
-// finder collects what a template refers to, in all its branches, but not its own variables.
-type finder struct {
-	own        []string
-	references []reference
-	indirect   bool // the template may read other variables too
-
-	load func(name string) *syntax.Tree // returns an included template, or nil; may be nil
-}
-
-func (f *finder) statements(all []syntax.Statement) {
-	for _, s := range all {
-		f.statement(s)
+// referencesIn returns what a template refers to; see [jinja.UsesOf].
+func referencesIn(tree *syntax.Tree, included func(name string) *syntax.Tree) (all []reference) {
+	for _, r := range jinja.UsesOf(tree, included).Mentions {
+		all = append(all, reference{r.Name, r.Path})
 	}
-}
-
-// scoped is like statements for a body whose variables end with it.
-func (f *finder) scoped(body []syntax.Statement, names ...string) {
-	before := len(f.own)
-	f.own = append(f.own, names...)
-	f.statements(body)
-	f.own = f.own[:before]
-}
-
-func (f *finder) statement(s syntax.Statement) {
-	switch s := s.(type) {
-	case *syntax.Output:
-		f.expressions(s.Value)
-	case *syntax.Do:
-		f.expressions(s.Value)
-	case *syntax.If:
-		f.expressions(s.Condition)
-		f.statements(s.Then)
-		f.statements(s.Else)
-	case *syntax.For:
-		f.expressions(s.Items)
-		f.scoped(append([]syntax.Statement{&syntax.Do{Value: s.Condition}}, s.Body...), append(targets(s.Target), "loop")...)
-		f.scoped(s.Else)
-	case *syntax.Set:
-		f.expressions(s.Value)
-		f.own = append(f.own, targets(s.Target)...)
-	case *syntax.With:
-		var names []string
-		for _, set := range s.Sets {
-			f.expressions(set.Value)
-			names = append(names, targets(set.Target)...)
-		}
-		f.scoped(s.Body, names...)
-	case *syntax.Macro:
-		f.own = append(f.own, s.Name)
-		f.expressions(s)
-	case *syntax.Block:
-		f.scoped(s.Body, "super", "self")
-	case *syntax.Extends:
-		f.include(s.Template)
-	case *syntax.Include:
-		f.include(s.Template)
-	case *syntax.Import:
-		if s.Context {
-			f.include(s.Template)
-		}
-		f.own = slices.Concat(f.own, []string{s.Module}, s.Aliases)
-	}
-}
-
-func (f *finder) include(name syntax.Expr) {
-	f.expressions(name)
-	if c, ok := name.(*syntax.Constant); ok && f.load != nil {
-		if tree := f.load(fmt.Sprint(c.Value)); tree != nil {
-			f.scoped(tree.Body)
-		}
-	}
-}
-
-// targets returns the names that an assignment sets.
-func targets(x syntax.Expr) (names []string) {
-	switch x := x.(type) {
-	case *syntax.Name:
-		return []string{x.Name}
-	case *syntax.Tuple:
-		for _, item := range x.Items {
-			names = append(names, targets(item)...)
-		}
-	}
-	return names
-}
-
-func (f *finder) expressions(all ...syntax.Expr) {
-	for _, x := range all {
-		if r, ok := referenceOf(x); !ok {
-			f.parts(x)
-		} else if !slices.Contains(f.own, r.name) {
-			f.references = append(f.references, r)
-		}
-	}
-}
-
-func (f *finder) parts(x syntax.Expr) {
-	switch x := x.(type) {
-	case *syntax.List:
-		f.expressions(x.Items...)
-	case *syntax.Tuple:
-		f.expressions(x.Items...)
-	case *syntax.Dict:
-		f.expressions(x.Pairs...)
-	case *syntax.Attribute:
-		f.expressions(x.Of)
-	case *syntax.Item:
-		f.expressions(x.Of, x.Key)
-	case *syntax.Slice:
-		f.expressions(x.Of, x.Bounds[0], x.Bounds[1], x.Bounds[2])
-	case *syntax.Unary:
-		f.expressions(x.Operand)
-	case *syntax.Binary:
-		f.expressions(x.Left, x.Right)
-	case *syntax.Comparison:
-		f.expressions(x.Operands...)
-	case *syntax.Conditional:
-		f.expressions(x.Then, x.Condition, x.Else)
-	case *syntax.Capture:
-		f.scoped(x.Body)
-	case *syntax.Macro:
-		f.expressions(x.Defaults...)
-		f.scoped(x.Body, append([]string{"varargs", "kwargs", "caller"}, x.Parameters...)...)
-	case *syntax.Filter:
-		f.expressions(x.Subject)
-		f.arguments(x.Arguments)
-	case *syntax.Call:
-		if method, ok := x.Function.(*syntax.Attribute); ok {
-			f.expressions(method.Of)
-		}
-		f.arguments(x.Arguments)
-	}
-}
-
-func (f *finder) arguments(a syntax.Arguments) {
-	f.expressions(slices.Concat(a.Positional, a.Named, []syntax.Expr{a.Star, a.StarStar})...)
+	return all
 }

@@ -91,11 +91,11 @@ func (v *Variable) set(got any, err error) {
 type pool struct {
 	variables map[digest]*Variable
 	constants map[string]*Variable // by [Variable.constantKey]
-	templates map[string]*finder   // by their text
+	templates map[string]*reading  // by their text
 }
 
 func newPool() pool {
-	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*finder{}}
+	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*reading{}}
 }
 
 // constantKey identifies a variable whose value is written out in a file, which may be a large table.
@@ -114,13 +114,19 @@ func (v *Variable) constantKey() string {
 	return key
 }
 
+// reading is what a template refers to, in all its branches.
+type reading struct {
+	references []reference
+	indirect   bool // it may read other variables too
+}
+
 // references returns what a template refers to.
-func (p pool) references(c code) *finder {
+func (p pool) references(c code) *reading {
 	f := p.templates[c.Text]
 	if f == nil {
-		f = &finder{}
+		f = &reading{}
 		if tree, err := c.parse(); err == nil { // evaluating it reports the error
-			f.statements(tree.Body)
+			f.references = referencesIn(tree, nil)
 			f.indirect = tree.Loads || slices.ContainsFunc(tree.Calls, (*syntax.Call).Lookup) || slices.ContainsFunc(f.references, reference.isOpaque)
 		}
 		p.templates[c.Text] = f
@@ -193,18 +199,19 @@ func (t *tracer) file(view *vars.View, name, path string, options map[string]any
 		loaded[path], v.secret = true, v.secret || view.IsEncrypted(path)
 		return view.ParseFile(path, options)
 	}
-	f := finder{load: func(name string) *syntax.Tree {
+	included := func(name string) *syntax.Tree {
 		found, err := view.Find("templates", name)
 		if err != nil {
 			found = filepath.Join(filepath.Dir(path), name)
 		}
 		return parse(found)
-	}}
+	}
+	var named []reference
 	if tree := parse(path); tree != nil {
-		f.statements(tree.Body)
+		named = referencesIn(tree, included)
 	}
 	render := func() { v.set(view.Render(path, options)) }
-	t.use(v, view, f.references, render, view.TemplateNames())
+	t.use(v, view, named, render, view.TemplateNames())
 	return t.pool.intern(v)
 }
 
