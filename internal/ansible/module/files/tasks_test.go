@@ -104,6 +104,32 @@ func TestUsualTasksAreAnsweredWithoutTheirProbes(t *testing.T) {
 	}
 }
 
+func TestOwnersAreAnsweredWithoutTheProbes(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, kind, nil)
+		h.Run(fixture)
+		var all []tasks.Task
+		owners := []struct{ name, id string }{{"daemon", "1"}, {"daemon", "1"}, {"no such", ""}, {"bin", "2"}, {"daemon", "1"}}
+		for i, o := range owners {
+			a := fileattr.Attributes{Owner: o.name, Group: o.name}
+			all = append(all, put{Dest: at(h.Root, []string{"/d/f", "/new"}[i%2]), Body: bodyOf("b\n"), Writer: writer{Attributes: a}})
+		}
+		for i, task := range all {
+			answer, ok := h.Answer(task, all...)
+			if id := owners[i].id; !ok || answer != h.Probe(task) || !strings.Contains(answer, "\nuser "+id+"\ngroup "+id+"\n") {
+				t.Errorf("%s, %s: answered %t, %q; the probe prints %q", kind, owners[i].name, ok, answer, h.Probe(task))
+			}
+		}
+	}
+}
+
+func TestGroupIsFoundWithoutGetent(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", map[string]string{"getent": "exit 127"})
+	if got := h.Probe(directory{Path: at(h.Root, "/new"), Attributes: fileattr.Attributes{Group: "bin"}}); !strings.Contains(got, "\ngroup 2\n") {
+		t.Errorf("the probe prints %q", got)
+	}
+}
+
 func TestStatIsAnsweredForManyPaths(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

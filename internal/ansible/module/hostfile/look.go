@@ -133,18 +133,27 @@ func (l Look) missing() sh.Script {
 // named reports whether an owner has to be looked up.
 func named(owner string) bool { return strings.Trim(owner, "0123456789") != "" && owner != "root" }
 
-// ownedBy returns the patterns that a status matches if the file has the user, and the group.
-func (l Look) ownedBy() (user, group sh.Script) {
-	return "*" + sh.Word(" :"+l.User+":") + "*", "*" + sh.Word(":"+l.Group+":")
+// These scripts set $uid to the ID of the user $1, and $gid to that of the group $1, or to nothing.
+const (
+	findUser  sh.Script = `uid=$(id -u -- "$1" 2>/dev/null)`
+	findGroup sh.Script = `gid=
+if x=$(getent group -- "$1" 2>/dev/null); then case $x in "$1":*) x=${x#*:*:}; gid=${x%%:*} ;; esac
+else { while IFS=: read -r x y i y; do [ "$x" != "$1" ] || { gid=$i; break; }; done </etc/group; } 2>/dev/null; fi`
+)
+
+// unlessOwned returns the commands that call the functions look_user and look_group with the
+// look's names, unless the file has those.
+func (l Look) unlessOwned() (user, group sh.Script) {
+	unless := func(pattern, function sh.Script, name string) sh.Script {
+		return module.If(named(name), "case $s in "+pattern+") ;; *) "+function+" "+sh.Word(name)+" ;; esac")
+	}
+	return unless("*"+sh.Word(" :"+l.User+":")+"*", "look_user", l.User), unless("*"+sh.Word(":"+l.Group+":"), "look_group", l.Group)
 }
 
 func (l Look) owners() sh.Script {
-	user, group := l.ownedBy()
-	return module.If(named(l.User), `case $s in `+user+`) ;; *) echo "user $(`+sh.Cmd("id", "-u", "--", l.User)+` 2>/dev/null)" ;; esac`+"\n") +
-		module.If(named(l.Group), `case $s in `+group+`) ;; *) g=`+sh.Word(l.Group)+`
-echo "group $({ getent group -- "$g" || cat /etc/group; } 2>/dev/null | while IFS=: read -r n x i x; do [ "$n" != "$g" ] || { echo "$i"; break; }; done)" ;;
-esac
-`)
+	user, group := l.unlessOwned()
+	return module.If(user != "", "look_user() { "+findUser+`; echo "user $uid"; }`+"\n"+user+"\n") +
+		module.If(group != "", "look_group() { "+findGroup+`; echo "group $gid"; }`+"\n"+group+"\n")
 }
 
 func (l Look) details() sh.Script {

@@ -16,10 +16,11 @@ import (
 //	look_stateN   its status, empty if stat failed
 //	look_digestN  empty unless it was asked for, and the file is readable and at most 1 MiB
 //
-// Both tools print in the order of their arguments, and leave out what they cannot read.
+// Both tools print in the order of their arguments, and leave out what they cannot read. The
+// answers look up an owner only if it differs from the last one.
 const query sh.Script = `set -f; IFS='
 '
-n=0 list= asked= last=.
+n=0 list= asked= last=. look_user= look_group=
 for subject; do
 	n=$((n + 1)) p=${subject#*:}
 	if [ "${p%/*}" != "$last" ]; then
@@ -62,6 +63,8 @@ look_head() {
 	case $s in a*) l=$(readlink "$p") && [ -e "$p" ] && case $l in *'
 '*) false ;; esac && printf 'link %s\n' "$l" ;; esac
 }
+look_user() { [ "$1" = "$look_user" ] || { ` + findUser + `; look_user=$1; }; echo "user $uid"; }
+look_group() { [ "$1" = "$look_group" ] || { ` + findGroup + `; look_group=$1; }; echo "group $gid"; }
 look_backups() {
 	case $s in 8*) for x in "$p".[0-9]*@??:??:??~; do case $x in *'
 '*) continue ;; esac; [ ! -f "$x" ] || printf 'backup %s\n' "${x#"$p"}"; done ;; esac
@@ -97,15 +100,14 @@ func (l Look) Question(probe, then sh.Script) tasks.Question {
 	if digest {
 		need = "digest:"
 	}
-	user, group := l.ownedBy()
+	user, group := l.unlessOwned()
 	return tasks.Question{Probe: probe, Query: query, Subject: need + name, Answer: sh.Lines(
 		"look_head $1 "+l.missing()+" "+sh.Word(l.Path.String()[len(name):]),
 		module.If(l.Into != "", `[ ! -d "$p" ]`),
 		module.If(l.Follow, `[ -z "$l" ]`),
 		module.If(!digest && !l.Text, `[ "$size" -le 65536 ]`), // see busy
-		module.If(named(l.User), "case $s in "+user+") ;; *) false ;; esac"),
-		module.If(named(l.Group), "case $s in "+group+") ;; *) false ;; esac"),
 		module.If(l.Caller, "[ -O / ]"),
+		user, group,
 		module.If(l.Backups, "look_backups"),
 		module.If(l.Account, "case $s in 8*) "+own+" ;; esac"),
 		module.If(digest, "look_digest "+module.If(l.Preview, sh.Word(l.Unless))),
