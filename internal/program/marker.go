@@ -18,14 +18,15 @@ import (
 // As a task, a marker is in sync if it is not pending.
 //
 // The markers are files in $hrun_state/owed. Each holds the boot ID and the uptime at
-// which the change finished, or "-" while the change is in progress. Further lines are the
-// notes of a [Record], and the [Origin].
+// which the change finished, or "-" while the change is in progress. A [Record] keeps the "-",
+// since its handler runs in any case. Further lines are the notes of a Record, and the [Origin].
 type Marker struct {
 	Name   string
 	Action tasks.Action
 	Origin Origin // written unless the file has one
 
-	notes string // each ends with a newline
+	notes  string // each ends with a newline
+	record bool   // it is that of a [Record]
 }
 
 // Record is the marker of a flow's handler.
@@ -41,7 +42,9 @@ type Record struct {
 }
 
 // Marker returns the marker that writes the record.
-func (r Record) Marker() Marker { return WithNotes(Marker{Name: r.Name, Origin: r.Origin}, r.Notes) }
+func (r Record) Marker() Marker {
+	return WithNotes(Marker{Name: r.Name, Origin: r.Origin, record: true}, r.Notes)
+}
 
 // WithNotes puts notes before those of a marker, except for those that it has.
 func WithNotes(m Marker, notes []string) Marker {
@@ -191,72 +194,3 @@ for hrun_debt in to-*; do
   echo "$hrun_debt"
   [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; printf '+%s\n' "$hrun_note"; } <"$hrun_debt"
 done`
-
-// now prints the uptime in hundredths of a second, as the start time of its own
-// subshell (proc_pid_stat(5), field 22). Unlike /proc/uptime, that clock is the
-// same inside and outside a container. Without /proc, it prints "-" for unknown.
-const now = `{ read -r hrun_stat </proc/self/stat && set -- ${hrun_stat##*") "} && echo "${20}" || echo -; } 2>/dev/null`
-
-// MarkPending wraps the script of a change so that it writes the markers. They are synced
-// before the change, and timestamped after it, so a service that starts during the change
-// still needs its restart.
-//
-// A failed change may have had a partial effect, so its markers stay. The new ones are
-// removed only if the script unchanged then succeeds.
-func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
-	if len(markers) == 0 || change == "" {
-		return change
-	}
-	names := make([]string, len(markers))
-	for i, m := range markers {
-		names[i] = sh.Quote(m.File())
-	}
-	list := sh.Script(strings.Join(names, " "))
-	define, write := notesOf(markers)
-	return sh.Lines(
-		define+`mkdir -p "$hrun_state"/owed`,
-		`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
-		`set --`,
-		sh.Group(`for hrun_debt in `+list+`; do
-  [ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"
-  `+write(`printf '%s -\n' "$hrun_boot"`)+` &&
-  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
-done`),
-		`sync "$hrun_state"/owed`,
-		sh.Group(sh.Subshell(change)+` || {
-  hrun_failed=$?
-  if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
-  exit $hrun_failed
-}`),
-		`hrun_at=$(`+now+`)`,
-		sh.Group(`for hrun_debt in `+list+`; do
-  `+write(`printf '%s %s\n' "$hrun_boot" "$hrun_at"`)+` &&
-  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
-done`),
-	)
-}
-
-// notesOf returns the definitions that the markers' notes need, and a function that writes the
-// marker $hrun_debt to a temporary file, given the command that prints its first line. A file with
-// notes or an origin is private.
-func notesOf(markers []Marker) (define sh.Script, write func(first sh.Script) sh.Script) {
-	const temporary = `"$hrun_state"/owed/.new`
-	for _, m := range markers {
-		if m.notes != "" {
-			define += sh.Word(m.File()) + `) printf %s ` + sh.Word(m.notes) + " ;;\n"
-		}
-	}
-	var rest sh.Script
-	if define != "" {
-		define, rest = "hrun_notes() { case $hrun_debt in\n"+define+"esac; }\n", " && hrun_notes"
-	}
-	if origins := originsOf(markers); origins != "" {
-		define, rest = define+origins, rest+" && hrun_origin"
-	}
-	if define == "" {
-		return "", func(first sh.Script) sh.Script { return first + " >" + temporary }
-	}
-	return define, func(first sh.Script) sh.Script { // every script starts with umask 022, so this needs no subshell
-		return "umask 077 && { " + first + rest + "; } >" + temporary + " && umask 022"
-	}
-}

@@ -224,7 +224,7 @@ func TestSeriesThatEndsHalfwayLosesNoChange(t *testing.T) {
 
 // The shell is killed at each rename in turn, which are those of the files and of the handler's record.
 func TestKilledChainLosesNoHandler(t *testing.T) {
-	for _, at := range soak.Sample(t, 3, 1, 2, 3, 4, 5, 6, 7, 8) {
+	for _, at := range soak.Sample(t, 3, 1, 2, 3, 4, 5) {
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
 			l := newSeriesLab(t, "a")
 			l.program("a", "mv", fmt.Sprintf(`real "$@" || exit; echo >>~/renames; [ "$(wc -l <~/renames)" != %d ] || kill -s KILL 0`, at))

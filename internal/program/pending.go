@@ -1,0 +1,103 @@
+package program
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// now prints the uptime in hundredths of a second, as the start time of its own
+// subshell (proc_pid_stat(5), field 22). Unlike /proc/uptime, that clock is the
+// same inside and outside a container. Without /proc, it prints "-" for unknown.
+const now = `{ read -r hrun_stat </proc/self/stat && set -- ${hrun_stat##*") "} && echo "${20}" || echo -; } 2>/dev/null`
+
+// MarkPending wraps the script of a change so that it writes the markers. They are synced
+// before the change, and timestamped after it, so a service that starts during the change
+// still needs its restart.
+//
+// Records need no timestamp, so most changes find them written already, and only sync them.
+//
+// A failed change may have had a partial effect, so its markers stay. The new ones are
+// removed only if the script unchanged then succeeds.
+func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
+	if len(markers) == 0 || change == "" {
+		return change
+	}
+	names := make([]string, len(markers))
+	for i, m := range markers {
+		names[i] = sh.Quote(m.File())
+	}
+	list := sh.Script(strings.Join(names, " "))
+	define, write := notesOf(markers)
+	each := func(before, first sh.Script) sh.Script {
+		return sh.Group(`for hrun_debt in ` + list + `; do
+  ` + before + write(first) + ` &&
+  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
+done`)
+	}
+	const (
+		noteNew = `[ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"` + "\n  "
+		untimed = `printf '%s -\n' "$hrun_boot"`
+	)
+	var before, files, after sh.Script
+	if slices.ContainsFunc(markers, func(m Marker) bool { return !m.record }) {
+		before, after = each(noteNew, untimed), sh.Lines(`hrun_at=$(`+now+`)`, each("", `printf '%s %s\n' "$hrun_boot" "$hrun_at"`))
+	} else {
+		define, before = define+recorded, each(noteNew+"! hrun_recorded || continue\n  ", untimed)
+		after = each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  ", untimed) // a run that the change has started may remove it
+		for _, name := range names {
+			files += ` "$hrun_state"/owed/` + sh.Script(name)
+		}
+	}
+	return sh.Lines(
+		define+`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`,
+		`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
+		`set --`,
+		before,
+		"sync"+files+` "$hrun_state"/owed`,
+		sh.Group(sh.Subshell(change)+` || {
+  hrun_failed=$?
+  if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
+  exit $hrun_failed
+}`),
+		after,
+	)
+}
+
+// recorded defines a function that succeeds if the file of the record $hrun_debt has an origin, and
+// all else that would be written to it. It needs the definitions of [notesOf].
+const recorded sh.Script = `hrun_recorded() {
+hrun_was= hrun_by=
+[ -f "$hrun_state"/owed/"$hrun_debt" ] && [ -r "$hrun_state"/owed/"$hrun_debt" ] || return
+while IFS= read -r hrun_by; do hrun_was="$hrun_was$hrun_by
+"; done <"$hrun_state"/owed/"$hrun_debt"
+hrun_notes; [ -n "$hrun_by" ] && [ "$hrun_was" = "$hrun_boot -
+$hrun_note" ]
+}
+`
+
+// notesOf returns the definitions that the markers' notes need, and a function that writes the
+// marker $hrun_debt to a temporary file, given the command that prints its first line. A file with
+// notes or an origin is private.
+func notesOf(markers []Marker) (define sh.Script, write func(first sh.Script) sh.Script) {
+	const temporary = `"$hrun_state"/owed/.new`
+	for _, m := range markers {
+		if m.notes != "" {
+			define += sh.Word(m.File()) + `) hrun_note=` + sh.Word(m.notes) + " ;;\n"
+		}
+	}
+	var rest sh.Script
+	if define != "" || markers[0].record {
+		define, rest = "hrun_notes() { case $hrun_debt in\n"+define+"*) hrun_note= ;; esac; }\n", ` && hrun_notes && printf %s "$hrun_note"`
+	}
+	if origins := originsOf(markers); origins != "" {
+		define, rest = define+origins, rest+" && hrun_origin"
+	}
+	if define == "" {
+		return "", func(first sh.Script) sh.Script { return first + " >" + temporary }
+	}
+	return define, func(first sh.Script) sh.Script { // every script starts with umask 022, so this needs no subshell
+		return "umask 077 && { " + first + rest + "; } >" + temporary + " && umask 022"
+	}
+}

@@ -1,0 +1,48 @@
+package program_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+func TestARecordIsOnlyWrittenIfItDiffers(t *testing.T) {
+	const (
+		start = `hrun_state=$ROOT/state file=$ROOT/state/owed/to-reload
+mv() { echo written; command mv "$@"; }
+sync() { [ "$1" != "$file" ] || echo synced; }
+`
+		show = ` && sed '1s/.* //; s/.*"task":"\(.*\)".*/\1/' "$file"`
+	)
+	for _, kind := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, kind, nil)
+		for _, c := range []struct {
+			before     sh.Script
+			task, note string
+			want       string
+		}{
+			{":", "first", ` it's \n`, `written synced changed - it's \n first`},
+			{":", "second", ` it's \n`, `synced changed - it's \n first`},
+			{":", "third", "other", "written synced changed - other first"},
+			{`sed -i '1s/^/earlier-boot/' "$file"`, "fourth", "other", "written synced changed - other first"},
+			{`sed -i '$d' "$file"`, "fifth", "other", "written synced changed - other fifth"},
+		} {
+			record := program.Record{Name: "reload", Notes: []string{c.note}, Origin: program.Origin{Task: c.task}}
+			r := h.Run(start + c.before + "\n" + program.MarkPending([]program.Marker{record.Marker()}, "echo changed", "false") + show)
+			if got := strings.Join(strings.Fields(r.Stdout), " "); got != c.want || r.Status != 0 {
+				t.Errorf("%s, the %s change: got %q, want %q: %v", kind, c.task, got, c.want, r.Err())
+			}
+		}
+	}
+}
+
+func TestARecordOutlastsAChangeThatRemovesIt(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", nil)
+	m := program.Record{Name: "reload"}.Marker()
+	if r := h.Run("hrun_state=$ROOT\n" + program.MarkPending([]program.Marker{m}, m.Remove(), "false") + ` && ls "$ROOT/owed"`); r.Stdout != "to-reload\n" {
+		t.Errorf("got %+v", r)
+	}
+}
