@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -65,7 +66,8 @@ func Staged(apply sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + 
 
 // Chain runs the links in order. It stops before the first link whose guard fails, or
 // after the first link that fails. A link fails if its apply script or probe exits
-// non-zero, or if the probe's output does not change.
+// non-zero, or if the probe's output does not change. The status of a path that an edit creates takes
+// the place of that comparison.
 //
 // Unless a link failed, Chain then probes the tasks of the links that it has not reached,
 // and the later tasks. A Stale result gives the position of the first of them, counting
@@ -174,10 +176,11 @@ func (c *chain) change(i int) {
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
 	c.runs(applied)
 	fmt.Fprintf(&c.b, "_r '%s' %s; [ $_rc = 0 ] ", applied, sh.Quote(string(apply)))
+	byStatus := l.Edit != nil && !l.Always && i+1 < len(c.links)
 	switch {
 	case l.Always:
-	case i+1 == c.failed: // nothing follows, so the host need not know whether it had an effect
-		fmt.Fprintf(&c.b, "&& _r '%s' \"$_P%d\" ", probed, l.Task)
+	case byStatus && l.Edit.Was == effect.Absent, i+1 == c.failed: // the status shows whether it had an effect, or nothing depends on that
+		fmt.Fprintf(&c.b, "&& _r '%s' \"$_P%d\" && [ $_rc = 0 ] ", probed, l.Task)
 	default:
 		fmt.Fprintf(&c.b, "&& _v '%s' \"$_P%d\" %s ", probed, l.Task, l.Guard)
 	}
@@ -192,7 +195,7 @@ func (c *chain) change(i int) {
 		}
 		return a.endsAt(c.failed) // as it does after an apply script that has no effect
 	})
-	if e := l.Edit; e != nil && !l.Always && i+1 < len(c.links) {
+	if e := l.Edit; byStatus {
 		status := sh.Cmd("stat", "-c", program.StatusFormat, e.Path)
 		fmt.Fprintf(&c.b, "case $(exec %s </dev/null 2>/dev/null 9>&-) in %s) ;; *) %s ;; esac\n", status, e.Status, stop(i+1))
 		c.parts = append(c.parts, func(a *answers) (int, error) { return a.endsAt(i + 1) })

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -85,6 +87,33 @@ func TestChainPassesOnWhatAProbePrints(t *testing.T) {
 		r := do(t, s, &b)[1]
 		if want := "a\x00b\xff\n\n" + strings.Repeat("\x00", 300000) + "no newline"; r.Stdout != want || r.Stderr != "words\n" || r.Status != 0 {
 			t.Errorf("status %d, %d bytes: %.60q, %q", r.Status, len(r.Stdout), r.Stdout, r.Stderr)
+		}
+	})
+}
+
+func TestEditRunsOnlyFromItsOutputAndGoesOnOnlyWithItsStatus(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		const seen = "it's *\n"
+		for name, c := range map[string]struct {
+			before, remedy sh.Script
+			want           string
+		}{
+			"it works":                 {":", "mkdir made", "apply 0 |probe 0 it's * |apply 1 next |stale 2 "},
+			"one more newline":         {"echo", "mkdir made", "stale 0 |probe 0  it's * |probe 1 "},
+			"the probe fails":          {"trap 'exit 10' 0", "mkdir made", "stale 0 |probe 0 it's * |probe 1 "},
+			"the remedy does nothing":  {":", ":", "apply 0 |probe 0 it's * |stale 1 |probe 1 "},
+			"the probe fails after it": {"[ ! -e made ] || exit 1", "mkdir made", "apply 0 |probe 0 |stale 2 "},
+		} {
+			s, dir := open(t, wire.Options{}), t.TempDir()
+			cd := "cd " + sh.Word(dir) + "; "
+			probe(t, s, cd+c.before+"; printf %s "+sh.Word(seen), "")
+			got := chain(t, s, []wire.Link{
+				{Task: 0, Guard: wire.Guard(seen), Seen: seen, Script: cd + c.remedy, Edit: &program.Edit{Path: dir + "/made", Was: effect.Absent, Status: "4*"}},
+				{Task: 1, Guard: wire.Guard(""), Script: "echo next", Always: true},
+			}, 2)
+			if got != c.want {
+				t.Errorf("%s: got %q, want %q", name, got, c.want)
+			}
 		}
 	})
 }
