@@ -118,7 +118,7 @@ func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	keeps := f.selector(h.Work, stageTags)
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
 		keep, notified := keeps(w), w.Notify
-		if keep && w.branch != nil { // it may notify any
+		if keep && (w.branch != nil || w.framed() != nil) { // it may notify any
 			notified = h.Handlers
 		}
 		for _, hd := range notified {
@@ -158,10 +158,16 @@ func (f Filter) selector(all []Work, stageTags []string) func(Work) bool {
 // keeps reports whether the work stays by its own tags. Flushes and barriers follow the
 // other work, and a flow applies the filter itself.
 func (f Filter) keeps(w Work, stageTags []string) bool {
-	return !isTask(w) || w.isFlow() || slices.ContainsFunc(w.tagSets(), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
+	own := [][]string{nil}
+	if call := w.framed(); call != nil {
+		own = call.Tags
+	}
+	return !isTask(w) || w.isFlow() || own == nil || slices.ContainsFunc(w.tagSets(), func(tags []string) bool {
+		return slices.ContainsFunc(own, func(own []string) bool { return f.selects(slices.Concat(stageTags, tags, own)) })
+	})
 }
 
-func isTask(w Work) bool { return flushed(w) == nil && !w.barrier }
+func isTask(w Work) bool { return flushed(w) == nil && !w.barrier && w.flush() == nil }
 
 // flushed returns the handler that w runs early, or nil if w is an ordinary task.
 func flushed(w Work) *Handler {

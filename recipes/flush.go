@@ -1,6 +1,18 @@
 package recipes
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// flush returns the flush that the work is part of, if its host has a frame, or else nil.
+func (w Work) flush() program.Flush {
+	if w.options == nil {
+		return nil
+	}
+	return w.options.flush
+}
 
 // Flush runs pending handlers at this point in the host's tasks, so that later
 // tasks can rely on, say, a restart. It covers the handlers declared so far,
@@ -12,8 +24,15 @@ import "slices"
 // task.
 func (h *Host) Flush() {
 	h.flushes++
+	var at *options
+	if h.frame != nil {
+		at = &options{flush: h.frame.Flush(program.CallSite())}
+	}
 	for _, hd := range h.Handlers {
-		h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: h.flushes}, section: h.section})
+		h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: h.flushes}, section: h.section, options: at})
+	}
+	if at != nil {
+		h.Work = append(h.Work, Work{Task: at.flush.Rest(), section: h.section, options: at})
 	}
 }
 

@@ -31,11 +31,14 @@ func (hd *Handler) marker() program.Marker { return program.Marker{Name: hd.Name
 // must have the same action. Handlers run at the end of the stage, in the order
 // of declaration.
 func (h *Host) Handler(name string, do tasks.Action) *Handler {
+	if in, ok := do.(program.Interpreted); ok && in.Frame != nil {
+		h.frame = in.Frame
+	}
 	for _, hd := range h.Handlers {
 		if hd.Name != name {
 			continue
 		}
-		if !reflect.DeepEqual(hd.Action, do) {
+		if !sameAction(hd.Action, do) {
 			h.AddError(fmt.Errorf("two different handlers are called %q", name))
 		}
 		return hd
@@ -43,6 +46,14 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	hd := &Handler{Name: name, Action: do}
 	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, declaration{hd, program.CallSite()})
 	return hd
+}
+
+func sameAction(a, b tasks.Action) bool {
+	if a, ok := a.(program.Interpreted); ok {
+		b, ok := b.(program.Interpreted)
+		return ok && a.Text == b.Text
+	}
+	return reflect.DeepEqual(a, b)
 }
 
 // declaration is where a handler comes from. It is not part of the handler, because equal
@@ -76,6 +87,9 @@ func (h *Host) checkHandlers() {
 			if err := v.Validate(); err != nil {
 				h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: %w", hd.Name, err))
 			}
+		}
+		if _, ok := hd.Action.(program.Interpreted); ok && (hd.Rolling != nil || h.Rolling != nil) {
+			h.addErrorAt(h.callerOf(hd), fmt.Errorf("handler %q: a handler in YAML cannot be part of a rolling update; use Stage.Serial", hd.Name))
 		}
 		if strings.HasPrefix(hd.Name, program.UpdatePrefix) {
 			h.AddError(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))

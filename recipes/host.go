@@ -19,6 +19,7 @@ type Host struct {
 	play     *Play           // nil if the host is not part of a play
 	reported map[string]bool // the errors that the play has, by text
 	declared []declaration
+	frame    program.Frame // nil unless it has tasks or handlers in YAML
 	draft
 }
 
@@ -51,7 +52,7 @@ type Work struct {
 	section section
 
 	// At most one of these is set.
-	options *options // from [Host.Task]
+	options *options // from [Host.Task], or of a flush
 	branch  *branch
 	barrier bool
 
@@ -59,7 +60,9 @@ type Work struct {
 }
 
 // shared reports whether the work is from [Host.Do], and may stand for several calls.
-func (w Work) shared() bool { return w.options == nil && w.branch == nil && !w.barrier }
+func (w Work) shared() bool {
+	return w.options == nil && w.branch == nil && !w.barrier
+}
 
 func (w *Work) notify(handlers []*Handler) {
 	for _, hd := range handlers {
@@ -144,6 +147,7 @@ func (h *Host) append(w Work) {
 	if deferred, ok := w.Task.(Deferred); ok {
 		w.Task = deferred.revealed(h.play)
 	}
+	h.adoptCall(w)
 	if len(h.tags) > 0 {
 		w.tags = [][]string{h.tags}
 	}

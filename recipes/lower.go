@@ -34,10 +34,17 @@ func (s *Stage) lower() []program.Segment {
 	}
 	for _, h := range s.Hosts {
 		l := lowering{stage: s, host: h, working: working, tags: tags}
+		if h.frame != nil {
+			l.handlers = h.declaredHandlers()
+		}
 		for i, seg := range segments {
 			if part := seg.Of[h.Name]; part != nil {
 				lowered[i].Parts[h.Name] = l.part(part)
 			}
+		}
+		if h.frame != nil {
+			first, open := lowered[0].Parts[h.Name], h.frame.Open()
+			first.Work = slices.Insert(first.Work, 0, &program.Step{ID: "0", Title: open.Name, Kind: program.Stream, Flow: l.flow(open, Work{})})
 		}
 	}
 	return lowered
@@ -49,6 +56,8 @@ type lowering struct {
 	host    *Host
 	working map[string]bool  // the hosts of the stage
 	tags    program.StepTags // may be nil
+
+	handlers []program.Declared // nil if the host has no frame
 
 	prefix  string // of the IDs
 	count   int
@@ -127,12 +136,16 @@ func (l *lowering) step(w Work) *program.Step {
 	}
 	switch t := w.Task.(type) {
 	case handlerTask:
+		if _, ok := t.Handler.Action.(program.Interpreted); ok && w.flush() != nil {
+			s.Kind, s.Flow = program.Stream, l.flow(w.flush().Handler(t.Handler.Name), w)
+			break
+		}
 		s.Kind, s.Task, s.Marker, s.Caller = program.Handler, t, new(t.Handler.marker()), l.host.callerOf(t.Handler)
 	case Delegated:
 		s.Task = t.Task
 		l.delegate(s, t.Host)
 	case program.Flow:
-		s.Kind, s.Flow = program.Stream, l.stage.filtered(t, w)
+		s.Kind, s.Flow = program.Stream, l.flow(t, w)
 	case Deferred:
 		s.Query = &program.Query{From: t.From, Source: t.Source, Unless: t.Unless, Resolve: t.resolve}
 	default:

@@ -40,15 +40,17 @@ func resultOf(s Step, r program.Result) (Result, error) {
 // new ones or ask for new facts. In check mode, the work is reported as waiting if the
 // result depends on a change that has not been made.
 //
-// A step of an earlier stage that runs once has the result of the host that ran it, which is
+// The zero Step is Skipped. A step of an earlier stage that runs once has the result of the host that ran it, which is
 // passed on as by [Play.Result].
 //
 // A result belongs to one run. For work that must follow a change even after a crash, use
 // [Step.IfChanged] or a handler.
 func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 	switch {
-	case s.host == nil || then == nil:
+	case then == nil:
 		h.AddError(errors.New("After needs a step and a function"))
+	case s.host == nil:
+		h.After(Step{h, "a task that is left out", &options{}}, then)
 	case s.host.Name != h.Name:
 		h.AddError(fmt.Errorf("After: %s is a task of %s; for the result of another host, use Play.Result in a later stage", s.title, s.host.Name))
 	default:
@@ -97,7 +99,10 @@ type branch struct {
 // as progress, so it must not be a new secret. In check mode, the rest of the recipe is reported
 // as waiting if the result depends on a change that has not been made.
 func (p *Play) Result(s Step) (r Result, known bool) {
-	if s.host == nil || s.host.building {
+	if s.host == nil {
+		return Result{Skipped: true}, true
+	}
+	if s.host.building {
 		p.AddError(errors.New("Play.Result needs a step of an earlier stage; within a stage, use Host.After"))
 		return Result{}, false
 	}
@@ -145,11 +150,11 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	p.expansion.Lock()
 	defer p.expansion.Unlock()
 	defer program.Reopen(p.Context(), h)()
-	state, outer, handlers, rolling := h.draft, h.Work, h.Handlers, h.Rolling
+	state, outer, handlers, rolling, frame := h.draft, h.Work, h.Handlers, h.Rolling, h.frame
 	faults, needs, warnings, secrets := p.faults, p.asked.needs, p.Warnings, len(p.Concealed())
 	defer func() {
 		e.Secrets, e.Warnings = slices.Clone(p.Concealed()[secrets:]), p.Warnings
-		h.draft, h.Work, h.Handlers, h.Rolling = state, outer, handlers, rolling
+		h.draft, h.Work, h.Handlers, h.Rolling, h.frame = state, outer, handlers, rolling, frame
 		p.faults, p.asked.needs, p.Warnings = faults, needs, warnings
 	}()
 	h.draft = draft{expanding: true, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}

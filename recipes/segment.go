@@ -31,6 +31,9 @@ func (s *Stage) segments() []segment {
 			segments, at = place(segments, at, name)
 			segments[at].add(h.Name, hd)
 		}
+		if h.frame != nil {
+			h.closeFrame(segments[:at+1])
+		}
 	}
 	for _, seg := range segments {
 		for _, p := range seg.Of {
@@ -38,6 +41,25 @@ func (s *Stage) segments() []segment {
 		}
 	}
 	return segments
+}
+
+// closeFrame ends the host's work outside rolling updates with the last flush of its frame.
+func (h *Host) closeFrame(segments []segment) {
+	at, closed := &options{flush: h.frame.Last()}, false
+	for _, seg := range slices.Backward(segments) {
+		p := seg.Of[h.Name]
+		if p == nil || seg.Name != "" {
+			continue
+		}
+		for i, w := range p.Work {
+			if t, ok := w.Task.(handlerTask); ok && t.Flush == 0 {
+				p.Work[i].options = at
+			}
+		}
+		if !closed {
+			p.Work, closed = append(p.Work, Work{Task: at.flush.Rest(), options: at}), true
+		}
+	}
 }
 
 // place returns the index of the first segment with that name, starting at

@@ -3,7 +3,6 @@ package recipes
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -101,6 +100,9 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 
 // checkHost makes the host's errors those of the play, each once.
 func (p *Play) checkHost(s *Stage, h *Host) {
+	if h.frame != nil {
+		h.addWork(h.frame.Seal)
+	}
 	h.checkHandlers()
 	p.know(h)
 	if h.dropConsequences() && !program.Listing(p.Context()) {
@@ -142,7 +144,7 @@ func (p *Play) know(h *Host) {
 		key := [2]string{h.Name, hd.Name}
 		if known, ok := p.handlers[key]; !ok || known == hd {
 			p.handlers[key] = hd
-		} else if !reflect.DeepEqual(known.Action, hd.Action) {
+		} else if !sameAction(known.Action, hd.Action) {
 			h.AddError(fmt.Errorf("another stage has a different handler called %q", hd.Name))
 		}
 	}

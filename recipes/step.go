@@ -17,7 +17,8 @@ import (
 //
 //	h.Task(t).As("postgres").Timeout(time.Minute).Retry(3, time.Second).Notify(reload)
 //
-// An invalid option fails the build.
+// An invalid option fails the build. The zero Step stands for a task that the role has left out: it
+// is skipped, has changed nothing, and ignores options.
 type Step struct {
 	host    *Host
 	title   string
@@ -32,6 +33,8 @@ type options struct {
 	ignoreFailure bool
 	condition     string   // it runs only if the marker of that name is pending
 	triggers      []string // the conditions that its change meets
+
+	flush program.Flush // see [Work.flush]
 }
 
 // Task appends a task, and returns its step for options and for [Host.After].
@@ -50,6 +53,9 @@ func (h *Host) Task(t tasks.Task) Step {
 
 // edit calls set with the step's work, and reports its error.
 func (s Step) edit(set func(*Work) error) Step {
+	if s.host == nil {
+		return s
+	}
 	for i, w := range slices.Backward(s.host.Work) {
 		if w.options == s.options {
 			if err := set(&s.host.Work[i]); err != nil {
@@ -146,6 +152,9 @@ func (s Step) IfChanged(earlier ...Step) Step {
 			return slices.IndexFunc(s.host.Work, func(w Work) bool { return w.options == o })
 		}
 		for _, e := range earlier {
+			if e.host == nil {
+				continue
+			}
 			if e.host != s.host || position(e.options) >= position(s.options) {
 				return errors.New("IfChanged needs an earlier task of the same host and stage")
 			}

@@ -2,18 +2,97 @@ package program
 
 import (
 	"context"
+	"iter"
+	"sync"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Call is a [Flow] that stands for one task of a recipe, with that task's options, handlers and
-// result. It starts in the recipe's account, and stays there unless the task asks for root.
+// result. It starts in the recipe's account. Without a Frame, it stays there unless the task asks
+// for root.
 type Call struct {
 	// Run takes the place of the flow's. Known is false if a check cannot tell the result, of
 	// which the engine sets Changed and Err.
-	Run func(ctx context.Context, d Driver, s *Step) (r Result, known bool, err error)
+	Run func(ctx context.Context, d Driver, around *Surroundings) (r Result, known bool, err error)
 
-	StandIn tasks.Task // for a simulation
+	Frame  Frame // nil if it shares nothing with the host's other calls
+	Source any   // what it runs, for the package that has made it; nil for the flows of a Frame
+
+	// Tags has those of each task that it may start with, besides the recipe's. Nil means that only the
+	// run can tell. MoreTags says that it may include tasks with others.
+	Tags     [][]string
+	MoreTags bool
+
+	// Handlers are those of its host and stage, in order. They are set when that is lowered.
+	Handlers []Declared
+
+	StandIn tasks.Task // for a simulation; may be nil
+}
+
+// Frame is what the calls of one host share in one stage. Its flows are calls, too.
+type Frame interface {
+	// Seal is called when the roles of the stage have returned.
+	Seal() error
+
+	// Open precedes all of the host's work.
+	Open() Flow
+
+	// Flush adds a flush to the host's work, and Last returns the one that ends the stage.
+	Flush(Caller) Flush
+	Last() Flush
+}
+
+// Flush is a place where a [Frame] runs handlers.
+type Flush interface {
+	// Handler runs one whose action is [Interpreted], if it is due.
+	Handler(name string) Flow
+
+	// Rest follows all declared handlers. It runs those that calls have added or notified since.
+	Rest() Flow
+}
+
+// Interpreted is the action of a handler that a [Frame] runs.
+type Interpreted struct {
+	Text   string // equal for equal handlers
+	Frame  Frame  `digest:"-"`
+	Source any    `digest:"-"` // as in [Call]
+}
+
+// Do fails, since no script can stand for the handler.
+func (Interpreted) Do() sh.Script { return "echo 'this handler needs the interpreter' >&2; exit 1" }
+
+// Paid implements [tasks.Action].
+func (Interpreted) Paid() sh.Script { return "" }
+
+// Declared is a handler of a recipe.
+type Declared struct {
+	Marker
+	Rolling bool // only its rolling update may run it
+}
+
+// Surroundings is what a [Call] gets to know of the recipe that it is part of.
+type Surroundings struct {
+	Step     *Step
+	Handled  bool // the recipe goes on if it fails
+	CleansUp bool // it runs even if the run has stopped
+
+	// Notices has one for each of the call's handlers. The call updates them.
+	Notices []Notice
+
+	// Later yields the calls that probably follow. The other steps on the way are probed with the next
+	// round trip. It is only for a [Lookahead].
+	Later iter.Seq[*Step]
+
+	Memory *sync.Map // of the whole run, which may build its play several times
+}
+
+// Notice says whether a handler is pending.
+type Notice struct {
+	Now     bool   // this run has notified it
+	Earlier bool   // only an earlier run has
+	Maybe   string // check mode: why it may be notified
 }
 
 type outputsKey struct{}

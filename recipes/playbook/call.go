@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
-	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/scope"
 	"github.com/hrun-dev/hrun/recipes/vars"
@@ -40,7 +40,7 @@ import (
 // unless its module only reads or runs a command. World.Outputs sets its result.
 func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
 	_, file, line, _ := runtime.Caller(1)
-	task, err := newCall(h, interp.Single{Action: module, Place: value.Place{File: file, Line: line}}, args, values)
+	task, err := newCall(h, interp.Invocation{Action: module, Place: value.Place{File: file, Line: line}}, args, values)
 	switch {
 	case err == nil:
 		return h.Task(task)
@@ -59,7 +59,7 @@ type calls struct {
 	plays map[string]*interp.Play // by the key of their stand-in
 }
 
-func newCall(h *recipes.Host, s interp.Single, args string, values []vars.Struct) (tasks.Task, error) {
+func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.Struct) (tasks.Task, error) {
 	sc, err := scope.Of(h)
 	if err != nil {
 		return nil, err
@@ -89,18 +89,18 @@ func newCall(h *recipes.Host, s interp.Single, args string, values []vars.Struct
 		all.plays[key] = play
 	}
 	play.Assign(h.Name)
-	run := func(ctx context.Context, d program.Driver, step *program.Step) (program.Result, bool, error) {
+	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
 		if output := program.Outputs(ctx); output != nil {
-			return stand.run(d, step, output(d.Host(), step.Title))
+			return simulate(stand, d, around.Step, output(d.Host(), around.Step.Title))
 		}
-		return play.Call(ctx, d, step)
+		return play.Call(ctx, d, &h.Host, around)
 	}
 	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand}}, nil
 }
 
 // evaluate sets the arguments of a call, and what its module needs to evaluate templates itself.
-func evaluate(sc *scope.Scope, s *interp.Single, args string, values []vars.Struct) (*jinja.Dict, error) {
-	written, err := value.ParseYAML([]byte(unindented(args)), value.Place{File: "the arguments"})
+func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.Struct) (*jinja.Dict, error) {
+	written, err := value.ParseYAML([]byte(decode.Unindented(args)), value.Place{File: "the arguments"})
 	switch {
 	case err != nil:
 	case written.Kind == value.Null:
@@ -128,34 +128,22 @@ func evaluate(sc *scope.Scope, s *interp.Single, args string, values []vars.Stru
 	return given.(*jinja.Dict), err
 }
 
-// unindented removes the tabs by which the lines of a Go string are indented, since YAML has none.
-func unindented(text string) string {
-	_, rest, _ := strings.Cut(text, "\n")
-	indent := rest[:len(rest)-len(strings.TrimLeft(rest, "\t"))]
-	return strings.TrimRight(strings.ReplaceAll(text, "\n"+indent, "\n"), "\t")
-}
-
 // add checks a call, as the preflight does a playbook, and adds it to the run.
-func (all *calls) add(p *recipes.Play, s interp.Single) (*interp.Play, error) {
+func (all *calls) add(p *recipes.Play, s interp.Invocation) (*interp.Play, error) {
 	all.run.Bridge().Add(s.Dir, true)
-	play, err := all.run.Single(s)
+	play, err := all.run.Invoke(s)
 	if err != nil {
 		return nil, err
-	}
-	if _, native := all.run.Module(project.ShortName(s.Action)); !native && program.RebuildOf[*recipes.Play](p.Context()) != nil {
-		if err := all.run.Bridge().Available(s.Action, nil); !errors.Is(err, plugins.ErrUnknown) {
-			return play, nil // a unit test needs neither ansible-core nor the collection
-		}
 	}
 	checks := newPreflight(all.run)
 	checks.plays, checks.walker.Selects = []*project.Play{s.Tree()}, func([]string) bool { return true }
 	return play, checks.report(p, "")
 }
 
-func (all *calls) standIn(s interp.Single, given *jinja.Dict) standIn {
+func (all *calls) standIn(s interp.Invocation, given *jinja.Dict) interp.StandIn {
 	name := project.ShortName(s.Action)
-	m, _ := all.run.Module(name)
-	stand := standIn{Title: "module " + name, Always: m.Command, Reads: m.Reports || m.Facts != nil || name == "debug"}
+	stand := all.run.StandInFor(name)
+	stand.Title = "module " + name
 	for _, key := range []string{"name", "path", "dest"} {
 		if subject, _ := s.Args.Get(key); subject.Text != "" && !strings.ContainsAny(subject.Text, "\n{") {
 			stand.Title += " " + subject.Text

@@ -68,15 +68,13 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 	return flow
 }
 
-// report returns what is certain to fail, and warns of what may.
-func (f *preflight) report(p *recipes.Play, startAt string) error {
-	if err := f.rehearse(p, startAt); err != nil {
-		return err
-	}
+// faults returns what is certain to fail, and warns of what may.
+func (f *preflight) faults(p *recipes.Play, startAt string) error {
+	_, simulated := program.Simulated(p.Context())
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	doubts, err := lint.Report(lint.Checker{
 		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
-		Constant: f.run.Constant, Listing: program.Listing(p.Context()),
+		Constant: f.run.Constant, Listing: program.Listing(p.Context()), Simulated: simulated,
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
 		// Without any hosts, this can only be a check of the syntax.
 		Runs: func(tree *project.Play) bool { return startAt == "" && (hostless || len(f.hosts[tree]) > 0) },
@@ -87,6 +85,15 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	for _, doubt := range doubts {
 		p.Warn("%s", warning.PlaybookCheck.Label(doubt))
 	}
+	return err
+}
+
+// report is like faults for whole plays, and also checks what the run selects.
+func (f *preflight) report(p *recipes.Play, startAt string) error {
+	if err := f.rehearse(p, startAt); err != nil {
+		return err
+	}
+	err := f.faults(p, startAt)
 	if program.SyntaxCheck(p.Context()) {
 		for _, mistake := range (lint.Reviewer{
 			Walker: f.walker, Modules: f.run.Modules(), Constant: f.run.Constant, Partial: startAt != "",

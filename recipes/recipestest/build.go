@@ -51,7 +51,7 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 				}
 			}
 		}
-		play, err := recipes.BuildContext(program.WithRebuild(context.Background(), build), all, inv, Secrets(), rs...)
+		play, err := recipes.BuildContext(program.WithSimulated(program.WithRebuild(context.Background(), build), known), all, inv, Secrets(), rs...)
 		if err != nil {
 			return nil, err
 		}

@@ -132,7 +132,32 @@ func (h *hosts) reboot(host string) {
 
 func (h *hosts) Notify(host string, handlers []*recipes.Handler) {
 	for _, hd := range handlers {
-		h.memory.set(probeAt(host, program.Marker{Name: hd.Name, Action: hd.Action}.Probe()), Pending)
+		h.memory.set(probeAt(host, h.marker(host, hd.Name, hd.Action).Probe()), Pending)
+	}
+}
+
+// marker returns a handler's marker. An interpreter knows only its name, and leaves the action nil.
+func (h *hosts) marker(host, name string, action tasks.Action) program.Marker {
+	if action == nil {
+		h.world.addHandler(host, program.Marker{Name: name, Action: program.Interpreted{}})
+		all := h.world.handlers[host]
+		return all[slices.IndexFunc(all, func(m program.Marker) bool { return m.Name == name })]
+	}
+	return program.Marker{Name: name, Action: action}
+}
+
+func (h *hosts) Records(host string) (names []string) {
+	for _, m := range h.world.handlers[host] {
+		if text := h.memory.prints[probeAt(host, m.Probe())].text; h.world.interpreted[host] && (text == Pending || text == Satisfied) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+func (h *hosts) Drop(host string, names []string) {
+	for _, name := range names {
+		h.memory.set(probeAt(host, h.marker(host, name, nil).Probe()), NotPending)
 	}
 }
 

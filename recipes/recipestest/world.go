@@ -19,8 +19,8 @@ import (
 // its own probe; use [World.Then] for side effects. A host that a stage creates
 // exists once that stage has been applied.
 //
-// Naming a task that the host does not have fails the test, unless [recipes.Host.After]
-// or [recipes.Play.Result] may add it. A World is not safe for concurrent use.
+// Naming a task that the host does not have fails the test, unless [recipes.Host.After],
+// [recipes.Play.Result] or a playbook.Task may add it. A World is not safe for concurrent use.
 type World struct {
 	t    testing.TB
 	play *recipes.Play                // as far as a run has built it
@@ -31,9 +31,10 @@ type World struct {
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
 
-	handlers map[string][]program.Marker // by host
-	dynamic  map[string]bool             // hosts that may get tasks during a run
-	creators map[string][]string         // by host: the stages that create it
+	handlers    map[string][]program.Marker // by host
+	dynamic     map[string]bool             // hosts that may get tasks during a run
+	interpreted map[string]bool             // hosts that call modules
+	creators    map[string][]string         // by host: the stages that create it
 
 	outputs  map[[2]string]string // of tasks that always run
 	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
@@ -65,7 +66,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
 		t: t, memory: newMemory(), matched: map[[2]string]bool{},
-		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{},
+		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{}, interpreted: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
@@ -107,13 +108,25 @@ func (w *World) extend(results map[string]map[string]string) (*recipes.Play, err
 // add records a step. Those that may undo each other share their probe's output.
 func (w *World) add(host string, s *program.Step, undoes bool) {
 	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
-	if s.Marker != nil && !slices.ContainsFunc(w.handlers[host], func(m program.Marker) bool { return m.Name == s.Marker.Name }) {
-		w.handlers[host] = append(w.handlers[host], *s.Marker)
+	if s.Marker != nil {
+		w.addHandler(host, *s.Marker)
+	}
+	if s.Flow != nil && s.Flow.Call != nil {
+		w.dynamic[host], w.interpreted[host] = w.dynamic[host] || s.Flow.Call.Frame != nil, true
+		for _, hd := range s.Flow.Call.Handlers {
+			w.addHandler(host, hd.Marker)
+		}
 	}
 	if undoes {
 		for _, p := range places(host, s) {
 			w.shared[p.at] = true
 		}
+	}
+}
+
+func (w *World) addHandler(host string, m program.Marker) {
+	if !slices.ContainsFunc(w.handlers[host], func(other program.Marker) bool { return other.Name == m.Name }) {
+		w.handlers[host] = append(w.handlers[host], m)
 	}
 }
 
@@ -191,7 +204,7 @@ func (w *World) Prints(host, task, text string) {
 }
 
 // Outputs sets what a task that always runs, such as command.Run, prints on the host, or
-// the result of a playbook.Call, in JSON. For a task that only reads, use [World.Prints].
+// the result of a playbook.Call or a playbook.Task, in JSON. For a task that only reads, use [World.Prints].
 func (w *World) Outputs(host, task, stdout string) {
 	w.t.Helper()
 	w.find(host, task)

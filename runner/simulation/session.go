@@ -44,10 +44,34 @@ func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session
 			r.Stdout = s.hosts.Rank(s.host, script.Body)
 		case session.Notification:
 			s.hosts.Notify(s.host, handlers(script.Notify))
+			if keeper, ok := s.hosts.(recordKeeper); ok {
+				keeper.Drop(s.host, script.Removes)
+			}
+		case session.Listing:
+			r.Stdout = s.listRecords()
 		}
 		each(r)
 	}
 	return nil
+}
+
+// recordKeeper is a [Hosts] whose pending handlers an interpreter can find and remove.
+type recordKeeper interface {
+	Records(host string) (names []string)
+	Drop(host string, names []string)
+}
+
+// listRecords returns the output of [program.ListRecords].
+func (s *memorySession) listRecords() (output string) {
+	if keeper, ok := s.hosts.(recordKeeper); ok {
+		for _, name := range keeper.Records(s.host) {
+			output += program.Marker{Name: name}.File() + "\n"
+		}
+	}
+	if output == "" {
+		return ""
+	}
+	return s.host + "\nowed\n" + output
 }
 
 // chain applies the links, and returns the index of the first task to probe again.

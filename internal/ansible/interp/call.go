@@ -57,6 +57,7 @@ type try struct {
 	ran        bool // the check has run its command
 	fallible   bool // a planned step may fail
 	edits      bool // its only step has a [program.Edit]
+	standsIn   bool // see [call.simulate]
 	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
 
@@ -204,7 +205,7 @@ func (c *call) after(result *jinja.Dict) *keywords {
 // known returns a copy of the result as templates see it.
 func (c *call) known(result *jinja.Dict) jinja.Mapping {
 	copied := withLocals(&jinja.Dict{}, result)
-	if c.planned {
+	if c.planned || c.standsIn {
 		return &partial{Dict: copied, cause: c.mention()}
 	}
 	return copied
@@ -276,7 +277,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hidden(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
 	v.Opaque, v.Ran, v.Kept = c.opaque, c.ran, c.task.Register != nil || len(c.effects) > 0 || len(c.notify) > 0
 	o := &outcome{effects: c.effects, secret: c.secret}
-	switch {
+	switch err = c.in.excuse(err); {
 	case errors.As(err, new(*program.Unreachable)) && k.bool(c.scope.keywords.IgnoreUnreachable, false):
 		result, v.Err, v.Rescued = jinja.DictOf("unreachable", true, "changed", false, "msg", err.Error()), errors.New(err.Error()), true
 		err = nil

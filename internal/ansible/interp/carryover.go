@@ -52,6 +52,9 @@ func (left *carryover) isPlain() bool { return left.values == nil && left.lacks 
 // claim takes the records that earlier runs have left of a handler, as its variables are now.
 func (w *walker) claim(i int) {
 	h := &w.handlers[i]
+	if h.script != nil { // see [Frame.takeNotices]
+		return
+	}
 	for _, r := range w.driver.Claim(h.marker, func(r program.Record) bool { return w.belongs(r, h) }) {
 		if len(r.Notes) == 0 {
 			r.Notes = []string{""}

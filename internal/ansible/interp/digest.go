@@ -112,6 +112,9 @@ func (r *Run) scanFiles() (projectFiles, error) {
 		if p.single != nil {
 			s.entries[p.fingerprint()] = true
 		}
+		for _, sum := range p.recipe.fingerprints {
+			s.entries[sum] = true
+		}
 	}
 	if inline := r.caller().Play; inline != nil {
 		s.node(*inline)

@@ -32,6 +32,8 @@ type handler struct {
 	owner    *project.Task // the stand-in in whose place it runs; nil if it is written in a file
 	declared bool          // of a stand-in: its handlers have been added
 
+	script *program.Declared // nil unless it is a Go recipe's, and not in YAML
+
 	notifications
 }
 
@@ -237,7 +239,9 @@ func (w *walker) flush(sc *scope, last bool) error {
 	return nil
 }
 
-func (h handler) due() bool { return h.pending() && !h.isCondition() }
+func (h handler) due() bool {
+	return h.pending() && !h.isCondition() && (h.script == nil || !h.script.Rolling)
+}
 
 func (h handler) pending() bool { return h.notified || h.maybe != nil || len(h.earlier) > 0 }
 
@@ -247,7 +251,9 @@ func (w *walker) runHandler(i int, at *scope) error {
 	if !h.due() {
 		return nil
 	}
-	w.handlers[i].notifications = notifications{stranded: h.stranded}
+	if w.handlers[i].notifications = (notifications{stranded: h.stranded}); h.script != nil {
+		return w.runScript(h, at)
+	}
 	run := func(in, at *scope, left *carryover, values *jinja.Dict) error {
 		sc := *in
 		sc.position, sc.cleansUp, sc.rescuable, sc.inBlock = at.position, at.cleansUp, at.rescuable, at.inBlock

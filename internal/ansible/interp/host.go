@@ -185,7 +185,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		ordering.Edit, c.edits = editor.Edit, true
 	}
 	if c.hasCompany() {
-		ordering.Position, ordering.Free = c.scope.position, c.free
+		ordering.Position, ordering.Free = c.placeOf(c.scope), c.free
 	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])

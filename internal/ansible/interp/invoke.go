@@ -70,7 +70,7 @@ func (c *call) mayBeFixed() error {
 func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil }
 
 func (c *call) dispatch() (module.Result, error) {
-	if err := c.refusal(); err != nil {
+	if err := cmp.Or(c.refusal(), c.in.refusal(c.task, c.scope)); err != nil {
 		return nil, err
 	}
 	if result, ok, err := c.dispatchGo(); ok {
@@ -78,7 +78,9 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	k := keywords{view: c.view}
 	action := k.title(c.task.Action, c.task.Place)
-	if c.gathersOtherwise() {
+	if c.in.simulates() && c.run.actions[project.ShortName(action)].run == nil {
+		return c.simulate(action)
+	} else if c.gathersOtherwise() {
 		return c.dispatchBridged("gather_facts", nil)
 	} else if c.bridges(action) {
 		return c.dispatchBridged(action, nil)

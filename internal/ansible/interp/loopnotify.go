@@ -79,6 +79,9 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 func (w *walker) dropWithdrawn() error {
 	for i := range w.handlers {
 		h := &w.handlers[i]
+		if h.script != nil { // see [Frame.dropWithdrawn]
+			continue
+		}
 		done := notifications{own: h.own}
 		h.own = nil
 		if err := w.clearRecords(i, done); err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // mode is where an apply, a check and a lookahead differ on the way through a task, in the order of
-// that way. Its implementations are [applying], [check] and [lookahead].
+// that way. Its implementations are [applying], [check], [lookahead] and [simulating].
 type mode interface {
 	// equip says what a template may do, such as run a lookup with effects.
 	equip(w *walker, sc *scope, l *vars.Scope)
@@ -50,13 +50,17 @@ type mode interface {
 }
 
 func (w *walker) mode() mode {
+	var m mode = applying{}
 	switch {
 	case w.ahead != nil:
 		return w.ahead
 	case w.check != nil:
-		return w.check
+		m = w.check
 	}
-	return applying{}
+	if w.in.simulates() {
+		return simulating{m}
+	}
+	return m
 }
 
 // applying is the mode that changes hosts.

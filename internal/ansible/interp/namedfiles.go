@@ -50,6 +50,7 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 	for _, n := range p.params {
 		s.node(n)
 	}
+	s.hostVars = s.hostVars || slices.ContainsFunc(p.recipe.nodes(), namesHostVars)
 	for _, n := range p.tree.VarsFiles {
 		s.named(p, p.scope(), "vars", n)
 	}

@@ -44,7 +44,7 @@ type others interface {
 type local struct{}
 
 func (local) wait(w *walker, sc *scope, must bool) error {
-	position := sc.position
+	position := w.placeOf(sc)
 	if w.free && !must {
 		position = nil
 	}
@@ -68,7 +68,7 @@ func (local) set(w *walker, host string, e effect) {
 
 func (local) useShell(w *walker, shell inventory.Host) error {
 	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
-	w.driver.Login(shell)
+	w.driver.Login(w.in.adapt(shell))
 	return nil
 }
 

@@ -93,8 +93,12 @@ func (r *Run) Pin(in *pin.Inputs) {
 		}
 	}
 	for _, p := range r.plays {
-		m.nodes(p.params...)
-		if p.single != nil {
+		m.nodes(slices.Concat(p.params, p.recipe.nodes())...)
+		if p.recipe != nil {
+			for title, sum := range p.recipe.fingerprints {
+				in.Add("the task "+title, sum)
+			}
+		} else if p.single != nil {
 			in.Add("a call of the module "+p.single.Action, p.fingerprint())
 		} else if p.tree.Hosts == nil { // a Go recipe has chosen the hosts and the parameters
 			in.Add("the parameter list of a role", fingerprint(value.Node{Kind: value.List, Items: p.params}))

@@ -31,7 +31,8 @@ type Play struct {
 	number int
 	gather *project.Task // nil if the play gathers no facts
 	params []value.Node  // see [Play.Role]
-	single *Single       // nil unless it is from [Run.Single]
+	single *Invocation   // nil unless it is from [Run.Invoke]
+	recipe *recipe       // nil unless it is from [Run.Recipe]
 	free   bool          // hosts do not wait for each other
 	limit  *float64      // max_fail_percentage
 
@@ -222,17 +223,24 @@ func (p *Play) Flow() program.Flow {
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.
-func (p *Play) first(host string) (steps []*program.Step) {
+func (p *Play) first(host string) []*program.Step {
 	w, l, err := p.before(host)
-	if err != nil || !w.gathers() || l.Become && l.BecomeUser != "" {
+	if err != nil {
+		return nil
+	}
+	return w.firstSteps(p.scope(), l)
+}
+
+func (w *walker) firstSteps(sc *scope, l vars.Login) (steps []*program.Step) {
+	if !w.gathers() || l.Become && l.BecomeUser != "" {
 		return nil
 	}
 	w = w.fork(func(s *program.Step, _ program.Confidence) (program.Outcome, error) {
 		steps = append(steps, s)
 		return program.Outcome{}, program.ErrEnough
 	})
-	sc := p.scope().below(0).enter(&p.gather.Keywords)
-	if c := (&call{walker: w, task: p.gather, scope: sc, view: w.variables(sc, nil)}); !c.gathersOtherwise() {
+	sc = sc.below(0).enter(&w.gather.Keywords)
+	if c := (&call{walker: w, task: w.gather, scope: sc, view: w.variables(sc, nil)}); !c.gathersOtherwise() {
 		_, _ = c.invoke() // peek ends it
 	}
 	return steps

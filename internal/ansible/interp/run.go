@@ -111,6 +111,7 @@ type Run struct {
 
 	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
 	driver    program.Driver
+	memory    *sync.Map // see [Run.resume]
 	hosts     map[string]*hostState
 	stepping  bool
 	sources   map[string]bool // the files that loaders have read

@@ -21,6 +21,7 @@ type scope struct {
 	vars, params []value.Node    // of blocks and tasks; of roles and includes
 	roles        []*project.Role // that it is in, outermost first
 	locals       *jinja.Dict     // such as the item of an include's loop
+	single       *Single         // the task of a Go recipe that it is in; may be nil
 
 	delegate string        // of a call, once that is evaluated
 	guessed  []value.Place // check mode: the waiting includes that it is in
@@ -169,7 +170,7 @@ func (sc *scope) role() *project.Role {
 
 // qualified returns the name of a task as Ansible shows it.
 func (sc *scope) qualified(name string) string {
-	if r := sc.role(); r != nil {
+	if r := sc.role(); r != nil && (sc.single == nil || r != sc.single.Role) {
 		return fullName(r) + " : " + name
 	}
 	return name
@@ -184,6 +185,9 @@ func fullName(r *project.Role) string {
 
 // variables returns the host's variables in a scope, with the locals of a loop, which may be nil.
 func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
+	if w.in != nil {
+		return w.run.vars.ViewOf(w.in.frame.host, w.state, w.layers(sc, locals))
+	}
 	return w.run.vars.View(w.host, w.state, w.layers(sc, locals))
 }
 
@@ -207,6 +211,9 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		if !r.Private {
 			add(r)
 		}
+	}
+	if s := sc.single; s != nil {
+		l.Defaults, l.Play = append(l.Defaults, s.Vars.Defaults), append(l.Play, s.Vars.Vars)
 	}
 	for _, r := range sc.roles {
 		withDependencies(r, add)

@@ -182,10 +182,14 @@ func (d *decoder) outcome() *outcome {
 // taskKey identifies a task in a batch. Hosts may include different files at one position. The
 // file's directory differs between workers, so that is left out.
 func (w *walker) taskKey(t *project.Task, sc *scope) string {
-	if !w.driver.Shared() {
-		return sc.sharedID() + " " + t.Place.String()
+	id := sc.sharedID()
+	if w.in != nil {
+		id = fmt.Sprint(w.placeOf(sc))
 	}
-	return fmt.Sprintf("%s %s:%d", sc.sharedID(), portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
+	if !w.driver.Shared() {
+		return id + " " + t.Place.String()
+	}
+	return fmt.Sprintf("%s %s:%d", id, portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
 }
 
 // addition is a call of add_host or group_by.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -15,111 +13,145 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Single is one call of a module by a Go recipe, which has evaluated its arguments.
+// Single is one task or handler that a Go recipe gives a host. It is the Source of its [program.Call].
 type Single struct {
-	Action string
-	Args   value.Node  // a mapping
-	Place  value.Place // in the recipe
-	Dir    string      // stands for the playbook's
+	*Written
+	Vars vars.Ranked // from the recipe's structs; a handler has them once its frame is sealed
 
-	// For a module that evaluates templates itself; both may be zero.
-	Vars  value.Node
-	Facts *jinja.Dict
-
-	Become bool
-	Late   bool // it is added during the run, and so is no part of the run's digest
+	frame *Frame
+	turn  *turn // nil if hosts do not wait for each other there
+	after *turn // if it is added during the run: the host's latest one; may be nil
 }
 
-// singleResult is the variable that has the result of a [Single].
-const singleResult = "hrun_result"
-
-// Tree returns the call as a play of one task.
-func (s Single) Tree() *project.Play {
-	t := &project.Task{Action: s.Action, Module: project.ShortName(s.Action), Args: []value.Node{s.Args}, Register: new(vars.Written(singleResult))}
-	tree := &project.Play{Dir: s.Dir, Tasks: []*project.Task{t}, GatherFacts: new(vars.Written(false)), Strategy: new(vars.Written("free"))}
-	t.Place, tree.Place, tree.Name = s.Place, s.Place, s.Action
-	return tree
+// Flow returns the task as the work of a recipe.
+func (s *Single) Flow() program.Flow {
+	return program.Flow{Name: s.Title, Sharing: s.frame.play, Call: &program.Call{
+		Run: s.run, Frame: s.frame, Source: s, Tags: s.tags, MoreTags: s.includes,
+	}}
 }
 
-// Single adds a call to the run, as a play that hosts take part in by [Play.Assign].
-func (r *Run) Single(s Single) (*Play, error) {
-	name := project.ShortName(s.Action)
-	if a := r.actions[name]; a.run != nil && name != "debug" && name != "fail" || strings.HasPrefix(name, "import_") {
-		return nil, s.Place.Errorf("%s only makes sense in a playbook; write it in Go", name)
-	}
-	if len(r.plays) == 0 && s.Late { // the digest starts from the first play
-		if _, err := r.Play(&project.Play{Dir: s.Dir}); err != nil {
-			return nil, err
-		}
-	}
-	p, err := r.newPlay(s.Tree(), !s.Late)
-	if err != nil {
-		return nil, err
-	}
-	p.single, p.params = &s, []value.Node{s.Vars}
-	return p, nil
-}
-
-// fingerprint identifies the call and its hosts.
-func (p *Play) fingerprint() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	s := p.single
-	return fmt.Sprintf("%s %s %s %t %q", s.Action, fingerprint(s.Args), fingerprint(s.Vars), s.Become, p.assigned)
-}
-
-// Call runs the play of [Run.Single] as a step of a recipe. See [program.Call].
-func (p *Play) Call(ctx context.Context, d program.Driver, s *program.Step) (r program.Result, known bool, err error) {
-	t, sc := p.withOptions(s)
-	var result any
-	err = p.walk(ctx, d, func(w *walker) error {
-		w.startShell(p.scope())
-		w.affect(func(s vars.State) vars.State { return s.WithSet(singleResult, nil).WithFacts(p.single.Facts) })
-		err := w.task(t, sc)
-		result, _ = w.state.Set(singleResult)
-		return err
+func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surroundings) (r program.Result, known bool, err error) {
+	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
+		defer func() { r.Skipped = w.executed == 0 }()
+		return w.runSingle(s, around.Step)
 	})
-	whole, ok := result.(*jinja.Dict)
-	if !ok {
-		return r, false, err
+	return r, true, err
+}
+
+// place returns where the host is among the others; see [turn].
+func (s *Single) place() []int {
+	if s.turn != nil {
+		return []int{s.turn.rank}
+	} else if s.after != nil {
+		return []int{s.after.rank, math.MaxInt}
 	}
-	status, _ := whole.Lookup("rc")
-	if status, ok := status.(int64); ok {
-		r.Status = int(status)
+	return []int{0}
+}
+
+// runSingle runs the task of a step.
+func (w *walker) runSingle(s *Single, step *program.Step) error {
+	t, sc, err := w.withOptions(s, step)
+	if err != nil {
+		return w.driver.Report(program.Verdict{ID: step.ID, Title: step.Title, Place: t.Place.String(), Err: err})
 	}
-	skipped, _ := whole.Lookup("skipped")
-	text, unknown := jinja.ToJSON(whole)
-	r.Skipped, r.Stdout = skipped == true, text
-	return r, unknown == nil, err
+	w.assign(s)
+	w.addImports(s)
+	err = w.node(t, sc)
+	if err == errEndRole { // only in a simulation
+		err = nil
+	}
+	for i := len(w.in.around.Notices); err == nil && !s.frame.flushes && i < len(w.handlers); i++ { // those of included roles
+		err = w.runHandler(i, sc.below(0, i))
+	}
+	if err == nil && s.stopsOthers { // they must not go on with tasks that do not wait
+		err = w.wait(sc.below(math.MaxInt), true)
+	}
+	return err
+}
+
+// scopeOf returns the scope around a task or a handler.
+func (w *walker) scopeOf(s *Single) *scope {
+	sc := w.in.scope(w.Play)
+	if sc.single, sc.locals = s, s.Vars.Locals; s.Role != nil {
+		sc.roles = []*project.Role{s.Role}
+	}
+	return sc
 }
 
 // withOptions returns the task with the keywords that stand for a step's options, and its scope.
-func (p *Play) withOptions(s *program.Step) (*project.Task, *scope) {
-	t, sc := *p.tree.Tasks[0], p.scope()
-	sc.position = nil
-	for part := range strings.SplitSeq(s.ID, ".") {
-		n, _ := strconv.Atoi(part)
-		sc.position = append(sc.position, n)
+func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *scope, error) {
+	t, sc := s.Task, w.scopeOf(s)
+	if step.Timeout > 0 {
+		sc.keywords.Timeout = new(vars.Written(int64(math.Ceil(step.Timeout.Seconds()))))
 	}
-	if !jinja.IsTemplate(s.Title) {
-		t.Name = s.Title
+	if step.On != nil {
+		sc.keywords.DelegateTo, sc.keywords.Become = new(vars.Written(step.On.Name)), nil
 	}
-	if s.Timeout > 0 {
-		t.Timeout = new(vars.Written(int64(math.Ceil(s.Timeout.Seconds()))))
+	if step.User != "" { // a keyword would lose against the inventory
+		sc.params = append(slices.Clip(sc.params), vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", step.User)))
 	}
-	if s.Attempts > 1 {
-		t.Retries, t.Delay = new(vars.Written(s.Attempts-1)), new(vars.Written(1))
-		if s.Delay > 0 {
-			t.Delay = new(vars.Written(s.Delay.Seconds()))
+	if step.Attempts > 1 {
+		if t.Block != nil || w.includes(t) || t.Retries != nil || len(t.Until) > 0 {
+			return t, sc, t.Place.Errorf("Retry needs a task that calls one module, and has neither until nor retries")
+		}
+		t = new(*t)
+		t.Retries, t.Delay = new(vars.Written(step.Attempts-1)), new(vars.Written(1))
+		if step.Delay > 0 {
+			t.Delay = new(vars.Written(step.Delay.Seconds()))
 		}
 	}
-	if s.On != nil {
-		t.DelegateTo = new(vars.Written(s.On.Name))
-	} else if p.single.Become {
-		t.Become = new(vars.Written(true))
+	return t, sc, nil
+}
+
+// assign gives the host what the recipe has assigned since its previous task. The rest may have been
+// set again by a task.
+func (w *walker) assign(s *Single) {
+	var news vars.Ranked
+	had := w.in.assigned
+	for _, e := range s.Vars.Included.Pairs {
+		if old, ok := had.Included.Get(e.Key); !ok || fingerprint(old) != fingerprint(e.Value) {
+			news.Included.Kind, news.Included.Pairs = value.Mapping, append(news.Included.Pairs, e)
+		}
 	}
-	if s.User != "" { // a keyword would lose against the inventory
-		sc.params = append(slices.Clip(sc.params), vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", s.User)))
+	for name, v := range s.Vars.Set.All {
+		if old, ok := had.Set.Lookup(name.(string)); !ok || !jinja.Equal(old, v) {
+			news.Set = withLocals(news.Set, jinja.DictOf(name, v))
+		}
 	}
-	return &t, sc
+	if len(news.Included.Pairs) == 0 && news.Set == nil {
+		return
+	}
+	w.affect(news.Assign)
+	had.Set = withLocals(had.Set, news.Set)
+	had.Included = value.Node{Kind: value.Mapping, Pairs: slices.Concat(news.Included.Pairs, slices.DeleteFunc(slices.Clone(had.Included.Pairs), func(e value.Entry) bool {
+		_, replaced := news.Included.Get(e.Key)
+		return replaced
+	}))}
+	w.in.assigned = had
+}
+
+// addImports adds the handlers and the variables of the roles that a task imports.
+func (w *walker) addImports(s *Single) {
+	for _, r := range s.public {
+		if !slices.Contains(w.public, r) {
+			w.public = extend(w.public, r)
+		}
+	}
+	if len(s.handlers) > 0 {
+		w.addHandlers(s.handlers, w.scopeOf(s))
+	}
+}
+
+// nodes returns all that the recipe has given the task.
+func (s *Single) nodes() []value.Node {
+	all := []value.Node{s.Node, s.Vars.Defaults, s.Vars.Vars, s.Vars.Included}
+	for _, d := range []*jinja.Dict{s.Vars.Set, s.Vars.Locals} {
+		all = append(all, vars.Written(withLocals(&jinja.Dict{}, d)))
+	}
+	return all
+}
+
+// fingerprint identifies the task, its variables and its host.
+func (s *Single) fingerprint() string {
+	return fmt.Sprintf("%q %t %s", s.frame.host.Name, s.frame.becomes(), fingerprint(value.Node{Kind: value.List, Items: s.nodes()}))
 }

@@ -40,6 +40,8 @@ type walker struct {
 	ahead *lookahead            // nil in the real walk
 	check *check                // nil in an apply, and in a lookahead
 
+	in *seat // nil unless it runs a task of a Go recipe
+
 	divert func([]*project.Task, *scope) error // gets the tasks of an include in an analysis
 }
 
@@ -113,9 +115,7 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	trail := slices.Clone(w.checked().trail[start:])
 	risk, names := w.afterRisk(trail)
 	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {
-		w.affect(func(s vars.State) vars.State {
-			return s.WithSet("ansible_failed_task", f.task).WithSet("ansible_failed_result", f.result)
-		})
+		w.noteFailed(f)
 		w.forget(names, risk)
 		err = w.list(b.Rescue, rescue, 0)
 	} else if err == nil && len(b.Rescue) > 0 {
@@ -143,6 +143,13 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 		return later
 	}
 	return err
+}
+
+// noteFailed sets the variables of a rescue.
+func (w *walker) noteFailed(f *failure) {
+	w.affect(func(s vars.State) vars.State {
+		return s.WithSet("ansible_failed_task", f.task).WithSet("ansible_failed_result", f.result)
+	})
 }
 
 // wait returns when no other host is at an earlier position. Unless must is set, the free

@@ -35,6 +35,8 @@ func (k *check) arguments(v Visit, m module.Module, certain bool) {
 		err = hidden(err)
 	}
 	switch {
+	case module.IsUnsupported(err) && k.lacksOriginal(v.Task):
+		err = nil
 	case module.IsUnsupported(err) && m.Run != nil && k.Bridge != nil:
 		err = k.Bridge.TakesOver(v.Action, v.Collections, err)
 	case !module.IsUnsupported(err) && len(v.FailedWhen) > 0: // which may excuse it
@@ -53,7 +55,7 @@ func (k *check) nameError(t *project.Task, m module.Module, name string) error {
 	switch err := m.Accepts(name); {
 	case err == nil || k.Bridge == nil || m.Run == nil:
 		return err
-	case k.Bridge.Documents(t.Action, t.Collections, name):
+	case k.Bridge.Documents(t.Action, t.Collections, name) || k.lacksOriginal(t):
 		return nil
 	default:
 		return k.Bridge.Advise(t.Action, t.Collections, err)

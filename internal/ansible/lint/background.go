@@ -5,7 +5,7 @@ import "github.com/hrun-dev/hrun/internal/ansible/module"
 // background finds a call with poll: 0 that neither hrun's module nor the bridge can start.
 func (k *check) background(v Visit, m module.Module, certain bool) {
 	_, native := m.Param(module.Background)
-	if native || m.Run == nil || k.Bridge == nil || v.Async == nil || v.Poll == nil {
+	if native || m.Run == nil || k.Bridge == nil || v.Async == nil || v.Poll == nil || k.lacksOriginal(v.Task) {
 		return
 	}
 	if v.Poll.Text != "0" || v.Async.Text == "0" || v.Async.HasTemplate() {

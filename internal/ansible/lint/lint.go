@@ -45,6 +45,8 @@ type Checker struct {
 	// Listing says that nothing will run. As in Ansible, only an unknown module is certain then.
 	Listing bool
 
+	Simulated bool // no module will run, so neither ansible-core nor collections are needed
+
 	Bridge *bridge.Bridge // runs what hrun does not implement; may be nil
 
 	BecomeMethods, Connections []string // without their collection

@@ -19,7 +19,7 @@ func (k *check) moduleProblem(t *project.Task, certain bool) string {
 	if k.Bridge != nil {
 		err = k.Bridge.Available(t.Action, t.Collections)
 	}
-	if err == nil {
+	if err == nil || k.Simulated && !errors.Is(err, plugins.ErrUnknown) {
 		return ""
 	}
 	problem := "the module " + t.Action
@@ -30,6 +30,15 @@ func (k *check) moduleProblem(t *project.Task, certain bool) string {
 		return problem + " " + err.Error()
 	}
 	return problem + " " + err.Error() + spelling.Suggestion(spelling.Nearest(t.Module, k.names))
+}
+
+// lacksOriginal reports whether a simulation has to take for granted what Ansible's own module can do.
+func (k *check) lacksOriginal(t *project.Task) bool {
+	if !k.Simulated || k.Bridge == nil {
+		return false
+	}
+	err := k.Bridge.Available(t.Action, t.Collections)
+	return err != nil && !errors.Is(err, plugins.ErrUnknown)
 }
 
 // lookupProblem says why a lookup, which may be "", cannot run, or returns "".
@@ -65,5 +74,5 @@ func (k *check) locate(kind plugins.Kind, name string) (bool, error) {
 		return false, nil
 	}
 	_, may, err := k.Bridge.Locate(kind, name, nil)
-	return may, err
+	return may || k.Simulated && err != nil && !errors.Is(err, plugins.ErrUnknown), err
 }

@@ -194,7 +194,9 @@ func (ld *load) findRole(name string, at value.Place, s scope) *Role {
 	}
 	dirs := append([]string{filepath.Join(s.play.Dir, "roles")}, ld.o.RolesPath...)
 	if s.role != nil {
-		dirs = append(dirs, filepath.Dir(s.role.Dir))
+		if dirs = append(dirs, filepath.Dir(s.role.Dir)); s.role.Recipe {
+			dirs = slices.Insert(dirs, 0, filepath.Join(s.role.Dir, "roles"))
+		}
 	}
 	tried := candidates(name, append(dirs, s.play.Dir)...)
 	if dir := ld.firstDir(tried); dir != "" && name != "" {

@@ -127,6 +127,8 @@ type Role struct {
 	Key     string
 	Repeats bool
 
+	Recipe bool // its directory is that of a Go recipe, which may have roles of its own
+
 	Private bool // the play lists it among its roles, but does not see its variables
 
 	collections []string // where the roles that it uses are looked for

@@ -164,6 +164,16 @@ func (r *Run) State(host string) State {
 // Publish sets what hostvars shows of a host.
 func (r *Run) Publish(host string, s State) { r.states.set(host, s) }
 
+// Continue takes over what the tasks of another run have set, for the hosts that have nothing yet.
+func (r *Run) Continue(earlier *Run) {
+	r.states.addAll(&earlier.states)
+	r.withheld.addAll(&earlier.withheld)
+	r.outputs.addAll(&earlier.outputs)
+}
+
+// Forget drops what tasks have set.
+func (r *Run) Forget() { r.states.all.Clear() }
+
 // table is a map that is safe for concurrent use. The zero value is empty.
 type table[K comparable, V any] struct{ all sync.Map }
 
@@ -174,6 +184,12 @@ func (t *table[K, V]) get(key K) (V, bool) {
 }
 
 func (t *table[K, V]) set(key K, v V) { t.all.Store(key, v) }
+
+func (t *table[K, V]) addAll(other *table[K, V]) {
+	for key, v := range other.all.Range {
+		t.all.LoadOrStore(key, v)
+	}
+}
 
 // add sets a key unless it is set, and reports whether it was new.
 func (t *table[K, V]) add(key K, v V) bool {

@@ -16,6 +16,7 @@ type State struct {
 	set      *tree[any]
 	unknown  string // the step that may have defined any name
 	replaced string // the step that may have included any variable
+	lacking  string // what alone has the other facts
 	connects bool   // included or set may have a connection variable
 
 	analyzed *ledger // nil outside an [Analysis]
@@ -50,6 +51,12 @@ func (s State) WithoutFacts() State {
 	if s.facts = nil; s.analyzed != nil {
 		return s.WithUnknownFacts("")
 	}
+	return s
+}
+
+// WithSomeFacts makes the facts that the state lacks unknown, as on a simulated host.
+func (s State) WithSomeFacts(cause string) State {
+	s.lacking = cause
 	return s
 }
 
@@ -211,6 +218,9 @@ func (f facts) Get(key any) (_ any, err error) {
 		if v, ok := f.facts.get(name); ok && factKey(name) == wanted {
 			return known(v)
 		}
+	}
+	if f.lacking != "" {
+		return nil, jinja.Unknown{Cause: f.lacking}
 	}
 	f.view.noteMissing(wanted, true)
 	f.view.noteMissing(factPrefix+wanted, true)

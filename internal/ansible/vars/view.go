@@ -301,6 +301,9 @@ func (v *View) variable(name string) (any, error) {
 	if v.mayBeFact(name) {
 		return nil, jinja.Unknown{Cause: v.state.analyzed.facts}
 	}
+	if v.state.lacking != "" && strings.HasPrefix(name, factPrefix) && !v.run.isSetting(name) {
+		return nil, jinja.Unknown{Cause: v.state.lacking}
+	}
 	v.noteMissing(name, false)
 	return known(v.state.missing())
 }

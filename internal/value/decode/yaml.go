@@ -22,7 +22,7 @@ func ParseYAML(text string, at value.Place) (value.Node, error) {
 	parse := func(text string) (value.Node, error) {
 		return value.ParseLenientYAML([]byte(text), value.Place{File: "the YAML"}, func(string) {})
 	}
-	text = unindented(text)
+	text = Unindented(text)
 	n, err := parse(text)
 	if err != nil && strings.Contains(text, "\n\t") { // tabs also nest its lines
 		n, err = parse(withSpaces(text))
@@ -42,8 +42,8 @@ func OneLine(text string) string {
 	return flowYAML(n)
 }
 
-// unindented removes the tabs that the lines of a Go string have in common, since YAML has none.
-func unindented(text string) string {
+// Unindented removes the tabs that the lines of a Go string have in common, since YAML has none.
+func Unindented(text string) string {
 	lines, least := strings.Split(text, "\n"), len(text)
 	for _, line := range lines[1:] {
 		if rest := strings.TrimLeft(line, "\t"); rest != "" {

@@ -21,8 +21,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// factName is the name of the fact that holds all of Ansible's.
-const factName = "ansible_facts"
+// FactName is the name of the fact that holds all of Ansible's.
+const FactName = "ansible_facts"
 
 // shared is what the hosts of one play have in common.
 type shared struct {
@@ -130,7 +130,7 @@ func (s *Scope) Guess() {
 
 // Facts returns all of the host's facts, or nil if they have yet to be gathered.
 func (s *Scope) Facts() (*jinja.Dict, error) {
-	printed, known := s.host.Fact(factName, s.probe)
+	printed, known := s.host.Fact(FactName, s.probe)
 	if !known {
 		s.Incomplete = true
 		return nil, nil
@@ -143,9 +143,9 @@ func (s *Scope) gather(of *inventory.Host) (vars.State, error) {
 	var printed string
 	var known bool
 	if of.Name == s.host.Name {
-		printed, known = s.host.Fact(factName, s.probe)
+		printed, known = s.host.Fact(FactName, s.probe)
 	} else {
-		printed, known = s.host.Play().Fact(*of, factName, s.probe)
+		printed, known = s.host.Play().Fact(*of, FactName, s.probe)
 	}
 	if !known {
 		// Going on with another host's facts lets a loop over hostvars ask for all at once.
@@ -174,7 +174,7 @@ func (s *Scope) parse(printed string) (*jinja.Dict, error) {
 	}
 	object, ok := value.ParseJSONObject([]byte(printed), value.Place{})
 	if !ok {
-		return nil, errors.New("the fact " + factName + " is not valid JSON")
+		return nil, errors.New("the fact " + FactName + " is not valid JSON")
 	}
 	found := &jinja.Dict{}
 	for _, e := range object.Pairs {

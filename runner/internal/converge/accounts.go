@@ -78,10 +78,16 @@ func (d *driver) prime(wanted ...*item) error {
 
 func sameAccount(a, b inventory.Host) bool { return reflect.DeepEqual(a.Connection, b.Connection) }
 
+func hasAccount(all []inventory.Host, in inventory.Host) bool {
+	return slices.ContainsFunc(all, func(other inventory.Host) bool { return sameAccount(in, other) })
+}
+
 // found takes note of the markers in the current account. Those of other accounts that no flow
 // has claimed yet can still be claimed.
 func (h *Host) found(l leftover) {
-	h.leftover = l
+	if h.leftover = l; !hasAccount(h.listed, h.inventory) {
+		h.listed = append(h.listed, h.inventory)
+	}
 	for _, file := range l.files {
 		if m, ok := program.MarkerOf(file); ok && len(h.notePending(h.inventory, []program.Marker{m})) > 0 {
 			known := h.unclaimed[file]
@@ -96,7 +102,7 @@ func (h *Host) found(l leftover) {
 // notePending notes that an account has markers, and returns those that it did not have.
 func (h *Host) notePending(in inventory.Host, markers []program.Marker) (added []program.Marker) {
 	for _, m := range markers {
-		if slices.ContainsFunc(h.pendingIn[m.File()], func(other inventory.Host) bool { return sameAccount(in, other) }) {
+		if hasAccount(h.pendingIn[m.File()], in) {
 			continue
 		}
 		if h.pendingIn == nil {
@@ -164,7 +170,7 @@ func (d *driver) lacksAtHome(markers []program.Marker) bool {
 		return false
 	}
 	return slices.ContainsFunc(markers, func(m program.Marker) bool {
-		return !slices.ContainsFunc(h.pendingIn[m.File()], func(in inventory.Host) bool { return sameAccount(in, d.home) })
+		return !hasAccount(h.pendingIn[m.File()], d.home)
 	})
 }
 
@@ -179,7 +185,7 @@ func (d *driver) runAs(in inventory.Host, script session.Script, purpose string)
 }
 
 func (d *driver) Mark(pending bool, records ...program.Record) error {
-	if len(records) == 0 || d.Check() {
+	if d.noteMarks(pending, records); len(records) == 0 || d.Check() {
 		return nil
 	}
 	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, records) })
@@ -199,7 +205,7 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 			}
 			continue
 		}
-		script.Body = sh.Lines(script.Body, m.Remove())
+		script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
 		h.claim(m.File()) // a new shell may have found it
 		for _, in := range others {
 			d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+r.Name)

@@ -48,58 +48,77 @@ func (d *driver) run() error {
 			return err
 		}
 	}
+	notices, err := d.notices(own)
+	if err != nil {
+		return err
+	}
+	around := &program.Surroundings{
+		Step: it.step, Handled: it.handled, CleansUp: it.cleansUp, Notices: slices.Clone(notices), Later: d.later, Memory: &h.fleet.memory,
+	}
 	before := markerForecast{maps.Clone(h.markers.pending), maps.Clone(h.markers.maybe)}
-	result, known, err := it.call().Run(d.ctx, own, it.step)
+	result, known, err := it.call().Run(d.ctx, own, around)
 	result.Changed = d.result.Changed
-	d.result = result
+	if d.result = result; d.Check() {
+		*h.markers = before
+	}
+	d.adopt(notices, around.Notices)
 	switch {
 	case d.Check():
-		*h.markers = before
 		if it.result, it.unknown = result, it.unknown || !known && err == nil; result.Changed || it.unknown {
 			if h.markers.add(it); len(it.notify) > 0 {
 				h.markPending()
 			}
 		}
-	case err != nil || replayed: // the handlers stay pending
+	case err != nil: // the handlers stay pending, unless the change has had no effect
+		h.doubtMarkers(it.notify)
+	case it.call().Frame != nil && it.call().Source == nil:
+		return d.dropCopies()
+	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
+		return own.Mark(true, recordsOf(it.notify)...)
+	case replayed:
 	case result.Changed && !d.acted:
-		return d.markCall(true, it.notify)
+		return d.Mark(true, recordsOf(it.notify)...)
 	case !result.Changed && d.acted:
-		return d.markCall(false, idle)
+		return d.Mark(false, recordsOf(idle)...)
 	}
 	return err
 }
 
-// idleMarkers returns those that the call notifies and that are not pending yet.
-func (d *driver) idleMarkers() (idle []program.Marker, err error) {
-	it, h := d.flow, d.host
-	var watchers []*item
-	for _, m := range it.notify {
-		if i := slices.IndexFunc(h.items, func(other *item) bool {
-			return !other.reported && other.marker() != nil && other.marker().Name == m.Name
-		}); i >= 0 {
-			watchers = append(watchers, h.items[i])
+// later implements [program.Surroundings.Later].
+func (d *driver) later(yield func(*program.Step) bool) {
+	all := leaves(d.work)
+	for _, it := range all[slices.Index(all, d.flow)+1:] {
+		switch {
+		case it.reported || it.lazy:
+		case it.call() != nil:
+			if it.when != nil {
+				d.beside = append(d.beside, it.when)
+			}
+			if it.due(d.host.markers) && !yield(it.step) {
+				return
+			}
+		case it.local():
+			if d.beside = append(d.beside, it); !d.Check() && it.seen != nil && !it.plan().settled() { // its change outdates the rest
+				return
+			}
+		case it.step.Kind != program.After: // it involves other hosts
+			return
 		}
 	}
-	if err := h.conn.retry(d.ctx, func() error { return h.observe(d.ctx, watchers) }); err != nil {
-		return nil, err
-	}
-	for _, w := range watchers {
-		if w.seen != nil && w.seen.Err == nil && w.seen.Stdout == program.NotPending {
-			idle = append(idle, *w.marker())
-		}
-	}
-	return idle, nil
 }
 
-// markCall writes markers, or removes them.
-func (d *driver) markCall(pending bool, markers []program.Marker) error {
-	if len(markers) == 0 {
-		return nil
+// idleMarkers returns those that the call notifies and that are not pending yet.
+func (d *driver) idleMarkers() ([]program.Marker, error) {
+	if err := d.learnMarkers(d.flow.notify); err != nil {
+		return nil, err
 	}
+	return slices.DeleteFunc(slices.Clone(d.flow.notify), d.pendingAtHome), nil
+}
+
+func recordsOf(markers []program.Marker) []program.Record {
 	records := make([]program.Record, len(markers))
 	for i, m := range markers {
 		records[i].Name = m.Name
 	}
-	defer d.host.seen.touch()
-	return d.Mark(pending, records...)
+	return records
 }

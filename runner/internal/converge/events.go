@@ -69,6 +69,7 @@ func (p plan) report(r report.Result) {
 	}
 	it.verdict, h.conn.losses = p.verdict(r), 0
 	it.remember()
+	it.trackMarkers(r)
 	failed := r == report.Failed || r == report.Rescued
 	if !failed && (it.silent() || it.step.Kind == program.Barrier) {
 		return

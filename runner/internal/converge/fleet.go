@@ -100,6 +100,7 @@ type Fleet struct {
 	planned atomic.Bool               // check mode: some host would change
 	halted  atomic.Bool               // a flow has stopped the run
 	pardons sync.Map                  // see [program.Driver.Pardon]
+	memory  sync.Map                  // see [program.Surroundings.Memory]
 	peers   *peers                    // nil unless the run is distributed
 
 	machines machines        // check mode

@@ -21,6 +21,9 @@ type driver struct {
 	flow *item
 	home inventory.Host // the account that it starts in
 
+	work   []*item // that the flow is part of
+	beside []*item // of that work, the tasks that a lookahead has passed
+
 	held   []held  // the steps that the flow has not reported yet
 	done   []*item // by a chain, before the flow has come to them
 	window window
@@ -36,7 +39,7 @@ func (h *Host) addFlow(it *item) {
 	if h.pauses = true; h.probes == nil {
 		h.probes = map[probeKey][]int{}
 	}
-	if it.call() != nil {
+	if it.step.Name != "" {
 		h.named[it.step.Name] = it
 	}
 	if m := h.mirror; m != nil {
@@ -60,8 +63,8 @@ func (it *item) child(s *program.Step) *item {
 }
 
 // runFlow runs the flow to its end. It connects only if a step needs that.
-func (h *Host) runFlow(ctx context.Context, it *item) {
-	d := &driver{ctx: ctx, host: h, flow: it, home: h.inventory, clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
+func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
+	d := &driver{ctx: ctx, host: h, flow: it, work: work, home: h.inventory, clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
 	if it.step.Flow.Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
@@ -104,7 +107,7 @@ func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 
 func (d *driver) Login(in inventory.Host) {
-	if s, b := d.flow.step, d.home.Connection.Become; d.flow.call() == nil || s.User == "root" && (!b.Enabled || b.User != "") {
+	if s, b, c := d.flow.step, d.home.Connection.Become, d.flow.call(); c == nil || c.Frame != nil || s.User == "root" && (!b.Enabled || b.User != "") {
 		d.host.redirect(in)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // and tests whether the host could run it.
 func handlerScripts(h *Host) (scripts []session.Script, checked []*item) {
 	timeout := h.fleet.cfg.TaskTimeout
-	scripts = []session.Script{{Body: program.ListRecords, Timeout: timeout}}
+	scripts = []session.Script{{Purpose: session.Listing, Body: program.ListRecords, Timeout: timeout}}
 	for _, it := range h.items {
 		if m := it.marker(); m != nil && h.fleet.cfg.Check {
 			if r, ok := m.Action.(tasks.Refuser); ok {

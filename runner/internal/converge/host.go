@@ -40,6 +40,8 @@ type Host struct {
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
 	unclaimed  map[string]program.Record   // the markers of earlier runs in any account, by file
 	notified   map[string]bool             // recipes: the markers that this run has notified, by file
+	doubted    map[string]bool             // calls: the markers that a failed change may have left, by file
+	listed     []inventory.Host            // the accounts whose markers are known
 	refused    []inventory.Host            // flows: see [Host.refuses]
 
 	pauses  bool                    // it may have to wait for others in the middle of its work

@@ -178,6 +178,9 @@ func (it *item) restore() {
 	it.restored, it.verdict = true, verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
 		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr, Cut: v.Cut,
 	}}
+	if v.Changed {
+		it.noteNotified()
+	}
 	if it.differs {
 		h.markers.add(it)
 		it.suppose(v.Changed)

@@ -19,7 +19,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 				h.conclude(ctx, o.failed)
 				return
 			case o.next.startsFlow():
-				h.runFlow(ctx, o.next)
+				h.runFlow(ctx, o.next, items)
 				continue
 			}
 		}

@@ -89,6 +89,7 @@ func (l Link) InSeries() bool { return l.wire.Write != nil }
 // Script is a script other than the probe or the apply script of a task.
 type Script struct {
 	Purpose Purpose
+	Removes []string // the names of the markers that Body removes, for a simulation
 	Body    sh.Script
 	Timeout time.Duration    // 0 means none
 	User    string           // that Body runs as; empty means the shell's
@@ -107,11 +108,12 @@ const (
 	Preview
 	Rank
 	Notification
+	Listing // of the pending handlers
 )
 
 // String returns what errors call such a script.
 func (p Purpose) String() string {
-	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "recording the pending handlers"}[p]
+	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "recording the pending handlers", Listing: "script"}[p]
 }
 
 // Kind says what a result is of.

@@ -1,0 +1,272 @@
+package interp
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Frame is the part of one host in one stage of a Go recipe. The engine runs each [Single] as a flow of
+// its own, so the frame keeps what the walker of a play would. It implements [program.Frame].
+type Frame struct {
+	Facts *jinja.Dict // of a simulated host; may be nil
+
+	play  *Play
+	host  *inventory.Host // as the recipe has it
+	stage int
+
+	singles  []*Single
+	declared map[string]*Single // the handlers
+	unsealed []func() error
+	last     *turn
+	times    map[turnKey]int
+	flushes  bool // the stage ends with [Frame.Last], which it does unless After has added all tasks
+
+	memory *sync.Map // of the run that kept belongs to; a test may simulate several
+	kept   kept
+}
+
+// kept is what a host's walker has from one task to the next.
+type kept struct {
+	public   []*project.Role
+	finished []string
+	handlers []handler
+	doubt    error
+	assigned vars.Ranked
+	opened   bool
+}
+
+// seat is where a walker is in a Go recipe.
+type seat struct {
+	frame           *Frame
+	around          *program.Surroundings
+	position, place []int                           // from the step's ID, and among the other hosts
+	shell           inventory.Connection            // that stands for the recipe's
+	assigned        vars.Ranked                     // see [walker.assign]
+	output          func(host, title string) string // nil unless the host is simulated
+}
+
+// Frame returns a new frame in the play of [Run.Recipe].
+func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
+	p.Assign(host.Name)
+	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[turnKey]int{}}
+}
+
+// Task adds a task. Late says that hosts are at work.
+func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) {
+	s := &Single{Written: w, Vars: given, frame: f}
+	if f.play.run.vars.Mask(given); late {
+		s.after = f.last
+		return s, w.once
+	}
+	s.turn = f.takeTurn(w.Node.Place, w.sum)
+	f.singles, f.play.recipe.singles = append(f.singles, s), append(f.play.recipe.singles, s)
+	return s, nil
+}
+
+func (f *Frame) takeTurn(at value.Place, sum string) *turn {
+	key := turnKey{stage: f.stage, place: at, sum: sum}
+	f.times[key]++
+	key.time = f.times[key]
+	f.last = f.play.recipe.take(key, f.last)
+	return f.last
+}
+
+// Seal implements [program.Frame].
+func (f *Frame) Seal() (err error) {
+	for _, seal := range f.unsealed {
+		err = errors.Join(err, seal())
+	}
+	f.unsealed, f.flushes = nil, true
+	return err
+}
+
+// Open implements [program.Frame]. As a play does, it gathers facts.
+func (f *Frame) Open() program.Flow {
+	flow := f.flow(f.play.gather.Name, []int{0}, nil)
+	flow.First = func(host string) []*program.Step {
+		w := &walker{Play: f.play, host: host, in: &seat{frame: f, around: &program.Surroundings{}, position: []int{0}}}
+		sc := w.in.scope(f.play)
+		l, err := w.login(host, sc, &keywords{view: w.variables(sc, nil)}, vars.Scope{})
+		if _, simulated := program.Simulated(f.play.run.options.Context); err != nil || simulated {
+			return nil
+		}
+		return w.firstSteps(sc, l)
+	}
+	return flow
+}
+
+// flow returns a flow that stands for no task of the recipe. Work may be nil.
+func (f *Frame) flow(name string, place []int, work func(*walker) error) program.Flow {
+	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
+		return program.Result{}, true, f.walk(ctx, d, around, place, work)
+	}
+	return program.Flow{Name: name, Sharing: f.play, Call: &program.Call{Run: run, Frame: f}}
+}
+
+func (f *Frame) becomes() bool {
+	if s := f.play.single; s != nil {
+		return s.Become
+	}
+	return f.host.Connection.Become.Enabled
+}
+
+// walk gives work, which may be nil, a walker that goes on where the host's previous one has ended.
+func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surroundings, place []int, work func(*walker) error) error {
+	if f.memory != around.Memory {
+		f.memory, f.kept = around.Memory, kept{}
+	}
+	if f.play.recipe != nil {
+		f.play.run.resume(around.Memory)
+	}
+	var handled error
+	err := f.play.walk(ctx, d, func(w *walker) error {
+		w.in = &seat{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.kept.assigned, output: program.Outputs(ctx)}
+		err := f.resume(w, work)
+		if failed, ok := err.(*failure); ok && around.Handled {
+			w.noteFailed(failed)
+			handled, err = failed.err, nil
+		}
+		return err
+	})
+	if handled != nil {
+		return handled
+	}
+	return err
+}
+
+func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
+	sc := w.in.scope(w.Play)
+	w.startShell(sc)
+	w.run.with(w.host, func(h *hostState) { w.in.shell = h.shell })
+	w.public, w.finished, w.handlers = f.kept.public, f.kept.finished, f.kept.handlers
+	if f.kept.doubt != nil {
+		w.check.mayEnd(f.kept.doubt)
+	}
+	defer func() { f.kept = kept{w.public, w.finished, w.handlers, w.checked().doubt, w.in.assigned, true} }()
+	defer w.expect((*walker).goOn)()
+	if !f.kept.opened && w.recipe != nil {
+		err = f.open(w, sc)
+	}
+	if err != nil || work == nil {
+		return err
+	}
+	f.takeNotices(w)
+	if err = work(w); err == nil {
+		err = f.dropWithdrawn(w)
+	}
+	f.giveNotices(w)
+	return err
+}
+
+// open does what a play does before its first task.
+func (f *Frame) open(w *walker, sc *scope) error {
+	for _, s := range f.singles {
+		if s.refusal != nil && !w.in.simulates() {
+			return w.driver.Report(program.Verdict{ID: sc.id(), Title: s.Title, Err: s.refusal})
+		}
+	}
+	f.addHandlers(w)
+	for _, s := range f.singles {
+		w.addImports(s)
+	}
+	if w.in.simulates() {
+		w.affect(func(s vars.State) vars.State { return s.WithFacts(f.Facts).WithSomeFacts(simulatedHost) })
+		return nil
+	}
+	if w.run.vars.CacheFacts(w.host); !w.gathers() {
+		return nil
+	}
+	defer func() { w.executed = 0 }()
+	return w.task(w.gather, sc.below(0))
+}
+
+// goOn takes a lookahead through the host's later tasks. Their changes are never chained, since the
+// engine may have other work in between.
+func (w *walker) goOn() error {
+	for step := range w.in.around.Later {
+		s, ok := step.Flow.Call.Source.(*Single)
+		if !ok || s.frame != w.in.frame {
+			continue
+		}
+		w.unsure()
+		w.in, w.filter = new(*w.in), step.Flow.Filter
+		w.in.position = positionOf(step)
+		if err := w.runSingle(s, step); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func positionOf(s *program.Step) (position []int) {
+	for part := range strings.SplitSeq(s.ID, ".") {
+		n, _ := strconv.Atoi(part)
+		position = append(position, n)
+	}
+	return position
+}
+
+// scope returns what the recipe passes on to a task.
+func (in *seat) scope(p *Play) *scope {
+	sc := p.scope()
+	sc.position, sc.rescuable, sc.cleansUp = in.position, in.around.Handled, in.around.CleansUp
+	if in.frame.becomes() {
+		sc.keywords.Become = new(vars.Written(true))
+	}
+	return sc
+}
+
+// adapt returns a shell as the engine knows it. The recipe may reach its host in a way that no variable
+// describes. The seat may be nil.
+func (in *seat) adapt(shell inventory.Host) inventory.Host {
+	if in == nil || !sameConnection(withoutBecome(shell.Connection), withoutBecome(in.shell)) {
+		return shell
+	}
+	own := *in.frame.host
+	if !sameConnection(shell.Connection, in.shell) {
+		own.Connection.Become = shell.Connection.Become
+	}
+	return own
+}
+
+// refusal returns why a task cannot run in a Go recipe, or nil. The seat may be nil.
+func (in *seat) refusal(t *project.Task, sc *scope) error {
+	if in == nil || in.simulates() {
+		return nil
+	}
+	if err := refusalInRecipe(t, sc); err != nil {
+		return invalidError{err}
+	}
+	return nil
+}
+
+// resume lets the run go on with the variables that an earlier build of the play has left, which
+// happens if the recipe asks for a result.
+func (r *Run) resume(memory *sync.Map) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.memory == memory {
+		return
+	}
+	if r.memory != nil { // a test simulates another run
+		r.vars.Forget()
+		clear(r.hosts)
+	}
+	type key struct{}
+	r.memory = memory
+	if last, ok := memory.Swap(key{}, r); ok && last != r {
+		r.vars.Continue(last.(*Run).vars)
+		maps.Copy(r.hosts, last.(*Run).hosts)
+	}
+}

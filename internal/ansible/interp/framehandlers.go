@@ -1,0 +1,178 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// The walker of a frame has all handlers of the recipe, so that YAML can notify and flush them. Each has
+// one record on the host, whoever notifies it. Between flows, the engine knows which are pending.
+
+// Handler declares a handler, and returns its action. Given is called when the frame is sealed. Of two
+// with one name, the later counts.
+func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.Interpreted {
+	s := f.declared[w.Title]
+	if s == nil {
+		s = &Single{frame: f, turn: f.takeTurn(w.Node.Place, w.sum)}
+		f.declared[w.Title], f.singles, f.play.recipe.singles = s, append(f.singles, s), append(f.play.recipe.singles, s)
+	}
+	s.Written = w
+	f.unsealed = append(f.unsealed, func() (err error) {
+		s.Vars, err = given()
+		f.play.run.vars.Mask(s.Vars)
+		return err
+	})
+	return program.Interpreted{Text: w.sum, Frame: f, Source: s}
+}
+
+// addHandlers gives the walker the recipe's handlers, before any others.
+func (f *Frame) addHandlers(w *walker) {
+	for i, declared := range w.in.around.Step.Flow.Call.Handlers {
+		h := handler{marker: declared.Name, usage: &usage{}}
+		if s := f.declared[declared.Name]; s != nil {
+			h.task, h.scope = s.Task, w.scopeOf(s)
+		} else {
+			h.task, h.scope, h.script = &project.Task{}, w.in.scope(w.Play), &w.in.around.Step.Flow.Call.Handlers[i]
+			h.task.Name = declared.Name
+		}
+		h.scope.handler, h.scope.rescuable = true, false
+		w.handlers = append(w.handlers, h)
+	}
+}
+
+// takeNotices tells the walker what the recipe's other steps have done to its handlers. The engine also
+// runs those in Go for earlier runs; the others claim their records.
+func (f *Frame) takeNotices(w *walker) {
+	for i, n := range w.in.around.Notices {
+		h := &w.handlers[i]
+		if h.script != nil {
+			h.notifications, n.Now = notifications{}, n.Now || n.Earlier
+		}
+		if h.notified = h.notified || n.Now; n.Now && !h.has(h.marker) {
+			h.own = append([]notification{{name: h.marker}}, h.own...)
+		}
+		if n.Maybe != "" {
+			h.maybe = cmp.Or(h.maybe, errors.New(n.Maybe))
+		}
+	}
+}
+
+// giveNotices is the reverse of takeNotices.
+func (f *Frame) giveNotices(w *walker) {
+	for i := range w.in.around.Notices {
+		h, n := &w.handlers[i], &w.in.around.Notices[i]
+		switch {
+		case h.script == nil: // it may have a record of its own instance, which the walker keeps
+			n.Now = n.Now && h.notified
+		case h.notified:
+			n.Now = n.Now || !n.Earlier
+		default:
+			n.Now, n.Earlier = false, false
+		}
+		if h.maybe == nil {
+			n.Maybe = ""
+		} else if h.script != nil {
+			n.Maybe = h.maybe.Error()
+		}
+	}
+}
+
+// dropWithdrawn is like [walker.dropWithdrawn] for the handlers in Go, which the engine would run.
+func (f *Frame) dropWithdrawn(w *walker) error {
+	for i := range w.handlers {
+		if h := &w.handlers[i]; h.script != nil && !h.notified && len(h.own) > 0 {
+			if err := w.driver.Mark(false, program.Record{Name: h.marker}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// runScript runs a handler in Go.
+func (w *walker) runScript(h handler, at *scope) error {
+	m := h.script.Marker
+	v := program.Verdict{ID: at.id(), Title: m.String(), Handler: true, Rescued: at.rescuable}
+	if !h.notified {
+		if v.Waits = h.maybe; w.in.simulates() {
+			return nil
+		}
+		return w.driver.Report(v)
+	}
+	if err := w.others.useShell(w, inventory.Host{Connection: w.in.shell}); err != nil {
+		return err
+	}
+	o, err := w.driver.Do(&program.Step{ID: v.ID, Kind: program.Handler, Title: v.Title, Task: m, Marker: &m, Handles: true}, nil)
+	switch e := err.(type) {
+	case nil:
+	case *program.Failure:
+		v.Err = e.Err
+	case *program.Waiting:
+		v.Waits = e.Why
+	default:
+		return err
+	}
+	v.Changed = o.Changed && o.Before != program.Satisfied
+	if err := w.driver.Report(v); err != nil {
+		w.handlers[slices.IndexFunc(w.handlers, func(other handler) bool { return other.script == h.script })].notifications = h.notifications
+		return w.fail(h.task, at, &outcome{err: err, result: jinja.DictOf("failed", true, "changed", false, "msg", err.Error())})
+	}
+	return nil
+}
+
+// flush implements [program.Flush].
+type flush struct {
+	frame *Frame
+	turn  *turn // nil for the last one, and during the run
+	last  bool
+}
+
+// Flush implements [program.Frame].
+func (f *Frame) Flush(at program.Caller) program.Flush {
+	if program.Built(f.play.run.options.Context) {
+		return flush{frame: f, turn: f.last}
+	}
+	return flush{frame: f, turn: f.takeTurn(value.Place{File: at.String()}, "")}
+}
+
+// Last implements [program.Frame].
+func (f *Frame) Last() program.Flush { return flush{frame: f, last: true} }
+
+func (l flush) place(within int) []int {
+	switch {
+	case l.last:
+		return []int{math.MaxInt, within}
+	case l.turn == nil:
+		return []int{0, math.MaxInt, within}
+	}
+	return []int{l.turn.rank, math.MaxInt, within}
+}
+
+func (l flush) Handler(name string) program.Flow {
+	s := l.frame.declared[name]
+	m := program.Marker{Name: name, Action: program.Interpreted{}}
+	flow := l.frame.flow(m.String(), l.place(s.turn.rank), func(w *walker) error {
+		i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.marker == name })
+		if l.last {
+			w.claim(i)
+		}
+		return w.runHandler(i, w.in.scope(w.Play))
+	})
+	flow.Call.StandIn = m
+	return flow
+}
+
+func (l flush) Rest() program.Flow {
+	return l.frame.flow("other handlers", l.place(math.MaxInt), func(w *walker) error {
+		return w.flush(w.in.scope(w.Play), l.last)
+	})
+}

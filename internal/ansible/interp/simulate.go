@@ -1,0 +1,155 @@
+package interp
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/plugins"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// No module can run on the simulated host of a unit test, so a [StandIn] takes its place. What only a
+// real host could tell is unknown, as in a check, and a task that needs it is skipped.
+
+const simulatedHost = "a real host"
+
+// StandIn is a call of a module on a simulated host.
+type StandIn struct {
+	Title string
+	Args  string // in JSON
+	Key   string // identifies all that the call is given
+
+	Always, Reads bool
+}
+
+// StandInFor returns a stand-in that behaves like a module, without its arguments.
+func (r *Run) StandInFor(name string) StandIn {
+	m := r.modules[name]
+	return StandIn{Always: m.Command, Reads: m.Reports || m.Facts != nil || name == "debug"}
+}
+
+func (s StandIn) String() string { return s.Title }
+
+// Probe implements [tasks.Task].
+func (s StandIn) Probe() sh.Script { return ": " + sh.Word(s.Key) }
+
+// Sample implements [tasks.Sampler].
+func (s StandIn) Sample() (before, after string) { return "", "called" }
+
+// Plan implements [tasks.Task].
+func (s StandIn) Plan(got string) (c tasks.Change, err error) {
+	if !s.Reads && (s.Always || got == "") {
+		c.Steps, c.Always = []tasks.Step{{Field: "arguments", Was: "absent", Want: s.Args, Op: tasks.Run, Do: ":"}}, s.Always
+	}
+	return c, nil
+}
+
+// simulates reports whether the host is simulated. The seat may be nil.
+func (in *seat) simulates() bool { return in != nil && in.output != nil }
+
+// simulate is [call.dispatch] for a simulated host.
+func (c *call) simulate(action string) (module.Result, error) {
+	name, k := project.ShortName(action), keywords{view: c.view}
+	given := c.arguments(&k, c.run.modules[name], nil)
+	if k.err != nil {
+		return nil, invalidError{k.err}
+	}
+	stand, output := c.run.StandInFor(name), c.in.output(c.host, c.title())
+	stand.Title, c.standsIn = c.title(), true
+	stand.Args, _ = jinja.ToJSON(given) // they are final values
+	stand.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(name+stand.Args)))
+	_, creates := given.Lookup("creates")
+	_, removes := given.Lookup("removes")
+	undecided := !isConstant(c.task.ChangedWhen)
+	stand.Always = stand.Always && !creates && !removes && !undecided
+	stand.Reads = stand.Reads || isFalse(c.task.ChangedWhen) || undecided && output != "" || k.bool(c.scope.keywords.CheckMode, false)
+	if output == "" { // nothing to judge by
+		c.task = new(*c.task)
+		if c.task.FailedWhen, c.task.Until = constantOnly(c.task.FailedWhen), nil; undecided {
+			c.task.ChangedWhen = nil
+		}
+	}
+
+	to, err := c.locateTarget()
+	if err != nil {
+		return nil, err
+	}
+	h := &host{call: c, args: &module.Args{}}
+	steps, err := h.steps(to, []tasks.Task{stand})
+	if err != nil {
+		return nil, err
+	}
+	steps[0].Task, steps[0].Chains = stand, false
+	if _, err := c.mode().do(h, to, steps); err != nil {
+		return nil, err
+	}
+	result, err := c.resultFrom(output)
+	if _, has := result["ansible_facts"]; !has {
+		if forget := c.forgetting(jinja.Unknown{Cause: simulatedHost}); forget != nil && name != "setup" && name != "gather_facts" {
+			c.define(forget)
+		}
+	}
+	return result, err
+}
+
+func constantOnly(conditions []value.Node) []value.Node {
+	if isConstant(conditions) {
+		return conditions
+	}
+	return nil
+}
+
+// resultFrom returns the result that a test has set, which may be empty.
+func (c *call) resultFrom(output string) (module.Result, error) {
+	object, ok := value.ParseJSONObject([]byte(cmp.Or(output, "{}")), value.Place{})
+	if !ok {
+		return nil, invalidError{errors.New("the output that the test has set is not a JSON object")}
+	}
+	result := module.Result{}
+	for _, e := range object.Pairs {
+		v, err := c.run.vars.Plain(e.Value)
+		if err != nil {
+			return nil, err
+		}
+		result[e.Key] = v
+	}
+	return result, nil
+}
+
+// excuse turns the error of a plugin that is not installed into an unknown value, if the host is
+// simulated. The seat may be nil.
+func (in *seat) excuse(err error) error {
+	if in.simulates() && (errors.Is(err, ansiblecore.ErrMissing) || errors.As(err, new(*plugins.MissingCollection))) {
+		return jinja.Unknown{Cause: "a plugin of Ansible"}
+	}
+	return err
+}
+
+// simulating is the [mode] of an apply or a check on a simulated host.
+type simulating struct{ mode }
+
+func (s simulating) equip(w *walker, sc *scope, l *vars.Scope) {
+	s.mode.equip(w, sc, l)
+	l.Ahead = true // no lookup has effects
+}
+
+func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
+	o := c.unknownOutcome(jinja.DictOf("changed", c.changes))
+	if o.waits, o.changed, v.Changed = nil, c.changes, c.changes; c.steps > 0 {
+		o.fatal = c.record(o)
+		c.mode().report(c, v, o)
+	} else if !c.directs() {
+		c.reportSkip(nil, why.Error())
+	}
+	return o
+}

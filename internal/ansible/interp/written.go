@@ -1,0 +1,159 @@
+package interp
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Written is a task or a handler in the source of a Go recipe. All hosts share it.
+type Written struct {
+	Node  value.Node
+	Task  *project.Task
+	Role  *project.Role // the directory of the Go file; nil for an [Invocation]
+	Title string        // of a handler: its name
+
+	sum      string
+	handlers []*project.Task // of the roles that it imports
+	public   []*project.Role
+
+	tags        [][]string // see [program.Call.Tags]
+	includes    bool
+	stopsOthers bool  // it may have any_errors_fatal
+	once        error // says where it has run_once; may be nil
+	refusal     error // see [seat.refusal]
+}
+
+// recipe is the play of all the tasks in YAML that a Go recipe has.
+type recipe struct {
+	roles   map[string]*project.Role // by directory
+	singles []*Single                // except those that are added during the run
+	turns
+}
+
+// Recipe adds the play for the tasks in YAML of a Go recipe. Dir stands for the playbook's.
+func (r *Run) Recipe(dir string) (*Play, error) {
+	p, err := r.Play(&project.Play{Dir: dir})
+	if err == nil {
+		p.recipe = &recipe{roles: map[string]*project.Role{}}
+	}
+	return p, err
+}
+
+// Read parses a task or a handler of the role whose directory is the node's base. Late says that hosts
+// are at work, so that it is no part of the run's digest.
+func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
+	dir := n.Place.Base
+	role := p.recipe.roles[dir]
+	if role == nil {
+		role = &project.Role{Name: filepath.Base(dir), Dir: dir, Recipe: true}
+		p.recipe.roles[dir] = role
+		p.run.bridge.Add(dir, false)
+	}
+	read, err := p.run.Loader.Written(n, project.Origin{Play: p.tree, Role: role, File: n.Place.File, Handlers: handler})
+	if err != nil {
+		return nil, err
+	}
+	t := read.Tasks[0]
+	w := &Written{Node: n, Task: t, Role: role, Title: titleOfWritten(t, n), sum: fingerprint(n), handlers: read.Handlers, public: read.Public}
+	switch {
+	case !handler:
+	case t.Block != nil:
+		return nil, t.Place.Errorf("a handler cannot be a block or an import; declare each of its tasks, or use include_tasks")
+	case t.Name == "" && len(t.Listen) == 0:
+		return nil, t.Place.Errorf("a handler needs a name, or a topic to listen to")
+	case t.Name == "":
+		w.Title = handlerName(t) + instanceMark + w.sum[:6]
+	}
+	p.survey(w)
+	if tree := w.Tree(p.tree.Dir, handler); !late {
+		p.tree.Tasks, p.tree.Handlers = append(p.tree.Tasks, tree.Tasks...), append(p.tree.Handlers, tree.Handlers...)
+	}
+	return w, nil
+}
+
+func titleOfWritten(t *project.Task, n value.Node) string {
+	for _, e := range n.Pairs {
+		if name := project.ShortName(e.Key); t.Name == "" && t.Block != nil && (name == "block" || strings.HasPrefix(name, "import_")) {
+			return name
+		}
+	}
+	return cmp.Or(t.Name, t.Action, "block")
+}
+
+// Tree returns a play of only this task or handler.
+func (w *Written) Tree(dir string, handler bool) *project.Play {
+	inRole := func(tasks ...*project.Task) []*project.Task {
+		return []*project.Task{{Role: w.Role, Block: &project.Block{Tasks: tasks}}}
+	}
+	if handler {
+		return &project.Play{Dir: dir, Handlers: inRole(w.Task)}
+	}
+	return &project.Play{Dir: dir, Tasks: inRole(w.Task), Handlers: inRole(w.handlers...)}
+}
+
+// survey notes what can be told of a task before the run.
+func (p *Play) survey(w *Written) {
+	sc, templated := p.scope(), false
+	sc.single, sc.roles = &Single{Written: w}, []*project.Role{w.Role}
+	v := &visitor{play: p, loader: p.run.quietLoader(nil), visit: func(found foundTask) {
+		t, k := found.task, &found.scope.keywords
+		w.includes = w.includes || p.includes(t)
+		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
+		if w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope)); k.RunOnce != nil && !isFalse([]value.Node{*k.RunOnce}) {
+			w.once = cmp.Or(w.once, k.RunOnce.Place.Errorf("run_once cannot be used in a function of After, since hosts cannot tell which of them get there"))
+		}
+		if t.Block != nil || len(found.scope.guessed) > 0 { // an include decides for its tasks
+			return
+		}
+		var tags []string
+		for _, n := range k.Tags {
+			templated = templated || n.IsTemplate()
+			tags = append(tags, trimmed(strings.Split(n.Text, ","))...)
+		}
+		if !slices.ContainsFunc(w.tags, func(other []string) bool { return slices.Equal(other, tags) }) {
+			w.tags = append(w.tags, tags)
+		}
+	}}
+	v.tasks([]*project.Task{w.Task}, sc, true)
+	if templated {
+		w.tags, w.includes = nil, true
+	}
+}
+
+// refusalInRecipe returns why a task cannot mean in a Go recipe what it does in a playbook, or nil.
+func refusalInRecipe(t *project.Task, sc *scope) error {
+	if t.Module != "meta" {
+		return nil
+	}
+	switch action := metaAction(t); {
+	case action == "end_role" && len(sc.roles) > 1:
+	case strings.HasPrefix(action, "end_"):
+		return t.Place.Errorf("meta: %s cannot end the tasks of a Go recipe; return from the role instead, or call it from a playbook", action)
+	case action == "clear_host_errors" || action == "refresh_inventory":
+		return t.Place.Errorf("meta: %s has no effect on the stages of a Go recipe; call the role from a playbook", action)
+	}
+	return nil
+}
+
+// fingerprints yields the title and a digest of each task of each host.
+func (r *recipe) fingerprints(yield func(title, sum string) bool) {
+	for i := 0; r != nil && i < len(r.singles); i++ {
+		if s := r.singles[i]; !yield(s.Title, s.fingerprint()) {
+			return
+		}
+	}
+}
+
+// nodes returns the tasks, and the variables that may have templates.
+func (r *recipe) nodes() (all []value.Node) {
+	for i := 0; r != nil && i < len(r.singles); i++ {
+		s := r.singles[i]
+		all = append(all, s.Node, s.Vars.Defaults, s.Vars.Vars, s.Vars.Included)
+	}
+	return all
+}

@@ -1,0 +1,16 @@
+package project
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Written loads one task that has no file of its own. Its Tasks are that task.
+func (l *Loader) Written(task value.Node, from Origin) (*Included, error) {
+	var text strings.Builder
+	task.Fingerprint(&text)
+	return l.include(request{kind: "written", name: task.Place.String() + text.String()}, from, func(ld *load, s scope) []*Task {
+		return ld.tasks("a task", value.Node{Place: task.Place, Kind: value.List, Items: []value.Node{task}}, s)
+	})
+}

@@ -1,0 +1,318 @@
+package playbook_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// say appends a template to the host's log.
+func say(h *recipes.Host, text string, values ...vars.Struct) recipes.Step {
+	return playbook.Task(h, `{name: say, shell: "echo `+text+` >>{{ dir }}/log"}`, values...)
+}
+
+func TestTasksShareWhatTheySet(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.apply(recipe(func(p *recipes.Play) error {
+		var first recipes.Step
+		p.Stage("first", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			w := word{Word: "then"}
+			first = playbook.Task(h, `
+
+				name: print
+				command: echo {{ item }}-{{ word }}-{{ inventory_hostname }}
+				loop: [1, 2]
+				when: item > 1
+				register: printed`, &w)
+			w.Word = "later"
+			playbook.Task(h, `set_fact: {system: "{{ ansible_facts.system }}"}`)
+			say(h, "{{ hostvars.b.printed.results[1].stdout }}")
+			return nil
+		}))
+		if _, known := p.Result(first); !known { // the play is built again
+			return nil
+		}
+		return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			say(h, "{{ system }} {{ printed.results[1].stdout }} {{ role_name }}")
+			return nil
+		}))
+	}))
+	l.expect(l.read("a/log"), "2-then-b Linux 2-then-a playbook")
+}
+
+func TestFieldsOfATaskHaveTheirRanks(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		r := struct {
+			vars.Flat
+			Default  string
+			Derived  string `default:"{{ default }}+"`
+			Assigned string `hrun:"assigned"`
+		}{Default: "default"}
+		err := vars.Bind(h, &r)
+		r.Assigned = "go"
+		playbook.Task(h, `{shell: "echo {{ derived }} {{ assigned }} >>{{ dir }}/log", vars: {default: own}}`, &r)
+		playbook.Task(h, `set_fact: {default: set, assigned: yaml}`, &r)
+		say(h, "{{ derived }} {{ assigned }}", &r)
+		r.Assigned = "again"
+		say(h, "{{ assigned }}", &r)
+		return err
+	}))
+	l.expect(l.read("a/log"), "own+ go set+ yaml again")
+}
+
+func TestResultOfATask(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		for _, step := range []recipes.Step{
+			playbook.Task(h, `{command: "true"}`),
+			playbook.Task(h, `{command: "true", changed_when: false}`),
+			playbook.Task(h, `{command: "true", when: false}`),
+			playbook.Task(h, `{command: "false", ignore_errors: true, changed_when: false}`),
+			playbook.Task(h, `{fail: }`).IgnoreFailure(),
+			recipes.Step{}.Notify(l.restart(h)),
+		} {
+			h.After(step, func(h *recipes.Host, r recipes.Result) error {
+				say(h, fmt.Sprintf("%.1v%.1v%.1v", fmt.Sprint(r.Changed), fmt.Sprint(r.Skipped), fmt.Sprint(r.Err != nil)))
+				return nil
+			})
+		}
+		say(h, "never").IfChanged(recipes.Step{})
+		h.Try(func(h *recipes.Host) error {
+			playbook.Task(h, `{name: broken, fail: {msg: why}}`)
+			return nil
+		}).Rescue(func(h *recipes.Host) error {
+			say(h, "{{ ansible_failed_task.name }} {{ ansible_failed_result.msg }} {{ ansible_play_hosts[0] }}")
+			return nil
+		})
+		return nil
+	}))
+	l.expect(l.read("a/log"), "tff fff ftf fff fft ftf broken why a")
+}
+
+func TestBlocksAndIncludesInATask(t *testing.T) {
+	l := newLab(t, "a")
+	role := l.dir + "/roles/other"
+	l.write("roles/other/tasks/main.yml", "- {shell: 'echo role >>{{ dir }}/log', notify: [theirs, restart]}\n- meta: end_role\n- fail:\n")
+	l.write("roles/other/handlers/main.yml", "- {name: theirs, shell: 'echo theirs >>{{ dir }}/log'}\n")
+	l.apply(onAll(func(h *recipes.Host) error {
+		l.restart(h)
+		playbook.Task(h, `
+			block:
+			  - include_vars: testdata/included/vars.yml
+			  - fail:
+			rescue:
+			  - include_tasks: testdata/included/tasks.yml
+			    loop: [1, 2]
+			always:
+			  - copy:
+			      dest: "{{ dir }}/text"
+			      content: |
+			        one
+
+			        two`)
+		playbook.Task(h, `include_role: {name: `+role+`}`)
+		playbook.Task(h, `import_tasks: testdata/included/tasks.yml`, vars.Named("item", 3))
+		playbook.Task(h, `shell: wc -l <{{ dir }}/text >>{{ dir }}/log`)
+		return nil
+	}))
+	l.expect(l.read("a/log"), "included-1 included-2 role included-3 3 restart theirs")
+}
+
+func TestHandlersOfBothKinds(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(text string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			w := word{Word: "early"}
+			l.restart(h)
+			check := playbook.Handler(h, `
+				name: check
+				shell: echo {{ word }} {{ wrote is changed }} >>{{ dir }}/log
+				notify: restart`, &w)
+			playbook.Handler(h, `{listen: topic, shell: "echo heard >>{{ dir }}/log"}`)
+			playbook.Handler(h, `{name: idle, fail: }`)
+			h.Task(file.Content{Path: l.dir + "/a/one", Body: text}).Notify(check)
+			playbook.Task(h, `{name: write, copy: {dest: "{{ dir }}/two", content: `+text+`}, register: wrote, notify: topic}`)
+			playbook.Task(h, `{name: read, command: "true", register: out, changed_when: out.rc != 0, notify: idle, check_mode: false}`)
+			w.Word = "late"
+			return nil
+		})
+	}
+	l.apply(site("x"))
+	l.expect(l.read("a/log"), "late True heard restart")
+	l.apply(site("x"))
+	l.expect(l.read("a/log"), "late True heard restart")
+	l.check(site("y"))
+	l.expect(strings.NewReplacer(l.dir, "", "Gathering Facts=ok ", "").Replace(l.results()),
+		"file /a/one=planned write=planned read=waiting handler restart=ok check=planned shell=planned idle=waiting handler restart=planned")
+}
+
+func TestHandlersInYAMLStayPending(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(gate string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			l.restart(h)
+			typed := playbook.Handler(h, `{name: typed, shell: "echo typed >>{{ dir }}/log"}`)
+			playbook.Handler(h, `{name: own, shell: "echo own >>{{ dir }}/log", when: wrote is changed}`)
+			h.Task(file.Content{Path: l.dir + "/a/one", Body: "x"}).Notify(typed)
+			playbook.Task(h, `{copy: {dest: "{{ dir }}/two", content: x}, register: wrote, notify: [own, restart]}`)
+			playbook.Task(h, `{command: "true", register: out, changed_when: out.rc != 0, notify: [restart, typed]}`)
+			playbook.Task(h, `{command: "`+gate+`", changed_when: false}`)
+			return nil
+		})
+	}
+	l.fails("command", site("false"))
+	l.check(site("true"))
+	for range 2 {
+		l.apply(site("true"))
+		l.expect(l.read("a/log"), "restart typed own")
+	}
+}
+
+func TestFlushesRunHandlersOfBothKinds(t *testing.T) {
+	l := newLab(t, "a")
+	site := onAll(func(h *recipes.Host) error {
+		both := []*recipes.Handler{playbook.Handler(h, `{name: check, shell: "echo check >>{{ dir }}/log"}`), l.restart(h)}
+		h.Task(command.Run{Name: "change", Script: ":"}).Notify(both...)
+		playbook.Task(h, `{meta: flush_handlers, when: ansible_system == "Linux"}`)
+		playbook.Task(h, `{name: again, shell: "echo 1 >>{{ dir }}/log", notify: [restart, check]}`)
+		h.Flush()
+		say(h, "2")
+		return nil
+	})
+	l.check(site)
+	l.expect(l.results(), "Gathering Facts=ok command change=planned check=planned handler restart=planned again=planned check=planned handler restart (flushed early)=planned say=planned handler restart=ok")
+	l.apply(site)
+	l.expect(l.read("a/log"), "check restart 1 check restart 2")
+}
+
+func TestRunOnceAmongHostsWithDifferentSteps(t *testing.T) {
+	l := newLab(t, "a", "b", "c")
+	l.apply(onAll(func(h *recipes.Host) error {
+		if h.Name == "a" {
+			h.Do(command.Run{Name: "one", Script: ":"}, command.Run{Name: "two", Script: ":"})
+		} else if h.Name == "c" {
+			playbook.Task(h, `set_fact: {only: c}`)
+		}
+		playbook.Task(h, `{shell: "echo {{ hostvars.c.only }}{{ inventory_hostname }} | tee -a {{ dir }}/../once", run_once: true, register: once}`)
+		say(h, "{{ once.stdout }}")
+		return nil
+	}))
+	l.expect(l.read("once")+" "+l.read("b/log")+" "+l.read("c/log"), "ca ca ca")
+}
+
+func TestAnyErrorsFatalStopsTypedTasks(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.fails("failed", onAll(func(h *recipes.Host) error {
+		playbook.Task(h, `{fail: {msg: failed}, when: inventory_hostname == "b", any_errors_fatal: true}`)
+		return l.logs("after")(h)
+	}))
+	l.expect(l.read("a/log"), "")
+}
+
+func TestTagsOfATask(t *testing.T) {
+	l := newLab(t, "a")
+	l.options.Filter = recipes.Filter{Tags: []string{"on"}, SkipTags: []string{"off"}}
+	l.apply(onAll(func(h *recipes.Host) error {
+		l.restart(h)
+		say(h, "untagged")
+		say(h, "go").Tags("on")
+		playbook.Task(h, `
+			block:
+			  - {shell: "echo yaml >>{{ dir }}/log", tags: "on", notify: restart}
+			  - {fail: , tags: ["on", "off"]}
+			  - fail:`)
+		h.Try(func(h *recipes.Host) error { say(h, "body"); return nil }).Always(l.logs("always"))
+		return nil
+	}))
+	l.expect(l.read("a/log"), "go yaml restart")
+}
+
+func TestMistakesInATaskChangeNothing(t *testing.T) {
+	l := newLab(t, "a")
+	for text, want := range map[string]string{
+		"lineinfiel: {}":                          `did you mean "lineinfile"?`,
+		"\n\tping:\n\twen: true":                  "task_test.go:",
+		"- ping:":                                 "without a leading dash",
+		"import_tasks: missing.yml":               "missing.yml was not found",
+		"{meta: end_play, when: false}":           "meta: end_play cannot end the tasks of a Go recipe",
+		"block: [{meta: end_role}]":               "meta: end_role cannot",
+		"{name: x, debug: {msg: '{{ 1 | no }}'}}": "filter no",
+	} {
+		l.fails(want, onAll(func(h *recipes.Host) error {
+			err := l.logs("before")(h)
+			playbook.Task(h, text).Notify(l.restart(h))
+			return err
+		}))
+	}
+	for text, want := range map[string]string{"ping:": "needs a name", "{name: x, block: []}": "cannot be a block", "{name: restart, ping: }": "two different handlers"} {
+		l.fails(want, onAll(func(h *recipes.Host) error {
+			say(h, "task").Notify(l.restart(h), playbook.Handler(h, text))
+			return nil
+		}))
+	}
+	l.expect(l.read("a/log"), "")
+}
+
+func TestSavedPlanHoldsATaskToItsTextAndFields(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(text, field string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			playbook.Handler(h, `{name: log, shell: "echo {{ ansible_date_time.iso8601_micro }} >>{{ dir }}/log"}`)
+			playbook.Task(h, `{shell: "echo made", register: made}`)
+			playbook.Task(h, `{name: write, copy: {dest: "{{ dir }}/conf", content: "{{ made.stdout }} {{ word }} `+text+`"}, notify: log}`, &word{Word: field})
+			return nil
+		})
+	}
+	made := l.pinned(site("text", "field"))
+	l.refuses("the task write has changed", made, site("edited", "field"))
+	l.refuses("the task write has changed", made, site("text", "edited"))
+	l.must(l.applyPlan(made, site("text", "field")))
+	l.expect(fmt.Sprint(l.read("a/conf"), l.read("a/log") != ""), "made field texttrue")
+}
+
+func TestTasksShareRoundTrips(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(first string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			restart := l.restart(h)
+			for i := range 30 {
+				text := map[bool]string{true: first, false: "x"}[i == 0]
+				playbook.Task(h, `{copy: {dest: "{{ dir }}/{{ item }}", content: "{{ word }}"}, notify: restart}`, vars.Named("item", i), &word{Word: text})
+				if i%3 == 0 {
+					h.Task(file.Content{Path: fmt.Sprint(l.dir, "/a/typed", i), Body: "x"}).Notify(restart)
+				}
+			}
+			return nil
+		})
+	}
+	trips := func(r runner.Result) string { return fmt.Sprint(r.Hosts["a"].Trips) }
+	t.Log("fresh", trips(l.apply(site("x"))))
+	l.expect(trips(l.apply(site("x"))), "2") // the facts, and all else
+	l.expect(trips(l.check(site("x"))), "2")
+	l.expect(trips(l.apply(site("y"))), "4")
+}
+
+func TestTasksSurviveTakeovers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": ""})
+	f.recipe = func(string) recipes.Recipe {
+		return onAll(func(h *recipes.Host) error {
+			h.Handler("restart", scripted{":"})
+			shown := playbook.Handler(h, `{name: show, debug: {msg: "{{ hostvars[groups.all[0]].wrote.changed }}"}}`)
+			playbook.Task(h, `{lineinfile: {dest: "{{ dir }}/log", line: one}, register: wrote, notify: restart}`)
+			playbook.Task(h, `{ping: , run_once: true, register: once}`)
+			playbook.Task(h, `{name: last, assert: {that: once.ping == "pong"}, changed_when: true}`).Notify(shown)
+			return nil
+		})
+	}
+	f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n < 60 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
+		"last=changed, handler restart=changed, show=ok")
+}

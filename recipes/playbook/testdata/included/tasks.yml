@@ -1,0 +1,1 @@
+- shell: echo {{ prefix }}-{{ item }} >>{{ dir }}/log

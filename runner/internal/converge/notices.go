@@ -1,0 +1,191 @@
+package converge
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Calls and the other tasks of a recipe notify the same handlers. So that a call need not ask the
+// host which are pending, [Host.pendingIn] follows the tasks too.
+
+// trackMarkers accounts for what a result means for the markers on the host.
+func (it *item) trackMarkers(r report.Result) {
+	h := it.owner
+	switch m := it.marker(); {
+	case h.probes == nil || h.fleet.cfg.Check:
+	case r == report.Failed || r == report.Rescued:
+		h.doubtMarkers(it.notify)
+	case m != nil && (r == report.Changed || r == report.OK):
+		h.forgetMarker(*m)
+	case r == report.Changed && it.held == nil:
+		h.notePending(h.inventory, it.notify)
+	}
+}
+
+// forgetMarker notes that the current account does not have a marker.
+func (h *Host) forgetMarker(m program.Marker) {
+	if in := h.pendingIn[m.File()]; len(in) > 0 {
+		h.pendingIn[m.File()] = slices.DeleteFunc(in, func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
+	}
+}
+
+// doubtMarkers notes that a failed change may or may not have left markers.
+func (h *Host) doubtMarkers(markers []program.Marker) {
+	for _, m := range markers {
+		set(&h.doubted, m.File(), true)
+	}
+}
+
+// learnMarkers sees to it that [driver.pendingAtHome] is right for some markers.
+func (d *driver) learnMarkers(markers []program.Marker) error {
+	h := d.host
+	if len(markers) == 0 {
+		return nil
+	}
+	return h.conn.retry(d.ctx, func() error {
+		if !hasAccount(h.listed, d.home) {
+			if err := d.prime(); err != nil {
+				return err
+			}
+		}
+		if !slices.ContainsFunc(markers, func(m program.Marker) bool { return h.doubted[m.File()] }) {
+			return nil
+		}
+		results, err := h.run(d.ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
+		if err != nil {
+			return err
+		} else if results[0].Err != nil {
+			return results[0].Err
+		}
+		files := parseLeftover(results[0].Stdout).files
+		for file := range h.doubted {
+			m, _ := program.MarkerOf(file)
+			if _, old := h.unclaimed[file]; !slices.Contains(files, file) {
+				h.forgetMarker(m)
+			} else if h.notePending(h.inventory, []program.Marker{m}); !old {
+				set(&h.notified, file, true)
+			}
+		}
+		clear(h.doubted)
+		return nil
+	})
+}
+
+func (d *driver) pendingAtHome(m program.Marker) bool {
+	return hasAccount(d.host.pendingIn[m.File()], d.home)
+}
+
+// notices returns [program.Surroundings.Notices]. A replay gets them from the journal.
+func (d *driver) notices(own program.Driver) (all []program.Notice, failed error) {
+	handlers := d.flow.call().Handlers
+	if len(handlers) == 0 {
+		return nil, nil
+	}
+	all = make([]program.Notice, len(handlers))
+	data, replayed, err := own.Record(d.flow.step.ID+" handlers", true, func() []byte {
+		markers := make([]program.Marker, len(handlers))
+		for i, hd := range handlers {
+			markers[i] = hd.Marker
+		}
+		if failed = d.learnMarkers(markers); failed != nil {
+			return nil
+		}
+		for i, m := range markers {
+			all[i] = d.notice(m)
+		}
+		if d.host.mirror == nil || !slices.ContainsFunc(all, func(n program.Notice) bool { return n != program.Notice{} }) {
+			return nil
+		}
+		data, _ := json.Marshal(all) // of plain values
+		return data
+	})
+	if replayed && data != nil {
+		failed = json.Unmarshal(data, &all)
+	}
+	return all, errors.Join(err, failed)
+}
+
+func (d *driver) notice(m program.Marker) (n program.Notice) {
+	h := d.host
+	pending, foreseen := h.markers.pending[m.Name]
+	if !foreseen && d.pendingAtHome(m) {
+		pending, n.Earlier = h.notified[m.File()], !h.notified[m.File()]
+	}
+	if why := h.markers.maybe[m.Name]; why != nil {
+		n.Maybe = why.Error()
+	}
+	n.Now = pending
+	return n
+}
+
+// adopt takes note of the handlers that a call has notified or run.
+func (d *driver) adopt(before, after []program.Notice) {
+	h := d.host
+	for i, n := range after {
+		m := d.flow.call().Handlers[i].Marker
+		if n == before[i] {
+			continue
+		}
+		if set(&h.notified, m.File(), n.Now); !d.Check() {
+			continue
+		}
+		if n.Now || !n.Earlier {
+			set(&h.markers.pending, m.Name, n.Now)
+		}
+		if delete(h.markers.maybe, m.Name); n.Maybe != "" {
+			why, rest, _ := strings.Cut(n.Maybe, " ")
+			set(&h.markers.maybe, m.Name, error(waitError{why: why, step: rest}))
+		}
+		if n.Now || n.Maybe != "" {
+			h.markPending()
+		}
+	}
+}
+
+// noteMarks accounts for the records that a call writes or removes, since they may be those of the
+// recipe's handlers.
+func (d *driver) noteMarks(pending bool, records []program.Record) {
+	h := d.host
+	if d.flow.call() == nil {
+		return
+	}
+	for _, r := range records {
+		if d.Check() {
+			set(&h.markers.pending, r.Name, pending)
+			continue
+		}
+		for _, it := range h.items {
+			if m := it.marker(); m != nil && m.Name == r.Name {
+				h.seen.drop(it)
+			}
+		}
+	}
+}
+
+// dropCopies removes the records that calls have left in other accounts, of the handlers that the
+// recipe has run in its own.
+func (d *driver) dropCopies() error {
+	if d.host.member.recorded != nil {
+		return nil
+	}
+	var done []program.Marker
+	for _, hd := range d.flow.call().Handlers {
+		if isScript(hd.Action) && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingAtHome(hd.Marker) && d.host.notified[hd.File()] {
+			done = append(done, hd.Marker)
+		}
+	}
+	return d.Mark(false, recordsOf(done)...)
+}
+
+func isScript(a tasks.Action) bool {
+	_, interpreted := a.(program.Interpreted)
+	return !interpreted
+}
