@@ -66,7 +66,7 @@ func (w Work) shared() bool {
 
 func (w *Work) notify(handlers []*Handler) {
 	for _, hd := range handlers {
-		if !slices.Contains(w.Notify, hd) {
+		if hd != nil && !slices.Contains(w.Notify, hd) {
 			w.Notify = append(w.Notify, hd)
 		}
 	}

@@ -50,7 +50,7 @@ func (u *unit) assignable(c context, entries []value.Entry, included bool) (all 
 			v.values = append(v.values, e.Value)
 		}
 		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) || v.fixed && !u.isTyped(v) {
-			err = fmt.Errorf("the interpreter needs %s", e.Key)
+			err = consequence{fmt.Errorf("other YAML sets or needs %s", e.Key)}
 		}
 		all = append(all, v)
 	}

@@ -33,9 +33,19 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 	terms, dirs := []value.Node{target}, []string{""}
 	compact := strings.NewReplacer(" ", "", `"`, "'", "ansible.builtin.", "", "\n", "").Replace(target.Text)
 	search, looksUp := strings.CutPrefix(compact, "{{lookup('first_found',")
+	if t.Loop != nil && t.Loop.Lookup == "" && compact == "{{"+loopVariable(t.Loop)+"}}" {
+		query := strings.NewReplacer(" ", "", `"`, "'", "ansible.builtin.", "", "\n", "").Replace(t.Loop.Items.Text)
+		query = strings.NewReplacer("{{q(", "{{query(", ",wantlist=True", "").Replace(query)
+		search, ch.looped = strings.CutPrefix(strings.Replace(query, ",errors='ignore'", "", 1), "{{query('first_found',")
+		looksUp, ch.optional = ch.looped, strings.Contains(query, ",errors='ignore'")
+	}
 	switch l, isLocal := c.local(strings.TrimSuffix(search, ")}}")); {
 	case looksUp && isLocal && l.node != nil:
-		terms, dirs, ch.optional = firstFound(*l.node)
+		var skips bool
+		terms, dirs, skips = firstFound(*l.node)
+		ch.optional = ch.looped && (ch.optional || skips)
+	case ch.looped:
+		return ch, errNoChoice
 	case t.Loop != nil && project.ShortName(t.Loop.Lookup) == "first_found" && compact == "{{"+loopVariable(t.Loop)+"}}":
 		terms, dirs, ch.optional = firstFound(t.Loop.Items)
 		ch.looped = true

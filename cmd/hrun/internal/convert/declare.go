@@ -22,10 +22,11 @@ func (u *unit) isTyped(v *variable) bool {
 		return true
 	}
 	plain := true
-	v.Type.Walk(func(t *shape.Type) { plain = plain && t.Kind != shape.Struct && (!t.Inferred || v.specified) })
+	v.Type.Walk(func(t *shape.Type) {
+		plain = plain && t.Kind != shape.Struct && !t.Mixed && (!t.Inferred || v.specified)
+	})
 	for _, n := range v.values {
-		text := yamltext.Line(n)
-		plain = plain && (!n.HasTemplate() || !v.assigned && n.IsTemplate() && !strings.ContainsAny(text, "|[(%") && !strings.Contains(text, "ansible_"))
+		plain = plain && (!n.HasTemplate() || !v.assigned && n.IsTemplate() && !strings.ContainsAny(n.Text, "|[(%") && !strings.Contains(n.Text, "ansible_"))
 	}
 	return plain && (!v.Pointer() || v.specified)
 }

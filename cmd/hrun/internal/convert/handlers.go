@@ -21,35 +21,58 @@ func (u *unit) needHandlers(c context) {
 
 // declareHandlers returns the declarations of all handlers, the first time that it is called.
 func (u *unit) declareHandlers(outer context) (code string) {
-	if len(u.handlerCode) > 0 {
+	if u.hasHandlers {
 		return ""
 	}
+	u.hasHandlers = true
+	var all []statement
 	for _, t := range u.handlers {
 		c := context{task: t, handler: true, outer: outer.outer, depth: 1}
-		err := u.attempt(func() error {
+		var s statement
+		err := u.attempt(func() (err error) {
 			u.count(t, true)
-			e, err := u.typedHandler(c, t)
-			u.handlerCode[t] = e
+			s, err = u.repeated(c, nil, t.When, func(c context) (s statement, err error) {
+				s.body, err = u.typedHandler(c, t)
+				return s, err
+			})
+			if err == nil && t.When != nil && (s.body == "" || u.isNamed(t)) {
+				err = noEquivalent("when")
+			}
 			return err
 		})
 		if c.yaml = true; err != nil {
 			u.note(t.Place, StaysYAML, "handler %s: %v", titleOf(t), err)
 			known := u.known
 			u.known = u.previous.known // it reads the fields when the role has returned
-			u.handlerCode[t] = u.embed(c, "playbook.Handler", t, t.When)
+			s = statement{body: u.embed(c, "playbook.Handler", t, t.When)}
 			u.known = known
 		}
 		switch name := u.handlerName(t); {
 		case !slices.Contains(u.previous.log.used, t):
 		case u.decided[decision{is: shared, task: t}]:
 			u.fields = append(u.fields, name+" *recipes.Handler")
-			code += "r." + name + " = "
+			s.body = "r." + name + " = " + s.body
+		case s.isConditional():
+			u.decide(decision{is: shared, task: t})
 		default:
-			code += name + " := "
+			s.body = name + " := " + s.body
 		}
-		code += u.handlerCode[t] + "\n"
+		s.body += "\n"
+		if n := len(all) - 1; n >= 0 && s.isConditional() && all[n].condition.Code == s.condition.Code {
+			all[n].body += s.body
+		} else {
+			all = append(all, s)
+		}
+	}
+	for _, s := range all {
+		code += s.code()
 	}
 	return code
+}
+
+// isNamed reports whether YAML may notify a handler, which must then be declared on every host.
+func (u *unit) isNamed(handler *project.Task) bool {
+	return u.is(namedHandler, handler.Name) || u.is(namedHandler, "")
 }
 
 // finishHandlers notes the results that handlers read, once all are known.
@@ -83,9 +106,9 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 	case u.decided[decision{is: yamlHandler, task: t}]:
 		return "", errors.New("it reads a variable that is assigned after it is notified")
 	}
-	has := []bool{t.When != nil, t.Listen != nil, t.Loop != nil, u.isRead(t), t.Until != nil || t.Retries != nil, t.Async != nil, t.FailedWhen != nil}
+	has := []bool{t.Listen != nil, t.Loop != nil, u.isRead(t), t.Until != nil || t.Retries != nil, t.Async != nil, t.FailedWhen != nil}
 	if i := slices.Index(has, true); i >= 0 {
-		return "", noEquivalent(strings.Fields("when listen loop register until async failed_when")[i])
+		return "", noEquivalent(strings.Fields("listen loop register until async failed_when")[i])
 	}
 	work, s, err := u.work(c, t)
 	if err != nil {

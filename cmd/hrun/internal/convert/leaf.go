@@ -33,7 +33,7 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 	case t.Async != nil:
 		return statement{}, noEquivalent("async")
 	case t.Register != nil && (u.is(yamlResult, t.Register.Text) || slices.Contains(u.exported, t.Register.Text)):
-		return statement{}, fmt.Errorf("the interpreter needs its result %s", t.Register.Text)
+		return statement{}, consequence{fmt.Errorf("YAML or Jinja reads its result %s", t.Register.Text)}
 	case isAction(t.Module):
 		return u.action(c, t, when)
 	}
@@ -158,6 +158,9 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 		}
 	}
 	call.Examples = s.examples
+	if m.Reports {
+		call.Honor("changed_when", "check_mode")
+	}
 	work := rule(call)
 	switch unread := call.Unread(); {
 	case call.Err != nil:
@@ -212,6 +215,7 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 			code += fmt.Sprintf(".Timeout(%d * time.Second)", seconds)
 		case e.Key == "ignore_errors" && isConstant(e.Value, true) && !notifies:
 			ignored = true
+		case e.Key == "ignore_errors" && slices.Equal(wordsOf(e.Value.Text), []string{"ansible_check_mode"}): // a check lets the task wait instead
 		case e.Key != "become" && isConstant(e.Value, false) && e.Key != "diff":
 		default:
 			err = noEquivalent(e.Key)

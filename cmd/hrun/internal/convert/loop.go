@@ -103,7 +103,9 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 				n = n.Items[0]
 			}
 			return errors.ErrUnsupported
-		}); n.Kind == value.List && (err != nil || v.Type == nil || v.Type.Kind == shape.Unknown) {
+		}); n.Kind == value.List && u.isList(n.Items[0]) {
+			n = n.Items[0]
+		} else if n.Kind == value.List && (err != nil || v.Type == nil || v.Type.Kind == shape.Unknown) {
 			return expr.Value{}, errors.New("its item may be a list")
 		}
 	}

@@ -43,14 +43,14 @@ type pkg struct {
 	errs    []error
 
 	// What does not change from pass to pass.
-	made         map[*project.Task]value.Node // the YAML of tasks that are in no file
+	made         map[*project.Task]value.Node // the YAML of tasks, also of those that are in no file
 	named        []string
 	listed       map[string][]string
 	included     map[*project.Task][]string
 	taskUses     map[*project.Task]uses
 	templates    map[string]uses
 	parsed       map[string]uses
-	roleWords    map[string][]string
+	roleWords    map[*project.Task][]string
 	resultIsRead map[*project.Task]bool
 }
 
@@ -59,7 +59,7 @@ func newPackage(dir string, o Options) *pkg {
 		loader: o.Loader, dir: dir, pkgName: gocode.PackageName(cmp.Or(o.Package, filepath.Base(dir))),
 		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
 		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
-		parsed: map[string]uses{}, roleWords: map[string][]string{}, resultIsRead: map[*project.Task]bool{},
+		parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*project.Task]bool{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
 	for _, m := range catalog.Modules() {

@@ -18,7 +18,7 @@ import (
 func (p *pkg) newUnit(name string, origin project.Origin) *unit {
 	u := &unit{
 		pkg: p, name: name, stateName: "state", origin: origin, pass: &pass{},
-		byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
+		reasons: map[*project.Task]error{}, byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
 	}
 	p.units = append(p.units, u)
 	return u
@@ -70,6 +70,15 @@ func (u *unit) prepare() {
 	for _, file := range u.files("templates") {
 		jinja += u.text(file)
 	}
+	find := func(pattern string) map[string]bool {
+		names := map[string]bool{}
+		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(jinja, -1) {
+			names[strings.Join(m[1:], "")] = true
+		}
+		return names
+	}
+	collections := find(` in (\w+)\s*(?:-?%|\.items|\|)|(\w+)\s*\|\s*join|(\w+) is (?:not )?(?:string|iterable|mapping|sequence)`)
+	tested, printed := find(`if (\w+)\s*-?%`), find(`\{\{-?\s*(\w+)\s*-?\}\}`)
 	for _, v := range u.variables {
 		for _, n := range v.values {
 			v.Type.Add(n)
@@ -77,13 +86,9 @@ func (u *unit) prepare() {
 		if v.written != nil && v.written.IsTemplate() && v.Type.Kind == shape.Unknown {
 			u.likeTable(v)
 		}
-		// An empty default often stands for a value of another type.
-		matches := func(pattern string) bool {
-			return regexp.MustCompile(strings.ReplaceAll(pattern, "NAME", `\b`+regexp.QuoteMeta(v.Name)+`\b`)).MatchString(jinja)
-		}
-		isFalse := v.Type.Kind == shape.Bool && isConstant(*v.written, false)
-		if v.written != nil && v.Type.Kind < shape.List && v.Type.Kind != shape.Unknown && !v.specified &&
-			(matches(`for [\w, ]+ in NAME\s*(-?%|\.items|\|)|NAME\s*\|\s*join|NAME is (not )?(string|iterable|mapping|sequence)`) || isFalse && matches(`if NAME\s*-?%`) && matches(`\{\{-?\s*NAME\s*-?\}\}`)) {
+		// A default such as "" or false often stands for a value of another type.
+		if k := v.Type.Kind; v.written != nil && !v.specified && k != shape.Unknown && k < shape.List &&
+			(collections[v.Name] || k == shape.Bool && isConstant(*v.written, false) && tested[v.Name] && printed[v.Name]) {
 			v.Type.Kind = shape.Opaque
 		}
 	}

@@ -87,5 +87,6 @@ func (p *pkg) written(t *project.Task) (value.Node, error) {
 	if search(root); len(found) != 1 {
 		return root, t.Place.Errorf("several tasks start on this line; put each on its own")
 	}
+	p.made[t] = found[0]
 	return found[0], nil
 }

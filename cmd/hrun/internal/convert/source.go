@@ -85,12 +85,12 @@ func (s *source) argument(n value.Node, kind typed.Kind, fallback gocode.Expr) (
 
 // isList reports whether a template that cannot be translated seems to give a list. If it does not,
 // the port fails.
-func (s *source) isList(n value.Node) bool {
+func (u *unit) isList(n value.Node) bool {
 	words := wordsOf(n.Text)
 	if len(words) == 0 || !strings.HasPrefix(n.Text, "{{") || strings.Count(n.Text, "{{") > 1 {
 		return false
 	}
-	v := s.find(words[0])
+	v := u.find(words[0])
 	return words[len(words)-1] == "list" || len(words) == 1 && v != nil && v.Type.Kind == shape.List
 }
 

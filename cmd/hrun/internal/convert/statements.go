@@ -112,16 +112,14 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 	return strings.Join(parts, "\n"), ends
 }
 
+// consequence is a reason to keep a task as YAML that may only follow from its having been kept before.
+type consequence struct{ error }
+
 // statement writes a task in Go, or else as YAML.
 func (u *unit) statement(c context, t *project.Task) (s statement) {
 	assignments := len(u.log.tasks)
 	err := u.attempt(func() (err error) {
-		inner := c
-		if t.Vars != nil {
-			for _, e := range t.Vars.Pairs {
-				inner.locals = with(inner.locals, local{name: e.Key, node: &e.Value})
-			}
-		}
+		inner := c.withVars(t)
 		switch {
 		case t.Role != nil || t.Module == "include_role":
 			err = errors.New("it runs another role")
@@ -136,7 +134,10 @@ func (u *unit) statement(c context, t *project.Task) (s statement) {
 		return err
 	})
 	if err != nil {
-		return u.asYAML(c, t, err)
+		if _, follows := errors.AsType[consequence](err); !follows || u.reasons[t] == nil {
+			u.reasons[t] = err
+		}
+		return u.asYAML(c, t, u.reasons[t])
 	}
 	s.assigns = slices.ContainsFunc(u.log.tasks[assignments:], func(c counted) bool { return c.task.Module == "set_fact" || c.task.Module == "include_vars" })
 	if t.Block == nil && t.Module != "include_tasks" || t.Block != nil && !t.Block.Imported && !strings.HasPrefix(s.body, "//") || s.isConditional() && t.Block != nil && !t.Block.Imported {

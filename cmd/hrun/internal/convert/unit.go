@@ -34,7 +34,8 @@ type unit struct {
 	guess      bool
 
 	decided map[decision]bool
-	until   map[*project.Task]int // the index of the last task in the After that a task opens
+	reasons map[*project.Task]error // why it stays YAML
+	until   map[*project.Task]int   // the index of the last task in the After that a task opens
 
 	*pass
 	previous *pass
@@ -51,7 +52,7 @@ type pass struct {
 	assigned map[string]bool       // true if that may replace a value of the host's
 	produced map[*project.Task]int // how often a task with a result was written
 
-	handlerCode map[*project.Task]string
+	hasHandlers bool // they have been declared
 	functions   []function
 	fields      []string // unexported ones of the state
 	scopes      int
@@ -96,6 +97,7 @@ const (
 	shared                      // the task's step or handler is used outside its block of Go
 	pushedDown                  // the block's conditions are those of each of its tasks
 	yamlHandler                 // the handler reads a variable that is assigned later
+	namedHandler                // YAML notifies the handler by its name, or any if that is empty
 	needsHandler                // the handlers are declared before this task of the main file
 )
 
@@ -132,7 +134,9 @@ func (u *unit) convert() error {
 		u.write()
 		switch {
 		case u.learned() != types: // a decision may rest on a type that was not known
-			u.decided, u.until = map[decision]bool{}, map[*project.Task]int{}
+			clear(u.decided)
+			clear(u.until)
+			clear(u.reasons)
 		case len(u.decided) != decisions || !maps.Equal(until, u.until) || u.code != u.previous.code:
 		case !u.guess:
 			u.guess = true
@@ -159,7 +163,7 @@ func (u *unit) learned() string {
 func (u *unit) write() {
 	u.previous, u.pass = u.pass, &pass{
 		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},
-		produced: map[*project.Task]int{}, handlerCode: map[*project.Task]string{},
+		produced: map[*project.Task]int{},
 	}
 	for _, v := range u.variables {
 		v.Given = v.written != nil || v.fact || v.assigned && !u.is(maybe, v.Name)

@@ -80,7 +80,7 @@ func (p *pkg) usesIn(text string) (all uses) {
 	}
 	found := template.Uses()
 	for _, v := range found.Variables {
-		if v.Name == "ansible_facts" && v.Key != "" {
+		if v.Name == "ansible_facts" && !slices.Contains([]string{"", "get", "keys", "items"}, v.Key) {
 			v.Name = "ansible_" + v.Key
 		}
 		all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: v.Need == jinja.Optional || slices.Contains(found.Locals, v.Name)}})

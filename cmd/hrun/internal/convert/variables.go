@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -128,6 +129,16 @@ func (c context) local(name string) (local, bool) {
 		}
 	}
 	return local{}, false
+}
+
+// withVars returns the context with what a task's keyword vars defines.
+func (c context) withVars(t *project.Task) context {
+	if t.Vars != nil {
+		for _, e := range t.Vars.Pairs {
+			c.locals = with(c.locals, local{name: e.Key, node: &e.Value})
+		}
+	}
+	return c
 }
 
 // translator returns the translator for the current place.

@@ -45,13 +45,7 @@ func (u *unit) load(file string) ([]*project.Task, error) {
 
 // mayInclude returns the files that a call of include_tasks can name.
 func (u *unit) mayInclude(t *project.Task) (files []string) {
-	c := context{}
-	if t.Vars != nil {
-		for _, e := range t.Vars.Pairs {
-			c.locals = append(c.locals, local{name: e.Key, node: &e.Value})
-		}
-	}
-	if choice, err := u.choice(c, t, t.Target()); err == nil {
+	if choice, err := u.choice(context{}.withVars(t), t, t.Target()); err == nil {
 		for _, o := range choice.options {
 			files = append(files, o.file)
 		}
@@ -123,7 +117,7 @@ func (u *unit) setWithin(task *project.Task) (names []string) {
 			names = append(names, name.Text)
 		case t.Module == "include_vars":
 			files := u.files("vars")
-			if choice, err := u.choice(context{}, t, t.Target()); err == nil {
+			if choice, err := u.choice(context{}.withVars(t), t, t.Target()); err == nil {
 				files = nil
 				for _, o := range choice.options {
 					files = append(files, o.file)
@@ -173,7 +167,11 @@ func (u *unit) exportedBy(t *project.Task) (names []string) {
 
 // wordsOfRole returns the words in the files of the role that a task runs, or nil. A key that is
 // indented, as in set_fact, is also there after "set ".
-func (u *unit) wordsOfRole(t *project.Task) (words []string) {
+func (u *unit) wordsOfRole(t *project.Task) []string {
+	return cached(u.roleWords, t, func() []string { return u.readRole(t) })
+}
+
+func (u *unit) readRole(t *project.Task) (words []string) {
 	role := t.Role
 	if options, _ := t.RoleOptions(); role == nil && !t.Target().IsTemplate() {
 		if included, err := u.loader.Role(t.Target().Text, options, u.origin); err == nil {
@@ -182,8 +180,6 @@ func (u *unit) wordsOfRole(t *project.Task) (words []string) {
 	}
 	if role == nil {
 		return nil
-	} else if words, ok := u.roleWords[role.Dir]; ok {
-		return words
 	}
 	for _, file := range listFiles(role.Dir, ".") {
 		text, _ := os.ReadFile(filepath.Join(role.Dir, file)) // what cannot be read mentions nothing
@@ -195,6 +191,5 @@ func (u *unit) wordsOfRole(t *project.Task) (words []string) {
 		}
 	}
 	slices.Sort(words)
-	u.roleWords[role.Dir] = slices.Compact(words)
-	return u.roleWords[role.Dir]
+	return slices.Compact(words)
 }

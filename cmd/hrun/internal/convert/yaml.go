@@ -155,14 +155,21 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 			return name == t.Register.Text && !slices.Contains(u.conditionUses(when...).names, name) && !slices.Contains(u.usesOf(listOf(t.Args)).names, name)
 		})
 	}
-	if _, notifies := inherited.Get("notify"); notifies {
-		u.needHandlers(c)
+	notifies := func(names []value.Node) {
+		for _, n := range names {
+			if u.needHandlers(c); n.IsTemplate() {
+				n.Text = ""
+			}
+			u.decide(decision{is: namedHandler, name: n.Text})
+		}
 	}
+	handlers, _ := inherited.Get("notify")
+	notifies(itemsOf(handlers))
 	u.within(func(t *project.Task) {
 		if t.Block == nil && t.Module != "include_tasks" {
 			u.count(t, false)
 		}
-		if len(t.Notify) > 0 || t.Module == "meta" {
+		if notifies(t.Notify); t.Module == "meta" || t.Role != nil || t.Module == "include_role" {
 			u.needHandlers(c)
 		}
 		if t.Module == "include_tasks" || t.Block != nil && t.Block.Imported {

@@ -45,7 +45,7 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 		v, err := t.optional(n.Subject)
 		c := Of(gocode.Bool(true), shape.Bool)
 		if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
-			if c = notNil(v); !v.Type.Concrete() {
+			if c = notNil(v); !v.Type.Concrete() && !strings.Contains(v.Source, ".") { // a key can be of type vars.YAML
 				err = v.Mismatch()
 			}
 		}
@@ -53,6 +53,15 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 			c = Not(c)
 		}
 		return c, err
+	case "truthy", "falsy":
+		if len(args) == 0 {
+			t.Asserting = false
+			v, err := t.condition(n.Subject)
+			if n.Name == "falsy" {
+				v = Not(v)
+			}
+			return v, err
+		}
 	case "none":
 		return t.isNone(n.Subject)
 	case "string", "boolean", "number", "integer", "iterable", "sequence", "mapping":
@@ -100,7 +109,7 @@ func (t Translator) isType(n *syntax.Filter) (Value, error) {
 	switch {
 	case !t.Asserting:
 		v.Type.Kind = shape.Opaque
-	case k == shape.Unknown && v.Type.Kind == shape.List && v.Type.Concrete(), k != shape.Unknown && k != shape.Struct && v.Type.Want(k):
+	case k == shape.Unknown && v.Type.Kind == shape.List && v.Type.Concrete(), k == shape.Text && v.Type.Kind == shape.Mode, k != shape.Unknown && !v.Type.Mixed && v.Type.Want(k):
 		if gocode.Identifiers(v.Code)["need"] {
 			break
 		}
@@ -168,6 +177,9 @@ func (t Translator) method(n *syntax.Call) (Value, error) {
 	if !ok || len(n.Named) > 0 || n.Star != nil || n.StarStar != nil {
 		return Value{}, ErrUnsupported
 	}
+	if m.Name == "get" && len(n.Positional) == 2 {
+		return t.byDefault(&syntax.Filter{Subject: &syntax.Item{Of: m.Of, Key: n.Positional[0]}, Arguments: syntax.Arguments{Positional: n.Positional[1:]}})
+	}
 	return t.textFunction(m.Name, m.Of, n.Positional)
 }
 
@@ -200,6 +212,7 @@ func (t Translator) filter(n *syntax.Filter) (Value, error) {
 	switch counts := n.Name == "length" || n.Name == "count"; {
 	case err != nil:
 		return v, err
+	case v.Type.Mixed && n.Name != "mandatory":
 	case n.Name == "int" && v.Type.Kind == shape.Text:
 		return Of(gocode.Call("toInt", v.Expr), shape.Int), nil
 	case n.Name == "mandatory", n.Name == "int" && v.Type.Want(shape.Int), n.Name == "bool" && v.Type.Want(shape.Bool), n.Name == "list" && v.Type.Want(shape.List):

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
@@ -19,7 +20,9 @@ func (t Translator) Node(n value.Node, typ *shape.Type, hint string) (gocode.Exp
 		if err == nil {
 			v, err = t.Plain(v)
 		}
-		if err == nil && !shape.Unify(typ, v.Type) {
+		if err == nil && typ.Mixed && !typ.Exposed {
+			return t.As(v, shape.Text)
+		} else if err == nil && !shape.Unify(typ, v.Type) {
 			err = v.Mismatch()
 		}
 		return v.Expr, err
@@ -28,6 +31,9 @@ func (t Translator) Node(n value.Node, typ *shape.Type, hint string) (gocode.Exp
 	case shape.Text:
 		if n.Kind == value.Text {
 			return gocode.String(n.Text), nil
+		}
+		if i, ok := shape.IntOf(n); ok && !typ.Exposed {
+			return gocode.String(strconv.Itoa(i)), nil
 		}
 	case shape.Bool:
 		if b, ok := value.ParseBool(n.Text); ok && n.Kind == value.Boolean {

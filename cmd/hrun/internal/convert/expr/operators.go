@@ -36,7 +36,8 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 	switch n := x.(type) {
 	case *syntax.Unary:
 		if n.Operator == "not" {
-			t.Asserting = false
+			test, ok := n.Operand.(*syntax.Filter)
+			t.Asserting = t.Asserting && ok && test.Name == "none"
 			v, err := t.condition(n.Operand)
 			return Not(v), err
 		}
@@ -91,6 +92,9 @@ func (t Translator) truth(v Value) (Value, error) {
 	v, err := t.Plain(v)
 	if err != nil {
 		return v, err
+	}
+	if v.Type.Mixed {
+		return v, ErrUnsupported
 	}
 	switch v.Type.Kind {
 	case shape.Bool:
@@ -201,7 +205,10 @@ func (t Translator) contains(whole, part syntax.Expr) (Value, error) {
 	if err != nil {
 		return all, err
 	}
-	if all.Type.Kind == shape.Text {
+	if _, isKey := constant[string](part); isKey && all.Type.Kind == shape.Struct {
+		return t.test(&syntax.Filter{Name: "defined", Subject: &syntax.Item{Of: whole, Key: part}})
+	}
+	if all.Type.Kind == shape.Text && !all.Type.Mixed {
 		e, err := t.text(part)
 		return Of(gocode.Call("strings.Contains", all.Expr, e), shape.Bool), err
 	}

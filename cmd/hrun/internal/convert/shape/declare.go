@@ -90,10 +90,13 @@ func (all *Types) Declare(code string) (declarations string) {
 		}
 		for _, s := range t.Keys {
 			field := t.Field(s.Name)
-			if !s.Type.Concrete() || !used[field] && !used["."+field] {
+			if !s.Type.Concrete() && !s.Pointer() || !used[field] && !used["."+field] {
 				continue
 			}
-			typ, options := all.Go(s.Type, s.Name), []string{}
+			typ, options := "vars.YAML", []string{}
+			if s.Type.Concrete() {
+				typ = all.Go(s.Type, s.Name)
+			}
 			if s.Pointer() {
 				typ = "*" + typ
 			} else if !t.Closed {

@@ -38,6 +38,7 @@ type Type struct {
 	Keys []*Slot // of a struct, in the order in which they were seen
 
 	Inferred bool // from a use, and not from a value
+	Mixed    bool // text that may be a number or a boolean, so it can only be printed
 	Exposed  bool // Jinja reads it
 	Closed   bool // a struct that has no other keys
 
@@ -100,6 +101,8 @@ func Unify(a, b *Type) bool {
 		a, b = b, a
 	}
 	switch {
+	case a.Mixed || b.Mixed:
+		return false
 	case a == b:
 		return a.Kind != Unknown && a.Kind != Opaque
 	case a.Kind == Unknown || a.Kind == Opaque || a.Kind == Struct || !b.Want(a.Kind):
@@ -114,6 +117,9 @@ func (t *Type) Add(n value.Node) {
 	_, octal := ModeOf(n)
 	switch {
 	case k == Unknown || t.Kind == Mode && octal:
+		return
+	case n.Kind == value.Number && k == Opaque && (first || t.Kind <= Bool), !first && t.Kind != k && t.Kind <= Bool && k <= Bool:
+		t.Kind, t.Mixed, t.octal = Text, true, false
 		return
 	case first:
 		t.Kind, t.Item = k, New(k).Item
@@ -223,7 +229,7 @@ func (t *Type) Expose() { t.Walk(func(t *Type) { t.Exposed = true }) }
 func (s *Slot) State() string {
 	out := fmt.Sprint(s.Name, s.Needed, s.Tested, s.Null)
 	s.Type.Walk(func(t *Type) {
-		out += fmt.Sprint(int(t.Kind), t.Exposed)
+		out += fmt.Sprint(int(t.Kind), t.Exposed, t.Mixed)
 		for _, k := range t.Keys {
 			out += fmt.Sprint(k.Name, k.Needed, k.Tested)
 		}

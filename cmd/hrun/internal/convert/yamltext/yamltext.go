@@ -58,6 +58,12 @@ func isPlain(text string, nested bool) bool {
 	if strings.ContainsFunc(text, func(r rune) bool { return !isPrintable(r) }) || nested && strings.ContainsAny(text, ",[]{}:?") {
 		return false
 	}
+	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ/_"
+	if len(text) > len("false") && strings.Contains(letters, text[:1]) && strings.Trim(text, letters+"0123456789.-") == "" {
+		return true // which saves parsing it
+	} else if strings.HasPrefix(text, "{") {
+		return false
+	}
 	return readsAs("k: "+text, value.Node{Kind: value.Text, Text: text})
 }
 
