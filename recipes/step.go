@@ -70,7 +70,8 @@ func (s Step) edit(set func(*Work) error) Step {
 	return s
 }
 
-// Notify makes the handlers run if the task changes the host.
+// Notify makes the handlers run if the task changes the host. It ignores a nil handler, such as one
+// that is only declared on other hosts.
 func (s Step) Notify(handlers ...*Handler) Step {
 	return s.edit(func(w *Work) error {
 		w.notify(handlers)
