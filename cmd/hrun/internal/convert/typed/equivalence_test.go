@@ -21,7 +21,21 @@ import (
 func TestSoakPortsDoWhatTheirRolesDo(t *testing.T) {
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	must(t, err)
-	cases := slices.DeleteFunc(convertCases(t, dir), func(c sample) bool { return c.stays != "" })
+	compare(t, dir, slices.DeleteFunc(convertCases(t, dir), func(c sample) bool { return c.stays != "" }))
+}
+
+// Random roles mix variables, conditions, loops, blocks, includes, results and handlers.
+func TestSoakRandomPortsDoWhatTheirRolesDo(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	must(t, err)
+	var cases []sample
+	for seed := range uint64(60) {
+		cases = append(cases, randomRole(t, dir, seed))
+	}
+	compare(t, dir, cases)
+}
+
+func compare(t *testing.T, dir string, cases []sample) {
 	driver := compile(t, dir, cases)
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
