@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
@@ -34,12 +35,16 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 		return statement{}, err
 	}
 	c.unset = with(c.unset, undefinedBy(when)...)
-	return u.guarded(c, condition, func(c context) (statement, error) {
+	s, err := u.guarded(c, condition, func(c context) (statement, error) {
 		if loop == nil {
 			return write(c)
 		}
 		return u.loop(c, loop, func(c context) (statement, error) { return u.repeated(c, nil, when[outside:], write) })
 	})
+	if s.items != "" && s.condition.Code == "len("+s.items+") > 0" {
+		s.condition = gocode.Expr{}
+	}
+	return s, err
 }
 
 func (u *unit) loop(c context, loop *project.Loop, write func(context) (statement, error)) (statement, error) {
@@ -91,7 +96,7 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 	if s.ends && !s.isConditional() {
 		return statement{}, errors.New("it fails at its first item")
 	}
-	return statement{body: head + "range " + items.Code + " {\n" + s.code() + "}\n"}, nil
+	return statement{items: items.Code, body: head + "range " + items.Code + " {\n" + s.code() + "}\n"}, nil
 }
 
 // items translates what a task loops over. With an error, it may still return their type.
@@ -111,11 +116,11 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 	}
 	if n.Kind == value.List {
 		v.Type = u.literal(n, name).Type
-		hint := c.task.Module
-		if hint == "include_tasks" {
-			hint = name
+		hint, ok := map[string]string{"lineinfile": "line edits", "template": "template files", "copy": "copied files", "file": "file entries", "include_tasks": name + " items"}[c.task.Module]
+		if !ok {
+			hint = c.task.Module + " items"
 		}
-		v.Expr, err = t.Node(n, v.Type, hint+" items")
+		v.Expr, err = t.Node(n, v.Type, hint)
 	} else if !n.IsTemplate() {
 		return v, errors.New("its loop is not a list")
 	} else if err = u.attempt(func() (err error) {
@@ -130,7 +135,11 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 		v = expr.Value{Type: u.literal(n, name).Type}
 		v.Type.Want(shape.List)
 		v.Type.Walk(func(t *shape.Type) { t.Closed = false })
-		if v.Expr, err = u.jinja(c, "vars.Eval["+u.types.Go(v.Type, name+"s")+"]", n, u.usesOf(n)); err != nil {
+		read, hint := u.usesOf(n), name+"s"
+		if len(read.names) > 0 {
+			hint = strings.TrimPrefix(strings.TrimLeft(read.names[0], "_"), u.prefix)
+		}
+		if v.Expr, err = u.jinja(c, "vars.Eval["+u.types.Go(v.Type, hint)+"]", n, read); err != nil {
 			return expr.Value{}, err
 		}
 	}

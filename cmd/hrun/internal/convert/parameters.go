@@ -29,9 +29,9 @@ func (u *unit) define(all *value.Node, fixed bool) {
 	if all == nil {
 		return
 	}
-	lines := map[string][]int{}
+	lines := map[string]map[int]string{}
 	for _, e := range all.Pairs {
-		lines[e.Place.File] = append(lines[e.Place.File], e.Place.Line)
+		cached(lines, e.Place.File, func() map[int]string { return map[int]string{} })[e.Place.Line] = e.Key
 	}
 	comments := map[string]map[int]string{}
 	for _, e := range all.Pairs {
@@ -55,6 +55,12 @@ func (u *unit) define(all *value.Node, fixed bool) {
 // prepare finds what does not change from pass to pass.
 func (u *unit) prepare() {
 	u.within(func(t *project.Task) {
+		for _, l := range (context{}).withVars(t).locals {
+			u.localNames = append(u.localNames, l.name)
+		}
+		if t.Loop != nil {
+			u.localNames = append(u.localNames, loopVariable(t.Loop))
+		}
 		if t.Register != nil && t.Register.Kind != value.Text {
 			u.fail(t.Place.Errorf("a register with several names cannot be converted"))
 		} else if t.Register != nil && !slices.Contains(u.registered, t.Register.Text) {

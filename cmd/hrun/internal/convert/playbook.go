@@ -61,20 +61,7 @@ func Playbook(file string, o Options) (*Package, error) {
 		p.named = append(p.named, u.mentioned()...)
 	}
 	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + stages + "return nil\n}\n"
-	inventory, samples := "host1\n", ""
-	slices.Sort(groups)
-	for _, group := range slices.Compact(groups) {
-		if group != "all" && group != "localhost" {
-			inventory += "[" + group + "]\nhost1\n"
-		}
-	}
-	for _, u := range p.units {
-		samples += u.samples()
-	}
-	if samples != "" {
-		inventory += "[all:vars]\n" + samples
-	}
-	return p.finish("is the playbook "+filepath.Base(file)+", in Go", test("Recipe", inventory, "Recipe{}", ""))
+	return p.finish("is the playbook "+filepath.Base(file)+", in Go", test("Recipe", sampleInventory(groups, p.units...), "Recipe{}", ""))
 }
 
 // playUnit returns the unit of a play, whose handlers run after each of its sections.

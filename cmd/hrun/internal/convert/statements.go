@@ -60,7 +60,8 @@ type statement struct {
 	comment   string
 	condition gocode.Expr // may be zero
 	body      string
-	ends      bool // the body returns
+	items     string // that the body loops over, if that is all it does
+	ends      bool   // the body returns
 	assigns   bool
 }
 

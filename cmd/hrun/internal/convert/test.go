@@ -2,7 +2,9 @@ package convert
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
@@ -18,14 +20,48 @@ const sampleFacts = `{
 	"default_ipv4": {"address": "192.0.2.1", "interface": "eth0"}, "all_ipv4_addresses": ["192.0.2.1"], "all_ipv6_addresses": []
 }`
 
-// samples returns values for the variables that have no default, as the lines of an INI inventory.
-func (u *unit) samples() (lines string) {
-	for _, v := range u.variables {
-		if v.written == nil && !v.fact && !v.assigned && !v.Pointer() && u.isTyped(v) && (v.specified || slices.Contains(u.log.reads, v.Name)) {
-			lines += v.Name + "=" + map[shape.Kind]string{shape.Text: "example", shape.Int: "1", shape.Bool: "True", shape.Mode: "0644", shape.List: "[]", shape.Struct: "{}"}[v.Type.Kind] + "\n"
+// sampleInventory returns one host, which is in some groups and in those that the units read, and
+// has a value for each variable that they need.
+func sampleInventory(groups []string, units ...*unit) string {
+	values := map[string]string{}
+	for _, u := range units {
+		var read uses
+		for _, some := range u.log.jinja {
+			read.add(some)
+		}
+		groups = append(groups, read.groups...)
+		for _, name := range slices.Concat(read.names, read.indirect) {
+			v := u.find(name)
+			if (v == nil || v.written == nil && !v.assigned && !v.Tested) && shape.IsKey(name) && !isMagic(name) && !u.tainted[name] && u.available(name) == nil &&
+				!slices.Contains(slices.Concat(read.tested, read.groups, u.localNames), name) && factKind(name) == shape.Unknown {
+				values[name] = "example"
+			}
+		}
+		for _, v := range u.variables {
+			if v.written == nil && !v.fact && !v.assigned && !v.Tested && u.isTyped(v) && (v.specified && v.Needed || slices.Contains(u.log.reads, v.Name)) {
+				values[v.Name] = map[shape.Kind]string{shape.Text: "example", shape.Int: "1", shape.Bool: "True", shape.Mode: "0644", shape.List: "[]", shape.Struct: "{}"}[v.Type.Kind]
+			}
 		}
 	}
-	return lines
+	text := "host1\n"
+	slices.Sort(groups)
+	for _, group := range slices.Compact(groups) {
+		if shape.IsKey(group) && group != "all" && group != "ungrouped" && group != "localhost" {
+			text += "\n[" + group + "]\nhost1\n"
+		}
+	}
+	if len(values) > 0 {
+		text += "\n[all:vars]\n"
+	}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if strings.HasSuffix(name, "_dir") || strings.HasSuffix(name, "_path") || strings.HasSuffix(name, "_home") || strings.HasSuffix(name, "_file") {
+			values[name] = strings.Replace(values[name], "example", "/srv/example", 1)
+		} else if strings.HasSuffix(name, "_port") {
+			values[name] = "8080"
+		}
+		text += name + "=" + values[name] + "\n"
+	}
+	return text
 }
 
 // test returns a unit test that applies a recipe, given as code, to a simulated host.
@@ -49,9 +85,5 @@ func Test%[3]s(t *testing.T) {
 }
 
 func (u *unit) roleTest() string {
-	inventory := "host1\n"
-	if samples := u.samples(); samples != "" {
-		inventory += "[all:vars]\n" + samples
-	}
-	return test("Role", inventory, "site{}", "type site struct{}\n\nfunc (site) Build(p *recipes.Play) error { return p.On(\"all\", Defaults()) }\n")
+	return test("Role", sampleInventory(nil, u), "site{}", "type site struct{}\n\nfunc (site) Build(p *recipes.Play) error { return p.On(\"all\", Defaults()) }\n")
 }

@@ -29,6 +29,7 @@ type unit struct {
 	variables  []*variable
 	byName     map[string]*variable
 	registered []string // by any task
+	localNames []string // of loops and of the keyword vars
 	prefix     string   // of most variables
 	literals   map[value.Place]*shape.Slot
 	guess      bool
@@ -71,6 +72,7 @@ type log struct {
 	reads []string        // variables, by Go code
 	used  []*project.Task // results and handlers, by Go code
 	tasks []counted
+	jinja []uses
 	keep  []string // directories
 }
 

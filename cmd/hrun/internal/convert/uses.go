@@ -18,11 +18,13 @@ import (
 type uses struct {
 	names     []string
 	optional  map[string]bool // by name: every use allows it to be undefined
-	indirect  []string        // the texts that may name a variable, as in hostvars
-	templates []string        // that it loads; "*" is any
-	runtime   string          // what it calls that must run when its task does
-	fragile   bool            // it looks up a computed key without a default
-	opaque    bool            // it cannot be read
+	tested    []string        // the names that some use allows to be undefined
+	groups    []string
+	indirect  []string // the texts that may name a variable, as in hostvars
+	templates []string // that it loads; "*" is any
+	runtime   string   // what it calls that must run when its task does
+	fragile   bool     // it looks up a computed key without a default
+	opaque    bool     // it cannot be read
 }
 
 func (a *uses) add(b uses) {
@@ -37,6 +39,7 @@ func (a *uses) add(b uses) {
 		}
 	}
 	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
+	a.tested, a.groups = append(a.tested, b.tested...), append(a.groups, b.groups...)
 	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
 }
 
@@ -83,7 +86,12 @@ func (p *pkg) usesIn(text string) (all uses) {
 		if v.Name == "ansible_facts" && !slices.Contains([]string{"", "get", "keys", "items"}, v.Key) {
 			v.Name = "ansible_" + v.Key
 		}
-		all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: v.Need == jinja.Optional || slices.Contains(found.Locals, v.Name)}})
+		optional := v.Need == jinja.Optional || slices.Contains(found.Locals, v.Name)
+		if all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: optional}}); optional {
+			all.tested = append(all.tested, v.Name)
+		} else if v.Name == "groups" && v.Key != "" {
+			all.groups = append(all.groups, v.Key)
+		}
 	}
 	for _, t := range found.Templates {
 		all.templates = append(all.templates, t.Name)
@@ -188,7 +196,7 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 		return nil, runtimeError{all.runtime}
 	}
 	for _, name := range all.indirect {
-		if v := u.find(name); v != nil && v.assigned && c.yaml { // another host sees only what the interpreter has
+		if v := u.find(name); v != nil && v.assigned && slices.Contains(all.names, "hostvars") { // another host sees only what the interpreter has
 			u.decide(decision{is: dynamic, name: name})
 		}
 		all.names = append(all.names, name)
@@ -196,6 +204,7 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 	if all.opaque {
 		all.names = append(all.names, u.registered...)
 	}
+	u.log.jinja = append(u.log.jinja, all)
 	args = []gocode.Expr{gocode.Code("%s", u.self())}
 	named := func(name string, e gocode.Expr) {
 		args = append(args, gocode.Call("vars.Named", gocode.String(name), e))

@@ -97,7 +97,7 @@ type taint struct {
 // available returns an error if a variable has no value that the build could know.
 func (u *unit) available(name string) error {
 	v := u.find(name)
-	during := slices.Contains(strings.Fields("hostvars vars play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name)
+	during := name == "vars" && len(u.tainted)+len(u.results) > 0 || slices.Contains(strings.Fields("play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name)
 	for _, prefix := range []string{"ansible_play_", "ansible_failed_", "ansible_loop", "ansible_role_", "ansible_parent_"} {
 		during = during || strings.HasPrefix(name, prefix)
 	}
@@ -245,7 +245,7 @@ func (u *unit) isLazy(v *variable) bool {
 	return all.runtime != "" || all.fragile || slices.ContainsFunc(all.names, func(name string) bool {
 		other := u.find(name)
 		own := other != nil && other.written != nil
-		return other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || name == "item" ||
+		return name == "hostvars" || name == "groups" || name == "vars" || other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || name == "item" ||
 			!own && !isMagic(name) && !all.optional[name]
 	})
 }

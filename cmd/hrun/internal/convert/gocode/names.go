@@ -15,7 +15,7 @@ func words(name string) []string {
 
 // Exported returns a name as an exported identifier: "tls_cert" becomes TLSCert.
 func Exported(name string) string {
-	const initialisms = " acl api ca cpu db dns gid gpg http https id ip json ldap ntp os pam pid ppa smtp sql ssh ssl tcp tls ttl udp uid uri url uuid xml "
+	const initialisms = " acl api ca cpu db dns gid gpg http https id ip json ldap ntp os pam pid ppa smtp sql ssh sshd ssl tcp tls ttl udp uid uri url uuid xml "
 	var out string
 	for _, w := range words(name) {
 		if strings.HasPrefix(w, "ipv") {

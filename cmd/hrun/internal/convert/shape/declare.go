@@ -104,7 +104,11 @@ func (all *Types) Declare(code string) (declarations string) {
 			}
 			fields += field + " " + typ + Tag(field, "", s.Name, "", options...) + "\n"
 		}
-		declarations += fmt.Sprintf("\ntype %s struct {\n%s}\n", t.name, fields)
+		about := "has the keys that the tasks read. Templates also see the others"
+		if t.Closed {
+			about = "is an item of a loop"
+		}
+		declarations += fmt.Sprintf("\n// %s %s.\ntype %[1]s struct {\n%[3]s}\n", t.name, about, fields)
 		for name := range gocode.Identifiers(fields) {
 			used[name] = true
 		}

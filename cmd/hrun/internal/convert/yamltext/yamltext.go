@@ -4,7 +4,6 @@ package yamltext
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -152,8 +151,8 @@ func Embedded(n value.Node) string {
 }
 
 // Comments returns the comments of a mapping's source, without their marks, by the line of the key
-// that they belong to. Those that directly follow a value and end in a blank line are its examples.
-func Comments(source string, keys []int) map[int]string {
+// that they belong to, given the keys by line. Those that directly follow a value and end in a blank line are its examples.
+func Comments(source string, names map[int]string) map[int]string {
 	found := map[int]string{}
 	var block []string
 	var previous int // the key that the block directly follows
@@ -165,7 +164,7 @@ func Comments(source string, keys []int) map[int]string {
 	}
 	for i, line := range strings.Split(strings.TrimPrefix(source, "\ufeff"), "\n") {
 		switch line = strings.TrimRight(line, " \r\t"); {
-		case slices.Contains(keys, i+1):
+		case names[i+1] != "":
 			if previous = i + 1; len(block) > 0 && block[len(block)-1] == "" {
 				block = block[:len(block)-1]
 			}
@@ -178,6 +177,12 @@ func Comments(source string, keys []int) map[int]string {
 				block = append(block, text)
 			}
 		case line == "":
+			if previous > 0 && len(block) > 0 && strings.HasPrefix(strings.TrimSpace(block[0]), "- ") { // as a list, gofmt would flatten it
+				block = strings.Split("For example:\n\n  "+names[previous]+":\n    "+strings.Join(block, "\n    "), "\n")
+				if found[previous] != "" {
+					found[previous] += "\n"
+				}
+			}
 			if flush(previous); len(block) > 0 && block[len(block)-1] != "" {
 				block = append(block, "")
 			}
