@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -83,7 +84,8 @@ func (r *goRole) declare() {
 	b.walk.View = func(own ansible.Ranked) *ansible.View {
 		return run.View("", ansible.State{}, own.Over(ansible.Scope{Ahead: true}))
 	}
-	b.run(interp.Arrival{Host: local, Lenient: true}, role, nil)
+	read := func(value.Node, bool) (*project.Included, error) { return nil, errDeclared }
+	b.run(interp.Arrival{Host: local, Read: read, Lenient: true}, role, nil)
 }
 
 func (r *goRole) Variables() (defaults, vars *value.Node) {
@@ -103,6 +105,7 @@ type building struct {
 	arrival interp.Arrival
 	bound   []decode.FlatField
 	tags    program.StepTags
+	written map[any]*interp.GoYAML // by a [*program.Call], or by a [yamlHandler]
 
 	play  *recipes.Play
 	stage *recipes.Stage
@@ -130,7 +133,7 @@ func (f recipeFunc) Build(p *recipes.Play) error { return f(p) }
 
 // run builds a play of one stage and one host. Secrets may be nil.
 func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secrets) (faults []error) {
-	b.arrival, b.tags = a, program.StepTags{}
+	b.arrival, b.tags, b.written = a, program.StepTags{}, map[any]*interp.GoYAML{}
 	ctx := context.WithValue(b.tags.In(b.walk.In(b.role.outer.Context())), buildingKey{}, b)
 	if a.Lenient {
 		ctx = program.WithListing(ctx)
@@ -194,7 +197,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	b := &building{role: r}
 	b.walk = &scope.Walk{Run: a.Vars, View: a.View, Lenient: a.Lenient, Bound: func(fields []decode.FlatField) { b.bound = append(b.bound, fields...) }}
 	faults := b.run(a, r.New().(recipes.Role), r.outer.Secrets)
-	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, Expand: b.expand}
+	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	if a.Lenient {

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -36,6 +37,7 @@ type batch struct {
 type shared struct {
 	key     string
 	leader  string
+	at      []int // its position, if that may differ between hosts
 	arrived map[string]bool
 	outcome *outcome // nil until the leader has finished
 }
@@ -148,16 +150,17 @@ func (w *walker) hasEnded() (bool, error) {
 }
 
 // arrive registers a host for a task that runs once. The first of those that arrive leads.
-func (b *batch) arrive(key, host string) *shared {
+func (b *batch) arrive(arrival, host string) *shared {
+	key, position := splitArrival(arrival)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := b.shared[key]
 	if s == nil {
-		s = &shared{key: key, leader: host, arrived: map[string]bool{}}
+		s = &shared{key: key, leader: host, at: position, arrived: map[string]bool{}}
 		b.shared[key] = s
 	}
-	if s.arrived[host] = true; s.outcome == nil && b.rank[host] < b.rank[s.leader] {
-		s.leader = host
+	if s.arrived[host] = true; s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
+		s.leader, s.at = host, position
 	}
 	return s
 }

@@ -33,6 +33,9 @@ func (t *translator) handlers() (list []*project.Task) {
 		own.Title, own.Task = s.Marker.Name, actionTask{name: s.Marker.Name, action: s.Marker.Action}
 		task := t.start(&own, nil)
 		task.Action, task.Module = goTask, goTask
+		if y := t.work.YAML(s); y != nil {
+			task = writtenHandler(task, y)
+		}
 		list = append(list, task)
 	}
 	return list

@@ -40,6 +40,8 @@ type Arrival struct {
 	View  func(own vars.Ranked) *vars.View // with the role's own variables
 	Facts map[string]string                // what their probes have printed, by name
 
+	Read func(task value.Node, handler bool) (*project.Included, error) // as if it were in the role's files
+
 	// Lenient says that only the names of the handlers and the tags matter. The error is then nil unless
 	// the role has ended early.
 	Lenient bool
@@ -55,6 +57,7 @@ type GoWork struct {
 	Secrets, Warnings []string
 
 	Tags   func(*program.Step) [][]string
+	YAML   func(*program.Step) *GoYAML // of a flow or a handler; nil for others
 	Place  func(*program.Step) value.Place
 	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
 }
@@ -95,6 +98,10 @@ func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
 	state := w.state
 	a.View = func(own vars.Ranked) *vars.View {
 		return w.run.vars.View(w.host, own.Assign(state), sc.over(layers, own))
+	}
+	a.Read = func(task value.Node, handler bool) (*project.Included, error) {
+		from := project.Origin{Play: w.tree, Role: sc.role(), File: task.Place.File, Vars: slices.Concat(sc.vars, sc.params), Handlers: handler}
+		return w.run.Loader.Written(task, from)
 	}
 	return a
 }
@@ -213,7 +220,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, invalidError{t.err}
 	}
 	role, doubt := c.scope.role(), c.outer.unknown
-	if err := c.include(&project.Included{Tasks: list}, false); err != nil {
+	if err := c.include(t.including(list), true); err != nil {
 		return nil, err
 	}
 	run := c.then

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -26,6 +27,7 @@ type goStep struct {
 	of *translator
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
+	own    *vars.Ranked // the variables of a step in YAML; nil for others
 	follow [][]string   // the tags of what it reacts to
 	key    string       // is the same on all hosts, even if they differ in the steps before it
 }
@@ -39,7 +41,8 @@ type translator struct {
 	at      string                   // the role's position
 
 	seen       map[value.Place]int
-	conditions []*project.Task // see [translator.condition]
+	conditions []*project.Task  // see [translator.condition]
+	imported   project.Included // the handlers and the roles that steps in YAML bring
 	err        error
 }
 
@@ -175,18 +178,14 @@ func (t *translator) block(task *project.Task, b *program.Block, follow [][]stri
 	}
 }
 
-// written completes a task that stands for YAML.
-func (t *translator) written(task *project.Task, s *program.Step) *project.Task {
-	t.refuse(s, "in a role that a playbook calls, include it with playbook.Task")
-	task.Block = &project.Block{}
-	return task
-}
-
 // enterStep is the part of [scope.enter] for a task that stands for a step.
 func (sc *scope) enterStep(own *project.Keywords) {
 	code, ok := own.Code.(*goStep)
 	if ok {
 		sc.steps = extend(sc.steps, placedStep{code, len(sc.position)})
+		if code.own != nil {
+			sc.locals = withLocals(sc.locals, code.own.Locals)
+		}
 	}
 	for _, s := range sc.steps {
 		if len(own.Notify) > 0 || s.goStep == code {
@@ -208,4 +207,23 @@ func (sc *scope) sharedID() string {
 	}
 	s := sc.steps[len(sc.steps)-1]
 	return fmt.Sprint(s.key, sc.position[min(s.depth, len(sc.position)):])
+}
+
+// arrivalKey is the [walker.taskKey] with which a host comes to a task that runs once. In a Go role, hosts may
+// have it at different positions, so that follows on a second line.
+func (w *walker) arrivalKey(t *project.Task, sc *scope) string {
+	if len(sc.steps) == 0 {
+		return w.taskKey(t, sc)
+	}
+	return w.taskKey(t, sc) + "\n" + sc.id()
+}
+
+// splitArrival is the inverse of [walker.arrivalKey].
+func splitArrival(arrival string) (key string, position []int) {
+	key, id, _ := strings.Cut(arrival, "\n")
+	for part := range strings.FieldsFuncSeq(id, func(r rune) bool { return r == '.' }) {
+		n, _ := strconv.Atoi(part)
+		position = append(position, n)
+	}
+	return key, position
 }

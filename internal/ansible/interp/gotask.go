@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -30,14 +31,15 @@ func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
 			return nil, true, err
 		}
 		o, err := c.doTyped(s, t)
-		result := stepResult{Result: program.Result{Changed: o.Changed, Err: err, Status: o.Status, Stdout: o.Stdout, Stderr: c.driver.Mask(o.Stderr), Cut: o.Cut}}
+		changed := o.Changed && o.Change.Found != uncounted.Note
+		result := stepResult{Result: program.Result{Changed: changed, Err: err, Status: o.Status, Stdout: o.Stdout, Stderr: c.driver.Mask(o.Stderr), Cut: o.Cut}}
 		if o.Planned && (o.Change.Always || s.IgnoreFailure && !o.Exact) {
 			result.unknown = jinja.Unknown{Cause: c.mention()}
 		}
 		if !isUnknown(err) {
 			c.noteResult(c.scope, result)
 		}
-		return nil, true, err
+		return module.Result{"changed": changed}, true, err
 	}
 	if r := c.scope.role(); r != nil && r.Go && (c.task.Module == project.GoRole || c.task.Code != nil) {
 		if c.isGoInclude(c.task) {
@@ -153,7 +155,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, unknown
 	}
 	t := *code.of // a lookahead may expand it too
-	t.at, t.seen, t.conditions, t.err = code.key, map[value.Place]int{}, nil, nil
+	t.at, t.seen, t.conditions, t.imported, t.err = code.key, map[value.Place]int{}, nil, project.Included{}, nil
 	var list []*project.Task
 	for _, r := range results {
 		e, err := t.work.Expand(code.Branch, r, c.arrival(c.scope, c.layers(c.scope, c.locals)))
@@ -175,7 +177,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		c.outer = new(*c.outer)
 		c.outer.unreported = true
 	}
-	if err := c.include(&project.Included{Tasks: list}, false); err != nil {
+	if err := c.include(t.including(list), true); err != nil {
 		return nil, err
 	}
 	run := c.then

@@ -218,6 +218,11 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	for _, r := range sc.roles {
 		withDependencies(r, add)
 	}
+	for _, s := range sc.steps {
+		if s.own != nil {
+			l.Defaults, l.Play = append(l.Defaults, s.own.Defaults), append(l.Play, s.own.Vars)
+		}
+	}
 	l.Play = append(l.Play, sc.vars...)
 	for _, r := range slices.Backward(sc.roles) {
 		l.Search = append(l.Search, r.Dir)

@@ -42,7 +42,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	var once *shared
 	forAll := w.runsOnce(t, sc, &k)
 	if forAll {
-		once = w.others.arrive(w, w.taskKey(t, sc))
+		once = w.others.arrive(w, w.arrivalKey(t, sc))
 	}
 	if err := w.wait(sc, once != nil); err != nil {
 		return err

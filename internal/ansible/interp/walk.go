@@ -77,6 +77,9 @@ func (w *walker) node(t *project.Task, sc *scope) error {
 		return w.ifChanged(t, code, sc)
 	case t.Block == nil:
 		return w.task(t, sc)
+	case code != nil:
+		w.assignFor(code)
+		return w.list(t.Block.Tasks, sc.enterBlock(t), 0)
 	case t.Role != nil:
 		return w.role(t, sc.enterBlock(t))
 	case len(t.Block.Rescue)+len(t.Block.Always) == 0:
