@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 	"github.com/hrun-dev/hrun/inventory"
@@ -52,6 +53,7 @@ func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report
 	if err != nil {
 		return runner.Result{}, err
 	}
+	ctx = program.WithRoles(ctx, f.roles)
 	client := runner.New(inv, runner.Options{Reporter: report.Func(reporter)})
 	if f.check && checkout == "client" { // a worker does what the request says
 		return client.Check(ctx, f.recipe(dir))

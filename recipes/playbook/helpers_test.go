@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -22,6 +23,7 @@ type lab struct {
 	options runner.Options
 	events  []report.Event     // of the last run
 	watch   func(report.Event) // may be nil
+	roles   []program.CompiledRole
 }
 
 func newLab(t *testing.T, hosts ...string) *lab {

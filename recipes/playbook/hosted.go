@@ -100,8 +100,6 @@ func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *re
 
 // yamlOf returns the YAML that a step or a handler stands for, or nil.
 func (b *building) yamlOf(s *program.Step) *interp.GoYAML {
-	b.role.turn.Lock() // a function of After may add more
-	defer b.role.turn.Unlock()
 	if s.Flow != nil {
 		return b.written[s.Flow.Call]
 	} else if action, ok := s.Marker.Action.(yamlHandler); ok {

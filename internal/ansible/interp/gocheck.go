@@ -122,7 +122,9 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 			continue
 		}
 		work, err := w.build(sc, w.arrival(sc, layers))
-		faults := leaves(err)
+		t := w.translator(work, sc)
+		t.tasks(work.Steps, nil)
+		faults := leaves(errors.Join(err, t.err))
 		sure := !h.doubts && w.ahead.certain && len(work.Needs) == 0 && !slices.ContainsFunc(faults, isUnknown)
 		for _, fault := range faults {
 			if sure || errors.As(fault, new(*inventory.ParameterError)) && !isUnknown(fault) && !errors.As(fault, new(jinja.Undefined)) {
