@@ -44,6 +44,7 @@ func newPreflight(run *interp.Run) *preflight {
 // add returns a play's flow, which reports to the preflight once a stage adopts it.
 func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.Host, play *interp.Play) program.Flow {
 	flow := play.Flow()
+	f.walker.Go = f.goTasks
 	f.plays, f.patterns[tree], f.running = append(f.plays, tree), play.Pattern(), append(f.running, play)
 	flow.Adopted = func(flow *program.Flow, selected bool) {
 		play.Adopt(flow.Filter, selected)
@@ -52,7 +53,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 			includes := program.Selection(p.Context())
 			f.hosts[tree] = slices.DeleteFunc(slices.Clone(hosts), func(h inventory.Host) bool { return !includes(h.Name) })
 		}
-		outline := f.withGoTasks(f.walker.Outline(tree), tree, play)
+		outline := f.walker.Outline(tree)
 		f.tags, f.opaque, flow.Tags = append(f.tags, outline.Tags...), f.opaque || outline.Opaque, outline.Tags
 		for _, t := range outline.Tasks {
 			_, bare, _ := strings.Cut(t.Name, " : ")

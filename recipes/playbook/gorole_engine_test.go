@@ -56,7 +56,7 @@ func TestPlanPinsAGoRole(t *testing.T) {
 	l.refuses("variable app_port has changed", made, b)
 	set("1")
 	l.write("roles/app/role.go", "package edited\n")
-	l.refuses("roles/app/role.go has changed", made, b)
+	l.refuses("file roles/app/role.go has changed", made, b)
 	l.write("roles/app/role.go", "package role\n")
 	l.write("roles/app/role_test.go", "package role\n")
 	l.must(l.applyPlan(made, b))
@@ -127,7 +127,8 @@ func TestGoRoleOnWorkers(t *testing.T) {
 				s.log(h, "extra")
 			}
 			playbook.Task(h, `{shell: "echo once >>{{ root }}/log", run_once: true}`)
-			s.log(h, "migrate").IfChanged(s.conf(h).Notify(h.Handler("restart", s.logs("restart"))))
+			conf := s.conf(h).Notify(h.Handler("restart", s.logs("restart")))
+			s.log(h, "migrate").IfChanged(conf)
 			return nil
 		})
 	}

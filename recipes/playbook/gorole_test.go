@@ -53,16 +53,12 @@ func (l *lab) goRole(dir string, work func(*recipes.Host, *appState) error) {
 	})
 }
 
-// script is the action of a handler.
-type script sh.Script
-
-func (s script) Do() sh.Script { return sh.Script(s) }
-func (script) Paid() sh.Script { return "" }
-
-func (s *appState) logs(text string) script { return script("echo " + text + " >>" + s.Dir + "/log") }
+func (s *appState) logs(text string) scripted {
+	return scripted{sh.Script("echo " + text + " >>" + s.Dir + "/log")}
+}
 
 func (s *appState) log(h *recipes.Host, text string) recipes.Step {
-	return h.Task(command.Run{Name: text, Script: sh.Script(s.logs(text))})
+	return h.Task(command.Run{Name: text, Script: s.logs(text).Script})
 }
 
 func (s *appState) conf(h *recipes.Host) recipes.Step {
@@ -137,7 +133,7 @@ func TestTagsSelectWithinAGoRole(t *testing.T) {
 				s.log(h, "plain")
 				s.log(h, "tagged").Tags("inner")
 				h.Try(func(h *recipes.Host) error {
-					h.Task(command.Run{Name: "fail", Script: sh.Script(s.logs("failing")) + "; false"}).Tags("risky")
+					h.Task(command.Run{Name: "fail", Script: s.logs("failing").Script + "; false"}).Tags("risky")
 					return nil
 				}).Rescue(func(h *recipes.Host) error { s.log(h, "rescue"); return nil })
 				if tags == "rare" {
@@ -268,7 +264,7 @@ func TestGoRoleFailsBeforeAnyHostWhereThatCanBeTold(t *testing.T) {
 		"type":         {play: "roles: [{role: app, app_port: high}]", want: `role app on a and 1 more: ` + "%s" + `site.yml:4: app_port: "high" is not an integer`},
 		"after a role": {play: "roles: [app, {role: app, app_port: []}]", want: "app_port"},
 		"undefined":    {play: "roles: [{role: app, app_name: '{{ misspelled }}'}]", want: "misspelled"},
-		"tasks_from":   {play: "tasks: [{include_role: {name: app, tasks_from: other}}]", want: "the role app is written in Go, so it cannot take tasks_from"},
+		"tasks_from":   {play: "tasks: [{import_role: {name: app, tasks_from: other}}]", want: "the role app is written in Go, so it cannot take tasks_from"},
 		"not compiled": {play: "tasks: [{include_role: {name: stranger}, when: false}]", want: "the role stranger is written in Go, and this program was not compiled with it"},
 		"own error":    {want: "too high", work: func(*recipes.Host, *appState) error { return errors.New("too high") }},
 		"panic":        {want: "gorole_test.go", work: func(h *recipes.Host, _ *appState) error { return h.Work[9].Task.(error) }},

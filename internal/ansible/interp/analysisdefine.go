@@ -179,6 +179,9 @@ func (s *Analysis) definitions(c *call, exact bool) []definition {
 
 // perform runs the call's action with some arguments.
 func (c *call) perform(given *jinja.Dict) error {
+	if c.isGoInclude(c.task) {
+		return errors.New("only a run knows its tasks and its variables")
+	}
 	a := c.run.actions[c.task.Module]
 	args, err := a.bind(a.Module, given)
 	if err == nil {

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -207,20 +208,25 @@ func (h *Rehearsal) Err() error {
 	return errors.Join(errs...)
 }
 
-// GoTasks returns the tasks and the handlers that a Go role of the play has for a host, as far as
-// that is known before the run. The host may be empty.
-func (p *Play) GoTasks(role *project.Role, host string) (list, handlers []*project.Task) {
-	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
-		if r := v.scope.role(); v.task.Module == project.GoRole && r != nil && r.Key == role.Key && list == nil {
-			w := p.previewWalker(host)
-			layers, _ := w.early(v.scope)
-			a := w.arrival(v.scope, layers)
-			a.Lenient = true
-			work, _ := w.build(v.scope, a) // a rehearsal reports it
-			t := w.translator(work, v.scope)
-			list = t.tasks(work.Steps, nil)
-			handlers = t.handlers()
-		}
-	})
-	return list, handlers
+// GoTasks returns the tasks or the handlers that a Go role of the play has for its first host, as far as
+// that is known before the run.
+func (p *Play) GoTasks(role *project.Role, handlers bool) []*project.Task {
+	if p.outlines == nil {
+		p.outlines = map[string][2][]*project.Task{}
+		w := p.previewWalker(cmp.Or(p.candidates()...))
+		p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
+			if r := v.scope.role(); v.task.Module == project.GoRole && r != nil {
+				layers, _ := w.early(v.scope)
+				a := w.arrival(v.scope, layers)
+				a.Lenient = true
+				work, _ := w.build(v.scope, a) // a rehearsal reports it
+				t := w.translator(work, v.scope)
+				p.outlines[r.Key] = [2][]*project.Task{t.tasks(work.Steps, nil), t.handlers()}
+			}
+		})
+	}
+	if handlers {
+		return p.outlines[role.Key][1]
+	}
+	return p.outlines[role.Key][0]
 }

@@ -16,7 +16,7 @@ import (
 func (w *walker) watcher() observe.Observer { return w.others.observer(w) }
 
 func (p *Play) observed() observe.Play {
-	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns}
+	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns, GoTasks: p.GoTasks}
 }
 
 func (p *Play) listedPatterns() (patterns []string) {

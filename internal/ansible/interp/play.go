@@ -36,7 +36,8 @@ type Play struct {
 	free   bool          // hosts do not wait for each other
 	limit  *float64      // max_fail_percentage
 
-	namesakes map[string]int // see [Play.countHandlers]
+	namesakes map[string]int                // see [Play.countHandlers]
+	outlines  map[string][2][]*project.Task // see [Play.GoTasks]
 	prompted  func() ([]value.Node, error)
 
 	// See [Play.Adopt].

@@ -230,6 +230,11 @@ func loopVariables(l *project.Loop) []string {
 }
 
 func (k *review) scanCall(v Visit) {
+	if v.isGo() && v.In.Defaults != nil { // its struct reads them
+		for _, e := range v.In.Defaults.Pairs {
+			k.read[e.Key] = true
+		}
+	}
 	for _, fact := range k.modules[v.Module].Facts {
 		if before, _, found := strings.Cut(fact, "{"); found {
 			fact = before + "{{ any }}"

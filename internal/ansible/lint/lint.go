@@ -206,7 +206,7 @@ func (k *check) call(v Visit) {
 
 func (k *check) module(v Visit, certain bool) {
 	t := v.Task
-	if jinja.IsTemplate(t.Module) || t.Module == "include_tasks" || t.Module == "include_role" || v.isGo() {
+	if jinja.IsTemplate(t.Module) || t.Module == "include_tasks" || t.Module == "include_role" || v.isGo() || v.isTyped() {
 		return
 	}
 	m, ok := k.modules[t.Module]

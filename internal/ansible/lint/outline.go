@@ -2,11 +2,11 @@ package lint
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Outline is what a play consists of.
@@ -23,14 +23,12 @@ type Entry struct {
 	Tags    []string
 	Handler bool
 	Opaque  bool // an include whose tasks are not listed
-
-	Go *project.Role // whose tasks or handlers it stands for, whatever the run selects; may be nil
 }
 
 // Outline lists the tasks and tags of a play.
 func (w Walker) Outline(play *project.Play) Outline {
 	o := Outline{Become: becomes(play.Keywords)}
-	tags, handlers := map[string]bool{}, map[value.Place]bool{}
+	tags, handlers := map[string]bool{}, map[string]bool{}
 	for _, tag := range play.Tags {
 		tags[tag.Text] = true
 	}
@@ -40,17 +38,17 @@ func (w Walker) Outline(play *project.Play) Outline {
 		for _, tag := range v.AllTags {
 			tags[tag] = true
 		}
-		if v.isGo() {
-			o.Tasks = append(o.Tasks, Entry{Tags: v.AllTags, Handler: v.Handler, Go: v.In})
+		key := fmt.Sprint(v.Place, v.Name)
+		if v.Block != nil || !v.Selected || v.Handler && (handlers[key] || v.isGo()) {
 			return
 		}
-		if v.Block != nil || !v.Selected || v.Handler && handlers[v.Place] {
-			return
-		}
-		handlers[v.Place] = v.Handler
+		handlers[key] = v.Handler
 		name := cmp.Or(v.Name, v.Action)
 		if v.Name == "" && (v.Module == "include_tasks" || v.Module == "include_role" || v.Module == "meta") {
 			name += " " + v.Target().Text
+		}
+		if v.isGo() {
+			name, v.Opaque = "Go role (a host may have other tasks than these)", false
 		}
 		if v.In != nil {
 			name = v.In.Name + " : " + name

@@ -167,8 +167,9 @@ func (k *review) examine(p *project.Play) {
 func (k *review) after(v Visit, local bool) {
 	m, native := k.modules[v.Module]
 	switch {
+	case v.isTyped():
 	case v.Opaque:
-		if candidates, exact := k.includable(v); exact || len(candidates) == 0 || v.Module == "include_role" {
+		if candidates, exact := k.includable(v); exact || len(candidates) == 0 || v.Module == "include_role" || v.isGo() {
 			k.unlisted, k.gathered = true, true
 		}
 	case v.Module == "include_vars":
@@ -209,7 +210,7 @@ type notification struct {
 }
 
 func (h *handlers) visit(v Visit) {
-	h.complete = h.complete && !(v.Opaque && v.Module == "include_role")
+	h.complete = h.complete && !(v.Opaque && v.Module == "include_role") && !v.isGo()
 	if !v.Handler {
 		return
 	}

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -13,6 +14,9 @@ type Walker struct {
 
 	// Selects reports whether the run selects a task with these tags. If nil, it selects all.
 	Selects func(tags []string) bool
+
+	// Go returns the tasks or the handlers that a Go role probably has. It may be nil.
+	Go func(play *project.Play, role *project.Role, handlers bool) []*project.Task
 
 	// Both may be nil. A visit lacks the leading conditions that hold. Guess returns the files
 	// or roles that an include may mean by a template, and whether it means exactly those.
@@ -54,6 +58,9 @@ func (v Visit) Certain() bool { return v.Reached && len(v.When) == 0 && v.Loop =
 func (v Visit) isGo() bool {
 	return v.In != nil && v.In.Go && (v.Module == project.GoRole || v.Module == project.GoHandlers)
 }
+
+// isTyped reports whether the task is written in Go.
+func (v Visit) isTyped() bool { return v.Code != nil && strings.HasPrefix(v.Module, "Go ") }
 
 // Walk visits the tasks of a play in order, and then its handlers.
 func (w Walker) Walk(play *project.Play, visit func(Visit)) {
@@ -149,8 +156,13 @@ func (k *walk) tasks(tasks []*project.Task, outer frame) {
 			k.block(v, outer.with(t.Keywords))
 		case t.Module == "include_tasks" || t.Module == "include_role":
 			k.include(v, outer)
+		case v.isGo():
+			v.Opaque = true
+			if k.visit(v); k.Go != nil {
+				f.certain, f.guessed = false, true
+				k.tasks(k.Go(k.play, v.In, v.Module == project.GoHandlers), f)
+			}
 		default:
-			v.Opaque = v.isGo()
 			k.visit(v)
 			k.mayEnd = k.mayEnd || v.Selected && t.Module == "meta" && !slices.Contains([]string{"flush_handlers", "noop", "reset_connection", "clear_facts"}, t.Target().Text)
 		}

@@ -56,6 +56,9 @@ type Play struct {
 
 	// Patterns returns the keyword hosts, evaluated in the same way.
 	Patterns func() []string
+
+	// GoTasks returns the tasks or the handlers that a Go role probably has. It is only for lists.
+	GoTasks func(role *project.Role, handlers bool) []*project.Task
 }
 
 // Task is a task on one host.

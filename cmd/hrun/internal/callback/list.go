@@ -69,7 +69,11 @@ func walk(p observe.Play, tasks []*project.Task, role string, outer []string, vi
 	for _, t := range tasks {
 		switch tags := withTags(p, outer, t.Tags); {
 		case t.Role != nil:
-			walk(p, t.Block.Tasks, strings.TrimPrefix(t.Role.Collection+"."+t.Role.Name, ".")+" : ", tags, visit)
+			inner := t.Block.Tasks
+			if t.Role.Go { // the last one stands for them
+				inner = slices.Concat(inner[:len(inner)-1], p.GoTasks(t.Role, false))
+			}
+			walk(p, inner, strings.TrimPrefix(t.Role.Collection+"."+t.Role.Name, ".")+" : ", tags, visit)
 		case t.Block != nil:
 			walk(p, t.Block.Tasks, role, tags, visit)
 		case t.Name != "" && t.Module == "include_role":
