@@ -75,6 +75,10 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		return nil, err
 	}
 
+	if b := hosting(h); b != nil {
+		own, err := sc.Rank(scope.Fields(values...))
+		return b.call(s, own), err
+	}
 	all := program.PerBuild(p.Context(), p, func() *calls { return &calls{Playbook{Diff: true}.start(p), map[string]*interp.Play{}} })
 	stand := all.standIn(s, given)
 	key := fmt.Sprint(stand.Key, s.Place, s.Become, s.Late)
@@ -121,7 +125,7 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	if err != nil {
 		return nil, err
 	}
-	if s.Args = ansible.Written(given).At(s.Place); project.ShortName(s.Action) == "template" {
+	if s.Args = ansible.Written(given).At(s.Place); project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
 		s.Facts, err = sc.Facts()
 	}
@@ -143,16 +147,20 @@ func (all *calls) add(p *recipes.Play, s interp.Invocation) (*interp.Play, error
 func (all *calls) standIn(s interp.Invocation, given *jinja.Dict) interp.StandIn {
 	name := project.ShortName(s.Action)
 	stand := all.run.StandInFor(name)
-	stand.Title = "module " + name
-	for _, key := range []string{"name", "path", "dest"} {
-		if subject, _ := s.Args.Get(key); subject.Text != "" && !strings.ContainsAny(subject.Text, "\n{") {
-			stand.Title += " " + subject.Text
-			break
-		}
-	}
+	stand.Title = titleOf(s)
 	sum := sha256.New()
 	value.Node{Kind: value.List, Items: []value.Node{ansible.Written(s.Action), s.Args, s.Vars}}.At(value.Place{}).Fingerprint(sum)
 	stand.Key = fmt.Sprintf("%x", sum.Sum(nil))
 	stand.Args, _ = jinja.ToJSON(given) // they are final values
 	return stand
+}
+
+func titleOf(s interp.Invocation) string {
+	title := "module " + project.ShortName(s.Action)
+	for _, key := range []string{"name", "path", "dest"} {
+		if subject, _ := s.Args.Get(key); subject.Text != "" && !strings.ContainsAny(subject.Text, "\n{") {
+			return title + " " + subject.Text
+		}
+	}
+	return title
 }

@@ -15,8 +15,8 @@ func (f *preflight) rehearse(p *recipes.Play, startAt string) (err error) {
 	if !f.run.UsesGo() {
 		return nil
 	}
-	for _, play := range f.running {
-		err = errors.Join(err, play.MissingGoRoles())
+	for _, tree := range f.plays {
+		err = errors.Join(err, f.run.MissingGoRoles(tree))
 	}
 	if err != nil || startAt != "" || program.Listing(p.Context()) {
 		return err

@@ -3,7 +3,6 @@ package playbook
 import (
 	"cmp"
 	"errors"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -61,12 +60,10 @@ func (b *building) task(h *recipes.Host, at source, values []vars.Struct) (progr
 }
 
 // call takes a module call whose arguments are evaluated.
-func (b *building) call(s interp.Invocation, title string, own ansible.Ranked) program.Flow {
+func (b *building) call(s interp.Invocation, own ansible.Ranked) program.Flow {
 	t := &project.Task{Action: s.Action, Module: project.ShortName(s.Action), Args: []value.Node{s.Args}}
-	if t.Place = s.Place; !strings.Contains(title, "{") {
-		t.Name = title
-	}
-	return b.flow(title, &interp.GoYAML{Included: &project.Included{Tasks: []*project.Task{t}}, Vars: own})
+	t.Place, t.Name = s.Place, titleOf(s)
+	return b.flow(t.Name, &interp.GoYAML{Included: &project.Included{Tasks: []*project.Task{t}}, Vars: own, Output: true})
 }
 
 // yamlHandler is the action of a handler in YAML. Two are equal if their text is.

@@ -61,7 +61,7 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := play.MissingGoRoles(); err != nil {
+	if err := run.MissingGoRoles(tree); err != nil {
 		return nil, err
 	}
 	w := work{play.Role(params)}

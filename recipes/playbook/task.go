@@ -64,6 +64,9 @@ func Task(h *recipes.Host, yaml string, values ...vars.Struct) recipes.Step {
 func Handler(h *recipes.Host, yaml string, values ...vars.Struct) *recipes.Handler {
 	_, file, line, _ := runtime.Caller(1)
 	at := source{file: file, line: line, text: yaml, handler: true}
+	if b := hosting(h); b != nil {
+		return b.handler(h, at, values)
+	}
 	frame, written, err := at.read(h)
 	if err == nil && program.Built(h.Play().Context()) {
 		err = errors.New("declare handlers outside After, so that the next run finds them after a crash")
@@ -83,6 +86,9 @@ func addError(h *recipes.Host, err error) {
 }
 
 func newTask(h *recipes.Host, at source, values []vars.Struct) (program.Flow, error) {
+	if b := hosting(h); b != nil {
+		return b.task(h, at, values)
+	}
 	frame, written, err := at.read(h)
 	if err != nil {
 		return program.Flow{}, err
@@ -155,16 +161,23 @@ func (at source) read(h *recipes.Host) (*interp.Frame, *interp.Written, error) {
 	return frame, got.written, errors.Join(got.err, err)
 }
 
-func (in *interpreter) parse(p *recipes.Play, at source) (*interp.Written, error) {
+// parse returns the text as a mapping. The loader only shortens the name of its file.
+func (at source) parse(p *recipes.Play, l *project.Loader) (value.Node, error) {
 	dir := paths.Abs(program.SourceDir(p.Context(), p.Inventory, at.file))
-	place := value.Place{File: in.run.Loader.Shown(filepath.Join(dir, filepath.Base(at.file))), Base: dir}
+	place := value.Place{File: l.Shown(filepath.Join(dir, filepath.Base(at.file))), Base: dir}
 	// The lines are those of the Go file, and a block scalar at the end has its newline.
 	text := strings.Repeat("\n", at.line-1) + strings.TrimSuffix(decode.Unindented(at.text), "\n") + "\n"
 	n, err := value.ParseLenientYAML([]byte(text), place, func(text string) { p.Warn("%s", warning.DuplicateKey.Label(text)) })
-	if place.Line = at.line; err != nil {
+	if place.Line = at.line; err == nil && n.Kind != value.Mapping {
+		err = place.Errorf("expected one task without a leading dash, not %s; for several, use a block", n.Kind)
+	}
+	return n, err
+}
+
+func (in *interpreter) parse(p *recipes.Play, at source) (*interp.Written, error) {
+	n, err := at.parse(p, in.run.Loader)
+	if err != nil {
 		return nil, err
-	} else if n.Kind != value.Mapping {
-		return nil, place.Errorf("expected one task without a leading dash, not %s; for several, use a block", n.Kind)
 	}
 	written, err := in.play.Read(n, at.handler, program.Built(p.Context()))
 	if err != nil {
@@ -172,7 +185,10 @@ func (in *interpreter) parse(p *recipes.Play, at source) (*interp.Written, error
 	}
 	checks := newPreflight(in.run)
 	checks.plays = []*project.Play{written.Tree(in.dir, at.handler)}
-	return written, checks.faults(p, "")
+	if err := checks.faults(p, ""); err != nil || !in.run.UsesGo() {
+		return written, err
+	}
+	return written, in.run.MissingGoRoles(checks.plays[0])
 }
 
 // rank returns the variables that the structs stand for at this moment.

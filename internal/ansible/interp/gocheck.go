@@ -21,8 +21,9 @@ import (
 // UsesGo reports whether a loader of the run has come to a Go role.
 func (r *Run) UsesGo() bool { return r.usesGo.Load() }
 
-// MissingGoRoles returns a [*NotCompiledError] for each Go role that the play names and the program lacks.
-func (p *Play) MissingGoRoles() error {
+// MissingGoRoles returns a [*NotCompiledError] for each Go role that a play names and the program lacks.
+func (r *Run) MissingGoRoles(tree *project.Play) error {
+	p := &Play{run: r, tree: tree}
 	var dirs []string
 	var errs []error
 	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {

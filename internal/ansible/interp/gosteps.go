@@ -28,6 +28,7 @@ type goStep struct {
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
 	own    *vars.Ranked // the variables of a step in YAML; nil for others
+	output bool         // see [GoYAML]
 	follow [][]string   // the tags of what it reacts to
 	key    string       // is the same on all hosts, even if they differ in the steps before it
 }
@@ -49,7 +50,7 @@ type translator struct {
 func (w *walker) translator(work *GoWork, sc *scope) *translator {
 	inherited, filter := (&keywords{view: w.quietly(sc, nil)}).tags(sc), w.filter
 	return &translator{
-		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(sc.position), seen: map[value.Place]int{},
+		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]int{},
 		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
 	}
 }
@@ -215,7 +216,7 @@ func (w *walker) arrivalKey(t *project.Task, sc *scope) string {
 	if len(sc.steps) == 0 {
 		return w.taskKey(t, sc)
 	}
-	return w.taskKey(t, sc) + "\n" + sc.id()
+	return w.taskKey(t, sc) + "\n" + (&scope{position: w.placeOf(sc)}).id()
 }
 
 // splitArrival is the inverse of [walker.arrivalKey].

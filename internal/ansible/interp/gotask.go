@@ -106,17 +106,20 @@ func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
 	if len(sc.steps) == 0 || o.result == nil {
 		return
 	}
-	failed, _ := o.result.Get("failed")
+	failed, mayFail := o.result.Get("failed")
 	r := stepResult{Result: program.Result{Changed: o.changed, Skipped: o.skipped}, unknown: o.waits}
 	switch {
 	case o.waits != nil:
 	case t.Module == goTask || w.includes(t) && failed != true:
 		return
+	case isUnknown(mayFail):
+		r.unknown = mayFail
 	default:
-		r.Stdout, r.unknown = jinja.ToJSON(o.result)
-		if status, _ := o.result.Get("rc"); status != nil {
+		if sc.steps[len(sc.steps)-1].output {
+			status, _ := o.result.Get("rc")
 			n, _ := status.(int64)
 			r.Status = int(n)
+			r.Stdout, r.unknown = jinja.ToJSON(o.result)
 		}
 		if message, _ := o.result.Get("msg"); failed == true {
 			r.Err = errors.New(w.driver.Mask(fmt.Sprint(message)))

@@ -15,6 +15,7 @@ import (
 type GoYAML struct {
 	*project.Included // Tasks has only that one
 	Vars              vars.Ranked
+	Output            bool // its step prints what it would register
 }
 
 // HandlerName returns the name by which the host's records know a handler.
@@ -28,7 +29,8 @@ func (t *translator) written(task *project.Task, s *program.Step) *project.Task 
 		return task
 	}
 	inner := y.Tasks[0]
-	task.Code.(*goStep).own = &y.Vars
+	code := task.Code.(*goStep)
+	code.own, code.output = &y.Vars, y.Output
 	if s.Timeout > 0 {
 		task.Timeout = new(vars.Written(int64((s.Timeout + time.Second - 1) / time.Second)))
 	}
