@@ -56,8 +56,14 @@ if [ -n "$hrun_upload" ]; then trap 'rm -f "$hrun_upload"' 0; trap 'exit 143' HU
 	return sh.Subshell("export hrun_state\n" + define(user, missing, sudo) + `if [ -n "$hrun_upload" ]; then
 	hrun_upload=$(as 'f=$(mktemp /var/tmp/hrun.XXXXXX) && { cat >"$f" && echo "$f" || ! rm -f "$f"; }' <"$hrun_upload") || exit
 fi
-{ echo "hrun_ahead=$hrun_ahead hrun_upload=$hrun_upload"; printf %s ` + sh.Word(string(inner)) + `; } | as 'exec sh'`)
+{ ` + passLogin + `echo "hrun_ahead=$hrun_ahead hrun_upload=$hrun_upload"; printf %s ` + sh.Word(string(inner)) + `; } | as 'exec sh'`)
 }
+
+// passLogin prints the assignments by which the other user's shell knows the login's directory, and the
+// umask that sudo would make of the login's.
+const passLogin sh.Script = `case $hrun_login in *\'*) ;; *) printf "hrun_login='%s' " "$hrun_login" ;; esac
+printf 'hrun_umask=%04o ' $((0${hrun_umask:-22} | 022))
+`
 
 func compound(script sh.Script) sh.Script { return "{ cd /\n" + script + "\nexit\n} </dev/null\n" }
 
