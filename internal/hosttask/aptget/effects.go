@@ -1,6 +1,8 @@
 package aptget
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,8 +12,9 @@ import (
 
 // Kinds of resources that only apt has.
 const (
-	hold   effect.Kind = "package selection" // by the package
-	manual effect.Kind = "manual package"    // one that autoremove keeps
+	sourceLine effect.Kind = "apt source"        // sources share files
+	hold       effect.Kind = "package selection" // by the package
+	manual     effect.Kind = "manual package"    // one that autoremove keeps
 )
 
 // Downloads is where apt keeps packages.
@@ -137,4 +140,25 @@ func (lists) Apply(got string, s effect.State) error {
 		s.SetValue(updated(), "yes")
 	}
 	return nil
+}
+
+func (s source) Effects(got string) effect.Effects {
+	codename, files := parseSources(got)
+	line, target := s.entry(codename)
+	e := effect.With(effect.Manages(sourceLine.Of(line)), effect.Confined)
+	holders := source{Repo: s.Repo, Absent: true}.edit(files, line, target)
+	for _, file := range slices.Sorted(maps.Keys(holders)) {
+		e.Reads = append(e.Reads, effect.Path.Of(file)...)
+	}
+	if len(holders) == 0 {
+		e.Reads = append(e.Reads, effect.Path.Of(target)...)
+	}
+	for _, file := range slices.Sorted(maps.Keys(s.edit(files, line, target))) {
+		e.Alters = append(e.Alters, effect.Path.Of(file)...)
+	}
+	if m := ppaForm().FindStringSubmatch(s.Repo); m != nil && !s.Absent {
+		e.Alters = append(e.Alters, effect.Path.Of(ppaKeyFile(m[1], cmp.Or(m[2], "ppa")))...)
+	}
+	e.Alters = slices.Concat(e.Alters, effect.Path.Of(target), effect.PackageLists.All())
+	return e
 }

@@ -122,6 +122,10 @@ func usages() map[string]recipes.RoleFunc {
 			})
 			return nil
 		},
+		"apt.Entry": func(h *recipes.Host) error {
+			h.Do(apt.Entry{Line: "deb https://deb.debian.org/debian bookworm-backports main", File: "backports"})
+			return nil
+		},
 		"command.Exec": func(h *recipes.Host) error {
 			h.Task(command.Exec{Line: "make install", Directory: "~/src/shop", Creates: "/usr/local/bin/shop"})
 			return nil

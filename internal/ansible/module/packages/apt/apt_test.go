@@ -125,7 +125,7 @@ case $(cat) in
 *) echo 'HTTP/1.1 404 Not Found' >"$head" ;;
 esac >"$to"`)
 	ppa := args{"repo": "ppa:me/toys", "codename": "noble", "update_cache": false}
-	h.Expect("apt_repository", ppa, want{"sources_added": []string{sourcesDirectory + "ppa_me_toys_noble.list"}})
+	h.Expect("apt_repository", ppa, want{"sources_added": []string{aptget.SourcesDirectory + "ppa_me_toys_noble.list"}})
 	h.Expect("apt_repository", args{"repo": "deb https://ppa.launchpadcontent.net/me/toys/ubuntu noble main"}, want{"changed": false})
 	h.Expect("apt_repository", args{"repo": "ppa:me", "codename": "noble", "update_cache": false}, want{"failed": true})
 	h.Expect("apt_key", args{"id": id}, want{"changed": false})

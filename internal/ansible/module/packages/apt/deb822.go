@@ -32,7 +32,7 @@ func deb822Repository(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	c.Bool("install_python_debian", false)
 	slug := notSlug().ReplaceAllString(spaces().ReplaceAllString(strings.ToLower(c.String("name")), "-"), "")
-	dest, key := sourcesDirectory+slug+".sources", keyrings+"/"+slug
+	dest, key := aptget.SourcesDirectory+slug+".sources", keyrings+"/"+slug
 	mode := cmp.Or(fileattr.ReadMode(c.Args, "mode"), "644").Apply(0o644, false)
 	result := module.Result{"dest": dest, "key_filename": nil, "repo": nil}
 	if c.Choice("state", aptget.Present, aptget.Absent) == aptget.Absent {

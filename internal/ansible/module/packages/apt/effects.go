@@ -1,8 +1,6 @@
 package apt
 
 import (
-	"cmp"
-	"maps"
 	"path"
 	"slices"
 
@@ -10,9 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 )
 
-// Sources and keys share files, so they have kinds of their own that keep them apart.
+// Keys and answers share files, so they have kinds of their own that keep them apart.
 const (
-	sourceLine effect.Kind = "apt source"
 	signingKey effect.Kind = "apt key" // by its short ID
 	question   effect.Kind = "debconf question"
 )
@@ -46,26 +43,5 @@ func (k trustedKey) Effects(got string) effect.Effects {
 	if !k.Lookup {
 		e.Alters = slices.Concat(e.Alters, own, effect.Path.Of(target), effect.PackageLists.All())
 	}
-	return e
-}
-
-func (s source) Effects(got string) effect.Effects {
-	codename, files := parseSources(got)
-	line, target := s.entry(codename)
-	e := effect.With(effect.Manages(sourceLine.Of(line)), effect.Confined)
-	holders := source{Repo: s.Repo, Absent: true}.edit(files, line, target)
-	for _, file := range slices.Sorted(maps.Keys(holders)) {
-		e.Reads = append(e.Reads, effect.Path.Of(file)...)
-	}
-	if len(holders) == 0 {
-		e.Reads = append(e.Reads, effect.Path.Of(target)...)
-	}
-	for _, file := range slices.Sorted(maps.Keys(s.edit(files, line, target))) {
-		e.Alters = append(e.Alters, effect.Path.Of(file)...)
-	}
-	if m := ppaForm().FindStringSubmatch(s.Repo); m != nil && !s.Absent {
-		e.Alters = append(e.Alters, effect.Path.Of(ppaKeyFile(m[1], cmp.Or(m[2], "ppa")))...)
-	}
-	e.Alters = slices.Concat(e.Alters, effect.Path.Of(target), effect.PackageLists.All())
 	return e
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -32,7 +31,7 @@ func aptKey(c *module.Call) (module.Result, error) {
 	case server != "" && k.ID == "":
 		c.Invalid("keyserver needs id, the key to fetch")
 	case server != "":
-		source = keyAddress(server, k.ID)
+		source = aptget.KeyAddress(server, k.ID)
 	case k.ID+k.Data+source == "":
 		c.Invalid("one of id, data, file and url is required")
 	}
@@ -60,22 +59,6 @@ func aptKey(c *module.Call) (module.Result, error) {
 		result["after"] = keyIDs(o.After)
 	}
 	return result, nil
-}
-
-// keyAddress returns the URL of a key on a server that speaks HKP.
-func keyAddress(server, id string) string {
-	if !installer.IsURL(server) {
-		server = "hkp://" + server
-	}
-	u, err := url.Parse(server)
-	if err != nil {
-		return server
-	}
-	if u.Scheme == "hkp" && u.Port() == "" {
-		u.Host += ":11371"
-	}
-	u.Scheme, u.Path, u.RawQuery = strings.Replace(u.Scheme, "hkp", "http", 1), "/pks/lookup", "op=get&options=mr&search=0x"+id
-	return u.String()
 }
 
 // long returns the long ID in a fingerprint.
@@ -251,5 +234,5 @@ func writeKeyring(path string, keys []pgpkey.Key, mode fileattr.Mode) sh.Script 
 	if strings.HasSuffix(path, ".asc") && content != nil {
 		content = []byte(pgpkey.Key{Packets: content}.Armor())
 	}
-	return write(path, content, mode)
+	return aptget.Write(path, content, mode.ForChmod())
 }
