@@ -46,6 +46,9 @@ func TestOnlyWorkThatCountsNotifies(t *testing.T) {
 		if handled := l.read("a", "log") == "handled\n"; handled != (c.apply == "changed changed") {
 			t.Errorf("%s: the handler has run: %t", c.task, handled)
 		}
+		if err := l.applyPlan(l.planned(build), build); err != nil {
+			t.Errorf("%s: saved plan: %v", c.task, err)
+		}
 	}
 }
 
@@ -77,4 +80,18 @@ func TestUncountedWorkHasItsResult(t *testing.T) {
 		h.Task(command.Run{Name: "end", Script: ": >" + sh.Word(pipe)})
 	}))
 	l.expectText(l.read("a", "result"), "false out\n")
+}
+
+func TestSavedPlanRunsUncountedWork(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	build := everywhere(func(h *recipes.Host) {
+		h.Task(command.Exec{Line: string(l.appending("a", "ran", "").Script), Shell: "/bin/sh", Uncounted: true})
+	})
+	saved := l.planned(build)
+	l.expectNoFile("a", "log")
+	if err := l.applyPlan(saved, build); err != nil {
+		t.Fatal(err)
+	}
+	l.expectText(l.read("a", "log"), "ran\n")
 }

@@ -100,8 +100,10 @@ func (e Exec) String() string { return e.process().String() }
 
 // Probe prints whether Creates and Removes let the program run. With ReadOnly, it runs the program.
 func (e Exec) Probe() sh.Script {
-	if e.ReadOnly {
-		return e.surround(e.process().Command())
+	if e.ReadOnly { // in a playbook, a probe fails if it says that a program is missing
+		return "{ hrun_errors=$( " + sh.Subshell(e.surround(e.process().Command())) + ` 2>&1 >&6 6>&-); hrun_status=$?; } 6>&1
+[ $hrun_status = 0 ] || printf '%s\n' "$hrun_errors" >&2
+exit $hrun_status`
 	}
 	return e.surround(e.process().Probe())
 }

@@ -16,21 +16,28 @@ import (
 type Action struct {
 	Name         string // may be empty with DaemonReload
 	State        State
+	Enable       bool // first make it start at boot
 	Systemd      bool // as in [Service]
 	DaemonReload bool // first have systemd read its unit files again
 }
 
 var _ tasks.Action = Action{}
 
-func (a Action) service() Service { return Service{Name: a.Name, State: a.State, Systemd: a.Systemd} }
+func (a Action) service() Service {
+	s := Service{Name: a.Name, State: a.State, Systemd: a.Systemd}
+	if a.Enable {
+		s.Enabled = new(true)
+	}
+	return s
+}
 
 // Validate checks the name and the state.
 func (a Action) Validate() error {
 	switch {
-	case a.State != "":
+	case a.State != "" || a.Enable:
 		return a.service().Validate()
 	case !a.DaemonReload:
-		return errors.New("the action needs a State or DaemonReload")
+		return errors.New("the action needs State, Enable or DaemonReload")
 	}
 	return nil
 }
@@ -39,7 +46,7 @@ func (a Action) Validate() error {
 func (a Action) Do() sh.Script {
 	return sh.Lines(
 		hosttask.If(a.DaemonReload, daemonReload),
-		hosttask.If(a.State != "", sh.Subshell(login.Umask+a.service().inner().Action())),
+		hosttask.If(a.State != "" || a.Enable, sh.Subshell(login.Umask+a.service().inner().Action())),
 	)
 }
 
