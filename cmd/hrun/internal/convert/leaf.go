@@ -145,6 +145,7 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 	if name := strings.Join(strings.Fields(t.Name), " "); name != "" && !textOf(name).IsTemplate() {
 		call.Title = name
 	}
+	_, call.Notifies = s.keywords.Get("notify")
 	if n, ok := s.keywords.Get("check_mode"); ok {
 		call.Always = isConstant(n, false)
 	}

@@ -94,12 +94,15 @@ func groupNames(list []string) []string {
 }
 
 func groupRule(c *Call) Work {
-	fields := []gocode.Field{gocode.F("Name", c.Text("name"))}
-	if c.Choice("state", "present") == "absent" {
+	absent := isAbsent(c)
+	fields := []gocode.Field{gocode.F("Name", c.Text("name")), gocode.F("Absent", absent)}
+	switch {
+	case absent.Const == true:
 		c.Honor("gid", "system")
-		fields = append(fields, gocode.F("Absent", gocode.Bool(true)))
-	} else {
+	case absent.Const == false:
 		fields = append(fields, gocode.F("GID", accountID(c, "gid")), gocode.F("System", c.Bool("system", false)))
+	case c.Has("gid") || c.Has("system"): // an absent group must not have them
+		return c.Refuse("state is not a constant")
 	}
 	return Work{Tasks: []gocode.Expr{gocode.Struct("user.Group", fields...)}}
 }

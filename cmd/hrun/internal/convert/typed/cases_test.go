@@ -23,17 +23,20 @@ type suite struct {
 	Defaults yaml.Node         // of the roles
 	Files    map[string]string // of the roles, such as templates/a.j2
 	States   map[string]string // scripts that prepare the scratch directory, by name
-	Cases    map[string]struct {
-		Tasks  yaml.Node
-		Stays  string   // part of the reason why a task stays YAML; if empty, none does
-		States []string // those that it runs on; by default all
-		Fails  []string // the states in which only the port fails
+	// Machine, if set, makes each state a scratch Debian system, and is the script that describes one.
+	Machine string
+	Cases   map[string]struct {
+		Tasks, Handlers yaml.Node
+		Stays           string   // part of the reason why a task stays YAML; if empty, none does
+		States          []string // those that it runs on; by default all
+		Fails           []string // the states in which only the port fails
 	}
 }
 
 // sample is a case with its role and the conversion.
 type sample struct {
 	name, role, stays string
+	machine           string
 	states            map[string]string
 	fails             []string
 	port              *convert.Package
@@ -52,11 +55,14 @@ func convertCases(t *testing.T, dir string) (all []sample) {
 		for _, name := range slices.Sorted(maps.Keys(s.Cases)) {
 			c := s.Cases[name]
 			one := sample{name: strings.TrimSuffix(filepath.Base(file), ".yaml") + "_" + name, stays: c.Stays, states: maps.Clone(s.States), fails: c.Fails}
-			if c.States != nil {
+			if one.machine = s.Machine; c.States != nil {
 				maps.DeleteFunc(one.states, func(state, _ string) bool { return !slices.Contains(c.States, state) })
 			}
 			one.role = filepath.Join(dir, "roles", one.name)
 			write(t, one.role+"/tasks/main.yml", text(t, c.Tasks))
+			if !c.Handlers.IsZero() {
+				write(t, one.role+"/handlers/main.yml", text(t, c.Handlers))
+			}
 			write(t, one.role+"/defaults/main.yml", "root: /nonexistent\nserver: http://127.0.0.1:1\n"+text(t, s.Defaults))
 			for name, body := range s.Files {
 				write(t, filepath.Join(one.role, name), body)

@@ -40,6 +40,10 @@ func compare(t *testing.T, dir string, cases []sample) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+			run := run
+			if c.machine != "" {
+				run = runInMachines
+			}
 			role, port := run(t, driver, c, c.role), run(t, driver, c, c.name)
 			for state := range c.states {
 				want, got := role[state], port[state]

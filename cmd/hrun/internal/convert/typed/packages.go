@@ -15,6 +15,9 @@ func packageRule(manager string) Rule {
 			c.Honor("force_apt_get") // aptitude is never used
 		}
 		fields := requestFields(c, manager)
+		if manager == "" && fields != nil && c.Has("update_cache") && (c.Kept || c.Notifies) {
+			return c.Refuse("whether update_cache counts as a change depends on the package manager")
+		}
 		if refresh := refreshOf(c, owner, fields != nil && manager != "Pacman"); !refresh.IsZero() {
 			w.Tasks = append(w.Tasks, refresh)
 		}
@@ -117,6 +120,17 @@ func requestOptions(c *Call, manager string) []gocode.Field {
 	return []gocode.Field{
 		gocode.F("Recommends", recommends), gocode.F("Autoremove", c.Bool("autoremove", false)),
 		gocode.F("Downgrade", c.Bool("allow_downgrade", false)), gocode.F("Purge", c.Bool("purge", false)),
-		gocode.F("Release", c.Text("default_release")), gocode.F("Repositories", optionalTexts(c, "enablerepo")),
+		gocode.F("Release", c.Text("default_release")), gocode.F("Repositories", commaList(c, "enablerepo")),
 	}
+}
+
+func aptRepositoryRule(c *Call) Work {
+	c.Honor("install_python_apt")
+	if !c.Flag("validate_certs", true) {
+		return c.Refuse("it does not verify certificates")
+	}
+	return Work{Tasks: []gocode.Expr{gocode.Struct("apt.Entry",
+		gocode.F("Line", c.Text("repo")), gocode.F("File", c.Text("filename")),
+		gocode.F("Absent", isAbsent(c)), gocode.F("NoRefresh", gocode.Not(c.Bool("update_cache", true))),
+	)}}
 }

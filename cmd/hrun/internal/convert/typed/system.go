@@ -10,8 +10,8 @@ import (
 func systemRules() map[string]Rule {
 	return map[string]Rule{
 		"package": packageRule(""), "apt": packageRule("APT"), "dnf": packageRule("DNF"),
-		"apk": packageRule("APK"), "zypper": packageRule("Zypper"), "pacman": packageRule("Pacman"),
-		"service": serviceRule(false), "systemd": serviceRule(true),
+		"apk": packageRule("APK"), "zypper": packageRule("Zypper"), "pacman": packageRule("Pacman"), "apt_repository": aptRepositoryRule,
+		"service": serviceRule(false), "systemd": serviceRule(true), "wait_for": waitRule,
 		"command": commandRule(false), "shell": commandRule(true),
 		"user": userRule, "group": groupRule,
 	}
@@ -47,4 +47,26 @@ func optionalTexts(c *Call, name string) gocode.Expr {
 		return gocode.Expr{}
 	}
 	return c.Get(name, Texts, gocode.List("string"))
+}
+
+// commaList is like [optionalTexts], for a field that splits its items at commas and drops empty ones.
+func commaList(c *Call, name string) gocode.Expr {
+	if c.Has(name) {
+		if _, err := c.Argument(name, Texts, gocode.List("string")); err != nil && c.MayOmit(name) {
+			return gocode.List("string", c.Text(name))
+		}
+	}
+	return optionalTexts(c, name)
+}
+
+// isAbsent returns whether the state is absent, for a module whose only other state is present.
+func isAbsent(c *Call) gocode.Expr {
+	state := c.Get("state", Text, gocode.String("present"))
+	absent := gocode.Binary(state, "==", gocode.String("absent"))
+	valid := gocode.Or(gocode.Binary(state, "==", gocode.String("present")), absent)
+	if valid.Const == false {
+		c.Refuse("the state is not valid")
+	}
+	c.Require(valid, "the state must be present or absent")
+	return absent
 }

@@ -85,6 +85,7 @@ type Call struct {
 	Unchanged bool // it has changed_when: false; the call stays YAML unless the rule calls [Call.Honor]
 	Always    bool // it has check_mode: false; the same
 	Kept      bool // a later task reads its result
+	Notifies  bool // it has the keyword notify
 
 	// Examples returns texts that an argument comes to with the values that the role itself has for
 	// its variables. An unknown part is "x", or "/x" at the start. They are hints, and prove nothing.

@@ -1,0 +1,25 @@
+machine: cat /etc/passwd /etc/group; cut -d':' -f1,2 /etc/shadow; find /home /opt/app -printf '%p %M %u:%g\n' 2>/dev/null | sort
+defaults:
+  teams: adm,sudo,adm
+  add: true
+  login: /bin/bash
+  wanted: present
+states:
+  none: "true"
+  group: groupadd app
+  shared: sed -i s/yes/no/ /etc/login.defs
+  user: useradd -M -G users -c Old app
+cases:
+  plain:
+    tasks: [user: {name: app}]
+  full:
+    tasks:
+      - group: {name: app, gid: 400, system: true}
+      - user: {name: app, group: app, groups: "{{ teams }}", home: /opt/app, shell: "{{ login }}", comment: New, uid: 400}
+  append:
+    tasks: [user: {name: app, groups: [adm], append: "{{ add }}", system: true, create_home: false}, group: {name: ops, state: "{{ wanted }}"}]
+  absent:
+    tasks: [user: {name: app, state: absent, remove: true}, group: {name: app, state: absent}]
+  comment:
+    tasks: [user: {name: app, comment: "{{ login }}"}]
+    stays: comment
