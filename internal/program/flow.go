@@ -171,6 +171,8 @@ type Driver interface {
 type Batch struct {
 	Hosts []string // that had not failed when it started, in order
 	Size  int      // including those that had
+
+	Failed []string // the hosts that have ended with a failure; it grows only while no host is at work
 }
 
 // Lookahead calls peek for the steps that probably follow the current one, which is either

@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // say appends a template to the host's log.
@@ -216,6 +218,49 @@ func TestAnyErrorsFatalStopsTypedTasks(t *testing.T) {
 		return l.logs("after")(h)
 	}))
 	l.expect(l.read("a/log"), "")
+}
+
+func TestHostListsFollowTypedTasks(t *testing.T) {
+	l := newLab(t, "a", "b", "c")
+	l.fails("broken", recipe(func(p *recipes.Play) error {
+		s := p.Stage("all", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			if h.Name == "b" {
+				h.Task(command.Run{Name: "broken", Script: "false"})
+			}
+			say(h, "{{ [ansible_play_hosts_all, ansible_play_hosts, ansible_play_batch] | map('join') | join(' ') }}")
+			return nil
+		}))
+		s.Serial, s.MaxFail = recipes.Batches{recipes.Hosts(2)}, recipes.Hosts(1)
+		return nil
+	}))
+	l.expect(l.read("a/log")+", "+l.read("c/log"), "abc ac a, abc ac c")
+}
+
+func TestTasksInAnotherAccount(t *testing.T) {
+	l := newLab(t, "a", "b")
+	a, _ := l.inv.Host("a")
+	account := command.Run{Name: "account", Script: `basename "$hrun_state" >>` + sh.Word(l.dir+"/a/log")}
+	site := onAll(func(h *recipes.Host) error {
+		l.restart(h)
+		for i := range 10 {
+			playbook.Task(h, `{copy: {dest: "{{ dir }}/{{ item }}", content: x}, notify: restart, `+otherAccount+`}`, vars.Named("item", i))
+			if i == 0 && h.Name == "b" { // a is waiting in the other account
+				h.Task(account).On(a)
+			}
+		}
+		if h.Name == "a" {
+			h.Task(account)
+		}
+		return nil
+	})
+	l.apply(site)
+	l.expect(l.read("a/log"), "state state restart")
+	if left, _ := filepath.Glob(l.dir + "/*/*/owed/to-*"); len(left) > 0 {
+		t.Errorf("still pending: %v", left)
+	}
+	if trips := l.check(site).Hosts["b"].Trips; trips > 7 {
+		t.Errorf("the check takes %d round trips", trips)
+	}
 }
 
 func TestTagsOfATask(t *testing.T) {

@@ -58,7 +58,9 @@ type seat struct {
 
 // Frame returns a new frame in the play of [Run.Recipe].
 func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
-	p.Assign(host.Name)
+	if p.Assign(host.Name); !program.Built(p.run.options.Context) {
+		p.recipe.hosts[stage] = append(p.recipe.hosts[stage], host.Name)
+	}
 	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[turnKey]int{}}
 }
 

@@ -15,6 +15,7 @@ type members struct {
 	added    []string        // by add_host, even if they do not match
 	left     map[string]bool // by end_host, or by a failure that has been cleared
 	mayLeave string          // check mode: the title of an end_host that waits
+	followed int             // see [batch.follow]
 
 	hostLists *hostLists // nil after a change
 }
@@ -65,6 +66,20 @@ func (b *batch) changeMembers(change func(*members)) {
 	defer b.mu.Unlock()
 	change(&b.members)
 	b.hostLists = nil
+}
+
+// follow brings the lists up to date in the stage of a Go recipe, where other tasks can fail too.
+func (b *batch) follow(stage []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.matched == nil {
+		b.matched, b.hostLists = stage, nil
+	}
+	for _, host := range b.Failed[b.followed:] {
+		b.play.run.with(host, func(h *hostState) { h.failed = true })
+		b.failed[host], b.hostLists = true, nil
+	}
+	b.followed = len(b.Failed)
 }
 
 // leave takes a host out of the lists. Unless doubt is empty, a check only knows that it may leave.

@@ -52,7 +52,9 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 		w.stopped = err
 		return err
 	}
-	w.at = sc.position
+	if w.at = sc.position; w.in != nil && w.recipe != nil {
+		w.batch.follow(w.recipe.hosts[w.in.frame.stage])
+	}
 	if ended, err := w.hasEnded(); ended || err != nil {
 		return cmp.Or(err, errEndHost)
 	}

@@ -31,6 +31,7 @@ type Written struct {
 // recipe is the play of all the tasks in YAML that a Go recipe has.
 type recipe struct {
 	roles   map[string]*project.Role // by directory
+	hosts   map[int][]string         // by stage
 	singles []*Single                // except those that are added during the run
 	turns
 }
@@ -39,7 +40,7 @@ type recipe struct {
 func (r *Run) Recipe(dir string) (*Play, error) {
 	p, err := r.Play(&project.Play{Dir: dir})
 	if err == nil {
-		p.recipe = &recipe{roles: map[string]*project.Role{}}
+		p.recipe = &recipe{roles: map[string]*project.Role{}, hosts: map[int][]string{}}
 	}
 	return p, err
 }

@@ -31,6 +31,23 @@ func (f *Fleet) BeginStage(hosts []*recipes.Host) {
 	}
 }
 
+// away reports whether a flow has left the host in another account than the recipe's.
+func (h *Host) away() bool { return h.home != nil && !sameAccount(*h.home, h.inventory) }
+
+// comeHome returns to the recipe's account. Consecutive tasks in YAML do without that, since it
+// costs round trips.
+func (h *Host) comeHome() {
+	if h.home != nil {
+		h.redirect(*h.home)
+		h.home = nil
+	}
+}
+
+// choosesAccount reports whether the item, which may be nil, can start in any account.
+func (it *item) choosesAccount() bool {
+	return it != nil && it.call() != nil && it.call().Frame != nil && it.when == nil
+}
+
 // restoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
 // or not an earlier stage has become another user.
 func (h *Host) restoreLogin(in inventory.Host) {

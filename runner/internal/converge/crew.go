@@ -148,7 +148,12 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 		} else {
 			others.exchange("", due, failed, round)
 		}
-		crew = slices.DeleteFunc(crew, func(k *member) bool { return k.paused.why == finished })
+		crew = slices.DeleteFunc(crew, func(k *member) bool {
+			if k.paused.why == finished && k.host.probes != nil && k.host.Failed() {
+				k.batch.Failed = append(k.batch.Failed, k.host.Name)
+			}
+			return k.paused.why == finished
+		})
 	}
 }
 

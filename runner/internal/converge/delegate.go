@@ -82,6 +82,9 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 			defer d.redirect(own) // both shells stay open
 		}
 		defer d.unlist(remote)
+	} else if d.away() { // it waits among its tasks in YAML
+		defer d.redirect(d.inventory)
+		d.redirect(*d.home)
 	} else if !h.fleet.staged[d.Name] && d.differsInBecome(*it.step.On) { // that was for another stage
 		d.redirect(*it.step.On)
 	}

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -64,10 +65,10 @@ func (it *item) child(s *program.Step) *item {
 
 // runFlow runs the flow to its end. It connects only if a step needs that.
 func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
-	d := &driver{ctx: ctx, host: h, flow: it, work: work, home: h.inventory, clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
-	if it.step.Flow.Roster == nil { // other work follows
-		defer h.redirect(h.inventory)
+	if it.step.Flow.Roster == nil && h.home == nil { // other work follows
+		h.home = new(h.inventory)
 	}
+	d := &driver{ctx: ctx, host: h, flow: it, work: work, home: *cmp.Or(h.home, &h.inventory), clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {

@@ -41,6 +41,7 @@ type Host struct {
 	unclaimed  map[string]program.Record   // the markers of earlier runs in any account, by file
 	notified   map[string]bool             // recipes: the markers that this run has notified, by file
 	doubted    map[string]bool             // calls: the markers that a failed change may have left, by file
+	home       *inventory.Host             // the recipe's account, until [Host.comeHome]; may be nil
 	listed     []inventory.Host            // the accounts whose markers are known
 	refused    []inventory.Host            // flows: see [Host.refuses]
 

@@ -51,13 +51,13 @@ func (d *driver) learnMarkers(markers []program.Marker) error {
 		return nil
 	}
 	return h.conn.retry(d.ctx, func() error {
-		if !hasAccount(h.listed, d.home) {
-			if err := d.prime(); err != nil {
-				return err
-			}
-		}
-		if !slices.ContainsFunc(markers, func(m program.Marker) bool { return h.doubted[m.File()] }) {
+		doubted := slices.ContainsFunc(markers, func(m program.Marker) bool { return h.doubted[m.File()] })
+		if hasAccount(h.listed, d.home) && !doubted {
 			return nil
+		}
+		h.redirect(d.home)
+		if err := d.prime(); err != nil || !doubted {
+			return err
 		}
 		results, err := h.run(d.ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
 		if err != nil {

@@ -253,7 +253,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 		return nil
 	})
 	for _, it := range d.beside[:min(len(d.beside), max(left, 0))] {
-		if !listed[it.id] && (changing || !h.seen.valid(it)) {
+		if !h.away() && !listed[it.id] && (changing || !h.seen.valid(it)) {
 			due, listed[it.id] = append(due, it), true
 		}
 	}

@@ -10,10 +10,16 @@ import (
 // do runs the items, unless the host has failed. A failure that the recipe does not handle
 // fails the host.
 func (h *Host) do(ctx context.Context, items []*item) {
+	defer h.comeHome()
 	for len(items) > 0 && !h.Failed() && ctx.Err() == nil {
 		var last *outlook
 		if h.probes != nil {
-			switch o := h.look(items); {
+			o := h.look(items)
+			if h.away() && !o.next.choosesAccount() { // that drops the observations
+				h.comeHome()
+				continue
+			}
+			switch {
 			case o.next == nil: // it may never have connected
 				skip(o.skipped)
 				h.conclude(ctx, o.failed)
