@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
