@@ -171,6 +171,7 @@ func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
 			given[i] = true
 		} else if val.Kind != value.Null || d.flat && IsYAML(fields[i].value.Type()) {
 			given[i] = true
+			fields[i].required = fields[i].required && !keeps // in a role's data, empty text is a value like any other
 			d.assign(fields[i], val, e.Place, join(name, e.Key))
 		}
 	}

@@ -14,9 +14,7 @@ import (
 // needHandlers notes that the handlers must be declared by now. That happens as late as possible,
 // since they may read what the first tasks assign.
 func (u *unit) needHandlers(c context) {
-	if len(c.path) > 0 {
-		u.decide(decision{is: needsHandler, task: c.path[0].task()})
-	}
+	u.decide(decision{is: needsHandler, task: c.top})
 }
 
 // declareHandlers returns the declarations of all handlers, the first time that it is called.

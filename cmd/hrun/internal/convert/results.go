@@ -138,7 +138,7 @@ func (r *result) key(key string) (expr.Value, bool) {
 func (u *unit) unopened(c context, t *project.Task) (needed []*result) {
 	for _, name := range u.registered {
 		if r := u.results[name]; r != nil && u.decided[decision{opens, name, t}] && !slices.Contains(c.open, r) &&
-			(!u.is(yamlResult, name) || !slices.Contains(u.previous.log.tasks, counted{t, false})) && u.usable(c, r) {
+			(!u.is(yamlResult, name) || !slices.Contains(u.previous.log.yaml, t)) && u.usable(c, r) {
 			needed = append(needed, r)
 		}
 	}

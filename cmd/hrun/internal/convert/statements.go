@@ -18,6 +18,7 @@ import (
 // context is what surrounds a task. It is passed by value, and its lists are only appended to with [with].
 type context struct {
 	task   *project.Task
+	top    *project.Task      // of the main file, at which the current statement of On starts
 	outer  []project.Keywords // that it inherits, without their conditions
 	when   []value.Node       // of the blocks whose conditions are pushed down
 	locals []local
@@ -84,8 +85,10 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 	var all []statement
 	for i := from; i < to && !ends; i++ {
 		c := c
-		if c.main && u.decided[decision{is: needsHandler, task: tasks[i]}] {
-			all = append(all, statement{body: u.declareHandlers(c)})
+		if c.main {
+			if c.top = tasks[i]; u.decided[decision{is: needsHandler, task: c.top}] {
+				all = append(all, statement{body: u.declareHandlers(c)})
+			}
 		}
 		c.task, c.path = tasks[i], with(c.path, position{tasks, i})
 		var s statement

@@ -72,6 +72,7 @@ type log struct {
 	reads []string        // variables, by Go code
 	used  []*project.Task // results and handlers, by Go code
 	tasks []counted
+	yaml  []*project.Task
 	jinja []uses
 	keep  []string // directories
 }

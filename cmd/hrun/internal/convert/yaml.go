@@ -83,7 +83,7 @@ func itemsOf(n value.Node) []value.Node {
 // asYAML writes a task that the interpreter runs. Go evaluates those of its conditions that it can.
 func (u *unit) asYAML(c context, t *project.Task, why error) statement {
 	u.note(t.Place, StaysYAML, "%s: %v", titleOf(t), why)
-	c.yaml = true
+	c.yaml, u.log.yaml = true, append(u.log.yaml, t)
 	when := slices.Concat(c.when, t.When)
 	var option string
 	var condition expr.Value
