@@ -50,7 +50,7 @@ func (a Attributes) Validate() error {
 	if a.Recursive && (chownArg(a.Owner) == "" || system(a.Path)) {
 		errs = append(errs, fmt.Errorf("cannot apply owner %q recursively to %s: Recursive needs an Owner and a non-system path", a.Owner, a.Path))
 	}
-	return errors.Join(append(errs, CheckPath(a.Path), checkMode(a.Mode), checkOwner(a.Owner))...)
+	return errors.Join(append(errs, CheckPath(a.Path), checkMode(a.Mode&^KeepMode), checkKept(a.Mode), checkOwner(a.Owner))...)
 }
 
 func (a Attributes) String() string { return "attributes of " + a.Path }
@@ -77,7 +77,7 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {
 		return c, err
 	}
-	a.Owner = chownArg(a.Owner)
+	a.Mode, a.Owner = a.Mode&^KeepMode, chownArg(a.Owner)
 	was, err := parse(a.Path, got)
 	if err != nil {
 		return c, err
@@ -153,5 +153,5 @@ done`)
 
 // Sample simulates a path that does not exist yet.
 func (a Attributes) Sample() (before, after string) {
-	return "absent\n", present("file", cmp.Or(a.Mode, 0o644), a.Owner)
+	return "absent\n", present("file", cmp.Or(a.Mode&^KeepMode, 0o644), a.Owner)
 }

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -106,7 +107,7 @@ func (d Directory) Plan(got string) (c tasks.Change, err error) {
 // make plans the change from the current state.
 func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error) {
 	b := d.body().under(umask, 0o777).over(was)
-	c.Warning = mode.Warning(d.Path, d.Mode)
+	c.Warning = cmp.Or(unexpanded(d.Path), mode.Warning(d.Path, d.Mode))
 	// Five digits: with fewer, chmod(1) leaves the set-id bits of a directory.
 	chmod := sh.Cmd("chmod", fmt.Sprintf("%05s", octal(b.mode)), opened)
 	var chown sh.Script

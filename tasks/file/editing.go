@@ -90,7 +90,7 @@ func (e editing) plan(got string) (c tasks.Change, err error) {
 	case err != nil:
 		return c, err
 	case !exists:
-		return tasks.Change{Tentative: e.path + " does not exist"}, nil
+		return tasks.Change{Tentative: e.path + " does not exist", Warning: unexpanded(e.path)}, nil
 	}
 	b := e.under(umask, 0o666)
 	b.path, b.source = was.at, Source{Text: text}

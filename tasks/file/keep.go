@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// KeepMode, as the Mode of a [Content], [Upload], [Download] or [Directory], leaves
-// the mode of an existing path alone. A new one gets what the login's umask allows.
+// KeepMode, as the Mode of a [Content], [Upload], [Download], [Directory] or
+// [Attributes], leaves the mode of an existing path alone. A new one gets what the login's umask allows.
 // As with chown(1), a file that changes owner loses its set-id bits.
 const KeepMode = fs.ModeIrregular
 

@@ -29,6 +29,9 @@ func TestKeepingConforms(t *testing.T) {
 		taskstest.Case{Name: "parents alike", Task: func(root string) tasks.Task {
 			return file.Directory{Path: root + "/a/b", Mode: file.KeepMode, Owner: user + ":-", ParentsAlike: true}
 		}},
+		taskstest.Case{Name: "no access", Setup: write("f", "", 0o644), Task: func(root string) tasks.Task {
+			return file.Attributes{Path: root + "/f", Mode: file.NoAccess}
+		}},
 		taskstest.Case{Name: "stat", InSync: true, Setup: write("f", "", 0o644), Task: func(root string) tasks.Task { return file.Stat{Path: root + "/f"} }},
 	)
 }
@@ -46,6 +49,18 @@ func TestKeepModeFollowsTheLoginsUmask(t *testing.T) {
 		name, _, _ := strings.Cut(task.String()[strings.Index(task.String(), h.Root)+len(h.Root)+1:], "/")
 		if info, err := os.Stat(h.Root + "/" + name); err != nil || info.Mode().Perm() != want {
 			t.Errorf("%s: got %v, %v, want mode %v", task, info, err, want)
+		}
+	}
+}
+
+func TestAVariableInAPathIsAWarning(t *testing.T) {
+	const p = "/home/$USER/a"
+	for task, got := range map[tasks.Task]string{
+		file.Content{Path: p}: "absent\n", file.Directory{Path: p}: "absent\n", file.Absent{Path: p}: "missing\n",
+		file.Stat{Path: p}: "", file.EditLine{Path: p, Absent: true}: "missing\n",
+	} {
+		if c, err := task.Plan(got); err != nil || !strings.Contains(c.Warning, "expands no variables") {
+			t.Errorf("%s: got the warning %q, %v", task, c.Warning, err)
 		}
 	}
 }

@@ -11,7 +11,15 @@ import (
 // octal returns the mode as stat(1) prints it.
 func octal(m fs.FileMode) string { return mode.Octal(m) }
 
-func checkMode(m fs.FileMode) error { return mode.Check(m) }
+// NoAccess is the mode 0000, for the tasks that take a Mode of 0 for their default.
+const NoAccess = fs.ModeExclusive
+
+func checkMode(m fs.FileMode) error {
+	if m == NoAccess {
+		return nil
+	}
+	return mode.Check(m)
+}
 
 var ownerForm = lazyregexp.New(`^(-|[^:\s-][^:\s]*):(-|[^:\s-][^:\s]*)$`)
 

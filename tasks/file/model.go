@@ -188,7 +188,10 @@ func (a Attributes) change(f effect.File, s effect.State) error {
 			}
 		}
 	}
-	return s.Set(f.Path, attributes(cmp.Or(bits(a.Mode), a.modeOnceOwned(f)), a.Owner))
+	if a.Mode&^KeepMode == 0 {
+		return s.Set(f.Path, attributes(a.modeOnceOwned(f), a.Owner))
+	}
+	return s.Set(f.Path, attributes(bits(a.Mode), a.Owner))
 }
 
 // modeOnceOwned returns the mode that chown(2) leaves.

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // CheckPath returns an error if p is relative, is not clean, is the root
@@ -20,6 +23,16 @@ func CheckPath(p string) error {
 		return fmt.Errorf("path %q contains a newline or NUL", p)
 	}
 	return nil
+}
+
+var environmentVariable = lazyregexp.New(`\$\{?[A-Z][A-Z_]+`)
+
+// unexpanded returns a warning for a path that seems to name an environment variable, or "".
+func unexpanded(p string) string {
+	if !strings.Contains(p, "$") || !environmentVariable().MatchString(p) {
+		return ""
+	}
+	return warning.AnsibleDifference.Labelf("the path %s is used as it is written; unlike Ansible, a task expands no variables in it", p)
 }
 
 // MissingError reports that a path's parent directory does not exist. An

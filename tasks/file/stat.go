@@ -55,7 +55,7 @@ func (s Stat) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return tasks.Change{Output: strings.TrimSuffix(got, "\n"), Tentative: "a planned change may alter " + s.Path}, nil
+	return tasks.Change{Output: strings.TrimSuffix(got, "\n"), Tentative: "a planned change may alter " + s.Path, Warning: unexpanded(s.Path)}, nil
 }
 
 // Sample simulates a path that does not exist.

@@ -130,7 +130,10 @@ func (r *result) key(key string) (expr.Value, bool) {
 		return expr.Value{}, false
 	}
 	e, kind, ok := r.work.Result(key, r.code)
-	v := expr.Value{Expr: e, Type: typeOf(kind), Uncertain: r.skippable || r.at.depth > 0 || strings.HasPrefix(key, "stat.is")}
+	v := expr.Value{Expr: e, Type: typeOf(kind), Uncertain: r.skippable || r.at.depth > 0}
+	if ok && strings.HasPrefix(key, "stat.is") {
+		v.Defined, _, _ = r.work.Result("stat.exists", r.code)
+	}
 	return v, ok
 }
 

@@ -32,6 +32,9 @@ type Value struct {
 	// Uncertain says that it may be undefined where Go cannot tell.
 	Uncertain bool
 
+	// Defined, if set, is the condition under which it is defined. Otherwise the code is false.
+	Defined gocode.Expr
+
 	// The pointers that are not nil if a condition holds, and if it does not.
 	IfTrue, IfFalse []string
 }

@@ -44,7 +44,9 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 	case "defined", "undefined":
 		v, err := t.optional(n.Subject)
 		c := Of(gocode.Bool(true), shape.Bool)
-		if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
+		if !v.Defined.IsZero() {
+			c = Of(v.Defined, shape.Bool)
+		} else if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
 			if c = notNil(v); !v.Type.Concrete() && !strings.Contains(v.Source, ".") { // a key can be of type vars.YAML
 				err = v.Mismatch()
 			}
@@ -233,7 +235,7 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 	}
 	v, err := t.optional(n.Subject)
 	lacks := v.Pointer && v.Nil == Undefined && !t.Known[v.Code]
-	if err != nil || len(args) > 1 || v.Secret && lacks {
+	if err != nil || len(args) > 1 || v.Secret && lacks || !v.Defined.IsZero() && !isConstant(args[0], false) {
 		return v, ErrUnsupported
 	} else if !lacks {
 		return v, nil

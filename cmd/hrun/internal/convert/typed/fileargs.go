@@ -100,7 +100,7 @@ func cutSlash(p gocode.Expr) (_ gocode.Expr, found bool) {
 
 func keepMode() gocode.Expr { return gocode.Code("file.KeepMode") }
 
-// fileMode returns the argument mode, or the fallback.
+// fileMode returns the argument mode, or the fallback if it is not given.
 func fileMode(c *Call, fallback gocode.Expr, directory bool) gocode.Expr {
 	if !c.Has("mode") {
 		return fallback
@@ -109,45 +109,26 @@ func fileMode(c *Call, fallback gocode.Expr, directory bool) gocode.Expr {
 	if symbolic, ok := symbolicMode(c); ok {
 		return absoluteMode(c, symbolic, directory)
 	}
-	mode := c.Get("mode", Mode, keepModeOr(fallback))
-	switch bits, constant := mode.Const.(fs.FileMode); {
-	case constant && (file.Content{Path: "/x", Mode: bits}).Validate() != nil:
+	mode := c.Get("mode", Mode, keepMode())
+	bits, constant := mode.Const.(fs.FileMode)
+	if !constant { // the tasks would take 0 for their default
+		return gocode.Call("cmp.Or", mode, gocode.Code("file.NoAccess"))
+	}
+	if (file.Content{Path: "/x", Mode: bits}).Validate() != nil {
 		c.Refuse("mode %#o looks like a mistake", uint32(bits))
-	case !constant && c.Err == nil:
-		mode = nonzeroMode(c, mode, fallback)
 	}
 	return mode
 }
 
-// keepModeOr returns a fallback that is not 0, so that it can be told from the mode 0000.
-func keepModeOr(fallback gocode.Expr) gocode.Expr {
-	if fallback.Const == 0 {
-		return keepMode()
-	}
-	return fallback
-}
-
-// nonzeroMode guards against the mode 0000, which the tasks take for their default.
-func nonzeroMode(c *Call, mode, fallback gocode.Expr) gocode.Expr {
-	c.Require(gocode.Binary(mode, "!=", gocode.Int(0)), "a mode cannot be 0000")
-	if fallback.Const == 0 && c.MayOmit("mode") {
-		return c.Get("mode", Mode, fallback)
-	}
-	return mode
-}
-
-// symbolicMode returns a mode that is a literal with letters.
+// symbolicMode returns a mode that is a literal with letters, or that grants nothing.
 func symbolicMode(c *Call) (fileattr.Mode, bool) {
-	if !c.Has("mode") {
-		return "", false
-	}
-	if _, err := c.Argument("mode", Mode, keepMode()); err == nil {
+	if !c.Has("mode") || !anyExample(c, "mode", func(mode string) bool { return strings.ContainsAny(mode, "+-=") || strings.Trim(mode, "0") == "" }) {
 		return "", false
 	}
 	e, err := c.Argument("mode", Text, gocode.Expr{})
 	text, _ := e.Text()
 	mode, invalid := fileattr.ParseMode(text, false)
-	return mode, err == nil && invalid == nil && strings.ContainsAny(text, "+-=")
+	return mode, err == nil && invalid == nil && text != ""
 }
 
 // absoluteMode returns the permissions of a symbolic mode that does not depend on the old ones.
@@ -158,7 +139,10 @@ func absoluteMode(c *Call, mode fileattr.Mode, directory bool) gocode.Expr {
 			c.Refuse("mode %s depends on the old mode", mode)
 		}
 	}
-	if bits == 0 || (file.Content{Path: "/x", Mode: fs.FileMode(bits)}).Validate() != nil {
+	if bits == 0 {
+		return gocode.Code("file.NoAccess")
+	}
+	if (file.Content{Path: "/x", Mode: fs.FileMode(bits)}).Validate() != nil {
 		c.Refuse("no task takes the mode %s", mode)
 	}
 	e := gocode.Code("0o%o", bits)

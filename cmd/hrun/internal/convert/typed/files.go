@@ -81,8 +81,8 @@ func directoryTask(at, mode, owner gocode.Expr) Work {
 
 func attributesTask(c *Call, at gocode.Expr) Work {
 	mode, owner := fileMode(c, gocode.Int(0), false), fileOwner(c)
-	if owner.IsZero() && (!c.Has("mode") || c.MayOmit("mode")) {
-		return c.Refuse("it may have no attribute to set")
+	if owner.IsZero() && !c.Has("mode") {
+		return c.Refuse("it has no attribute to set")
 	}
 	if !relativeMode(c) {
 		return fileTask("Attributes", at, gocode.F("Mode", mode), gocode.F("Owner", owner))

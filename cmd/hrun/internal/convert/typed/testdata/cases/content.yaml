@@ -42,6 +42,12 @@ cases:
   variable:
     tasks: [copy: {content: "{{ greeting }}", dest: "{{ root }}/a.conf", mode: "{{ permissions }}"}]
     states: [none, same]
+  asserted:
+    tasks:
+      - assert: {that: permissions is string}
+      - copy: {content: a, dest: "{{ root }}/a.conf", mode: "{{ permissions }}"}
+      - copy: {content: a, dest: "{{ root }}/b.conf", mode: "0000"}
+    states: [none]
   omitted:
     tasks:
       - copy: {content: "hello\n", dest: "{{ root }}/{{ item.name }}", mode: "{{ item.mode | default(omit) }}", owner: "{{ item.owner | default(omit) }}"}
