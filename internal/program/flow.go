@@ -206,6 +206,7 @@ type Outcome struct {
 	Changed bool // it has changed the host or, if Planned, would
 	Planned bool // the change was not made, so After and the output are not known
 	Exact   bool // it is Planned, and the forecast has its whole result
+	Assumed bool // only Status and the outputs are known; the steps after it are [Certain] provided that those are right
 
 	// Before is the output of the probe that Change was planned from, and After that of the
 	// probe that verified the change. Without a change, or after one that always runs, they

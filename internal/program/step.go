@@ -94,6 +94,18 @@ type Ordering struct {
 	// Overlaps lets the step run at the same time as others of its machine that do, unless their Claims conflict.
 	Overlaps bool
 	Claims   []effect.Claim
+
+	// Audit means that the step is a command without a probe that changes nothing, and whose result the flow
+	// reads. A [Peek] may answer with an [Outcome.Assumed]. Retrace is a lookahead that starts with the step
+	// itself; it is set for an audit that is passed to [Driver.Do].
+	Audit   bool
+	Retrace func(Peek)
+}
+
+// Reply is the exit status and the output of a command that writes nothing to standard error.
+type Reply struct {
+	Status int
+	Stdout string
 }
 
 // Ordering returns what [Step.SetOrdering] has set, or the zero value.

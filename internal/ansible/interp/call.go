@@ -58,6 +58,7 @@ type try struct {
 	fallible   bool // a planned step may fail
 	edits      bool // its only step has a [program.Edit]
 	standsIn   bool // see [call.simulate]
+	assumed    bool // see [program.Outcome.Assumed]
 	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
 
@@ -232,6 +233,7 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	k := c.after(result)
 	fails, _ := k.all(c.task.FailedWhen)
 	if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
+		c.unsure()
 		if result.Set("failed", unknown); c.planned {
 			return nil
 		}

@@ -65,7 +65,7 @@ func (c *call) foreseeable(runs bool) bool {
 	case c.limited(last):
 		return false
 	case runs:
-		return c.chains() && !c.limited(lastIfItRuns)
+		return c.chains() && (c.assumed || !c.limited(lastIfItRuns))
 	case c.run.actions[t.Module].run != nil:
 		return c.run.actions[t.Module].pure
 	}

@@ -133,6 +133,7 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 		}
 		if first = cmp.Or(first, err); a == h.call.walker {
 			h.call.changes, h.call.planned = h.call.changes || o.Changed, h.call.planned || o.Planned
+			h.call.assumed = o.Assumed
 		}
 	}
 	return o, first
@@ -183,6 +184,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	var ordering program.Ordering
 	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
 		ordering.Edit, c.edits = editor.Edit, true
+	}
+	if c.audits(ts) {
+		ordering.Audit, ordering.Retrace = true, c.retrace
 	}
 	if c.hasCompany() {
 		ordering.Position, ordering.Free = c.placeOf(c.scope), c.free

@@ -23,6 +23,9 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if c.edits && c.planned && err == nil && c.ahead != nil && c.ahead.certain { // some keys are only what a check would show
 		raw = nil
 	}
+	if c.assumed {
+		c.keepVerified(raw)
+	}
 	if c.unrun && err == nil {
 		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
 		maps.Copy(skipped, raw)

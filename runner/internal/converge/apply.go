@@ -95,6 +95,9 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
 		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early && timed}
+		if l.Assumes = it.assumes; i+1 < len(plans) {
+			l.Reply = it.reply
+		}
 		if len(plans) > 1 || it.presumed {
 			l.Edit = it.edit
 		}

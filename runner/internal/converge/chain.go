@@ -57,6 +57,10 @@ func (c *chain) ran(i int, r session.Result) {
 	p.item.applied += r.Took
 	p.item.noteScript(r.Took)
 	switch {
+	case r.Err != nil && c.links[i].Reply != nil && !r.TimedOut(): // the chain may go on
+		p.item.output, p.item.failures = &r, 1
+		c.finish(i)
+		_ = p.fail(r.Err) // the flow finds it in the item
 	case r.Err != nil:
 		p.item.output = &r
 		c.fail(i, applyError(p.change, r))

@@ -28,6 +28,7 @@ type driver struct {
 	held   []held  // the steps that the flow has not reported yet
 	done   []*item // by a chain, before the flow has come to them
 	window window
+	audits audits
 	clock  taskClock
 	result program.Result // of the whole flow
 	acted  bool           // a step has changed the host, and so has recorded its handlers
@@ -152,6 +153,8 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	finish()
 	if it.held = nil; it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
 		err = nil // a later link of the chain has failed
+	} else if err == nil && it.reply != nil {
+		err = it.result.Err
 	}
 	if it.reported && (d.ctx.Err() != nil || fault.Is[*fault.HostError](err) && s.Chains) {
 		it.held, d.done = got, slices.Insert(d.done, chained, it) // the flow ends without reporting it
@@ -173,6 +176,7 @@ func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error
 	s := it.step
 	d.held, d.acted = append(d.held, got), d.acted || got.outcome.Changed && !got.outcome.Planned
 	if it.away == nil {
+		d.audits.learn(it, got.outcome)
 		d.clock.own += got.event.Spent
 	}
 	switch e := got.event; {

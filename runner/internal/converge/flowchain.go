@@ -31,6 +31,9 @@ type flowChain struct {
 
 	lacksAtHome func([]program.Marker) bool // see [driver.lacksAtHome]
 
+	audits  *audits // nil unless it assumes their replies
+	assumed int
+
 	commands, bytes int
 	wide            bool // a change may have altered anything
 	edited          places
@@ -41,7 +44,7 @@ type flowChain struct {
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
 	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome}
-	if p.item.edit = nil; !c.open {
+	if p.item.edit, p.item.reply = nil, nil; !c.open {
 		return c
 	}
 	if c.passes = d.granted.covers; s.Ordering().Free {

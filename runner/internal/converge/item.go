@@ -56,6 +56,9 @@ type item struct {
 	early bool          // it is chained before the flow has come to it
 	edit  *program.Edit // of its change, if that is part of a chain
 
+	reply   *program.Reply // that its chain expects; see audits.go
+	assumes bool           // it only runs if the links before it have given theirs
+
 	presumed bool // its plan rests on an outdated observation; see [driver.presume]
 	overlaps bool // it is delegated, and runs in a wave; see lanes.go
 

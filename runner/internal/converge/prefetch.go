@@ -180,7 +180,7 @@ func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) 
 	switch alone := len(d.Batch().Hosts) <= 1; {
 	case d.Check() || p.err != nil || p.change.Empty() || p.change.Reboots > 0:
 	case alone:
-		return d.expect(p.item, ahead, true, chain)
+		return d.pastAudits(p, ahead, chain, d.expect(p.item, ahead, true, chain))
 	case chain.open && ahead != nil:
 		d.expect(p.item, func(changing bool, peek program.Peek) {
 			ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
@@ -202,11 +202,21 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 	if ahead == nil || h.fleet.cfg.NoLookahead {
 		return nil
 	}
-	left, listed := d.window.next(), map[int]bool{current.id: true}
+	left, listed := d.window.size, map[int]bool{current.id: true}
+	if chain.audits == nil { // or else this is the second look from one step
+		left = d.window.next()
+	}
 	turns := map[probeKey]int{current.probeKey(): 1}
 	pastChange := false
 	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
+		links := len(chain.items)
 		o, p, err := d.peek(it, how, chain)
+		if chain.audits != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
+			due, listed, turns = nil, map[int]bool{current.id: true}, map[probeKey]int{}
+			if assumed, ok := chain.assume(it); ok {
+				return assumed, nil
+			}
+		}
 		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
 			pastChange, o, err = true, p.outcome(true), nil
 		}

@@ -77,6 +77,9 @@ type Link struct {
 	Early  bool             // see [wire.Link.Early]
 	Edit   *program.Edit    // see [wire.Link.Edit]
 
+	Reply   *program.Reply // see [wire.Link.Reply]
+	Assumes bool
+
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
 
@@ -159,6 +162,7 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 		for i, l := range b.Chain {
 			links[i] = l.wire
 			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
+			links[i].Reply, links[i].Assumes = l.Reply, l.Assumes
 			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)

@@ -38,6 +38,12 @@ type Link struct {
 	// so a link without one must be the last, or always run.
 	Edit *program.Edit
 
+	// Reply, if not nil, is what a link that always runs is expected to answer. With exactly that, the chain goes on
+	// whatever the status. With another, it ends after the link, or if that has succeeded, before the next
+	// one with Assumes. The link never counts as failed.
+	Reply   *program.Reply
+	Assumes bool
+
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
 
@@ -83,8 +89,11 @@ func (b *Batch) Chain(links []Link, later ...Probe) {
 	if slices.ContainsFunc(links, func(l Link) bool { return l.Early }) {
 		fmt.Fprintf(&b.b, "%s_uptime; _until=$((_s + %d))\n", uptime, earlySeconds)
 	}
-	fmt.Fprintf(&b.b, "_st=%d; while :; do\n", len(links))
+	fmt.Fprintf(&b.b, "_st=%d _miss=; while :; do\n", len(links))
 	for i := 0; i < len(links); {
+		if links[i].Assumes {
+			c.confirmReplies(i)
+		}
 		switch l := links[i]; {
 		case l.Write != nil:
 			i += c.series(i)
@@ -172,6 +181,10 @@ func (c *chain) change(i int) {
 	}
 	if l.Upload != "" {
 		apply = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + apply
+	}
+	if l.Reply != nil {
+		c.audit(i, sh.Quote(string(apply)))
+		return
 	}
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
 	c.runs(applied)

@@ -52,6 +52,7 @@ func (c *chain) guards(first int) int {
 	if n := slices.IndexFunc(links, func(l Link) bool { return !l.idle() }); n >= 0 {
 		links = links[:n]
 	}
+	links = alike(links)
 	short := slices.DeleteFunc(slices.Clone(links), func(l Link) bool {
 		return l.Seen == "" || len(l.Seen) > maxSeen || strings.Contains(l.Seen, "\x00")
 	})

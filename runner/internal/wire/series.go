@@ -14,7 +14,7 @@ import (
 // mark the start of each rename. Until the first one, it counts as a guard.
 func (c *chain) series(first int) int {
 	var files []series.File
-	for _, l := range c.links[first:min(first+series.MaxFiles, len(c.links))] {
+	for _, l := range alike(c.links[first:min(first+series.MaxFiles, len(c.links))]) {
 		if l.Write == nil {
 			break
 		}

@@ -38,6 +38,7 @@ func TestBudgets(t *testing.T) {
 		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
+		{"hardening-in-sync", hardening},
 		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
 		{"1000-vault-values", vaultValues(1000)},
@@ -104,6 +105,17 @@ func site(earlier int) func(*testing.T) counts {
 		must(t, workload.VerifySite(host.Root()))
 		return c
 	}
+}
+
+// hardening counts the second run of a role whose audits decide later tasks.
+func hardening(t *testing.T) counts {
+	host := start(t)
+	file, err := workload.WriteHardening(t.TempDir())
+	must(t, err)
+	apply(t, host, playbook.Playbook{Files: []string{file}}, true)
+	c := apply(t, host, playbook.Playbook{Files: []string{file}}, false)
+	must(t, workload.VerifyHardening(host.Root()))
+	return counts{trips: c[trips]}
 }
 
 func bridged(calls int) func(*testing.T) counts {

@@ -1,0 +1,41 @@
+package interp
+
+import (
+	"maps"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// An audit is a command that changes nothing, and whose result the playbook reads. The engine may give a
+// lookahead an assumed outcome for it, and has the host verify that before the chain goes on.
+
+// audits reports whether the tasks of the call are an audit.
+func (c *call) audits(ts []tasks.Task) bool {
+	return c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult() && c.chains() && !c.limited(last) &&
+		c.steps == 0 && len(ts) == 1 && ts[0].Probe() == ""
+}
+
+// retrace implements [program.Ordering.Retrace] for the call that the real walk is in.
+func (c *call) retrace(peek program.Peek) {
+	c.lookAhead(peek, func(a *walker) error {
+		a.ahead.certain, a.ahead.from = true, c.target
+		again := *c
+		again.walker = a
+		again.newView()
+		o := again.execute()
+		if o.fatal != nil || !again.assumed {
+			return program.ErrEnough
+		}
+		a.register(c.task, c.scope, c.locals, o.result)
+		return nil
+	})
+}
+
+// keepVerified reduces the result of an assumed outcome to what the host verifies. Other keys, such as
+// the times, become unknown.
+func (c *call) keepVerified(raw module.Result) {
+	c.planned = true
+	maps.DeleteFunc(raw, func(key string, _ any) bool { return key != "rc" && key != "stdout" && key != "stderr" })
+}
