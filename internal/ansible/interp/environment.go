@@ -69,6 +69,9 @@ type inEnvironment struct {
 	exports sh.Script
 }
 
+// Inner returns the task without the exports.
+func (e inEnvironment) Inner() tasks.Task { return e.Task }
+
 func (e inEnvironment) Probe() sh.Script {
 	if probe := e.Task.Probe(); probe != "" {
 		return login.Complete(e.exports) + probe

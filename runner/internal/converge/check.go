@@ -77,6 +77,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 	} else if err := p.record(ctx, result == report.Planned); err != nil {
 		return err
 	}
+	p.announce(ctx, result == report.Waiting)
 	if p.report(result); p.counts() || result != report.Planned {
 		it.host.markers.add(it)
 	}

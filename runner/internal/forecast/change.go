@@ -121,6 +121,28 @@ func (v *View) apply(c Change) (exact, bounded bool) {
 	return exact, bounded
 }
 
+// Changed returns the files whose last change is known and has the title of the view's task, by path.
+func (v *View) Changed() (files []effect.File) {
+	var names []string
+	for name, e := range v.own.entries {
+		if e.cause == v.title {
+			names = append(names, name)
+		}
+	}
+	for _, n := range v.own.nodes {
+		if n.cause == v.title {
+			names = append(names, n.Path)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if f, err := v.Lstat(name); err == nil {
+			files = append(files, f)
+		}
+	}
+	return files
+}
+
 // accountsVersion returns a text that changes when the host replaces one of [effect.AccountFiles], or
 // may. Their modes and owners do not matter.
 func (f *Forecast) accountsVersion() (version string) {

@@ -1,0 +1,63 @@
+package plans
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// process is a command, whichever task runs it.
+type process struct{ line, directory, user string }
+
+// commandOf returns what a task or an action runs, if it is a command.
+func commandOf(work any) (p process, ok bool) {
+	switch w := work.(type) {
+	case command.Run:
+		return process{string(w.Script), w.Directory, w.User}, true
+	case command.Command:
+		return process{string(w.Script), w.Directory, w.User}, true
+	case command.Action:
+		return process{string(w.Script), w.Directory, w.User}, true
+	case interface{ CommandLine() (string, string) }: // of a module
+		p.line, p.directory = w.CommandLine()
+		return p, true
+	}
+	return p, false
+}
+
+func (r reader) command(p process) {
+	if r.Step.Harmless {
+		return
+	}
+	how := "run"
+	if p.directory != "" {
+		how += " in " + p.directory
+	}
+	if user := cmp.Or(p.user, r.Account); user != "" {
+		how += " as " + user
+	}
+	t := r.thing(subject{commandKind, canonical(p.line)})
+	if t.then(change, how); r.Waiting {
+		t.doubt(whyWaits)
+	}
+}
+
+// literal matches a command that consists only of words, with nothing to expand.
+var literal = lazyregexp.New(`^(?:[\w@%+=:,./ -]|'[^']*'|\\'|"[^"$\x60\\]*")*$`)
+
+// canonical returns one spelling of a command whose words can be quoted in several ways.
+func canonical(line string) string {
+	line = strings.TrimSpace(line)
+	words, err := shellwords.Split(line, false)
+	switch {
+	case err != nil || len(words) == 0 || !literal().MatchString(line):
+		return line
+	case len(words) == 3 && words[0] == "/bin/sh" && words[1] == "-c":
+		return canonical(words[2])
+	}
+	return string(sh.Cmd(words[0], words[1:]...))
+}

@@ -1,0 +1,270 @@
+package plans
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+// The aspects that need a name in the code.
+const (
+	change  = "change" // of a thing that has no properties
+	content = "content"
+	state   = "state"
+)
+
+// reader translates one task to its effects.
+type reader struct {
+	program.Planned
+	plan *plan
+}
+
+// add notes what a task does, and reports whether it is known what that concerns.
+func (p *plan) add(task program.Planned) bool {
+	for {
+		outer, wraps := task.Task.(interface{ Inner() tasks.Task })
+		if !wraps {
+			break
+		}
+		task.Task = outer.Inner()
+	}
+	r := reader{task, p}
+	if task.Step.Bridged {
+		return false // its event has all that is known
+	}
+	if m := task.Step.Marker; m != nil {
+		return r.handler(m.Action)
+	}
+	if c, ok := commandOf(task.Task); ok {
+		r.command(c)
+		return true
+	}
+	isFile := func(a effect.Resource) bool { return a.Kind == effect.Path || a.Kind == effect.Tree }
+	switch {
+	case r.onlyRereads():
+	case task.Exact && len(task.Files) > 0 && !slices.ContainsFunc(task.Alters, func(a effect.Resource) bool { return !isFile(a) }):
+		r.files()
+	case task.Waiting:
+		subjects := r.subjects()
+		for _, s := range subjects {
+			r.thing(s).doubt(whyWaits)
+		}
+		return len(subjects) > 0
+	default:
+		for _, step := range task.Steps {
+			r.step(step)
+		}
+	}
+	return true
+}
+
+func (r reader) thing(s subject) *thing {
+	if on := r.Step.On; on != nil {
+		s.name += " on " + on.Name
+	}
+	t := r.plan.thing(s, Source{Task: bare(r.Step.Title), Place: cmp.Or(r.Step.Where().Place, r.Step.Caller.String())})
+	t.hidden = t.hidden || r.Step.Hidden || r.Step.Terse
+	return t
+}
+
+// onlyRereads reports whether the task only refreshes the package lists, or has systemd read its
+// files again. Typed tasks do both only if it is needed.
+func (r reader) onlyRereads() bool {
+	return r.Task.String() == "reload systemd" ||
+		len(r.Alters) > 0 && !slices.ContainsFunc(r.Alters, func(a effect.Resource) bool { return a.Kind != effect.PackageLists })
+}
+
+// subjects returns what the task names. It leaves out the files of an account, a unit or a package,
+// and the directories on the way to a file.
+func (r reader) subjects() (all []subject) {
+	for _, kinds := range [][]effect.Kind{{effect.Package}, {effect.User}, {effect.Group}, {effect.Unit}, {effect.Path, effect.Tree}} {
+		for _, a := range r.Alters {
+			if slices.Contains(kinds, a.Kind) && a.Name != "" && a.Name != effect.Unnamed && !strings.Contains(a.Name, effect.Wildcard) {
+				all = append(all, subjectOf(a))
+			}
+		}
+		if found := all; len(found) > 0 {
+			return slices.DeleteFunc(slices.Clone(found), func(dir subject) bool { return slices.ContainsFunc(found, dir.holds) })
+		}
+	}
+	return nil
+}
+
+func subjectOf(r effect.Resource) subject {
+	switch r.Kind {
+	case effect.Path, effect.Tree:
+		return subject{string(effect.Path), path.Clean(r.Name)}
+	case effect.Unit:
+		return subject{string(r.Kind), strings.TrimSuffix(r.Name, ".service")}
+	}
+	return subject{string(r.Kind), r.Name}
+}
+
+// holds reports whether both are paths, and the other is below s.
+func (s subject) holds(other subject) bool {
+	return s.kind == string(effect.Path) && other.kind == s.kind && strings.HasPrefix(other.name, s.name+"/")
+}
+
+// files notes the results of the task's model. They replace what earlier tasks have left there.
+func (r reader) files() {
+	for _, f := range r.Files {
+		s := subject{string(effect.Path), f.Path}
+		if f.Type == effect.Absent {
+			maps.DeleteFunc(r.plan.things, func(other subject, _ *thing) bool { return s.holds(other) })
+		}
+		waits := r.Waiting && (r.plan.things[s] == nil || r.plan.things[s].waits)
+		t := r.thing(s)
+		t.aspects, t.waits, t.private = map[string]aspect{}, waits, t.private || f.Type == effect.Regular && f.Mode&0o044 == 0
+		set := func(name, value string) { t.aspects[name] = aspect{value: value} }
+		set("type", map[effect.Type]string{
+			effect.Absent: "absent", effect.Regular: "file", effect.Directory: "directory", effect.Link: "link to " + f.Target, effect.Special: "special file",
+		}[f.Type])
+		if f.Type == effect.Absent {
+			continue
+		}
+		if set("owner", f.User+":"+f.Group); f.Type != effect.Link {
+			set("mode", fmt.Sprintf("%o", f.Mode))
+		}
+		switch c := f.Content; {
+		case f.Type != effect.Regular:
+		case c.SHA256 == "":
+			t.doubt("leaves content that cannot be read")
+		case c.HasText:
+			t.aspects[content] = aspect{value: c.SHA256, text: &c.Text}
+		default:
+			set(content, c.SHA256)
+		}
+	}
+}
+
+// step notes one step of a task whose result the forecast does not have.
+func (r reader) step(step tasks.Step) {
+	if step.Field == "packages" {
+		r.packages(step)
+		return
+	}
+	s, dialect := subject{taskKind, r.Task.String()}, fmt.Sprintf("%T", r.Task)
+	if subjects := r.subjects(); len(subjects) == 1 {
+		s = subjects[0]
+	}
+	if s.kind == string(effect.Unit) && step.Field == "unit files" {
+		return // see onlyRereads
+	}
+	t := r.thing(s)
+	t.private = t.private || step.Private
+	switch kind := effect.Kind(s.kind); {
+	case kind == effect.Unit && step.Field == state:
+		t.then(state, cmp.Or(map[string]string{"active": "started", "inactive": "stopped"}[step.Want], step.Want))
+	case kind == effect.Unit && (step.Field == "boot" || step.Field == "mask"):
+		t.aspects[step.Field] = aspect{value: step.Want}
+	case kind == effect.User || kind == effect.Group:
+		t.account(step, dialect)
+	case outlet.IsContent(step.Field, step.Was, step.Want):
+		t.aspects[step.Field] = aspect{value: effect.Text(step.Want).SHA256, text: &step.Want, dialect: dialect, ownWords: true}
+	default:
+		t.aspects[step.Field] = aspect{value: step.Want, dialect: dialect, ownWords: true}
+	}
+	if strings.Contains(step.Want, sh.Masked) {
+		t.aspects[step.Field] = aspect{value: sh.Masked, dialect: dialect, ownWords: true}
+	}
+}
+
+// then adds to an aspect that is a series of events.
+func (t *thing) then(name, event string) {
+	if before, ok := t.aspects[name]; ok {
+		event = before.value + ", then " + event
+	}
+	t.aspects[name] = aspect{value: event}
+}
+
+// packages reads a step that has a line for each package: its name, and its state or version.
+func (r reader) packages(step tasks.Step) {
+	const absent = "not-installed"
+	for line := range strings.SplitSeq(step.Want, "\n") {
+		name, want, _ := strings.Cut(line, " ")
+		verb := "upgrade"
+		switch {
+		case want == absent:
+			verb = "remove"
+		case want == "installed" || slices.Contains(strings.Split(step.Was, "\n"), name+" "+absent):
+			verb = "install"
+		}
+		if strings.Contains(string(step.Do), name+"="+want) { // otherwise it is only today's version
+			verb += " " + want
+		}
+		r.thing(subject{string(effect.Package), name}).then(change, verb)
+	}
+}
+
+// account reads a step of a user or a group. That of a new one is "present, NAME VALUE, ...".
+func (t *thing) account(step tasks.Step, dialect string) {
+	set := func(name, value string) {
+		switch name {
+		case "groups":
+			names := strings.FieldsFunc(value, func(c rune) bool { return c == ',' || c == ' ' })
+			slices.Sort(names)
+			t.aspects[name] = aspect{value: strings.Join(names, " ")}
+		case change, "uid", "gid", "comment":
+			t.aspects[name] = aspect{value: value}
+		case "group", "home", "shell": // one task may spell out the default
+			t.aspects[name] = aspect{value: value, dialect: dialect}
+		default:
+			t.aspects[name] = aspect{value: value, dialect: dialect, ownWords: true}
+		}
+	}
+	switch {
+	case step.Want == "absent":
+		set(change, "remove")
+	case step.Was == "absent" && (step.Field == "user" || step.Field == "group"):
+		set(change, "create")
+		details, rest, _ := strings.Cut(step.Want, ", comment ") // which may hold anything
+		comment, expires, _ := strings.Cut(rest, ", expires ")
+		for _, detail := range append(strings.Split(details, ", ")[1:], "comment "+comment, "expires "+expires) {
+			if name, value, _ := strings.Cut(detail, " "); value != "" {
+				set(name, value)
+			}
+		}
+	default:
+		set(step.Field, step.Want)
+	}
+}
+
+// handler notes the action of a typed handler. Its name comes with its event.
+func (r reader) handler(action tasks.Action) bool {
+	if !r.Waiting && !slices.ContainsFunc(r.Steps, func(s tasks.Step) bool { return s.Op == tasks.Run }) {
+		return true // it is no longer needed
+	}
+	if c, ok := commandOf(action); ok {
+		r.command(c)
+		return true
+	}
+	var t *thing
+	switch a := action.(type) {
+	case systemd.DaemonReload:
+		return true
+	case systemd.Restart:
+		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
+		t.then(state, "restarted")
+	case systemd.Reload:
+		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
+		t.then(state, "reloaded")
+	default:
+		t = r.thing(subject{taskKind, r.Task.String()})
+		t.aspects[change] = aspect{value: "run", dialect: fmt.Sprintf("%T", action)}
+		t.why = "does not say what it would do"
+	}
+	if r.Waiting {
+		t.doubt(whyWaits)
+	}
+	return true
+}

@@ -1,0 +1,161 @@
+// Package plans compares two checks by what they would do to each host. Titles, the order of
+// tasks and the words in which a task describes its steps do not count, so a module and a typed
+// task with the same effect are equal.
+package plans
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Check collects one check: pass it as a reporter, and Add to [program.WithPlanned].
+type Check struct {
+	mu     sync.Mutex
+	hosts  map[string]*plan
+	masker func(string) string
+}
+
+// plan is what a check has found on one host.
+type plan struct {
+	things map[subject]*thing
+	blind  []Source        // tasks that may change anything
+	seen   map[string]bool // the places or titles of the tasks whose subjects are known
+	broken bool            // the check has not come to its end
+}
+
+// subject is what a task changes.
+type subject struct{ kind, name string }
+
+// The kinds of subject, besides those of package effect.
+const (
+	commandKind = "command"
+	handlerKind = "handler"
+	taskKind    = "task" // for want of anything better
+)
+
+// thing is what will become of a subject.
+type thing struct {
+	Source
+	aspects map[string]aspect
+	waits   bool // it may turn out to need no change
+	vague   bool // its aspects are not all known
+	hidden  bool // by no_log
+	private bool // only its owner may read it
+}
+
+// aspect is one property of a thing, such as its mode.
+type aspect struct {
+	value string
+	text  *string // of which the value is the digest; may be nil
+
+	// dialect is the type of the task, if another type may leave the aspect out. With ownWords,
+	// that may also have another value for the same.
+	dialect  string
+	ownWords bool
+}
+
+// Source is a task.
+type Source struct {
+	Task  string
+	Place string // FILE:LINE; may be empty
+	why   string // it cannot be compared
+}
+
+func (c *Check) host(name string) *plan {
+	if c.hosts == nil {
+		c.hosts = map[string]*plan{}
+	}
+	if c.hosts[name] == nil {
+		c.hosts[name] = &plan{things: map[subject]*thing{}, seen: map[string]bool{}}
+	}
+	return c.hosts[name]
+}
+
+// thing returns what becomes of a subject, of which a task is the last cause.
+func (p *plan) thing(s subject, by Source) *thing {
+	if p.things[s] == nil {
+		p.things[s] = &thing{aspects: map[string]aspect{}}
+	}
+	t := p.things[s]
+	if !t.vague {
+		t.Source = by
+	}
+	return t
+}
+
+// doubt notes that a task makes the result unknown.
+func (t *thing) doubt(why string) { t.vague, t.why = true, cmp.Or(t.why, why) }
+
+// Add takes a task that is planned or waiting.
+func (c *Check) Add(task program.Planned) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.masker = task.Mask
+	if p := c.host(task.Host); p.add(task) {
+		p.seen[cmp.Or(task.Step.Where().Place, task.Step.Title)] = true
+	}
+}
+
+// Masked returns a text without the secrets that the check has met. The check must have ended.
+func (c *Check) Masked(text string) string {
+	if c.masker == nil {
+		return text
+	}
+	return c.masker(text)
+}
+
+// Why a task cannot be compared.
+const (
+	whyWaits   = "waits for an earlier change"
+	whyBridged = "runs in Ansible, which does not say what it would do"
+	whySkipped = "is not run in a check"
+)
+
+// Report implements [report.Reporter].
+func (c *Check) Report(e report.Event) {
+	if e.Kind != report.Task && e.Kind != report.Host {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p, by := c.host(e.Host), Source{Task: bare(e.Task), Place: e.Place}
+	switch {
+	case e.Kind == report.Host, e.Result == report.Failed:
+		p.broken = true
+	case e.Type == report.TypeHandler && (e.Result == report.Planned || e.Result == report.Waiting):
+		t := p.thing(subject{handlerKind, strings.TrimPrefix(by.Task, "handler ")}, by)
+		if t.aspects[change] = (aspect{value: "run"}); e.Result == report.Waiting {
+			t.doubt(whyWaits)
+		}
+	}
+	switch {
+	case e.Unchecked: // a command that only reads, which the other side may have run
+		maps.DeleteFunc(p.things, func(s subject, t *thing) bool { return s.kind == commandKind && t.Place == e.Place })
+		p.addBlind(by, whySkipped)
+	case e.Bridged && e.Result == report.Planned:
+		t := p.thing(subject{taskKind, by.Task}, by)
+		t.aspects[change], t.why = aspect{value: "run", dialect: "bridge"}, whyBridged
+	case e.Result == report.Waiting && !p.seen[cmp.Or(e.Place, e.Task)]:
+		p.addBlind(by, whyWaits)
+	}
+}
+
+func (p *plan) addBlind(task Source, why string) {
+	if task.why = why; !slices.Contains(p.blind, task) {
+		p.blind = append(p.blind, task)
+	}
+}
+
+// bare returns a title without the name of its role.
+func bare(title string) string {
+	if role, rest, ok := strings.Cut(title, " : "); ok && !strings.Contains(role, " ") {
+		return rest
+	}
+	return title
+}

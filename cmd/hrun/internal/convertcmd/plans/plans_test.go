@@ -1,0 +1,176 @@
+package plans
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+func TestMain(m *testing.M) { testenv.Main(m) }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+const original = `
+- hosts: all
+  gather_facts: false
+  tasks:
+    - file: {path: DIR/etc, state: directory, mode: "0750"}
+    - copy: {dest: DIR/etc/app.conf, content: "port 80\n", mode: "0600"}
+      notify: reindex
+    - file: {path: DIR/etc/app.conf, mode: "0640"}
+    - copy: {dest: DIR/kept, content: "kept\n", mode: "0664"}
+    - file: {path: DIR/current, src: etc, state: link, force: true, follow: false}
+    - file: {path: DIR/old, state: absent}
+    - command: {cmd: 'echo "a b"', chdir: /}
+  handlers:
+    - {name: reindex, shell: ls | wc -l}
+`
+
+// port is the playbook above as typed tasks.
+type port struct {
+	tasks   []tasks.Task
+	handler sh.Script
+}
+
+func (r port) Build(p *recipes.Play) error {
+	return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+		for i, task := range r.tasks {
+			if step := h.Task(task); i == 0 && r.handler != "" {
+				step.Notify(h.Handler("reindex", command.Action{Script: r.handler}))
+			}
+		}
+		return nil
+	}))
+}
+
+// brief returns the findings as text.
+func brief(all []Finding, dir string) string {
+	var lines []string
+	for _, f := range all {
+		lines = append(lines, strings.ReplaceAll(fmt.Sprintf("%s %s [%s] %s / %s", f.Kind, f.Name, f.Aspect, f.Sides[0].Value, f.Sides[1].Value), dir, ""))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestModulesAgainstTypedTasks(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	must(t, err)
+	must(t, os.WriteFile(dir+"/site.yml", []byte(strings.ReplaceAll(original, "DIR", dir)), 0o644))
+	must(t, os.WriteFile(dir+"/kept", []byte("kept\n"), 0o644))
+	must(t, os.WriteFile(dir+"/old", nil, 0o644))
+	inv, err := inventory.New(inventory.Host{Name: "web", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}})
+	must(t, err)
+	check := func(t *testing.T, r recipes.Recipe) *Check {
+		c := new(Check)
+		_, err := runner.New(inv, runner.Options{Reporter: c}).Check(program.WithPlanned(t.Context(), c.Add), r)
+		must(t, err)
+		return c
+	}
+	first, conf := check(t, playbook.Playbook{Files: []string{dir + "/site.yml"}}), dir+"/etc/app.conf"
+	for name, c := range map[string]struct {
+		edit func(*port)
+		want []string // starts of the differences
+	}{
+		"same":    {func(*port) {}, nil},
+		"mode":    {func(p *port) { p.tasks[1] = file.Content{Path: conf, Body: "port 80\n"} }, []string{"path /etc/app.conf [mode] 640 / 644"}},
+		"content": {func(p *port) { p.tasks[1] = file.Content{Path: conf, Body: "port 81\n", Mode: 0o640} }, []string{"path /etc/app.conf [content]"}},
+		"target":  {func(p *port) { p.tasks[3] = file.Link{Path: dir + "/current", Target: "var"} }, []string{"path /current [type] link to etc / link to var"}},
+		"missing": {func(p *port) { p.tasks = slices.Delete(p.tasks, 4, 5) }, []string{"path /old [] absent / "}},
+		"extra":   {func(p *port) { p.tasks = append(p.tasks, file.Directory{Path: dir + "/new"}) }, []string{"path /new []  / directory, mode 755"}},
+		"handler": {func(p *port) { p.handler = "" }, []string{"command ls | wc -l [] run", "handler reindex [] run / "}},
+		"quoting": {func(p *port) { p.handler = "ls '|' wc -l" }, []string{"command ls '|' wc -l []  / run", "command ls | wc -l [] run"}},
+		"place":   {func(p *port) { p.tasks[5] = command.Run{Name: "say", Script: "echo 'a b'"} }, []string{"command echo 'a b' [change] run in /"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := port{handler: "ls | wc -l", tasks: []tasks.Task{
+				file.Directory{Path: dir + "/etc", Mode: 0o750},
+				file.Content{Path: conf, Body: "port 80\n", Mode: 0o640},
+				file.Content{Path: dir + "/kept", Body: "kept\n", Mode: 0o664},
+				file.Link{Path: dir + "/current", Target: "etc"},
+				file.Absent{Path: dir + "/old"},
+				command.Run{Name: "say", Script: sh.Cmd("echo", "a b"), Directory: "/"},
+			}}
+			c.edit(&p)
+			r := Compare(first, check(t, p), "web")
+			found := func(f Finding, want string) bool { return strings.HasPrefix(brief([]Finding{f}, dir), want) }
+			if !slices.EqualFunc(r.Differences, c.want, found) || len(r.Unknown) > 0 || c.want == nil && len(r.Same) != 8 {
+				t.Errorf("same:\n%s\ndifferent:\n%s\nunknown:\n%s\nwant different: %q", brief(r.Same, dir), brief(r.Differences, dir), brief(r.Unknown, dir), c.want)
+			}
+		})
+	}
+}
+
+// The tasks of two dialects, for changes that a test cannot make on its own machine.
+type (
+	module struct{ tasks.Task }
+	typed  struct{ tasks.Task }
+)
+
+func (module) String() string { return "module" }
+func (typed) String() string  { return "typed" }
+
+func TestSteps(t *testing.T) {
+	planned := func(task tasks.Task, kind effect.Kind, field, was, want string, do sh.Script) program.Planned {
+		return program.Planned{
+			Step: &program.Step{Title: task.String()}, Task: task, Alters: kind.Of("app"), Steps: []tasks.Step{{Field: field, Was: was, Want: want, Do: do}},
+		}
+	}
+	install := func(task tasks.Task, want string, do sh.Script) program.Planned {
+		return planned(task, effect.Package, "packages", "app not-installed", "app "+want, do)
+	}
+	user := func(task tasks.Task, want string) program.Planned {
+		return planned(task, effect.User, "user", "absent", want, "")
+	}
+	handler := func(a tasks.Action) program.Planned {
+		return program.Planned{Step: &program.Step{Title: "handler", Marker: &program.Marker{Action: a}}, Steps: []tasks.Step{{Op: tasks.Run}}}
+	}
+	waiting := install(typed{}, "installed", "")
+	waiting.Waiting = true
+	restarted, password := planned(module{}, effect.Unit, "state", "running", "restarted", ""), planned(typed{}, effect.User, "password", "none", sh.Masked, "")
+	for name, c := range map[string]struct {
+		first, second program.Planned
+		want          [3]int // same, different, unknown
+	}{
+		"today's version": {install(module{}, "1.2", "install app"), install(typed{}, "installed", ""), [3]int{1, 0, 0}},
+		"pinned version":  {install(module{}, "1.2", "install app=1.2"), install(typed{}, "installed", ""), [3]int{0, 1, 0}},
+		"waiting":         {install(module{}, "1.2", ""), waiting, [3]int{0, 0, 1}},
+		"started":         {planned(module{}, effect.Unit, "state", "dead", "started", ""), planned(typed{}, effect.Unit, "state", "inactive", "active", ""), [3]int{1, 0, 0}},
+		"restart":         {restarted, handler(systemd.Restart("app.service")), [3]int{1, 0, 0}},
+		"reload":          {restarted, handler(systemd.Reload("app")), [3]int{0, 1, 0}},
+		"groups":          {user(module{}, "present, groups b,a, comment A, B"), user(typed{}, "present, groups a b, comment A, B"), [3]int{1, 0, 0}},
+		"no groups":       {user(module{}, "present, groups a"), user(typed{}, "present"), [3]int{0, 1, 0}},
+		"other shell":     {user(module{}, "present, shell /bin/sh"), user(typed{}, "present, shell /bin/bash"), [3]int{0, 1, 0}},
+		"default shell":   {user(module{}, "present"), user(typed{}, "present, shell /bin/sh"), [3]int{0, 0, 1}},
+		"secret":          {password, password, [3]int{0, 0, 1}},
+		"other terms":     {planned(module{}, "zone", "zone", "UTC", "CET", ""), planned(typed{}, "zone", "name", "UTC", "CET", ""), [3]int{0, 0, 2}},
+		"same terms":      {planned(module{}, "zone", "zone", "UTC", "CET", ""), planned(module{}, "zone", "zone", "UTC", "EET", ""), [3]int{0, 1, 0}},
+	} {
+		var first, second Check
+		first.Add(c.first)
+		second.Add(c.second)
+		if r := Compare(&first, &second, ""); [3]int{len(r.Same), len(r.Differences), len(r.Unknown)} != c.want {
+			t.Errorf("%s: want the counts %v, got %+v", name, c.want, r)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package program
+
+import (
+	"context"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Planned is what a check knows about a task that is planned or waiting. Unlike an event, it has
+// the task itself and the result of its change, and its secrets are not masked.
+type Planned struct {
+	Host    string
+	Step    *Step
+	Task    tasks.Task
+	Steps   []tasks.Step
+	Waiting bool
+	Account string // that the task runs as; may be empty
+
+	Alters []effect.Resource
+	Exact  bool          // the forecast has the whole result
+	Files  []PlannedFile // if so, those that the task changes
+
+	Mask func(string) string // hides the secrets that the run knows by then
+}
+
+// PlannedFile is what will be at a path.
+type PlannedFile struct {
+	effect.File
+	Content effect.Content // of a regular file; zero if it cannot be read
+}
+
+type plannedKey struct{}
+
+// WithPlanned returns a context whose checks tell f what they plan. Hosts call it concurrently.
+func WithPlanned(ctx context.Context, f func(Planned)) context.Context {
+	return context.WithValue(ctx, plannedKey{}, f)
+}
+
+// OnPlanned returns the function of [WithPlanned], or nil.
+func OnPlanned(ctx context.Context) func(Planned) {
+	f, _ := ctx.Value(plannedKey{}).(func(Planned))
+	return f
+}
