@@ -16,7 +16,10 @@ import (
 func compiler() { os.Exit((&cli.Program{Name: "hrun", Compile: true}).Main()) }
 
 // TestOwnRecipes runs the go command, with the caches and settings of the test's own.
-func TestOwnRecipes(t *testing.T) {
+func TestOwnRecipes(t *testing.T) { withGo(t, "testdata/site") }
+
+// withGo runs the scripts in a directory.
+func withGo(t *testing.T, dir string) {
 	names := []string{"GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOMOD"}
 	out, err := exec.CommandContext(t.Context(), "go", append([]string{"env"}, names...)...).Output()
 	if err != nil {
@@ -24,7 +27,7 @@ func TestOwnRecipes(t *testing.T) {
 	}
 	values := strings.Split(string(out), "\n")
 	testscript.Run(t, testscript.Params{
-		Dir:  "testdata/site",
+		Dir:  dir,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits},
 		Setup: func(env *testscript.Env) error {
 			for _, name := range []string{"SSL_CERT_FILE", "SSL_CERT_DIR", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"} {

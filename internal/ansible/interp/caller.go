@@ -14,6 +14,9 @@ type Caller struct {
 	// Play is run instead of a playbook's file.
 	Play *value.Node
 
+	// Replace maps the directories of roles to others that stand in for them.
+	Replace map[string]string
+
 	// Secrets is called whenever a playbook or a role is read, and returns texts to mask.
 	Secrets func() []string
 }

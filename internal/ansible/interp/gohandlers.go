@@ -55,6 +55,9 @@ type actionTask struct {
 func (a actionTask) String() string               { return "handler " + a.name }
 func (actionTask) Sample() (before, after string) { return "", "" }
 
+// Action returns what the handler does.
+func (a actionTask) Action() tasks.Action { return a.action }
+
 func (a actionTask) Probe() sh.Script {
 	return module.If(a.boot != "", readBootID)
 }

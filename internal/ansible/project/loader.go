@@ -51,6 +51,9 @@ type Options struct {
 	// GoVariables returns the defaults and the variables of a Go role. It and they may be nil.
 	GoVariables func(dir string) (defaults, vars *value.Node)
 
+	// Replace maps the directories of roles to others that stand in for them. It may be nil.
+	Replace map[string]string
+
 	// Warn gets each warning once. It may be nil.
 	Warn func(string)
 }
@@ -170,6 +173,17 @@ func (l *Loader) Role(name string, o RoleOptions, from Origin) (*Included, error
 		}
 		return []*Task{t}
 	})
+}
+
+// RoleDir returns the directory of a role, as a playbook in the working directory finds it.
+func (l *Loader) RoleDir(name string) (string, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	ld := l.begin()
+	if r := ld.findRole(name, value.Place{}, scope{play: &Play{Dir: l.workingDir}}); r != nil {
+		return r.Dir, nil
+	}
+	return "", errors.Join(ld.errs...)
 }
 
 func (l *Loader) include(key request, from Origin, read func(*load, scope) []*Task) (*Included, error) {

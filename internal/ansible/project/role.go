@@ -74,6 +74,7 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	if r == nil {
 		return false
 	}
+	r.Dir = cmp.Or(ld.o.Replace[r.Dir], r.Dir)
 	if t.Role, t.Block = r, (&Block{}); r.Collection == "" {
 		ld.o.Entered(r.Dir, false)
 	}

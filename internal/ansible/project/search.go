@@ -197,6 +197,11 @@ func (ld *load) findRole(name string, at value.Place, s scope) *Role {
 		if dirs = append(dirs, filepath.Dir(s.role.Dir)); s.role.Recipe {
 			dirs = slices.Insert(dirs, 0, filepath.Join(s.role.Dir, "roles"))
 		}
+		for original, standIn := range ld.o.Replace {
+			if standIn == s.role.Dir {
+				dirs = append(dirs, filepath.Dir(original))
+			}
+		}
 	}
 	tried := candidates(name, append(dirs, s.play.Dir)...)
 	if dir := ld.firstDir(tried); dir != "" && name != "" {

@@ -131,9 +131,6 @@ func (p process) Verdict() sh.Script {
 	return "hrun_found=$(" + p.Guard + ") || exit\n"
 }
 
-// CommandLine returns what the process runs, as a shell would read it, and where.
-func (p process) CommandLine() (line, directory string) { return p.Declared.Line, p.Directory }
-
 // Guarded reports whether the process has creates or removes.
 func (p process) Guarded() bool { return p.Guard != "" }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/apply"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/certificate"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convertcmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
@@ -62,7 +63,7 @@ POSIX shell.
 		root.AddCommand(cmd)
 	}
 	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), sshcmd.Command(), logcmd.Command(), describe.InventoryCommand(), doccmd.Command(), secretcmd.Command(), vaultcmd.Command(), certificate.Command(), describe.VersionCommand())
-	root.AddCommand(handlerscmd.Command(), describe.ExplainCommand())
+	root.AddCommand(handlerscmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
 		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)

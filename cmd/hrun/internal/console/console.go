@@ -68,7 +68,7 @@ func (c *Console) Flush() {
 	c.deferred = nil
 }
 
-var commandInText = lazyregexp.New(`\bhrun\s(apply|certificate|doc|exec|facts|handlers|init|inventory|log|plan|recipes|secret|ssh|vault)\b`)
+var commandInText = lazyregexp.New(`\bhrun\s(apply|certificate|convert|doc|exec|facts|handlers|init|inventory|log|plan|recipes|secret|ssh|vault)\b`)
 
 // WithName puts the program's name into the commands that a text suggests, if it has them.
 func (c *Console) WithName(text string) string {

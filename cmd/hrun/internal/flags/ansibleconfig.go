@@ -9,9 +9,11 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
@@ -73,6 +75,19 @@ func (f *Inventory) Configure(ctx context.Context, in *invocation.Invocation) er
 		f.Files = config.Inventory
 	}
 	return nil
+}
+
+// Settings returns those of ansible.cfg for playbooks, without reading the inventory.
+func (f *Inventory) Settings(ctx context.Context, in *invocation.Invocation) (ansiblecfg.Playbook, error) {
+	if err := f.Configure(ctx, in); err != nil {
+		return ansiblecfg.Playbook{}, err
+	}
+	empty, err := inventory.Sources{Context: ctx, Config: *f.config}.Load()
+	if err != nil {
+		return ansiblecfg.Playbook{}, err
+	}
+	_, config := roster.Unwrap(empty.Roster(inventory.Host{})).Config()
+	return config.Playbook, config.Playbook.Err
 }
 
 // printConfig prints with -v which settings were read, and from where.

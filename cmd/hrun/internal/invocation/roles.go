@@ -48,6 +48,14 @@ func usesPlaybooks(dir string) bool {
 	})
 }
 
+// SwitchForRole replaces the process with one that has the role in a directory, if that is written in Go.
+func (in *Invocation) SwitchForRole(ctx context.Context, dir string) error {
+	if !in.Config.Catalog.Compile || !project.IsGoRole(dir) {
+		return nil
+	}
+	return in.switchTo(ctx, nil, []string{dir})
+}
+
 // SwitchForRoles takes the result of reading playbooks. If that lacks Go roles, it replaces the process with
 // one that has them. Otherwise it returns the result.
 func (in *Invocation) SwitchForRoles(ctx context.Context, result error) error {

@@ -78,7 +78,7 @@ func initExample(in *invocation.Invocation, dir, name string) error {
 
 func initModule(ctx context.Context, in *invocation.Invocation, dir, clone string) error {
 	self, _ := os.Executable() // without it, there is no clone to fall back on
-	m, err := createModule(ctx, dir, origin{version: gotool.Version(), program: self, clone: clone})
+	m, err := createModule(ctx, dir, origin{version: gotool.Version(), program: self, clone: clone}, recipeFiles()...)
 	if err != nil {
 		return err
 	}
@@ -92,3 +92,6 @@ func initModule(ctx context.Context, in *invocation.Invocation, dir, clone strin
 		in.Name, sh.Cmd("apply", dir, "-i", filepath.Join(dir, "hosts.yaml"), "--diff"), sh.Cmd("go", "-C", dir, "test"))
 	return err
 }
+
+// recipeFiles returns the files of a new module, besides go.mod.
+func recipeFiles() []string { return []string{"recipe.go", "recipe_test.go", "hosts.yaml"} }

@@ -31,11 +31,13 @@ type origin struct {
 	version string // of this program
 	program string // its path; may be empty
 	clone   string // as the user has named it; may be empty
+	movable bool   // the module will be moved, so a relative path would break
 }
 
 // createModule creates a module in dir. Unless the user has named a clone, it prefers the
 // published version, which works on any machine, to the clone that contains the program.
-func createModule(ctx context.Context, dir string, from origin) (module, error) {
+// Besides go.mod, it gets the files with these templates.
+func createModule(ctx context.Context, dir string, from origin, names ...string) (module, error) {
 	m := module{Name: packageName(paths.Abs(dir))}
 	clone := gotool.CloneAround(from.program)
 	switch {
@@ -45,7 +47,7 @@ func createModule(ctx context.Context, dir string, from origin) (module, error) 
 		}
 	case !strings.ContainsAny(from.version, "(+"): // not "(devel)" or "+dirty"
 		published := module{Name: m.Name, Version: from.version}
-		err := published.create(ctx, dir)
+		err := published.create(ctx, dir, names)
 		if !cmderr.Is[*downloadError](err) {
 			return published, err
 		}
@@ -55,10 +57,10 @@ func createModule(ctx context.Context, dir string, from origin) (module, error) 
 	case clone == "":
 		return m, cmderr.Usagef("this build of hrun cannot be downloaded as a module; pass --clone with the directory that it was built from")
 	}
-	if m.Clone = clone; !filepath.IsAbs(from.clone) {
+	if m.Clone = clone; !filepath.IsAbs(from.clone) && !from.movable {
 		m.Clone = relative(dir, clone)
 	}
-	return m, m.create(ctx, dir)
+	return m, m.create(ctx, dir, names)
 }
 
 // downloadError means that the go command could not resolve the module's dependencies.
@@ -69,9 +71,9 @@ func (e *downloadError) Error() string {
 }
 
 // create writes the files and resolves the dependencies, or else leaves nothing behind.
-func (m module) create(ctx context.Context, dir string) error {
+func (m module) create(ctx context.Context, dir string, names []string) error {
 	var all []file
-	for _, name := range []string{"go.mod", "recipe.go", "recipe_test.go", "hosts.yaml"} {
+	for _, name := range append([]string{"go.mod"}, names...) {
 		text, err := files.RenderFS(templates, "templates/"+name+".tmpl", m)
 		if err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/shellwords"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -22,17 +23,20 @@ func commandOf(work any) (p process, ok bool) {
 		return process{string(w.Script), w.Directory, w.User}, true
 	case command.Action:
 		return process{string(w.Script), w.Directory, w.User}, true
-	case interface{ CommandLine() (string, string) }: // of a module
-		p.line, p.directory = w.CommandLine()
-		return p, true
+	case command.Exec:
+		if len(w.Args) > 0 {
+			w.Line = string(sh.Cmd(w.Args[0], w.Args[1:]...))
+		} else if words, err := shellwords.Split(w.Line, false); w.Shell == "" && err == nil && len(words) > 0 {
+			w.Line = string(sh.Cmd(words[0], words[1:]...))
+		}
+		return process{line: w.Line, directory: w.Directory}, true
+	case launch.Process: // of a module
+		return process{line: w.Declared.Line, directory: w.Directory}, true
 	}
 	return p, false
 }
 
 func (r reader) command(p process) {
-	if r.Step.Harmless {
-		return
-	}
 	how := "run"
 	if p.directory != "" {
 		how += " in " + p.directory

@@ -180,8 +180,8 @@ func (c *comparison) oneSided(s subject, side int) {
 	things[side] = c.plans[side].things[s]
 	t, f := things[side], finding(s, "", things)
 	switch cause, excused := c.mayAlsoChange(s, 1-side); {
-	case t.vague || t.waits:
-		f.Sides[side].Why = cmp.Or(t.why, whyWaits)
+	case t.vague || t.maybe != "":
+		f.Sides[side].Why = cmp.Or(t.why, t.maybe)
 	case excused:
 		f.Sides[1-side] = Side{Source: cause, Why: cause.why}
 	default:

@@ -9,9 +9,11 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -44,6 +46,9 @@ func (p *plan) add(task program.Planned) bool {
 	}
 	if m := task.Step.Marker; m != nil {
 		return r.handler(m.Action)
+	}
+	if h, ok := task.Task.(interface{ Action() tasks.Action }); ok { // the same in a playbook
+		return r.handler(h.Action())
 	}
 	if c, ok := commandOf(task.Task); ok {
 		r.command(c)
@@ -122,9 +127,13 @@ func (r reader) files() {
 		if f.Type == effect.Absent {
 			maps.DeleteFunc(r.plan.things, func(other subject, _ *thing) bool { return s.holds(other) })
 		}
-		waits := r.Waiting && (r.plan.things[s] == nil || r.plan.things[s].waits)
 		t := r.thing(s)
-		t.aspects, t.waits, t.private = map[string]aspect{}, waits, t.private || f.Type == effect.Regular && f.Mode&0o044 == 0
+		if !r.Waiting {
+			t.maybe = ""
+		} else if len(t.aspects) == 0 {
+			t.maybe = whyWaits
+		}
+		t.aspects, t.private = map[string]aspect{}, t.private || f.Type == effect.Regular && f.Mode&0o044 == 0
 		set := func(name, value string) { t.aspects[name] = aspect{value: value} }
 		set("type", map[effect.Type]string{
 			effect.Absent: "absent", effect.Regular: "file", effect.Directory: "directory", effect.Link: "link to " + f.Target, effect.Special: "special file",
@@ -164,7 +173,7 @@ func (r reader) step(step tasks.Step) {
 	t.private = t.private || step.Private
 	switch kind := effect.Kind(s.kind); {
 	case kind == effect.Unit && step.Field == state:
-		t.then(state, cmp.Or(map[string]string{"active": "started", "inactive": "stopped"}[step.Want], step.Want))
+		t.then(state, r.unitState(step))
 	case kind == effect.Unit && (step.Field == "boot" || step.Field == "mask"):
 		t.aspects[step.Field] = aspect{value: step.Want}
 	case kind == effect.User || kind == effect.Group:
@@ -177,6 +186,18 @@ func (r reader) step(step tasks.Step) {
 	if strings.Contains(step.Want, sh.Masked) {
 		t.aspects[step.Field] = aspect{value: sh.Masked, dialect: dialect, ownWords: true}
 	}
+}
+
+// unitState returns the state that the task asks for. A step only says what that comes to now,
+// whereas the action of a handler does not look.
+func (r reader) unitState(step tasks.Step) string {
+	switch t := r.Task.(type) {
+	case initsys.Service:
+		return t.State
+	case service.Service:
+		return string(t.State)
+	}
+	return cmp.Or(map[string]string{"active": "started", "inactive": "stopped"}[step.Want], step.Want)
 }
 
 // then adds to an aspect that is a series of events.
@@ -252,6 +273,15 @@ func (r reader) handler(action tasks.Action) bool {
 	switch a := action.(type) {
 	case systemd.DaemonReload:
 		return true
+	case service.Action:
+		if a.State == "" {
+			return true
+		}
+		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: a.Name}))
+		t.then(state, string(a.State))
+		if a.State == service.Started || a.State == service.Stopped {
+			t.maybe = "only looks at the unit when it runs"
+		}
 	case systemd.Restart:
 		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
 		t.then(state, "restarted")

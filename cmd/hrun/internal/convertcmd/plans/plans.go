@@ -5,7 +5,6 @@ package plans
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -43,10 +42,10 @@ const (
 type thing struct {
 	Source
 	aspects map[string]aspect
-	waits   bool // it may turn out to need no change
-	vague   bool // its aspects are not all known
-	hidden  bool // by no_log
-	private bool // only its owner may read it
+	maybe   string // why the other side need not have it, if so
+	vague   bool   // its aspects are not all known
+	hidden  bool   // by no_log
+	private bool   // only its owner may read it
 }
 
 // aspect is one property of a thing, such as its mode.
@@ -136,8 +135,15 @@ func (c *Check) Report(e report.Event) {
 	}
 	switch {
 	case e.Unchecked: // a command that only reads, which the other side may have run
-		maps.DeleteFunc(p.things, func(s subject, t *thing) bool { return s.kind == commandKind && t.Place == e.Place })
-		p.addBlind(by, whySkipped)
+		known := false
+		for s, t := range p.things {
+			if s.kind == commandKind && t.Place == e.Place {
+				t.maybe, known = whySkipped, true
+			}
+		}
+		if !known {
+			p.addBlind(by, whySkipped)
+		}
 	case e.Bridged && e.Result == report.Planned:
 		t := p.thing(subject{taskKind, by.Task}, by)
 		t.aspects[change], t.why = aspect{value: "run", dialect: "bridge"}, whyBridged

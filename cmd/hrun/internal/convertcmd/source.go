@@ -1,0 +1,133 @@
+package convertcmd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/paths"
+)
+
+// source is the role or the playbook to convert.
+type source struct {
+	name   string // by which a play or a run finds it
+	dir    string // of a role, absolute; empty for a playbook
+	loader *project.Loader
+}
+
+// findSource looks for a role as a playbook in the working directory would. The loader cannot
+// decrypt, so that no secret ends up in Go source.
+func findSource(in *invocation.Invocation, settings ansiblecfg.Playbook, name string) (source, error) {
+	s := source{name: name, loader: project.NewLoader(project.Options{
+		RolesPath: settings.RolesPath, CollectionsPath: settings.CollectionsPath, Defaults: settings.Keywords, Warn: in.Warn,
+	})}
+	if catalog.IsPlaybookFile(name) {
+		return s, nil
+	}
+	if catalog.IsPath(name) { // which a playbook would first look for in roles/
+		s.name = paths.Abs(name)
+	}
+	var err error
+	if s.dir, err = s.loader.RoleDir(s.name); err == nil {
+		return s, nil
+	}
+	if in.Config.Catalog.IsPlaybook(name) { // of a collection
+		if _, missing := s.loader.Playbook(name); missing == nil {
+			return s, nil
+		}
+	}
+	return s, &cmderr.StatusError{Status: 5, Err: err}
+}
+
+func (s source) kind() string {
+	if s.dir == "" {
+		return "playbook"
+	}
+	return "role"
+}
+
+// shown returns the source's path for messages.
+func (s source) shown() string {
+	if s.dir == "" {
+		return s.name
+	}
+	return s.loader.Shown(s.dir)
+}
+
+func (s source) convert(name string) (*convert.Package, error) {
+	o := convert.Options{Loader: s.loader, Package: name}
+	if s.dir == "" {
+		return convert.Playbook(s.name, o)
+	}
+	return convert.Role(s.dir, o)
+}
+
+// keepsApart refuses a directory in which the port could overwrite its source, or become a part
+// of it. Real is that directory without symbolic links.
+func (s source) keepsApart(dir, real string) error {
+	own := []string{s.dir}
+	if s.dir == "" {
+		own = []string{s.name}
+		plays, _ := s.loader.Playbook(s.name) // the conversion reports its faults
+		for _, play := range plays {
+			for _, role := range play.Public {
+				own = append(own, role.Dir)
+			}
+		}
+	}
+	for _, path := range own {
+		if source := resolved(path); within(real, source) || within(source, real) {
+			return cmderr.Usagef("-o %s overlaps with %s, which is being converted; choose another directory", dir, s.loader.Shown(path))
+		}
+	}
+	return nil
+}
+
+func within(path, dir string) bool {
+	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, "/")+"/")
+}
+
+// resolved returns an absolute path without symbolic links, even if its end does not exist.
+func resolved(path string) string {
+	path = paths.Abs(path)
+	if _, err := os.Stat(path); err != nil && filepath.Dir(path) != path {
+		return filepath.Join(resolved(filepath.Dir(path)), filepath.Base(path))
+	}
+	return paths.Real(path)
+}
+
+// completeSource offers the roles in roles/, and otherwise files.
+func completeSource(_ *cobra.Command, args []string, typed string) (names []string, _ cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	for _, name := range entries("roles") {
+		if isRole(filepath.Join("roles", name)) && strings.HasPrefix(name, typed) {
+			names = append(names, name)
+		}
+	}
+	return names, cobra.ShellCompDirectiveDefault
+}
+
+// isRole reports whether a directory has the tasks of an Ansible role.
+func isRole(dir string) bool {
+	main := filepath.Join(dir, "tasks", "main")
+	return paths.FirstExisting([]string{main + ".yml", main + ".yaml"}) != ""
+}
+
+// entries returns the names in a directory, or none if it cannot be read.
+func entries(dir string) (names []string) {
+	all, _ := os.ReadDir(dir)
+	for _, e := range all {
+		names = append(names, e.Name())
+	}
+	return names
+}
