@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,8 +50,7 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 		ch.looped = true
 	}
 	kind := strings.TrimPrefix(t.Module, "include_")
-	beside, _ := filepath.Rel(u.dir, filepath.Dir(t.Place.File))
-	bases := []string{kind, ".", filepath.ToSlash(beside)}
+	bases := []string{kind, ".", path.Dir(u.relative(t.Place.File))}
 	if kind == "tasks" && (ch.looped || looksUp) {
 		bases[0] = "files"
 	}

@@ -97,9 +97,8 @@ func (u *unit) handlerName(t *project.Task) string {
 }
 
 func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
-	twice := slices.ContainsFunc(u.handlers, func(other *project.Task) bool { return other != t && other.Name == t.Name })
 	switch {
-	case t.Block != nil || isAction(t.Module) || t.Name == "" || twice || textOf(t.Name).IsTemplate() || slices.ContainsFunc(t.Args, hasComputedKey):
+	case isAction(t.Module) || t.Name == "" || textOf(t.Name).IsTemplate() || slices.ContainsFunc(t.Args, hasComputedKey):
 		return "", errors.New("it has no equivalent")
 	case u.decided[decision{is: yamlHandler, task: t}]:
 		return "", errors.New("it reads a variable that is assigned after it is notified")
@@ -127,7 +126,7 @@ func (u *unit) notified(c context, names []value.Node) (string, error) {
 	var all []string
 	u.needHandlers(c)
 	for _, n := range names {
-		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return t.Block != nil || textOf(t.Name).IsTemplate() }) {
+		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return textOf(t.Name).IsTemplate() }) {
 			return "", errors.New("which handlers it notifies is not known")
 		}
 		before, named := len(all), false

@@ -65,8 +65,7 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 
 // call writes the method for a file of tasks, unless it has the same already, and returns its call.
 func (u *unit) call(c context, file string, tasks []*project.Task) statement {
-	file, _ = filepath.Rel(u.dir, file)
-	file = filepath.ToSlash(file)
+	file = u.relative(file)
 	c.files, c.scope = with(c.files, file), nil
 	before := u.returns
 	body, ends := u.list(u.block(c), tasks)

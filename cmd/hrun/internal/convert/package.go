@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -68,7 +69,7 @@ func newPackage(dir string, o Options) *pkg {
 		}
 	}
 	p.names.Reserve(p.reserved()...)
-	p.names.Reserve("Role", "Recipe", "Defaults", "state", "init", "main")
+	p.names.Reserve("Role", "Recipe", "Defaults", "state", "site", "facts", "init", "main")
 	return p
 }
 
@@ -132,6 +133,12 @@ func cached[K comparable, V any](cache map[K]V, key K, compute func() V) V {
 	return v
 }
 
+// relative returns the name of a file within the role.
+func (p *pkg) relative(file string) string {
+	name, _ := filepath.Rel(p.dir, paths.Abs(file)) // both are absolute
+	return filepath.ToSlash(name)
+}
+
 // text returns the content of a file of the role, or "".
 func (p *pkg) text(file string) string {
 	data, _ := os.ReadFile(filepath.Join(p.dir, file)) // the error is reported when it is copied
@@ -176,8 +183,8 @@ func (p *pkg) isRoleAsset(file string) bool {
 	return top[0] != '.' && (top != file || path.Ext(file) != ".go")
 }
 
-// finish formats the source files, and copies the others. About completes "Package NAME".
-func (p *pkg) finish(about, test string) (*Package, error) {
+// finish formats the source files, and copies the others. The kind is "role" or "recipe".
+func (p *pkg) finish(kind, name, test string) (*Package, error) {
 	out := &Package{Name: p.pkgName, Notes: p.notes}
 	var declarations, methods string
 	typedTasks := map[*project.Task]bool{}
@@ -214,10 +221,10 @@ func (p *pkg) finish(about, test string) (*Package, error) {
 			out.Files = append(out.Files, File{name, 0o644, source})
 		}
 	}
-	add("role.go", "Package "+p.pkgName+" "+about+".", embedded+methods)
+	add(kind+".go", "Package "+p.pkgName+" is a "+kind+", converted from "+name+".", embedded+methods)
 	add("vars.go", "", declarations)
 	add("helpers.go", "", helpers)
-	add("role_test.go", "", test)
+	add(kind+"_test.go", "", test)
 	for _, file := range p.files(".") {
 		if p.assetOf(file) {
 			out.Files = append(out.Files, p.copied(file))

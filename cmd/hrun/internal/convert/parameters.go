@@ -58,6 +58,12 @@ func (u *unit) prepare() {
 		for _, l := range (context{}).withVars(t).locals {
 			u.localNames = append(u.localNames, l.name)
 		}
+		if t.Module == "meta" && !slices.Contains([]string{"flush_handlers", "noop", "reset_connection", "clear_facts"}, t.Target().Text) {
+			if u.origin.Role == nil {
+				u.fail(t.Place.Errorf("meta: %s cannot be converted, since a recipe has nothing like it", t.Target().Text))
+			}
+			u.notes = append(u.notes, Note{t.Place, Differs, "meta: " + t.Target().Text + " works if a playbook calls the role, but not in a Go recipe"})
+		}
 		if t.Loop != nil {
 			u.localNames = append(u.localNames, loopVariable(t.Loop))
 		}
@@ -67,6 +73,13 @@ func (u *unit) prepare() {
 			u.registered = append(u.registered, t.Register.Text)
 		}
 	}, slices.Concat(u.tasks, u.handlers)...)
+	for i, t := range u.handlers {
+		if t.Block != nil {
+			u.fail(t.Place.Errorf("a block or an import of handlers cannot be converted if it has keywords; put them on each handler"))
+		} else if t.Name != "" && slices.ContainsFunc(u.handlers[:i], func(earlier *project.Task) bool { return earlier.Name == t.Name }) {
+			u.fail(t.Place.Errorf("two handlers are called %q; remove the first, which never runs by that name", t.Name))
+		}
+	}
 	for _, e := range u.spec.Pairs {
 		u.specify(e)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -23,17 +24,17 @@ func Playbook(file string, o Options) (*Package, error) {
 		return nil, err
 	}
 	o.Package = cmp.Or(o.Package, strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
-	p := newPackage(plays[0].Dir, o)
+	p := newPackage(paths.Abs(plays[0].Dir), o)
 	var roles, groups []string
 	p.assetOf = func(file string) bool {
 		top, _, nested := strings.Cut(file, "/")
 		return nested && (p.keep[top] || slices.Contains(strings.Fields("files templates library module_utils"), top) || strings.HasSuffix(top, "_plugins")) ||
 			slices.Contains(p.named, file) || slices.ContainsFunc(roles, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
 	}
-	var stages string
+	var stages []string
 	for _, play := range plays {
 		u := p.playUnit(play)
-		stages += u.stage(play)
+		stages = append(stages, u.stage(play))
 		if play.Hosts != nil {
 			groups = append(groups, wordsOf(play.Hosts.Text)...)
 		}
@@ -60,8 +61,8 @@ func Playbook(file string, o Options) (*Package, error) {
 	for _, u := range p.units { // the files that tasks name may be anywhere
 		p.named = append(p.named, u.mentioned()...)
 	}
-	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + stages + "return nil\n}\n"
-	return p.finish("is the playbook "+filepath.Base(file)+", in Go", test("Recipe", sampleInventory(groups, p.units...), "Recipe{}", ""))
+	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + strings.Join(stages, "\n") + "return nil\n}\n"
+	return p.finish("recipe", filepath.Base(file), test("Recipe", "Recipe{}", "", groups, p.units...))
 }
 
 // playUnit returns the unit of a play, whose handlers run after each of its sections.
@@ -74,7 +75,7 @@ func (p *pkg) playUnit(play *project.Play) *unit {
 	}
 	u := p.newUnit(p.names.Take(true, gocode.Exported(about)), project.Origin{Play: play})
 	u.stateName = p.names.Take(true, gocode.Unexported(about+" state"))
-	if play.Dir != p.dir {
+	if paths.Abs(play.Dir) != p.dir {
 		p.fail(play.Place.Errorf("the play is in another directory than the first one; convert its playbook by itself"))
 	}
 	for i, n := range []*value.Node{play.Strategy, play.Order, play.ForceHandlers, play.FactPath, play.Connection, play.RemoteUser, play.Port, play.BecomeMethod, play.BecomeFlags, play.BecomeExe} {
@@ -248,8 +249,8 @@ func (u *unit) stage(play *project.Play) string {
 	} else if play.MaxFailPercentage != nil {
 		code += stage + "MaxFail = " + size(*play.MaxFailPercentage, "recipes.Percent").Code + "\n"
 	}
-	if play.Strategy == nil || play.Strategy.Text != "free" {
-		u.notes = append(u.notes, Note{play.Place, Differs, "the hosts no longer wait for each other after each task; add Host.Barrier where they must"})
+	if (play.Strategy == nil || play.Strategy.Text != "free") && len(u.units) == 1 {
+		u.notes = append(u.notes, Note{play.Place, Differs, "hosts no longer wait for each other after a typed task; add Host.Barrier where they must"})
 	}
 	return code
 }

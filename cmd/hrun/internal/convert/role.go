@@ -46,8 +46,7 @@ func Role(dir string, o Options) (*Package, error) {
 	if err := u.convert(); err != nil {
 		return nil, err
 	}
-	name := filepath.Base(dir)
-	return p.finish("is the role "+name+", in Go", u.roleTest())
+	return p.finish("role", filepath.Base(dir), u.roleTest())
 }
 
 // flatten replaces the imports and blocks that only group handlers by what they hold.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 )
 
 // sampleFacts are those of the simulated host.
@@ -65,25 +66,43 @@ func sampleInventory(groups []string, units ...*unit) string {
 }
 
 // test returns a unit test that applies a recipe, given as code, to a simulated host.
-func test(name, inventory, recipe, declarations string) string {
+func test(name, recipe, declarations string, groups []string, units ...*unit) string {
+	second := `if left := world.Check(); left != "" {
+		t.Errorf("a second run would still do this:\n%s", left)
+	}`
+	if slices.ContainsFunc(units, (*unit).alwaysChanges) {
+		second = `if pending := world.Pending("host1"); len(pending) > 0 {
+			t.Errorf("handlers are still pending: %q", pending)
+		}`
+	}
 	return fmt.Sprintf(`const facts = %s
 
 %s
-// Test%s applies the %[3]s to a simulated host on which nothing is in place yet.
+// Test%s applies the %s to a simulated host on which nothing is in place yet.
 func Test%[3]s(t *testing.T) {
-	inv := recipestest.Inventory(t, %s)
+	inv := recipestest.Inventory(t, %[5]s)
 	known := recipes.Facts{"host1": {"ansible_facts": facts}}
 	world := recipestest.Simulate(t, recipestest.BuildKnowing(t, known, inv, %s))
-	if out := world.Apply(); strings.Contains(out, ": failed") {
-		t.Errorf("a task has failed:\n%%s", out)
+	if run := world.Apply(); strings.Contains(run, ", failed") {
+		t.Errorf("a task has failed:\n%%s", run)
 	}
-	if pending := world.Pending("host1"); len(pending) > 0 {
-		t.Errorf("handlers are still pending: %%q", pending)
-	}
+	%s
 }
-`, "`"+sampleFacts+"`", declarations, name, gocode.String(inventory), recipe)
+`, "`"+sampleFacts+"`", declarations, name, strings.ToLower(name), gocode.String(sampleInventory(groups, units...)), recipe, second)
+}
+
+// alwaysChanges reports whether a task may report a change in every run.
+func (u *unit) alwaysChanges() (may bool) {
+	u.within(func(t *project.Task) {
+		args := argumentsOf(t)
+		_, creates := args.Get("creates")
+		state, _ := args.Get("state")
+		may = may || t.Role != nil || t.Module == "include_role" || slices.Contains([]string{"touch", "restarted", "reloaded"}, state.Text) ||
+			!areConstant(t.ChangedWhen, false) && (t.ChangedWhen != nil || u.modules[t.Module].Command && !creates)
+	}, u.tasks...)
+	return may
 }
 
 func (u *unit) roleTest() string {
-	return test("Role", sampleInventory(nil, u), "site{}", "type site struct{}\n\nfunc (site) Build(p *recipes.Play) error { return p.On(\"all\", Defaults()) }\n")
+	return test("Role", "site{}", "type site struct{}\n\nfunc (site) Build(p *recipes.Play) error { return p.On(\"all\", Defaults()) }\n", nil, u)
 }

@@ -190,6 +190,9 @@ func (u *unit) write() {
 			}
 		}
 	}
+	if checks != "" {
+		checks += "\n"
+	}
 	u.body = checks + body
 	u.code = u.declarations() + u.methods()
 }

@@ -49,7 +49,7 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 		// Whatever its type, a default that is false only says that the variable may be undefined.
 		if (n.Name == "default" || n.Name == "d") && !n.Test && len(n.Named) == 0 && (len(n.Positional) == 0 || isConstant(n.Positional[0], false, "", nil, int64(0))) {
 			v, err := t.optional(n.Subject)
-			if err != nil {
+			if err != nil && (!v.Uncertain || v.Slot != nil) { // what a result lacks is zero in Go
 				return v, err
 			}
 			if v.Nil = Null; t.Guess && v.Type.Kind == shape.Unknown && len(n.Positional) > 0 && isConstant(n.Positional[0], false) {

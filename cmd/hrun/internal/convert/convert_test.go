@@ -1,0 +1,135 @@
+package convert_test
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+)
+
+func TestMain(m *testing.M) { testenv.Main(m) }
+
+func options() convert.Options { return convert.Options{Loader: project.NewLoader(project.Options{})} }
+
+// story returns a package as one text.
+func story(p *convert.Package) string {
+	text := fmt.Sprintf("%d of %d tasks are typed\n", p.Typed, p.Tasks)
+	for _, n := range p.Notes {
+		text += fmt.Sprintf("%s:%d: %s: %s\n", filepath.Base(n.Place.File), n.Place.Line, []string{"YAML", "Jinja", "differs"}[n.Kind], n.Text)
+	}
+	for _, f := range p.Files {
+		if text += "\n-- " + f.Name + " --\n"; filepath.Ext(f.Name) == ".go" {
+			text += string(f.Data)
+		}
+	}
+	return text
+}
+
+func TestRole(t *testing.T) {
+	p, err := convert.Role("testdata/shop", options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	recipestest.Golden(t, "shop.golden", story(p))
+}
+
+func TestPlaybook(t *testing.T) {
+	p, err := convert.Playbook("testdata/site/site.yml", options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	recipestest.Golden(t, "site.golden", story(p))
+}
+
+// role writes files, given as names and texts, and converts them.
+func role(t *testing.T, files ...string) (*convert.Package, error) {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "app")
+	for i := 0; i < len(files); i += 2 {
+		path := filepath.Join(dir, files[i])
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(files[i+1]), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if files[0] == "site.yml" {
+		return convert.Playbook(filepath.Join(dir, "site.yml"), options())
+	}
+	return convert.Role(dir, options())
+}
+
+func TestTextStaysText(t *testing.T) {
+	for _, text := range []string{
+		`"); injected(); ("`, "`+injected()+`", "a\ninjected()\n//", "*/ injected() /*", "a\rinjected()", "\n//go:generate injected\n", "\x01injected\n\x01\n",
+		"+build injected", "a\u2028injected()", "\ufeffinjected", `\" injected()`, "%s%d injected",
+	} {
+		q := strings.NewReplacer(`\x01`, `\u0001`).Replace(strconv.QuoteToASCII(text))
+		p, err := role(t,
+			"tasks/main.yml", strings.ReplaceAll(`
+- {name: Q, copy: {content: Q, dest: /a}, notify: Q, tags: [Q]}
+- {name: Q, copy: {content: Q, dest: /a, mode: "0644"}, notify: Q}
+- {name: Q, other.module: {Q: Q}}
+- {name: Q, debug: {msg: Q}}
+- {name: Q, fail: {msg: Q}, when: app_text == 'x'}
+- {name: Q, shell: Q, environment: {Q: Q}}`, "Q", q),
+			"handlers/main.yml", "- {name: "+q+", service: {name: "+q+", state: restarted}}",
+			"defaults/main.yml", "app_text: "+q+"\napp_map: {"+q+": "+q+"}\napp_derived: "+q[:len(q)-1]+" {{ app_text }}\"",
+			"meta/argument_specs.yml", "argument_specs: {main: {options: {app_text: {description: "+q+", choices: ["+q+"]}}}}",
+		)
+		if err != nil {
+			t.Errorf("%q: %v", text, err)
+			continue
+		}
+		for _, f := range p.Files {
+			file, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Data, parser.ParseComments)
+			if err != nil {
+				t.Fatalf("%q: %v", text, err)
+			}
+			ast.Inspect(file, func(n ast.Node) bool {
+				if name, ok := n.(*ast.Ident); ok && name.Name == "injected" && name.Obj == nil {
+					t.Errorf("%q has become code in %s:\n%s", text, f.Name, f.Data)
+				}
+				return true
+			})
+			for _, group := range file.Comments {
+				for _, c := range group.List {
+					if !strings.HasPrefix(c.Text, "// ") && !strings.HasPrefix(c.Text, "//\t") && c.Text != "//" || strings.HasPrefix(c.Text, "// +build") {
+						t.Errorf("%q has become the directive %q", text, c.Text)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestWhatCannotBeConvertedIsRefusedByName(t *testing.T) {
+	const task = "- debug: {msg: hello}\n"
+	for want, files := range map[string][]string{
+		"has no tasks":                     {"defaults/main.yml", "a: 1"},
+		"main.yml:2: two handlers":         {"tasks/main.yml", task, "handlers/main.yml", "- {name: a, command: x}\n- {name: a, command: y}"},
+		"a block or an import of handlers": {"tasks/main.yml", task, "handlers/main.yml", "- {block: [{name: a, command: x}], become: true}"},
+		"not a valid name":                 {"tasks/main.yml", task, "defaults/main.yml", "a b: 1"},
+		"several tasks start on this line": {"tasks/main.yml", "[{ping: }, {setup: }]"},
+		"missing.yml was not found":        {"tasks/main.yml", "- import_tasks: missing.yml"},
+		"vars_prompt":                      {"site.yml", "- {hosts: all, vars_prompt: [{name: a}]}"},
+		"keyword order":                    {"site.yml", "- {hosts: all, order: shuffle}"},
+		"hosts cannot":                     {"site.yml", "- {hosts: '{{ target }}'}"},
+		"meta: end_play":                   {"site.yml", "- hosts: all\n  tasks:\n    - meta: end_play"},
+	} {
+		if p, err := role(t, files...); p != nil || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}

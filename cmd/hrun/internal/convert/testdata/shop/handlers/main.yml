@@ -1,0 +1,3 @@
+- name: Restart the shop
+  service: {name: "{{ shop_unit }}", state: restarted}
+  when: shop_enabled | bool

@@ -1,0 +1,1 @@
+- copy: {content: "{{ greeting }}\n", dest: /etc/motd}
