@@ -90,6 +90,7 @@ type Ordering struct {
 	// Position is as in [Driver.Wait], and nil if the host is alone. Free says that it need not wait there.
 	Position []int
 	Free     bool
+	Lockstep bool // the play has a limit on failures, so no step at a later position is [Certain]
 
 	// Overlaps lets the step run at the same time as others of its machine that do, unless their Claims conflict.
 	Overlaps bool

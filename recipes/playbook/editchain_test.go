@@ -117,6 +117,38 @@ func TestEditsInStepNeedNoProbeOfTheirOwn(t *testing.T) {
 	}
 }
 
+func TestHostsInStepScoutTheirNextTask(t *testing.T) {
+	l := newSeriesLab(t, "a", "b")
+	got := l.apply(l.play(`
+max_fail_percentage: 0
+tasks:
+- {command: "true", delegate_to: localhost}
+- {file: {path: "{{ dir }}/d", state: directory}}
+- {command: "true"}
+- {copy: {content: x, dest: "{{ dir }}/d/{{ item }}"}, loop: [x, y, z]}
+- {file: {path: "{{ dir }}/link", src: "{{ dir }}/d/z", state: link}}`))
+	for _, host := range []string{"a", "b"} {
+		if l.expect(l.read(host+"/link"), "x"); got.Hosts[host].Trips != 6 { // the lock, and one for each task
+			t.Errorf("%s: %+v", host, got.Hosts[host].Counts)
+		}
+	}
+}
+
+func TestScoutedTaskSeesTheChangesOfAllHosts(t *testing.T) {
+	for name, keyword := range map[string]string{"own": "", "delegated": ", delegate_to: localhost"} {
+		t.Run(name, func(t *testing.T) {
+			l := newSeriesLab(t, "a", "b")
+			l.write("a/log", "kept\n")
+			l.apply(l.play(`
+max_fail_percentage: 0
+tasks:
+- {shell: "[ {{ inventory_hostname }} = a ] || { sleep 0.3; echo other >{{ hostvars.a.dir }}/log; }"` + keyword + `}
+- {lineinfile: {path: "{{ dir }}/log", line: kept, create: true}}`))
+			l.expect(l.read("a/log"), "other kept")
+		})
+	}
+}
+
 func TestOutdatedObservationDecidesNothing(t *testing.T) {
 	l := newSeriesLab(t, "a", "b")
 	l.apply(l.play(tell + `
@@ -313,6 +345,7 @@ func TestChainsOfEditsChangeNoResult(t *testing.T) {
 		`file: {path: PATH, state: absent}`, `file: {path: PATH, state: touch}`, `file: {path: PATH, mode: g+w}`,
 		`file: {path: PATH, state: directory, mode: "0750"}`, `file: {path: "{{ dir }}/d", state: directory}`, `file: {path: PATH, src: g, state: link, force: true}`,
 		`shell: "cat {{ dir }}/f >>{{ dir }}/log; echo N >{{ dir }}/h"`, `stat: {path: PATH}`, `set_fact: {word: N}`,
+		`shell: "echo N >>{{ playbook_dir }}/w/{{ inventory_hostname }}/g", delegate_to: localhost`,
 	}
 	paths := []string{`"{{ dir }}/f"`, `"{{ dir }}/g"`, `"{{ dir }}/h"`, `"{{ dir }}/d"`, `"{{ dir }}/d/f"`, `"{{ dir }}/nN"`, `"{{ dir }}/nN"`, `"{{ dir }}/nN"`, `"{{ dir }}/../common"`}
 	keywords := []string{"", "", "", ", notify: tell", ", register: r", ", when: r is defined and r is changed", ", when: inventory_hostname == 'b'"}

@@ -189,7 +189,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		ordering.Audit, ordering.Retrace = true, c.retrace
 	}
 	if c.hasCompany() {
-		ordering.Position, ordering.Free = c.placeOf(c.scope), c.free
+		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.limit != nil
 	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])

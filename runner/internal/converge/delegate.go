@@ -16,6 +16,8 @@ type delegation struct {
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
 	desk     *desk // during a visit in a wave
+
+	meanwhile func() (wait func()) // starts work on the owner for the time of a visit; may be nil
 }
 
 func (h *Host) addDelegation(it *item) {
@@ -55,6 +57,9 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 		_ = h.pause(pause{why: delegating, step: it.step}) // only barriers fail
 		if h.mirror == nil || it.held == nil {             // see [recorder.Do]
 			defer h.pause(pause{why: delegated})
+		}
+		if away.meanwhile != nil { // nobody visits the owner now
+			defer away.meanwhile()()
 		}
 	}
 	d.noteVisit()

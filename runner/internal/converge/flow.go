@@ -143,7 +143,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	ahead, finish := d.prepareProbe(it, ahead)
 	err := h.inAccountOf(s, func(borrowed bool) error {
 		if s.On != nil {
-			return d.delegate(it)
+			return d.delegate(it, ahead)
 		}
 		if h.hold(it); borrowed { // the later steps expect the other account
 			ahead = nil
@@ -194,7 +194,7 @@ func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error
 	return got.outcome, nil
 }
 
-func (d *driver) delegate(it *item) error {
+func (d *driver) delegate(it *item, ahead program.Lookahead) error {
 	h := d.host
 	if len(it.notify) > 0 && !d.Check() { // the handlers are recorded on this host
 		if err := h.conn.retry(d.ctx, func() error { return d.prime() }); err != nil {
@@ -203,6 +203,7 @@ func (d *driver) delegate(it *item) error {
 		h.notePending(h.inventory, it.notify)
 	}
 	h.addDelegation(it)
+	it.away.meanwhile = func() func() { return d.scoutMeanwhile(it, ahead) }
 	defer d.afterChain([]*item{it})
 	return it.delegate(d.ctx)
 }
@@ -243,6 +244,11 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
 			enlisted = append(enlisted, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
+			if len(d.Batch().Hosts) > 1 { // other hosts are changing, too
+				for _, scouted := range beyond {
+					h.seen.spend(scouted)
+				}
+			}
 			if it.presumed && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
 				h.notePending(h.inventory, it.notify)
 			}

@@ -126,28 +126,6 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	})
 }
 
-// maxPresumed is the longest script that is sent although it may turn out to be of no use.
-const maxPresumed = 32 << 10
-
-// presume reports whether the item's change is sent without a new probe, because its outdated observation
-// calls for one. The guard of the chain then confirms that observation, or else replaces it.
-func (d *driver) presume(it *item) bool {
-	h := d.host
-	if it.seen == nil || it.seen.Err != nil || it.started != nil || h.seen.valid(it) || !h.seen.primed || it.step.Probing != (program.Probing{}) ||
-		d.Check() || d.Reviewed() || h.fleet.cfg.NoLookahead || !h.responsive() || d.lacksAtHome(it.notify) {
-		return false
-	}
-	p := it.plan()
-	if p.fixable() && p.change.Expected != "" { // an earlier task has probably created its directory
-		p = it.planFrom(p.change.Expected)
-	}
-	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxPresumed {
-		return false
-	}
-	h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Stdout: p.from}, spent)
-	return true
-}
-
 // inSyncBySimilar reports the item as in sync if it has no observation of its own, and that
 // of a similar task shows it.
 func (d *driver) inSyncBySimilar(it *item) bool {
@@ -175,23 +153,40 @@ func standIn(s *program.Step) *program.Step {
 }
 
 // afterChange fills the chain that applies a plan, and returns the items to probe after it.
-// With other hosts in step there are none, since their changes would make the probes useless.
+// With other hosts in step, those are only what a [scout] finds.
 func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) []*item {
 	switch alone := len(d.Batch().Hosts) <= 1; {
 	case d.Check() || p.err != nil || p.change.Empty() || p.change.Reboots > 0:
 	case alone:
 		return d.pastAudits(p, ahead, chain, d.expect(p.item, ahead, true, chain))
-	case chain.open && ahead != nil:
-		d.expect(p.item, func(changing bool, peek program.Peek) {
-			ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
-				if !chain.open || how != program.Certain {
-					return program.Outcome{}, program.ErrEnough
-				}
-				return peek(s, how)
-			})
-		}, true, chain)
+	case ahead != nil:
+		return d.afterChangeInStep(p.item, ahead, chain)
 	}
 	return nil
+}
+
+func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flowChain) []*item {
+	sc := d.newScout(it)
+	if !chain.open && sc == nil {
+		return nil
+	}
+	d.expect(it, func(changing bool, peek program.Peek) {
+		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
+			if chain.open = chain.open && how == program.Certain; chain.open {
+				if o, err := peek(s, how); chain.open {
+					return o, err
+				}
+			}
+			if sc == nil {
+				return program.Outcome{}, program.ErrEnough
+			}
+			return sc.peek(s, how)
+		})
+	}, true, chain)
+	if sc == nil {
+		return nil
+	}
+	return sc.due
 }
 
 // expect returns the items after the current one that have to be probed, up to the next
