@@ -157,6 +157,22 @@ func TestHandlersOfBothKinds(t *testing.T) {
 		"file /a/one=planned write=planned read=waiting handler restart=ok check=planned shell=planned idle=waiting handler restart=planned")
 }
 
+func TestAHandlerSeesWhatOnlyGoHasAssigned(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		var s struct {
+			vars.Flat
+			Color string    `hrun:"assigned"`
+			Shade vars.YAML `hrun:"assigned"`
+		}
+		err := vars.Bind(h, &s)
+		s.Color, s.Shade = "red", "dark {{ color }}"
+		h.Task(command.Run{Name: "change", Script: ":"}).Notify(playbook.Handler(h, `{name: say, shell: "echo {{ shade }} >>{{ dir }}/log"}`, &s))
+		return err
+	}))
+	l.expect(l.read("a/log"), "dark red")
+}
+
 func TestHandlersInYAMLStayPending(t *testing.T) {
 	l := newLab(t, "a")
 	site := func(gate string) recipe {

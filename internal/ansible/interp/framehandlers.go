@@ -40,6 +40,8 @@ func (f *Frame) addHandlers(w *walker) {
 		h := handler{marker: declared.Name, usage: &usage{}}
 		if s := f.declared[declared.Name]; s != nil {
 			h.task, h.scope = s.Task, w.scopeOf(s)
+			// No task may have passed on what the role has assigned.
+			h.scope.locals, h.scope.params = withLocals(s.Vars.Set, s.Vars.Locals), extend(h.scope.params, s.Vars.Included)
 		} else {
 			h.task, h.scope, h.script = &project.Task{}, w.in.scope(w.Play), &w.in.around.Step.Flow.Call.Handlers[i]
 			h.task.Name = declared.Name

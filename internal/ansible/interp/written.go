@@ -70,7 +70,7 @@ func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
 	case t.Name == "":
 		w.Title = handlerName(t) + instanceMark + w.sum[:6]
 	}
-	p.survey(w)
+	p.inspect(w)
 	if tree := w.Tree(p.tree.Dir, handler); !late {
 		p.tree.Tasks, p.tree.Handlers = append(p.tree.Tasks, tree.Tasks...), append(p.tree.Handlers, tree.Handlers...)
 	}
@@ -97,8 +97,8 @@ func (w *Written) Tree(dir string, handler bool) *project.Play {
 	return &project.Play{Dir: dir, Tasks: inRole(w.Task), Handlers: inRole(w.handlers...)}
 }
 
-// survey notes what can be told of a task before the run.
-func (p *Play) survey(w *Written) {
+// inspect notes what can be told of a task before the run.
+func (p *Play) inspect(w *Written) {
 	sc, templated := p.scope(), false
 	sc.single, sc.roles = &Single{Written: w}, []*project.Role{w.Role}
 	v := &visitor{play: p, loader: p.run.quietLoader(nil), visit: func(found foundTask) {
