@@ -41,7 +41,7 @@ func Compare(first, second *Check, host string) Result {
 		return Result{Broken: true}
 	}
 	for _, s := range union(c.plans[0].things, c.plans[1].things, compareSubjects) {
-		things := [2]*thing{c.plans[0].things[s], c.plans[1].things[s]}
+		things := [2]*thing{cmp.Or(c.plans[0].things[s], c.plans[0].idle[s]), cmp.Or(c.plans[1].things[s], c.plans[1].idle[s])}
 		switch {
 		case things[0] == nil:
 			c.oneSided(s, 1)
@@ -153,7 +153,9 @@ func (c *comparison) shared(s subject, things [2]*thing) {
 			c.Differences = append(c.Differences, f)
 			continue
 		}
-		f.Sides[1].Why = why
+		if f.Sides[1].Why = why; x.value == sh.Masked {
+			f.Sides[0].Why = why
+		}
 		c.Unknown = append(c.Unknown, f)
 	}
 	if len(c.Differences)+len(c.Unknown) == before {
@@ -232,6 +234,9 @@ func (t *thing) dialects() map[string]bool {
 // blindTasks lists the tasks of which it is not even known what they concern.
 func (c *comparison) blindTasks() {
 	listed := map[string]bool{}
+	for _, f := range c.Unknown {
+		listed[f.Name] = listed[f.Name] || f.Kind == handlerKind
+	}
 	for _, task := range slices.Concat(c.plans[0].blind, c.plans[1].blind) {
 		if listed[task.Task] {
 			continue

@@ -98,6 +98,9 @@ func (r reader) subjects() (all []subject) {
 				all = append(all, subjectOf(a))
 			}
 		}
+		if len(all) > 0 && (kinds[0] == effect.User || kinds[0] == effect.Group) {
+			return all[:1] // the others are its numbers
+		}
 		if found := all; len(found) > 0 {
 			return slices.DeleteFunc(slices.Clone(found), func(dir subject) bool { return slices.ContainsFunc(found, dir.holds) })
 		}

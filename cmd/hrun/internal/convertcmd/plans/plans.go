@@ -23,9 +23,10 @@ type Check struct {
 // plan is what a check has found on one host.
 type plan struct {
 	things map[subject]*thing
-	blind  []Source        // tasks that may change anything
-	seen   map[string]bool // the places or titles of the tasks whose subjects are known
-	broken bool            // the check has not come to its end
+	blind  []Source           // tasks that may change anything
+	seen   map[string]bool    // the places or titles of the tasks whose subjects are known
+	idle   map[subject]*thing // handlers that have run, but report no change
+	broken bool               // the check has not come to its end
 }
 
 // subject is what a task changes.
@@ -71,7 +72,7 @@ func (c *Check) host(name string) *plan {
 		c.hosts = map[string]*plan{}
 	}
 	if c.hosts[name] == nil {
-		c.hosts[name] = &plan{things: map[subject]*thing{}, seen: map[string]bool{}}
+		c.hosts[name] = &plan{things: map[subject]*thing{}, seen: map[string]bool{}, idle: map[subject]*thing{}}
 	}
 	return c.hosts[name]
 }
@@ -132,6 +133,8 @@ func (c *Check) Report(e report.Event) {
 		if t.aspects[change] = (aspect{value: "run"}); e.Result == report.Waiting {
 			t.doubt(whyWaits)
 		}
+	case e.Type == report.TypeHandler && e.Result == report.OK && e.Playbook:
+		p.idle[subject{handlerKind, by.Task}] = &thing{Source: by, aspects: map[string]aspect{change: {value: "run"}}}
 	}
 	switch {
 	case e.Unchecked: // a command that only reads, which the other side may have run

@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -121,6 +122,16 @@ func TestModulesAgainstTypedTasks(t *testing.T) {
 	}
 }
 
+// A module may report no change where a typed action always does, as for daemon_reload.
+func TestHandlerWithoutChangeStillRuns(t *testing.T) {
+	var first, second Check
+	first.Report(report.Event{Kind: report.Task, Type: report.TypeHandler, Task: "app : reload", Result: report.OK, Playbook: true})
+	second.Report(report.Event{Kind: report.Task, Type: report.TypeHandler, Task: "handler reload", Result: report.Planned})
+	if r := Compare(&first, &second, ""); len(r.Same) != 1 || len(r.Differences)+len(r.Unknown) > 0 {
+		t.Errorf("got %+v", r)
+	}
+}
+
 // The tasks of two dialects, for changes that a test cannot make on its own machine.
 type (
 	module struct{ tasks.Task }
@@ -145,6 +156,8 @@ func TestSteps(t *testing.T) {
 	handler := func(a tasks.Action) program.Planned {
 		return program.Planned{Step: &program.Step{Title: "handler", Marker: &program.Marker{Action: a}}, Steps: []tasks.Step{{Op: tasks.Run}}}
 	}
+	numbered := user(module{}, "present, uid 7")
+	numbered.Alters = effect.User.Of("app", "7")
 	waiting := install(typed{}, "installed", "")
 	waiting.Waiting = true
 	restarted, password := planned(module{}, effect.Unit, "state", "running", "restarted", ""), planned(typed{}, effect.User, "password", "none", sh.Masked, "")
@@ -159,6 +172,7 @@ func TestSteps(t *testing.T) {
 		"restart":         {restarted, handler(systemd.Restart("app.service")), [3]int{1, 0, 0}},
 		"reload":          {restarted, handler(systemd.Reload("app")), [3]int{0, 1, 0}},
 		"groups":          {user(module{}, "present, groups b,a, comment A, B"), user(typed{}, "present, groups a b, comment A, B"), [3]int{1, 0, 0}},
+		"number":          {numbered, user(typed{}, "present, uid 7"), [3]int{1, 0, 0}},
 		"no groups":       {user(module{}, "present, groups a"), user(typed{}, "present"), [3]int{0, 1, 0}},
 		"other shell":     {user(module{}, "present, shell /bin/sh"), user(typed{}, "present, shell /bin/bash"), [3]int{0, 1, 0}},
 		"default shell":   {user(module{}, "present"), user(typed{}, "present, shell /bin/sh"), [3]int{0, 0, 1}},
