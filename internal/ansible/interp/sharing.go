@@ -183,7 +183,7 @@ func (d *decoder) outcome() *outcome {
 // file's directory differs between workers, so that is left out.
 func (w *walker) taskKey(t *project.Task, sc *scope) string {
 	id := sc.sharedID()
-	if w.in != nil {
+	if w.in != nil && len(sc.steps) == 0 {
 		id = fmt.Sprint(w.placeOf(sc))
 	}
 	if !w.driver.Shared() {
