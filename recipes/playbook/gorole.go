@@ -30,13 +30,15 @@ import (
 
 // Notified returns a handler of the playbook that calls the role, by its name or by a topic that it
 // listens to, for [recipes.Step.Notify]. As in Ansible, a task that changes something fails if there is
-// no such handler. Outside a playbook it fails the build, except in a unit test.
+// no such handler. In a recipe, the host must already have that handler, except in a unit test.
 func Notified(h *recipes.Host, name string) *recipes.Handler {
 	if i := slices.IndexFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Name == name }); i >= 0 {
 		return h.Handlers[i]
 	}
-	if p := h.Play(); p != nil && buildingOf(p.Context()) == nil && program.RebuildOf[*recipes.Play](p.Context()) == nil {
-		h.AddError(fmt.Errorf("the handler %q belongs to a playbook, but none has called the role; declare it before the role", name))
+	if p := h.Play(); p != nil && hosting(h) == nil {
+		if _, simulated := program.Simulated(p.Context()); !simulated {
+			h.AddError(fmt.Errorf("the handler %q belongs to a playbook, but none has called the role; declare it before the role", name))
+		}
 	}
 	return h.Handler(name, program.PlaybookHandler{})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 	"github.com/hrun-dev/hrun/recipes"
@@ -142,4 +143,61 @@ func TestGoRoleOnWorkers(t *testing.T) {
 	if _, err := f.transcript(&remotetest.Engine{}); err == nil || !strings.Contains(err.Error(), "the role app is written in Go") || f.read("hosts.d/a1/log") != "" {
 		t.Errorf("the error is %v, and the log %q", err, f.read("hosts.d/a1/log"))
 	}
+}
+
+func TestCheckOfAGoRoleWithAnUnknownCondition(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		conf := s.conf(h).Notify(h.Handler("restart", s.logs("restart")))
+		s.log(h, "migrate").IfChanged(conf)
+		return nil
+	})
+	b := l.play("\ntasks: [{name: ask, command: echo 9, register: out}, {import_role: {name: app}, when: out.stdout == '9'}, {name: later, debug: {}}]")
+	l.check(b)
+	l.expect(strings.ReplaceAll(l.results(), l.dir, ""),
+		"ask=planned app : Go role=waiting app : file /a/one=waiting app : command migrate=waiting later=ok app : restart=waiting")
+	l.planAndApply(b)
+	l.expect(l.read("a/log"), "migrate restart")
+}
+
+func TestCheckPlansTheRebootOfAGoHandler(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		s.conf(h).Notify(h.Handler("reboot", rebooting{s.logs("rebooted")}))
+		return nil
+	})
+	l.check(l.play("\nroles: [app]"))
+	l.expect(strings.ReplaceAll(l.results(), l.dir, ""), "app : file /a/one=planned app : reboot=planned")
+}
+
+type rebooting struct{ scripted }
+
+func (rebooting) Reboots() time.Duration { return time.Second }
+
+func TestTaskOfARecipeImportsAGoRole(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		conf := s.conf(h).Notify(h.Handler("restart", s.logs("restart")), playbook.Notified(h, "theirs"))
+		playbook.Task(h, echo("{{ app_port }}"), s).IfChanged(conf)
+		s.gate(h)
+		return nil
+	})
+	l.write("roles/stranger/role.go", "package role\n")
+	site := func(role string) recipes.Recipe {
+		return recipe(func(p *recipes.Play) error {
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+				playbook.Task(h, "{import_role: {name: "+l.dir+"/roles/"+role+"}, vars: {app_port: 7}}")
+				playbook.Handler(h, "{name: theirs, "+echo("theirs")+"}")
+				return nil
+			}))
+		})
+	}
+	l.fails("stranger is written in Go", site("stranger"))
+	l.expect(l.results(), "")
+	l.check(site("app"))
+	l.fails("gate", site("app"))
+	l.write("a/fixed", "")
+	l.apply(site("app"))
+	l.apply(site("app"))
+	l.expect(l.read("a/log")+l.records(), "7 theirs restart")
 }

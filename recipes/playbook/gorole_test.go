@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -360,30 +361,14 @@ func TestNotifiedNeedsAPlaybook(t *testing.T) {
 	}))
 }
 
-func TestTaskOfARecipeImportsAGoRole(t *testing.T) {
-	l := newLab(t, "a")
-	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
-		conf := s.conf(h).Notify(h.Handler("restart", s.logs("restart")), playbook.Notified(h, "theirs"))
-		playbook.Task(h, echo("{{ app_port }}"), s).IfChanged(conf)
-		s.gate(h)
-		return nil
-	})
-	l.write("roles/stranger/role.go", "package role\n")
-	site := func(role string) recipes.Recipe {
-		return recipe(func(p *recipes.Play) error {
-			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
-				playbook.Task(h, "{import_role: {name: "+l.dir+"/roles/"+role+"}, vars: {app_port: 7}}")
-				playbook.Handler(h, "{name: theirs, "+echo("theirs")+"}")
-				return nil
-			}))
-		})
+func TestUnitTestSeesThePlaybooksHandler(t *testing.T) {
+	play := recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: }}"), recipe(func(p *recipes.Play) error {
+		return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			h.DoThen(file.Content{Path: "/conf", Body: "x"}, playbook.Notified(h, "theirs"))
+			return nil
+		}))
+	}))
+	if story := recipestest.Simulate(t, play).Apply(); !strings.Contains(story, "handler theirs") {
+		t.Errorf("the run was:\n%s", story)
 	}
-	l.fails("stranger is written in Go", site("stranger"))
-	l.expect(l.results(), "")
-	l.check(site("app"))
-	l.fails("gate", site("app"))
-	l.write("a/fixed", "")
-	l.apply(site("app"))
-	l.apply(site("app"))
-	l.expect(l.read("a/log")+l.records(), "7 theirs restart")
 }

@@ -94,6 +94,10 @@ func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 		if !at.others {
 			s.gap(t.Place, t.Module, err)
 		}
+		if t.Module == project.GoRole {
+			cause := "the Go role " + fullName(at.sc.role())
+			s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownNames(cause) })
+		}
 		return nil
 	}
 	given.Delete(project.FreeForm)

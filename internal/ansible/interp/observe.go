@@ -90,6 +90,14 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 		return w.loop(t, outer, sc, invalid)
 	}
 	c := &call{walker: w, task: t, scope: sc, view: w.variables(sc, nil)}
+	if w.isGoInclude(t) { // the playbook has no such task, so it shows only if it is skipped; a failure has its event
+		o := w.loop(t, outer, sc, invalid)
+		if o.skipped {
+			watcher.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Mask(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
+			watcher.Result(w.host, c.withOutcome(c.manner(), o, o.result))
+		}
+		return o
+	}
 	title := titleOf(t, sc, c.view)
 	if t.Module == "include_role" && t.Name == "" { // it is named after the role that it includes
 		k := keywords{view: c.view}
