@@ -201,3 +201,28 @@ func TestTaskOfARecipeImportsAGoRole(t *testing.T) {
 	l.apply(site("app"))
 	l.expect(l.read("a/log")+l.records(), "7 theirs restart")
 }
+
+func TestGoRolesWarnOfHandlersThatShareAName(t *testing.T) {
+	const one, two = "{role: app, app_name: one}", "{role: app, app_name: two}"
+	for name, c := range map[string]struct{ play, log, warning string }{
+		"two uses": {"roles: [" + one + ", " + two + "]", "two", "runs in place of this one"},
+		"loop":     {"tasks: [{include_role: {name: app}, loop: [one, two], loop_control: {loop_var: app_name}}]", "two", "has replaced its notified handler"},
+		"alike":    {"roles: [" + one + ", {role: app, app_port: 1}]", "one", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+				s.conf(h).Notify(h.Handler("restart", s.logs(s.Name)))
+				return nil
+			})
+			l.apply(l.play("\n" + c.play))
+			var warnings string
+			for _, e := range l.events {
+				warnings += e.Warning
+			}
+			if l.expect(l.read("a/log"), c.log); !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+				t.Errorf("the warnings are %q", warnings)
+			}
+		})
+	}
+}

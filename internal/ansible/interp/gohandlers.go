@@ -63,7 +63,7 @@ func (a actionTask) Probe() sh.Script {
 }
 
 func (a actionTask) Plan(got string) (tasks.Change, error) {
-	steps := []tasks.Step{{Field: "handler", Want: a.name, Op: tasks.Run, Do: a.action.Do()}}
+	steps := []tasks.Step{{Field: "handler", Was: "pending", Want: "done", Op: tasks.Run, Do: a.action.Do()}}
 	switch r, reboots := a.action.(tasks.Rebooter); {
 	case !reboots || a.boot == "":
 		return tasks.Change{Steps: steps, Always: true}, nil
@@ -106,7 +106,7 @@ func (w *walker) declare(role *project.Role, list []*project.Task) {
 			continue
 		}
 		old := w.handlers[i]
-		if was, now := actionOf(old.task), actionOf(t); old.notified && was != "" && was != now {
+		if was, now := actionOf(old.task), actionOf(t); old.notified && old.task.Module == goTask && was != now {
 			w.notice(warning.PlaybookTask.Labelf("%s: the role %s has replaced its notified handler %q with a different one, and as in Ansible only that "+
 				"one runs; give each use of the role its own name for it", t.Place, fullName(role), t.Name))
 		}
@@ -117,10 +117,25 @@ func (w *walker) declare(role *project.Role, list []*project.Task) {
 
 // actionOf returns the script of a typed handler, or "".
 func actionOf(t *project.Task) sh.Script {
-	if code, ok := t.Code.(*goStep); ok && t.Module == goTask {
+	if code, ok := t.Code.(*goStep); ok && code.own == nil {
 		return code.Task.(actionTask).action.Do()
 	}
 	return ""
+}
+
+// warnOfNamesakes follows a change by a step. As in Ansible, it notifies the last handler of each name,
+// which a role in Go hardly expects to be another one's.
+func (c *call) warnOfNamesakes(s *program.Step) {
+	for _, m := range s.Notify {
+		found, _ := c.handlersFor(plain(m.Name))
+		for _, i := range found {
+			h := c.handlers[i]
+			if other := actionOf(h.task); other != "" && h.scope.role() != c.scope.role() && m.Action != (program.PlaybookHandler{}) && other != m.Action.Do() {
+				c.notice(warning.PlaybookTask.Labelf("%s: the handler %q of the role %s runs in place of this one, because it comes later in the play; "+
+					"give them different names", c.task.Place, m.Name, fullName(h.scope.role())))
+			}
+		}
+	}
 }
 
 // foreseeHandlers adds those of the Go roles that the host has not come to.

@@ -32,6 +32,9 @@ func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
 		}
 		o, err := c.doTyped(s, t)
 		changed := o.Changed && o.Change.Found != uncounted.Note
+		if changed {
+			c.warnOfNamesakes(s)
+		}
 		result := stepResult{Result: program.Result{Changed: changed, Err: err, Status: o.Status, Stdout: o.Stdout, Stderr: c.driver.Mask(o.Stderr), Cut: o.Cut}}
 		if o.Planned && (o.Change.Always || s.IgnoreFailure && !o.Exact) {
 			result.unknown = jinja.Unknown{Cause: c.mention()}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
@@ -56,6 +57,23 @@ func entryOf(wanted Packages) (entry, error) {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", key))
 	// The user ID keeps root's files apart if sudo preserves $HOME.
 	return entry{filepath.Join(root, fmt.Sprint("hrun-recipes-", os.Geteuid()), fmt.Sprintf("%x", sum[:12]))}, nil
+}
+
+// RememberRoles notes the roles that some playbooks or recipes have needed, given their absolute paths.
+func RememberRoles(users, roles []string) {
+	if e, err := entryOf(Packages{Recipes: append([]string{"roles of"}, users...)}); err == nil && os.MkdirAll(e.dir, 0o700) == nil {
+		_ = os.WriteFile(filepath.Join(e.dir, "roles"), []byte(strings.Join(roles, "\x00")), 0o600) // or they are found again
+	}
+}
+
+// RememberedRoles returns the directories of [RememberRoles]. They may be anything by now.
+func RememberedRoles(users []string) []string {
+	e, err := entryOf(Packages{Recipes: append([]string{"roles of"}, users...)})
+	if err != nil {
+		return nil
+	}
+	text, _ := os.ReadFile(filepath.Join(e.dir, "roles")) // there mostly is none
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == 0 })
 }
 
 func (e entry) program(digest string) string { return filepath.Join(e.dir, "hrun-"+digest) }

@@ -60,7 +60,8 @@ type Invocation struct {
 	words   []string // of the command line, after the name
 	atExit  func(error, func(error) int) error
 
-	unavailable error // why the Go roles near the playbooks are not compiled
+	named       []string // to [Invocation.SwitchProgram]
+	unavailable error    // why the Go roles near the playbooks are not compiled
 }
 
 // New returns an invocation with the streams of the command. Its prompts end with ctx.

@@ -18,7 +18,8 @@ import (
 )
 
 // Go roles are compiled in two ways. Those in the usual directories are found before anything is read or
-// asked for, and also serve includes with a template. Any other shows once the playbook is read.
+// asked for, and also serve includes with a template. Any other shows once the playbook is read, and is
+// remembered, so that later runs do not start twice.
 
 // goRolesNear returns the directories of the Go roles that the named playbooks and recipes may use.
 func (in *Invocation) goRolesNear(ctx context.Context, names []string, config string) []string {
@@ -30,14 +31,23 @@ func (in *Invocation) goRolesNear(ctx context.Context, names []string, config st
 			dirs = append(dirs, paths.Abs("."), paths.Abs(name))
 		}
 	}
+	remembered := slices.DeleteFunc(compile.RememberedRoles(realPaths(names)), func(dir string) bool { return !project.IsGoRole(dir) })
 	if dirs == nil {
-		return nil
+		return remembered
 	}
 	var o project.Options
 	if read, _ := (ansiblecfg.Reader{Context: ctx, Getenv: in.Config.Getenv}).Read(config); read != nil { // the run reports its errors
 		o.RolesPath, o.CollectionsPath = read.Defaults.Playbook.RolesPath, read.Defaults.Playbook.CollectionsPath
 	}
-	return slices.DeleteFunc(project.NewLoader(o).GoRolesNear(dirs), func(dir string) bool { return !compile.IsRole(dir) })
+	all := slices.Compact(slices.Sorted(slices.Values(append(project.NewLoader(o).GoRolesNear(dirs), remembered...))))
+	return slices.DeleteFunc(all, func(dir string) bool { return !compile.IsRole(dir) })
+}
+
+func realPaths(names []string) (all []string) {
+	for _, name := range names {
+		all = append(all, paths.Real(name))
+	}
+	return all
 }
 
 // usesPlaybooks reports whether the recipe in a directory imports package playbook.
@@ -80,6 +90,9 @@ func (in *Invocation) SwitchForRoles(ctx context.Context, result error) error {
 	slices.Sort(roles)
 	if roles = slices.Compact(roles); failed != nil && slices.Equal(roles, failed.roles) {
 		return failed
+	}
+	if in.named != nil {
+		compile.RememberRoles(realPaths(in.named), roles)
 	}
 	return in.switchTo(ctx, dirs, roles)
 }

@@ -25,7 +25,7 @@ func (in *Invocation) SwitchProgram(ctx context.Context, names []string) error {
 // SwitchProgramOf is like [Invocation.SwitchProgram] for the project that has an ansible.cfg, which may be empty.
 func (in *Invocation) SwitchProgramOf(ctx context.Context, names []string, config string) error {
 	c := in.Config.Catalog
-	if !c.Compile {
+	if in.named = names; !c.Compile {
 		return nil
 	}
 	dirs := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !catalog.IsPath(name) || c.IsPlaybook(name) })
