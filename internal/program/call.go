@@ -95,6 +95,9 @@ type Notice struct {
 	Maybe   string // check mode: why it may be notified
 }
 
+// StoodIn is what the probe of a module's stand-in prints once that has run.
+const StoodIn = "called"
+
 type outputsKey struct{}
 
 // WithOutputs returns the context of a simulation, in which a [Call] prints what the function returns.

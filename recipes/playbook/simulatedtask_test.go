@@ -86,3 +86,16 @@ func TestSimulatedTaskFindsAMisspelledVariable(t *testing.T) {
 		t.Errorf("got:\n%s", got)
 	}
 }
+
+func TestSimulatedTaskAfterAnEarlierPlay(t *testing.T) {
+	site := func(text string) *recipes.Play {
+		return recipestest.Build(t, recipestest.Inventory(t, "a\n"), onAll(func(h *recipes.Host) error {
+			playbook.Task(h, `{name: same, file: {path: /x, state: directory}}`)
+			playbook.Task(h, `{name: write, copy: {dest: /x/y, content: "{{ word }}"}}`, &word{Word: text})
+			return nil
+		}))
+	}
+	if got := recipestest.SimulateAfter(t, site("old"), site("new")).Apply(); titles(got) != "write" {
+		t.Errorf("got:\n%s", got)
+	}
+}

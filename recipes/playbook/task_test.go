@@ -188,6 +188,9 @@ func TestHandlersInYAMLStayPending(t *testing.T) {
 		})
 	}
 	l.fails("command", site("false"))
+	if got := l.results(); !strings.HasSuffix(got, "handler own=skipped") {
+		t.Errorf("the first run reports %s", got)
+	}
 	l.check(site("true"))
 	for range 2 {
 		l.apply(site("true"))
@@ -212,6 +215,21 @@ func TestFlushesRunHandlersOfBothKinds(t *testing.T) {
 	l.expect(l.read("a/log"), "check restart 1 check restart 2")
 }
 
+func TestFailedLoopNotifiesNoHandler(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		l.restart(h)
+		playbook.Handler(h, `{name: own, shell: "echo own >>{{ dir }}/log"}`)
+		playbook.Task(h, `{command: "{{ item }}", loop: ["false", "true"], notify: [restart, own], ignore_errors: true}`)
+		playbook.Task(h, `{command: "{{ item }}", loop: ["true", "false"], notify: [restart, own]}`).IgnoreFailure()
+		h.Flush()
+		return nil
+	}))
+	if left, _ := filepath.Glob(l.dir + "/a/state/owed/to-*"); len(left) > 0 || l.read("a/log") != "" {
+		t.Errorf("has run: %q, pending: %v", l.read("a/log"), left)
+	}
+}
+
 func TestRunOnceAmongHostsWithDifferentSteps(t *testing.T) {
 	l := newLab(t, "a", "b", "c")
 	l.apply(onAll(func(h *recipes.Host) error {
@@ -229,8 +247,9 @@ func TestRunOnceAmongHostsWithDifferentSteps(t *testing.T) {
 
 func TestAnyErrorsFatalStopsTypedTasks(t *testing.T) {
 	l := newLab(t, "a", "b")
+	l.useConfig("[defaults]\nany_errors_fatal = true\n")
 	l.fails("failed", onAll(func(h *recipes.Host) error {
-		playbook.Task(h, `{fail: {msg: failed}, when: inventory_hostname == "b", any_errors_fatal: true}`)
+		playbook.Task(h, `{fail: {msg: failed}, when: inventory_hostname == "b"}`)
 		return l.logs("after")(h)
 	}))
 	l.expect(l.read("a/log"), "")
@@ -255,6 +274,7 @@ func TestHostListsFollowTypedTasks(t *testing.T) {
 func TestTasksInAnotherAccount(t *testing.T) {
 	l := newLab(t, "a", "b")
 	a, _ := l.inv.Host("a")
+	gate := word{Word: "stop"}
 	account := command.Run{Name: "account", Script: `basename "$hrun_state" >>` + sh.Word(l.dir+"/a/log")}
 	site := onAll(func(h *recipes.Host) error {
 		l.restart(h)
@@ -267,10 +287,13 @@ func TestTasksInAnotherAccount(t *testing.T) {
 		if h.Name == "a" {
 			h.Task(account)
 		}
+		playbook.Task(h, `{fail: {msg: stopped}, when: word == "stop"}`, &gate)
 		return nil
 	})
+	l.fails("stopped", site)
+	gate.Word = "go on"
 	l.apply(site)
-	l.expect(l.read("a/log"), "state state restart")
+	l.expect(l.read("a/log"), "state state state state restart")
 	if left, _ := filepath.Glob(l.dir + "/*/*/owed/to-*"); len(left) > 0 {
 		t.Errorf("still pending: %v", left)
 	}
@@ -356,7 +379,7 @@ func TestTasksShareRoundTrips(t *testing.T) {
 		})
 	}
 	trips := func(r runner.Result) string { return fmt.Sprint(r.Hosts["a"].Trips) }
-	t.Log("fresh", trips(l.apply(site("x"))))
+	l.apply(site("x"))
 	l.expect(trips(l.apply(site("x"))), "2") // the facts, and all else
 	l.expect(trips(l.check(site("x"))), "2")
 	l.expect(trips(l.apply(site("y"))), "4")

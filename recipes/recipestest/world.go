@@ -34,6 +34,7 @@ type World struct {
 	handlers    map[string][]program.Marker // by host
 	dynamic     map[string]bool             // hosts that may get tasks during a run
 	interpreted map[string]bool             // hosts that call modules
+	framed      bool                        // some have tasks in YAML
 	creators    map[string][]string         // by host: the stages that create it
 
 	outputs  map[[2]string]string // of tasks that always run
@@ -112,7 +113,8 @@ func (w *World) add(host string, s *program.Step, undoes bool) {
 		w.addHandler(host, *s.Marker)
 	}
 	if s.Flow != nil && s.Flow.Call != nil {
-		w.dynamic[host], w.interpreted[host] = w.dynamic[host] || s.Flow.Call.Frame != nil, true
+		framed := s.Flow.Call.Frame != nil
+		w.dynamic[host], w.interpreted[host], w.framed = w.dynamic[host] || framed, true, w.framed || framed
 		for _, hd := range s.Flow.Call.Handlers {
 			w.addHandler(host, hd.Marker)
 		}
@@ -135,12 +137,16 @@ func (w *World) addHandler(host string, m program.Marker) {
 // are matched by name.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
-	if len(earlier.Needs()) > 0 { // only a run shows all its stages
-		before := Simulate(t, earlier)
+	before, w := Simulate(t, earlier), Simulate(t, play)
+	if len(earlier.Needs()) > 0 || before.framed { // only a run shows all its stages, or what its YAML does
 		before.Apply()
 		earlier = before.play
 	}
-	w := Simulate(t, play)
+	for where, out := range before.prints {
+		if before.framed && out.text == program.StoodIn {
+			w.prints[where] = out
+		}
+	}
 	for _, s := range earlier.Stages {
 		for _, h := range s.Creates {
 			w.made[h.Name] = true

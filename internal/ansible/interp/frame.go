@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -164,8 +165,9 @@ func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 		return err
 	}
 	f.takeNotices(w)
-	if err = work(w); err == nil {
-		err = f.dropWithdrawn(w)
+	err = work(w)
+	if _, failed := err.(*failure); err == nil || failed && w.in.around.Handled {
+		err = cmp.Or(f.dropWithdrawn(w), err)
 	}
 	f.giveNotices(w)
 	return err

@@ -44,7 +44,7 @@ func (s StandIn) String() string { return s.Title }
 func (s StandIn) Probe() sh.Script { return ": " + sh.Word(s.Key) }
 
 // Sample implements [tasks.Sampler].
-func (s StandIn) Sample() (before, after string) { return "", "called" }
+func (s StandIn) Sample() (before, after string) { return "", program.StoodIn }
 
 // Plan implements [tasks.Task].
 func (s StandIn) Plan(got string) (c tasks.Change, err error) {

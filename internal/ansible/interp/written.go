@@ -38,7 +38,7 @@ type recipe struct {
 
 // Recipe adds the play for the tasks in YAML of a Go recipe. Dir stands for the playbook's.
 func (r *Run) Recipe(dir string) (*Play, error) {
-	p, err := r.Play(&project.Play{Dir: dir})
+	p, err := r.Play(r.Loader.Bare(dir))
 	if err == nil {
 		p.recipe = &recipe{roles: map[string]*project.Role{}, hosts: map[int][]string{}}
 	}

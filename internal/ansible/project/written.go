@@ -14,3 +14,10 @@ func (l *Loader) Written(task value.Node, from Origin) (*Included, error) {
 		return ld.tasks("a task", value.Node{Place: task.Place, Kind: value.List, Items: []value.Node{task}}, s)
 	})
 }
+
+// Bare returns a play without hosts or tasks, with the default keywords that its tasks would inherit.
+func (l *Loader) Bare(dir string) *Play {
+	p := &Play{Dir: dir}
+	l.begin().common(&p.Keywords, &scope{}).fill(mapping(value.Place{}, l.o.Defaults...))
+	return p
+}

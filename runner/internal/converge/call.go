@@ -19,6 +19,12 @@ func (it *item) call() *program.Call {
 	return it.step.Flow.Call
 }
 
+// frames reports whether the item is a flow of a [program.Frame] that stands for no task or handler.
+func (it *item) frames() bool {
+	c := it.call()
+	return c != nil && c.Frame != nil && c.Source == nil && c.StandIn == nil
+}
+
 // startsFlow reports whether the item is a flow whose condition, if it has one, is known to be met.
 func (it *item) startsFlow() bool {
 	switch {
@@ -71,7 +77,7 @@ func (d *driver) run() error {
 		}
 	case err != nil: // the handlers stay pending, unless the change has had no effect
 		h.doubtMarkers(it.notify)
-	case it.call().Frame != nil && it.call().Source == nil:
+	case it.frames():
 		return d.dropCopies()
 	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
 		return own.Mark(true, recordsOf(it.notify)...)

@@ -71,7 +71,7 @@ func (p plan) report(r report.Result) {
 	it.remember()
 	it.trackMarkers(r)
 	failed := r == report.Failed || r == report.Rescued
-	if !failed && (it.silent() || it.step.Kind == program.Barrier) {
+	if !failed && (it.silent() || it.frames() || it.step.Kind == program.Barrier) {
 		return
 	}
 	if p.change.Warning != "" && !it.step.Hidden {

@@ -42,6 +42,7 @@ type Host struct {
 	notified   map[string]bool             // recipes: the markers that this run has notified, by file
 	doubted    map[string]bool             // calls: the markers that a failed change may have left, by file
 	home       *inventory.Host             // the recipe's account, until [Host.comeHome]; may be nil
+	cleared    map[string]bool             // calls: the markers whose work the recipe has done, by file
 	listed     []inventory.Host            // the accounts whose markers are known
 	refused    []inventory.Host            // flows: see [Host.refuses]
 

@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Calls and the other tasks of a recipe notify the same handlers. So that a call need not ask the
@@ -21,11 +20,14 @@ func (it *item) trackMarkers(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
 	case h.probes == nil || h.fleet.cfg.Check:
+	case m != nil && (r == report.Changed || r == report.OK):
+		if h.forgetMarker(*m); r == report.Changed {
+			set(&h.cleared, m.File(), true)
+		}
+	case it.held != nil: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
 		h.doubtMarkers(it.notify)
-	case m != nil && (r == report.Changed || r == report.OK):
-		h.forgetMarker(*m)
-	case r == report.Changed && it.held == nil:
+	case r == report.Changed:
 		h.notePending(h.inventory, it.notify)
 	}
 }
@@ -178,14 +180,9 @@ func (d *driver) dropCopies() error {
 	}
 	var done []program.Marker
 	for _, hd := range d.flow.call().Handlers {
-		if isScript(hd.Action) && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingAtHome(hd.Marker) && d.host.notified[hd.File()] {
+		if d.host.cleared[hd.File()] && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingAtHome(hd.Marker) {
 			done = append(done, hd.Marker)
 		}
 	}
 	return d.Mark(false, recordsOf(done)...)
-}
-
-func isScript(a tasks.Action) bool {
-	_, interpreted := a.(program.Interpreted)
-	return !interpreted
 }
