@@ -42,10 +42,14 @@ func ExampleHost_Become() {
 }
 
 func ExamplePlay_Path() {
+	p := &recipes.Play{} // that the recipe's Build gets
+	source, err := file.Local(p.Path("../LICENSE"))
+	if err != nil {
+		log.Fatal(err)
+	}
 	h, err := recipestest.Host("web1", recipes.RoleFunc(func(h *recipes.Host) error {
-		source, err := file.Local(h.Play().Path("../LICENSE"))
 		h.Do(file.Upload{Path: "/usr/share/doc/LICENSE", Source: source})
-		return err
+		return nil
 	}))
 	if err != nil {
 		log.Fatal(err)

@@ -20,6 +20,7 @@ type Host struct {
 	reported map[string]bool // the errors that the play has, by text
 	declared []declaration
 	frame    program.Frame // nil unless it has tasks or handlers in YAML
+	inPlay
 	draft
 }
 
@@ -75,10 +76,13 @@ func (w *Work) notify(handlers []*Handler) {
 // validator is a task that can check its fields without a host.
 type validator interface{ Validate() error }
 
-func newHost(in inventory.Host) *Host { return &Host{Host: in} }
+type inPlay = program.InPlay[*Play]
 
-// Play returns the play that the host belongs to, or nil if there is none.
-func (h *Host) Play() *Play { return h.play }
+func newHost(in inventory.Host) *Host {
+	h := &Host{Host: in}
+	h.inPlay = program.NewInPlay(&h.play)
+	return h
+}
 
 // AddError is like [Play.AddError], and adds the host's name to the error.
 func (h *Host) AddError(err error) {

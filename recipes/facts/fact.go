@@ -21,6 +21,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
@@ -48,7 +49,7 @@ type Fact[T any] struct {
 func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 	printed, known := h.Fact(f.Name, f.Probe)
 	if !known {
-		return f.assumed(h.Play())
+		return f.assumed(program.PlayOf(h))
 	}
 	value, secrets, err := f.parse(printed)
 	h.Conceal(secrets...)

@@ -64,7 +64,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 	if err != nil {
 		return nil, err
 	}
-	p := h.Play()
+	p := program.PlayOf(h)
 	s.Dir = program.SourceDir(p.Context(), p.Inventory, s.Place.File)
 	s.Place.File = filepath.Join(s.Dir, filepath.Base(s.Place.File))
 	s.Become, s.Late = h.Connection.Become.Enabled, program.Built(p.Context())

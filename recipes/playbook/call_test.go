@@ -66,6 +66,7 @@ func TestCallIsOneTask(t *testing.T) {
 	site := func(text string) recipe {
 		return onAll(func(h *recipes.Host) error {
 			wrote := playbook.Call(h, "ansible.builtin.copy", `
+
 				content: "{{ word }} {{ inventory_hostname }}"
 				dest: "{{ dir }}/conf"
 			`, &word{Word: text}).Notify(l.restart(h))

@@ -35,7 +35,7 @@ func Notified(h *recipes.Host, name string) *recipes.Handler {
 	if i := slices.IndexFunc(h.Handlers, func(hd *recipes.Handler) bool { return hd.Name == name }); i >= 0 {
 		return h.Handlers[i]
 	}
-	if p := h.Play(); p != nil && hosting(h) == nil {
+	if p := program.PlayOf(h); p != nil && hosting(h) == nil {
 		if _, simulated := program.Simulated(p.Context()); !simulated {
 			h.AddError(fmt.Errorf("the handler %q belongs to a playbook, but none has called the role; declare it before the role", name))
 		}

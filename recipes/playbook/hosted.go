@@ -19,10 +19,10 @@ import (
 
 // hosting returns nil unless a playbook has called the host's role.
 func hosting(h *recipes.Host) *building {
-	if h.Play() == nil {
+	if program.PlayOf(h) == nil {
 		return nil
 	}
-	return buildingOf(h.Play().Context())
+	return buildingOf(program.PlayOf(h).Context())
 }
 
 func (b *building) read(h *recipes.Host, at source) (*interp.GoYAML, error) {
@@ -31,7 +31,7 @@ func (b *building) read(h *recipes.Host, at source) (*interp.GoYAML, error) {
 		err  error
 	}
 	got := program.PerBuild(b.role.outer.Context(), at, func() (got parsed) {
-		got.node, got.err = at.parse(h.Play(), project.NewLoader(project.Options{}))
+		got.node, got.err = at.parse(program.PlayOf(h), project.NewLoader(project.Options{}))
 		return got
 	})
 	if got.err != nil {
@@ -78,7 +78,7 @@ func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *re
 	case err != nil:
 	case y.Tasks[0].Block != nil:
 		err = y.Tasks[0].Place.Errorf("a handler cannot be a block or an import; use include_tasks")
-	case program.Built(h.Play().Context()):
+	case program.Built(program.PlayOf(h).Context()):
 		err = errors.New("declare handlers outside After, so that the next run finds them after a crash")
 	}
 	if err != nil {

@@ -68,7 +68,7 @@ func Handler(h *recipes.Host, yaml string, values ...vars.Struct) *recipes.Handl
 		return b.handler(h, at, values)
 	}
 	frame, written, err := at.read(h)
-	if err == nil && program.Built(h.Play().Context()) {
+	if err == nil && program.Built(program.PlayOf(h).Context()) {
 		err = errors.New("declare handlers outside After, so that the next run finds them after a crash")
 	}
 	if err != nil {
@@ -97,7 +97,7 @@ func newTask(h *recipes.Host, at source, values []vars.Struct) (program.Flow, er
 	if err != nil {
 		return program.Flow{}, err
 	}
-	single, err := frame.Task(written, given, program.Built(h.Play().Context()))
+	single, err := frame.Task(written, given, program.Built(program.PlayOf(h).Context()))
 	if err != nil {
 		return program.Flow{}, err
 	}
@@ -137,7 +137,7 @@ func (at source) read(h *recipes.Host) (*interp.Frame, *interp.Written, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	p := h.Play()
+	p := program.PlayOf(h)
 	in := interpreterOf(p)
 	if in.err != nil {
 		return nil, nil, in.err

@@ -38,7 +38,7 @@ func Bind(h *recipes.Host, into Struct) error {
 		return &program.InputError{Err: err}
 	case !s.Incomplete:
 		return nil
-	case program.Listing(h.Play().Context()):
+	case program.Listing(program.PlayOf(h).Context()):
 		s.Guess()
 		return nil
 	}

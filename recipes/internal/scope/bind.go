@@ -26,7 +26,7 @@ type memory struct {
 }
 
 func memoryOf(h *recipes.Host) *memory {
-	return program.PerBuild(h.Play().Context(), h, func() *memory { return &memory{bindings: map[string][]*binding{}} })
+	return program.PerBuild(program.PlayOf(h).Context(), h, func() *memory { return &memory{bindings: map[string][]*binding{}} })
 }
 
 // binding is what [Scope.Bind] has done to a field.

@@ -77,7 +77,7 @@ var ErrTooLate = errors.New("variables and templates can be evaluated only in a 
 
 // Of starts an evaluation.
 func Of(h *recipes.Host) (*Scope, error) {
-	p := h.Play()
+	p := program.PlayOf(h)
 	if p == nil || p.Inventory == nil {
 		return nil, errors.New("the host is not part of a play with an inventory")
 	}
@@ -93,7 +93,7 @@ func Of(h *recipes.Host) (*Scope, error) {
 
 // From names the Go file that evaluates. Without a [Walk], its directory stands for a role's.
 func (s *Scope) From(file string, line int) {
-	p := s.host.Play()
+	p := program.PlayOf(s.host)
 	dir := paths.Abs(program.SourceDir(p.Context(), p.Inventory, file))
 	s.at = value.Place{File: filepath.Join(dir, filepath.Base(file)), Line: line, Base: dir}
 	if s.python != nil {
@@ -145,7 +145,7 @@ func (s *Scope) gather(of *inventory.Host) (vars.State, error) {
 	if of.Name == s.host.Name {
 		printed, known = s.host.Fact(FactName, s.probe)
 	} else {
-		printed, known = s.host.Play().Fact(*of, FactName, s.probe)
+		printed, known = program.PlayOf(s.host).Fact(*of, FactName, s.probe)
 	}
 	if !known {
 		// Going on with another host's facts lets a loop over hostvars ask for all at once.
