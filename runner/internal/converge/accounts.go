@@ -102,7 +102,7 @@ func hasAccount(all []inventory.Host, in inventory.Host) bool {
 // found takes note of the markers in the current account. Those of other accounts that no flow
 // has claimed yet can still be claimed.
 func (h *Host) found(l leftover) {
-	if h.leftover = l; !hasAccount(h.listed, h.inventory) {
+	if h.leftover = l; h.probes != nil && !hasAccount(h.listed, h.inventory) {
 		h.listed = append(h.listed, h.inventory)
 	}
 	for _, file := range l.files {
