@@ -40,6 +40,7 @@ type item struct {
 	expected    bool  // check mode: see [Host.expectedFiles]
 	exact       bool  // check mode: the forecast has the whole result of its change
 	pends       bool  // check mode: its change makes the host pending
+	rebooted    bool  // the change that was started has rebooted the host
 
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
@@ -47,18 +48,17 @@ type item struct {
 	applied  time.Duration   // by the apply scripts of all tries
 	lastErr  error           // of the last one
 	started  *plan           // the first change that was started and did not complete
-	rebooted bool            // that change has rebooted the host
 	output   *session.Result // of its last apply script, if that failed or always runs
 
 	// Only for the steps of a flow:
-	held  *held         // takes its result, instead of the reporter
-	key   *probeKey     // see [item.probeKey]
-	early bool          // it is chained before the flow has come to it
-	edit  *program.Edit // of its change, if that is part of a chain
+	held *held         // takes its result, instead of the reporter
+	key  *probeKey     // see [item.probeKey]
+	edit *program.Edit // of its change, if that is part of a chain
 
 	reply   *program.Reply // that its chain expects; see audits.go
 	assumes bool           // it only runs if the links before it have given theirs
 
+	early    bool // it is chained before the flow has come to it
 	presumed bool // its plan rests on an outdated observation; see [driver.presume]
 	overlaps bool // it is delegated, and runs in a wave; see lanes.go
 
