@@ -28,7 +28,7 @@
 // warning if it is also a valid mode, such as 400.
 //
 // In an Owner, "-" leaves the user or the group as it is: "app:-" or "-:adm".
-// Only [Tree] needs both.
+// In this package, only [Tree] needs both.
 //
 // A user other than root cannot give a file away, so a task fails rather than
 // replace a file that belongs to another user, or to a group that it is not in.

@@ -95,9 +95,9 @@ func (c Certificate) Validate() error {
 	case c.Days < 0 || c.Days > 36500 || c.RenewDays < 0 || c.RenewDays >= c.days():
 		return errors.New("a certificate can be valid for up to 36500 days, and RenewDays must be fewer")
 	case c.Issuer != "":
-		return cmp.Or(c.output().attributes.Validate(), file.CheckPath(c.Key), file.CheckPath(c.Issuer), file.CheckPath(c.IssuerKey))
+		return cmp.Or(c.output().check(), file.CheckPath(c.Key), file.CheckPath(c.Issuer), file.CheckPath(c.IssuerKey))
 	}
-	return cmp.Or(c.output().attributes.Validate(), file.CheckPath(c.Key))
+	return cmp.Or(c.output().check(), file.CheckPath(c.Key))
 }
 
 func (c Certificate) String() string { return "certificate " + c.Path }

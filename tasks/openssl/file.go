@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/stage"
@@ -25,6 +26,14 @@ type output struct{ attributes file.Attributes }
 
 func newOutput(path string, m, fallback fs.FileMode, who string) output {
 	return output{file.Attributes{Path: path, Mode: cmp.Or(m, fallback), Owner: who}}
+}
+
+// check refuses what [output.write] cannot do: it makes a new file, and knows nothing of the old one.
+func (o output) check() error {
+	if a := o.attributes; a.Mode == file.KeepMode || slices.Contains(strings.Split(a.Owner, ":"), "-") {
+		return errors.New("a key or a certificate cannot keep its mode, or a part of its owner")
+	}
+	return o.attributes.Validate()
 }
 
 // probe prints the file's attributes, followed by sections.

@@ -50,7 +50,7 @@ func (k PrivateKey) Validate() error {
 	if !keyTypeForm().MatchString(string(k.Type)) {
 		return fmt.Errorf("%q is not a type of key; use for example %s, %s or %s", k.Type, P256, RSA4096, Ed25519)
 	}
-	return k.output().attributes.Validate()
+	return k.output().check()
 }
 
 func (k PrivateKey) String() string { return "private key " + k.Path }

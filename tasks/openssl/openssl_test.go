@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/steptest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -54,6 +55,19 @@ func TestPrivateKey(t *testing.T) {
 	h.Refuses(PrivateKey{Path: h.Root + "/locked", Type: P384}, "has a passphrase")
 	h.Refuses(PrivateKey{Path: h.Root + "/no/key"}, h.Root+"/no")
 	h.Refuses(PrivateKey{Path: k.Path, Type: "dsa"}, "not a type")
+}
+
+func TestModeAndOwnerAreNeverKept(t *testing.T) {
+	for _, a := range []file.Attributes{{Mode: file.KeepMode}, {Owner: "-:adm"}, {Owner: "app:-"}} {
+		for _, err := range []error{
+			PrivateKey{Path: "/k", Mode: a.Mode, Owner: a.Owner}.Validate(),
+			Certificate{Path: "/c", Key: "/k", CommonName: "c", Mode: a.Mode, Owner: a.Owner}.Validate(),
+		} {
+			if err == nil || !strings.Contains(err.Error(), "cannot keep") {
+				t.Errorf("mode %v, owner %q: %v", a.Mode, a.Owner, err)
+			}
+		}
+	}
 }
 
 func TestCertificate(t *testing.T) {
