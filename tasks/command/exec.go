@@ -44,7 +44,7 @@ var (
 )
 
 func (e Exec) words() ([]string, error) {
-	if e.Args != nil || e.Shell != "" {
+	if len(e.Args) > 0 || e.Shell != "" {
 		return e.Args, nil
 	}
 	return shellwords.Split(e.Line, false)

@@ -18,6 +18,7 @@ func TestExec(t *testing.T) {
 		}{
 			{command.Exec{Line: `printf '%s|' ~/a "b c" $V $NOPE * ;`, Environment: map[string]string{"V": "1 2"}}, "/home/nobody/a|b c|1 2|$NOPE|*|;|"},
 			{command.Exec{Args: []string{"echo", "a  b"}}, "a  b\n"},
+			{command.Exec{Line: "echo a", Args: []string{}}, "a\n"},
 			{command.Exec{Line: "pwd; umask", Shell: "/bin/sh"}, h.Root + "\n0027\n"},
 			{command.Exec{Line: "/bin/sh -c 'echo $0'", Environment: map[string]string{"PATH": "/nowhere"}}, "/bin/sh\n"},
 			{command.Exec{Line: "ls", Directory: "a b", Removes: "*.txt", Creates: "never"}, "x.txt\n"},
