@@ -42,7 +42,7 @@ func dailyWalks() []walk {
 		{
 			name:   "site",
 			before: []string{"../README.md#install", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
-			pages:  []string{"running.md", "ci.md", "history.md", "ansible.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md", "secrets.md"},
+			pages:  []string{"running.md", "ci.md", "history.md", "ansible.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md", "secrets.md", "porting.md"},
 		},
 		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
