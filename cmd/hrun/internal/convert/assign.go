@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -52,6 +53,10 @@ func (u *unit) assignable(c context, entries []value.Entry, included bool) (all 
 		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) || v.fixed && !u.isTyped(v) {
 			err = consequence{fmt.Errorf("other YAML sets or needs %s", e.Key)}
 		}
+		if included && u.setAsFact[e.Key] {
+			err = fmt.Errorf("it does not override what set_fact has assigned to %s", e.Key)
+		}
+		u.setAsFact[e.Key] = u.setAsFact[e.Key] || !included
 		all = append(all, v)
 	}
 	return all, err
@@ -87,9 +92,11 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 			return statement{}, fmt.Errorf("the value of %s depends on how Ansible sets it", v.Name)
 		}
 		var e gocode.Expr
-		u.attempt(func() error { // it tells the type
-			u.translator(c).Node(n, v.Type, v.field)
-			return errors.ErrUnsupported
+		u.explore(func() {
+			// Jinja would see text, where an expression without a translation may give a boolean or a number.
+			if _, err := u.translator(c).Node(n, v.Type, v.field); err != nil && v.Type.Kind == shape.Text && v.Type.Exposed && n.IsTemplate() && !u.seemsText(n) {
+				u.decide(decision{is: lazy, name: v.Name})
+			}
 		})
 		switch {
 		case u.isTyped(v):
@@ -111,6 +118,31 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 		s.body += u.assign(c, v, values[i])
 	}
 	return s, nil
+}
+
+// seemsText reports whether a template gives text, as far as the role itself tells.
+func (u *unit) seemsText(n value.Node) bool {
+	tree, err := syntax.Parse(n.Text, syntax.Options{LiteralBackslashes: true, NoHeader: true})
+	if err != nil || len(tree.Body) != 1 {
+		return true
+	}
+	output, ok := tree.Body[0].(*syntax.Output)
+	if !ok {
+		return true
+	}
+	switch x := output.Value.(type) {
+	case *syntax.Attribute, *syntax.Item:
+		return true
+	case *syntax.Name:
+		v := u.find(x.Name)
+		return v == nil || v.Type.Kind <= shape.Text && !v.Type.Mixed
+	case *syntax.Binary:
+		return x.Operator == "~"
+	case *syntax.Filter:
+		const filters = "basename dirname join lower upper quote regex_replace replace string trim b64decode b64encode hash to_json to_yaml"
+		return slices.Contains(strings.Fields(filters), x.Name)
+	}
+	return false
 }
 
 func (u *unit) includeVars(c context, ch choice) (statement, error) {
@@ -172,6 +204,8 @@ func (u *unit) check(c context, args value.Layer) (statement, error) {
 			}
 			if holds = expr.And(holds, v); v.Const != true {
 				texts = append(texts, strings.Join(strings.Fields(n.Text), " "))
+			} else if !strings.HasSuffix(strings.TrimSpace(n.Text), " defined") {
+				u.differsOnce(n.Place, `Go's types replace the assertions of types, and also accept null, and "8" for 8`)
 			}
 		}
 		failed, message = expr.Not(holds), value.Node{Kind: value.Verbatim, Text: "assertion failed: " + strings.Join(texts, " and ")}

@@ -54,31 +54,31 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 	if kind == "tasks" && (ch.looped || looksUp) {
 		bases[0] = "files"
 	}
+	settled := false // an earlier name always exists
 	for _, term := range terms {
-		found := false
+		found, written := false, strings.TrimSpace(term.Text)
 		for _, dir := range dirs {
-			name, options, ok := u.matches(path.Join(dir, strings.TrimSpace(term.Text)), bases)
+			name, options, ok := u.matches(path.Join(dir, written), bases)
 			if !ok || term.Kind != value.Text {
 				return ch, errNoChoice
 			}
 			for _, o := range options {
-				if kind == "tasks" && (isMain(o.file) || strings.HasPrefix(name, "{{") && slices.Contains(u.namedFiles(), path.Base(o.file))) {
+				if kind == "tasks" && (isMain(o.file) || u.startsWithFact(name) && slices.Contains(u.namedFiles(), o.name)) {
 					continue
 				}
-				if i := slices.IndexFunc(ch.options, func(other option) bool { return other.name == o.name }); i < 0 {
+				if len(ch.options) > 0 && path.Dir(o.file) != path.Dir(ch.options[0].file) {
+					return ch, errNoChoice // the order of the directories would matter
+				}
+				if !settled && !slices.Contains(ch.options, o) {
 					ch.options = append(ch.options, o)
-				} else if ch.options[i] != o && !found {
-					return ch, errNoChoice
 				}
 			}
-			if !found && len(options) > 0 {
+			if !found && !settled && len(options) > 0 {
 				found, term.Text = true, name
 				ch.names = append(ch.names, term)
 			}
 		}
-		if found && !term.IsTemplate() {
-			break
-		}
+		settled = settled || found && !term.IsTemplate()
 	}
 	if len(ch.options) == 0 {
 		return ch, errNoChoice
@@ -137,6 +137,11 @@ func (u *unit) matches(name string, bases []string) (short string, all []option,
 		}
 	}
 	return short, all, true
+}
+
+// startsWithFact reports whether a name starts with a template, and reads only facts.
+func (u *unit) startsWithFact(name string) bool {
+	return strings.HasPrefix(name, "{{") && !slices.ContainsFunc(u.usesIn(name).names, func(name string) bool { return !strings.HasPrefix(name, "ansible_") })
 }
 
 // namedFiles returns the files that the role includes by name. They are not among those that a

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 )
 
@@ -119,7 +120,7 @@ func TestWhatCannotBeConvertedIsRefusedByName(t *testing.T) {
 	for want, files := range map[string][]string{
 		"has no tasks":                     {"defaults/main.yml", "a: 1"},
 		"main.yml:2: two handlers":         {"tasks/main.yml", task, "handlers/main.yml", "- {name: a, command: x}\n- {name: a, command: y}"},
-		"a block or an import of handlers": {"tasks/main.yml", task, "handlers/main.yml", "- {block: [{name: a, command: x}], become: true}"},
+		"if it inherits keywords":          {"tasks/main.yml", task, "handlers/main.yml", "- {block: [{name: a, include_tasks: x.yml}], become: true}"},
 		"not a valid name":                 {"tasks/main.yml", task, "defaults/main.yml", "a b: 1"},
 		"several tasks start on this line": {"tasks/main.yml", "[{ping: }, {setup: }]"},
 		"missing.yml was not found":        {"tasks/main.yml", "- import_tasks: missing.yml"},
@@ -130,6 +131,82 @@ func TestWhatCannotBeConvertedIsRefusedByName(t *testing.T) {
 	} {
 		if p, err := role(t, files...); p != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}
+
+// The soak tests of package typed compare what such roles and their ports do.
+func TestWhatGoWouldChangeStaysYAMLOrIsNoted(t *testing.T) {
+	const main, defaults = "tasks/main.yml", "defaults/main.yml"
+	for want, files := range map[string][]string{
+		"YAML: command: its loop is not a list": {main, `- {command: "ls {{ item }}", with_items: "/etc/{{ a }}"}`},
+		"Jinja: a is truthy":                    {main, "- {command: ls, when: a is truthy}", defaults, "a: text"},
+		"Jinja: a in ['7', '8']":                {main, `- {command: ls, when: "a in ['7', '8']"}`, defaults, "a: text"},
+		"Jinja: ls {{ b }}":                     {main, `- {command: "ls {{ b }}", vars: {a: own}}`, defaults, "a: text\nb: '{{ a }}/b'"},
+		"its variable a is also set":            {main, "- set_fact: {a: b}\n- {include_tasks: x.yml, vars: {a: c}}", "tasks/x.yml", "- ping:"},
+		"does not override what set_fact":       {main, "- set_fact: {a: b}\n- include_vars: x.yml", "vars/x.yml", "a: c"},
+		"when: a\n":                             {main, "- run_once: true\n  when: a\n  block:\n    - ping:", defaults, "a: true"},
+		"differs: become means root":            {main, "- {command: ls, become: true}"},
+		"differs: what has become plain Go":     {main, "- {set_fact: {a: b}, tags: [x]}"},
+		"differs: a tag now selects":            {main, "- include_tasks: x.yml", "tasks/x.yml", "- {ping: , tags: [x]}"},
+		"differs: Go's types replace":           {main, "- assert: {that: a is not none}", defaults, "a: text"},
+		"become: true`":                         {main, "- {command: ls, notify: a}", "handlers/main.yml", "- become: true\n  block:\n    - {name: a, ping: }"},
+		`"fips": false`:                         {main, "- {command: ls, when: ansible_fips}"},
+	} {
+		if p, err := role(t, files...); err != nil {
+			t.Errorf("%s: %v", want, err)
+		} else if !strings.Contains(story(p), want) {
+			t.Errorf("want %q in:\n%s", want, story(p))
+		}
+	}
+}
+
+func TestEncryptedTasksAreRefused(t *testing.T) {
+	loader := project.NewLoader(project.Options{Read: func(path string) (value.Node, error) {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return value.Node{}, err
+		}
+		return value.ParseYAML(data, value.Place{File: path, Sealed: filepath.Base(path) == "configure.yml"})
+	}})
+	if _, err := convert.Role("testdata/shop", convert.Options{Loader: loader}); err == nil || !strings.Contains(err.Error(), "configure.yml: the file is encrypted") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestLinks(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir+"/real", os.DirFS("testdata/shop")); err != nil {
+		t.Fatal(err)
+	}
+	link := func(target, name string) string {
+		t.Helper()
+		if err := os.Symlink(target, filepath.Join(dir, name)); err != nil {
+			t.Fatal(err)
+		}
+		p, err := convert.Role(dir+"/shop", options())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return story(p)
+	}
+	recipestest.Golden(t, "shop.golden", link("real", "shop"))
+
+	if err := os.Rename(dir+"/real/templates", dir+"/real/shared"); err != nil {
+		t.Fatal(err)
+	}
+	if got := link("shared", "real/templates"); strings.Contains(got, "go:embed templates") {
+		t.Errorf("a link is embedded, which Go refuses:\n%s", got)
+	}
+}
+
+func TestOddFiles(t *testing.T) {
+	for _, tasks := range []string{"", "---\n", "[]", "\ufeff- name: a\r\n  ping:\r\n- shell: |\r\n    a\r\n    b\r\n", "- block: []", "- import_tasks: empty.yml\n- include_tasks: empty.yml"} {
+		p, err := role(t, "tasks/main.yml", tasks, "tasks/empty.yml", "", "handlers/main.yml", "---\n", "defaults/main.yml", "\ufeff# About a.\r\na: 1\r\n", "tool.c", "")
+		if err != nil {
+			t.Errorf("%q: %v", tasks, err)
+		} else if got := story(p); !strings.Contains(got, "// About a.\n") || strings.ContainsAny(got, "\r\ufeff") || strings.Contains(got, "tool.c") {
+			t.Errorf("%q has become:\n%s", tasks, got)
 		}
 	}
 }

@@ -11,6 +11,30 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+// addHandlers adds handlers, with the keywords and conditions of the blocks and imports around them.
+// Those only group handlers: one under rescue runs if it is notified, like any other.
+func (u *unit) addHandlers(handlers []*project.Task, outer []project.Keywords, when []value.Node) {
+	for _, written := range handlers {
+		t := *written
+		t.When = slices.Concat(when, t.When)
+		if b := t.Block; b != nil {
+			t.Notify = nil // handlers do not inherit it
+			u.addHandlers(slices.Concat(b.Tasks, b.Rescue, b.Always), with(outer, t.Keywords), t.When)
+		} else {
+			u.handlers, u.around[&t] = append(u.handlers, &t), outer
+		}
+	}
+}
+
+// mayFlush notes that the handlers may run here. One in YAML sees the fields as they are when the
+// role has returned, so Go must not assign what it reads after this.
+func (u *unit) mayFlush(c context) {
+	u.needHandlers(c)
+	for _, name := range u.handlerReads {
+		u.frozen[name] = append(u.frozen[name], decision{is: dynamic, name: name})
+	}
+}
+
 // needHandlers notes that the handlers must be declared by now. That happens as late as possible,
 // since they may read what the first tasks assign.
 func (u *unit) needHandlers(c context) {
@@ -25,7 +49,10 @@ func (u *unit) declareHandlers(outer context) (code string) {
 	u.hasHandlers = true
 	var all []statement
 	for _, t := range u.handlers {
-		c := context{task: t, handler: true, outer: outer.outer, depth: 1}
+		c := context{task: t, handler: true, outer: with(outer.outer, u.around[t]...), depth: 1}
+		for _, k := range with(u.around[t], t.Keywords) {
+			c = c.withVars(k)
+		}
 		var s statement
 		err := u.attempt(func() (err error) {
 			u.count(t, true)
@@ -33,7 +60,7 @@ func (u *unit) declareHandlers(outer context) (code string) {
 				s.body, err = u.typedHandler(c, t)
 				return s, err
 			})
-			if err == nil && t.When != nil && (s.body == "" || u.isNamed(t)) {
+			if err == nil && len(t.When) > 0 && (s.body == "" || u.isNamed(t)) {
 				err = noEquivalent("when")
 			}
 			return err
@@ -78,6 +105,7 @@ func (u *unit) finishHandlers(c context) {
 	for _, t := range u.handlers {
 		read := u.usesWithin(t)
 		read.add(u.conditionUses(t.When...))
+		read.add(u.usesOf(mappingOf(context{outer: u.around[t]}.effective(project.Keywords{})...)))
 		for _, name := range u.closure(c, read).names {
 			if slices.Contains(u.registered, name) && (t.Register == nil || t.Register.Text != name) {
 				u.needResult(c, name)

@@ -29,8 +29,14 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 		return statement{}, err
 	case t.Register != nil || t.RunOnce != nil || t.NoLog != nil && t.Loop == nil && !isConstant(*t.NoLog, false) || t.IgnoreErrors != nil:
 		return statement{}, errors.New("one of its keywords has no equivalent")
-	case len(c.when) > 0 && u.decided[decision{is: pushedDown, task: t}]:
-		return statement{}, errors.New("its condition is only known during the run")
+	case t.Apply != nil && t.Apply.Vars != nil:
+		return statement{}, errors.New("it applies variables")
+	}
+	// Its variables outrank all others, which those of a task in YAML do not.
+	for _, l := range (context{}).withVars(t.Keywords).locals {
+		if v := u.find(l.name); v != nil && v.assigned || u.is(dynamic, l.name) || slices.Contains(u.registered, l.name) || u.redefines(t, l.name) {
+			return statement{}, fmt.Errorf("its variable %s is also set elsewhere", l.name)
+		}
 	}
 	for _, o := range ch.options {
 		if _, err := u.load(o.file); err != nil {
@@ -45,13 +51,20 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 	if len(passed.Tags) > 0 && (t.Apply == nil || len(t.Apply.Tags) == 0) {
 		u.note(t.Place, Differs, "the included tasks inherit the tags of the include")
 	}
+	if len(t.Tags) == 0 && len(c.tags()) == 0 && u.anyWithin(t, func(t *project.Task) bool { return len(t.Tags) > 0 }) {
+		u.differsOnce(t.Place, "a tag now selects the tasks of an included file that have it, even if the include does not")
+	}
 	loop := t.Loop
 	if ch.looped {
 		loop = nil
 	}
 	return u.repeated(c, loop, slices.Concat(c.when, t.When), func(c context) (statement, error) {
-		if c.when, c.outer = nil, with(c.outer, passed); t.Apply != nil {
-			c.when, c.outer = t.Apply.When, with(c.outer, *t.Apply)
+		// The tasks inherit the conditions of the blocks around the include, but not its own.
+		if c.outer = with(c.outer, passed); t.Apply != nil {
+			c.when, c.outer = with(c.when, t.Apply.When...), with(c.outer, *t.Apply)
+		}
+		if loop != nil {
+			u.repeats(c, t)
 		}
 		if len(t.When) > 0 || loop != nil {
 			c.includes = with(c.includes, t)
@@ -61,6 +74,22 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 			return u.call(c, filepath.Join(u.dir, file), tasks)
 		})
 	})
+}
+
+// redefines reports whether a task within an include has a variable of its own by a name.
+func (u *unit) redefines(include *project.Task, name string) bool {
+	return u.anyWithin(include, func(t *project.Task) bool { return slices.Contains(localsOf(t), name) })
+}
+
+// repeats notes that the tasks of an include with a loop see what any of them has set for an earlier item.
+func (u *unit) repeats(c context, include *project.Task) {
+	for _, name := range u.setWithin(include) {
+		if !slices.Contains(u.registered, name) {
+			u.tainted[name] = true
+		} else if u.results[name] != nil {
+			u.hideResult(c, name)
+		}
+	}
 }
 
 // call writes the method for a file of tasks, unless it has the same already, and returns its call.

@@ -76,12 +76,22 @@ func (u *unit) isRead(task *project.Task) (read bool) {
 			all.add(u.usesWithin(t))
 		}
 		all = u.closure(context{}, all)
-		sets := t.Register != nil && t.Register.Text == task.Register.Text && !slices.Contains(u.conditionUses(t.When...).names, task.Register.Text) &&
-			!slices.Contains(u.usesOf(listOf(t.Args)).names, task.Register.Text)
+		sets := t.Register != nil && t.Register.Text == task.Register.Text && !u.readsEarlier(context{}, t, t.When)
 		read = read || !sets && (all.opaque || slices.Contains(slices.Concat(all.names, all.indirect), task.Register.Text))
 	}, slices.Concat(u.tasks, u.handlers)...)
 	u.resultIsRead[task] = read
 	return read
+}
+
+// readsEarlier reports whether a task reads the name that it registers before it has a result of its own.
+func (u *unit) readsEarlier(c context, t *project.Task, when []value.Node) bool {
+	read := u.conditionUses(when...)
+	read.add(u.usesOf(listOf(t.Args)))
+	read.add(uses{templates: u.usesWithin(t).templates})
+	if t.Loop != nil {
+		read.add(u.usesOf(t.Loop.Items))
+	}
+	return slices.Contains(u.closure(c.withVars(t.Keywords), read).names, t.Register.Text)
 }
 
 // action writes a task that only directs the play.
@@ -97,6 +107,9 @@ func (u *unit) action(c context, t *project.Task, when []value.Node) (statement,
 	}
 	if u.isRead(t) || t.Until != nil || t.FailedWhen != nil || t.ChangedWhen != nil && !areConstant(t.ChangedWhen, false) {
 		return statement{}, errors.New("its result matters")
+	}
+	if tags, _ := c.effective(t.Keywords).Get("tags"); t.Module != "meta" && slices.ContainsFunc(itemsOf(tags), func(n value.Node) bool { return n.Text != "always" }) {
+		u.differsOnce(t.Place, "what has become plain Go, such as set_fact and assert, happens whatever tags are selected or skipped")
 	}
 	loop := t.Loop
 	write := func(context) (statement, error) { return statement{}, errors.New("it has no equivalent") }
@@ -115,7 +128,7 @@ func (u *unit) action(c context, t *project.Task, when []value.Node) (statement,
 		write = func(c context) (statement, error) { return u.check(c, args) }
 	case t.Module == "meta" && t.Target().Text == "flush_handlers":
 		write = func(c context) (statement, error) {
-			u.needHandlers(c)
+			u.mayFlush(c)
 			return statement{body: "h.Flush()\n"}, nil
 		}
 	case t.Module == "debug" && len(args) == 1 && message.Kind == value.Text:
@@ -197,6 +210,8 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 			user := gocode.String("root")
 			if n, ok := s.keywords.Get("become_user"); ok {
 				user, err = u.value(c, n, shape.New(shape.Text), true)
+			} else {
+				u.differsOnce(t.Place, "become means root, whatever become_user the play or the inventory has")
 			}
 			code += ".As(" + user.Code + ")"
 		case e.Key == "notify":
@@ -226,8 +241,8 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 		}
 	}
 	if t.Until != nil || t.Retries != nil {
-		retry, err := u.retry(c, t)
-		if code += retry; err != nil || areConstant(t.FailedWhen, false) {
+		option, err := retry(t)
+		if code += option; err != nil || areConstant(t.FailedWhen, false) {
 			return "", noEquivalent("until")
 		}
 	}
@@ -238,7 +253,7 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 }
 
 // retry returns the option for a task that is repeated until it succeeds.
-func (u *unit) retry(c context, t *project.Task) (string, error) {
+func retry(t *project.Task) (string, error) {
 	if t.Register == nil || len(t.Until) != 1 {
 		return "", errors.ErrUnsupported
 	}

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,11 +14,36 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+var errNoList = errors.New("its loop is not a list")
+
 func loopVariable(l *project.Loop) string {
 	if l.Var != nil {
 		return l.Var.Text
 	}
 	return "item"
+}
+
+// localsOf returns the variables that a task defines for itself and for the tasks in it.
+func localsOf(t *project.Task) (names []string) {
+	c := context{}.withVars(t.Keywords)
+	if t.Apply != nil {
+		c = c.withVars(*t.Apply)
+	}
+	for _, l := range c.locals {
+		names = append(names, l.name)
+	}
+	return append(names, loopVariables(t.Loop)...)
+}
+
+// loopVariables returns those of a loop, which may be nil.
+func loopVariables(l *project.Loop) []string {
+	switch {
+	case l == nil:
+		return nil
+	case l.IndexVar != nil:
+		return []string{loopVariable(l), l.IndexVar.Text}
+	}
+	return []string{loopVariable(l)}
 }
 
 // repeated writes a task with its conditions and its loop, which may be nil.
@@ -57,7 +83,7 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 	name := loopVariable(loop)
 	items, problem := u.items(c, loop.Items, lookup == "items", name)
 	if items.Type == nil || items.Type.Kind != shape.List {
-		return statement{}, problem
+		return statement{}, cmp.Or(problem, errNoList)
 	}
 	c = u.block(c)
 	c.depth, c.loop = c.depth+1, true
@@ -103,14 +129,11 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr.Value, err error) {
 	t := u.translator(c)
 	if flatten && len(n.Items) == 1 && n.Items[0].IsTemplate() {
-		if u.attempt(func() error {
-			if v, err = t.Template(n.Items[0].Text); err == nil && v.Type != nil && v.Type.Kind == shape.List {
-				n = n.Items[0]
-			}
-			return errors.ErrUnsupported
-		}); n.Kind == value.List && u.isList(n.Items[0]) {
+		u.explore(func() { v, err = t.Template(n.Items[0].Text) })
+		switch known := err == nil && v.Type != nil && v.Type.Kind != shape.Unknown; {
+		case known && v.Type.Kind == shape.List, u.isList(n.Items[0]):
 			n = n.Items[0]
-		} else if n.Kind == value.List && (err != nil || v.Type == nil || v.Type.Kind == shape.Unknown) {
+		case !known:
 			return expr.Value{}, errors.New("its item may be a list")
 		}
 	}
@@ -122,7 +145,7 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 		}
 		v.Expr, err = t.Node(n, v.Type, hint)
 	} else if !n.IsTemplate() {
-		return v, errors.New("its loop is not a list")
+		return v, errNoList
 	} else if err = u.attempt(func() (err error) {
 		if v, err = t.Template(n.Text); err == nil {
 			v, err = t.Plain(v)
@@ -134,7 +157,6 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 	}); err != nil {
 		v = expr.Value{Type: u.literal(n, name).Type}
 		v.Type.Want(shape.List)
-		v.Type.Walk(func(t *shape.Type) { t.Closed = false })
 		read, hint := u.usesOf(n), name+"s"
 		if len(read.names) > 0 {
 			hint = strings.TrimPrefix(strings.TrimLeft(read.names[0], "_"), u.prefix)

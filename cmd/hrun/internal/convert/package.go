@@ -69,7 +69,7 @@ func newPackage(dir string, o Options) *pkg {
 		}
 	}
 	p.names.Reserve(p.reserved()...)
-	p.names.Reserve("Role", "Recipe", "Defaults", "state", "site", "facts", "init", "main")
+	p.names.Reserve("Role", "Recipe", "Defaults", "state", "site", "facts", "init", "main", "TestRole", "TestRecipe")
 	return p
 }
 
@@ -161,26 +161,28 @@ func isEmbeddable(file string) bool {
 // embeddable reports whether go:embed takes a directory with all its files.
 func (p *pkg) embeddable(dir string) bool {
 	files := p.files(dir)
-	return len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool {
-		info, err := os.Lstat(filepath.Join(p.dir, file))
-		return err != nil || !info.Mode().IsRegular() || !isEmbeddable(file)
-	})
+	return len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool { return !p.isPlainFile(file) })
+}
+
+// isPlainFile reports whether go:embed takes a file of the role. It follows no link on the way.
+func (p *pkg) isPlainFile(file string) bool {
+	info, err := os.Lstat(filepath.Join(p.dir, file))
+	return err == nil && info.Mode().IsRegular() && isEmbeddable(file) && slices.Contains(p.files("."), file)
 }
 
 // isRoleAsset reports whether a file of the role is copied.
 func (p *pkg) isRoleAsset(file string) bool {
 	top, _, _ := strings.Cut(file, "/")
 	switch top {
-	case "tasks", "handlers":
-		return p.keep[top] && !isMain(file)
-	case "vars":
+	case "tasks", "handlers", "vars":
 		return p.keep[top] && !isMain(file)
 	case "meta":
 		return p.keep[top] && isMain(file)
 	case "defaults", "tests", "molecule", "go.mod", "go.sum":
 		return false
 	}
-	return top[0] != '.' && (top != file || path.Ext(file) != ".go")
+	const compiled = ".go .c .cc .cpp .cxx .m .s .S .f .swig .syso" // Go would take these for part of the package
+	return top[0] != '.' && (top != file || !slices.Contains(strings.Fields(compiled), path.Ext(file)))
 }
 
 // finish formats the source files, and copies the others. The kind is "role" or "recipe".

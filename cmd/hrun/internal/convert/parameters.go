@@ -18,7 +18,8 @@ import (
 func (p *pkg) newUnit(name string, origin project.Origin) *unit {
 	u := &unit{
 		pkg: p, name: name, stateName: "state", origin: origin, pass: &pass{},
-		reasons: map[*project.Task]error{}, byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{}, decided: map[decision]bool{}, until: map[*project.Task]int{},
+		around: map[*project.Task][]project.Keywords{}, byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{},
+		decided: map[decision]bool{}, reasons: map[*project.Task]error{}, until: map[*project.Task]int{},
 	}
 	p.units = append(p.units, u)
 	return u
@@ -55,17 +56,18 @@ func (u *unit) define(all *value.Node, fixed bool) {
 // prepare finds what does not change from pass to pass.
 func (u *unit) prepare() {
 	u.within(func(t *project.Task) {
-		for _, l := range (context{}).withVars(t).locals {
-			u.localNames = append(u.localNames, l.name)
+		u.localNames = append(u.localNames, localsOf(t)...)
+		for _, name := range loopVariables(t.Loop) { // it would hide a step or a handler of that name
+			u.names.Reserve(gocode.Unexported(name))
+		}
+		if t.Place.Sealed {
+			u.fail(value.Place{File: t.Place.File}.Errorf("the file is encrypted, and its tasks would be readable in the Go source"))
 		}
 		if t.Module == "meta" && !slices.Contains([]string{"flush_handlers", "noop", "reset_connection", "clear_facts"}, t.Target().Text) {
 			if u.origin.Role == nil {
 				u.fail(t.Place.Errorf("meta: %s cannot be converted, since a recipe has nothing like it", t.Target().Text))
 			}
 			u.notes = append(u.notes, Note{t.Place, Differs, "meta: " + t.Target().Text + " works if a playbook calls the role, but not in a Go recipe"})
-		}
-		if t.Loop != nil {
-			u.localNames = append(u.localNames, loopVariable(t.Loop))
 		}
 		if t.Register != nil && t.Register.Kind != value.Text {
 			u.fail(t.Place.Errorf("a register with several names cannot be converted"))
@@ -74,9 +76,7 @@ func (u *unit) prepare() {
 		}
 	}, slices.Concat(u.tasks, u.handlers)...)
 	for i, t := range u.handlers {
-		if t.Block != nil {
-			u.fail(t.Place.Errorf("a block or an import of handlers cannot be converted if it has keywords; put them on each handler"))
-		} else if t.Name != "" && slices.ContainsFunc(u.handlers[:i], func(earlier *project.Task) bool { return earlier.Name == t.Name }) {
+		if t.Name != "" && slices.ContainsFunc(u.handlers[:i], func(earlier *project.Task) bool { return earlier.Name == t.Name }) {
 			u.fail(t.Place.Errorf("two handlers are called %q; remove the first, which never runs by that name", t.Name))
 		}
 	}

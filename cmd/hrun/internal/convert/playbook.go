@@ -125,7 +125,7 @@ func (p *pkg) playUnit(play *project.Play) *unit {
 		}
 		u.tasks = append(u.tasks, section...)
 	}
-	u.handlers = flatten(slices.DeleteFunc(slices.Clone(play.Handlers), holdsRole))
+	u.addHandlers(slices.DeleteFunc(slices.Clone(play.Handlers), holdsRole), nil, nil)
 	return u
 }
 

@@ -49,6 +49,11 @@ func (u *unit) register(c context, r *result, step string) string {
 	return "r." + r.code + " = " + step + "\n"
 }
 
+// hideResult notes that a name may now stand for a result of which Go has no step.
+func (u *unit) hideResult(c context, name string) {
+	u.results[name] = &result{name: name, at: c, stepless: true, earlier: u.results[name]}
+}
+
 // needResult notes that the interpreter reads a result.
 func (u *unit) needResult(c context, name string) {
 	u.decide(decision{is: yamlResult, name: name})
@@ -117,20 +122,25 @@ func (u *unit) readResult(c context, r *result) (expr.Value, error) {
 }
 
 func (r *result) key(key string) (expr.Value, bool) {
+	maySkip := r.skippable || r.at.depth > 0
 	switch {
 	case key == "changed":
 		return expr.Of(gocode.Code("%s.Changed", r.code), shape.Bool), true
-	case key == "skipped":
-		return expr.Of(gocode.Code("%s.Skipped", r.code), shape.Bool), true
-	case key == "failed" && r.neverFails:
-		return expr.Of(gocode.Bool(false), shape.Bool), true
+	case key == "skipped": // only a skipped task has this key
+		v := expr.Of(gocode.Code("%s.Skipped", r.code), shape.Bool)
+		v.Defined = v.Expr
+		return v, true
 	case key == "failed":
-		return expr.Of(gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil")), shape.Bool), true
+		v := expr.Of(gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil")), shape.Bool)
+		if v.Uncertain = maySkip; r.neverFails {
+			v.Expr = gocode.Bool(false)
+		}
+		return v, true
 	case r.work.Result == nil:
 		return expr.Value{}, false
 	}
 	e, kind, ok := r.work.Result(key, r.code)
-	v := expr.Value{Expr: e, Type: typeOf(kind), Uncertain: r.skippable || r.at.depth > 0}
+	v := expr.Value{Expr: e, Type: typeOf(kind), Uncertain: maySkip}
 	if ok && strings.HasPrefix(key, "stat.is") {
 		v.Defined, _, _ = r.work.Result("stat.exists", r.code)
 	}

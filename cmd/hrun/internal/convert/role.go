@@ -36,7 +36,7 @@ func Role(dir string, o Options) (*Package, error) {
 	}
 	for _, h := range loaded.Handlers {
 		if h.Role == role && !slices.ContainsFunc(h.Block.Tasks, func(t *project.Task) bool { return t.Role != nil }) {
-			u.handlers = append(u.handlers, flatten(h.Block.Tasks)...)
+			u.addHandlers(h.Block.Tasks, nil, nil)
 		}
 	}
 	for _, dependency := range tasks[:len(role.Dependencies)] {
@@ -47,18 +47,6 @@ func Role(dir string, o Options) (*Package, error) {
 		return nil, err
 	}
 	return p.finish("role", filepath.Base(dir), u.roleTest())
-}
-
-// flatten replaces the imports and blocks that only group handlers by what they hold.
-func flatten(handlers []*project.Task) (all []*project.Task) {
-	for _, t := range handlers {
-		if t.Block != nil && len(keywords(t.Keywords))+len(t.When)+len(t.Block.Rescue)+len(t.Block.Always) == 0 {
-			all = append(all, flatten(t.Block.Tasks)...)
-		} else {
-			all = append(all, t)
-		}
-	}
-	return all
 }
 
 // written returns a task as it is in its file.

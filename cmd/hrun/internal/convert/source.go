@@ -161,11 +161,10 @@ func constantArgument(n value.Node, kind typed.Kind) (gocode.Expr, error) {
 
 func (s *source) MayOmit(name string) (may bool) {
 	n, _ := s.args.Get(name)
-	s.attempt(func() error {
+	s.explore(func() {
 		t := s.translator(s.c)
 		v, err := t.Template(n.Text)
 		may = n.IsTemplate() && err == nil && v.Pointer && v.Nil != expr.Undefined && !t.Known[v.Code]
-		return errors.ErrUnsupported
 	})
 	return may
 }
@@ -209,7 +208,7 @@ func (s *source) File(name string) (gocode.Expr, error) {
 	text, _ := src.Text()
 	file := path.Join("files", strings.TrimPrefix(path.Clean(text), "files/"))
 	info, err := os.Lstat(filepath.Join(s.dir, file))
-	if err != nil || path.IsAbs(text) || !slices.Contains(s.files("files"), file) || !info.Mode().IsRegular() || info.Size() > maxEmbedded || !isEmbeddable(file) ||
+	if err != nil || path.IsAbs(text) || !strings.HasPrefix(file, "files/") || !s.isPlainFile(file) || info.Size() > maxEmbedded ||
 		strings.HasPrefix(s.text(file), value.VaultHeader) {
 		return src, errors.New("its source is not a small, plain file of the role")
 	}

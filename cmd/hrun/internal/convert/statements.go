@@ -92,6 +92,7 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 		}
 		c.task, c.path = tasks[i], with(c.path, position{tasks, i})
 		var s statement
+		used := u.log.used
 		if needed := u.unopened(c, tasks[i]); len(needed) > 0 {
 			s, i = u.after(c, needed, to)
 		} else {
@@ -100,6 +101,7 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 		ends = s.ends && !s.isConditional()
 		switch n := len(all) - 1; {
 		case s.body == "":
+			u.log.used = used // or their variables would be unused
 		case n >= 0 && s.isConditional() && all[n].condition.Code == s.condition.Code && !all[n].assigns && !all[n].ends && !strings.Contains(all[n].body, ":="):
 			all[n].body = all[n].comment + all[n].body + "\n" + s.comment + s.body
 			all[n].comment, all[n].assigns, all[n].ends = "", s.assigns, s.ends
@@ -123,7 +125,7 @@ type consequence struct{ error }
 func (u *unit) statement(c context, t *project.Task) (s statement) {
 	assignments := len(u.log.tasks)
 	err := u.attempt(func() (err error) {
-		inner := c.withVars(t)
+		inner := c.withVars(t.Keywords)
 		switch {
 		case t.Role != nil || t.Module == "include_role":
 			err = errors.New("it runs another role")
@@ -194,6 +196,11 @@ func (u *unit) conditions(c context, all []value.Node) (joined expr.Value, err e
 // guarded writes what runs only if a condition holds, which may be zero.
 func (u *unit) guarded(c context, condition expr.Value, write func(context) (statement, error)) (statement, error) {
 	if condition.Const == false {
+		u.within(func(t *project.Task) { // a task that is skipped registers that
+			if t.Register != nil && !c.handler {
+				u.hideResult(c, t.Register.Text)
+			}
+		}, c.task)
 		return statement{}, nil
 	} else if condition.IsZero() || condition.Const == true {
 		return write(c)
@@ -218,7 +225,7 @@ func both(a, b expr.Known) expr.Known {
 	return all
 }
 
-// closure of a role's tasks: a function literal with the parameters after h.
+// function returns a function literal, given its parameters after h.
 func (u *unit) function(c context, parameters string, write func(context) (string, bool)) string {
 	known, returns := u.known, u.returns
 	body, ends := write(u.block(c))
@@ -238,10 +245,14 @@ func (u *unit) group(c context, t *project.Task) (statement, error) {
 	}
 	// Ansible evaluates the conditions anew for each task.
 	when := slices.Concat(c.when, t.When)
-	read, set := u.closure(c, u.conditionUses(when...)).names, u.setWithin(t)
+	read := u.closure(c, u.conditionUses(when...)).names
+	isRead := func(name string) bool { return slices.Contains(read, name) }
+	varies := c.runsOnce(t) || u.anyWithin(t, func(t *project.Task) bool {
+		return t.RunOnce != nil || slices.ContainsFunc(localsOf(t), isRead)
+	})
 	var condition expr.Value
 	err := u.attempt(func() (err error) {
-		if u.decided[decision{is: pushedDown, task: t}] || slices.ContainsFunc(read, func(name string) bool { return slices.Contains(set, name) }) {
+		if u.decided[decision{is: pushedDown, task: t}] || varies || slices.ContainsFunc(u.setWithin(t), isRead) {
 			return errors.ErrUnsupported
 		}
 		condition, err = u.conditions(c, when)

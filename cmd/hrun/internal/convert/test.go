@@ -11,15 +11,47 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 )
 
-// sampleFacts are those of the simulated host.
+// sampleFacts starts those of the simulated host.
 const sampleFacts = `{
 	"os_family": "Debian", "distribution": "Debian", "distribution_release": "bookworm",
 	"distribution_version": "12.5", "distribution_major_version": "12", "lsb": {"id": "Debian", "codename": "bookworm"},
 	"system": "Linux", "kernel": "6.1.0", "architecture": "x86_64", "machine": "x86_64", "pkg_mgr": "apt", "service_mgr": "systemd",
 	"virtualization_type": "kvm", "virtualization_role": "guest", "processor_vcpus": 2, "processor_count": 1, "memtotal_mb": 2048,
 	"hostname": "host1", "nodename": "host1", "fqdn": "host1.example.org", "domain": "example.org", "selinux": {"status": "disabled"},
-	"default_ipv4": {"address": "192.0.2.1", "interface": "eth0"}, "all_ipv4_addresses": ["192.0.2.1"], "all_ipv6_addresses": []
-}`
+	"default_ipv4": {"address": "192.0.2.1", "interface": "eth0"}, "all_ipv4_addresses": ["192.0.2.1"], "all_ipv6_addresses": []`
+
+// rareFacts are those that the simulated host has if they are read.
+func rareFacts() map[string]string {
+	return map[string]string{
+		"apparmor": `{"status": "disabled"}`, "default_ipv6": `{}`, "distribution_file_variety": `"Debian"`, "distribution_minor_version": `"5"`,
+		"date_time": `{"date": "2025-01-01", "time": "12:00:00", "epoch": "1735732800", "iso8601": "2025-01-01T12:00:00Z", "tz": "UTC"}`,
+		"dns":       `{"nameservers": ["192.0.2.53"]}`, "env": `{"HOME": "/root", "PATH": "/usr/sbin:/usr/bin", "USER": "root"}`,
+		"fips": `false`, "interfaces": `["lo", "eth0"]`, "is_chroot": `false`, "machine_id": `"0123456789abcdef0123456789abcdef"`,
+		"memfree_mb": `1024`, "mounts": `[]`, "swaptotal_mb": `0`, "processor_cores": `2`, "processor_nproc": `2`, "processor_threads_per_core": `1`,
+		"python": `{"executable": "/usr/bin/python3", "version": {"major": 3, "minor": 11, "micro": 2}}`, "python_version": `"3.11.2"`,
+		"user_dir": `"/root"`, "user_id": `"root"`, "user_uid": `0`, "user_gid": `0`, "userspace_architecture": `"x86_64"`, "userspace_bits": `"64"`,
+	}
+}
+
+// factsFor returns the facts of the simulated host, in JSON.
+func factsFor(units ...*unit) string {
+	var read uses
+	for _, u := range units {
+		for _, some := range u.log.jinja {
+			read.add(some)
+		}
+		for _, v := range u.variables {
+			read.add(u.usesOf(listOf(v.values)))
+		}
+	}
+	text, rare := sampleFacts, rareFacts()
+	for _, name := range slices.Sorted(maps.Keys(rare)) {
+		if slices.Contains(read.names, "ansible_"+name) {
+			text += fmt.Sprintf(",\n\t%q: %s", name, rare[name])
+		}
+	}
+	return text + "\n}"
+}
 
 // sampleInventory returns one host, which is in some groups and in those that the units read, and
 // has a value for each variable that they need.
@@ -88,7 +120,7 @@ func Test%[3]s(t *testing.T) {
 	}
 	%s
 }
-`, "`"+sampleFacts+"`", declarations, name, strings.ToLower(name), gocode.String(sampleInventory(groups, units...)), recipe, second)
+`, "`"+factsFor(units...)+"`", declarations, name, strings.ToLower(name), gocode.String(sampleInventory(groups, units...)), recipe, second)
 }
 
 // alwaysChanges reports whether a task may report a change in every run.

@@ -26,6 +26,8 @@ type unit struct {
 	afterRoles      bool             // an earlier play has run roles, which may have set any
 	exported        []string         // the names that other plays or roles may read
 
+	around map[*project.Task][]project.Keywords // what a handler inherits
+
 	variables  []*variable
 	byName     map[string]*variable
 	registered []string // by any task
@@ -53,11 +55,14 @@ type pass struct {
 	assigned map[string]bool       // true if that may replace a value of the host's
 	produced map[*project.Task]int // how often a task with a result was written
 
-	hasHandlers bool // they have been declared
-	functions   []function
-	fields      []string // unexported ones of the state
-	scopes      int
-	returns     int // of errors, from the current function
+	setAsFact map[string]bool // by set_fact, which outranks a later include_vars
+
+	hasHandlers  bool     // they have been declared
+	handlerReads []string // the variables that those in YAML read
+	functions    []function
+	fields       []string // unexported ones of the state
+	scopes       int
+	returns      int // of errors, from the current function
 
 	stateless bool // the unit has only its parameters
 
@@ -118,8 +123,22 @@ func (u *unit) attempt(try func() error) error {
 	return err
 }
 
+// explore calls try for what that tells about types, and forgets what it has logged.
+func (u *unit) explore(try func()) {
+	before, known, returns := u.log, u.known, u.returns
+	try()
+	u.log, u.known, u.returns = before, known, returns
+}
+
 func (u *unit) note(at value.Place, kind NoteKind, format string, args ...any) {
 	u.log.notes = append(u.log.notes, Note{at, kind, fmt.Sprintf(format, args...)})
+}
+
+// differsOnce notes a difference that holds for many tasks, at the first of them.
+func (u *unit) differsOnce(at value.Place, text string) {
+	if !slices.ContainsFunc(u.log.notes, func(n Note) bool { return n.Text == text }) {
+		u.note(at, Differs, "%s", text)
+	}
 }
 
 // maxPasses is far more than any role has needed.
@@ -166,7 +185,7 @@ func (u *unit) learned() string {
 func (u *unit) write() {
 	u.previous, u.pass = u.pass, &pass{
 		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},
-		produced: map[*project.Task]int{},
+		produced: map[*project.Task]int{}, setAsFact: map[string]bool{},
 	}
 	for _, v := range u.variables {
 		v.Given = v.written != nil || v.fact || v.assigned && !u.is(maybe, v.Name)

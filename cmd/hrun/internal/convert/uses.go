@@ -241,6 +241,8 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 		if v := u.find(name); v != nil {
 			v.Type.Expose()
 			u.observe(c, v)
+		} else {
+			u.freeze(c, name)
 		}
 	}
 	if !c.yaml && len(c.afters) > 0 && slices.ContainsFunc(all.names, func(name string) bool { return strings.HasPrefix(name, "ansible_") }) {

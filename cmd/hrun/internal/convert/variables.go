@@ -131,10 +131,10 @@ func (c context) local(name string) (local, bool) {
 	return local{}, false
 }
 
-// withVars returns the context with what a task's keyword vars defines.
-func (c context) withVars(t *project.Task) context {
-	if t.Vars != nil {
-		for _, e := range t.Vars.Pairs {
+// withVars returns the context with what the keyword vars defines.
+func (c context) withVars(k project.Keywords) context {
+	if k.Vars != nil {
+		for _, e := range k.Vars.Pairs {
 			c.locals = with(c.locals, local{name: e.Key, node: &e.Value})
 		}
 	}
@@ -189,11 +189,18 @@ func (u *unit) observe(c context, v *variable) {
 	if v.assigned && v.written == nil && !u.known[v.code()] {
 		u.decide(decision{is: maybe, name: v.Name})
 	}
+	u.freeze(c, v.Name)
+}
+
+// freeze notes what to decide if a variable that is read at the current place is assigned later.
+func (u *unit) freeze(c context, name string) {
 	switch {
-	case c.handler && !c.yaml:
-		u.frozen[v.Name] = append(u.frozen[v.Name], decision{is: yamlHandler, task: c.task})
+	case c.handler && c.yaml:
+		u.handlerReads = append(u.handlerReads, name)
+	case c.handler:
+		u.frozen[name] = append(u.frozen[name], decision{is: yamlHandler, task: c.task})
 	case len(c.afters) > 0: // the function runs after the role has returned
-		u.frozen[v.Name] = append(u.frozen[v.Name], decision{is: dynamic, name: v.Name})
+		u.frozen[name] = append(u.frozen[name], decision{is: dynamic, name: name})
 	}
 }
 
@@ -212,7 +219,8 @@ func (u *unit) expand(c context, t expr.Translator, l local) (expr.Value, error)
 	return expr.Value{Expr: e, Type: slot.Type, Source: l.name, Depth: -1}, err
 }
 
-// literal returns what is known about a value that a task spells out, and that no inventory can replace.
+// literal returns what is known about a value that a task spells out. Unless it is a template, it has
+// no other keys than those.
 func (u *unit) literal(n value.Node, name string) *shape.Slot {
 	at := n.Place
 	at.Base = name
@@ -224,9 +232,9 @@ func (u *unit) literal(n value.Node, name string) *shape.Slot {
 	slot.Type.Add(n)
 	slot.Type.Add(n) // which finds the keys that only later items have
 	slot.Type.Walk(func(t *shape.Type) {
-		t.Closed = true
+		t.Closed = !n.IsTemplate()
 		for _, key := range t.Keys {
-			key.Given = !key.Tested
+			key.Given = t.Closed && !key.Tested
 		}
 	})
 	return slot
@@ -245,7 +253,8 @@ func (u *unit) isLazy(v *variable) bool {
 	return all.runtime != "" || all.fragile || slices.ContainsFunc(all.names, func(name string) bool {
 		other := u.find(name)
 		own := other != nil && other.written != nil
-		return name == "hostvars" || name == "groups" || name == "vars" || other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || name == "item" ||
-			!own && !isMagic(name) && !all.optional[name]
+		changes := other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || slices.Contains(u.localNames, name)
+		mayLack := !own && !isMagic(name) && !all.optional[name]
+		return changes || mayLack || slices.Contains([]string{"hostvars", "groups", "vars", "item"}, name)
 	})
 }

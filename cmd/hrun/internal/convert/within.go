@@ -34,6 +34,12 @@ func (u *unit) within(visit func(*project.Task), tasks ...*project.Task) {
 	walk(tasks)
 }
 
+// anyWithin reports whether something holds for a task that another one holds or may include.
+func (u *unit) anyWithin(outer *project.Task, holds func(*project.Task) bool) (found bool) {
+	u.within(func(t *project.Task) { found = found || t != outer && holds(t) }, outer)
+	return found
+}
+
 // load returns the tasks of a file, which is relative to the role.
 func (u *unit) load(file string) ([]*project.Task, error) {
 	included, err := u.loader.Tasks(filepath.Join(u.dir, file), u.origin)
@@ -45,7 +51,7 @@ func (u *unit) load(file string) ([]*project.Task, error) {
 
 // mayInclude returns the files that a call of include_tasks can name.
 func (u *unit) mayInclude(t *project.Task) (files []string) {
-	if choice, err := u.choice(context{}.withVars(t), t, t.Target()); err == nil {
+	if choice, err := u.choice(context{}.withVars(t.Keywords), t, t.Target()); err == nil {
 		for _, o := range choice.options {
 			files = append(files, o.file)
 		}
@@ -117,7 +123,7 @@ func (u *unit) setWithin(task *project.Task) (names []string) {
 			names = append(names, name.Text)
 		case t.Module == "include_vars":
 			files := u.files("vars")
-			if choice, err := u.choice(context{}.withVars(t), t, t.Target()); err == nil {
+			if choice, err := u.choice(context{}.withVars(t.Keywords), t, t.Target()); err == nil {
 				files = nil
 				for _, o := range choice.options {
 					files = append(files, o.file)

@@ -73,6 +73,12 @@ func (c context) effective(own project.Keywords) value.Layer {
 	return all
 }
 
+// tags returns those that a task inherits.
+func (c context) tags() []value.Node {
+	n, _ := c.effective(project.Keywords{}).Get("tags")
+	return itemsOf(n)
+}
+
 func itemsOf(n value.Node) []value.Node {
 	if n.Kind == value.List || n.Kind == value.Null {
 		return n.Items
@@ -87,7 +93,7 @@ func (u *unit) asYAML(c context, t *project.Task, why error) statement {
 	when := slices.Concat(c.when, t.When)
 	var option string
 	var condition expr.Value
-	if isLeaf := t.Block == nil && t.Module != "include_tasks" && t.Module != "include_role"; isLeaf && t.RunOnce == nil && (t.Register == nil || !u.is(yamlResult, t.Register.Text)) {
+	if isLeaf := t.Block == nil && !isInclude(t); isLeaf && !c.runsOnce(t) && (t.Register == nil || !u.is(yamlResult, t.Register.Text)) {
 		option, when = u.ifChanged(c, when)
 		for len(when) > 0 && !u.readsOwn(c, t, when[0]) {
 			v, err := u.condition(c, u.translator(c).Assuming(condition), when[0], false)
@@ -108,15 +114,16 @@ func (u *unit) asYAML(c context, t *project.Task, why error) statement {
 	return s
 }
 
+// runsOnce reports whether a task may run on the first host only, for which its conditions then count.
+func (c context) runsOnce(t *project.Task) bool {
+	n, has := c.effective(t.Keywords).Get("run_once")
+	return has && !isConstant(n, false)
+}
+
 // readsOwn reports whether a condition reads what the task's loop or its keyword vars defines.
 func (u *unit) readsOwn(c context, t *project.Task, condition value.Node) bool {
 	return slices.ContainsFunc(u.closure(c, u.conditionUses(condition)).names, func(name string) bool {
-		if t.Vars != nil {
-			if _, has := t.Vars.Get(name); has {
-				return true
-			}
-		}
-		return t.Loop != nil && (name == loopVariable(t.Loop) || t.Loop.IndexVar != nil && name == t.Loop.IndexVar.Text || strings.HasPrefix(name, "ansible_loop"))
+		return slices.Contains(localsOf(t), name) || t.Loop != nil && strings.HasPrefix(name, "ansible_loop")
 	})
 }
 
@@ -127,33 +134,28 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 	if err != nil {
 		u.fail(err)
 	}
-	if t.Place.Sealed {
-		u.fail(t.Place.Errorf("the task is in an encrypted file, and would be readable in the Go source"))
-	}
 	all := value.Layer(slices.DeleteFunc(slices.Clone(n.Pairs), func(e value.Entry) bool { return e.Key == "when" }))
-	if len(when) == 1 {
-		all.Set("when", when[0])
-	} else if len(when) > 1 {
-		all.Set("when", listOf(when))
-	}
 	inherited := c.effective(project.Keywords{})
-	if n = mappingOf(all...); len(inherited) > 0 && (t.Module == "include_tasks" || t.Module == "include_role") { // these take few keywords
-		n = mappingOf(append([]value.Entry{value.Pair(t.Place, "block", listOf([]value.Node{n}))}, inherited...)...)
+	if isInclude(t) && !c.handler && len(inherited)+len(c.when) > 0 { // only a block passes these on
+		setConditions(&all, t.When)
+		all = append(value.Layer{value.Pair(t.Place, "block", listOf([]value.Node{mappingOf(all...)}))}, inherited...)
+		setConditions(&all, c.when)
 	} else {
+		setConditions(&all, when)
 		for _, e := range c.effective(t.Keywords) {
 			if _, has := inherited.Get(e.Key); has {
 				all.Set(e.Key, e.Value)
 			}
 		}
-		n = mappingOf(all...)
+	}
+	if isInclude(t) && c.handler && slices.ContainsFunc(inherited, func(e value.Entry) bool { return e.Key != "tags" && e.Key != "vars" }) {
+		u.fail(t.Place.Errorf("a handler that includes tasks cannot be converted if it inherits keywords; put them under apply"))
 	}
 	read := u.usesWithin(t)
 	read.add(u.conditionUses(when...))
 	read.add(u.usesOf(mappingOf(inherited...)))
-	if t.Register != nil { // its own, as in until
-		read.names = slices.DeleteFunc(slices.Clone(read.names), func(name string) bool {
-			return name == t.Register.Text && !slices.Contains(u.conditionUses(when...).names, name) && !slices.Contains(u.usesOf(listOf(t.Args)).names, name)
-		})
+	if t.Register != nil && !u.readsEarlier(c, t, when) { // only its own, as in until
+		read.names = slices.DeleteFunc(slices.Clone(read.names), func(name string) bool { return name == t.Register.Text })
 	}
 	notifies := func(names []value.Node) {
 		for _, n := range names {
@@ -170,7 +172,7 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 			u.count(t, false)
 		}
 		if notifies(t.Notify); t.Module == "meta" || t.Role != nil || t.Module == "include_role" {
-			u.needHandlers(c)
+			u.mayFlush(c)
 		}
 		if t.Module == "include_tasks" || t.Block != nil && t.Block.Imported {
 			u.log.keep = append(u.log.keep, "tasks", "handlers")
@@ -182,7 +184,19 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 		return l.node == nil && t.Loop != nil && l.name == loopVariable(t.Loop) && !slices.Contains(u.usesOf(t.Loop.Items).names, l.name)
 	})
 	args, _ := u.expose(c, read) // the interpreter has every value
-	return gocode.Call(function, append([]gocode.Expr{gocode.Code("h"), gocode.Indented(yamltext.Embedded(n))}, args...)...).Code
+	return gocode.Call(function, append([]gocode.Expr{gocode.Code("h"), gocode.Indented(yamltext.Embedded(mappingOf(all...)))}, args...)...).Code
+}
+
+func setConditions(task *value.Layer, when []value.Node) {
+	if len(when) == 1 {
+		task.Set("when", when[0])
+	} else if len(when) > 1 {
+		task.Set("when", listOf(when))
+	}
+}
+
+func isInclude(t *project.Task) bool {
+	return t.Module == "include_tasks" || t.Module == "include_role"
 }
 
 func titleOf(t *project.Task) string {
@@ -237,7 +251,7 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 			u.taint.facts, u.taint.foreign = append(u.taint.facts, "*"), true
 		}
 		if t != task && t.Register != nil {
-			u.results[t.Register.Text] = &result{name: t.Register.Text, at: c, stepless: true, earlier: u.results[t.Register.Text]}
+			u.hideResult(c, t.Register.Text)
 		}
 	}, task)
 }

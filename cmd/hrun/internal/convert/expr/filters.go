@@ -154,7 +154,7 @@ func (t Translator) function(name string, result shape.Kind, args ...syntax.Expr
 	return v, nil
 }
 
-// textFunction translates the filters and methods that are functions of package strings or path.
+// textFunction translates the filters and methods that are functions of texts.
 func (t Translator) textFunction(name string, subject syntax.Expr, args []syntax.Expr) (Value, error) {
 	f, ok := map[string]struct {
 		name   string
@@ -163,10 +163,9 @@ func (t Translator) textFunction(name string, subject syntax.Expr, args []syntax
 	}{
 		"lower": {"strings.ToLower", 0, shape.Text}, "upper": {"strings.ToUpper", 0, shape.Text},
 		"trim": {"strings.TrimSpace", 0, shape.Text}, "strip": {"strings.TrimSpace", 0, shape.Text},
-		"basename": {"path.Base", 0, shape.Text}, "dirname": {"path.Dir", 0, shape.Text},
+		"basename": {"basename", 0, shape.Text}, "dirname": {"dirname", 0, shape.Text},
 		"replace": {"strings.ReplaceAll", 2, shape.Text}, "split": {"strings.Split", 1, shape.List},
 		"startswith": {"strings.HasPrefix", 1, shape.Bool}, "endswith": {"strings.HasSuffix", 1, shape.Bool},
-		"find": {"strings.Index", 1, shape.Int},
 	}[name]
 	if !ok || len(args) != f.args || name == "split" && isConstant(args[0], "") {
 		return Value{}, ErrUnsupported

@@ -26,6 +26,13 @@ func orElse[T any](p *T, fallback func() T) T {
 	}
 	return otherwise
 }`,
+		"basename": `// basename returns what follows the last slash. Unlike path.Base, that may be nothing.
+func basename(name string) string { return name[strings.LastIndex(name, "/")+1:] }`,
+		"dirname": `// dirname returns what precedes the last slash. Unlike path.Dir, it does not clean that.
+func dirname(name string) string {
+	dir, _ := path.Split(name)
+	return cmp.Or(strings.TrimRight(dir, "/"), dir)
+}`,
 		"toInt": `// toInt is like Jinja's filter int: it drops a fraction, and what is not a number is 0.
 func toInt(text string) int {
 	f, _ := strconv.ParseFloat(strings.TrimSpace(text), 64)

@@ -2,6 +2,8 @@ package expr
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
@@ -93,7 +95,7 @@ func (t Translator) truth(v Value) (Value, error) {
 	if err != nil {
 		return v, err
 	}
-	if v.Type.Mixed {
+	if v.Type.Mixed || v.isLoose() {
 		return v, ErrUnsupported
 	}
 	switch v.Type.Kind {
@@ -167,6 +169,10 @@ func (t Translator) comparison(n *syntax.Comparison) (Value, error) {
 	switch list, isList := right.(*syntax.List); {
 	case operator == "in" || operator == "not in":
 		v, err = t.contains(right, left)
+	case equality && isFind(left) && isMinusOne(right): // other offsets would be in bytes
+		call := left.(*syntax.Call)
+		v, err = t.function("strings.Contains", shape.Bool, call.Function.(*syntax.Attribute).Of, call.Positional[0])
+		v = Not(v)
 	case equality && isConstant(right, nil):
 		v, err = t.isNone(left)
 	case equality && isList && len(list.Items) == 0:
@@ -183,12 +189,41 @@ func (t Translator) comparison(n *syntax.Comparison) (Value, error) {
 	return v, err
 }
 
+// isFind reports whether an expression is like text.find(part).
+func isFind(x syntax.Expr) bool {
+	call, ok := x.(*syntax.Call)
+	if !ok || len(call.Positional) != 1 {
+		return false
+	}
+	method, ok := call.Function.(*syntax.Attribute)
+	return ok && method.Name == "find"
+}
+
+func isMinusOne(x syntax.Expr) bool {
+	n, ok := x.(*syntax.Unary)
+	return ok && n.Operator == "-" && isConstant(n.Operand, int64(1)) || isConstant(x, int64(-1))
+}
+
+// isLoose reports whether a value is text that the inventory may have given as a boolean or a number.
+// The field then has "False" or "0", while Jinja sees the variable itself.
+func (v Value) isLoose() bool {
+	return v.Type.Kind == shape.Text && v.Source != "" && !v.Type.Closed && !strings.HasPrefix(v.Source, "ansible_")
+}
+
+// confuses reports whether Go could find a value equal to a literal where Jinja would not.
+func confuses(v Value, literal gocode.Expr) bool {
+	text, _ := literal.Text()
+	_, err := strconv.ParseFloat(text, 64)
+	return v.isLoose() && (err == nil || text == "True" || text == "False")
+}
+
 func (t Translator) compare(left syntax.Expr, operator string, right syntax.Expr) (Value, error) {
 	a, b, err := t.operands(left, right)
 	equality := operator == "==" || operator == "!="
 	switch {
 	case err != nil:
 		return a, err
+	case confuses(a, b.Expr) || confuses(b, a.Expr):
 	case a.Type.Kind == shape.Bool && equality && b.Const != nil:
 		if b.Const != (operator == "==") {
 			a = Not(a)
@@ -219,7 +254,11 @@ func (t Translator) contains(whole, part syntax.Expr) (Value, error) {
 	if all.Type.Kind != shape.List || !shape.Unify(all.Type.Item, one.Type) || one.Type.Kind > shape.Bool {
 		return all, all.Mismatch()
 	}
-	if items, literal := all.Items(); literal && len(items) <= 2 {
+	items, literal := all.Items()
+	if slices.ContainsFunc(items, func(item gocode.Expr) bool { return confuses(one, item) }) {
+		return all, ErrUnsupported
+	}
+	if literal && len(items) <= 2 {
 		var either []gocode.Expr
 		for _, item := range items {
 			either = append(either, gocode.Binary(one.Expr, "==", item))

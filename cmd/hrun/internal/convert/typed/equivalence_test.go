@@ -14,6 +14,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 )
 
 // Every case runs as a role and as its port, on each of its states. Both must leave the same files,
@@ -33,6 +36,26 @@ func TestSoakRandomPortsDoWhatTheirRolesDo(t *testing.T) {
 		cases = append(cases, randomRole(t, dir, seed))
 	}
 	compare(t, dir, cases)
+}
+
+// The role in testdata/pitfalls has the constructs that are easily translated wrongly.
+func TestSoakPitfallsAreAvoided(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	must(t, err)
+	c := sample{name: "pitfalls", role: dir + "/roles/pitfalls", states: map[string]string{
+		"plain": "",
+		"other": "mkdir -p ../host_vars; echo '{p_text: false, p_version: 8, p_path: a/b/, p_flag: false}' > ../host_vars/other.yml",
+	}}
+	must(t, os.CopyFS(c.role, os.DirFS("testdata/pitfalls")))
+	c.port, err = convert.Role(c.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"})
+	must(t, err)
+	driver := compile(t, dir, []sample{c})
+	role, port := run(t, driver, c, c.role), run(t, driver, c, c.name)
+	for state := range c.states {
+		if want, got := role[state], port[state]; want.Error != "" || got != want {
+			t.Errorf("%s: the role (error %q) has left\n%sand the port (error %q)\n%s", state, want.Error, want.files, got.Error, got.files)
+		}
+	}
 }
 
 func compare(t *testing.T, dir string, cases []sample) {

@@ -1,0 +1,1 @@
+- shell: echo {{ p_applied | default('unset') }} >> {{ root }}/applied

@@ -1,0 +1,2 @@
+- shell: echo {{ p_count }} >> {{ root }}/count
+- set_fact: {p_count: "{{ item }}"}

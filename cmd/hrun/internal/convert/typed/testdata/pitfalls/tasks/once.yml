@@ -1,0 +1,2 @@
+- set_fact: {p_done: yes please}
+- shell: echo again >> {{ root }}/once

@@ -1,0 +1,1 @@
+- shell: echo {{ p_param }} >> {{ root }}/param

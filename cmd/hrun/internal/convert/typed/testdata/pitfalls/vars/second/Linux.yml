@@ -1,0 +1,1 @@
+p_found: specific
