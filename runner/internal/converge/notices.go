@@ -27,7 +27,7 @@ func (it *item) trackMarkers(r report.Result) {
 	case it.held != nil: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
 		h.doubtMarkers(it.notify)
-	case r == report.Changed:
+	case r == report.Changed && it.result.Changed: // work that does not count leaves none
 		h.notePending(h.inventory, it.notify)
 	}
 }
