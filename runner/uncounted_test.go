@@ -52,6 +52,26 @@ func TestOnlyWorkThatCountsNotifies(t *testing.T) {
 	}
 }
 
+func TestDelegatedWorkThatNeverCountsDoesNotNotify(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	build := func(p *recipes.Play) error {
+		hosts := p.Inventory.Hosts()
+		p.Stage("s", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+			log := h.Handler("log", command.Action{Script: l.appending("a", "handled", "").Script})
+			h.Task(command.Exec{Line: "true", Uncounted: true}).On(hosts[1]).Notify(log)
+			return nil
+		}))
+		return nil
+	}
+	for _, check := range []bool{true, false} {
+		if rec, _ := l.succeeds(check, build); !strings.HasSuffix(rec.results(), "handler log=ok") {
+			t.Errorf("check %t: %s", check, rec.results())
+		}
+	}
+	l.expectNoFile("a", "log")
+}
+
 func TestPendingHandlerOutlivesIdleWork(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

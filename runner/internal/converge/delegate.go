@@ -133,7 +133,7 @@ func (it *item) delegate(ctx context.Context) error {
 			p.report(report.Planned)
 			return nil
 		}
-		if differs && !h.fleet.cfg.Check {
+		if differs && p.mayCount() && !h.fleet.cfg.Check {
 			if err := it.notifyNow(ctx); err != nil {
 				return err
 			}
@@ -146,8 +146,10 @@ func (it *item) delegate(ctx context.Context) error {
 		}
 		if differs && h.fleet.cfg.Check {
 			it.verdict = remote.verdict
-			h.markers.add(it)
-			if remote.pends || len(it.notify) > 0 {
+			if p.counts() {
+				h.markers.add(it)
+			}
+			if remote.pends || p.counts() && len(it.notify) > 0 {
 				h.markPending()
 			}
 		}
