@@ -145,6 +145,8 @@ func TestReferenceListsEveryVariable(t *testing.T) {
 	page, module, found := generateReference(t).Pages["variables.md"], os.DirFS("../.."), 0
 	variable := regexp.MustCompile(`"((?:ansible|hrun|hapx|vrrp|vm|busybox|sshca|HRUN|ANSIBLE)_\w*[a-zA-Z])"|(?:Getenv\(|LookupEnv\(|\.Decode\(|Vars\[)"(\w+)"`)
 	others := []string{"hrun_plan", "hrun_record", "ansible_stats", "hrun_gate", "hrun_haproxy", "hrun_keepalived", "ansible_facts"} // JSON keys, a fact, an nftables table and SELinux modules
+	// Templates read these, and users do not set them.
+	others = append(others, "ansible_check_mode", "ansible_loop", "ansible_managed", "ansible_os_family", "ansible_role_name")
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "test/") {
 			return err

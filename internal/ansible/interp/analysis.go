@@ -7,11 +7,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -393,27 +391,3 @@ func (s *Analysis) meta(t *project.Task, at site) error {
 	}
 	return nil
 }
-
-// bystander is the status of a run that has not started.
-type bystander struct {
-	host   string
-	batch  *program.Batch
-	filter program.Filter
-}
-
-func (b bystander) Host() string                         { return b.host }
-func (b bystander) Batch() *program.Batch                { return b.batch }
-func (b bystander) Filter() program.Filter               { return b.filter }
-func (bystander) Selected(string) bool                   { return true }
-func (bystander) Limit() string                          { return "" }
-func (bystander) Forks() int                             { return 0 }
-func (bystander) TaskTimeout() time.Duration             { return 0 }
-func (bystander) Check() bool                            { return false }
-func (bystander) Pending() bool                          { return false }
-func (bystander) Earlier() string                        { return "" }
-func (bystander) Assumed() string                        { return "" }
-func (bystander) AlteredLocally(effects.Resource) string { return "" }
-func (bystander) Reviewed() bool                         { return false }
-func (bystander) Shared() bool                           { return false }
-func (bystander) Elsewhere(string) bool                  { return false }
-func (bystander) Mask(text string) string                { return text }

@@ -64,4 +64,6 @@ func Accounts(owner string) (all []effect.Resource) {
 }
 
 // named reports whether an account may not exist.
-func named(name string) bool { return name != "root" && name != "-" && strings.Trim(name, "0123456789") != "" }
+func named(name string) bool {
+	return name != "root" && name != "-" && strings.Trim(name, "0123456789") != ""
+}
