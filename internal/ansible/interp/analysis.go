@@ -171,6 +171,7 @@ func (s *Analysis) begin(at site) {
 	s.Label(tree.Vars, vars.Setter{Level: "play vars"})
 	for _, r := range tree.Public {
 		s.labelRole(r, nil)
+		s.allowFor(r)
 	}
 	answers := value.Node{Kind: value.Mapping}
 	for _, q := range tree.Prompts {

@@ -95,8 +95,7 @@ func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 			s.gap(t.Place, t.Module, err)
 		}
 		if t.Module == project.GoRole {
-			cause := "the Go role " + fullName(at.sc.role())
-			s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownNames(cause) })
+			s.allowFor(at.sc.role())
 		}
 		return nil
 	}
@@ -114,6 +113,13 @@ func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 		}
 	}
 	return nil
+}
+
+// allowFor accounts for the variables of a Go role, which only its code knows. It ignores other roles.
+func (s *Analysis) allowFor(r *project.Role) {
+	if r.Go {
+		s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownNames("the Go role " + fullName(r)) })
+	}
 }
 
 // enter goes through the tasks that a call has included.
