@@ -273,6 +273,12 @@ func TestGoRoleFailsBeforeAnyHostWhereThatCanBeTold(t *testing.T) {
 			h.Handler("restart", s.logs("x")).Rolling = &recipes.Rolling{Name: "r"}
 			return nil
 		}},
+		"required": {want: "token", work: func(h *recipes.Host, _ *appState) error {
+			return vars.Bind(h, &struct {
+				vars.Flat
+				Token string `hrun:"required"`
+			}{})
+		}},
 		"barrier": {want: "cannot have a barrier", work: func(h *recipes.Host, _ *appState) error { h.Barrier("b"); return nil }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -181,7 +181,7 @@ func (b *builder) link(ctx context.Context, digest string) (string, error) {
 		build = append(build, "-trimpath")
 	}
 	_, err := gotool.Run(ctx, b.home, slices.Concat(build, b.flags, []string{mainPackage})...)
-	return b.path("hrun"), err
+	return b.path("hrun"), b.withRolePaths(err)
 }
 
 func (b *builder) path(name string) string { return filepath.Join(b.scratch, name) }

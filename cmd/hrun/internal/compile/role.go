@@ -142,3 +142,13 @@ func (b *builder) implyModule() error {
 	lines, err := b.linkRoles()
 	return errors.Join(err, os.WriteFile(b.path("go.mod"), []byte(mod+lines), 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
 }
+
+// withRolePaths makes the paths of roles absolute in an error of go, which has them relative to where it runs.
+func (b *builder) withRolePaths(err error) error {
+	for _, r := range b.roles {
+		if from, _ := filepath.Rel(b.home, r.dir); err != nil && strings.HasPrefix(from, "..") && strings.Contains(err.Error(), "\n"+from+"/") {
+			err = errors.New(strings.ReplaceAll(err.Error(), "\n"+from+"/", "\n"+r.dir+"/"))
+		}
+	}
+	return err
+}
