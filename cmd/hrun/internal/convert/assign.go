@@ -29,7 +29,7 @@ func (u *unit) value(c context, n value.Node, typ *shape.Type, orJinja bool) (e 
 		}
 		return err
 	})
-	if err != nil && orJinja && n.IsTemplate() && typ.Concrete() && !slices.Contains(wordsOf(n.Text), "omit") {
+	if err != nil && orJinja && n.IsTemplate() && typ.Concrete() && !u.mayOmit(c, n) {
 		return u.jinja(c, "vars.Eval["+u.types.Go(typ, "")+"]", n, u.usesOf(n))
 	}
 	return e, err

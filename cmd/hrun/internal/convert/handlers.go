@@ -30,6 +30,11 @@ func (u *unit) addHandlers(handlers []*project.Task, outer []project.Keywords, w
 // role has returned, so Go must not assign what it reads after this.
 func (u *unit) mayFlush(c context) {
 	u.needHandlers(c)
+	for _, t := range u.handlers {
+		if u.setByInterpreter(c, t); t.Register != nil {
+			u.hideResult(c, t.Register.Text)
+		}
+	}
 	for _, name := range u.handlerReads {
 		u.frozen[name] = append(u.frozen[name], decision{is: dynamic, name: name})
 	}

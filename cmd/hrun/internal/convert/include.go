@@ -27,7 +27,7 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 	switch {
 	case err != nil:
 		return statement{}, err
-	case t.Register != nil || t.RunOnce != nil || t.NoLog != nil && t.Loop == nil && !isConstant(*t.NoLog, false) || t.IgnoreErrors != nil:
+	case t.Register != nil || t.RunOnce != nil || t.NoLog != nil && !isConstant(*t.NoLog, false) || t.IgnoreErrors != nil:
 		return statement{}, errors.New("one of its keywords has no equivalent")
 	case t.Apply != nil && t.Apply.Vars != nil:
 		return statement{}, errors.New("it applies variables")

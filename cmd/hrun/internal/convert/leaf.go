@@ -39,6 +39,8 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 	}
 	if t.Register != nil && t.Loop != nil && u.isRead(t) {
 		return statement{}, errors.New("the result of its loop is read")
+	} else if t.Loop != nil && c.try {
+		return statement{}, errors.New("its loop goes on after a failure, which the block may rescue")
 	}
 	changed, when := u.ifChanged(c, when)
 	return u.repeated(c, t.Loop, when, func(c context) (statement, error) {
@@ -152,6 +154,9 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 	rule := u.rules[t.Module]
 	if rule == nil {
 		rule = u.rules[m.Names[0]]
+	}
+	if i := slices.IndexFunc(c.locals, func(l local) bool { return isSetting(l.name) }); i >= 0 {
+		return typed.Work{}, nil, fmt.Errorf("it sets %s", c.locals[i].name)
 	}
 	s := &source{unit: u, c: c, keywords: c.effective(t.Keywords)}
 	call := &typed.Call{Source: s, Title: t.Module, Handler: c.handler, Kept: u.isRead(t), Unchanged: areConstant(t.ChangedWhen, false)}

@@ -47,6 +47,9 @@ func (u *unit) define(all *value.Node, fixed bool) {
 			source, _ := os.ReadFile(e.Place.File) // the loader has read it
 			comments[e.Place.File] = yamltext.Comments(string(source), lines[e.Place.File])
 		}
+		if isSetting(e.Key) {
+			u.notes = append(u.notes, Note{e.Place, Differs, e.Key + " may not reach the typed tasks; set it in the inventory"})
+		}
 		v := u.variable(e.Key)
 		v.written, v.values, v.fixed, v.fact = &e.Value, []value.Node{e.Value}, fixed, false
 		v.Type, v.Null, v.comment = &shape.Type{}, e.Value.Kind == value.Null, comments[e.Place.File][e.Place.Line]

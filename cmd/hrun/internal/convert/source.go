@@ -65,15 +65,15 @@ func (s *source) argument(n value.Node, kind typed.Kind, fallback gocode.Expr) (
 		e, err = s.translated(n, kind, fallback)
 		return err
 	})
-	if err == nil || kind == typed.Mode || slices.Contains(wordsOf(n.Text), "omit") {
+	if err == nil || kind == typed.Mode || s.mayOmit(s.c, n) {
 		return e, err
 	}
 	read := s.usesOf(n)
 	if _, runtime := s.expose(s.c, read); runtime != nil {
 		return e, runtime
 	}
-	for _, name := range read.names { // Jinja would give a zero value for null or omit, and not the module's default
-		if v := s.find(name); v != nil && (v.Null || slices.Contains(wordsOf(fmt.Sprint(v.values)), "omit")) {
+	for _, name := range read.names { // Jinja would give a zero value for null, and not the module's default
+		if v := s.find(name); v != nil && v.Null {
 			return e, err
 		}
 	}

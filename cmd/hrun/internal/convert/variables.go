@@ -80,6 +80,32 @@ func isMagic(name string) bool {
 	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "inventory_") || slices.Contains(strings.Fields(magic), name)
 }
 
+// isSetting reports whether a variable may change where or as whom a task runs.
+func isSetting(name string) bool {
+	short, ok := strings.CutPrefix(name, "ansible_")
+	return ok && short != "ssh_pipelining" && slices.ContainsFunc(strings.Fields("become sudo su_ connection host port user password ssh_ private_key shell_"), func(start string) bool {
+		return strings.HasPrefix(short, start)
+	})
+}
+
+// mayOmit reports whether a value, or a variable that it reads, mentions omit.
+func (u *unit) mayOmit(c context, n value.Node) bool {
+	all := []value.Node{n}
+	for _, name := range u.closure(c, u.usesOf(n)).names {
+		if l, ok := c.local(name); ok && l.node != nil {
+			all = append(all, *l.node)
+		} else if v := u.find(name); !ok && v != nil {
+			all = append(all, v.values...)
+		}
+	}
+	return slices.ContainsFunc(all, mentionsOmit)
+}
+
+func mentionsOmit(n value.Node) bool {
+	return n.IsTemplate() && slices.Contains(wordsOf(n.Text), "omit") || slices.ContainsFunc(n.Items, mentionsOmit) ||
+		slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return mentionsOmit(e.Value) })
+}
+
 // runtimeError says that only the interpreter has a value, so not even Jinja can evaluate it while
 // the play is built.
 type runtimeError struct{ what string }
@@ -250,7 +276,7 @@ func (u *unit) isLazy(v *variable) bool {
 		return false
 	}
 	all := u.closure(context{}, u.usesOf(*v.written))
-	return all.runtime != "" || all.fragile || slices.ContainsFunc(all.names, func(name string) bool {
+	return all.runtime != "" || all.fragile || u.mayOmit(context{}, *v.written) || slices.ContainsFunc(all.names, func(name string) bool {
 		other := u.find(name)
 		own := other != nil && other.written != nil
 		changes := other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || slices.Contains(u.localNames, name)

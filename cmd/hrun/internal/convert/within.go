@@ -122,7 +122,9 @@ func (u *unit) setWithin(task *project.Task) (names []string) {
 		case t.Module == "include_vars" && named:
 			names = append(names, name.Text)
 		case t.Module == "include_vars":
-			files := u.files("vars")
+			files := slices.DeleteFunc(slices.Clone(u.files("vars")), func(file string) bool {
+				return !slices.Contains([]string{".yml", ".yaml", ".json"}, filepath.Ext(file))
+			})
 			if choice, err := u.choice(context{}.withVars(t.Keywords), t, t.Target()); err == nil {
 				files = nil
 				for _, o := range choice.options {
@@ -154,10 +156,20 @@ func (u *unit) staysInRole(t *project.Task) bool {
 	if _, named := argumentsOf(t).Get("name"); named {
 		return true
 	}
-	written, _ := u.written(t)
+	c := context{}.withVars(t.Keywords)
+	if _, err := u.choice(c, t, t.Target()); err == nil {
+		return true
+	}
+	// A name that only facts and the role's own variables decide is taken for one of its files.
+	read := u.closure(c, u.usesWithin(t)).names
+	mayLeave := func(name string) bool {
+		v := u.find(name)
+		return !strings.HasPrefix(name, "ansible_") && name != "role_path" && !slices.Contains(localsOf(t), name) && (v == nil || !v.fixed)
+	}
+	written, _ := u.written(t) // a task that is not found is reported where it is embedded
 	text := yamltext.Line(written)
-	return len(u.files("vars")) > 0 && (strings.Contains(text, "role_path") || strings.Contains(text, ".yml") || strings.Contains(text, ".yaml")) &&
-		!strings.Contains(text, "playbook_dir") && !strings.Contains(text, "inventory_dir") && !strings.HasPrefix(t.Target().Text, "/")
+	return len(u.files("vars")) > 0 && len(read) > 0 && !slices.ContainsFunc(read, mayLeave) && !strings.HasPrefix(t.Target().Text, "/") &&
+		(strings.Contains(text, "role_path") || strings.Contains(text, ".yml") || strings.Contains(text, ".yaml"))
 }
 
 // exportedBy returns the variables and results of this role that another one mentions. If that one

@@ -234,6 +234,11 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 					u.observe(c, v)
 				}
 			}
+		case t.Module == "add_host":
+			u.tainted["groups"], u.tainted["hostvars"], u.tainted["group_names"] = true, true, true
+		case t.Module == "group_by": // the group may have variables
+			u.tainted["groups"], u.tainted["hostvars"] = true, true
+			fallthrough
 		case t.Module == "include_vars" && !u.staysInRole(t), t.Module == "set_fact" && slices.ContainsFunc(t.Args, hasComputedKey):
 			u.taint.all = true
 			for _, v := range u.variables {

@@ -105,10 +105,17 @@ func Unify(a, b *Type) bool {
 		return false
 	case a == b:
 		return a.Kind != Unknown && a.Kind != Opaque
+	case a.holds(b) || b.holds(a): // a list of itself
+		return false
 	case a.Kind == Unknown || a.Kind == Opaque || a.Kind == Struct || !b.Want(a.Kind):
 		return false
 	}
 	return a.Kind != List || Unify(a.Item, b.Item)
+}
+
+func (t *Type) holds(inner *Type) (found bool) {
+	t.Walk(func(t *Type) { found = found || t == inner })
+	return found
 }
 
 // Add makes room for a value as it is written. A template that is a single expression tells nothing.

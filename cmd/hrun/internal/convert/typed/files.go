@@ -134,14 +134,15 @@ func statRule(c *Call) Work {
 	if elsewhere(samplePath(at)) || anyExample(c, "path", elsewhere) {
 		return c.Refuse("only the host knows its path in full")
 	}
+	c.Declare("exists", `// exists reports whether a file.Stat has found something.
+func exists(stat recipes.Result) bool { return stat.Stdout != "" }`)
 	w := fileTask("Stat", at, gocode.F("Follow", c.Bool("follow", false)))
 	w.Result = func(key, result string) (gocode.Expr, Kind, bool) {
-		found := gocode.Code("%s.Stdout", result)
 		if key == "stat.exists" {
-			return gocode.Binary(found, "!=", gocode.String("")), Bool, true
+			return gocode.Code("exists(%s)", result), Bool, true
 		}
 		kind, ok := map[string]string{"stat.isreg": "file", "stat.isdir": "directory", "stat.islnk": "link"}[key]
-		return gocode.Binary(found, "==", gocode.String(kind)), Bool, ok
+		return gocode.Binary(gocode.Code("%s.Stdout", result), "==", gocode.String(kind)), Bool, ok
 	}
 	return w
 }

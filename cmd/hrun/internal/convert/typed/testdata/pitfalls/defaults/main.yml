@@ -9,3 +9,4 @@ p_count: start
 p_stage: one
 p_verdict: ""
 p_entries: [{name: a, target: b}, {name: c}]
+p_signal: false

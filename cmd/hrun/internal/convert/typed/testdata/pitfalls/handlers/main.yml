@@ -14,3 +14,6 @@
 
 - name: entry
   shell: echo entry >> {{ root }}/entry
+
+- name: signal
+  set_fact: {p_signal: true}

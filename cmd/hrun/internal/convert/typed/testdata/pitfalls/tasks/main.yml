@@ -94,6 +94,17 @@
 
 - name: A handler runs before its variable changes
   shell: echo
-  notify: stages
+  notify: [stages, signal]
 - meta: flush_handlers
 - set_fact: {p_stage: two}
+
+- name: A task sees what a handler has set
+  shell: echo signal >> {{ root }}/signal
+  when: p_signal
+
+- name: A loop goes on after a failure
+  block:
+    - shell: echo {{ item }} >> {{ root }}/attempts; false
+      loop: [a, b]
+  rescue:
+    - shell: echo rescued >> {{ root }}/attempts
