@@ -170,8 +170,8 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 				// Ansible evaluates it where it is used, which is the same as long as what it reads stays.
 				read := u.closure(c, u.usesOf(e.Value)).names
 				later := slices.ContainsFunc(files[file].Pairs[i:], func(e value.Entry) bool { return slices.Contains(read, e.Key) })
-				typed, err := u.value(c, e.Value, v.Type, false)
-				if code = typed; err != nil || later || gocode.Identifiers(code.Code)["need"] {
+				var err error
+				if code, err = u.value(c, e.Value, v.Type, false); err != nil || later || gocode.Identifiers(code.Code)["need"] {
 					u.decide(decision{is: lazy, name: v.Name})
 				}
 				for _, name := range read {
@@ -197,7 +197,7 @@ func (u *unit) check(c context, args value.Layer) (statement, error) {
 		var texts []string
 		for _, n := range itemsOf(that) {
 			t := u.translator(c).Assuming(holds)
-			t.Asserting, t.Depth = true, c.depth
+			t.Asserting, t.Depth = true, c.depth // the role fails unless all hold, so none is conditional
 			v, err := u.condition(c, t, n, true)
 			if err != nil {
 				return statement{}, err

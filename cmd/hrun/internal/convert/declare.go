@@ -121,12 +121,12 @@ func (u *unit) self() string {
 // declarations returns the unit's types, and its defaults.
 func (u *unit) declarations() string {
 	lines, values := u.fieldsOf(true)
-	tag, about := "", "holds the role's variables. Their defaults are those of [Defaults]"
+	tag, subject, about := "", "the role", "holds the role's variables. Their defaults are those of [Defaults]"
 	if u.prefix != "" {
 		tag = " " + gocode.String(fmt.Sprintf("prefix:%q", u.prefix)).Code
 	}
 	if u.origin.Role == nil {
-		about = "holds the variables that a play takes from the inventory"
+		subject, about = "the play", "holds the variables that a play takes from the inventory"
 	}
 	code := fmt.Sprintf("\n// %s %s.\ntype %s struct {\nvars.Flat%s\n\n%s}\n", u.name, about, u.name, tag, lines)
 	if u.origin.Role != nil {
@@ -135,7 +135,7 @@ func (u *unit) declarations() string {
 	if lines, _ = u.fieldsOf(false); u.hasState() {
 		fields := slices.Clone(u.fields)
 		slices.Sort(fields)
-		code += fmt.Sprintf("\n// %s is %s on one host.\ntype %s struct {\n%s\n\n%s\n%s\n}\n", u.stateName, map[bool]string{true: "the role", false: "the play"}[u.origin.Role != nil], u.stateName, u.name, lines, strings.Join(slices.Compact(fields), "\n"))
+		code += fmt.Sprintf("\n// %s is %s on one host.\ntype %[1]s struct {\n%[3]s\n\n%s\n%s\n}\n", u.stateName, subject, u.name, lines, strings.Join(slices.Compact(fields), "\n"))
 	}
 	return code
 }

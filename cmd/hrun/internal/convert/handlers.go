@@ -135,10 +135,18 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 		return "", errors.New("it has no equivalent")
 	case u.decided[decision{is: yamlHandler, task: t}]:
 		return "", errors.New("it reads a variable that is assigned after it is notified")
-	}
-	has := []bool{t.Listen != nil, t.Loop != nil, u.isRead(t), t.Until != nil || t.Retries != nil, t.Async != nil, t.FailedWhen != nil}
-	if i := slices.Index(has, true); i >= 0 {
-		return "", noEquivalent(strings.Fields("listen loop register until async failed_when")[i])
+	case t.Listen != nil:
+		return "", noEquivalent("listen")
+	case t.Loop != nil:
+		return "", noEquivalent("loop")
+	case u.isRead(t):
+		return "", noEquivalent("register")
+	case t.Until != nil || t.Retries != nil:
+		return "", noEquivalent("until")
+	case t.Async != nil:
+		return "", noEquivalent("async")
+	case t.FailedWhen != nil:
+		return "", noEquivalent("failed_when")
 	}
 	work, s, err := u.work(c, t)
 	if err != nil {

@@ -45,7 +45,7 @@ type pkg struct {
 
 	// What does not change from pass to pass.
 	made         map[*project.Task]value.Node // the YAML of tasks, also of those that are in no file
-	named        []string
+	named        []string                     // see [unit.namedFiles]
 	listed       map[string][]string
 	included     map[*project.Task][]string
 	taskUses     map[*project.Task]uses

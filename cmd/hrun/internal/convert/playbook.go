@@ -25,11 +25,11 @@ func Playbook(file string, o Options) (*Package, error) {
 	}
 	o.Package = cmp.Or(o.Package, strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
 	p := newPackage(paths.Abs(plays[0].Dir), o)
-	var roles, groups []string
+	var roles, groups, mentioned []string
 	p.assetOf = func(file string) bool {
 		top, _, nested := strings.Cut(file, "/")
 		return nested && (p.keep[top] || slices.Contains(strings.Fields("files templates library module_utils"), top) || strings.HasSuffix(top, "_plugins")) ||
-			slices.Contains(p.named, file) || slices.ContainsFunc(roles, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
+			slices.Contains(mentioned, file) || slices.ContainsFunc(roles, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
 	}
 	var stages []string
 	for _, play := range plays {
@@ -57,9 +57,8 @@ func Playbook(file string, o Options) (*Package, error) {
 			p.notes = append(p.notes, Note{value.Place{File: filepath.Join(p.dir, dir)}, Differs, "a recipe finds this directory only beside the inventory, or in the working directory"})
 		}
 	}
-	p.named = nil
 	for _, u := range p.units { // the files that tasks name may be anywhere
-		p.named = append(p.named, u.mentioned()...)
+		mentioned = append(mentioned, u.mentioned()...)
 	}
 	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + strings.Join(stages, "\n") + "return nil\n}\n"
 	return p.finish("recipe", filepath.Base(file), test("Recipe", "Recipe{}", "", groups, p.units...))
@@ -78,11 +77,21 @@ func (p *pkg) playUnit(play *project.Play) *unit {
 	if paths.Abs(play.Dir) != p.dir {
 		p.fail(play.Place.Errorf("the play is in another directory than the first one; convert its playbook by itself"))
 	}
-	for i, n := range []*value.Node{play.Strategy, play.Order, play.ForceHandlers, play.FactPath, play.Connection, play.RemoteUser, play.Port, play.BecomeMethod, play.BecomeFlags, play.BecomeExe} {
-		if keyword := strings.Fields("strategy order force_handlers fact_path connection remote_user port become_method become_flags become_exe")[i]; n != nil && n.Text != "free" && n.Text != "linear" && n.Text != "sudo" {
+	refuse := func(keyword string, n *value.Node, allowed ...string) {
+		if n != nil && !slices.Contains(allowed, n.Text) {
 			p.fail(n.Place.Errorf("the keyword %s of a play cannot be converted; set it in the inventory if that can be done", keyword))
 		}
 	}
+	refuse("strategy", play.Strategy, "free", "linear")
+	refuse("order", play.Order)
+	refuse("force_handlers", play.ForceHandlers)
+	refuse("fact_path", play.FactPath)
+	refuse("connection", play.Connection)
+	refuse("remote_user", play.RemoteUser)
+	refuse("port", play.Port)
+	refuse("become_method", play.BecomeMethod, "sudo")
+	refuse("become_flags", play.BecomeFlags)
+	refuse("become_exe", play.BecomeExe)
 	if len(play.Prompts) > 0 {
 		p.fail(play.Prompts[0].Place.Errorf("vars_prompt cannot be converted; pass the values with -e"))
 	}

@@ -46,7 +46,22 @@ func Role(dir string, o Options) (*Package, error) {
 	if err := u.convert(); err != nil {
 		return nil, err
 	}
+	u.noteEntryPoints()
 	return p.finish("role", filepath.Base(dir), u.roleTest())
+}
+
+// noteEntryPoints notes the files of tasks that the role never includes, and that only tasks_from can name.
+func (u *unit) noteEntryPoints() {
+	reached := map[string]bool{}
+	u.within(func(t *project.Task) { reached[u.relative(t.Place.File)] = true }, slices.Concat(u.tasks, u.handlers)...)
+	for _, file := range u.files("tasks") {
+		if reached[file] || isMain(file) {
+			continue
+		}
+		if tasks, err := u.load(file); err == nil && len(tasks) > 0 && !reached[u.relative(tasks[0].Place.File)] {
+			u.notes = append(u.notes, Note{tasks[0].Place, Differs, "the role does not include this file, so it is not converted, and tasks_from cannot run it"})
+		}
+	}
 }
 
 // written returns a task as it is in its file.

@@ -69,8 +69,8 @@ func (s *source) argument(n value.Node, kind typed.Kind, fallback gocode.Expr) (
 		return e, err
 	}
 	read := s.usesOf(n)
-	if _, runtime := s.expose(s.c, read); runtime != nil {
-		return e, runtime
+	if _, err := s.expose(s.c, read); err != nil {
+		return e, err
 	}
 	for _, name := range read.names { // Jinja would give a zero value for null, and not the module's default
 		if v := s.find(name); v != nil && v.Null {
@@ -103,7 +103,11 @@ func (s *source) translated(n value.Node, kind typed.Kind, fallback gocode.Expr)
 		return v.Expr, expr.ErrUnsupported
 	}
 	if kind == typed.Texts && v.Type.Kind == shape.Unknown && t.Guess {
-		v.Type.Want(map[bool]shape.Kind{true: shape.List, false: shape.Text}[strings.HasSuffix(v.Source, "s") || strings.HasSuffix(v.Source, "list")])
+		if plural := strings.HasSuffix(v.Source, "s") || strings.HasSuffix(v.Source, "list"); plural {
+			v.Type.Want(shape.List)
+		} else {
+			v.Type.Want(shape.Text)
+		}
 	}
 	if v.Pointer && v.Nil != expr.Undefined && !t.Known[v.Code] && !v.Secret {
 		if fallback.IsZero() || kind == typed.Texts && v.Type.Kind != shape.List || !shape.Unify(want, v.Type) && !v.Type.Want(want.Kind) {

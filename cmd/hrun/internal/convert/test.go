@@ -132,7 +132,11 @@ func (u *unit) alwaysChanges() (may bool) {
 		may = may || t.Role != nil || t.Module == "include_role" || slices.Contains([]string{"touch", "restarted", "reloaded"}, state.Text) ||
 			!areConstant(t.ChangedWhen, false) && (t.ChangedWhen != nil || u.modules[t.Module].Command && !creates)
 	}, u.tasks...)
-	return may
+	// Without a CacheAge, a refresh is due in every run.
+	return may || slices.ContainsFunc(strings.Split(u.code, "packages.Refresh{")[1:], func(rest string) bool {
+		fields, _, _ := strings.Cut(rest, "}")
+		return !strings.Contains(fields, "CacheAge")
+	})
 }
 
 func (u *unit) roleTest() string {

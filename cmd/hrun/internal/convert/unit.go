@@ -159,7 +159,7 @@ func (u *unit) convert() error {
 			clear(u.decided)
 			clear(u.until)
 			clear(u.reasons)
-		case len(u.decided) != decisions || !maps.Equal(until, u.until) || u.code != u.previous.code:
+		case len(u.decided) != decisions || !maps.Equal(until, u.until) || u.code != u.previous.code: // not settled yet
 		case !u.guess:
 			u.guess = true
 		default:
@@ -182,6 +182,7 @@ func (u *unit) learned() string {
 	return strings.Join(all, "\n")
 }
 
+// write makes one pass over the unit.
 func (u *unit) write() {
 	u.previous, u.pass = u.pass, &pass{
 		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},

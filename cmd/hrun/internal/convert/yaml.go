@@ -32,13 +32,25 @@ func keywords(k project.Keywords) (all []value.Entry) {
 		}
 	}
 	add("vars", k.Vars)
-	for i, n := range []*value.Node{
-		k.Become, k.BecomeUser, k.BecomeMethod, k.BecomeFlags, k.BecomeExe, k.Connection, k.RemoteUser, k.Port, k.DelegateTo, k.DelegateFacts,
-		k.RunOnce, k.Throttle, k.Timeout, k.CheckMode, k.Diff, k.NoLog, k.IgnoreErrors, k.IgnoreUnreachable, k.AnyErrorsFatal,
-	} {
-		add(strings.Fields(`become become_user become_method become_flags become_exe connection remote_user port delegate_to delegate_facts
-			run_once throttle timeout check_mode diff no_log ignore_errors ignore_unreachable any_errors_fatal`)[i], n)
-	}
+	add("become", k.Become)
+	add("become_user", k.BecomeUser)
+	add("become_method", k.BecomeMethod)
+	add("become_flags", k.BecomeFlags)
+	add("become_exe", k.BecomeExe)
+	add("connection", k.Connection)
+	add("remote_user", k.RemoteUser)
+	add("port", k.Port)
+	add("delegate_to", k.DelegateTo)
+	add("delegate_facts", k.DelegateFacts)
+	add("run_once", k.RunOnce)
+	add("throttle", k.Throttle)
+	add("timeout", k.Timeout)
+	add("check_mode", k.CheckMode)
+	add("diff", k.Diff)
+	add("no_log", k.NoLog)
+	add("ignore_errors", k.IgnoreErrors)
+	add("ignore_unreachable", k.IgnoreUnreachable)
+	add("any_errors_fatal", k.AnyErrorsFatal)
 	addList("environment", k.Environment)
 	addList("module_defaults", k.ModuleDefaults)
 	addList("notify", k.Notify)
