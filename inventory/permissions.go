@@ -35,10 +35,10 @@ func (d *draft) warnOfExposed() {
 // write to. In a sticky one, such as /tmp, strangers' files are expected and cause a warning.
 // Elsewhere it is an error, because a run without a colleague's file would apply wrong values.
 func (d *draft) planted(path string) bool {
-	uid := fileowner.Of(path)
-	if uid < 0 || fileowner.Trusted(uid) || !fileowner.WorldWritable(filepath.Dir(path)) {
+	if !fileowner.Planted(path) {
 		return false
 	}
+	uid := fileowner.Of(path)
 	if dir, err := os.Stat(filepath.Dir(path)); err == nil && dir.Mode()&os.ModeSticky != 0 {
 		d.warn(warning.FilePermissions, value.Place{File: path}, "ignored, because it belongs to %s and every user can write to its directory", fileowner.Name(uid))
 	} else {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/user"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
@@ -92,4 +93,15 @@ const IgnoredInPublic = "ignored, because every user can write to its directory;
 func WorldWritable(dir string) bool {
 	info, err := os.Stat(dir)
 	return err != nil || info.Mode().Perm()&0o002 != 0
+}
+
+// Planted reports whether a user who is not [Trusted] has put a file or a link into a [WorldWritable] directory.
+func Planted(path string) bool {
+	uid := Of(path)
+	return uid >= 0 && !Trusted(uid) && WorldWritable(filepath.Dir(path))
+}
+
+// PlantedOnWay is like [Planted] for an absolute path and each directory above it.
+func PlantedOnWay(path string) bool {
+	return Planted(path) || filepath.Dir(path) != path && PlantedOnWay(filepath.Dir(path))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -21,6 +22,13 @@ const (
 func IsGoRole(dir string) bool {
 	return !slices.ContainsFunc(variants(filepath.Join(dir, "tasks", "main")), func(path string) bool { return kindOf(path) == plainFile }) &&
 		len(GoFiles(dir)) > 0
+}
+
+// IsOwnGoRole is like [IsGoRole] for a role that no play has asked for. Its code runs once it is compiled in,
+// so it must not be what another user has left in a directory such as /tmp.
+func IsOwnGoRole(dir string) bool {
+	return IsGoRole(dir) && !fileowner.PlantedOnWay(dir) &&
+		!slices.ContainsFunc(GoFiles(dir), func(name string) bool { return fileowner.Planted(filepath.Join(dir, name)) })
 }
 
 // GoFiles returns the names of the Go files in a directory, without the tests.
@@ -56,7 +64,7 @@ func (l *Loader) GoRolesNear(playDirs []string) (dirs []string) {
 	}
 	for _, parent := range parents {
 		for _, dir := range children(absolute(parent, "")) {
-			if IsGoRole(dir) {
+			if IsOwnGoRole(dir) {
 				dirs = append(dirs, paths.Real(dir))
 			}
 		}

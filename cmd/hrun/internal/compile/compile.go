@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/internal/fileowner"
 )
 
 // Packages are the absolute directories that a program is built from. Those of the recipes belong to
@@ -80,6 +81,11 @@ func (b *builder) prepare(ctx context.Context) error {
 	if err := json.Unmarshal([]byte(env), &b.env); err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
+	for _, file := range []string{b.env.GOMOD, b.env.GOWORK} {
+		if err := checkOwner(file); err != nil {
+			return err
+		}
+	}
 	if b.home == "" {
 		return b.implyModule()
 	}
@@ -110,6 +116,15 @@ func (b *builder) prepare(ctx context.Context) error {
 		return nil
 	}
 	return b.copyModule(hrun)
+}
+
+// checkOwner refuses a go.mod or a go.work with which another user could replace any package. The path may be empty.
+func checkOwner(file string) error {
+	if !filepath.IsAbs(file) || !fileowner.Planted(file) {
+		return nil
+	}
+	return fmt.Errorf("%s belongs to %s and every user can write to its directory; if you trust it, fix this with chmod o-w %s",
+		file, fileowner.Name(fileowner.Of(file)), filepath.Dir(file))
 }
 
 // copyModule lets the go command add the dependencies of hrun's command line to a copy of

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/fileowner"
 )
 
 // ErrNoRole means that a role's directory has a package that is no role.
@@ -70,10 +71,12 @@ func (r *role) locate(n int) {
 	r.root, r.importPath = root, path.Join(r.module, filepath.ToSlash(within))
 }
 
-// moduleAround returns the nearest directory that has a go.mod, and the text of that.
+// moduleAround returns the nearest directory that has a go.mod, and the text of that. It passes over one that
+// another user has left in a directory such as /tmp.
 func moduleAround(dir string) (root, text string) {
 	for last := ""; dir != last; last, dir = dir, filepath.Dir(dir) {
-		if text, err := os.ReadFile(filepath.Join(dir, "go.mod")); err == nil {
+		file := filepath.Join(dir, "go.mod")
+		if text, err := os.ReadFile(file); err == nil && !fileowner.Planted(file) {
 			return dir, string(text)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/paths"
 )
 
@@ -44,7 +45,8 @@ func OwnModule() (version, clone string) {
 // CloneAround returns the clone of hrun that contains a path, or "". A relative path is in none.
 func CloneAround(path string) string {
 	for last := ""; path != last && filepath.IsAbs(path); last, path = path, filepath.Dir(path) {
-		if text, _ := os.ReadFile(filepath.Join(path, "go.mod")); strings.HasPrefix(string(text), "module "+Hrun+"\n") {
+		file := filepath.Join(path, "go.mod")
+		if text, _ := os.ReadFile(file); strings.HasPrefix(string(text), "module "+Hrun+"\n") && !fileowner.Planted(file) {
 			return path
 		}
 	}

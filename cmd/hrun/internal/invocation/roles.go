@@ -31,7 +31,7 @@ func (in *Invocation) goRolesNear(ctx context.Context, names []string, config st
 			dirs = append(dirs, paths.Abs("."), paths.Abs(name))
 		}
 	}
-	remembered := slices.DeleteFunc(compile.RememberedRoles(realPaths(names)), func(dir string) bool { return !project.IsGoRole(dir) })
+	remembered := slices.DeleteFunc(compile.RememberedRoles(realPaths(names)), func(dir string) bool { return !project.IsOwnGoRole(dir) })
 	if dirs == nil {
 		return remembered
 	}
