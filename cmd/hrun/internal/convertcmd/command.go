@@ -52,11 +52,11 @@ nothing behind.
 
 With -i, check the original and the port on all hosts, without changing them,
 and compare what they would do: the type, content, mode and owner of files;
-packages; units; accounts; the text, directory and user of commands; and
-handlers. The order of changes is not compared, nor are refreshes of package
-lists and of systemd. Tasks that wait for an earlier change, or that a check
-does not run, are listed. A host that has nothing to change shows little, so
-compare on a new one too.
+packages; units; accounts; the text, directory, user, shell, environment and
+input of commands; and handlers. The order of changes is not compared, nor are
+refreshes of package lists and of systemd. Tasks that wait for an earlier
+change, or that a check does not run, are listed. A host that has nothing to
+change shows little, so compare on a new one too.
 
 The exit code is 3 if the plans differ. The port is kept, whatever the result.
 
@@ -148,7 +148,7 @@ func (f *convertFlags) convert(ctx context.Context, in *invocation.Invocation, s
 	if err := src.keepsApart(f.dir, dir); err != nil {
 		return err
 	}
-	if err := checkTarget(f.dir, f.force); err != nil {
+	if err := checkTarget(f.dir, dir, f.force); err != nil {
 		return err
 	}
 	port, err := src.convert(filepath.Base(paths.Abs(f.dir)))

@@ -95,13 +95,17 @@ func within(path, dir string) bool {
 	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, "/")+"/")
 }
 
-// resolved returns an absolute path without symbolic links, even if its end does not exist.
+// resolved returns an absolute path without symbolic links, even if its end does not exist. As for the
+// kernel, ".." leads to the parent of a link's target, so the path is not cleaned beforehand.
 func resolved(path string) string {
-	path = paths.Abs(path)
-	if _, err := os.Stat(path); err != nil && filepath.Dir(path) != path {
-		return filepath.Join(resolved(filepath.Dir(path)), filepath.Base(path))
+	at := "/"
+	if !filepath.IsAbs(path) {
+		at = paths.Real(".")
 	}
-	return paths.Real(path)
+	for name := range strings.SplitSeq(path, "/") {
+		at = paths.Real(filepath.Join(at, name))
+	}
+	return at
 }
 
 // completeSource offers the roles in roles/, and otherwise files.

@@ -13,15 +13,16 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 )
 
-// checkTarget returns why a package may not be written to a directory, or nil.
-func checkTarget(dir string, force bool) error {
-	found, err := os.ReadDir(dir)
+// checkTarget returns why a package may not be written to a directory, or nil. Real is that directory as
+// [write] gets it.
+func checkTarget(dir, real string, force bool) error {
+	found, err := os.ReadDir(real)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
 		return err
-	case isRole(dir):
+	case isRole(real):
 		return fmt.Errorf("%s is an Ansible role; choose another directory", dir)
 	case len(found) > 0 && !force:
 		return fmt.Errorf("%s is not empty; choose another directory, overwrite its files with --force, or only compare with --compare", dir)

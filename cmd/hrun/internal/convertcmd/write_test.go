@@ -92,6 +92,21 @@ func TestFailedWriteLeavesAllAsItWas(t *testing.T) {
 	fails("directory", write(t.Context(), "blocked", files, succeed))
 }
 
+func TestTheDirectoryThatIsCheckedIsTheOneThatIsWritten(t *testing.T) {
+	workplace(t)
+	top := resolved(".")
+	must(t, os.Symlink("role/templates", "link"))
+	t.Chdir(top + "/link") // which $PWD keeps
+	for dir, want := range map[string]string{
+		"../old": "/role/old", "../../old": "/old", "missing/../../../old": "/old", top + "/link/../old/": "/role/old", "../../link/new": "/role/templates/new",
+	} {
+		real := resolved(dir)
+		if err := checkTarget(dir, real, false); real != top+want || (err != nil) != (want == "/old") {
+			t.Errorf("%s is %s, want %s; the error is %v", dir, real, top+want, err)
+		}
+	}
+}
+
 func TestSummary(t *testing.T) {
 	s := summary{source: source{name: "app", dir: "/roles/app", loader: project.NewLoader(project.Options{})}, dir: "my port", port: &convert.Package{
 		Name: "app", Tasks: 3, Typed: 2, Notes: []convert.Note{
