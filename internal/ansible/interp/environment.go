@@ -72,6 +72,9 @@ type inEnvironment struct {
 // Inner returns the task without the exports.
 func (e inEnvironment) Inner() tasks.Task { return e.Task }
 
+// Exports returns what the scripts start with.
+func (e inEnvironment) Exports() sh.Script { return e.exports }
+
 func (e inEnvironment) Probe() sh.Script {
 	if probe := e.Task.Probe(); probe != "" {
 		return login.Complete(e.exports) + probe

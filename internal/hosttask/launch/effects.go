@@ -13,6 +13,10 @@ import (
 type Declared struct {
 	Line             string // the command as a shell script
 	Creates, Removes string // patterns
+
+	// Only for a comparison of plans:
+	Shell string // that the task names; may be empty
+	Input string // its standard input, or the script that it runs
 }
 
 // Effects implements [tasks.Declarer]. Only its guard decides whether a command runs, but all that

@@ -77,7 +77,7 @@ func (c comparison) report() (err error) {
 	switch {
 	case count[different] > 0:
 		return &cmderr.StatusError{Status: 3, Err: err}
-	case count[incomplete] > 0 && c.flags.detailed:
+	case count[incomplete]+count[failed] > 0 && c.flags.detailed:
 		return &cmderr.StatusError{Status: 6, Err: err}
 	}
 	return err

@@ -80,14 +80,14 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 	p := launch.Process{Title: r.title(), Directory: c.String("chdir"), Script: launch.Program(words)}
 	p.Declared = launch.Declared{Line: launch.Join(r.Argv), Creates: r.Creates, Removes: r.Removes}
 	if r.Shell {
-		p.Declared.Line = r.title()
+		p.Declared.Line, p.Declared.Shell = r.title(), r.Argv[0]
 	}
 	p.Guard = launch.Guard(p.Directory, login.Glob(r.Creates), login.Glob(r.Removes))
 	if input := c.String("stdin"); input != "" {
 		if c.Bool("stdin_add_newline", true) {
 			input += "\n"
 		}
-		p.Script = sh.Feed([]byte(input), p.Script)
+		p.Script, p.Declared.Input = sh.Feed([]byte(input), p.Script), input
 	}
 	if c.Async > 0 {
 		return startJob(c, p, r)
@@ -114,7 +114,7 @@ func raw(c *module.Call) (module.Result, error) {
 	if name := c.String("executable"); name != "" {
 		program = sh.Word(name)
 	}
-	p := launch.Process{Title: text, Declared: launch.Declared{Line: text}, Direct: true}
+	p := launch.Process{Title: text, Declared: launch.Declared{Line: text, Shell: c.String("executable")}, Direct: true}
 	p.Script = login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text)
 	return plain(run(p, c))
 }
@@ -139,6 +139,7 @@ func script(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.Declared.Input = string(body)
 	if decrypted && !c.Bool("decrypt", true) {
 		c.Invalid("%s is encrypted, and cannot run with decrypt: false", name)
 	}

@@ -80,7 +80,8 @@ if [ "$hrun_found" = ` + launch.Due + ` ]; then
 	printf %s ` + sh.Word(string(supervisor(p, c.Async))) + ` | setsid sh || exit
 fi
 printf %s "$hrun_job"`
-	o, err := c.Do(launch.Process{Title: p.Title, Script: start, Declared: launch.Declared{Line: p.Declared.Line}, Job: true})
+	p.Declared.Creates, p.Declared.Removes = "", ""
+	o, err := c.Do(launch.Process{Title: p.Title, Script: start, Declared: p.Declared, Job: true})
 	if err != nil || o.Planned {
 		return nil, err
 	}

@@ -80,7 +80,7 @@ func finding(s subject, name string, things [2]*thing) Finding {
 		return slices.ContainsFunc(things[:], func(t *thing) bool { return t != nil && is(t) })
 	}
 	hidden, private := some(func(t *thing) bool { return t.hidden }), some(func(t *thing) bool { return t.private })
-	if hidden && (s.kind == commandKind || s.kind == taskKind) {
+	if hidden && (s.kind == commandKind || s.kind == taskKind) || some(func(t *thing) bool { return t.unnamed }) {
 		f.Name = notShown
 	}
 	for i, t := range things {
@@ -97,7 +97,7 @@ func finding(s subject, name string, things [2]*thing) Finding {
 			side.Value = t.summary()
 		case !a.isDigest(name):
 			side.Value = a.value
-		case private:
+		case private || a.secret:
 			side.Value = notShown
 		case a.text == nil:
 			side.Value = "binary or large"
@@ -108,7 +108,7 @@ func finding(s subject, name string, things [2]*thing) Finding {
 	return f
 }
 
-func (a aspect) isDigest(name string) bool { return name == content || a.text != nil }
+func (a aspect) isDigest(name string) bool { return name == content || a.text != nil || a.secret }
 
 // summary lists the aspects, with the values that are short and no secret.
 func (t *thing) summary() string {

@@ -28,19 +28,24 @@ const (
 // reader translates one task to its effects.
 type reader struct {
 	program.Planned
-	plan *plan
+	plan    *plan
+	exports sh.Script // of the keyword environment
 }
 
 // add notes what a task does, and reports whether it is known what that concerns.
 func (p *plan) add(task program.Planned) bool {
+	var exports sh.Script
 	for {
 		outer, wraps := task.Task.(interface{ Inner() tasks.Task })
 		if !wraps {
 			break
 		}
+		if e, ok := outer.(interface{ Exports() sh.Script }); ok && strings.HasPrefix(string(e.Exports()), "export ") {
+			exports += e.Exports()
+		}
 		task.Task = outer.Inner()
 	}
-	r := reader{task, p}
+	r := reader{task, p, exports}
 	if task.Step.Bridged {
 		return false // its event has all that is known
 	}
@@ -78,7 +83,7 @@ func (r reader) thing(s subject) *thing {
 		s.name += " on " + on.Name
 	}
 	t := r.plan.thing(s, Source{Task: bare(r.Step.Title), Place: cmp.Or(r.Step.Where().Place, r.Step.Caller.String())})
-	t.hidden = t.hidden || r.Step.Hidden || r.Step.Terse
+	t.hidden, t.unnamed = t.hidden || r.Step.Hidden || r.Step.Terse, t.unnamed || r.Step.Hidden
 	return t
 }
 

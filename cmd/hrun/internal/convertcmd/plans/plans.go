@@ -24,7 +24,7 @@ type Check struct {
 type plan struct {
 	things map[subject]*thing
 	blind  []Source           // tasks that may change anything
-	seen   map[string]bool    // the places or titles of the tasks whose subjects are known
+	seen   map[string]bool    // the places or titles of the waiting tasks whose subjects are known
 	idle   map[subject]*thing // handlers that have run, but report no change
 	broken bool               // the check has not come to its end
 }
@@ -45,14 +45,16 @@ type thing struct {
 	aspects map[string]aspect
 	maybe   string // why the other side need not have it, if so
 	vague   bool   // its aspects are not all known
-	hidden  bool   // by no_log
+	hidden  bool   // its values, by no_log or the keyword diff
+	unnamed bool   // by no_log, since its name is an argument too
 	private bool   // only its owner may read it
 }
 
 // aspect is one property of a thing, such as its mode.
 type aspect struct {
-	value string
-	text  *string // of which the value is the digest; may be nil
+	value  string
+	text   *string // of which the value is the digest; may be nil
+	secret bool    // the value is a digest, and is never shown
 
 	// dialect is the type of the task, if another type may leave the aspect out. With ownWords,
 	// that may also have another value for the same.
@@ -97,7 +99,7 @@ func (c *Check) Add(task program.Planned) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.masker = task.Mask
-	if p := c.host(task.Host); p.add(task) {
+	if p := c.host(task.Host); p.add(task) && task.Waiting {
 		p.seen[cmp.Or(task.Step.Where().Place, task.Step.Title)] = true
 	}
 }

@@ -80,15 +80,7 @@ func TestModulesAgainstTypedTasks(t *testing.T) {
 	must(t, os.WriteFile(dir+"/site.yml", []byte(strings.ReplaceAll(original, "DIR", dir)), 0o644))
 	must(t, os.WriteFile(dir+"/kept", []byte("kept\n"), 0o644))
 	must(t, os.WriteFile(dir+"/old", nil, 0o644))
-	inv, err := inventory.New(inventory.Host{Name: "web", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}})
-	must(t, err)
-	check := func(t *testing.T, r recipes.Recipe) *Check {
-		c := new(Check)
-		_, err := runner.New(inv, runner.Options{Reporter: c}).Check(program.WithPlanned(t.Context(), c.Add), r)
-		must(t, err)
-		return c
-	}
-	first, conf := check(t, playbook.Playbook{Files: []string{dir + "/site.yml"}}), dir+"/etc/app.conf"
+	first, conf := checkedRecipe(t, playbook.Playbook{Files: []string{dir + "/site.yml"}}), dir+"/etc/app.conf"
 	for name, c := range map[string]struct {
 		edit func(*port)
 		want []string // starts of the differences
@@ -113,12 +105,75 @@ func TestModulesAgainstTypedTasks(t *testing.T) {
 				command.Run{Name: "say", Script: sh.Cmd("echo", "a b"), Directory: "/"},
 			}}
 			c.edit(&p)
-			r := Compare(first, check(t, p), "web")
+			r := Compare(first, checkedRecipe(t, p), "web")
 			found := func(f Finding, want string) bool { return strings.HasPrefix(brief([]Finding{f}, dir), want) }
 			if !slices.EqualFunc(r.Differences, c.want, found) || len(r.Unknown) > 0 || c.want == nil && len(r.Same) != 8 {
 				t.Errorf("same:\n%s\ndifferent:\n%s\nunknown:\n%s\nwant different: %q", brief(r.Same, dir), brief(r.Differences, dir), brief(r.Unknown, dir), c.want)
 			}
 		})
+	}
+}
+
+// checked returns the check of a play with some tasks, in a directory that has two scripts.
+func checked(t *testing.T, dir, list string) *Check {
+	for name, text := range map[string]string{"one.sh": "echo 1\n", "two.sh": "echo 2\n", "site.yml": "- {hosts: all, gather_facts: false, tasks: [" + list + "]}"} {
+		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755))
+	}
+	return checkedRecipe(t, playbook.Playbook{Files: []string{dir + "/site.yml"}})
+}
+
+func checkedRecipe(t *testing.T, r recipes.Recipe) *Check {
+	inv, err := inventory.New(inventory.Host{Name: "web", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}})
+	must(t, err)
+	c := new(Check)
+	_, err = runner.New(inv, runner.Options{Reporter: c}).Check(program.WithPlanned(t.Context(), c.Add), r)
+	must(t, err)
+	return c
+}
+
+func TestCommandsDifferInMoreThanTheirText(t *testing.T) {
+	dir := t.TempDir()
+	const withEnvironment = "{command: cat, environment: {B: hunter2, A: x}}"
+	for _, c := range []struct {
+		original string
+		port     tasks.Task
+		want     string
+	}{
+		{withEnvironment, command.Exec{Line: "cat", Environment: map[string]string{"A": "x", "B": "hunter2"}}, ""},
+		{withEnvironment, command.Exec{Line: "cat", Environment: map[string]string{"A": "x"}}, "command cat [environment] (not shown) / (not shown)"},
+		{withEnvironment, command.Exec{Line: "cat"}, "command cat [environment] (not shown) / "},
+		{"{command: {cmd: cat, stdin: hunter2}}", command.Run{Name: "cat", Script: "cat", Input: sh.NewSecret("hunter2\n")}, ""},
+		{"{command: {cmd: cat, stdin: hunter2}}", command.Exec{Line: "cat"}, "command cat [input] (not shown) / "},
+		{"{shell: {cmd: cat, executable: /bin/bash}}", command.Exec{Line: "cat", Shell: "/bin/bash"}, ""},
+		{"{shell: {cmd: cat, executable: /bin/bash}}", command.Exec{Line: "cat", Shell: "/bin/sh"}, "command cat [change] run"},
+	} {
+		r := Compare(checked(t, dir, c.original), checkedRecipe(t, port{tasks: []tasks.Task{c.port}}), "web")
+		if got := brief(r.Differences, dir); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") || len(r.Same)+len(r.Differences) != 1 {
+			t.Errorf("%s and %v: got %q, want %q; %+v", c.original, c.port, got, c.want, r)
+		}
+	}
+	if r := Compare(checked(t, dir, "script: one.sh"), checked(t, dir, "script: two.sh"), "web"); len(r.Differences) != 1 {
+		t.Errorf("two scripts: %+v", r)
+	}
+}
+
+func TestNoLogHidesTheNameOfWhatATaskChanges(t *testing.T) {
+	dir := t.TempDir()
+	r := Compare(checked(t, dir, "{file: {path: "+dir+"/hunter2, state: directory}, no_log: true}"), new(Check), "web")
+	if got := brief(r.Differences, dir); got != "path (not shown) [] (not shown) / " {
+		t.Errorf("got %q", got)
+	}
+}
+
+// One line may stand for several tasks, as in a loop.
+func TestTaskThatWaitsIsListedThoughItsLineHasAPlan(t *testing.T) {
+	var first, second Check
+	for _, c := range []*Check{&first, &second} {
+		c.Add(program.Planned{Step: &program.Step{Title: "run"}, Task: command.Exec{Line: "true"}})
+	}
+	first.Report(report.Event{Kind: report.Task, Task: "run", Result: report.Waiting})
+	if r := Compare(&first, &second, ""); len(r.Same) != 1 || len(r.Unknown) != 1 {
+		t.Errorf("got %+v", r)
 	}
 }
 
