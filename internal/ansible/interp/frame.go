@@ -29,8 +29,8 @@ type Frame struct {
 	singles  []*Single
 	declared map[string]*Single // the handlers
 	unsealed []func() error
-	last     *turn
-	times    map[turnKey]int
+	last     *rendezvous
+	times    map[rendezvousKey]int
 	flushes  bool // the stage ends with [Frame.Last], which it does unless After has added all tasks
 
 	memory *sync.Map // of the run that kept belongs to; a test may simulate several
@@ -62,7 +62,7 @@ func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
 	if p.Assign(host.Name); !program.Built(p.run.options.Context) {
 		p.recipe.hosts[stage] = append(p.recipe.hosts[stage], host.Name)
 	}
-	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[turnKey]int{}}
+	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[rendezvousKey]int{}}
 }
 
 // Task adds a task. Late says that hosts are at work.
@@ -72,13 +72,13 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		s.after = f.last
 		return s, w.once
 	}
-	s.turn = f.takeTurn(w.Node.Place, w.sum)
+	s.rendezvous = f.rendezvousAt(w.Node.Place, w.sum)
 	f.singles, f.play.recipe.singles = append(f.singles, s), append(f.play.recipe.singles, s)
 	return s, nil
 }
 
-func (f *Frame) takeTurn(at value.Place, sum string) *turn {
-	key := turnKey{stage: f.stage, place: at, sum: sum}
+func (f *Frame) rendezvousAt(at value.Place, sum string) *rendezvous {
+	key := rendezvousKey{stage: f.stage, place: at, sum: sum}
 	f.times[key]++
 	key.time = f.times[key]
 	f.last = f.play.recipe.take(key, f.last)

@@ -22,7 +22,7 @@ import (
 func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.Interpreted {
 	s := f.declared[w.Title]
 	if s == nil {
-		s = &Single{frame: f, turn: f.takeTurn(w.Node.Place, w.sum)}
+		s = &Single{frame: f, rendezvous: f.rendezvousAt(w.Node.Place, w.sum)}
 		f.declared[w.Title], f.singles, f.play.recipe.singles = s, append(f.singles, s), append(f.play.recipe.singles, s)
 	}
 	s.Written = w
@@ -133,17 +133,17 @@ func (w *walker) runScript(h handler, at *scope) error {
 
 // flush implements [program.Flush].
 type flush struct {
-	frame *Frame
-	turn  *turn // nil for the last one, and during the run
-	last  bool
+	frame      *Frame
+	rendezvous *rendezvous // nil for the last one, and during the run
+	last       bool
 }
 
 // Flush implements [program.Frame].
 func (f *Frame) Flush(at program.Caller) program.Flush {
 	if program.Built(f.play.run.options.Context) {
-		return flush{frame: f, turn: f.last}
+		return flush{frame: f, rendezvous: f.last}
 	}
-	return flush{frame: f, turn: f.takeTurn(value.Place{File: at.String()}, "")}
+	return flush{frame: f, rendezvous: f.rendezvousAt(value.Place{File: at.String()}, "")}
 }
 
 // Last implements [program.Frame].
@@ -153,16 +153,16 @@ func (l flush) place(within int) []int {
 	switch {
 	case l.last:
 		return []int{math.MaxInt, within}
-	case l.turn == nil:
+	case l.rendezvous == nil:
 		return []int{0, math.MaxInt, within}
 	}
-	return []int{l.turn.rank, math.MaxInt, within}
+	return []int{l.rendezvous.rank, math.MaxInt, within}
 }
 
 func (l flush) Handler(name string) program.Flow {
 	s := l.frame.declared[name]
 	m := program.Marker{Name: name, Action: program.Interpreted{}}
-	flow := l.frame.flow(m.String(), l.place(s.turn.rank), func(w *walker) error {
+	flow := l.frame.flow(m.String(), l.place(s.rendezvous.rank), func(w *walker) error {
 		i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.marker == name })
 		if l.last {
 			w.claim(i)

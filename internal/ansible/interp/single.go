@@ -18,9 +18,9 @@ type Single struct {
 	*Written
 	Vars vars.Ranked // from the recipe's structs; a handler has them once its frame is sealed
 
-	frame *Frame
-	turn  *turn // nil if hosts do not wait for each other there
-	after *turn // if it is added during the run: the host's latest one; may be nil
+	frame      *Frame
+	rendezvous *rendezvous // nil if hosts do not wait for each other there
+	after      *rendezvous // if it is added during the run: the host's latest one; may be nil
 }
 
 // Flow returns the task as the work of a recipe.
@@ -38,10 +38,10 @@ func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surr
 	return r, true, err
 }
 
-// place returns where the host is among the others; see [turn].
+// place returns where the host is among the others; see [rendezvous].
 func (s *Single) place() []int {
-	if s.turn != nil {
-		return []int{s.turn.rank}
+	if s.rendezvous != nil {
+		return []int{s.rendezvous.rank}
 	} else if s.after != nil {
 		return []int{s.after.rank, math.MaxInt}
 	}

@@ -33,7 +33,7 @@ type recipe struct {
 	roles   map[string]*project.Role // by directory
 	hosts   map[int][]string         // by stage
 	singles []*Single                // except those that are added during the run
-	turns
+	itinerary
 }
 
 // Recipe adds the play for the tasks in YAML of a Go recipe. Dir stands for the playbook's.

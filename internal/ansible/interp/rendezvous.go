@@ -9,35 +9,35 @@ import (
 // Under the linear strategy, hosts wait for each other by their positions. The IDs of a Go recipe's
 // steps cannot serve as those, since its conditions and loops give each host its own.
 
-// turn is a task that the hosts of a stage do together: the same line of the recipe, for the same time.
-type turn struct {
-	turnKey
+// rendezvous is a task that the hosts of a stage do together: the same line of the recipe, for the same time.
+type rendezvous struct {
+	rendezvousKey
 	rank int // counts from 1
 }
 
-type turnKey struct {
+type rendezvousKey struct {
 	stage int
 	place value.Place
 	sum   string
 	time  int
 }
 
-// turns merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts an
-// earlier one's.
-type turns struct {
-	order map[int][]*turn // by stage
-	byKey map[turnKey]*turn
+// itinerary merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts
+// an earlier one's.
+type itinerary struct {
+	order map[int][]*rendezvous // by stage
+	byKey map[rendezvousKey]*rendezvous
 }
 
-// take returns a host's turn after its last one, which may be nil.
-func (all *turns) take(key turnKey, last *turn) *turn {
+// take returns a host's rendezvous after its last one, which may be nil.
+func (all *itinerary) take(key rendezvousKey, last *rendezvous) *rendezvous {
 	if t := all.byKey[key]; t != nil {
 		return t
 	}
 	if all.byKey == nil {
-		all.order, all.byKey = map[int][]*turn{}, map[turnKey]*turn{}
+		all.order, all.byKey = map[int][]*rendezvous{}, map[rendezvousKey]*rendezvous{}
 	}
-	t, order, at := &turn{turnKey: key}, all.order[key.stage], 0
+	t, order, at := &rendezvous{rendezvousKey: key}, all.order[key.stage], 0
 	if last != nil {
 		at = last.rank
 	}
