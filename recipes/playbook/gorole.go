@@ -46,8 +46,8 @@ func Notified(h *recipes.Host, name string) *recipes.Handler {
 // goRole is a role in Go that the playbooks of a recipe can call.
 type goRole struct {
 	program.CompiledRole
-	outer *recipes.Play
-	turn  *sync.Mutex // as in a recipe, no two roles run at the same time
+	outer   *recipes.Play
+	running *sync.Mutex // as in a recipe, no two roles run at the same time
 
 	declared ansible.Ranked
 	places   sync.Map // by [program.Caller]
@@ -56,9 +56,9 @@ type goRole struct {
 // goRoles returns those that are compiled into the program, by their directories.
 func goRoles(p *recipes.Play) map[string]interp.GoRole {
 	return program.PerBuild(p.Context(), p, func() map[string]interp.GoRole {
-		all, turn := map[string]interp.GoRole{}, &sync.Mutex{}
+		all, running := map[string]interp.GoRole{}, &sync.Mutex{}
 		for _, compiled := range program.CompiledRoles(p.Context()) {
-			r := &goRole{CompiledRole: compiled, outer: p, turn: turn}
+			r := &goRole{CompiledRole: compiled, outer: p, running: running}
 			r.declare()
 			all[r.Dir] = r
 		}
@@ -143,7 +143,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 	everything := recipes.Filter{Tags: []string{"all", recipes.Never}} // the play selects the tasks
 	_, err := everything.Build(ctx, recipes.Facts{a.Host.Name: a.Facts}, b.role.outer.Inventory, secrets, recipeFunc(func(p *recipes.Play) error {
 		b.play = p
-		b.stage = p.Stage(filepath.Base(b.role.Dir), []inventory.Host{a.Host}, recipes.RoleFunc(func(h *recipes.Host) error {
+		b.stage = p.Stage(cmp.Or(a.Name, filepath.Base(b.role.Dir)), []inventory.Host{a.Host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Handler(flushes, program.PlaybookHandler{})
 			if b.ended = protect(func() error { return role.On(h) }); b.ended != nil {
 				return b.ended
@@ -194,8 +194,8 @@ func protect(f func() error) (err error) {
 }
 
 func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
+	r.running.Lock()
+	defer r.running.Unlock()
 	b := &building{role: r}
 	b.walk = &scope.Walk{Run: a.Vars, View: a.View, Lenient: a.Lenient, Bound: func(fields []decode.FlatField) { b.bound = append(b.bound, fields...) }}
 	faults := b.run(a, r.New().(recipes.Role), r.outer.Secrets)
@@ -255,8 +255,8 @@ func withOneFlush(steps []*program.Step) []*program.Step {
 }
 
 func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arrival) (e program.Expansion, err error) {
-	b.role.turn.Lock()
-	defer b.role.turn.Unlock()
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
 	b.walk.View, b.arrival = a.View, a
 	err = protect(func() (err error) {
 		e, err = branch.Expand(r)

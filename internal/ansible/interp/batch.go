@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
@@ -39,7 +40,8 @@ type shared struct {
 	leader  string
 	at      []int // its position, if that may differ between hosts
 	arrived map[string]bool
-	outcome *outcome // nil until the leader has finished
+	outcome *outcome      // nil until the leader has finished
+	role    *project.Role // of the leader's task, if that is on this worker; may be nil
 }
 
 func (p *Play) batchOf(d program.Driver) *batch {

@@ -66,6 +66,8 @@ func (h *Rehearsal) Play(p *Play, hosts []string) {
 		case t.Module == project.GoHandlers:
 		case t.Module != project.GoRole || sc.role() == nil:
 			h.note(p, v)
+		case sc.keywords.RunOnce != nil || sc.keywords.NoLog != nil: // few hosts may run its code, or its errors may show a secret
+			h.doubt()
 		case !v.selected || mayEnd || sc.keywords.IgnoreErrors != nil || slices.ContainsFunc(sc.guessed, func(at value.Place) bool { return conditional[at] }):
 			h.doubt()
 		default:

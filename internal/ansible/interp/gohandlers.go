@@ -3,7 +3,9 @@ package interp
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -43,6 +45,21 @@ func (t *translator) handlers() (list []*project.Task) {
 
 func (t *translator) condition(s *program.Step) *project.Task {
 	return &project.Task{Keywords: project.Keywords{Name: plain(s.Marker.Name)}, Action: goCondition, Module: goCondition}
+}
+
+// useName returns the name that the records of a role's conditions start with. A later use in the play gets
+// another, or the earlier one would take what a failed run has left pending for it.
+func (w *walker) useName(r *project.Role) string {
+	taken := func(name string) bool {
+		prefix := plain(program.ConditionMarker(name + ": ").Name)
+		return slices.ContainsFunc(w.handlers, func(h handler) bool { return h.isCondition() && strings.HasPrefix(h.task.Name, prefix) })
+	}
+	base := filepath.Base(r.Dir)
+	name := base
+	for n := 2; taken(name); n++ {
+		name = fmt.Sprintf("%s (%d)", base, n)
+	}
+	return name
 }
 
 // actionTask runs the action of a handler.

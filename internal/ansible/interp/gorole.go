@@ -35,6 +35,7 @@ type GoRole interface {
 
 // Arrival is where a host has come to a Go role.
 type Arrival struct {
+	Name  string // of this use of the role; see [walker.useName]
 	Host  inventory.Host
 	Vars  *vars.Run
 	View  func(own vars.Ranked) *vars.View // with the role's own variables
@@ -92,7 +93,7 @@ func (r *Run) goVariables(dir string) (defaults, vars *value.Node) {
 
 // arrival returns the host's place in a scope. Layers is [walker.layers], or like it.
 func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
-	a := Arrival{Host: w.run.vars.Host(w.host), Vars: w.run.vars}
+	a := Arrival{Name: w.useName(sc.role()), Host: w.run.vars.Host(w.host), Vars: w.run.vars}
 	a.Host.Connection.Become.Enabled = false // so that it shows if the role asks for it
 	w.run.with(w.host, func(h *hostState) { a.Facts = maps.Clone(h.goFacts) })
 	state := w.state
@@ -259,6 +260,9 @@ func (w *walker) selectsGoRole(sc *scope, k *keywords) bool {
 	}
 	if trial := *w; trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc) {
 		return true
+	}
+	if err != nil && sc.keywords.NoLog != nil {
+		err = errors.New("the reason is hidden, because the role has no_log")
 	}
 	if err != nil {
 		w.notice(warning.NoMatch.Labelf("the role %s is left out without a look at all of its tasks: %v", fullName(sc.role()), err))

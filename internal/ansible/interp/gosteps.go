@@ -85,7 +85,6 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 				}
 			}
 			task.Action, task.Module, task.Tags = goAfter, goAfter, t.tags(s, code.follow)
-			task.RunOnce = new(vars.Written(false))
 			list = append(list, task)
 		case s.Kind == program.Barrier:
 			t.refuse(s, "a role that a playbook calls cannot have a barrier; use two roles, or two plays")

@@ -71,7 +71,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		o = w.observedLoop(t, outer, sc, k.err)
 	case once.leader == w.host:
 		o = w.observedLoop(t, outer, sc, k.err)
-		once.outcome = o
+		once.outcome, once.role = o, sc.role()
 		w.share(once, t, sc)
 	default:
 		o = w.follow(once, t, sc)
@@ -158,6 +158,9 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 	}
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped}
+	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
+		o.then = led.then
+	}
 	if (&call{scope: sc, view: w.quietly(sc, nil)}).hidden() { // the leader may be on another worker
 		w.withholdResult(t)
 	}

@@ -98,6 +98,8 @@ func (ld *load) goOptions(r *Role, o RoleOptions, at value.Place) RoleOptions {
 func (ld *load) standIn(r *Role, module string) *Task {
 	t := &Task{Action: module, Module: module}
 	t.Place = value.Place{File: ld.Shown(r.Dir) + string(filepath.Separator)}
-	t.RunOnce = &value.Node{Kind: value.Boolean, Text: "false"} // each host has its own work, which inherits the keyword
+	if module == GoHandlers { // each host has its own, which inherit the keyword
+		t.RunOnce = &value.Node{Kind: value.Boolean, Text: "false"}
+	}
 	return t
 }
