@@ -118,7 +118,7 @@ func (u *unit) matches(name string, bases []string) (short string, all []option,
 	dir := literal[:strings.LastIndex(literal, "/")+1]
 	short = name[len(dir):]
 	parts := hole.Split(short, -1)
-	if path.IsAbs(name) || strings.Contains(name, "{%") || len(parts) > 1 && (path.Ext(parts[len(parts)-1]) == "" || strings.Contains(strings.Join(parts, ""), "/")) {
+	if path.IsAbs(name) || strings.Contains(name, "{%") || len(parts) > 1 && (dir == "" && path.Ext(parts[len(parts)-1]) == "" || strings.Contains(strings.Join(parts, ""), "/")) {
 		return "", nil, false
 	}
 	for i, p := range parts {

@@ -210,7 +210,7 @@ func ModeOf(n value.Node) (fs.FileMode, bool) {
 	if n.Kind != value.Text && (n.Kind != value.Number || !strings.HasPrefix(n.Text, "0")) || len(n.Text) < 3 {
 		return 0, false
 	}
-	bits, err := strconv.ParseUint(n.Text, 8, 12)
+	bits, err := strconv.ParseUint(strings.TrimPrefix(n.Text, "0o"), 8, 12)
 	return fs.FileMode(bits), err == nil && bits != 0
 }
 

@@ -17,6 +17,9 @@ cases:
     tasks: [file: {path: "{{ root }}/p/q/r", state: directory, mode: "0751", owner: "{{ who }}", group: daemon}]
   bareparents:
     tasks: [file: {path: "{{ root }}/p/q/r", state: directory, owner: daemon}]
+  python:
+    tasks: [file: {path: "{{ root }}/p", state: directory, mode: "0o751"}]
+    states: [none, directory]
   symbolic:
     tasks: [file: {path: "{{ root }}/p", state: directory, mode: "u=rwX,go=rX"}]
     states: [directory, setgid]
