@@ -78,6 +78,8 @@ type Rest struct{ kept }
 
 type kept = decode.Rest
 
+var _ = Rest{kept: kept{}} // only package decode uses the field
+
 // Named returns one more variable, such as the item of a loop. It outranks the host's variables,
 // and the structs before it in a list. A nil pointer is null.
 func Named[T any](name string, value T) Struct {

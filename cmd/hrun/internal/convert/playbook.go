@@ -170,8 +170,7 @@ func (p *pkg) importOf(t *project.Task) *project.Task {
 
 // localRoles returns the directories of the roles that a play uses from beside its playbook.
 func (u *unit) localRoles(play *project.Play) (dirs []string) {
-	var visit func(*project.Task)
-	visit = func(t *project.Task) {
+	visit := func(t *project.Task) {
 		if t.Module == "include_role" {
 			dirs = append(dirs, "roles")
 		}
