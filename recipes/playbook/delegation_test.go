@@ -3,9 +3,11 @@ package playbook_test
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 )
 
@@ -63,7 +65,7 @@ func TestDelegateThatIsLostBetweenCommandsIsReachedAgain(t *testing.T) {
 	l, _ := newCrowd(t, 2)
 	l.apply(l.plays(l.onWeb(`
 - {shell: 'read -r s </proc/self/stat; set -- $s; echo $5 >{{ dir }}/shell; ` + meet(2) + `', delegate_to: lb, timeout: 100}
-- {shell: 'kill -KILL -$(cat {{ dir }}/shell)'}
+- {shell: ` + strconv.Quote(procgroup.Signal+"signal_group KILL $(cat {{ dir }}/shell)") + `}
 - {wait_for: {timeout: 1}}
 - {shell: 'echo next >>{{ there }}/log', delegate_to: lb}`)))
 	l.expect(l.read("lb/log"), "next next")

@@ -29,6 +29,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/pip"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
+	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/sudo"
 	"github.com/hrun-dev/hrun/tasks/sysctl"
@@ -40,8 +41,11 @@ import (
 
 // untried are the types that are not tried, and why.
 var untried = map[string]string{
+	"apt.Entry":          "a source that cannot be reached is found out by asking it",
+	"packages.Refresh":   "a source that cannot be reached is found out by asking it",
 	"apt.Pin":            "apt takes a pin for packages that there are not",
 	"apt.Source":         "a source that cannot be reached is found out by asking it",
+	"command.Exec":       "like the module, it leaves the directory and the program to the run",
 	"debconf.Answers":    "debconf takes answers to questions that nobody asks",
 	"guard.Guarded":      "what it does is up to the script that it is given",
 	"guard.Undone":       "it takes back what a guard has done, and a host without one is as wanted",
@@ -68,7 +72,8 @@ var untried = map[string]string{
 // disagreeing are the tasks of impossible, by type and index, for which check plans what
 // apply cannot do, and why that is so.
 var disagreeing = map[string]string{
-	"packages.Set 0": "the lists of packages may be old: apply gets new ones before it looks for the name",
+	"packages.Set 0":     "the lists of packages may be old: apply gets new ones before it looks for the name",
+	"packages.Request 0": "the lists of packages may be old: apply gets new ones before it looks for the name",
 }
 
 // impossible returns tasks that cannot be done on the host, by type.
@@ -126,6 +131,8 @@ func impossible() map[string][]tasks.Task {
 		"openrc.Service":         {openrc.Running("none")},
 		"openssh.AuthorizedKeys": {openssh.AuthorizedKeys{User: "missing", Keys: []string{key}}},
 		"openssh.KnownHost":      {openssh.KnownHost{User: "missing", Names: []string{"a"}, Keys: []string{key}}},
+		"packages.Request":       {packages.Request{Names: []string{"none"}}},
+		"service.Service":        {service.Service{Name: "none", State: service.Started}},
 		"packages.Set":           {packages.Set{Names: []string{"none"}}},
 		"sudo.Rules":             {sudo.Rules{Name: "a", Rules: []sudo.Rule{{Who: "anna", Commands: []string{"/bin/true"}}}}},
 		"sysctl.Value":           {sysctl.Value{Key: "net.none", Value: "1"}},

@@ -35,8 +35,8 @@ var placeless = map[string]string{
 		repository.APKKey repository.Module repository.RPM repository.RPMKey selinux.Boolean selinux.Port sudo.Rules
 		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Unit systemd.UnitFile timezone.Zone user.Group
 		firewalld.Setting firewalld.Zone mysql.Database mysql.User postgresql.Database postgresql.Grant postgresql.Role
-		postgresql.Statement ufw.Firewall ufw.Rule`,
-	"leaves its paths to a program that follows links": "alternatives.Choice pip.Packages",
+		postgresql.Statement ufw.Firewall ufw.Rule apt.Entry packages.Refresh packages.Request service.Service`,
+	"leaves its paths to a program that follows links": "alternatives.Choice command.Exec pip.Packages",
 	"only looks": "command.Read expect.That file.Stat outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
 	"works as the user whose directory it is": "openssh.AuthorizedKeys openssh.KnownHost",
 	"wraps another task":                      "selinux.Optional",

@@ -3,7 +3,7 @@ package file
 import (
 	"cmp"
 	"crypto/sha256"
-	"fmt"
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -91,4 +91,7 @@ func (r replacement) describe(probe sh.Script, c tasks.Change, old tasks.OldFile
 	return w
 }
 
-func digest(body string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(body))) }
+func digest(body string) string {
+	sum := sha256.Sum256([]byte(body))
+	return hex.EncodeToString(sum[:])
+}
