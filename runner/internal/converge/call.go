@@ -80,6 +80,9 @@ func (d *driver) run() error {
 	case it.frames():
 		return d.dropCopies()
 	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
+		if it.noteNotified(); replayed { // the journal may answer in the host's place, so its records are listed again
+			h.doubtMarkers(it.notify)
+		}
 		return own.Mark(true, recordsOf(it.notify)...)
 	case replayed:
 	case result.Changed && !d.acted:

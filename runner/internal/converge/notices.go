@@ -121,6 +121,10 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	if !foreseen && d.pendingAtHome(m) {
 		pending, n.Earlier = h.notified[m.File()], !h.notified[m.File()]
 	}
+	// A lost worker may have removed the record before the journal had the handler's result.
+	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.notified[m.File()] {
+		pending = true
+	}
 	if why := h.markers.maybe[m.Name]; why != nil {
 		n.Maybe = why.Error()
 	}
