@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -108,10 +109,11 @@ func upgradeAtOnce(t *testing.T) {
 		t.Errorf("check: exit %d, or it has changed something", code)
 	}
 	for _, node := range []string{active, passive} {
-		for _, task := range []string{"lists of packages", node + " in standby"} {
-			if !slices.Contains(labtest.With(es, "planned"), node+": "+task) {
-				t.Errorf("check does not foresee %q on %s: %q", task, node, labtest.With(es, "planned"))
-			}
+		// A check refreshes no lists, so it cannot see the new packages, and must say so.
+		if !slices.ContainsFunc(es, func(e labtest.Event) bool {
+			return e.Host == node && e.Task == "lists of packages" && e.Found == pkglists.Old
+		}) {
+			t.Errorf("check does not say that the lists of %s are old: %q", node, found(es, node))
 		}
 	}
 
