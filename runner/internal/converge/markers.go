@@ -85,5 +85,5 @@ func (f *markerForecast) doubt(it *item) error {
 // due reports whether the task's condition will be met. Until its marker is observed, it
 // is taken to be.
 func (it *item) due(f *markerForecast) bool {
-	return it.when == nil || it.when.seen == nil || f.output(it.when) != program.NotPending
+	return it.when == nil || it.when.seen == nil || f.output(it.when) != program.NotPending || it.when.removedEarlier()
 }

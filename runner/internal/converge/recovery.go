@@ -200,6 +200,16 @@ func (it *item) intended() bool {
 	return ok
 }
 
+// removedEarlier reports whether an earlier worker may have removed the marker of a condition. The
+// condition is then still met, since the journal may lack the result of its task.
+func (it *item) removedEarlier() bool {
+	if !it.owner.recovered() {
+		return false
+	}
+	_, ok := it.owner.mirror.past.Intents[it.journalKey()]
+	return ok
+}
+
 // inDoubt reports whether the change always runs, and an earlier worker may have run it. A handler is
 // pending until it is known to have run, so it does run again. So does a step that only reads, or whose
 // guard asks for it. But a guard that a killed command has satisfied proves nothing.

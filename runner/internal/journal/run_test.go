@@ -2,10 +2,12 @@ package journal_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -78,27 +80,54 @@ func TestWorkersThatKeepDyingFinishTheRun(t *testing.T) {
 	}
 }
 
+// conditional is a run in which a command on a1 follows a change, and a later task uses its output.
+func conditional(l *lab) setup {
+	return stages(func(p *recipes.Play) {
+		p.Stage("one", l.hosts[:1], role(func(h *recipes.Host) {
+			wrote := h.Task(word{l.path(h.Name, "conf"), "new"})
+			ran := h.Task(l.command(h.Name, "migrate")).IfChanged(wrote)
+			h.Task(l.command(h.Name, "between"))
+			h.After(ran, func(h *recipes.Host, r recipes.Result) error {
+				h.Do(word{l.path(h.Name, "printed"), strings.TrimSpace(r.Stdout) + "."})
+				return nil
+			})
+		}))
+	})
+}
+
 // A conditional task and the marker that follows it have one ID, but each has its own verdict.
 func TestATakeoverKeepsTheResultOfAConditionalTask(t *testing.T) {
 	t.Parallel()
-	conditional := scenario{"conditional", "", func(l *lab) setup {
-		return stages(func(p *recipes.Play) {
-			p.Stage("one", l.hosts[:1], role(func(h *recipes.Host) {
-				wrote := h.Task(word{l.path(h.Name, "conf"), "new"})
-				ran := h.Task(l.command(h.Name, "migrate")).IfChanged(wrote)
-				h.Task(l.command(h.Name, "between"))
-				h.After(ran, func(h *recipes.Host, r recipes.Result) error {
-					h.Do(word{l.path(h.Name, "printed"), strings.TrimSpace(r.Stdout) + "."})
-					return nil
-				})
-			}))
-		})
-	}}
 	n := 0
-	for !t.Failed() && takeOver(t, conditional, false, func(queue string, page int) bool { return queue == "a" && page == n }) {
+	for !t.Failed() && takeOver(t, scenario{setup: conditional}, false, func(queue string, page int) bool { return queue == "a" && page == n }) {
 		n++
 	}
 	if n == 0 {
 		t.Error("no worker has died")
+	}
+}
+
+// The host removes the marker in the command's round trip, so it can be ahead of the journal.
+func TestALostConditionalCommandIsReportedAlthoughItsMarkerIsGone(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := conditional(l)
+	e := l.engine(s)
+	var died atomic.Bool
+	e.Dies = func(queue string, _ int) bool {
+		if queue != "a" || !l.exists("a1", "log") || died.Swap(true) {
+			return false
+		}
+		for slices.Contains(slices.Collect(maps.Values(l.files())), "pending") && t.Context().Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+		return true
+	}
+	got := l.run(e.Client(t.Context()), s)
+	if !got.mentions("command migrate failed the worker was lost") || got.Status != 2 {
+		t.Errorf("got %+v", got)
+	}
+	if diff := cmp.Diff(map[string]string{"/a1/conf": "new", "/a1/log": "migrate"}, l.files()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
