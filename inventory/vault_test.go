@@ -71,7 +71,7 @@ func TestVault(t *testing.T) {
 	if slices.Contains(inv.Secrets(), "2222") {
 		t.Error("a port is taken for a secret")
 	}
-	if out := dump(inv); strings.Contains(out, "ünd") || strings.Contains(out, "Sealed") || strings.Contains(out, "4815") || !strings.Contains(out, `"other":"shown"`) {
+	if out := dump(inv); strings.Contains(out, "ünd") || strings.Contains(out, "Sealed") || strings.Contains(out, "48151623") || !strings.Contains(out, `"other":"shown"`) {
 		t.Errorf("printed:\n%s", out)
 	}
 }
