@@ -4,10 +4,12 @@ package budget
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
@@ -39,6 +41,7 @@ func TestBudgets(t *testing.T) {
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
 		{"hardening-in-sync", hardening},
+		{"deploy-one-batch", deploy},
 		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
 		{"1000-vault-values", vaultValues(1000)},
@@ -116,6 +119,34 @@ func hardening(t *testing.T) counts {
 	c := apply(t, host, playbook.Playbook{Files: []string{file}}, false)
 	must(t, workload.VerifyHardening(host.Root()))
 	return counts{trips: c[trips]}
+}
+
+// deploy counts the second release of a rolling deploy, in one batch of two hosts. The round trips are those of
+// one of these. Those of the load balancers would depend on whether they are slow enough to get further shells.
+func deploy(t *testing.T) (c counts) {
+	project, dir := workload.Tiers{Hosts: 6}, t.TempDir()
+	file, err := project.Write(dir)
+	must(t, err)
+	var hosts []*sandbox.Host
+	var roots []string
+	for i := range project.Hosts {
+		hosts = append(hosts, start(t))
+		roots = append(roots, hosts[i].Root())
+	}
+	ini := filepath.Join(dir, "hosts.ini")
+	must(t, os.WriteFile(ini, []byte(sandbox.Inventory(filepath.Join(dir, "known_hosts"), hosts...)+project.Groups()), 0o600))
+	for release := 1; release <= 2; release++ {
+		inv, err := inventory.Sources{Extra: []string{fmt.Sprint("batch=2 release=", release)}}.Load(ini)
+		must(t, err)
+		var result runner.Result
+		c = allocating(func() {
+			result, err = runner.New(inv, runner.Options{DialTimeout: time.Minute}).Apply(t.Context(), playbook.Playbook{Files: []string{file}})
+		})
+		must(t, err)
+		must(t, project.Verify(roots, release))
+		c[trips] = result.Hosts["host6"].Trips
+	}
+	return c
 }
 
 func bridged(calls int) func(*testing.T) counts {

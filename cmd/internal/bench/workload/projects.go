@@ -23,7 +23,8 @@ func VerifyHardening(root string) error { return holds(root, "/var/log/harden.lo
 // Its hosts are named host1, host2 and so on.
 type Tiers struct{ Hosts int }
 
-// Write writes the project into dir, and returns the path of its playbook. That needs the variable release.
+// Write writes the project into dir, and returns the path of its playbook. That needs the variable release,
+// and takes the size of a batch from the variable batch; the default is a quarter of the hosts.
 func (Tiers) Write(dir string) (playbook string, err error) {
 	return filepath.Join(dir, "testdata/tiers/site.yml"), os.CopyFS(dir, projects)
 }
