@@ -89,9 +89,9 @@ func (b *batch) leave(host, doubt string) {
 	})
 }
 
-// leavesInTurn reports whether a task is an end_host whose condition may depend on who has left.
+// leavesOneByOne reports whether a task is an end_host whose condition may depend on who has left.
 // Ansible decides that for one host after the other.
-func (w *walker) leavesInTurn(t *project.Task, sc *scope) bool {
+func (w *walker) leavesOneByOne(t *project.Task, sc *scope) bool {
 	if t.Module != "meta" || w.free || metaAction(t) != "end_host" {
 		return false
 	}

@@ -48,7 +48,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		return err
 	}
 	atOnce := int(k.number(sc.keywords.Throttle, 0))
-	if w.leavesInTurn(t, sc) {
+	if w.leavesOneByOne(t, sc) {
 		atOnce = 1
 	}
 	if err := w.throttle(sc, atOnce); err != nil {

@@ -121,7 +121,7 @@ func (c *flowChain) add(p plan, how program.Confidence) bool {
 	return false
 }
 
-// admits reports whether a step is the same now as after the chain, and may run before its turn.
+// admits reports whether a step is the same now as after the chain, and may run before it is due.
 func (c *flowChain) admits(p plan) bool {
 	s := p.item.step
 	e, ok := p.edit()

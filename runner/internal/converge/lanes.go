@@ -12,8 +12,8 @@ import (
 )
 
 // Delegated steps that may overlap run in waves, while no other work is done. In a wave, the visitors
-// of a delegate take its shell in turn. If that keeps them waiting, they get lanes: further shells
-// in the same account, each with a [Host] of its own, so that visitors share no state.
+// of a delegate use its shell one at a time. If that keeps them waiting, they get lanes: further
+// shells in the same account, each with a [Host] of its own, so that visitors share no state.
 
 // lanePatience is how long a delegate's visitors wait for one of them to finish before they open
 // lanes. It is about what a new shell costs, so quick commands need none.
@@ -56,7 +56,7 @@ type desk struct {
 	free    chan *Host    // the delegate or a lane
 	offered chan struct{} // closed once lanes can be opened
 	newLane func() *Host
-	idle    []*Host // lanes of earlier waves; only for the visitor whose turn it is
+	idle    []*Host // lanes of earlier waves; only for the visitor at the head of the queue
 
 	mu       sync.Mutex
 	progress time.Time // when a visitor last finished

@@ -33,10 +33,10 @@ func (it *item) probeKey() probeKey {
 	return *it.key
 }
 
-// holder returns the listed item that has the same probe, or nil. Turn is its place in the queue.
-func (h *Host) holder(it *item, turn int) *item {
-	if ids := h.probes[it.probeKey()]; turn < len(ids) {
-		return h.items[ids[turn]]
+// holder returns the listed item that has the same probe, or nil. Index is its place in the queue.
+func (h *Host) holder(it *item, index int) *item {
+	if ids := h.probes[it.probeKey()]; index < len(ids) {
+		return h.items[ids[index]]
 	}
 	return nil
 }
@@ -201,13 +201,13 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 	if chain.audits == nil { // or else this is the second look from one step
 		left = d.window.next()
 	}
-	turns := map[probeKey]int{current.probeKey(): 1}
+	queued := map[probeKey]int{current.probeKey(): 1}
 	pastChange := false
 	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
 		links := len(chain.items)
 		o, p, err := d.peek(it, how, chain)
 		if chain.audits != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
-			due, listed, turns = nil, map[int]bool{current.id: true}, map[probeKey]int{}
+			due, listed, queued = nil, map[int]bool{current.id: true}, map[probeKey]int{}
 			if assumed, ok := chain.assume(it); ok {
 				return assumed, nil
 			}
@@ -234,12 +234,12 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				it.seen = &session.Result{}
 				return peek(it, how)
 			}
-			turn := 0
+			index := 0
 			if s.Probing.Value {
-				turn = turns[it.probeKey()]
-				turns[it.probeKey()]++
+				index = queued[it.probeKey()]
+				queued[it.probeKey()]++
 			}
-			holder := h.holder(it, turn)
+			holder := h.holder(it, index)
 			if pastChange && holder != nil && holder.seen != nil && !listed[holder.id] {
 				return program.Outcome{}, program.ErrEnough
 			}
