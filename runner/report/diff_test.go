@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -26,6 +27,18 @@ func TestStepDiff(t *testing.T) {
 		if got != c.diff {
 			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, c.diff)
 		}
+	}
+}
+
+func TestOnlyJSONNamesTheFieldInADiff(t *testing.T) {
+	s := report.Step{Field: "content", Path: "/etc/motd", Was: "a\n", Want: "b\n"}
+	if got := s.Diff(); !strings.HasPrefix(got, "--- /etc/motd (was)\n+++ /etc/motd (want)\n") {
+		t.Errorf("the diff is\n%s", got)
+	}
+	got, err := json.Marshal(report.Event{Kind: report.Task, Steps: []report.Step{s}})
+	want := `"diff":"--- content (was)\n+++ content (want)\n@@ -1 +1 @@\n-a\n+b\n","path":"/etc/motd"`
+	if err != nil || !strings.Contains(string(got), want) {
+		t.Errorf("got %s, %v; want %s in it", got, err, want)
 	}
 }
 

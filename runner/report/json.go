@@ -188,7 +188,8 @@ func newTask(e Event) task {
 		default:
 			summary = s.Summary.Planned
 		}
-		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect, s.Op, s.Path, summary})
+		diff := Step{Field: s.Field, Was: s.Was, Want: s.Want}.Diff() // in version 1, its header names the field
+		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, diff, s.Expect, s.Op, s.Path, summary})
 	}
 	return t
 }
