@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"io/fs"
@@ -76,6 +77,20 @@ func TestEveryTaskHasAnExample(t *testing.T) {
 	}
 }
 
+// describes reports whether a page has a row for a parameter, or refers to one from the row of a parent.
+func describes(pages map[string]string, page, name string) bool {
+	if strings.Contains(pages[page], "| `"+name+"` |") {
+		return true
+	}
+	for _, m := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\| [^|]*(?:, like `([^`]+)`|\\((\\w+\\.md)#\\w+\\)) \\|").FindAllStringSubmatch(pages[page], -1) {
+		parent, otherParent, otherPage := m[1], cmp.Or(m[2], m[1]), cmp.Or(m[3], page)
+		if key, ok := strings.CutPrefix(name, parent); ok && describes(pages, otherPage, otherParent+key) {
+			return true
+		}
+	}
+	return false
+}
+
 func TestReferenceDescribesEverything(t *testing.T) {
 	r := generateReference(t)
 	for _, name := range slices.Sorted(slices.Values(r.Undescribed)) {
@@ -88,7 +103,7 @@ func TestReferenceDescribesEverything(t *testing.T) {
 			if strings.HasPrefix(p.Name, "proxy.") {
 				page = "proxy.md"
 			}
-			if !strings.Contains(r.Pages[page], "| `"+p.Name+"` |") {
+			if !describes(r.Pages, page, p.Name) {
 				t.Errorf("%s lacks parameter %s of %s", page, p.Name, recipe.Name)
 			}
 		}

@@ -67,15 +67,10 @@ func command(compiles bool, f *applyFlags) *cobra.Command {
 
 Given a file from "hrun plan -o", apply runs that plan with its original
 inventory and parameters. It checks all hosts first, and changes nothing if
-any has drifted. Each change is compared with the plan again just before it
-is applied. Tasks that were waiting could not be planned, and may make any
-change that they need. So may tasks that follow a command, a bridged module
-or a change of packages.
-
-If another task differs once the run is underway, apply shows the lines that
-differ, and asks whether to finish. --finish does so without asking. Without
-a terminal or that flag, the host stops half done, and apply prints a command
-that finishes the work.
+any has drifted. Waiting and provisional tasks may make any change that they
+need. If another task differs later, apply shows how, and asks whether to
+finish. Without a terminal or --finish, the host stops half done, and apply
+prints a command that finishes the work.
 
 Plans are signed with the inventory's secret "plan-key", and rejected if
 they were altered. Pass -i if the inventory has moved. If the secret does

@@ -32,15 +32,12 @@ func PlanCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan RECIPE|PLAYBOOK... -i INVENTORY [-o PLANFILE]",
 		Short: "Preview changes, and optionally save them as a plan",
-		Long: `Print what apply would change, like "hrun apply --check --diff". No host is
-changed.
+		Long: `Print what apply would change, like "hrun apply --check --diff".
 
-With -o, save the plan to a file. "hrun apply PLANFILE" changes nothing if a
-host has drifted since, and makes no other changes without your consent. The
-exceptions are waiting tasks, which cannot be planned, and tasks that follow
-a command, a bridged module or a change of packages. They may make any change
-that they need. The file is only written if every host was reached and no
-task failed.
+With -o, save the plan for "hrun apply PLANFILE", if every host was reached
+and no task failed. It does not restrict tasks that are waiting, or that are
+provisional because they follow a change with unknown effects, such as a
+command.
 
 The file contains no secrets and nothing from which to guess one, so apply
 writes the current value of each secret. What only looks like a secret, such

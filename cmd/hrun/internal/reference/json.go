@@ -25,6 +25,9 @@ func (g *generator) object(name, descriptions string) (string, error) {
 			continue
 		}
 		key, options, _ := strings.Cut(reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("json"), ",")
+		if _, described := texts[key]; !described && (key == "v" || key == "time" || key == "kind") {
+			continue // every object has these, so the page describes them once
+		}
 		kind := jsonType(types.ExprString(f.Type))
 		if strings.Contains(options, "omit") {
 			kind += ", optional"
@@ -49,8 +52,6 @@ func jsonType(goType string) string {
 		return "object"
 	case strings.HasPrefix(goType, "int"):
 		return "integer"
-	case strings.HasPrefix(goType, "*"):
-		return "object"
 	case goType == "bool":
 		return "boolean"
 	}

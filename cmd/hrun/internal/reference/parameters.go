@@ -28,15 +28,26 @@ const shared = "proxy"
 // entry is one row of a table of parameters, in Markdown except for the name.
 type entry struct{ name, kind, value, text string }
 
-// parameters returns the tables of a recipe's own parameters.
-func (g *generator) parameters(recipe string) (string, error) {
+// parameters returns the tables of a recipe's own parameters. It leaves out sections that the
+// page of a similar recipe has.
+func (g *generator) parameters(recipe string, similar ...string) (string, error) {
 	all, err := g.entries(recipe)
+	if err != nil {
+		return "", err
+	}
+	for _, other := range similar {
+		theirs, err := g.entries(other)
+		if err != nil {
+			return "", err
+		}
+		all = onlyDifferences(all, theirs, other+".md")
+	}
 	for i, e := range all {
 		if e.name == shared {
 			all[i].kind = fmt.Sprintf("[%s](%s.md)", e.kind, shared)
 		}
 	}
-	return tables(slices.DeleteFunc(all, entry.isShared), ""), err
+	return tables(slices.DeleteFunc(all, entry.isShared), ""), nil
 }
 
 // sharedParameters returns the tables of what two recipes have in common. Where their
@@ -63,6 +74,60 @@ func (g *generator) sharedParameters(first, second string) (string, error) {
 
 func (e entry) isShared() bool { return strings.HasPrefix(e.name, shared+".") }
 
+// keyOf returns the entry's name relative to a mapping, or to a list of mappings, that it is part of.
+func (e entry) keyOf(parent string) (string, bool) {
+	if key, ok := strings.CutPrefix(e.name, parent+"[]."); ok {
+		return key, true
+	}
+	return strings.CutPrefix(e.name, parent+".")
+}
+
+// keysOf returns the entries below a parameter, with names that are relative to it.
+func keysOf(all []entry, parent string) (keys []entry) {
+	for _, e := range all {
+		if key, ok := e.keyOf(parent); ok {
+			e.name = key
+			keys = append(keys, e)
+		}
+	}
+	return keys
+}
+
+// onlyDifferences links each section that has the same keys on another page, and keeps only
+// those of its rows that differ.
+func onlyDifferences(all, theirs []entry, page string) (kept []entry) {
+	sameName := func(a, b entry) bool { return a.name == b.name }
+	linked := ""
+	for _, e := range all {
+		if _, below := e.keyOf(linked); below && slices.Contains(theirs, e) {
+			continue
+		}
+		keys := keysOf(all, e.name)
+		if keys != nil && e.name != shared && !strings.Contains(e.name, ".") && slices.EqualFunc(keys, keysOf(theirs, e.name), sameName) {
+			e.kind, linked = fmt.Sprintf("[%s](%s#%s)", e.kind, page, e.name), e.name
+		}
+		kept = append(kept, e)
+	}
+	return kept
+}
+
+// withoutRepeats describes each set of keys once, under the first parameter that has it.
+func withoutRepeats(all []entry) (kept []entry) {
+	repeat := ""
+	for _, e := range all {
+		if _, below := e.keyOf(repeat); below {
+			continue
+		}
+		keys := keysOf(all, e.name)
+		first := slices.IndexFunc(kept, func(earlier entry) bool { return slices.Equal(keys, keysOf(all, earlier.name)) })
+		if keys != nil && first >= 0 {
+			e.kind, repeat = e.kind+", like "+code(kept[first].name), e.name
+		}
+		kept = append(kept, e)
+	}
+	return kept
+}
+
 // tables returns a table of the parameters right below prefix, and a section for each one
 // that has nested parameters.
 func tables(all []entry, prefix string) string {
@@ -70,7 +135,7 @@ func tables(all []entry, prefix string) string {
 		return "## " + title + "\n\n" + header("Parameter", "Type", "Default", "Description")
 	}
 	top, nested, section := heading("Parameters"), "", ""
-	for _, e := range all {
+	for _, e := range withoutRepeats(all) {
 		line, name := row(code(e.name), e.kind, e.value, e.text), strings.TrimPrefix(e.name, prefix)
 		end := strings.IndexAny(name, ".[")
 		if end < 0 {
