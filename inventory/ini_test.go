@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A line that sets a variable is no host, unless its address is known.
+// A line that sets a variable is not a host, unless its address is known.
 func TestSettingsAmongHosts(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for text, want := range map[string]string{

@@ -8,7 +8,7 @@ import (
 )
 
 // asProxyJump returns a bastion without the address, port and user of -e, if ssh arguments name it.
-// In Ansible those variables concern only the targets, since ssh finds the bastion by itself.
+// In Ansible those variables concern only the targets, since ssh resolves the bastion itself.
 func (inv *Inventory) asProxyJump(h Host) Host {
 	own := h
 	own.Vars = maps.Clone(h.Vars)

@@ -122,7 +122,7 @@ func TestSourceFaults(t *testing.T) {
 	inv, _ = asked(t, "\n    n: {env: HRUN_TEST_WORD}\n")
 	var number int
 	if err := inv.Hosts()[0].Decode("n", &number); !errors.Is(err, decode.ErrSecretValue) {
-		t.Errorf("a secret that is no number: %v", err)
+		t.Errorf("a secret that is not a number: %v", err)
 	}
 	for text, want := range map[string]string{"{prompt: Q}": "without a terminal", "{secret: S}": "without a secret store"} {
 		n, err := value.ParseYAML([]byte(text), value.Place{})

@@ -156,7 +156,7 @@ func (h *Host) dropConsequences() (incomplete bool) {
 	return incomplete
 }
 
-// addWork calls a role, and records its error. Once the role has gone on with a zero value in
+// addWork calls a role, and records its error. Once the role has continued with a zero value in
 // place of a fact, a panic only ends it. The next build repeats one that is real.
 func (h *Host) addWork(role func() error) {
 	defer func() {

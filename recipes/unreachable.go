@@ -32,7 +32,7 @@ func SkipUnreachable() Unreachable { return Unreachable{kind: skips} }
 
 // PassUnreachable treats the host as failed, but does not count it toward
 // [Stage.MaxFail]: other hosts continue as if it had failed in a later stage.
-// Use it for read-only stages, in which one unreachable host is no reason to
+// Use it for read-only stages, in which one unreachable host is not a reason to
 // stop the rest.
 func PassUnreachable() Unreachable { return Unreachable{kind: passes} }
 

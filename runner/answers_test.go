@@ -135,7 +135,7 @@ func TestWhatSeveralHostsSayIsNotTrustedInCheck(t *testing.T) {
 	}
 }
 
-// A host that only answers, and was lost, is dialled anew when it is asked again.
+// A host that only answers, and was lost, is dialed again for the next query.
 func TestHostThatAnswersIsReachedAnew(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -33,7 +33,7 @@ func probing(e report.Event) bool {
 	return e.Kind == report.Progress && e.Task == "probing" && e.Line != ""
 }
 
-// A host that boots anew while it is only looked at is waited for as one that
+// A host that reboots while it is only probed is waited for as one that
 // boots for the first time.
 func TestLossIsAwaitedWhereHostsAre(t *testing.T) {
 	t.Parallel()
@@ -73,7 +73,7 @@ func TestAwaitingALossEnds(t *testing.T) {
 	}
 }
 
-// Waiting for hosts is no leave to do twice what may be done once only.
+// Waiting for a host does not repeat work that may run only once.
 func TestRemedyIsNotRepeatedWhereHostsAreAwaited(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

@@ -39,8 +39,8 @@ type choosy struct{ action }
 
 func (choosy) Fits() sh.Script { return "echo 'wrong host' >&2; exit 1" }
 
-// A handler that can never be carried out is no reason to fail as long as nothing
-// owes it. To know costs no trip.
+// A handler that can never run does not fail the run unless it is pending.
+// Finding that out costs no round trip.
 func TestHandlerThatCanNeverBeDoneFailsInCheck(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
@@ -55,6 +55,6 @@ func TestHandlerThatCanNeverBeDoneFailsInCheck(t *testing.T) {
 	}
 	l.write("a", "conf", "1\n")
 	if _, _, err := l.run(true, st); err != nil {
-		t.Errorf("nothing is owed: %v", err)
+		t.Errorf("nothing is pending: %v", err)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// flushed is a stage that pays its handlers in the middle.
+// flushed is a stage that runs its handlers in the middle.
 func flushed(l *lab, first, last string) *recipes.Stage {
 	l.t.Helper()
 	return l.stage("s", func(h *recipes.Host) {
@@ -53,7 +53,7 @@ func TestFlushPaysWhatIsOwedByThen(t *testing.T) {
 	}
 }
 
-// What an earlier run left owed is paid by the flush, and only there.
+// A handler that an earlier run left pending runs at the flush, and only there.
 func TestFlushPaysTheDebtOfAnEarlierRunOnce(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
@@ -75,7 +75,7 @@ func TestFlushPaysTheDebtOfAnEarlierRunOnce(t *testing.T) {
 	}
 }
 
-// A stage may owe what an earlier one of the same run has paid: in check too.
+// A stage may notify a handler that an earlier stage has run, also in a check.
 func TestDebtPaidInOneStageIsNotOwedInTheNext(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -94,7 +94,7 @@ func TestRollingHandlersTakeTurnsByRank(t *testing.T) {
 		t.Errorf("order %v", lines)
 	}
 
-	// A gate that fails stops the rolling; the others keep their debt.
+	// A failed gate stops the rolling update; the other hosts' handlers stay pending.
 	l.remove("active", "order")
 	l.remove("passive", "healthy")
 	l.write("passive", "sick", "")
@@ -108,6 +108,6 @@ func TestRollingHandlersTakeTurnsByRank(t *testing.T) {
 	l.remove("passive", "sick")
 	rec, _, err = l.run(false, st("2"))
 	if err != nil || !strings.Contains(l.read("active", "order"), "active") {
-		t.Errorf("the debt was lost: %v %s", err, rec.results())
+		t.Errorf("the pending handler was lost: %v %s", err, rec.results())
 	}
 }

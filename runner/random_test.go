@@ -111,7 +111,7 @@ func (c called) String() string { return c.Name }
 
 // Whatever fails, dies or is interrupted in whichever play: one more run
 // brings the hosts to the described state. Nobody stays drained or sick, and
-// what a change owes is done after it. Then there is nothing to do.
+// a change's handlers run after it. Then there is nothing to do.
 func TestOneMoreRunAlwaysEndsTheWork(t *testing.T) {
 	random := soak.Random(t)
 	for range soak.Cases(3, 100) {
@@ -151,7 +151,7 @@ func TestOneMoreRunAlwaysEndsTheWork(t *testing.T) {
 			}
 			changed := max(last("conf-"+h), last("more-"+h))
 			if last("restart-"+h) < changed || last("reload-"+h) < max(last("conf-"+h), last("register-"+h)) {
-				t.Errorf("%s: host %s: a debt was lost: %s", what, h, log)
+				t.Errorf("%s: host %s: a pending handler was lost: %s", what, h, log)
 			}
 			allowed := 2 // the last may be repeated, if its host died before it was recorded
 			if x.flush {

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A handler that is owed is a finding, unless what it is for has happened.
+// A pending handler fails a read-only stage, unless it is no longer needed.
 func TestSurveyFindsWhatIsOwed(t *testing.T) {
 	t.Parallel()
 	for paid, want := range map[sh.Script]string{
@@ -28,7 +28,7 @@ func TestSurveyFindsWhatIsOwed(t *testing.T) {
 		if _, _, err := l.run(false, stage(action{Unless: l.path("a", "no")})); err == nil && paid == "" {
 			t.Fatal("the handler did not fail")
 		}
-		if paid != "" { // it is there, and found to be paid
+		if paid != "" { // it is recorded, but no longer needed
 			l.owe("a", "restart")
 		}
 		before := l.tree()

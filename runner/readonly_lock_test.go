@@ -20,7 +20,7 @@ func (l *lab) locked(host string) bool {
 	return err == nil
 }
 
-// A play of surveys takes no lock, whatever it asks before.
+// A read-only play takes no lock, even if it gathers facts first.
 func TestSurveysTakeNoLock(t *testing.T) {
 	t.Parallel()
 	for name, work := range map[string]bool{"surveys": false, "surveys and work": true} {
@@ -66,7 +66,7 @@ func TestSurveyOfAHostThatIsLocked(t *testing.T) {
 		_, _, worked = l.run(false, l.survey("s", x), l.stage("work", x))
 	})}
 	if _, _, err := l.run(false, l.stage("s", func(h *recipes.Host) { h.Do(holder) })); err != nil || looked != nil {
-		t.Errorf("%v, and the survey meanwhile: %v", err, looked)
+		t.Errorf("%v, and the concurrent read-only run: %v", err, looked)
 	}
 	var locked *runner.LockedError
 	if !errors.As(worked, &locked) {

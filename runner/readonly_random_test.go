@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Wherever a run of whichever play has come to: a survey of the same play runs
+// At any point in the run of any play, a read-only version of that play runs
 // no remedy and changes no file, and it has findings exactly if there is
 // anything left to do.
 func TestSurveyNeverChangesAnything(t *testing.T) {
@@ -75,6 +75,6 @@ func TestSurveyNeverChangesAnything(t *testing.T) {
 		}
 	}
 	if clean < plays || found < max(1, plays/4) {
-		t.Errorf("%d surveys found nothing, and %d something", clean, found)
+		t.Errorf("%d read-only runs found nothing, and %d something", clean, found)
 	}
 }

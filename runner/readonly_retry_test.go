@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// settlingAfter is a cell that comes right by itself once it has been looked at
+// settlingAfter is a cell that reaches its desired state once it has been probed
 // so many times.
 type settlingAfter struct {
 	cell
@@ -135,7 +135,7 @@ type hanging struct{ cell }
 func (hanging) String() string   { return "hanging" }
 func (hanging) Probe() sh.Script { return hangs }
 
-// Nothing is under way in a survey, so that a lost connection costs a login.
+// A read-only stage changes nothing, so a lost connection costs only a login.
 func TestSurveyGoesOnAfterALoss(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
@@ -166,7 +166,7 @@ func TestSurveyOfAHostThatIsLost(t *testing.T) {
 	}
 }
 
-// A survey that is interrupted tells what it has judged by then.
+// An interrupted read-only stage reports its results so far.
 func TestSurveyThatIsInterrupted(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

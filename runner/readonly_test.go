@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 )
 
-// survey makes a stage of all hosts that only looks.
+// survey returns a read-only stage of all hosts.
 func (l *lab) survey(name string, build func(h *recipes.Host)) *recipes.Stage {
 	s := l.stage(name, build)
 	s.SetReadOnly(true)
@@ -44,7 +44,7 @@ func TestSurveyJudgesEveryTaskForItself(t *testing.T) {
 	}
 }
 
-// What a survey finds keeps nobody from other surveys, and counts as a failure
+// A difference in a read-only stage does not stop later ones, and counts as a failure
 // before a stage that does something.
 func TestWhatASurveyFindsEndsTheHostOnlyBeforeWork(t *testing.T) {
 	t.Parallel()
@@ -74,7 +74,7 @@ func TestWhatASurveyFindsEndsTheHostOnlyBeforeWork(t *testing.T) {
 	}
 }
 
-// A stage that was stopped keeps later surveys from beginning, too.
+// A stage that was stopped also keeps later read-only stages from starting.
 func TestSurveyDoesNotFollowAStageThatWasStopped(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -151,8 +151,8 @@ func TestRebootIsOnlyPlannedInCheck(t *testing.T) {
 	}
 }
 
-// A reboot that is owed is owed until the host has gone down; other debts stay
-// owed, unless a boot is what pays them.
+// A reboot stays pending until the host has gone down. Other handlers stay
+// pending, unless a boot makes them unnecessary.
 func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
@@ -167,7 +167,7 @@ func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 	}
 	rec, err := m.on(stage(), goingDown(func() {
 		if !strings.Contains(m.read("a", "../state-a/owed/to-reboot"), "the-first") {
-			t.Error("nothing is owed while the host goes down")
+			t.Error("nothing is pending while the host goes down")
 		}
 		m.boot("the-second", 1)
 	}))

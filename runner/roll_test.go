@@ -170,7 +170,7 @@ func TestHandlersAndStepsMayExit(t *testing.T) {
 	}
 }
 
-// What a paid debt would only be forgotten for is owed again by a change.
+// A change makes a handler due again, even if it was about to be dropped as unnecessary.
 func TestCheckForeseesADebtThatIsOwedAgain(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

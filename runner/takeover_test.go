@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	testenv.Main(m)
 }
 
-// pinned makes a stage whose change owes a restart.
+// pinned makes a stage whose change notifies a restart.
 func pinned(l *lab, do sh.Script) *recipes.Stage {
 	x := l.path("a", "x")
 	return (&recipes.Play{}).Stage("s", l.host, recipes.RoleFunc(func(h *recipes.Host) error {
@@ -65,7 +65,7 @@ func (c deafConn) Shell(ctx context.Context) (*transport.Shell, error) {
 var _ io.Closer = deafConn{}
 
 // What a run that was killed has left on a host, and what still runs there, is
-// ended by the next run from the same machine, which does all that was owed.
+// ended by the next run from the same machine, which does all pending work.
 func TestLockOfARunThatWasKilledIsTakenOver(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
@@ -110,7 +110,7 @@ func TestLockOfARunThatIsOverIsTakenOver(t *testing.T) {
 	}
 }
 
-// One machine may have two names: both are done, and so is what either owes.
+// One machine may have two names: the tasks and the pending handlers of both run.
 func TestOneMachineUnderTwoNames(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "web", "db")

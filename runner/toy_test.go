@@ -163,7 +163,7 @@ func (l *lab) remove(host, name string) {
 	}
 }
 
-// owe lets a host owe a handler, as a change does that was done now.
+// owe records a pending handler on a host, as a change would.
 func (l *lab) owe(host, handler string) {
 	l.t.Helper()
 	dir := filepath.Join(l.dir, "state-"+host, "owed")

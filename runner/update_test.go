@@ -79,7 +79,7 @@ func (f farm) whole(value string) *recipes.Stage {
 	})
 }
 
-// settled fails the test unless all hosts are done, well, and owe nothing.
+// settled fails the test unless all hosts are done and healthy, with nothing pending.
 func (f farm) settled(st *recipes.Stage, value string) {
 	f.t.Helper()
 	for _, h := range f.host {

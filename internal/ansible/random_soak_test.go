@@ -102,7 +102,7 @@ func (f family) draw(m module.Module, random *rand.Rand) map[string]any {
 	}
 }
 
-// randomPlaybook returns a case whose rounds each start afresh, so that a difference does not spread.
+// randomPlaybook returns a case whose rounds each start from scratch, so that a difference does not spread.
 func randomPlaybook(random *rand.Rand) string {
 	var tasks []string
 	add := func(name, action string, args any, more string) {

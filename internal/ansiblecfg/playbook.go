@@ -22,7 +22,7 @@ type Playbook struct {
 	LegacyValues               bool        // templates have the values of Ansible 2.18
 	AnsibleVersion             string      // that hrun claims to be, as three numbers; empty means that of its values
 	SmartGathering             bool        // a host that has facts does not gather them again
-	MissingHandlersWarn        bool        // notifying one is no error
+	MissingHandlersWarn        bool        // notifying one is not an error
 	PrivateRoleVars            *bool       // nil if it is not set, which include_role tells from false
 	FactCache                  FactCache
 	FactModules                []string            // that gather facts; empty means setup
@@ -59,7 +59,7 @@ func (p *Playbook) options() []option {
 		}},
 		{"defaults", "fact_caching", "CACHE_PLUGIN", func(n value.Node) error { p.FactCache.Enabled = builtin(n.Text) == "jsonfile"; return nil }},
 		{"defaults", "fact_caching_connection", "CACHE_PLUGIN_CONNECTION", func(n value.Node) (err error) {
-			if p.FactCache.Enabled { // that of another plugin is no path
+			if p.FactCache.Enabled { // for other plugins, it is not a path
 				p.FactCache.Dir, err = configPath(n)
 			}
 			return err

@@ -87,7 +87,7 @@ func packageOf(program string) string {
 	if len(found) == 0 {
 		return ""
 	}
-	for _, other := range found[1:] { // a link such as python3.1 is no second installation
+	for _, other := range found[1:] { // a link such as python3.1 is not a second installation
 		a, _ := filepath.EvalSymlinks(found[0])
 		if b, _ := filepath.EvalSymlinks(other); a != b {
 			return ""

@@ -4,7 +4,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
-// placed matches the file and line that a warning starts with. An address and a port are no such place.
+// placed matches the file and line that a warning starts with. It does not match an address and a port.
 var placed = lazyregexp.New(`^([^:\n]+\.(?:ya?ml|json|j2|cfg|ini|go):\d+(?::\d+)?): `)
 
 // Warning is a warning, and the other places that cause it too.

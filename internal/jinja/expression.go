@@ -32,7 +32,7 @@ func (e *evaluation) evalAll(all []syntax.Expr, s *scope) []any {
 // made accounts for a value that an operator has made.
 func (e *evaluation) made(v any) any { return e.box(e.env.Budget.charge(v)) }
 
-// computed is like made, for an operator whose text is no !vault value even if its operand is.
+// computed is like made, for an operator whose text is not a !vault value even if its operand is.
 func (e *evaluation) computed(v any) any {
 	if is[string](v) {
 		v = e.env.Vaulted.unmarked(v)

@@ -2,7 +2,7 @@ package jinja
 
 import "github.com/hrun-dev/hrun/internal/jinja/syntax"
 
-// scope holds the variables that a template, a macro or one turn of a loop has set.
+// scope holds the variables that a template, a macro or one iteration of a loop has set.
 type scope struct {
 	outer    *scope
 	frame    *frame

@@ -151,7 +151,7 @@ func (e *evaluation) loop(n *syntax.For, over any, s *scope, depth int64) *synta
 	return nil
 }
 
-// has reports whether the loop has a turn with that index.
+// has reports whether the loop has an item with that index.
 func (l *loop) has(index int) bool {
 	for len(l.kept) <= index && l.read < len(l.source.items) {
 		item := known(l.source.live()[l.read])

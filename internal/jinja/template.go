@@ -42,7 +42,7 @@ type Template struct {
 	loaded sync.Map // of the templates that it has included: source to *Template
 }
 
-// Parse parses a template. Unknown filters and tests are no error until they are evaluated.
+// Parse parses a template. Unknown filters and tests are not errors until they are evaluated.
 func Parse(source string, s Syntax) (*Template, error) {
 	return parse(source, s, syntax.Options{
 		LiteralBackslashes: !s.IsFile, KeepBlockNewlines: s.KeepBlockNewlines, LstripBlocks: s.LstripBlocks, Newline: s.Newline,

@@ -256,7 +256,7 @@ func (u *finder) arguments(need Need, a syntax.Arguments) {
 func (u *finder) call(need Need, n *syntax.Call) {
 	before := len(u.Mentions)
 	u.read(need, n.Function)
-	if _, ok := MentionOf(n.Function); ok && len(u.Mentions) > before { // what is called is no data
+	if _, ok := MentionOf(n.Function); ok && len(u.Mentions) > before { // a function is not data
 		if method, ok := n.Function.(*syntax.Attribute); ok {
 			u.Mentions[before], _ = MentionOf(method.Of)
 		} else {

@@ -1,7 +1,7 @@
 // Package outlet decides what each output of a run hides, besides the secrets that the run itself
 // masks. Files and the output of programs may hold secrets that hrun does not know.
 //
-// The journal of a distributed run is no outlet: it is encrypted, and its client has the usual ones.
+// The journal of a distributed run is not an outlet: it is encrypted, and its client has the usual ones.
 package outlet
 
 import (

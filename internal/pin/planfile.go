@@ -19,7 +19,7 @@ func IsPlan(path string) bool {
 	}
 	defer func() { _ = f.Close() }() // it was only read
 	head := make([]byte, 256)
-	n, _ := f.Read(head) // what cannot be read is no plan
+	n, _ := f.Read(head) // an unreadable file is not a plan
 	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
 	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
 }

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// Clock starts the key of a value that comes from the clock, and so is no secret.
+// Clock starts the key of a value that comes from the clock, and so is not a secret.
 const Clock = "clock"
 
 // Values are the readings of the clock and the random values of a plan's check. Its run gets them again,
@@ -26,7 +26,7 @@ const (
 	replaying
 )
 
-// Record starts afresh, for the check that makes a plan.
+// Record discards earlier values, for the check that makes a plan.
 func (v *Values) Record() { v.set(recording, map[string][]byte{}) }
 
 // Replay starts to hand out the values of a plan. Nil stands for those that were last recorded.

@@ -45,7 +45,7 @@ func TestParseYAML(t *testing.T) {
 		"a: !!binary |\n  aGVs\n  bG8=\nb: !!null x\nc: !!set {d, e}\nf: !!python/tuple [1, 2]": `{"a":"hello","b":null,"c":{"d":null,"e":null},"f":[1,2]}`,
 		"a: {'<<': {b: 1}, c: 2}": `{"a":{"\u003c\u003c":{"b":1},"c":2}}`,
 
-		// What Ansible reads, and the library not by itself.
+		// Ansible accepts these, but the library alone does not.
 		"%YAML 1.2\n---\na: 1":                                        `{"a":1}`,
 		"a: \"x\"# c\nb: [é, 'é']# c":                                 `{"a":"x","b":["é","é"]}`,
 		"a: \"é \\ud83d\\ude00\"\nb: '\\ud83d'":                       `{"a":"é 😀","b":"\\ud83d"}`,

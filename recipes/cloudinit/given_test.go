@@ -57,7 +57,7 @@ func TestUUIDFollowsTheContent(t *testing.T) {
 		t.Error("it is another one the second time")
 	}
 	if len(same) != 36 || same[14] != '8' || !strings.ContainsRune("89ab", rune(same[19])) {
-		t.Errorf("%s is no UUID of version 8", same)
+		t.Errorf("%s is not a UUID of version 8", same)
 	}
 	for what, other := range map[string]string{
 		"user-data":      uuid(user+"fqdn: a\n", meta, network, as),

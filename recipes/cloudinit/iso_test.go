@@ -71,7 +71,7 @@ func TestISOIsReadBack(t *testing.T) {
 				}
 			}
 			if len(image)%2048 != 0 {
-				t.Errorf("the image has %d bytes, which are no whole sectors", len(image))
+				t.Errorf("the image has %d bytes, which is not a whole number of sectors", len(image))
 			}
 		})
 	}

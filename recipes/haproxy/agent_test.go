@@ -114,7 +114,7 @@ func TestAgentReloadPaid(t *testing.T) {
 	}
 }
 
-// A run that ended between the configuration and the agent left a debt, which
+// A run that ended between the configuration and the agent left a pending handler, which
 // must not keep the next run from going on.
 func TestAgentReloadIsPaidWhereNoAgentIs(t *testing.T) {
 	for _, missing := range []string{AgentPath, "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"} {

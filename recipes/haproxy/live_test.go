@@ -119,7 +119,7 @@ func origin(t *testing.T, name string, certificates ...tls.Certificate) Server {
 }
 
 // get returns the body of a successful response, or else the status or the error.
-// It connects anew, from 127.0.0.9.
+// It opens a new connection, from 127.0.0.9.
 func get(url string, config *tls.Config) string {
 	from := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
 	client := http.Client{Timeout: time.Minute, Transport: &http.Transport{DialContext: from.DialContext, TLSClientConfig: config, DisableKeepAlives: true}}

@@ -33,7 +33,7 @@ esac
 }
 
 // Healthy waits until Formed holds and every resource runs. A resource that an
-// operator has stopped need not run, but what depends on it must.
+// administrator has stopped need not run, but what depends on it must.
 func Healthy(nodes []string, within time.Duration) wait.Until {
 	return wait.Until{
 		Name:   "the cluster of " + strings.Join(nodes, ", ") + " is healthy",

@@ -26,7 +26,7 @@ type Manager struct {
 // pacemaker, now and at boot, and declares the handler.
 func (m Manager) On(h *recipes.Host) error {
 	software := packages.Portable("pacemaker", "crmsh")
-	software.DNF.Instead = map[string][]string{"crmsh": nil} // RHEL has none, and only operators use it
+	software.DNF.Instead = map[string][]string{"crmsh": nil} // RHEL has none, and only administrators use it
 	h.Do(software, addressAgent(), systemd.Running("pacemaker"))
 	Restart(h).Rolling = m.Rolling
 	return nil

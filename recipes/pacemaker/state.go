@@ -17,7 +17,7 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 // is "could not look", and ends the shell with status 1. Every tool has a
 // bound of its own, because some wait for an answer that may never come.
 //
-// crm_mon prints one element a line. What an operator has stopped or unmanaged
+// crm_mon prints one element a line. What an administrator has stopped or unmanaged
 // is not down; nor are instances of a clone, which has one for each node,
 // whether or not that node may run it.
 func look(absent sh.Script) sh.Script {

@@ -97,7 +97,7 @@ func TestNodesChangeTheirArbiterTogether(t *testing.T) {
 		return bodies
 	}
 	if a, b := owing(one), owing(other); a[RestartDeviceEverywhere] == "" || a[RestartDeviceEverywhere] == b[RestartDeviceEverywhere] {
-		t.Errorf("the same is owed everywhere by %q and %q", a, b)
+		t.Errorf("%q and %q have the same pending handler everywhere", a, b)
 	}
 }
 

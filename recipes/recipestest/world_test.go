@@ -58,7 +58,7 @@ func TestChangedRecipe(t *testing.T) {
 	recipestest.Golden(t, "changed.txt", world.Apply())
 }
 
-// What fails without a change owes nothing; what fails halfway does.
+// A failure leaves a handler pending only if it may have changed something.
 func TestDebtsOfFailures(t *testing.T) {
 	world := recipestest.SimulateAfter(t, web(t, "hello"), web(t, "hi"))
 	page := "file /var/www/html/index.html"

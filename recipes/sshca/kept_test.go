@@ -43,7 +43,7 @@ func TestKept(t *testing.T) {
 		t.Errorf("a secret that cannot be read: %v", err)
 	}
 	if _, err := sshca.Kept(one{secret: "none"}, "ssh-ca"); err == nil || !strings.HasPrefix(err.Error(), `the SSH CA "ssh-ca": the key (4 bytes) is not`) {
-		t.Errorf("a secret that is no key: %v", err)
+		t.Errorf("a secret that is not a key: %v", err)
 	}
 	if _, err := sshca.Kept(nil, "ssh-ca"); err == nil || !strings.Contains(err.Error(), "no secret store for") {
 		t.Errorf("no keeper: %v", err)

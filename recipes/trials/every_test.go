@@ -66,7 +66,7 @@ func (l lab) everyTask(t *testing.T) {
 		t.Errorf("the second removal changed %q", again)
 	}
 	// What packages need stays installed, and so do locales, and where hrun
-	// keeps its lock and its debts.
+	// keeps its lock and its pending handlers.
 	for line := range strings.Lines(labtest.Difference(before, l.On(t, host, tree))) {
 		if strings.HasPrefix(line, "+ ") && ours.MatchString(line) && !state.MatchString(line) {
 			t.Errorf("left on the node: %s", line)

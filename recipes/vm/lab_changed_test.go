@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/nspawn"
 )
 
-// A machine that may hold data is made anew only if that is allowed; it has
+// A machine that may hold data is recreated only if that is allowed; it has
 // the host key that it had before.
 func (b *bench) changed(t *testing.T) {
 	before := b.must(t, "cat /etc/ssh/ssh_host_ed25519_key.pub; echo kept >data")
@@ -31,7 +31,7 @@ func (b *bench) changed(t *testing.T) {
 	b.params.Remake = true
 	b.up(t)
 	if got := b.must(t, "cat /etc/timezone; cat /etc/ssh/ssh_host_ed25519_key.pub; ls"); !strings.HasPrefix(got, "Europe/Berlin") || !strings.Contains(got, before) || strings.HasSuffix(got, "data") {
-		t.Errorf("the machine made anew has %s", got)
+		t.Errorf("the recreated machine has %s", got)
 	}
 }
 

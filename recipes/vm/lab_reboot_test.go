@@ -40,7 +40,7 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 	return strings.Join(results, ", ")
 }
 
-// A machine is booted anew by a task and by a handler, and the run goes on.
+// A machine is rebooted by a task and by a handler, and the run continues.
 func (b *bench) rebooted(t *testing.T) {
 	boot := func() string { return b.must(t, "cat /proc/sys/kernel/random/boot_id") }
 	first := boot()

@@ -44,7 +44,7 @@ func TestLoginsThatNobodyUses(t *testing.T) {
 		}
 	}
 	if len(seeds) != 1 {
-		t.Errorf("machines that exist would have to be created anew: %v", seeds)
+		t.Errorf("machines that exist would have to be recreated: %v", seeds)
 	}
 }
 

@@ -28,7 +28,7 @@ type standing struct {
 var settingNames = []string{"password", "router id", "advertisement interval", "main VIP", "interface", "unicast setting", "members"}
 
 // configSource prints the configuration for parseStanding. It leaves out an interface that
-// no longer exists, so that a node can follow a renamed one by itself.
+// no longer exists, so that a node can follow a renamed one automatically.
 const configSource sh.Script = `echo configured
 	while read -r word rest; do
 		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '> %s %s\n' "$word" "$rest"

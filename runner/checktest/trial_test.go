@@ -26,7 +26,7 @@ type trial struct {
 }
 
 // try checks a scenario, applies the plan of that check, and then applies the scenario itself to
-// hosts that have been set up anew. Like the command, it builds the recipe again for each run.
+// hosts that have been set up again. Like the command, it builds the recipe again for each run.
 func try(t *testing.T, at site, s scenario, recipe recipes.Recipe) (tr trial) {
 	t.Helper()
 	do := func(action func(*runner.Job, context.Context, ...report.Reporter) (runner.Result, error)) (r run) {

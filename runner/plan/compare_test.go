@@ -25,7 +25,7 @@ func with(i int, change func(*Task)) []Task {
 }
 
 // A plan that a failure has stopped, or that was carried out, is refused the
-// next time. The person is told that it is no stranger's doing.
+// next time. The error says that nobody else caused the difference.
 func TestDriftThatIsTheWorkOfThePlan(t *testing.T) {
 	done := func(t *Task) { *t = Task{Host: t.Host, Stage: t.Stage, Task: t.Task, Result: report.OK} }
 	for name, c := range map[string]struct {

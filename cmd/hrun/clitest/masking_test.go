@@ -111,7 +111,7 @@ func (l *leakInventory) learn(t *testing.T) {
 }
 
 // TestSecretsNeverShowInExec has a command print what nobody should
-// see, also the password of a bastion that is no host of the run.
+// see, including the password of a bastion outside the run.
 func TestSecretsNeverShowInExec(t *testing.T) {
 	l := newLeakInventory(t)
 	l.write(t, "hosts.yml", strings.ReplaceAll(`

@@ -134,7 +134,7 @@ func stat(path string) (entry, bool) {
 	}
 }
 
-// isPrivate reports whether a path is no part of a project: clutter, or something like ~/.ssh.
+// isPrivate reports whether a path is not part of a project: clutter, or something like ~/.ssh.
 func isPrivate(path string) bool {
 	home, _ := os.UserHomeDir() // there may be none
 	name := filepath.Base(path)

@@ -128,7 +128,7 @@ func (k *review) find(v Visit, kind, pattern string, more ...string) (files []st
 func glob(pattern string, deep bool) (files []string) {
 	start, _, _ := strings.Cut(pattern, "*")
 	root, seen := filepath.Dir(start+"x"), 0
-	_ = filepath.WalkDir(root+"/", func(path string, e fs.DirEntry, err error) error { // what cannot be read is no candidate
+	_ = filepath.WalkDir(root+"/", func(path string, e fs.DirEntry, err error) error { // unreadable files are skipped
 		switch seen++; {
 		case err != nil || seen > maxCandidates:
 			return fs.SkipAll

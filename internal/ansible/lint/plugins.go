@@ -32,7 +32,7 @@ func (k *check) moduleProblem(t *project.Task, certain bool) string {
 	return problem + " " + err.Error() + spelling.Suggestion(spelling.Nearest(t.Module, k.names))
 }
 
-// lacksOriginal reports whether a simulation has to take for granted what Ansible's own module can do.
+// lacksOriginal reports whether a simulation has to assume that Ansible's module supports the call.
 func (k *check) lacksOriginal(t *project.Task) bool {
 	if !k.Simulated || k.Bridge == nil {
 		return false

@@ -48,7 +48,7 @@ type Visit struct {
 	loops   []*project.Loop // its own and those of the includes around it
 	guessed bool            // an include around it may not mean its file at all
 
-	conditional, delegated bool // by what is around it; the latter also by itself
+	conditional, delegated bool // by an enclosing block; delegated also by its own keyword
 }
 
 // Certain reports whether the task runs on every host that has not failed.

@@ -11,7 +11,7 @@ import (
 // maxDepth ends the conversion of a value that contains itself.
 const maxDepth = 100
 
-// Values converts a result to the form of [Result.Values]. Each text is masked by itself,
+// Values converts a result to the form of [Result.Values]. Each text is masked separately,
 // before any format has escaped it.
 func Values(result *jinja.Dict, mask func(string) string) map[string]any {
 	values, _ := plain(result, mask, 0).(map[string]any)

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// scalar returns the value of a node that is no collection.
+// scalar returns the value of a node that is not a collection.
 func (v *View) scalar(n value.Node, of naming) (any, error) {
 	got, err := v.anyScalar(n, of)
 	if s := v.run.analysis; s != nil && s.watched != nil && of.isNamedSecret() {

@@ -40,7 +40,7 @@ func (v *View) Declaration(name string) (value.Node, bool, error) {
 	merges := d.weaker != nil && (d.node.Typed().Kind == value.Mapping || isTemplate(d.node))
 	switch {
 	case local || !isMissing(magic) || !declared || d.isFinal || merges:
-	case d.listed && d.node.Place.File == "": // a program may have its strings from anyone
+	case d.listed && d.node.Place.File == "": // a program's strings may be untrusted
 		return verbatim(d.node), true, nil
 	default:
 		return d.node, true, nil
@@ -145,7 +145,7 @@ func (v *View) final(n value.Node, of naming) (value.Node, error) {
 		}
 	}
 	if len(n.Pairs) != len(pairs) {
-		n.Form = value.Computed // what is left is no value source
+		n.Form = value.Computed // what is left is not a value source
 	}
 	return n, nil
 }

@@ -19,7 +19,7 @@ type secrets struct {
 	long []string
 }
 
-// longSecret is the length from which a secret in a longer text is no coincidence.
+// longSecret is the length from which a secret in a longer text is not a coincidence.
 const longSecret = 6
 
 func (s *secrets) add(text string) {

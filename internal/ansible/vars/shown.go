@@ -106,7 +106,7 @@ func shorten(text string) string {
 	return text
 }
 
-// renderer writes the beginning of a value on one line. It hides secrets in each text by itself, before
+// renderer writes the beginning of a value on one line. It hides secrets in each text separately, before
 // that is quoted or cut short.
 type renderer struct {
 	strings.Builder

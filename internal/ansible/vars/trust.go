@@ -22,7 +22,7 @@ func (v *View) vouching() *View {
 	return own
 }
 
-// vouchLiteral records a scalar that is no template.
+// vouchLiteral records a scalar that is not a template.
 func (v *View) vouchLiteral(n value.Node) {
 	switch {
 	case n.Place.File == "" || n.Place.Generated:

@@ -58,7 +58,7 @@ type Scope struct {
 	Gather func(*inventory.Host) (State, error)
 
 	// Repeat is like Record, for the check and the run of a saved plan. It is only asked for values that
-	// differ by themselves, with the place of their template. It may be nil.
+	// differ on each evaluation, with the place of their template. It may be nil.
 	Repeat func(name string, at value.Place, compute func() (any, error)) (any, error)
 
 	// CurrentFacts replaces repeated facts in conditions that name the time. It may be nil.

@@ -57,7 +57,7 @@ func pointsToFlat(f reflect.StructField) bool {
 type FlatField struct {
 	Name   string
 	Value  reflect.Value
-	Struct reflect.Type // that declares the field; nil for a variable that is no field
+	Struct reflect.Type // that declares the field; nil for a variable that is not a field
 	Field  reflect.StructField
 }
 

@@ -26,7 +26,7 @@ func (r *Rendering) Expand(scope Scope, name string, n value.Node) (value.Node, 
 	return r.variable(scope, name, n)
 }
 
-// MarkPublic declares that a text is no secret, even in a result that is derived from one.
+// MarkPublic declares that a text is not a secret, even in a result that is derived from one.
 func (r *Rendering) MarkPublic(text string) { r.public[text] = true }
 
 // observe records that the template has read a scalar.

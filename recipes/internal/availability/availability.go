@@ -56,7 +56,7 @@ func (c Check) Verify() recipes.Deferred {
 }
 
 // Before adds a read-only stage for a run that changes the cluster. It fails only if the
-// run cannot restore the service by itself, and warns of an administrator's overrides,
+// run cannot restore the service unaided, and warns of an administrator's overrides,
 // which the run keeps. On a healthy cluster it needs no round trip of its own.
 func (c Check) Before(p *recipes.Play) {
 	check := c.deferred(func(cl cluster) health.Verdict {

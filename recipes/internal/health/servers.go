@@ -56,7 +56,7 @@ func (s Servers) Validate() error {
 
 func (s Servers) String() string { return "servers of " + s.Backend }
 
-// Probe prints "away" if no haproxy listens, and then the survey of Reach. Otherwise it
+// Probe prints "away" if no haproxy listens, and then the results of Reach. Otherwise it
 // prints "here" and each server's name, state and last check result, separated by tabs. A
 // haproxy in a container is ignored. See "show stat" in haproxy's management guide.
 func (s Servers) Probe() sh.Script {
@@ -118,7 +118,7 @@ func (s server) up() bool {
 	return strings.HasPrefix(s.state, "UP") && s.state != unready || s.state == "no check"
 }
 
-// parseServers reads the probe's lines. A fallback is no server of its own, but
+// parseServers reads the probe's lines. A fallback is not a separate server, but
 // stands in for one whose name does not resolve; those names are in replaced.
 func parseServers(list string) (servers []server, replaced []string, err error) {
 	for line := range strings.Lines(list) {

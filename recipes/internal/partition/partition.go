@@ -17,7 +17,7 @@ import (
 const Task = "the cluster is not split"
 
 // Check compares the nodes' views of the membership. A node that does not run
-// corosync is in no partition, and is no obstacle. One on which it hangs is.
+// corosync is in no partition, and does not block a run. One on which it hangs does.
 type Check struct {
 	Nodes []inventory.Host
 	VIPs  []vip.Address // to tell which nodes serve

@@ -157,7 +157,7 @@ func (c *cluster) maintained(t *testing.T) {
 	}
 }
 
-// Two nodes have quorum on both sides of a split. A dead peer is no split.
+// Two nodes have quorum on both sides of a split. A dead peer is not a split.
 func (c *cluster) shrunkAndSplit(t *testing.T) {
 	c.Edit(t, "      addresses:", "      removed: ["+third+"]\n      addresses:")
 	c.Apply(t, "hapx")

@@ -72,7 +72,7 @@ func milliseconds(t *testing.T, text string) int64 {
 	t.Helper()
 	at, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		t.Fatalf("%q is no time", text)
+		t.Fatalf("%q is not a time", text)
 	}
 	return at
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// The keeper is no remedy but what one starts.
+// A change starts the keeper, so it is not in the golden files of the plans.
 func TestKeeper(t *testing.T) {
 	lan := lab.Network{Name: "lan", NIC: "enp0s3.41"}
 	ring := lab.Network{Name: "ring1", NIC: "enp0s8"}

@@ -86,7 +86,7 @@ func zeros(t *testing.T) string {
 }
 
 // A machine that never boots is not waited for for ever, and its console says
-// why. It is on, and made: another run does not begin anew.
+// why. It exists and is running, so another run does not recreate it.
 func TestLabQemuNeverBoots(t *testing.T) {
 	l := given(t, zeros(t))
 	_, err := do(t, all(l))

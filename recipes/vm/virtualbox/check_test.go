@@ -76,7 +76,7 @@ func TestUUID(t *testing.T) {
 		for _, m := range []string{"a", "b", "ab"} {
 			uuid := virtualbox.UUID(l, m)
 			if len(uuid) != 36 || uuid[14] != '8' || !strings.Contains("89ab", uuid[19:20]) {
-				t.Errorf("%s/%s: %s is no UUID of version 8", l, m, uuid)
+				t.Errorf("%s/%s: %s is not a UUID of version 8", l, m, uuid)
 			}
 			if other, taken := seen[uuid]; taken {
 				t.Errorf("%s/%s has that of %s", l, m, other)

@@ -11,7 +11,7 @@ import (
 )
 
 // A disk that a person has attached to a machine of hrun is still a person's
-// when the machine is made anew, or is removed.
+// when the machine is recreated, or is removed.
 func TestDisksOfOthersStay(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()
@@ -27,7 +27,7 @@ func TestDisksOfOthersStay(t *testing.T) {
 	b.lab.Machines[0].Seed.UserData += "# more\n"
 	b.up()
 	if _, err := os.Stat(own); err != nil {
-		t.Fatalf("after the machine was made anew: %v", err)
+		t.Fatalf("after the machine was recreated: %v", err)
 	}
 	attach()
 	b.down()
@@ -62,7 +62,7 @@ func TestInterfaceThatHrunCouldNotMakeIsNotItsOwn(t *testing.T) {
 }
 
 // A machine whose files cannot be read, as those of a disk that is not mounted,
-// is not made anew; it is removed where that is asked for.
+// is not recreated, but is removed on request.
 func TestMachineThatVirtualBoxCannotRead(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()

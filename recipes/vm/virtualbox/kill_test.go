@@ -81,7 +81,7 @@ func TestDownIsFinishedAfterEveryFault(t *testing.T) {
 	})
 }
 
-// A machine that is made anew loses its data; until it is there again, it is
+// A machine that is recreated loses its data; until it is there again, it is
 // still one that hrun has begun to make.
 func TestRemakingIsFinishedAfterEveryFault(t *testing.T) {
 	b := newSmallBench(t)

@@ -85,7 +85,7 @@ func TestEveryStageIsABoundedSurvey(t *testing.T) {
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
 				if !s.ReadOnly() || w.Limits.Timeout <= 0 {
-					t.Errorf("stage %s: %s: %s: survey %v, limit %v", s.Name, h.Name, w.Task, s.ReadOnly(), w.Limits.Timeout)
+					t.Errorf("stage %s: %s: %s: read-only %v, limit %v", s.Name, h.Name, w.Task, s.ReadOnly(), w.Limits.Timeout)
 				}
 			}
 		}

@@ -32,7 +32,7 @@ type latest struct {
 	command string // planned, and it may alter anything
 	unit    string // planned; a service creates files of its own
 	removal string // of packages
-	creator string // it may create things without naming them, and is no installation
+	creator string // it may create things without naming them, and is not an installation
 	spill   string // it may alter more than the forecast knows
 }
 

@@ -68,5 +68,5 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	}
 }
 
-// Err returns why the run has stopped, if that is no host's failure.
+// Err returns why the run has stopped, unless a host's failure is the cause.
 func (s *Scheduler) Err() error { return s.err }

@@ -23,7 +23,7 @@ type choice struct {
 	names []string
 }
 
-// choices leaves out what differs between processes, and what [Digest] visits by itself. So
+// choices leaves out what differs between processes, and what [Digest] visits separately. So
 // does the tag `digest:"-"`.
 func choices() map[reflect.Type]choice {
 	only := func(names ...string) choice { return choice{true, names} }

@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 var at = time.Date(2024, 5, 6, 7, 8, 9, 0, time.UTC)
 
@@ -176,7 +176,7 @@ func TestLongOutputOfAFailure(t *testing.T) {
 	}
 }
 
-// A task may mask a secret by itself, so that nothing is left to see.
+// A task may mask a secret itself, which leaves no visible difference.
 func TestEqualSidesSayThatSecretDiffers(t *testing.T) {
 	for _, text := range []string{"(secret)", "user=app\npassword=(secret)\n"} {
 		var out strings.Builder

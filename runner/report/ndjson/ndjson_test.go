@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-var update = flag.Bool("update", false, "write the golden file anew")
+var update = flag.Bool("update", false, "rewrite the golden file")
 
 var at = time.Date(2024, 5, 6, 7, 8, 9, 123456789, time.UTC)
 

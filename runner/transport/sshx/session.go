@@ -109,7 +109,7 @@ func (c *client) uploadSession(ctx context.Context) (ssh.Channel, func() error, 
 // sessionError is an sshd that does not grant a session.
 type sessionError struct {
 	refused error
-	another error // why a second connection was no help; nil if it was not tried
+	another error // why a second connection did not help; nil if it was not tried
 }
 
 func (e *sessionError) Error() string {

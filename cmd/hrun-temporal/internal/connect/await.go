@@ -34,7 +34,7 @@ func Await(ctx context.Context, o client.Options, key *seal.Key, notify func(str
 	}
 }
 
-// troubleLog passes on the SDK's messages that concern an operator, at most two a minute.
+// troubleLog passes on the SDK's messages that concern the user, at most two a minute.
 // The others are about activities that fail by design.
 type troubleLog struct {
 	log.Logger

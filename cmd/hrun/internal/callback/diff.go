@@ -19,7 +19,7 @@ func (r result) differences() (all []difference) {
 		return nil
 	}
 	dest, _ := r.Values["dest"].(string)
-	created := false // then its attributes are no news
+	created := false // if so, its attributes are not shown as changes
 	before, after := map[string]any{}, map[string]any{}
 	for _, s := range r.steps {
 		switch name := cmp.Or(dest, r.Path, s.Field); {

@@ -52,7 +52,7 @@ func (v visit) on(d program.Driver, in inventory.Host) error {
 }
 
 // listable is a task that is in sync if the account's records can be listed, and fails otherwise.
-// Any other run takes a directory that it cannot read for an empty one.
+// Any other run treats an unreadable directory as empty.
 type listable struct{}
 
 func (listable) String() string                    { return "pending handlers" }

@@ -62,7 +62,7 @@ def is_ansibles(path):
 
 
 def final(text):
-    """Returns text that is no template, whichever delimiters a plugin uses."""
+    """Returns text that is not a template, whichever delimiters a plugin uses."""
     return text if TAGS_TRUST else wrap_var(text)
 
 

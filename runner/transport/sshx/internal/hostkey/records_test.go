@@ -8,7 +8,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// A key that was recorded is known without reading the file anew, and what others
+// A key that was recorded is known without rereading the file, and what others
 // have written is read.
 func TestRecordedKeysAreNotReadAnew(t *testing.T) {
 	const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
@@ -35,7 +35,7 @@ func TestRecordedKeysAreNotReadAnew(t *testing.T) {
 	}
 	knows("second")
 	if cache.parsed[file] != before {
-		t.Error("the file was read anew")
+		t.Error("the file was read again")
 	}
 	if err := os.WriteFile(file, []byte("third "+key+"\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -74,7 +74,7 @@ func (u *Uploader) Upload(ctx context.Context, body io.Reader) (string, error) {
 	if errors.As(why, new(*stall.Error)) {
 		return "", why
 	}
-	select { // it ends by itself now, and cleans up, if the connection still allows
+	select { // it now exits and cleans up, if the connection still allows
 	case a := <-answers:
 		return a.path, a.err
 	case <-time.After(cleanupTimeout):
