@@ -109,8 +109,7 @@ func compare(t *testing.T, h Host, theirs hostRead) {
 	}
 }
 
-// What hrun reads is what Ansible reads. docs/ansible-projects.md lists what differs on
-// purpose.
+// hrun reads inventories as Ansible does. docs/ansible-projects.md lists the deliberate differences.
 func TestSameAsAnsible(t *testing.T) {
 	base := t.TempDir()
 	imagined := soak.Sample(t, 40, imagine(soak.Cases(208, 2000))...)

@@ -177,8 +177,7 @@ func TestAuthority(t *testing.T) {
 	}
 }
 
-// A relative name starts at the inventory; what is not there is looked for in
-// the working directory, as with Ansible.
+// A relative path starts at the inventory, and falls back to the working directory, as in Ansible.
 func TestRelativeFiles(t *testing.T) {
 	base, here := t.TempDir(), t.TempDir()
 	t.Chdir(here)

@@ -89,8 +89,8 @@ const (
 	inFile  = "in_file"  // beside an inventory
 )
 
-// name returns the name of a new variable or, now and then, one that several
-// places share: what is nearer to the host must win.
+// name returns a new variable name or, occasionally, one that several places share, where the nearest
+// to the host must win.
 func (a *author) name(kind string) string {
 	if kind != ofHost && a.maybe(4) {
 		return kind + "_shared"

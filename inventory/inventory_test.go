@@ -37,7 +37,7 @@ func TestNew(t *testing.T) {
 	}
 }
 
-// What a program says of a connection stays, unless a variable says otherwise.
+// A connection that a program sets is kept, unless a variable overrides it.
 func TestNewKeepsConnections(t *testing.T) {
 	given := Connection{
 		Address: "192.0.2.1", Port: 22, User: "root", Password: "p", Via: []string{"me@elsewhere:22"}, KeyFiles: []string{"k"}, IdentitiesOnly: true, PrivateKey: "pk", Passphrase: "pp",

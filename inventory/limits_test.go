@@ -15,7 +15,7 @@ import (
 
 var errStopped = errors.New("interrupted by SIGTERM")
 
-// What never ends is refused with its name and the limit.
+// An endless file is refused, with its name and the limit.
 func TestEndlessFiles(t *testing.T) {
 	inv := loadText(t, "a")
 	if inv.env.MaxFile != 256<<20 {

@@ -32,7 +32,7 @@ func (d *draft) warnOfExposed() {
 }
 
 // planted reports whether another user has put a file into a directory that everyone can
-// write to. In a sticky one, such as /tmp, strangers' files are expected and cause a warning.
+// write to. In a sticky one, such as /tmp, other users' files are expected and cause a warning.
 // Elsewhere it is an error, because a run without a colleague's file would apply wrong values.
 func (d *draft) planted(path string) bool {
 	if !fileowner.Planted(path) {

@@ -8,8 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// What is not supported is an error of the hosts that have it, and only if their
-// connection has a use for it.
+// An unsupported setting fails only the hosts that have it, and only if their connection uses it.
 func TestUnsupportedSettings(t *testing.T) {
 	for vars, want := range map[string]string{
 		`ansible_connection=winrm`:                                          `ansible_connection: connection "winrm" is not supported; use ssh, local, docker or podman`,

@@ -93,8 +93,7 @@ func TestTurnsAtAWholeStageAreOneSegment(t *testing.T) {
 	}
 }
 
-// What a recipe says about hosts that cannot be reached is said of its own
-// stages, and of those only that say nothing.
+// A recipe's policy for unreachable hosts applies only to its own stages that set none.
 func TestUnreachablePolicyOfARecipe(t *testing.T) {
 	recipe := func(policy recipes.Unreachable, names ...string) recipeFunc {
 		return func(p *recipes.Play) error {

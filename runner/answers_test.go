@@ -85,7 +85,7 @@ func TestHostsAreAskedAtOnce(t *testing.T) {
 	}
 }
 
-// What several tasks of a read-only stage are made of is asked once.
+// A source that several tasks of a read-only stage share is queried once.
 func TestSharedSourceIsAskedOnce(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

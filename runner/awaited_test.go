@@ -140,8 +140,8 @@ func (s settling) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Where a bastion boots, the hosts behind it are cut off and boot not at all:
-// nobody waits for that. One that does boot afterwards is waited for.
+// If a bastion reboots, the hosts behind it are only cut off, so hrun does not wait for them to boot.
+// It does wait for one that reboots later.
 func TestLossOfTheWayIsNoReboot(t *testing.T) {
 	t.Parallel()
 	for name, then := range map[string]func(m *machine){
@@ -209,7 +209,7 @@ func TestHostThatIsCutOffAgainAndAgainHasToBoot(t *testing.T) {
 	}
 }
 
-// A wait that ends in vain says what it waited for, and nothing of a reboot.
+// A wait that times out says what it waited for, and does not mention a reboot.
 func TestWaitThatFailsIsNoReboot(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

@@ -189,7 +189,7 @@ func TestMachineIsReachedAnewOnceItIsMade(t *testing.T) {
 	}
 }
 
-// What other hosts need of a machine that is not made waits, too.
+// Tasks of other hosts also wait if they need a machine that does not exist yet.
 func TestWhatNeedsAMachineThatIsNotMadeWaits(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a")

@@ -66,8 +66,8 @@ func (l *lab) runRecipe(check bool, build recipe) (*record, map[string][2]int, e
 	return rec, changed, err
 }
 
-// What one host registers is missing in check mode,
-// and what needs it fails or pretends.
+// In check mode, a value that another host would produce is missing, so its user waits instead of
+// failing or guessing.
 func TestCheckWaitsForAValueThatIsNotThereYet(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
@@ -103,8 +103,7 @@ func TestValueOfOneHostIsUsedOnOthers(t *testing.T) {
 	}
 }
 
-// What was gathered at the beginning is stale when
-// it is used.
+// A value that was gathered at the start would be stale by the time it is used.
 func TestDeferredTaskReadsTheCurrentValue(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -90,7 +90,7 @@ func TestDelegatedTaskMayBeOutsideTheLimit(t *testing.T) {
 	}
 }
 
-// What fails on the other host is the failure of the host whose work it is.
+// A delegated task fails its own host, not the delegate.
 func TestDelegatedTaskThatFails(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -46,8 +46,8 @@ func (l *lab) farFiles(bodies []string) report.Counts {
 	return counts
 }
 
-// What is printed comes back while the program is still on its way: with much
-// of both, neither side may wait for the other.
+// Output arrives while the program is still being sent. If both are large, neither side may block the
+// other.
 func TestManyFilesInSyncTakeOneTrip(t *testing.T) {
 	l := newLab(t, "a")
 	files := soak.Cases(50, 1000)

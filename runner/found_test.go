@@ -26,8 +26,7 @@ func (f finding) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// What was found is told whatever becomes of the task, by its last look, and
-// without secrets.
+// Found is reported for every result, comes from the last probe, and is masked.
 func TestWhatWasFoundIsTold(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

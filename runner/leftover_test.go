@@ -19,8 +19,8 @@ func (r *record) warnings() (ws []string) {
 	return ws
 }
 
-// A pending handler that the run does not have, since it was renamed or is another
-// recipe's, is named; what the run has, under whichever name of the machine, is not.
+// A pending handler that was renamed or belongs to another recipe is reported. One that the run has,
+// under any name of the machine, is not.
 func TestPendingHandlerThatTheRunDoesNotHave(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")

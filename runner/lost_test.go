@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What a lost host has changed, nobody knows: what was seen before is stale.
+// A lost host may have changed anything, so earlier observations are stale.
 func TestObservationsAreStaleAfterALoss(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -33,7 +33,7 @@ func (nologinConn) Shell(context.Context) (*transport.Shell, error) {
 	}, nil
 }
 
-// What the login shell says instead of starting sh is shown.
+// If the login shell prints a message instead of starting sh, that is shown.
 func TestAccountWithoutShell(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -154,7 +154,7 @@ func TestFailuresBeforeFactsAreNotCountedAgain(t *testing.T) {
 	}
 }
 
-// What is done already must still be part of the play.
+// Stages that have already run must still be part of the play.
 func TestPlayThatIsAnotherOneOnceFactsAreKnown(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a")

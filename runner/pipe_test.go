@@ -41,8 +41,8 @@ func (c chattyConn) Shell(ctx context.Context) (*transport.Shell, error) {
 	return s, err
 }
 
-// What a start-up file prints is not the path of an upload, even if it is a
-// path: that file stays, and the upload arrives whole, whichever shell is sh.
+// A path that a start-up file prints is not mistaken for that of an upload. That file stays, and the
+// upload is complete, with any shell as sh.
 func TestUploadWhereTheLoginShellPrintsAPath(t *testing.T) {
 	for _, shell := range []string{"dash", "bash", "busybox"} {
 		t.Run(shell, func(t *testing.T) {

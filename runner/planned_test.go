@@ -46,7 +46,7 @@ func TestPlanOfHandlersThatRoll(t *testing.T) {
 	}
 }
 
-// What was waiting was said to be unknown, and may do what comes out.
+// A task that the plan shows as waiting may make any change.
 func TestPlanOfValuesThatAreNotThereYet(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -109,9 +109,9 @@ type called struct {
 
 func (c called) String() string { return c.Name }
 
-// Whatever fails, dies or is interrupted in whichever play: one more run
-// brings the hosts to the described state. Nobody stays drained or sick, and
-// a change's handlers run after it. Then there is nothing to do.
+// After any failure or interruption in any play, one more run brings the hosts to the desired state.
+// No host stays drained or unhealthy, and a change's handlers run after it. A further run has nothing
+// to do.
 func TestOneMoreRunAlwaysEndsTheWork(t *testing.T) {
 	random := soak.Random(t)
 	for range soak.Cases(3, 100) {

@@ -74,7 +74,7 @@ func TestSurveyOfAHostThatIsLocked(t *testing.T) {
 	}
 }
 
-// What was seen before the lock was taken is looked at again under it.
+// Probes from before the lock was taken are repeated under it.
 func TestWorkGoesByWhatIsSeenUnderTheLock(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

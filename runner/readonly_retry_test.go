@@ -28,7 +28,7 @@ func (s settlingAfter) Probe() sh.Script {
 	return "echo x >>" + log + "; if [ $(wc -l <" + log + ") -gt " + sh.Script(s.times) + " ]; then echo 1; else echo 0; fi"
 }
 
-// What has tries left is asked again, and what it is made of too.
+// A task with retries left is probed again, and so are its sources.
 func TestSurveyTriesAgain(t *testing.T) {
 	t.Parallel()
 	for tries, want := range map[int]string{
@@ -148,8 +148,7 @@ func TestSurveyGoesOnAfterALoss(t *testing.T) {
 	}
 }
 
-// Where it does not come back, what was not judged is skipped, and what was is
-// told.
+// If the host does not come back, its results so far are reported, and the other tasks are skipped.
 func TestSurveyOfAHostThatIsLost(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

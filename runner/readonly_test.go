@@ -126,7 +126,7 @@ func TestSurveyOnceIsOfTheFirstHostThatIsWell(t *testing.T) {
 	}
 }
 
-// What another host looks at for this one is a finding of this one.
+// The result of a delegated task belongs to its own host.
 func TestSurveyOfDelegatedTasks(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "lb")

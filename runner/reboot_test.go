@@ -40,8 +40,8 @@ func (b bootedInto) Paid() sh.Script {
 
 func goingDown(do func()) func(report.Event) { return once(says("going down"), do) }
 
-// A host that answers is not one that has been rebooted: what counts is another
-// boot id on a fresh connection, whatever is in the way until then.
+// A host that answers may not have rebooted. Only a new boot ID on a new connection counts, and errors
+// until then are ignored.
 func TestRebootWaitsForANewBootID(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)

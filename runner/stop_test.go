@@ -72,8 +72,8 @@ func TestStageStopsOnceMoreThanMaxFailHostsHaveFailed(t *testing.T) {
 	}
 }
 
-// What turns of hosts are stopped, the later stages are not begun on anybody:
-// they would build on a cluster of which half has the new configuration.
+// If a rolling update is stopped, no host starts a later stage, which would build on a half-updated
+// cluster.
 func TestStoppedRollingEndsTheRun(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "passive", "active", "other")

@@ -64,8 +64,8 @@ func (c deafConn) Shell(ctx context.Context) (*transport.Shell, error) {
 
 var _ io.Closer = deafConn{}
 
-// What a run that was killed has left on a host, and what still runs there, is
-// ended by the next run from the same machine, which does all pending work.
+// The next run from the same machine kills the scripts of a killed run, cleans up after it, and does
+// all pending work.
 func TestLockOfARunThatWasKilledIsTakenOver(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

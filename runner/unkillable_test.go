@@ -38,7 +38,7 @@ func (c *singleConn) Shell(ctx context.Context) (*transport.Shell, error) {
 	return c.Conn.Shell(ctx)
 }
 
-// What could not be ended is not said to have been.
+// A script that could not be killed is not reported as killed.
 func TestScriptThatCannotBeEnded(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -65,8 +65,7 @@ func TestRollingGoesOnWithoutAMissingHost(t *testing.T) {
 	}
 }
 
-// What could not be looked at says nothing against the others; what was found
-// does.
+// An unreachable host does not stop the others, but a difference does.
 func TestReadOnlyStagePassesOverAnUnreachableHost(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -182,8 +181,7 @@ func TestAwaitUnreachableDoesNotWaitForALocalError(t *testing.T) {
 	}
 }
 
-// What one stage says of its hosts holds in no other, where one of them is asked
-// to do something for those of that stage.
+// A stage's policy does not apply in another stage, even if one of its hosts is a delegate there.
 func TestAwaitUnreachableAppliesOnlyToItsStage(t *testing.T) {
 	t.Parallel()
 	l := newBalanced(t)

@@ -30,8 +30,8 @@ func TestProbeOfATurnIsTriedAgain(t *testing.T) {
 	}
 }
 
-// What is as wanted only because something is missing is not said to be ok
-// where a change is pending that may bring it, in turns neither.
+// A task that is in sync only because something is missing waits if a planned change may create that,
+// also in a rolling update.
 func TestTentativeTaskOfATurnWaits(t *testing.T) {
 	l := newLab(t, "a")
 	first := l.stage("first", func(h *recipes.Host) { h.Do(cell{Path: l.path("a", "package"), Want: "1"}) })

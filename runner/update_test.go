@@ -276,7 +276,7 @@ func TestAfterIsNotDoneWhereTheWorkHasFailed(t *testing.T) {
 	})
 }
 
-// What cannot be judged is told before anybody is drained for it.
+// A task that cannot be planned is reported before any host is drained.
 func TestNobodyIsDrainedForWhatCannotBeJudged(t *testing.T) {
 	t.Parallel()
 	f := newFarm(t)

@@ -121,7 +121,7 @@ func TestUploadIsNotSentInCheckNorInSync(t *testing.T) {
 	}
 }
 
-// What was planned with one file is not done with another.
+// An upload is refused if its file has changed since it was planned.
 func TestUploadOfAFileThatHasChangedIsRefused(t *testing.T) {
 	for name, body := range map[string]string{"longer": "body\n\n", "shorter": "body", "other": "ybod\n"} {
 		t.Run(name, func(t *testing.T) {

@@ -42,7 +42,7 @@ func (o oddHost) run(ctx context.Context, t *testing.T) (runner.Result, time.Dur
 	over := make(chan struct{})
 	defer func() {
 		close(over)
-		time.Sleep(24 * time.Hour) // until the host has come to its end
+		time.Sleep(24 * time.Hour) // until the host has finished
 	}()
 	inv, err := inventory.New(
 		inventory.Host{Name: "good", Connection: inventory.Connection{Kind: "mock"}},

@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What a play warns of is told once, before anything is done, with secrets
-// masked, however often the play is built.
+// A play's warning is masked and reported once, before any work, however often the play is built.
 func TestPlayWarns(t *testing.T) {
 	t.Parallel()
 	for _, check := range []bool{false, true} {
@@ -56,8 +55,7 @@ func (w wary) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// What tasks warn of is told once for all hosts, whether or not they change
-// something.
+// A task's warning is reported once for all hosts, whether or not it changes anything.
 func TestTaskWarns(t *testing.T) {
 	t.Parallel()
 	for _, check := range []bool{false, true} {

@@ -77,7 +77,7 @@ func TestOnlyOwnLinksAreFollowed(t *testing.T) {
 	}
 }
 
-// What is not there yet, or leads nowhere, is for the probe to tell.
+// Missing directories and dangling links are left for the probe to report.
 func TestMissingDirectories(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := newHost(t, kind, nil)

@@ -12,8 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/procgroup"
 )
 
-// A program in the place of kill writes down what it is given, so that a wrong
-// call harms nobody.
+// A mock of kill records its arguments, so that a wrong call does no harm.
 func TestSignalGroup(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "kill"), []byte("#!/bin/sh\necho \"program $*\"\n"), 0o755); err != nil {

@@ -3,7 +3,7 @@ package stage
 import "github.com/hrun-dev/hrun/tasks/sh"
 
 // SELinux succeeds if SELinux is enabled. Without its tools, it asks what libselinux would, so
-// that a script then fails for want of them, and does not leave a wrong label. Like libselinux, it
+// that a script then fails on the missing tools, and does not leave a wrong label. Like libselinux, it
 // requires the configuration file, so a host without it starts no process.
 const SELinux sh.Script = `{ [ -e /etc/selinux/config ] && { selinuxenabled 2>/dev/null || { [ $? = 127 ] && [ -w /sys/fs/selinux/context ]; }; }; }`
 

@@ -70,7 +70,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// What cannot be done on these hosts.
+// The recipe rejects settings that cannot work on these hosts.
 func TestFaultsOfTheInventory(t *testing.T) {
 	for want, text := range map[string]string{
 		"bastions":                                         "web: {hosts: {a: {}}}",

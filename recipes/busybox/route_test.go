@@ -57,7 +57,7 @@ func TestWayConforms(t *testing.T) {
 	)
 }
 
-// What is said to be refused is what the kernel refuses.
+// The kernel refuses the same routes as the recipe.
 func TestKernelRefusesTheSame(t *testing.T) {
 	for _, prepare := range []sh.Script{
 		vboxnet, vboxnet + ` && ip route add default via 192.168.4.33 dev vboxnet0`,

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
-// given is a machine that is told what files say.
+// given returns a machine that is configured from files.
 func given(user, meta, network string) cloudinit.Instance {
 	file := func(name, text string) cloudinit.Text {
 		if text == "" {
@@ -72,7 +72,7 @@ func TestUUIDFollowsTheContent(t *testing.T) {
 	}
 }
 
-// What is not given is typed, and the typed instance id knows of what is given.
+// Parts without a file are generated, and the generated instance ID depends on the files.
 func TestGivenAndTyped(t *testing.T) {
 	a, b := given("#cloud-config\nhostname: a\n", "", ""), given("#cloud-config\nhostname: b\n", "", "")
 	a.Network, b.Network = everyKind(1), everyKind(1)

@@ -41,7 +41,7 @@ func TestCloudInitAcceptsWhatIsWritten(t *testing.T) {
 	}
 }
 
-// What cloud-init refuses is told with its place.
+// cloud-init's errors are reported with their location.
 func TestCloudInitRefuses(t *testing.T) {
 	task := cloudinit.Schema{Name: "lab", Seeds: []cloudinit.NamedSeed{
 		{Machine: "good", Seed: seed(t, instance())},
@@ -79,7 +79,7 @@ func TestCloudInitRefuses(t *testing.T) {
 	}
 }
 
-// standIn is a root whose cloud-init says of every config what it is told to.
+// standIn is a root file system with a mock cloud-init that gives a fixed answer.
 func standIn(says string) func(testing.TB, string) {
 	return func(t testing.TB, root string) {
 		if err := os.MkdirAll(filepath.Join(root, "it's/usr/bin"), 0o755); err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What is secret in a seed is known for that, typed or given, and a seed does
-// not show itself.
+// The secrets of a seed are declared, whether generated or from files, and a seed does not print its
+// content.
 func TestSecretsOfASeed(t *testing.T) {
 	i := instance()
 	i.UserData.Users = []cloudinit.User{{Name: "eve", Password: sh.NewSecret("$y$j9T$salt$hash")}}

@@ -75,15 +75,14 @@ func TestCorosyncAcceptsConfigurations(t *testing.T) {
 	}
 }
 
-// What the role refuses, corosync refuses too.
+// corosync refuses the same key as the role.
 func TestCorosyncRefusesShortKey(t *testing.T) {
 	if err := exec.Command("corosync", "-t", "-c", local(t, pair(), 64)).Run(); err == nil {
 		t.Error("corosync accepts a key of 64 bytes")
 	}
 }
 
-// What the role writes passes the verifier that it asks for, which is stricter
-// than corosync.
+// The role's configurations pass its verifier, which is stricter than corosync.
 func TestVerifierAcceptsConfigurations(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	for name, m := range configurations() {

@@ -63,7 +63,7 @@ func TestConfigurations(t *testing.T) {
 	}
 }
 
-// What is to be written is the configuration, and it is judged before.
+// The role writes the configuration, and verifies it first.
 func TestRole(t *testing.T) {
 	server := configurations()["all"]
 	h, err := recipestest.Host("busybox", server)

@@ -39,8 +39,8 @@ func TestKeepalivedAcceptsConfigurations(t *testing.T) {
 	}
 }
 
-// What it says only once it has judged the scripts, which by itself it does not
-// come to where they run as anyone but root.
+// keepalived reports these errors only after checking the scripts, which it skips unless they run as
+// root.
 func TestKeepalivedRefusesConfigurations(t *testing.T) {
 	_, ns := segmenttest.New(t, 1)
 	h := ns[0].Host("dash", nil)

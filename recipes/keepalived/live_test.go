@@ -133,7 +133,7 @@ func TestLiveFailover(t *testing.T) {
 	settles(t, "the first is well again", a, b, true, false)
 }
 
-// What the documentation of Router says of a link that is cut.
+// A cut link has the effect that Router documents.
 func TestLiveCutLinkLeavesTwoHolders(t *testing.T) {
 	t.Parallel()
 	bridge, a, b, _ := pair(t)

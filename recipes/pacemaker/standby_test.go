@@ -119,7 +119,7 @@ func TestStandbyValidate(t *testing.T) {
 	}
 }
 
-// What is seen of the nodes tells whether one of them can be missed.
+// The state of the nodes shows whether one can be taken out of service.
 func TestSpareAndDrained(t *testing.T) {
 	for _, c := range []struct {
 		seen

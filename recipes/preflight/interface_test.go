@@ -42,7 +42,7 @@ func TestInterfaceConforms(t *testing.T) {
 	)
 }
 
-// What cannot be seen is not taken for absent.
+// An interface that cannot be read is not reported as absent.
 func TestInterfaceCouldNotLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		r := taskstest.NewHost(t, kind, map[string]string{"ip": "exit 1"}).Run(preflight.Interface{Name: "eno1"}.Probe())

@@ -75,7 +75,7 @@ func TestUnclaimedConforms(t *testing.T) {
 	)
 }
 
-// What cannot be seen is not taken for free.
+// An address that cannot be checked is not reported as free.
 func TestUnclaimedCouldNotLook(t *testing.T) {
 	_, ns := segmenttest.New(t, 1)
 	for name, commands := range map[string]map[string]string{
@@ -93,7 +93,7 @@ func TestUnclaimedCouldNotLook(t *testing.T) {
 	}
 }
 
-// Nobody can answer on an interface on which nobody is asked.
+// The query must be sent on the right interface, or no machine could answer.
 func TestUnclaimedAsksOnTheInterface(t *testing.T) {
 	for name, setup := range map[string]string{
 		"192.0.2.100 is not reached on eno1": "ip link add eno2 type veth peer name v2 && ip link set eno2 up && ip link set v2 up && ip route add 192.0.2.100 dev eno2",

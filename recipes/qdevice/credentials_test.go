@@ -31,8 +31,8 @@ func node(t testing.TB, directory, name, secret string, now time.Time) database 
 	return d
 }
 
-// Hosts are given their certificates in runs of their own, and a saved plan is
-// carried out later: all of them mean the same bytes.
+// Hosts may get their certificates in separate runs, or later from a saved plan,
+// so every run must produce the same bytes.
 func TestEqualInputGivesEqualBytes(t *testing.T) {
 	a, b := node(t, "/x", "hapx-node01", "\x01", noon), node(t, "/x", "hapx-node01", "\x01", noon.Add(59*time.Minute))
 	if !a.Authority.Equal(b.Authority) || !a.Certificate.Equal(b.Certificate) || a.Bundle.Reveal() != b.Bundle.Reveal() {
@@ -49,8 +49,7 @@ func TestEqualInputGivesEqualBytes(t *testing.T) {
 	}
 }
 
-// Go's own verification takes the certificate for both sides of TLS, and nobody
-// else's.
+// Go accepts the certificate for both sides of TLS, but only with the right authority.
 func TestCertificateIsOfTheAuthority(t *testing.T) {
 	ours, other := node(t, "/x", "hapx-node01", "\x01", noon), node(t, "/x", "hapx-node01", "\x02", noon)
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {

@@ -91,7 +91,7 @@ func TestDatabaseCannotLook(t *testing.T) {
 	}
 }
 
-// What is shown says until when, of whom and by whom, and no more.
+// The diff shows only the expiry, the subject and the issuer.
 func TestDatabaseIsShown(t *testing.T) {
 	task := node(t, "/x", "hapx-node01", "\x01", noon)
 	_, after := task.Sample()

@@ -65,8 +65,8 @@ absent /etc/corosync/qdevice
 	}
 }
 
-// Nobody restarts what another one needs: a node only when all are there, and
-// the next one only when the vote is back.
+// Restarts keep quorum: a node restarts only if all are online, and the next only once the vote is
+// back.
 func TestDaemonsRestartInTurns(t *testing.T) {
 	handlers := play(t, device(t)).Handlers
 	if r := handlers[0].Rolling; handlers[0].Name != RestartDeviceEverywhere || r.Serial.Size(0, 3) != 3 || len(r.Gate) > 0 || len(r.Before) != 1 {

@@ -81,7 +81,7 @@ func TestMisuseEndsTheTest(t *testing.T) {
 	}
 }
 
-// What is said of a task without a sample is enough.
+// The error for a task without a sample says how to fix it.
 func TestTaskWithoutSample(t *testing.T) {
 	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(mute{}) }))
 	world.Prints("a", "mute", "wrong\n")

@@ -41,8 +41,7 @@ func leftOver(dir string) string {
 	return strings.Join(left, " ")
 }
 
-// Whatever comes after an interruption finds the secret, and what writes next
-// removes what was left in the clear.
+// After an interruption, the secret is readable, and the next write removes any leftover plain text.
 func TestInterruption(t *testing.T) {
 	for name, next := range map[string]func(*secrets.Store) error{
 		"reencrypt":        (*secrets.Store).Reencrypt,

@@ -46,8 +46,8 @@ func TestGitTakesNoSecret(t *testing.T) {
 	}
 }
 
-// What a person has told git stays, and so does a directory that is not beside
-// an inventory: who knows what lies around it.
+// An existing .gitignore is kept, and a directory that is not next to an inventory gets none, since it
+// may hold other files.
 func TestNothingIsIgnoredUnasked(t *testing.T) {
 	checkout := t.TempDir()
 	put(t, checkout, ".hrun/.gitignore")

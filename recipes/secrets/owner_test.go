@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
 
-// What root makes in someone's checkout belongs to them.
+// Files that root creates in a user's checkout belong to that user.
 func TestOwner(t *testing.T) {
 	checkout := t.TempDir()
 	want := os.Geteuid()

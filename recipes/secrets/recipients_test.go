@@ -87,7 +87,7 @@ func TestRecipientsThatAreNone(t *testing.T) {
 	}
 }
 
-// What was encrypted does not become plain because a file is missing.
+// A missing file does not turn encryption off.
 func TestNothingIsWrittenBeside(t *testing.T) {
 	dir, mine := sealed(t)
 	store := open(dir, mine)

@@ -126,7 +126,7 @@ func write(t testing.TB, root, body string) {
 	}
 }
 
-// Two runs in a row mean the same bytes, so that a saved plan can be carried out.
+// Two runs in a row produce the same bytes, so that a saved plan applies.
 func TestRenewalIsDated(t *testing.T) {
 	a := certificate(t, "/x", nil).(renewal)
 	b := certificate(t, "/x", func(l *Login) { l.Now = noon.Add(59 * time.Minute) }).(renewal)
@@ -136,7 +136,7 @@ func TestRenewalIsDated(t *testing.T) {
 	}
 }
 
-// A person sees what differs, not base64.
+// The diff is readable, not base64.
 func TestRenewalIsShown(t *testing.T) {
 	task := certificate(t, "/x", func(l *Login) { l.Now, l.Users = noon.Add(30*time.Hour), []string{"debian"} }).(renewal)
 	old := certificate(t, "/x", nil).(renewal)
@@ -197,7 +197,7 @@ func TestLogin(t *testing.T) {
 	}
 }
 
-// What the role has made is taken away, and nothing that a person has there.
+// The role removes its own files, and keeps the user's.
 func TestNoLogin(t *testing.T) {
 	task := func(root string) tasks.Task {
 		return work(t, login(t, root, func(l *Login) { l.Absent = true }))["id_ed25519"]

@@ -51,8 +51,7 @@ func (f faulty) Build(p *recipes.Play) error {
 	return nil
 }
 
-// What cannot succeed is told in words that name the cause, and leaves things
-// as they were.
+// An impossible task names the cause, and changes nothing.
 func (l lab) faultsAreReported(t *testing.T) {
 	host := nodes[0]
 	l.On(t, host, "mkdir -p /srv/small && mount -t tmpfs -o size=64k tmpfs /srv/small && echo old >/srv/small/file")

@@ -58,7 +58,7 @@ func TestKnownHosts(t *testing.T) {
 	)
 }
 
-// What others have in the file stays as it is.
+// Other entries in the file are kept.
 func TestKnownHostsKeepsOthers(t *testing.T) {
 	for name, c := range map[string]struct {
 		task func(string) tasks.Task

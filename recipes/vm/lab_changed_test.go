@@ -67,7 +67,7 @@ func (b *bench) grows(t *testing.T) {
 	}
 }
 
-// What a run leaves that was killed while it made things is made whole.
+// The next run completes the machines that a killed run has half created.
 func (b *bench) halfMade(t *testing.T) {
 	for _, name := range []string{"net", node} {
 		// ip-netns(8) makes the file first, and then mounts the namespace on it.

@@ -48,7 +48,7 @@ power_state: {mode: reboot}
 	}
 }
 
-// What cloud-init would refuse is refused before there is a machine.
+// Invalid user-data is refused before a machine is created.
 func TestLabRefusedUserData(t *testing.T) {
 	b := newBench(t)
 	b.give(t, "#cloud-config\nusers: 7\nhostname: [a]\n")

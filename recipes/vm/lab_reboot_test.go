@@ -14,8 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/reboot"
 )
 
-// apply carries roles out on the machine, over SSH and as root, and returns
-// what became of each task.
+// apply runs roles on the machine, over SSH and as root, and returns each task's result.
 func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 	t.Helper()
 	in, _ := b.inventory.Host(node)

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
-// What cannot be is refused before anything is made, with the reason.
+// An impossible lab is refused with the reason, before anything is created.
 func TestLabRefused(t *testing.T) {
 	b := newBench(t)
 	small := b.Beside("small")

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
-// New machines keep out what nobody uses, and the real sshd understands them.
+// New machines refuse unused kinds of login, and the real sshd accepts their configuration.
 func TestLoginsThatNobodyUses(t *testing.T) {
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil && os.Getuid() == 0 { // sshd wants its empty directory
 		t.Fatal(err)

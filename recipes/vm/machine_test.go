@@ -18,7 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/nspawn"
 )
 
-// roots returns what each machine begins with, by name.
+// roots returns the initial files of each machine, by name.
 func roots(t *testing.T, text string, p vm.Parameters) map[string]nspawn.Root {
 	t.Helper()
 	p.Provider = "nspawn"
@@ -35,8 +35,7 @@ func roots(t *testing.T, text string, p vm.Parameters) map[string]nspawn.Root {
 	return all
 }
 
-// What the inventory says of one machine counts for that one, and what it does
-// not say is as for all.
+// A machine's own settings override the common ones, key by key.
 func TestMachineOfItsOwn(t *testing.T) {
 	machine := vm.Machine{Packages: []string{"tree"}}
 	all := roots(t, fmt.Sprintf(machines, `, vm_machine: {macs: {lan: "52:54:00:00:00:07"}, reboot: true}`, ""), vm.Parameters{Machine: machine})
@@ -55,7 +54,7 @@ func TestMachineOfItsOwn(t *testing.T) {
 	}
 }
 
-// What a machine installs at its first boot can be had where nothing leads out.
+// Packages for the first boot are available without internet access.
 func TestMachinePackagesAreFetched(t *testing.T) {
 	_, play, err := build(load(t, fmt.Sprintf(machines, `, vm_machine: {packages: [zsh, haproxy]}`, "")),
 		vm.Recipe{Parameters: vm.Parameters{Provider: "nspawn", Packages: []string{"haproxy"}, Machine: vm.Machine{Packages: []string{"tree"}}}})

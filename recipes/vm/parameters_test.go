@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
-// What the inventory says of the recipe arrives in its fields.
+// The inventory's parameters reach the recipe's fields.
 func TestParameters(t *testing.T) {
 	inv := load(t, fmt.Sprintf(machines, "", "")+`  vars:
     vm:
@@ -62,7 +62,7 @@ func TestExampleInventory(t *testing.T) {
 	}
 }
 
-// What is read after the example has VirtualBox work as the user who runs it.
+// The example's settings run VirtualBox as the current user.
 func TestExampleOfVirtualBox(t *testing.T) {
 	inv, err := inventory.Load("../../examples/hapx.yaml", "../../examples/virtualbox.yaml")
 	if err != nil {

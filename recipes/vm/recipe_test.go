@@ -157,7 +157,7 @@ func TestRecipeKnownHosts(t *testing.T) {
 	}
 }
 
-// What has made the lab removes it, whatever the inventory says by then.
+// A lab is removed by the provider that created it, even if the inventory has changed.
 func TestDown(t *testing.T) {
 	inv := load(t, fmt.Sprintf(machines, "", ""))
 	parameters := vm.Parameters{Lab: "x", Purge: true, Provider: "virtualbox"}

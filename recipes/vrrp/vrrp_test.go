@@ -209,7 +209,7 @@ func TestKubeadm(t *testing.T) {
 	}
 }
 
-// What the inventory says reaches the proxy, whatever the defaults are.
+// The inventory's parameters override the proxy's defaults.
 func TestParametersOfAnInventory(t *testing.T) {
 	inv := recipestest.Inventory(t, pair("", "")+`  vars:
     vrrp:

@@ -57,7 +57,7 @@ func (e *StaleError) Error() string {
 }
 
 // done reports whether whatever differs needs no more work: the plan has been
-// carried out since, or as far as a failure let it.
+// applied since, fully or up to a failure.
 func (e *StaleError) done() bool {
 	done := false
 	for _, d := range e.Differences {

@@ -110,8 +110,8 @@ func (l *leakInventory) learn(t *testing.T) {
 	}
 }
 
-// TestSecretsNeverShowInExec has a command print what nobody should
-// see, including the password of a bastion outside the run.
+// TestSecretsNeverShowInExec has a command print secrets, including the password of a bastion outside
+// the run.
 func TestSecretsNeverShowInExec(t *testing.T) {
 	l := newLeakInventory(t)
 	l.write(t, "hosts.yml", strings.ReplaceAll(`

@@ -13,8 +13,8 @@ import (
 // scriptRunners has the test that runs all scripts of a directory.
 var scriptRunners = map[string]string{"cmd/hrun/clitest/testdata": "TestScripts", "cmd/hrun/clitest/testdata/ssh": "TestSSHScripts"}
 
-// Each claim has tests, and "go tool mage test" runs them whatever its sample. Since it takes a
-// skipped test for a failure, it cannot pass unless they do.
+// Each claim has tests, which "go tool mage test" always runs. It counts a skipped test as a failure,
+// so they must pass.
 func TestSecurityClaimsHaveTests(t *testing.T) {
 	const root = "../../.."
 	text, err := os.ReadFile(filepath.Join(root, "SECURITY.md"))

@@ -109,7 +109,7 @@ func TestTablesMatchTheSource(t *testing.T) {
 	t.Run("root", s.rootTestsExist)
 }
 
-// What "go test" runs is what has been found in the source.
+// "go test" runs exactly the tests that were found in the source.
 func TestResultsOfARealRun(t *testing.T) {
 	inModule(t, map[string]string{
 		"p/plain_test.go": plainTests,

@@ -125,7 +125,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// What is not known yet is asked for.
+// Unknown facts are requested.
 func TestAsksWhoMadeTheMachines(t *testing.T) {
 	play, err := recipes.BuildKnowing(nil, recipestest.Inventory(t, machines), recipestest.Secrets(), trial{})
 	if err != nil || len(play.Needs()) != 1 {

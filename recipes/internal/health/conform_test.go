@@ -29,8 +29,8 @@ func TestSpaceConforms(t *testing.T) {
 	)
 }
 
-// What df really prints, of a file system that has both, and of its directory
-// that cannot be written to.
+// This parses the real output of df, for a file system with both blocks and inodes, and for a
+// read-only directory on it.
 func TestSpaceOfThisMachine(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

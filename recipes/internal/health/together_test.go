@@ -16,8 +16,8 @@ import (
 
 var nodes = []inventory.Host{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 
-// outcome judges what the nodes a, b and c have said; "-" is one that was
-// not asked, "?" one that did not answer. It returns what was found, and behind " ! " what is wrong.
+// outcome evaluates the answers of the nodes a, b and c; "-" was not asked, and "?" did not answer. It
+// returns the summary, and any faults after " ! ".
 func outcome(t *testing.T, l recipes.Deferred, said ...string) string {
 	t.Helper()
 	if err := l.Validate(); err != nil {
@@ -70,7 +70,7 @@ func TestTogether(t *testing.T) {
 	check(t, l, " ! a could not be checked: the query timed out", "124\n\n")
 }
 
-// The source tells how it ended by what it prints, so that it always ends well.
+// The source prints its status, so that its script always succeeds.
 func TestTogetherTellsHowSourcesEnd(t *testing.T) {
 	for source, want := range map[sh.Script]string{
 		"echo fine":                  "0\nfine\n",

@@ -41,8 +41,8 @@ func signal(s syscall.Signal) func(t *testing.T, run *exec.Cmd) {
 	}
 }
 
-// shells kills the run's shells on the nodes: what is left of them to watch is
-// the process of their connections.
+// shells kills the run's shells on the nodes, so that only the processes of their connections remain
+// to be watched.
 func (c *cluster) shells(t *testing.T, _ *exec.Cmd) {
 	t.Helper()
 	for _, node := range []string{"hapx-node01", "hapx-node02"} {

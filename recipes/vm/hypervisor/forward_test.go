@@ -12,8 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// A port that cannot be had, though nobody has it for IPv4 alone, is named with
-// what to do.
+// A port that cannot be bound, although no IPv4 socket has it, is reported with a hint.
 func TestForwardThatDoesNotListen(t *testing.T) {
 	f := hypervisor.Forward{Lab: "demo", Machine: "node01", Port: 22022, Namespace: "hrun-demo-node01", To: netip.MustParseAddrPort("127.0.0.1:22")}
 	change, err := f.Plan("forward stopped\n")

@@ -68,9 +68,8 @@ func TestConform(t *testing.T) {
 	)
 }
 
-// The seed is as it was given, for nobody else to read. Nobody else gets at the
-// machine's files at all: one that its root has made to run as root would do so
-// on the hypervisor, too.
+// The seed is unchanged and private. So are all of the machine's files, because a setuid root program
+// there would also run as root on the hypervisor.
 func TestRootSeed(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	if _, r := h.Apply(machine(h.Root)); r.Err() != nil {

@@ -146,8 +146,7 @@ func TestDisksKeepData(t *testing.T) {
 	}
 }
 
-// What a machine has on its disks, its host key among it, is for nobody else
-// on the hypervisor to read.
+// Other users of the hypervisor cannot read a machine's disks, which hold its host key.
 func TestDisksArePrivate(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	task := machine(h.Root)

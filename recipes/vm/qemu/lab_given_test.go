@@ -126,8 +126,8 @@ func crash(t *testing.T, l lab.Lab) {
 	}
 }
 
-// What a machine is switched on with is changed while it is off, and else only
-// where that is allowed. A disk that it has is never taken away.
+// A machine's hardware changes only while it is off, unless a restart is allowed. Its disks are never
+// removed.
 func TestLabQemuChanged(t *testing.T) {
 	l := given(t, zeros(t))
 	p := qemu.Provider{}

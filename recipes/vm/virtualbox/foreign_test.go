@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 )
 
-// A disk that a person has attached to a machine of hrun is still a person's
-// when the machine is recreated, or is removed.
+// A disk that the user has attached to one of hrun's machines survives when that is recreated or
+// removed.
 func TestDisksOfOthersStay(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()
@@ -37,8 +37,8 @@ func TestDisksOfOthersStay(t *testing.T) {
 	}
 }
 
-// What is removed is told by who made it: an interface that a person makes once
-// hrun could not is a person's.
+// hrun removes only interfaces that it has created, and not one that the user creates after hrun has
+// failed to.
 func TestInterfaceThatHrunCouldNotMakeIsNotItsOwn(t *testing.T) {
 	b := newSmallBench(t)
 	b.Forget(t)

@@ -26,7 +26,7 @@ type HostOnly struct {
 
 func (h HostOnly) String() string { return "host-only interface " + h.Interface }
 
-// made is the file that says that hrun made the interface. It is written
+// made is the file that marks the interface as hrun's. It is written
 // before that, and only if there is none.
 func made(state, name string) string { return state + "/.made-" + name }
 

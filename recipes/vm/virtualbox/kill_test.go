@@ -123,10 +123,8 @@ func (b *bench) afterEveryFault(work func() []tasks.Task, finish func(left *stat
 	b.t.Logf("%d calls, %d faults, which leave %d states", len(calls), faults, len(finished))
 }
 
-// faulted runs with one call going wrong. If it is one that changes something
-// and is refused, the run must say so; otherwise what comes of it is not asked:
-// what could not be looked at is looked at again after a change, and a run that
-// loses its shell takes a new one.
+// faulted runs with one failing call. If that is a refused change, the run must report it. Otherwise
+// any outcome is accepted: a failed probe is repeated after a change, and a lost shell is replaced.
 func (b *bench) faulted(number int, call string, kind vboxtest.FaultKind, work func() []tasks.Task) {
 	b.t.Helper()
 	b.Forget(b.t)

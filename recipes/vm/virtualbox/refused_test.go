@@ -108,7 +108,7 @@ func (b *bench) up2(t *testing.T) {
 	b.up()
 }
 
-// A person's clone of a machine of hrun has its extra data, and is a person's.
+// The user's clone of one of hrun's machines has the same extra data, but is left alone.
 func TestClonesOfOthersStay(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()

@@ -41,8 +41,7 @@ func holder(t *testing.T, r vrrp.Recipe) recipes.Deferred {
 	return recipes.Deferred{}
 }
 
-// What the two nodes see is judged together: who holds the address, and who
-// hears whom.
+// The views of both nodes are evaluated together: which holds the address, and which hears the other.
 func TestHolder(t *testing.T) {
 	const (
 		here  = "has 192.168.1.100/24 on eno1\nruns\n"

@@ -50,7 +50,7 @@ func TestLookIsPatient(t *testing.T) {
 	}
 }
 
-// What cannot be looked at is not taken for nothing.
+// A failed probe is not treated as an empty result.
 func TestLookFails(t *testing.T) {
 	look := holder(t, vrrp.Recipe{}).Source
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": "exit 1", "ip": ":"})

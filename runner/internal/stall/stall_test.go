@@ -30,7 +30,7 @@ func TestWatchEndsWhatStandsStill(t *testing.T) {
 	})
 }
 
-// What is still on its way is not taken for a host that hangs.
+// Data in transit is not mistaken for a hung host.
 func TestWatchWaitsForASlowLink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()

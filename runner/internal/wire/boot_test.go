@@ -37,8 +37,7 @@ func (r rewritten) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// A boot id that cannot be read is none: whatever stood in for it could look
-// like another boot the next time.
+// An unreadable boot ID is empty, because a placeholder could later look like another boot.
 func TestBootThatCannotBeReadIsNone(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		for _, path := range []string{"/nonexistent/boot_id", "/", "/dev/null"} {

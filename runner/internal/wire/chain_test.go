@@ -75,7 +75,7 @@ func TestChainStopsWhereALinkFails(t *testing.T) {
 	})
 }
 
-// What a probe prints after a remedy is compared, and must still come unchanged.
+// The probe's output after a change is compared on the host, and must still arrive unchanged.
 func TestChainPassesOnWhatAProbePrints(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		s := open(t, wire.Options{})
@@ -170,8 +170,8 @@ func TestStagedRemedyRemovesItsFile(t *testing.T) {
 	})
 }
 
-// An upload goes with its remedy, however that ends: nobody may be there any
-// more for whom the chain would come to its end.
+// The change removes its own upload, however it ends, because the connection may be gone before the
+// chain finishes.
 func TestUploadIsRemovedByItsRemedy(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		for name, remedy := range map[string]sh.Script{

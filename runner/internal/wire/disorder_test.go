@@ -41,8 +41,8 @@ func marks(text string) string {
 	return "\nN " + strings.ReplaceAll(text, ", ", "\nN ") + "\n"
 }
 
-// What a shell answers must fit what it was asked, mark by mark; otherwise no
-// result of it may be taken for one.
+// A shell's responses must match the requests, marker by marker. Otherwise none of its results can be
+// trusted.
 func TestAnswersOutOfOrderEndTheSession(t *testing.T) {
 	t.Parallel()
 	scripts := func(b *wire.Batch) {
@@ -120,8 +120,8 @@ func TestOnlyScriptsThatWereAskedForAreTold(t *testing.T) {
 	_ = s.Close()
 }
 
-// FuzzAnswers has a host answer anything: what comes of it is one result for
-// each script, in order, or an error.
+// FuzzAnswers lets a host send anything. That must give one result for each script, in order, or an
+// error.
 func FuzzAnswers(f *testing.F) {
 	for _, says := range []string{
 		"hello 5, start probe 0, end probe 0 0, start run 7, end run 7 3, done",
@@ -169,8 +169,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// What a host prints where no script runs is of use only for the reason that it
-// gives in the end, and must not fill the memory.
+// Output between scripts matters only for the final error, and must not fill the memory.
 func TestStrayOutputIsNotKept(t *testing.T) {
 	t.Parallel()
 	out := &endless{bytes.Repeat([]byte("Welcome!\n"), 1000), soak.Cases(20, 100) << 20}

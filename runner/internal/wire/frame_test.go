@@ -31,7 +31,7 @@ func FuzzFrames(f *testing.F) {
 	})
 }
 
-// What is kept of a body that was cut must be its beginning, without a hole.
+// A truncated body keeps a contiguous prefix.
 func TestCutBodyIsABeginning(t *testing.T) {
 	t.Parallel()
 	long := bytes.Repeat([]byte("x"), maxBody-5)

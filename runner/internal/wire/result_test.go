@@ -11,7 +11,7 @@ import (
 // much is more than is kept of an output, in bytes.
 const much = 17 << 20
 
-// Half of an answer is none; what a remedy printed is of no matter.
+// Truncated output fails a probe, but not a change.
 func TestOutputThatIsCutFailsOnlyProbes(t *testing.T) {
 	t.Parallel()
 	s := open(t, wire.Options{})

@@ -25,7 +25,7 @@ func shell(t *testing.T, h *faketransport.Host, b inventory.Become) (*transport.
 	return c.Shell(t.Context())
 }
 
-// echo answers with what it is told.
+// echo replies with its input.
 func echo(program io.Reader, stdout, _ io.Writer) int {
 	_, _ = io.Copy(stdout, program)
 	return 0

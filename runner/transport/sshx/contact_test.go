@@ -107,7 +107,7 @@ func (w *world) sudo(t *testing.T, script string) *server {
 
 const wantsPassword = `printf %s "$3" >&2; IFS= read -r password && [ "$password" = right ] || exit 1`
 
-// What sudo asks for is a password, too. Where it asks for none, all is well.
+// A sudo password is withheld like a login password. Passwordless sudo works.
 func TestFirstContactGetsNoSudoPassword(t *testing.T) {
 	w := newWorld(t)
 	asking := w.sudo(t, wantsPassword)

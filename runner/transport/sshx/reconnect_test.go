@@ -63,9 +63,8 @@ func (w *wire) Close() error {
 	}
 }
 
-// A link to OpenSSH that is cut, or dies silently, in a remedy that takes long:
-// what the host still does of it is ended, its lock is had again, and the run
-// goes on.
+// If the link to OpenSSH is cut or dies silently during a long change, hrun kills that script, takes
+// the lock again, and continues.
 func TestRunGoesOnAfterTheLinkWasLost(t *testing.T) {
 	for name, lose := range map[string]func(*wire){
 		"cut":           func(w *wire) { _ = w.Close() },

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Every flag of apply says either how a plan is carried out, or what is done.
+// Every flag of apply controls either how a plan is applied, or what it does.
 func TestFlagsWithPlan(t *testing.T) {
 	what := []string{"limit", "check", "check-commands", "exit-code", "detailed-exit-code",
 		"assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage", "start-at-task", "step", "syntax-check"}

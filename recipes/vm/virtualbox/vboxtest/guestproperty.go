@@ -11,7 +11,7 @@ import (
 
 const (
 	network = "/VirtualBox/GuestInfo/Net/"
-	asked   = "/test/asked" // how often the machine was asked in vain during this boot
+	asked   = "/test/asked" // how often the machine was queried without a result during this boot
 )
 
 // tell has the guest additions report the guest's addresses, if it has booted by now.

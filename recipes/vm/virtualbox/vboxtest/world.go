@@ -25,7 +25,7 @@ type Interface struct{ Name, Address, Mask string }
 // Guest is how a machine behaves once it is on.
 type Guest struct {
 	Addresses []string // that its guest additions tell; none: it has no additions
-	Delay     int      // how often it is asked in vain until then; counts only where calls are, see [Box]
+	Delay     int      // the number of empty answers until then; counts only where calls are, see [Box]
 	Console   string   // what it prints on the serial port
 	Deaf      bool     // it does not shut down when the power button is pressed
 	Crashes   bool     // its process ends in a disorderly way when the power button is pressed

@@ -128,7 +128,7 @@ func TestWrongPasswordIsTriedOnce(t *testing.T) {
 	}
 }
 
-// TestLecture: what sudo says before it asks is not lost.
+// Anything that sudo prints before its prompt is kept.
 func TestLecture(t *testing.T) {
 	standIn(t, "echo 'We trust you have received the usual lecture.' >&2\n"+ask+obey)
 	stdout, stderr, err := run(t, inventory.Become{Enabled: true, User: other, Password: "right"}, "echo out\n")

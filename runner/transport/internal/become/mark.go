@@ -53,7 +53,7 @@ func (r *markReader) Read(p []byte) (int, error) {
 	}
 }
 
-// await reads until the way has come to its end, and keeps no more than the end
+// await reads until the login has settled, and keeps no more than the end
 // of what it reads. While it is up to the method's program, filter may shorten that.
 func (r *markReader) await(filter func([]byte) []byte) {
 	for !r.settled() && r.err == nil {

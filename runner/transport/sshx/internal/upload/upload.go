@@ -55,7 +55,7 @@ func (u *Uploader) Upload(ctx context.Context, body io.Reader) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("upload: %w", err)
 	}
-	defer func() { _ = channel.Close() }() // what still waits for an answer gives up; closed already if all went well
+	defer func() { _ = channel.Close() }() // cancels pending requests; already closed on success
 	type answer struct {
 		path string
 		err  error
