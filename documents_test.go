@@ -27,7 +27,7 @@ func goFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// Every task is in the list of tasks, and what is in the list exists.
+// The list has every task, and only tasks that exist.
 func TestTheListOfTasksIsTrue(t *testing.T) {
 	list, err := os.ReadFile("docs/tasks.md")
 	if err != nil {

@@ -90,7 +90,7 @@ func evaluated(t *testing.T, text string) any {
 	return fromJSON(t, written)
 }
 
-// compare reports what differs in what was read of a host.
+// compare reports the differences between the two readings of a host.
 func compare(t *testing.T, h Host, theirs hostRead) {
 	t.Helper()
 	ours := hrun(t, h)

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// imagine returns so many inventories, always the same ones: their files by
-// name, of which "hosts" is the inventory, or the directory of several. They have
-// what inventories of real projects have, in all mixtures.
+// imagine returns a fixed sequence of inventories, each as files by name, where "hosts" is the
+// inventory file or directory. They mix the features of real projects.
 func imagine(count int) []map[string]string {
 	all := make([]map[string]string, count)
 	for i := range all {

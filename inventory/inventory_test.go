@@ -102,7 +102,7 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-// Machines are called what people call them, but two names are not one.
+// A host name may contain spaces, but two names must not be read as one.
 func TestNamesWithSpaces(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts.yml", "web:\n  hosts:\n    Web server (old): {ansible_host: 192.0.2.1}\n")

@@ -2,8 +2,7 @@ package inventory
 
 import "testing"
 
-// How near a group is to the host decides what a variable is, not whether it
-// stands in the inventory or in a file beside it.
+// The group's depth decides a variable's value, not whether it is in the inventory or in group_vars.
 func TestNearerGroupWinsOverGroupVars(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts.ini", "[child]\na\n[parent:children]\nchild\n[child:vars]\nwho=child\nwhat=child\n[all:vars]\nwhat=all\n")

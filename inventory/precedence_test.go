@@ -16,8 +16,7 @@ func warnings(t *testing.T) []string {
 	return all
 }
 
-// Where a variable has another value than with Ansible, people who come from Ansible are
-// told, once for all hosts.
+// If a variable's value differs from Ansible's, there is one warning for all hosts.
 func TestWarnOfPrecedence(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts", "[web]\nw[1:3]\nown user=host\n[db]\nd1\n[site:children]\nweb\n[web:vars]\nuser=root\nsame=1\nonly=here\nboth=inline\n[all:vars]\nweaker=inline\n")
@@ -34,8 +33,7 @@ func TestWarnOfPrecedence(t *testing.T) {
 	}
 }
 
-// Hosts without a group belong to no other group, whatever it says, as with
-// Ansible, which even forgets them.
+// Ungrouped hosts never join another group. Ansible even drops them from all.
 func TestUngroupedIsNoChild(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts", "alone\n[web]\nw1\n[site:children]\nungrouped\nweb\n[all:children]\nungrouped\n")

@@ -164,7 +164,7 @@ func TestPasswordsOfConnections(t *testing.T) {
 	}
 }
 
-// Reading an inventory runs nothing and asks nobody.
+// Loading an inventory runs no program and does not prompt.
 func TestNothingIsReadWhileLoading(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "hosts.yml"), "all:\n  hosts:\n    a: {ansible_user: {command: [touch, ran]}, ansible_password: {command: [touch, ran]}}\n")

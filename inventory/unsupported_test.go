@@ -68,8 +68,7 @@ func TestUnsupportedVault(t *testing.T) {
 	}
 }
 
-// A host that cannot be connected to is not a bastion, and no recipe takes it for
-// a host that is reached by its name.
+// An unsupported host cannot be a bastion, and no recipe treats it as reachable by its name.
 func TestUnsupportedBastion(t *testing.T) {
 	inv, err := readAt("/inv", "bad ansible_host='{{ ip }}' ansible_become=true ansible_become_method=pbrun\nbehind hrun_via=bad\n")
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
-// Text stays what it is, whatever it would mean in a file.
+// Text stays text, even if YAML would give it another type.
 func TestNewValueOfText(t *testing.T) {
 	for _, text := range []string{"a\tb", "---", "...", ".inf", "? x", "yes", "0x10", "~", "", "- a", "a: b", "# c", " a ", "a\r\nb\n"} {
 		v, err := NewValue(text)

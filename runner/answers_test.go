@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// holder makes a task that is in sync if exactly one of the hosts holds the
-// address, and keeps what they have said.
+// holder returns a task that is in sync if exactly one host holds the address, and records their
+// answers.
 func (l *lab) holder(source sh.Script, said *string) recipes.Deferred {
 	return recipes.Deferred{Name: "one holder", From: l.host, Source: source, Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		*said = ""

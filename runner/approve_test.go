@@ -101,7 +101,7 @@ func TestDigestTellsScriptsApart(t *testing.T) {
 	}
 }
 
-// The password of the host that a task is delegated to is none of its secrets.
+// The delegate's password is not among a task's secrets.
 func TestDigestOfADelegatedTask(t *testing.T) {
 	t.Parallel()
 	digest := func(do sh.Script, password inventory.Password) string {

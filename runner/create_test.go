@@ -65,7 +65,7 @@ func (m *machines) work(p *recipes.Play) *recipes.Stage {
 	}))
 }
 
-// carryOut runs a play of the stage that makes machines, and what build adds.
+// carryOut runs a play with the stage that creates machines, and the stages that build adds.
 func (m *machines) carryOut(check bool, build func(*recipes.Play)) (*record, report.Summary, error) {
 	rec, p := &record{}, &recipes.Play{}
 	m.making(p, "")

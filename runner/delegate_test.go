@@ -169,8 +169,8 @@ func TestTurnOnALoadBalancer(t *testing.T) {
 	}
 }
 
-// A host that is drained where nobody can look from it, and is lost, is taken
-// back by the next run although it has nothing else to do any more.
+// A host that was drained through a delegate and then lost is undrained by the next run, even if it
+// has no other work.
 func TestDrainedElsewhereIsOwedHere(t *testing.T) {
 	t.Parallel()
 	l := newBalanced(t)

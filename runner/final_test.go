@@ -16,7 +16,7 @@ func (unfit) Plan(string) (tasks.Change, error) {
 	return tasks.Change{}, &tasks.FinalError{Err: errors.New("not for this host")}
 }
 
-// Check must not promise that what is planned is the cure, if nothing can be.
+// Check fails a task that no planned change can fix, instead of reporting it as waiting.
 func TestWhatNothingCuresFailsInCheck(t *testing.T) {
 	t.Parallel()
 	for _, survey := range []bool{false, true} {

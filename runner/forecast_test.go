@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A file in a planned directory is planned, and one whose directory no task makes fails without
-// saying what would have been.
+// A file in a planned directory is planned. If no task creates its directory, it fails, without steps.
 func TestFileInAPlannedDirectoryIsPlanned(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
@@ -37,8 +36,8 @@ func TestFileInAPlannedDirectoryIsPlanned(t *testing.T) {
 	}
 }
 
-// A host that gives no service yet may give some once what is planned is done: then the
-// end of its turn counts, and check says that it may.
+// A host that serves no clients yet may do so after the planned changes. Check then reports the end of
+// its rolling update as possible.
 func TestTurnOfAHostThatWillServeIsForeseen(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -109,7 +109,7 @@ func TestHostThatCannotBeAskedDoesNoWork(t *testing.T) {
 	}
 }
 
-// A host whose answer nobody understands has failed, and the others do their work.
+// A host whose answer cannot be parsed fails, and the others continue.
 func TestHostThatAnswersOddly(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

@@ -44,7 +44,7 @@ func TestObservationsAreStaleAfterALoss(t *testing.T) {
 	}
 }
 
-// A remedy may cut the very connection that its outcome would come back on.
+// A change may cut the connection that would report its result.
 func TestRemedyThatRanIsNotCalledSkipped(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

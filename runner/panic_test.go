@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A program that embeds the runner need not say what its inventory knows.
+// A program that embeds the runner need not declare its inventory's secrets.
 func TestSecretsOfTheInventoryNeverShow(t *testing.T) {
 	t.Setenv("HRUN_TEST_TOKEN", "Tr0ub4dor-and-Th1rty")
 	l := newLab(t, "a")

@@ -38,8 +38,8 @@ func (m *machines) runRecipe(check bool, build recipe) (*record, report.Summary,
 	return rec, sum, err
 }
 
-// A machine is asked for facts once it is made, and what comes of them is done
-// in the same run.
+// A machine's facts are gathered once it is created, and the work that depends on them is done in the
+// same run.
 func TestFactsOfMachinesAreAskedOnceTheyAreMade(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a", "b")
@@ -97,7 +97,7 @@ func TestFactsOfMachinesThatCannotBeMade(t *testing.T) {
 	}
 }
 
-// One that nobody would make is unreachable as always, once that is known.
+// A machine that no stage creates is unreachable as usual, once that is known.
 func TestFactsOfMachinesThatNobodyWouldMake(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a")
@@ -111,7 +111,7 @@ func TestFactsOfMachinesThatNobodyWouldMake(t *testing.T) {
 	}
 }
 
-// How a machine is made cannot depend on what it says.
+// A machine's creation cannot depend on its own facts.
 func TestFactThatIsNeededTooEarly(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a")

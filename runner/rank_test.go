@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// eachRanked is eachKind, with what the hosts say of themselves.
+// eachRanked is like eachKind, with the ranks that the hosts report.
 func eachRanked(t *testing.T, a, b string, test func(t *testing.T, f farm, stage func(value string) *recipes.Stage)) {
 	eachKind(t, func(t *testing.T, f farm, stage func(string) *recipes.Stage) {
 		f.write("a", "rank", a+"\n")

@@ -42,8 +42,8 @@ func TestSurveyFindsWhatIsOwed(t *testing.T) {
 	}
 }
 
-// Hosts take no turns to be looked at, and what encloses a turn is not judged,
-// but a turn that was cut short is found.
+// A read-only stage does no rolling update and skips its surrounding tasks, but reports one that was
+// interrupted.
 func TestSurveyFindsATurnThatWasCutShort(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, f farm, stage func(string) *recipes.Stage) {

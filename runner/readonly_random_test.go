@@ -11,9 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// At any point in the run of any play, a read-only version of that play runs
-// no remedy and changes no file, and it has findings exactly if there is
-// anything left to do.
+// At any point in the run of any play, a read-only version of that play changes nothing, and fails
+// exactly if work is left.
 func TestSurveyNeverChangesAnything(t *testing.T) {
 	t.Parallel()
 	clean, found := 0, 0

@@ -90,7 +90,7 @@ func TestSurveyDoesNotFollowAStageThatWasStopped(t *testing.T) {
 	}
 }
 
-// In check, what differs may only be what is planned.
+// In a check, a difference may be one that a planned change will remove.
 func TestSurveyWaitsForWhatIsPlanned(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -31,7 +31,7 @@ func (b bootedInto) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// As an action it reboots whatever the boot is.
+// As an action, it reboots regardless of the boot ID.
 func (bootedInto) Do() sh.Script            { return "echo going down; sleep 600; exit 1" }
 func (b bootedInto) Reboots() time.Duration { return b.Within }
 func (b bootedInto) Paid() sh.Script {

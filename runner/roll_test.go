@@ -72,7 +72,7 @@ func TestGateIsOwedByAHostThatBecameFree(t *testing.T) {
 	}
 }
 
-// Whoever gives service is left alone as long as another host is not well.
+// Serving hosts are left alone while another host is unhealthy.
 func TestNobodyServingGoesAfterAFailure(t *testing.T) {
 	t.Parallel()
 	for name, adjust := range map[string]func(l *lab) func(string, *action, *recipes.Rolling){

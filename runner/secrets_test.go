@@ -23,7 +23,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// secretsOfAllKinds is what must never be shown, by name.
+// secretsOfAllKinds returns the test's secrets, by name.
 func secretsOfAllKinds() map[string]string {
 	bytes := make([]byte, 256)
 	for i := range bytes {
@@ -144,8 +144,8 @@ func shown(l *lab, check bool, s *recipes.Stage) (out string, err error) {
 
 var words = regexp.MustCompile(`[A-Za-z0-9+/]{6,}`)
 
-// traces returns what must not be found of a secret: every line of it, as it
-// is, quoted, and as JSON, every run of letters in it, and its base64.
+// traces returns the strings that would reveal a secret: each line, plain, quoted and as JSON; each
+// run of letters; and its base64.
 func traces(t *testing.T, secret string) []string {
 	var out []string
 	for line := range strings.Lines(secret) {

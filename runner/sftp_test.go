@@ -41,8 +41,8 @@ func (c shellOnlyConn) Upload(context.Context, io.Reader) (string, error) {
 // Arrived is asked before an upload that stands still is given up.
 func (c shellOnlyConn) Arrived() { c.dialer.waited.Add(1) }
 
-// Without SFTP a file and a long remedy go through a second shell, and a host
-// is asked for SFTP once.
+// Without SFTP, files and long scripts go through a second shell, and SFTP is tried only once for each
+// host.
 func TestUploadWithoutSFTP(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

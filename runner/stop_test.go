@@ -127,7 +127,7 @@ func TestBatchesOfARolling(t *testing.T) {
 	}
 }
 
-// A host that gives no service begins nothing either once a stage is stopped.
+// Once a stage is stopped, even a host that serves no clients starts nothing.
 func TestFreeHostIsStoppedWithTheStage(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "passive", "active")

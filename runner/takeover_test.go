@@ -92,7 +92,7 @@ func TestLockOfARunThatWasKilledIsTakenOver(t *testing.T) {
 	}
 }
 
-// So is what a run has left that is over in a program that goes on.
+// A lock is also taken over if its run has ended in a program that is still running.
 func TestLockOfARunThatIsOverIsTakenOver(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -178,8 +178,7 @@ func TestOnlyAResumedUpdateSaysSo(t *testing.T) {
 	})
 }
 
-// Wherever a run is killed in a turn, the next one ends the turn, before any
-// other host begins one.
+// Wherever a rolling update is killed, the next run finishes that host before it starts another.
 func TestTurnThatWasKilledIsEndedByTheNextRun(t *testing.T) {
 	t.Parallel()
 	faults := []string{

@@ -55,7 +55,7 @@ func documented(t *testing.T, text string) (commands [][]string) {
 	return commands
 }
 
-// targets returns what mage knows.
+// targets returns the mage targets.
 func targets(t *testing.T) []string {
 	t.Helper()
 	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "..", "magefile.go"), nil, 0)

@@ -95,8 +95,8 @@ func TestProgram(t *testing.T) {
 	}
 }
 
-// With a program ends what it has started, and the run's own end is the reason.
-// On a terminal, where it is not in a group of its own, it can ask.
+// A program's children end with it, and the error is the run's cancellation. On a terminal, it shares
+// the process group, so it can prompt.
 func TestProgramsOfASession(t *testing.T) {
 	if os.Getenv("HRUN_TEST_SESSION") != "" {
 		t.Run("ends", endsWithTheRun)

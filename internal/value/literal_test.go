@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// table reads the lines of a file: an input, a tab, and what comes of it as JSON.
+// table reads the lines of a file: an input, a tab, and the result as JSON.
 func table(t *testing.T, path string) map[string]any {
 	t.Helper()
 	data, err := os.ReadFile(path)

@@ -115,7 +115,7 @@ func TestParseYAMLLimits(t *testing.T) {
 	mustParse(t, strings.Repeat("[", 200)+strings.Repeat("]", 200))
 }
 
-// A password that begins with a star is not shown by the complaint about it.
+// The syntax error for a password that starts with a star does not show it.
 func TestSealedAlias(t *testing.T) {
 	_, err := ParseYAML([]byte("password: *hunter2"), Place{File: "f", Sealed: true})
 	if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "needs quotes") {

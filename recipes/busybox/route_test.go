@@ -22,7 +22,7 @@ func documented(change func(*network.Route)) way {
 	return w
 }
 
-// In the words of ip(8), the kernel is as it was to begin with.
+// ip(8) shows the same state at the end as at the start.
 func TestWayConforms(t *testing.T) {
 	task := func(change func(*network.Route)) func(string) tasks.Task {
 		return func(string) tasks.Task { return documented(change) }

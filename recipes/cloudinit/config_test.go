@@ -45,9 +45,8 @@ func text(t *testing.T, c cloudinit.Config) string {
 	return text
 }
 
-// commonKeys is what a parser of YAML makes of the keys that the reference's
-// machines have in common, but for the files, packages and commands. It has
-// "ssh_deletekeys: 1", which the schema refuses and true is the same as.
+// commonKeys is the parsed YAML that the reference machines share, without files, packages and
+// commands. The original has "ssh_deletekeys: 1", which the schema refuses; true means the same.
 func commonKeys(name string, debian object) object {
 	return object{
 		"hostname": name, "fqdn": name + ".kube.demo", "locale": "en_US.UTF-8", "timezone": "UTC",

@@ -82,7 +82,7 @@ func TestReloadLooksFirst(t *testing.T) {
 	}
 }
 
-// A corosync that hangs keeps nobody waiting: every tool has a bound.
+// Every tool has a timeout, so a hung corosync does not block the run.
 func TestToolsAreBounded(t *testing.T) {
 	bare := regexp.MustCompile(`(^|\(|&& )corosync-[a-z]+`)
 	scripts := map[string]sh.Script{"reload": reload{Cluster: "ours"}.Do(), "spare": spare{}.Probe()}

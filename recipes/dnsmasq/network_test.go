@@ -54,7 +54,7 @@ func (n namespace) must(t *testing.T, script string) string {
 	return string(out)
 }
 
-// ask returns what a name server says of a name.
+// ask returns a name server's answer for a name.
 func (n namespace) ask(t *testing.T, name, server string) string {
 	t.Helper()
 	c := n.command(t, "timeout", "10", "busybox", "nslookup", name, server)

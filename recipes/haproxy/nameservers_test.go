@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// nameserver answers every question on loopback, if it does at all.
+// nameserver answers every query on loopback, or none.
 func nameserver(t *testing.T, answers bool) Nameserver {
 	t.Helper()
 	c, err := net.ListenPacket("udp", "127.0.0.1:0")

@@ -23,8 +23,8 @@ type daemon struct {
 	config string
 }
 
-// pair returns two daemons, with what the role writes. The first counts as well
-// as long as the file is there.
+// pair returns two daemons with the role's configuration. The first is healthy as long as the file
+// exists.
 func pair(t *testing.T) (bridge *segmenttest.Node, first, second *daemon, well string) {
 	t.Helper()
 	bridge, ns := segmenttest.New(t, 2)

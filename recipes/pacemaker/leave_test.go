@@ -43,8 +43,8 @@ func TestLeaveAndReturn(t *testing.T) {
 	}
 }
 
-// Where pacemaker has ended, what was done has ended with it; where it runs and
-// does not answer, that is to be tried again.
+// If pacemaker has stopped, there is nothing to undo. If it runs but does not answer, the undo is
+// retried.
 func TestReturnWithoutPacemaker(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := leaving(t, kind)

@@ -98,7 +98,7 @@ func TestStandbyKeepsTransient(t *testing.T) {
 	}
 }
 
-// Without an answer of the cluster nobody knows.
+// Without an answer from the cluster, the state is unknown.
 func TestStandbyCouldNotLook(t *testing.T) {
 	for _, status := range []string{"102", "124", "1"} {
 		h := taskstest.NewHost(t, "dash", map[string]string{"cibadmin": "exit " + status})

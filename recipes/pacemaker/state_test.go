@@ -148,8 +148,8 @@ func TestFormedWithPacemaker20(t *testing.T) {
 	}
 }
 
-// Spare instances of a clone, and what an operator has stopped or unmanaged,
-// need not run; a resource that is listed after a clone must.
+// Spare instances of a clone need not run, nor do resources that an administrator has stopped or
+// unmanaged. A resource that is listed after a clone must.
 func TestHealthyWithClones(t *testing.T) {
 	healthy := pacemaker.Healthy([]string{"cibx1"}, 0).Holds
 	if r := run(t, seen{"clones", "cibx1", ""}, healthy); r.Status != 0 {

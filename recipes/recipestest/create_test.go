@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// lab is a play in which one host makes others, and what these then do.
+// lab is a play in which one host creates others, which then run tasks.
 func lab(t *testing.T, machines ...string) *recipes.Play {
 	t.Helper()
 	inv := recipestest.Inventory(t, "all: {hosts: {maker: {}, a: {}, b: {}}}")
@@ -56,7 +56,7 @@ func TestHostsThatAStageMakes(t *testing.T) {
 	}
 }
 
-// Of hosts that an earlier play has made it is known what they are like.
+// The state of hosts that an earlier play has created is known.
 func TestHostsThatWereMadeBefore(t *testing.T) {
 	world := recipestest.SimulateAfter(t, lab(t, "a"), lab(t, "a", "b"))
 	const want = `stage machines

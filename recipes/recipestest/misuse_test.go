@@ -112,7 +112,7 @@ func TestKnownFacts(t *testing.T) {
 	}
 }
 
-// A late task is made of what is known by then.
+// A late task is built from the values known by then.
 func TestLateTask(t *testing.T) {
 	play := recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
 		hosts := p.Inventory.Hosts()

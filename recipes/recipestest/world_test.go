@@ -96,7 +96,7 @@ func TestNothingCanBeTheCure(t *testing.T) {
 	}
 }
 
-// A remedy after which the probe prints the wrong thing has failed.
+// A change fails if the probe still prints the wrong state afterwards.
 func TestDrift(t *testing.T) {
 	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, file.Directory{Path: "/b"}) }))
 	world.Then("a", "directory /a", func() { world.Prints("a", "directory /a", "absent\n") })

@@ -63,7 +63,7 @@ func TestInterruption(t *testing.T) {
 	}
 }
 
-// Two values of one secret are for a person to choose from, or to replace.
+// If a secret has two values, the user must choose one or replace both.
 func TestTwoValues(t *testing.T) {
 	_, store := interrupted(t, "another")
 	if _, err := store.Get("key"); err == nil || !strings.Contains(err.Error(), "has different values") {

@@ -30,8 +30,7 @@ func keep(t *testing.T, dir, name string) {
 	}
 }
 
-// Of a store that was there before it had a .gitignore, git takes what anyone may
-// read, once hrun has written into it.
+// Once hrun writes to a store without a .gitignore, git adds only files that are safe to publish.
 func TestGitTakesNoSecret(t *testing.T) {
 	checkout := t.TempDir()
 	dir := secrets.Beside(checkout)

@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 	os.Exit(p.Main())
 }
 
-// asked returns a person with one answer, and counts the questions.
+// asked returns a prompt with a fixed answer, and counts the questions.
 func asked(answer string, questions *[]string) *secrets.Person {
 	return &secrets.Person{
 		Ask: func(question string) (string, error) {
@@ -48,8 +48,7 @@ func asked(answer string, questions *[]string) *secrets.Person {
 	}
 }
 
-// withPassphrase returns what "age -p" makes of a file, with less work for the one who
-// guesses.
+// withPassphrase encrypts a file like "age -p", with a lower work factor.
 func withPassphrase(t *testing.T, text []byte, armored bool) []byte {
 	t.Helper()
 	to, err := age.NewScryptRecipient("hunter22")

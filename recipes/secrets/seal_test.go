@@ -122,7 +122,7 @@ func TestAnOpenSSHKeyIsAnIdentity(t *testing.T) {
 	}
 }
 
-// Who cannot read a secret is told why, and nothing takes its place.
+// An unreadable secret gives an error with the cause, and is not replaced.
 func TestUnreadable(t *testing.T) {
 	dir, identity := sealed(t)
 	if err := open(dir, identity).Set("key", sh.NewSecret("hunter22")); err != nil {

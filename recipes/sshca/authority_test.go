@@ -49,8 +49,7 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 	}
 }
 
-// Whatever the bytes are: there is an authority that can sign, or an error that
-// shows none of them.
+// Any input gives either an authority that can sign, or an error that does not quote the input.
 func FuzzNewCA(f *testing.F) {
 	f.Add([]byte(strings.Repeat("s", 32)))
 	f.Add([]byte("-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNzaC1rZXktdjEA\n-----END OPENSSH PRIVATE KEY-----\n"))

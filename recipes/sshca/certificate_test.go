@@ -74,8 +74,8 @@ func derive(t *testing.T, purpose string) sshca.KeyPair {
 	return pair
 }
 
-// ssh-keygen reads a certificate as it was meant, and its signature is right,
-// whatever kind of key signs: of a seed, or of ssh-keygen's own in any format.
+// ssh-keygen reads and verifies a certificate signed by any kind of key: derived from a seed, or from
+// ssh-keygen in any format.
 func TestKeygenReadsTheCertificate(t *testing.T) {
 	pair := derive(t, "login of ann")
 	of := func(args ...string) sh.Secret { secret, _ := made(t, append(args, "-N", "")...); return secret }

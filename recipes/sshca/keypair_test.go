@@ -38,8 +38,8 @@ func TestKeygenReadsTheKey(t *testing.T) {
 	}
 }
 
-// Keys stay what they are, from release to release: hosts are known by them.
-// openssl's HKDF and Ed25519 make the same one.
+// Derived keys must not change between releases, because they identify hosts. OpenSSL's HKDF and
+// Ed25519 give the same key.
 func TestDerivedKeysAreStable(t *testing.T) {
 	pair := derive(t, "host key demo/node01")
 	if want := "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINwUKa09nFymWqg5GQ6CKLlriQp8qIt9RmG9qZLdAgpx host key demo/node01\n"; pair.Public != want {

@@ -55,8 +55,8 @@ func below(t testing.TB, root string, h *recipes.Host) []tasks.Task {
 	return ts
 }
 
-// The real sshd trusts the authority after the role has been played, whatever
-// its configuration looked like before: also where it ends in a Match block.
+// The real sshd trusts the authority after the role has run, for any earlier configuration, even one
+// that ends in a Match block.
 func TestSSHDTrustsTheAuthority(t *testing.T) {
 	by := login(t, "/x", nil).Authority
 	for name, before := range map[string]string{

@@ -17,8 +17,8 @@ import (
 // build returns the work of one host.
 func build(t Trust) (*recipes.Host, error) { return recipestest.Host("hapx-node01", t) }
 
-// authority returns a key and its certificate of itself, as lines. They are
-// made from a fixed seed: nobody is meant to trust them.
+// authority returns a key and its self-signed certificate, as lines. They come from a fixed seed, so
+// never trust them.
 func authority(t *testing.T) (key, certificate string) {
 	t.Helper()
 	signer, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))

@@ -139,7 +139,7 @@ func (e everything) there(h *recipes.Host) error {
 	return nil
 }
 
-// paths is what there is of the package file, and of archives.
+// paths has the tasks for files and archives.
 func paths(data, tarball file.Source) []tasks.Task {
 	return []tasks.Task{
 		file.Directory{Path: "/srv/trial", Mode: 0o750, Owner: "trial:trial"},

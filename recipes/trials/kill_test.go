@@ -90,8 +90,8 @@ func (l lab) apply(t *testing.T, args ...string) (string, int) {
 	return out + errs, code
 }
 
-// killed begins a run, kills it after some time, and returns the kind of task
-// that it has told of last.
+// killed starts a run, kills it after some time, and returns the kind of the last task that it has
+// reported.
 func (l lab) killed(t *testing.T, moment time.Duration, args []string) string {
 	t.Helper()
 	var out bytes.Buffer

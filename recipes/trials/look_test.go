@@ -27,7 +27,7 @@ ps -eo args= | grep '^sudo -n .*[s]h$' || [ $? = 1 ]
 echo "== end"
 `
 
-// looksAs compares a node with what is described.
+// looksAs compares a node with its desired state.
 func (l lab) looksAs(t *testing.T, host string, s service) error {
 	listings, err := s.listings()
 	if err != nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
-// A lab keeps what each machine was made from. A machine that is described otherwise now is
-// refused, and one with another host key is not who it was. So each release has to describe
-// the machines of the example as the first one did, with the same secrets.
+// A lab records the description of each machine, and refuses a different one; a different host key is
+// another identity. So each release must describe the example's machines as the first one did, given
+// the same secrets.
 func TestMachinesAreDescribedAsInFormat1(t *testing.T) {
 	keys := []string{
 		"busybox,[busybox]:22022,[127.0.0.1]:22022 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIMTCXGZBYYJ2HIttQNvDJoskFzq+GIzQGT2cs1aPCYTP host key format1/busybox",

@@ -32,8 +32,7 @@ func (a asks) Build(p *recipes.Play) error { return a(p) }
 
 const vmDemo = "        vm: {lab: demo, machine: {memory: 512}}\n"
 
-// The machines of the lab are the hypervisor's to crash, by what the inventory
-// says of it, and by nothing else.
+// Only the inventory decides which machines the hypervisor may crash.
 func TestOf(t *testing.T) {
 	inv := load(t, fmt.Sprintf(machines, "", vmDemo))
 	for _, provider := range []string{"nspawn", "qemu", "virtualbox"} {
@@ -96,8 +95,7 @@ func TestOfOthers(t *testing.T) {
 	expectNotMade(t, vm.Hypervisor{}, "node01")
 }
 
-// As long as nobody has said who made the lab, nothing is known; parameters that
-// are wrong are refused at once.
+// The result is unknown until the lab's provider is known, but invalid parameters are refused at once.
 func TestOfAsks(t *testing.T) {
 	var known bool
 	play, err := recipes.BuildKnowing(nil, load(t, fmt.Sprintf(machines, "", vmDemo)), recipestest.Secrets(), asks(func(p *recipes.Play) (err error) {

@@ -100,8 +100,7 @@ func TestKnownHostsHashed(t *testing.T) {
 	}
 }
 
-// Where the file is kept elsewhere, as with a person's other settings, it stays
-// there.
+// If the file is a link, as with managed dotfiles, it stays one.
 func TestKnownHostsBehindALink(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

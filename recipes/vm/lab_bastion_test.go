@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// The machines let in who has a certificate, and nobody else: no key is
-// authorized on any of them.
+// The machines accept only certificates; none has an authorized key.
 func (b *bench) certificatesOnly(t *testing.T) {
 	if c := b.up(t); c.Changed != 0 {
 		t.Errorf("a second run changes %d tasks", c.Changed)

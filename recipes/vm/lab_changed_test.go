@@ -89,7 +89,7 @@ func (b *bench) halfMade(t *testing.T) {
 	b.must(t, "true")
 }
 
-// A lab of which only half was made goes as well.
+// A half-created lab is removed too.
 func TestLabHalfGone(t *testing.T) {
 	b := newBench(t)
 	namespace := hypervisor.Namespace(b.Name, "net")

@@ -17,9 +17,8 @@ func (b *bench) give(t *testing.T, userData string) {
 	b.params.Machine.UserData = "user-data"
 }
 
-// A machine that was told something else than what is written here is known by
-// its host key and lets in who has a certificate all the same; and a reboot
-// that it asks for is over when the run is.
+// A machine with custom user-data still has its known host key and accepts certificates. A reboot that
+// it requests finishes before the run does.
 func TestLabGivenUserData(t *testing.T) {
 	b := newBench(t)
 	b.give(t, `#cloud-config
@@ -63,8 +62,7 @@ func TestLabRefusedUserData(t *testing.T) {
 	}
 }
 
-// A machine that does not come up is not waited for in vain, and the last that
-// it has said is shown.
+// The wait for a machine that does not boot ends, and shows the end of its console log.
 func TestLabNeverBoots(t *testing.T) {
 	b := newBench(t)
 	b.give(t, "#cloud-config\nbootcmd:\n- echo this machine gives up >/dev/console\n- systemctl poweroff --force\n- sleep 60\n")

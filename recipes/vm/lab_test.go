@@ -153,7 +153,7 @@ func (b *bench) ssh(t *testing.T, command string) (string, error) {
 	return strings.TrimSpace(out), err
 }
 
-// must is ssh for what cannot fail.
+// must is like ssh, but fails the test on an error.
 func (b *bench) must(t *testing.T, command string) string {
 	t.Helper()
 	out, err := b.ssh(t, command)

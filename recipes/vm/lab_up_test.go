@@ -79,7 +79,7 @@ func (b *bench) asDescribed(t *testing.T) {
 	}
 }
 
-// Whatever of a machine is killed, the next run brings it back with its data.
+// Whichever process of a machine is killed, the next run restores it with its data.
 func (b *bench) killed(t *testing.T) {
 	b.must(t, "echo kept >data; sudo ip addr add 192.168.4.30/27 dev enp0s3.41; sync")
 	machine, forward := "machine/"+node, "forward/"+b.Port+"-"+node
@@ -151,7 +151,7 @@ func (b *bench) processes(t *testing.T, group string) (pids []int) {
 	return pids
 }
 
-// Down leaves nothing, whatever was there: also not of a lab that is broken.
+// Down leaves nothing behind, even of a broken lab.
 func (b *bench) removed(t *testing.T) {
 	b.kill(t, "machine/"+node) // the keeper; the container goes on
 	b.down(t)

@@ -86,8 +86,7 @@ func TestMachineThatIsOff(t *testing.T) {
 	}
 }
 
-// A person's key may log in where no certificate gets one: at the machine that
-// is reached directly.
+// The user's key is authorized only where no certificate is: on the machine that is reached directly.
 func TestKey(t *testing.T) {
 	const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop somebody"
 	file := filepath.Join(t.TempDir(), "id.pub")

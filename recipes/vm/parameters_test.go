@@ -37,7 +37,7 @@ func TestParameters(t *testing.T) {
 	}
 }
 
-// The example is the inventory that people begin with.
+// New users start from the example inventory.
 func TestExampleInventory(t *testing.T) {
 	inv, err := inventory.Load("../../examples/hapx.yaml")
 	if err != nil {

@@ -50,7 +50,7 @@ func TestGateway(t *testing.T) {
 	}
 }
 
-// Every run says what VRRP cannot do, and what little a gateway changes.
+// Every run warns of VRRP's limits, and that a gateway helps only in part.
 func TestWarning(t *testing.T) {
 	for _, c := range []struct {
 		recipe vrrp.Recipe

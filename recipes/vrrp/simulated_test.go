@@ -30,7 +30,7 @@ func TestSimulatedPairChanges(t *testing.T) {
 	recipestest.Golden(t, "changed.txt", world.Apply())
 }
 
-// Where a node cannot be what it is to be, nothing is changed on any.
+// If one node fails the preflight, no node changes.
 func TestSimulatedPairWithAnUnfitNode(t *testing.T) {
 	for task, c := range map[string]struct{ prints, why string }{
 		"interface eno1": {"lo\nenp2s0\n", "there is no interface eno1; the host has enp2s0"},
@@ -46,7 +46,7 @@ func TestSimulatedPairWithAnUnfitNode(t *testing.T) {
 	}
 }
 
-// The example is what it says: the classic pair, with nothing wrong in it.
+// The example is a valid pair of nodes.
 func TestExampleInventory(t *testing.T) {
 	inv, err := inventory.Load("../../examples/vrrp.yaml")
 	if err != nil {

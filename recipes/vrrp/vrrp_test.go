@@ -103,7 +103,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// The variables of a node win over what follows from its place.
+// A node's variables override the defaults from its position.
 func TestVariablesOfNodes(t *testing.T) {
 	p, err := build(t, pair("", ", vrrp_priority: 150, vrrp_interface: enp2s0"), vrrp.Recipe{Unicast: true})
 	if err != nil {
@@ -184,7 +184,7 @@ func TestKubeadmElsewhere(t *testing.T) {
 	}
 }
 
-// Others than the nodes may get the file for kubeadm, or nobody.
+// The file for kubeadm may go to other hosts, or to none.
 func TestKubeadm(t *testing.T) {
 	inv := pair("", "") + "masters: {hosts: {cp1: {}}}\n"
 	for group, want := range map[string][2]string{

@@ -24,8 +24,8 @@ func with(i int, change func(*Task)) []Task {
 	return tasks
 }
 
-// A plan that a failure has stopped, or that was carried out, is refused the
-// next time. The error says that nobody else caused the difference.
+// A plan that was applied, fully or up to a failure, is refused the next time. The error says that the
+// plan itself caused the difference.
 func TestDriftThatIsTheWorkOfThePlan(t *testing.T) {
 	done := func(t *Task) { *t = Task{Host: t.Host, Stage: t.Stage, Task: t.Task, Result: report.OK} }
 	for name, c := range map[string]struct {

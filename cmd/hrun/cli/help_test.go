@@ -14,8 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 )
 
-// Help is read on whatever terminal there is: nothing is wider than the table
-// of exit codes.
+// Help must fit a narrow terminal, so no line is wider than the table of exit codes.
 func TestHelpIsNarrow(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"", "apply", "plan", "exec", "ssh", "facts", "recipes", "doc", "secret", "vault", "vault rekey", "certificate", "version"} {

@@ -143,8 +143,8 @@ func (l *leakInventory) must(t *testing.T, stdin string, args ...string) string 
 	return stdout
 }
 
-// left returns what the runs have left on the disk but for the files that are
-// to hold secrets, and what the test itself has put there.
+// left returns the files that the runs have left, except those meant to hold secrets and the test's
+// own.
 func (l *leakInventory) left(t *testing.T) string {
 	t.Helper()
 	var all strings.Builder

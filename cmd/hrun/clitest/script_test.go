@@ -135,8 +135,8 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// ndjson KIND checks that the standard output is one object a line, that each
-// begins as promised, and that the last is of that kind.
+// ndjson KIND checks that standard output has one object per line, each with the common keys, and that
+// the last is of that kind.
 func ndjson(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: ndjson kind")

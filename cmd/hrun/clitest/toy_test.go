@@ -147,7 +147,7 @@ func (t toy) Build(p *recipes.Play) error {
 	return nil
 }
 
-// colourOf is the fact of what the line of a file is.
+// colourOf is a fact that reads the line in a file.
 func colourOf(path string) facts.Fact[string] {
 	return facts.Fact[string]{Name: "colour", Probe: "cat " + sh.Word(path), Parse: func(printed string) (string, error) {
 		return strings.TrimSuffix(printed, "\n"), nil

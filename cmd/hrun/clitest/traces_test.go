@@ -14,8 +14,8 @@ import (
 
 var runs = regexp.MustCompile(`[A-Za-z0-9+/]{8,}`)
 
-// traces returns what must not be found of a secret: each line of it and each
-// run of letters in it, as they are and encoded in the usual ways.
+// traces returns the strings that would reveal a secret: each line and each run of letters, plain and
+// in the usual encodings.
 func traces(t *testing.T, secret string) []string {
 	t.Helper()
 	var out []string
@@ -60,7 +60,7 @@ func leaks(t *testing.T, shown string, secrets map[string]string) []string {
 	return found
 }
 
-// The search finds what it is to find.
+// The search does find leaks.
 func TestTracesAreFound(t *testing.T) {
 	secrets := map[string]string{"it": `Pa"ss\wo'rd` + " %s $x ünd 12345678"}
 	for _, s := range secrets {

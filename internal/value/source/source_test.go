@@ -11,7 +11,7 @@ import (
 
 var errStopped = errors.New("interrupted by SIGTERM")
 
-// running returns what comes of a command while the context ends.
+// running returns the result of a command whose context is canceled.
 func running(ctx context.Context, script string) error {
 	k := NewResolver(Options{Context: ctx})
 	_, err := k.fromCommand([]string{"sh", "-c", script}, "/")
@@ -46,7 +46,7 @@ func TestACommandWithoutEndIsCutOff(t *testing.T) {
 	}
 }
 
-// A value that takes long keeps nobody waiting who needs another.
+// A slow value does not block readers of other values.
 func TestSlowValueHoldsNobodyUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, asked := NewResolver(Options{}), 0

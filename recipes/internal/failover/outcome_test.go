@@ -64,8 +64,7 @@ func TestOutcome(t *testing.T) {
 	}
 }
 
-// Where nothing was asked, or a node does not say what it has seen, nothing is
-// judged: a check waits for what is not there yet.
+// If no request was sent or a node has no log, there is no verdict, and a check waits.
 func TestOutcomeUnknown(t *testing.T) {
 	for want, printed := range map[string][]string{
 		outage.ErrNobodyAsks.Error():    {"nobody asks\nhrun: seen\nnobody watches\n", gave, took},

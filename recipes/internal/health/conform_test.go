@@ -126,8 +126,7 @@ func TestServersConform(t *testing.T) {
 	}
 }
 
-// alone makes hosts whose processes are seen by nobody else, and that see no
-// others.
+// alone returns hosts that each have a private PID namespace.
 func alone(start string, commands map[string]string) func(t testing.TB, kind string) *taskstest.Host {
 	return func(t testing.TB, kind string) *taskstest.Host {
 		h := taskstest.NewHost(t, kind, commands)

@@ -64,8 +64,7 @@ func expectOutage(t *testing.T, events []labtest.Event, what string, bound time.
 	t.Errorf("nothing is told of an outage by %s", what)
 }
 
-// tooSlow expects a failover to fail if it takes longer than is allowed, and to take back
-// what it did.
+// tooSlow expects a failover to fail if it exceeds its limit, and to roll back.
 func (c *cluster) tooSlow(t *testing.T) {
 	events, code := c.Events(t, "hapx/failover", "-e", "hapx.failover.standby=100ms")
 	if code != 2 || !strings.Contains(labtest.Failures(events), "ms exceeds the limit of 100 ms") {

@@ -128,8 +128,8 @@ func (c *cluster) expectFaults(t *testing.T, faults []fault) {
 	c.await(t, 0)
 }
 
-// expectFindings waits until each of the texts is in a finding of verify, not only in a
-// warning or in what it says of what is healthy.
+// expectFindings waits until each text is in a failure of verify, not just in a warning or a healthy
+// result.
 func (c *cluster) expectFindings(t *testing.T, wants ...string) {
 	t.Helper()
 	labtest.Await(t, 90*time.Second, "all of it is found", func() (string, bool) {

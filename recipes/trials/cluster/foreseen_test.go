@@ -14,8 +14,7 @@ import (
 const tree = `cd / && find etc usr var/lib/hrun var/lib/corosync var/lib/pacemaker var/lib/dpkg var/cache/apt home root run/hrun -path var/lib/dpkg/lock\* -prune -o \
 	-type d -printf '%p %m %u %g\n' -o -printf '%p %y %m %u %g %l %s %C@\n' 2>/dev/null | LC_ALL=C sort`
 
-// foreseen checks what is foreseen on machines that were just made, which must not be
-// changed by that, and returns the tasks that a run would carry out.
+// foreseen runs a check on new machines, which must not change them, and returns the planned tasks.
 func (c *cluster) foreseen(t *testing.T) (tasks []string) {
 	t.Helper()
 	machines := []string{arbiter, first, second}

@@ -12,11 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// all is what brings the cluster up from nothing, with further arguments.
+// all returns the command that builds the cluster from scratch, with further arguments.
 func all(args ...string) []string { return append([]string{"vm", "busybox", "hapx"}, args...) }
 
-// broughtUp kills the runs that bring everything up, at any moment: each next one goes
-// on, and the last comes to its end. Together they do what check foresaw.
+// broughtUp kills the runs that build the cluster at arbitrary points. Each continues the previous
+// one, the last finishes, and together they do what check predicted.
 func (c *cluster) broughtUp(t *testing.T) {
 	random := soak.Random(t)
 	c.foreseesMachines(t)
@@ -53,8 +53,7 @@ func (c *cluster) broughtUp(t *testing.T) {
 	c.expectHealthy(t)
 }
 
-// foreseesMachines checks what a run would do from nothing: it changes nothing, and what
-// it cannot know yet of machines that are not there waits for them.
+// foreseesMachines runs a check without any machines. It changes nothing, and their tasks wait.
 func (c *cluster) foreseesMachines(t *testing.T) {
 	t.Helper()
 	out, errs, code := c.Run(t, append([]string{"apply"}, all("--check", "--exit-code")...)...)

@@ -12,8 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// await verifies until the exit code is the wanted one and all of the texts are
-// said, and returns what is.
+// await repeats verify until it has the wanted exit code and prints all texts, and returns its output.
 func (c *cluster) await(t *testing.T, code int, texts ...string) (said string) {
 	t.Helper()
 	labtest.Await(t, 90*time.Second, fmt.Sprintf("verify exits with %d", code), func() (string, bool) {
@@ -62,8 +61,8 @@ func (c *cluster) awaitSettled(t *testing.T) {
 	c.Eventually(t, first, `[ "$(cibadmin --query | grep -c 'name="hrun-backends" value="up"')" = 2 ] && crm_resource --wait`)
 }
 
-// healthy shows that nothing is found on a healthy cluster, that the danger in
-// what is described is named all the same, and that nothing is changed.
+// healthy checks that verify finds no fault in a healthy cluster, still warns of the risky settings,
+// and changes nothing.
 func (c *cluster) healthy(t *testing.T) {
 	c.awaitSettled(t)
 	c.elect(t)

@@ -113,8 +113,8 @@ func (p *play) breakDown() (awaitRecovery func()) {
 	return awaitRecovery
 }
 
-// endure is the time with the fault. The cluster gets a chance to heal, and then an
-// operator runs verify and does what it says.
+// endure covers the time with the fault. The cluster gets a chance to heal, and then an administrator
+// runs verify and follows its hints.
 func (p *play) endure() {
 	p.healed = "by itself"
 	served := p.steady(healLimit, p.serves)

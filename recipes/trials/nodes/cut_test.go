@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// cutOff cuts the active node, which is not the coordinator, off from the others for 30 s: they have the
-// majority, and take over; it stops what it runs, and comes back as one of them.
+// cutOff isolates the active node, which is not the coordinator, for 30 s. The majority takes over,
+// and the node stops its resources and then rejoins.
 func (l trial) cutOff(t *testing.T, nodes []string) {
 	active := l.active(t, nodes[0])
 	if strings.Contains(l.On(t, active, "crmadmin --dc_lookup"), active) {

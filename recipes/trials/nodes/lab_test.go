@@ -43,8 +43,7 @@ func hosts(names []string) string {
 	return lines.String()
 }
 
-// groups is what the inventory says of nodes, and of the machines that are none
-// yet. These are called spares.
+// groups returns the inventory's nodes, and the spares: machines that are not nodes yet.
 func groups(nodes ...string) string {
 	var spares []string
 	for i := range all {
@@ -89,8 +88,7 @@ func (l trial) nodes(t *testing.T, nodes []string, lines ...string) {
 	}
 }
 
-// killed begins to apply hapx, and kills that with the first change of a task
-// whose name holds the text.
+// killed applies hapx, and kills the run at the first change of a task whose name contains the text.
 func (l trial) killed(t *testing.T, at string) {
 	t.Helper()
 	come := func(e labtest.Event) bool { return e.Worked() && strings.Contains(e.Task, at) }

@@ -14,8 +14,8 @@ import (
 // service: a request that is slow, on a busy machine.
 const undisturbed = 5 * time.Second
 
-// The nodes come and go: from two to three, to five, to three, to two. Each part
-// goes on from what the one before has left.
+// The cluster goes from two nodes to three, five, three and two. Each part continues from the previous
+// one.
 func TestSoakNodes(t *testing.T) {
 	l := start(t)
 	two, three := []string{name(1), name(2)}, []string{name(1), name(2), name(3)}
@@ -59,7 +59,7 @@ func (l trial) daemons(t *testing.T, nodes []string) string {
 	return strings.Join(ids, ", ")
 }
 
-// counts checks what the first node says of its votes.
+// counts checks the votes that the first node reports.
 func (l trial) counts(t *testing.T, wants ...string) {
 	t.Helper()
 	said := l.On(t, name(1), "corosync-quorumtool -s; crm_mon -1 | grep -i 'online\\|offline'; crm configure show")

@@ -35,8 +35,8 @@ func background(script string) string {
 	return "setsid sh >/dev/null 2>&1 <<'END' &\n" + script + "\nEND\nsleep 0.2"
 }
 
-// watch does something, and returns what was seen meanwhile. The nodes are those
-// that are there before and after.
+// watch performs an action, and returns what clients saw meanwhile. The nodes are those that exist
+// both before and after.
 func (l trial) watch(t *testing.T, nodes []string, do func()) watched {
 	t.Helper()
 	for _, n := range nodes {

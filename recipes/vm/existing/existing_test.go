@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// Whatever is described, nothing is done about it.
+// The provider changes nothing, for any description.
 func TestProvider(t *testing.T) {
 	var provider lab.Provider = existing.Provider{}
 	m := lab.Machine{Name: "node01", CPUs: 4, Disks: []lab.Disk{{Name: "data", Size: 1}}, Forward: 22022}

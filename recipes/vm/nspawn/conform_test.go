@@ -95,7 +95,7 @@ func TestRootSeed(t *testing.T) {
 	}
 }
 
-// A machine that lacks the programs is told which packages have them.
+// If programs are missing, the error names their packages.
 func TestPreflight(t *testing.T) {
 	h, tools := taskstest.NewHost(t, "dash", nil), t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "busybox", "--install", "-s", tools).CombinedOutput(); err != nil {

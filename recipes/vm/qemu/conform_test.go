@@ -67,7 +67,7 @@ func TestConform(t *testing.T) {
 	)
 }
 
-// The trial boots by KVM, and keeps what came of it for this machine.
+// The trial boots with KVM, and caches the result for this machine.
 func TestConformTrial(t *testing.T) {
 	for name, c := range map[string]struct{ system, want string }{
 		"boots":  {`for log; do case $log in file:*) echo hrun-trial >"${log#file:}"; exec sleep 60 ;; esac; done`, "kvm\n"},
@@ -129,7 +129,7 @@ func TestConformDisks(t *testing.T) {
 	)
 }
 
-// A disk that was there before the machine was made keeps what is on it.
+// A disk that existed before the machine keeps its data.
 func TestDisksKeepData(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	task := machine(h.Root)
@@ -160,7 +160,7 @@ func TestDisksArePrivate(t *testing.T) {
 	}
 }
 
-// The seed is as it was given, for nobody else to read.
+// The seed is unchanged and private.
 func TestConformSeedDisk(t *testing.T) {
 	seed := cloudinit.Seed{UserData: "#cloud-config\npassword: it's -n \\n %s\n", MetaData: "{}\n"}
 	task := func(root string) tasks.Task {
@@ -188,8 +188,7 @@ func TestConformSeedDisk(t *testing.T) {
 	}
 }
 
-// A machine that lacks the programs is told which packages have them, and that
-// an image is not there.
+// The error names the packages of missing programs, and a missing image.
 func TestPreflight(t *testing.T) {
 	h, tools := taskstest.NewHost(t, "dash", nil), t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "busybox", "--install", "-s", tools).CombinedOutput(); err != nil {

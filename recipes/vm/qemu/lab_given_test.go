@@ -23,8 +23,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// given is a lab of one machine that begins with an image of the test's own. It
-// needs the network of its lab, and no cloud-init.
+// given is a lab of one machine that boots from the test's own image. It needs the lab's network, but
+// not cloud-init.
 func given(t *testing.T, image string) lab.Lab {
 	t.Helper()
 	name := labtest.Prepare(t, "testdata/machine.yaml").Name
@@ -49,8 +49,8 @@ func (r taskList) Build(p *recipes.Play) error {
 	return nil
 }
 
-// do carries tasks out on this machine, and returns the tasks that changed. What
-// one that fails says is part of the error.
+// do applies tasks on this machine, and returns those that changed. An error includes the task's
+// output.
 func do(t *testing.T, ts []tasks.Task) (changed []string, err error) {
 	t.Helper()
 	here := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}}

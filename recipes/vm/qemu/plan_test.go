@@ -19,8 +19,8 @@ var (
 	nat  = lab.Network{Name: "nat", NIC: "enp0s8", Kind: lab.NAT}
 )
 
-// demo is a lab of two machines: one is built, and has all that there is; the
-// other begins with an image that is there.
+// demo is a lab of two machines: one with a built image and every feature, and one with an existing
+// image.
 func demo() lab.Lab {
 	seed := cloudinit.Seed{UserData: "#cloud-config\n# it's\n", MetaData: "{}\n", NetworkConfig: "{}\n", VendorData: "#cloud-config\n{}\n"}
 	return lab.Lab{
@@ -90,8 +90,7 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// Networks that are VLANs of one interface have one bridge, and what leads to
-// the hypervisor has none.
+// VLANs of one interface share a bridge, and a network to the hypervisor has none.
 func TestNetwork(t *testing.T) {
 	network := task(t, "network of lab demo").(hypervisor.Network)
 	if len(network.Bridges) != 1 || network.Bridges[0] != "br-enp0s3" {

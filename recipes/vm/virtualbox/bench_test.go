@@ -94,8 +94,7 @@ func base(t testing.TB, dir string) *vboxtest.Machine {
 	return m
 }
 
-// foreign is a machine that a person made by cloning one of hrun's, with its
-// extra data.
+// foreign is the user's clone of one of hrun's machines, with the same extra data.
 func foreign(t testing.TB, dir string) *vboxtest.Machine {
 	t.Helper()
 	m := &vboxtest.Machine{Name: "my-own", UUID: "0d4d7b1c-8a62-4f2b-b7a5-6a1c6f3e9d10", Folder: filepath.Join(dir, "VirtualBox VMs", "my-own"), State: "running", CPUs: 4, Memory: 4096,
@@ -144,7 +143,7 @@ type outcome struct {
 	events []report.Event
 }
 
-// said returns what the run said of its tasks, one a line.
+// said returns the run's tasks, one per line.
 func (o outcome) said() string {
 	var b strings.Builder
 	for _, e := range o.events {
@@ -181,7 +180,7 @@ func (b *bench) run(check bool, work []tasks.Task) (o outcome) {
 	return o
 }
 
-// up makes the lab, and must come to its end.
+// up creates the lab, and must succeed.
 func (b *bench) up() outcome {
 	b.t.Helper()
 	o := b.run(false, b.machines())

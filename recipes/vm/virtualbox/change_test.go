@@ -31,7 +31,7 @@ func (b *bench) expectRefused(words ...string) {
 	}
 }
 
-// power switches a machine off or on, as a person does it.
+// power switches a machine off or on, as a user would.
 func (b *bench) power(machine, state string) {
 	b.t.Helper()
 	b.Change(b.t, func(w *vboxtest.World) { w.Machine(machine).State = state })
@@ -66,7 +66,7 @@ func TestHardwareIsChangedByARestart(t *testing.T) {
 	}
 }
 
-// A machine that ends badly when it is to shut down is off as well.
+// A machine that crashes during shutdown also counts as off.
 func TestHardwareIsChangedByARestartThatIsACrash(t *testing.T) {
 	b := newSmallBench(t)
 	b.guest(vboxtest.Guest{Addresses: []string{"10.0.4.15", "192.168.56.3"}, Crashes: true})

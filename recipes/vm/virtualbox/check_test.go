@@ -69,7 +69,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// No two machines have a UUID in common, and those of a lab begin alike.
+// UUIDs are unique, and those of a lab share a prefix.
 func TestUUID(t *testing.T) {
 	seen := map[string]string{}
 	for _, l := range []string{"a", "b", "ab"} {

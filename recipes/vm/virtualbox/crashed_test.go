@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// The plug of one machine is pulled, whatever its guest does about its power
-// button, and the script starts it again. No other machine is touched.
+// One machine is powered off, even if its guest ignores the power button, and the script restarts it.
+// No other machine is touched.
 func TestCrash(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()

@@ -43,9 +43,9 @@ func changes(call string) bool {
 	return !slices.Contains([]string{"--version", "list", "showvminfo", "showmediuminfo", "getextradata", "guestproperty"}, word) || strings.HasPrefix(rest, "delete ")
 }
 
-// kinds returns what goes wrong with a call: all that can in a soak test, and otherwise
-// one kind of fault, for one in 16 of the calls that change something and one in 48 of those
-// that only look. These leave the same behind whatever goes wrong with them.
+// kinds returns the faults to inject into a call: all of them in a soak test, and otherwise one, for
+// one in 16 of the calls that change something and one in 48 of the read-only ones. Those leave the
+// same state after any fault.
 func kinds(random *rand.Rand, call string) []vboxtest.FaultKind {
 	all := []vboxtest.FaultKind{vboxtest.Fails, vboxtest.KilledBefore, vboxtest.KilledAfter}
 	random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
@@ -81,8 +81,7 @@ func TestDownIsFinishedAfterEveryFault(t *testing.T) {
 	})
 }
 
-// A machine that is recreated loses its data; until it is there again, it is
-// still one that hrun has begun to make.
+// A recreated machine loses its data. Until it exists again, it stays marked as hrun's.
 func TestRemakingIsFinishedAfterEveryFault(t *testing.T) {
 	b := newSmallBench(t)
 	b.lab.Remake = true

@@ -45,8 +45,7 @@ func TestUp(t *testing.T) {
 	}
 }
 
-// expectUp fails unless the three machines are as the documents have them, and
-// nobody else's has changed.
+// expectUp fails unless the three machines are as documented, and no other machine has changed.
 func (b *bench) expectUp() {
 	b.t.Helper()
 	w := b.World(b.t)

@@ -52,8 +52,8 @@ func stages(p *recipes.Play) []string {
 	return all
 }
 
-// The address moves as keepalived stops, and then as a machine crashes that hrun
-// has made: in between and at both ends, all is well.
+// The VIP moves when keepalived stops, and again when one of hrun's machines crashes. The cluster is
+// healthy before, between and after.
 func TestStages(t *testing.T) {
 	const nodes = " of lb1 lb2"
 	well := func(when string) []string {

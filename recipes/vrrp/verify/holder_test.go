@@ -122,7 +122,7 @@ func TestHolderThatAScriptWeakens(t *testing.T) {
 	}
 }
 
-// Where nobody is preferred, the address may be anywhere.
+// Without preemption, any node may hold the VIP.
 func TestHolderWithoutPreemption(t *testing.T) {
 	l := holder(t, vrrp.Recipe{Router: keepalived.Router{NoPreempt: true}})
 	if _, err := answer(t, l, "runs\nhears 192.168.1.10 100\n", "has 192.168.1.100/24 on eth1\nruns\n").Task.Plan(""); err != nil {

@@ -34,7 +34,7 @@ func TestReasonOfAFailure(t *testing.T) {
 	}
 }
 
-// A host that does not answer in time is told in people's words.
+// A timeout is reported in plain words.
 func TestDeadlineInWords(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := Within(t.Context(), time.Millisecond)

@@ -58,7 +58,7 @@ func TestFormerSecretIsMasked(t *testing.T) {
 	}
 }
 
-// Who removes a password does not tell the run what it was.
+// The run does not know a removed password, but must still mask it.
 func TestRemovedPasswordIsMasked(t *testing.T) {
 	for _, c := range []struct{ was, want, shown string }{
 		{"user = app\npassword = old-horse\n", "user = app\n", "user = app\npassword = (another secret)\n"},

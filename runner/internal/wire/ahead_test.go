@@ -12,8 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
-// ahead returns what scripts find in $hrun_ahead where the host's date is that
-// command.
+// ahead returns the value of $hrun_ahead on a host whose date is the given command.
 func ahead(t *testing.T, date string, sendAfter time.Duration) string {
 	t.Helper()
 	conn, err := local.Dialer{}.Dial(t.Context(), inventory.Host{Name: "here"})

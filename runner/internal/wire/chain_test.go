@@ -45,8 +45,7 @@ func TestChainStopsWhereAGuardFails(t *testing.T) {
 	})
 }
 
-// Where a remedy has failed or done nothing, one task at a time would not go
-// on, and neither must a chain.
+// If a change fails or has no effect, a chain stops, as single tasks would.
 func TestChainStopsWhereALinkFails(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		for name, c := range map[string]struct {
@@ -132,7 +131,7 @@ func TestLinkWithoutAProbeExpectsNoOutput(t *testing.T) {
 	})
 }
 
-// A staged remedy is gone as soon as it runs, however it ends.
+// A staged script removes its file as soon as it starts.
 func TestStagedRemedyRemovesItsFile(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		s := open(t, wire.Options{})

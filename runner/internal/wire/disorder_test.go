@@ -107,8 +107,8 @@ func TestAnswersOutOfOrderEndTheSession(t *testing.T) {
 	}
 }
 
-// Started and Progress are told of nothing that was not asked for: who hears it
-// goes by the numbers.
+// Started and Progress are called only for requested scripts, because callers use the numbers as
+// indexes.
 func TestOnlyScriptsThatWereAskedForAreTold(t *testing.T) {
 	t.Parallel()
 	s := wire.New(answering(marks("hello 5, start apply 99")+"line\n", marks("start apply 99")+"line\n"), wire.Options{})

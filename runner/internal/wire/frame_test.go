@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// FuzzFrames: whatever a body holds, it comes out as it went in, as long as it
-// does not hold the nonce.
+// FuzzFrames checks that any body without the nonce survives framing.
 func FuzzFrames(f *testing.F) {
 	for _, body := range []string{"", "a", "a\n", "\n", "\n\nx", "NONC end\n", "\x00\xff", "a\nNONCE"} {
 		f.Add([]byte(body))

@@ -36,8 +36,7 @@ func hung(t *testing.T, dir string, script sh.Script) (s *wire.Session, ended ch
 	return s, ended
 }
 
-// The lock of a shell that was lost is taken back by its own run at once, even
-// if what runs there does not end by itself.
+// A run takes back the lock of its lost shell at once, even if that shell's script is still running.
 func TestLockIsTakenBackFromTheShellThatWasLost(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

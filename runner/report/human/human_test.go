@@ -158,7 +158,7 @@ func golden(t *testing.T, file, got string) {
 	}
 }
 
-// The end of long output is what says why something has failed.
+// The end of long output explains a failure.
 func TestLongOutputOfAFailure(t *testing.T) {
 	for verbose, want := range map[bool]string{false: "(10 lines hidden; -v shows more)\n             | line 11\n", true: "             | line 1\n"} {
 		var out strings.Builder

@@ -63,7 +63,7 @@ func generated(t *testing.T, arguments ...string) ssh.Signer {
 	return signer
 }
 
-// uninvited is an agent that nobody must ask; it returns how many did.
+// uninvited is an agent that must not be used; it returns the number of requests.
 func (w *world) uninvited(t *testing.T) *atomic.Int32 {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "agent") // a socket's path must be short

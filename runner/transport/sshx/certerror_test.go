@@ -93,7 +93,7 @@ func TestLapsedCertificateIsNotShown(t *testing.T) {
 	}
 }
 
-// Check says nothing of what may still be made.
+// Check does not report what may still be created.
 func TestCheckLeavesTheRestToDial(t *testing.T) {
 	w := newWorld(t)
 	h := w.host("node", "not-in-the-inventory")

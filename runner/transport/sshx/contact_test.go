@@ -78,7 +78,7 @@ func TestFirstContactGetsNoAnswers(t *testing.T) {
 	w.reaches(t, h)
 }
 
-// A key opens a host that is new, even if there is a password as well.
+// A key logs in to a new host, even if a password is also set.
 func TestFirstContactByKey(t *testing.T) {
 	w := newWorld(t)
 	hostKey, public := newKeyFile(t)
@@ -91,7 +91,7 @@ func TestFirstContactByKey(t *testing.T) {
 	}
 }
 
-// sudo is a server on which sudo does what the script says before it obeys.
+// sudo returns a server whose sudo runs the script before the command.
 func (w *world) sudo(t *testing.T, script string) *server {
 	dir := t.TempDir()
 	text := "#!/bin/sh\n" + script + "\n" + `while [ "$1" != -- ]; do shift; done; shift; exec "$@"` + "\n"
@@ -133,7 +133,7 @@ func TestFirstContactGetsNoSudoPassword(t *testing.T) {
 	w.reaches(t, h)
 }
 
-// A host that was met as a bastion a moment ago is still one that nobody knows.
+// A host that was first seen as a bastion in this run still counts as new.
 func TestMetAsBastion(t *testing.T) {
 	w := newWorld(t)
 	w.outside["gate:22"], w.outside["node:22"] = w.sudo(t, wantsPassword).address, newServer(t, w.authorize).address
@@ -152,7 +152,7 @@ func TestMetAsBastion(t *testing.T) {
 	}
 }
 
-// Each key that is recorded is told once, that of a bastion too.
+// Each recorded key is reported once, including a bastion's.
 func TestNewHostKeysAreTold(t *testing.T) {
 	w := newWorld(t)
 	node := newServer(t, w.authorize)

@@ -236,7 +236,7 @@ func TestGlobalKnownHosts(t *testing.T) {
 	}
 }
 
-// A revocation that cannot be read is told, once; other broken lines are not.
+// An unreadable revocation is reported once; other broken lines are not.
 func TestBrokenRevocation(t *testing.T) {
 	w := newWorld(t)
 	w.known(t, "a 1024 35 123\n@revoked node ssh-ed25519 AAAA\n")

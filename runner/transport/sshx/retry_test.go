@@ -90,8 +90,8 @@ func TestFewerHandshakesWithABusyServer(t *testing.T) {
 	}
 }
 
-// The limit falls to what the sshd has taken, so that a low MaxStartups does not
-// have the hosts log in one by one.
+// The limit drops to the number that sshd has accepted, so that a low MaxStartups does not serialize
+// the logins.
 func TestHandshakesAfterRefusals(t *testing.T) {
 	for refused, want := range map[int]int{0: 8, 1: 7, 6: 2, 8: 1} {
 		if got, err := sshx.HandshakesAfter(t.Context(), refused); err != nil || got != want {

@@ -116,7 +116,7 @@ func (s *server) serve(conn net.Conn) {
 	running.Wait()
 }
 
-// global answers what concerns no channel, or lets it lie.
+// global answers or ignores global requests.
 func (s *server) global(requests <-chan *ssh.Request) {
 	for r := range requests {
 		s.mu.Lock()

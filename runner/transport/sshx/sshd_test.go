@@ -25,8 +25,7 @@ type sshd struct {
 	log strings.Builder
 }
 
-// newSSHD configures an sshd that knows the host key in keyFile and lets in
-// what the lines say.
+// newSSHD configures an sshd with the host key in keyFile and the given lines.
 func newSSHD(t *testing.T, keyFile string, lines ...string) *sshd {
 	t.Helper()
 	me, err := user.Current()
@@ -62,7 +61,7 @@ func newSSHD(t *testing.T, keyFile string, lines ...string) *sshd {
 	return d
 }
 
-// Write takes what sshd logs.
+// Write receives sshd's log.
 func (d *sshd) Write(p []byte) (int, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

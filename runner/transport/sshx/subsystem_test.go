@@ -23,9 +23,8 @@ func (d *sshd) offers(t *testing.T, line string) {
 	}
 }
 
-// The real sshd, without the subsystem, or with one whose program is not
-// installed or says nothing. Where the connection breaks, that says nothing
-// about what the host offers.
+// The real sshd lacks the subsystem, or its program is missing or silent. A broken connection does not
+// show whether the host has SFTP.
 func TestUploadWithoutSFTP(t *testing.T) {
 	for name, c := range map[string]struct {
 		line   string

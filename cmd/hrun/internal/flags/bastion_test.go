@@ -58,8 +58,8 @@ func TestBastions(t *testing.T) {
 	}
 }
 
-// A bastion is not what is worked on: the flags only fill in what it lacks, and
-// can make the check of its key stricter, but not weaker.
+// A bastion is not a target, so the flags only fill in what it lacks, and can only make its host key
+// check stricter.
 func TestFlagsFillInBastions(t *testing.T) {
 	f := Connection{user: "clerk", privateKey: "key", hostKeys: "strict"}
 	own := inventory.Connection{User: "debian", KeyFiles: []string{"own"}, Password: "own", HostKeys: inventory.Off}

@@ -28,7 +28,8 @@ func spies(t *testing.T) (dir string) {
 	return dir
 }
 
-// Each call is checked without each program that it uses. It has to come to the same, or name the program.
+// Each call is checked without each program that it uses. The result must be the same, or name the
+// program.
 func TestMissingProgramIsNoAnswer(t *testing.T) {
 	h := scratchtest.New(t, "dash", catalog.Modules(), nil)
 	if err := h.Run(`cd "$ROOT" && mkdir -p d/e to && echo a=1 >d/f && ln -s f d/l && tar -czf a.tgz d && tar -C to -xf a.tgz &&

@@ -20,8 +20,8 @@ import (
 // other is a user that these tests do not run as.
 const other = "app"
 
-// standIn puts a sudo with the given body before the real one. It keeps what
-// it was called with in the returned directory.
+// standIn puts a mock sudo with the given body on the PATH. It records its arguments in the returned
+// directory.
 func standIn(t *testing.T, body string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()

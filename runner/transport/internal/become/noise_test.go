@@ -10,7 +10,7 @@ type discarding struct{ io.Writer }
 
 func (discarding) Close() error { return nil }
 
-// Of what a host prints without end while sudo is waited for, little is kept.
+// Endless output while hrun waits for sudo is mostly discarded.
 func TestNoiseIsNotKept(t *testing.T) {
 	noise := strings.Repeat("noise\n", 1<<20)
 	s := &attempt{user: "root", password: "right", nonce: "N"}

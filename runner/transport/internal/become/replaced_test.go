@@ -15,8 +15,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
 )
 
-// instead has a login shell that starts this program, whatever the command. It
-// returns what a shell printed that was to be the user's.
+// instead uses a login shell that starts this program for any command. It returns the output of the
+// shell that was meant to be the user's.
 func instead(t *testing.T, b inventory.Become, program string) (stdout string, err error) {
 	t.Helper()
 	s, err := become.Shell(t.Context(), b, &become.Memory{}, func(context.Context, []string) (*transport.Shell, error) {
@@ -79,7 +79,7 @@ func TestShellThatTakesOverIsAskedWhoItIs(t *testing.T) {
 	}
 }
 
-// An account that lets nobody in says so itself: sudo has never run.
+// An account that refuses logins reports that itself; sudo never runs.
 func TestLoginShellThatEndsIsNotSudo(t *testing.T) {
 	t.Parallel()
 	for _, password := range []inventory.Password{"", "right"} {

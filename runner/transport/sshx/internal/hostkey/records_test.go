@@ -8,8 +8,7 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// A key that was recorded is known without rereading the file, and what others
-// have written is read.
+// A recorded key is known without rereading the file, but additions by others are read.
 func TestRecordedKeysAreNotReadAnew(t *testing.T) {
 	const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 	public, _, _, _, err := ssh.ParseAuthorizedKey([]byte(key))
