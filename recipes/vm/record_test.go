@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -43,7 +44,7 @@ func (d *dialCounter) Dial(ctx context.Context, h inventory.Host) (transport.Con
 
 func TestHostKeysAreRecordedBeforeTheFirstLogin(t *testing.T) {
 	dir := t.TempDir()
-	inv := load(t, fmt.Sprintf(machines, "", "")+"  vars: {hrun_state: "+dir+"}\n")
+	inv := load(t, fmt.Sprintf(machines, "", "")+"  vars: {hrun_state: "+strconv.Quote(dir)+"}\n")
 	_, play, err := build(inv, vm.Recipe{Parameters: vm.Parameters{Boot: time.Millisecond}})
 	if err != nil {
 		t.Fatal(err)

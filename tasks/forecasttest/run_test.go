@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -68,7 +69,7 @@ func directory(t *testing.T) string {
 // prepare returns a job on this machine, with a state directory of its own.
 func prepare(t *testing.T, r recipes.Recipe) *runner.Job {
 	t.Helper()
-	inv := recipestest.Inventory(t, "all: {hosts: {here: {ansible_connection: local, hrun_state: "+t.TempDir()+"}}}")
+	inv := recipestest.Inventory(t, "all: {hosts: {here: {ansible_connection: local, hrun_state: "+strconv.Quote(t.TempDir())+"}}}")
 	job, err := runner.New(inv, runner.Options{}).Prepare(t.Context(), r)
 	if err != nil {
 		t.Fatal(err)

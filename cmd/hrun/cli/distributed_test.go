@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -35,7 +36,7 @@ type fleet struct {
 func newFleet(t *testing.T, vars string) *fleet {
 	f := &fleet{T: t, client: t.TempDir(), worker: t.TempDir(), host: t.TempDir()}
 	for _, dir := range []string{f.client, f.worker} {
-		hosts := "all: {hosts: {web: {ansible_connection: local, hrun_state: " + f.host + "/state, " + vars + "}}}"
+		hosts := "all: {hosts: {web: {ansible_connection: local, hrun_state: " + strconv.Quote(f.host+"/state") + ", " + vars + "}}}"
 		if err := os.WriteFile(filepath.Join(dir, "hosts.yaml"), []byte(hosts), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -56,7 +57,7 @@ func newProject(t *testing.T) project {
 		return sealed
 	}
 	p.write("site.yml", fmt.Sprintf(outletPlaybook, vault("{list: [{deep: NEVER-2}], pin: 90817263}"), vault("key=NEVER-3")))
-	p.write("hosts.yaml", "all: {hosts: {web: {ansible_connection: local, hrun_state: "+p.dir+"/state}}}")
+	p.write("hosts.yaml", "all: {hosts: {web: {ansible_connection: local, hrun_state: "+strconv.Quote(p.dir+"/state")+"}}}")
 	p.write("password", "vault password")
 	p.write("extra.yml", "db_password: GUESSED-2")
 	p.write("tree/leaf", "PLAIN-2")

@@ -3,6 +3,7 @@ package virtualbox_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -38,7 +39,7 @@ func TestExampleInventory(t *testing.T) {
 		}
 	})
 	state := filepath.Join(b.dir, "state.yaml")
-	if err := os.WriteFile(state, []byte("all: {hosts: {localhost: {hrun_state: "+b.dir+"/owed}}}\n"), 0o644); err != nil {
+	if err := os.WriteFile(state, []byte("all: {hosts: {localhost: {hrun_state: "+strconv.Quote(b.dir+"/owed")+"}}}\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	inv, err := inventory.Load("../../../examples/hapx.yaml", "../../../examples/virtualbox.yaml", state)
