@@ -47,6 +47,7 @@ func (p plan) check(ctx context.Context) error {
 		p.err, p.predicted = p.tentative(), false
 		return p.conclude(ctx, report.Waiting)
 	case p.change.Empty():
+		p.announce(ctx, report.OK)
 		p.report(report.OK)
 		return nil
 	case it.unsupported != nil:
@@ -77,7 +78,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 	} else if err := p.record(ctx, result == report.Planned); err != nil {
 		return err
 	}
-	p.announce(ctx, result == report.Waiting)
+	p.announce(ctx, result)
 	if p.report(result); p.counts() || result != report.Planned {
 		it.host.markers.add(it)
 	}

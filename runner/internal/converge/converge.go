@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // maxStale is how often in a row the guard of one task may fail.
@@ -48,6 +49,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 		if !plans[0].settled() || plans[0].inDoubt() {
 			break
 		}
+		plans[0].announce(ctx, report.OK)
 		plans[0].reportInSync()
 	}
 	if len(plans) == 0 {

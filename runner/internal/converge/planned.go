@@ -5,19 +5,23 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// announce passes on a plan that is in the forecast, if the caller of the check has asked for that.
-func (p plan) announce(ctx context.Context, waiting bool) {
+// announce passes on a plan that is empty or in the forecast, if the caller of the check has asked for that.
+func (p plan) announce(ctx context.Context, result report.Result) {
 	it, tell := p.item, program.OnPlanned(ctx)
 	if tell == nil || it.task == nil || it.silent() || it.housekeeping() || it.step.DryRun {
 		return
 	}
+	effects := it.effects(p.from)
 	planned := program.Planned{
-		Host: it.owner.Name, Step: it.step, Task: it.task, Steps: p.change.Steps, Waiting: waiting, Account: it.account(),
-		Alters: it.effects(p.from).Alters, Mask: it.host.events.Mask.Text,
+		Host: it.owner.Name, Step: it.step, Task: it.task, Steps: p.change.Steps, Account: it.account(),
+		Waiting: result == report.Waiting, InSync: result == report.OK, Reads: effects.Reads, Alters: effects.Alters, Mask: it.host.events.Mask.Text,
 	}
-	if it.exact && it.away == nil {
+	if planned.InSync {
+		planned.Provisional = p.contingent || p.uncertainty() != ""
+	} else if it.exact && it.away == nil {
 		// The check goes on after an error, which the next task meets again.
 		planned.Exact = it.online(ctx, func() {
 			view := it.view()

@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -139,6 +140,7 @@ func (d *driver) inSyncBySimilar(it *item) bool {
 	}
 	p := it.planFrom(similar.seen.Stdout)
 	if p.inSync() {
+		p.announce(d.ctx, report.OK)
 		p.reportInSync()
 	}
 	return p.inSync()

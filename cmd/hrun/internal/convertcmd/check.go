@@ -78,7 +78,7 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 		}
 	}
 	failed = errors.Join(failed, f.printProblems(ctx, in, sides))
-	return cmp.Or(failed, comparison{sides: sides, flags: f, in: in}.report())
+	return cmp.Or(failed, newComparison(sides, f, in).report())
 }
 
 // sides returns what to check. For a role, that is the same play twice, once with the port in the

@@ -53,8 +53,8 @@ nothing behind.
 With -i, check the original and the port on all hosts, without changing them,
 and compare what they would do: the type, content, mode and owner of files;
 packages; units; accounts; the text, directory, user, shell, environment and
-input of commands; and handlers. The order of changes is not compared, nor are
-refreshes of package lists and of systemd. Tasks that wait for an earlier
+input of commands; handlers; and the order of all these changes. Refreshes of
+package lists and of systemd are not compared. Tasks that wait for an earlier
 change, or that a check does not run, are listed. A host that has nothing to
 change shows little, so compare on a new one too.
 

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -22,6 +23,24 @@ type comparison struct {
 	sides [2]*side
 	flags *convertFlags
 	in    *invocation.Invocation
+	split *secret.Set // the secrets of both, without quotes
+}
+
+func newComparison(sides [2]*side, flags *convertFlags, in *invocation.Invocation) comparison {
+	c := comparison{sides: sides, flags: flags, in: in, split: new(secret.Set)}
+	for _, s := range sides {
+		for _, known := range s.job.Secrets() {
+			for line := range strings.Lines(known.Reveal()) {
+				c.split.Add(unquoted(line))
+			}
+		}
+	}
+	return c
+}
+
+// unquoted returns what is left of a text however a shell splits it into words and quotes those again.
+func unquoted(text string) string {
+	return strings.Join(strings.Fields(strings.NewReplacer(`'`, "", `"`, "", `\`, "").Replace(text)), " ")
 }
 
 // comparisonObject is the JSON object of kind "comparison". It is free of secrets.
@@ -34,6 +53,7 @@ type comparisonObject struct {
 	Same        []findingObject `json:"same"`
 	Differences []findingObject `json:"differences"`
 	Unknown     []findingObject `json:"unknown"`
+	Unmatched   int             `json:"unmatched"` // how many of those only one side is known to have
 }
 
 type findingObject struct {
@@ -85,7 +105,7 @@ func (c comparison) report() (err error) {
 
 func (c comparison) compare(host string) comparisonObject {
 	r := plans.Compare(&c.sides[0].check, &c.sides[1].check, host)
-	o := comparisonObject{report.JSONVersion, time.Now(), "comparison", host, same, c.findings(r.Same), c.findings(r.Differences), c.findings(r.Unknown)}
+	o := comparisonObject{report.JSONVersion, time.Now(), "comparison", host, same, c.findings(r.Same), c.findings(r.Differences), c.findings(r.Unknown), r.Unmatched}
 	switch {
 	case r.Broken:
 		o.Result = failed
@@ -102,6 +122,15 @@ func (c comparison) masked(text string) string {
 	return c.sides[0].check.Masked(c.sides[1].check.Masked(c.in.Masked(text)))
 }
 
+// maskedCode is like masked for a text that may have a command, whose words have been quoted anew.
+func (c comparison) maskedCode(text string) string {
+	text = c.masked(text)
+	if words := unquoted(text); c.split.Text(words) != words {
+		text = c.split.Text(words)
+	}
+	return redact.Code(text)
+}
+
 func (c comparison) findings(all []plans.Finding) []findingObject {
 	objects := []findingObject{}
 	for _, f := range all {
@@ -109,9 +138,9 @@ func (c comparison) findings(all []plans.Finding) []findingObject {
 			if s.Task == "" {
 				return nil
 			}
-			return &sideObject{redact.Text(c.masked(s.Value)), redact.Message(c.masked(s.Task)), describe.Source(s.Place), s.Why}
+			return &sideObject{c.maskedCode(s.Value), redact.Message(c.masked(s.Task)), describe.Source(s.Place), s.Why}
 		}
-		o := findingObject{Type: f.Kind, Name: redact.Code(c.masked(f.Name)), Aspect: c.masked(f.Aspect), Original: side(f.Sides[0]), Port: side(f.Sides[1])}
+		o := findingObject{Type: f.Kind, Name: c.maskedCode(f.Name), Aspect: c.masked(f.Aspect), Original: side(f.Sides[0]), Port: side(f.Sides[1])}
 		if a, b := f.Sides[0].Text, f.Sides[1].Text; c.flags.diff && a != nil && b != nil {
 			original, port := redact.Sides(c.masked(*a), c.masked(*b))
 			o.Diff = cmp.Or(udiff.Unified(c.sides[0].name, c.sides[1].name, original, port), "(only secrets differ)\n")
@@ -125,13 +154,13 @@ func (c comparison) findings(all []plans.Finding) []findingObject {
 func (c comparison) text(objects []comparisonObject, count map[string]int) string {
 	var sections []string
 	hosts := map[string][]string{}
-	compared := 0
+	compared, unmatched := 0, false
 	for _, o := range objects {
 		text := c.section(o)
 		if hosts[text] = append(hosts[text], o.Host); !slices.Contains(sections, text) {
 			sections = append(sections, text)
 		}
-		compared += len(o.Same)
+		compared, unmatched = compared+len(o.Same), unmatched || o.Unmatched > 0
 	}
 	var b strings.Builder
 	for _, text := range sections {
@@ -142,6 +171,8 @@ func (c comparison) text(objects []comparisonObject, count map[string]int) strin
 		b.WriteString("The plans differ on " + on(count[different]) + ".\n")
 	case count[failed] > 0:
 		b.WriteString("The plans could not be compared on " + on(count[failed]) + ".\n")
+	case unmatched:
+		b.WriteString("The plans may differ: only one side is known to have some of the tasks that could not be compared.\n")
 	case count[incomplete] > 0:
 		b.WriteString("No difference was found, but not everything could be compared on " + on(count[incomplete]) + ".\n")
 	case compared == 0:

@@ -1,6 +1,7 @@
 package convertcmd
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // source is the role or the playbook to convert.
@@ -62,13 +64,21 @@ func (s source) shown() string {
 	return s.loader.Shown(s.dir)
 }
 
-func (s source) convert(name string) (*convert.Package, error) {
+func (s source) convert(name string) (port *convert.Package, err error) {
 	o := convert.Options{Loader: s.loader, Package: name}
 	if s.dir == "" {
-		return convert.Playbook(s.name, o)
+		port, err = convert.Playbook(s.name, o)
+	} else {
+		port, err = convert.Role(s.dir, o)
 	}
-	return convert.Role(s.dir, o)
+	if errors.Is(err, value.ErrNoVaultPassword) { // whose advice would not help
+		err = errors.New(strings.ReplaceAll(err.Error(), value.ErrNoVaultPassword.Error(), encryptedSource))
+	}
+	return port, err
 }
+
+const encryptedSource = "it is encrypted with ansible-vault, and the converter never decrypts, so that no secret ends up in Go source; " +
+	"encrypt only the secret values (hrun vault encrypt_string), or move the variables to group_vars"
 
 // keepsApart refuses a directory in which the port could overwrite its source, or become a part
 // of it. Real is that directory without symbolic links.

@@ -15,6 +15,7 @@ type Result struct {
 	Same        []Finding // what both would change, with the same result
 	Differences []Finding
 	Unknown     []Finding // what could not be compared
+	Unmatched   int       // how many of those only one side is known to have
 	Broken      bool      // a check has failed, so nothing was compared
 }
 
@@ -36,20 +37,30 @@ type Side struct {
 
 // Compare returns the result for a host, once both checks have ended.
 func Compare(first, second *Check, host string) Result {
-	c := comparison{plans: [2]*plan{first.host(host), second.host(host)}}
+	c := comparison{plans: [2]*plan{first.host(host), second.host(host)}, same: map[subject]bool{}}
 	if c.plans[0].broken || c.plans[1].broken {
 		return Result{Broken: true}
 	}
-	for _, s := range union(c.plans[0].things, c.plans[1].things, compareSubjects) {
-		things := [2]*thing{cmp.Or(c.plans[0].things[s], c.plans[0].idle[s]), cmp.Or(c.plans[1].things[s], c.plans[1].idle[s])}
-		switch {
+	subjects := union(c.plans[0].things, c.plans[1].things, compareSubjects)
+	for _, s := range subjects {
+		if things := c.things(s); things[0] != nil && things[1] != nil {
+			c.shared(s, things)
+		}
+	}
+	c.compareOrder()
+	for _, s := range subjects {
+		switch things := c.things(s); {
 		case things[0] == nil:
 			c.oneSided(s, 1)
 		case things[1] == nil:
 			c.oneSided(s, 0)
-		default:
-			c.shared(s, things)
+		case c.same[s]:
+			c.Same = append(c.Same, finding(s, "", things))
 		}
+	}
+	c.unsteadyTasks()
+	for _, list := range [][]Finding{c.Differences, c.Unknown} {
+		slices.SortStableFunc(list, func(a, b Finding) int { return compareSubjects(subject{a.Kind, a.Name}, subject{b.Kind, b.Name}) })
 	}
 	c.blindTasks()
 	return c.Result
@@ -57,7 +68,14 @@ func Compare(first, second *Check, host string) Result {
 
 type comparison struct {
 	Result
-	plans [2]*plan
+	plans     [2]*plan
+	same      map[subject]bool
+	landmarks []pair // the changes that both sides make in the same order
+}
+
+// things returns what each side does to a subject. Either may be nil.
+func (c *comparison) things(s subject) [2]*thing {
+	return [2]*thing{cmp.Or(c.plans[0].things[s], c.plans[0].idle[s]), cmp.Or(c.plans[1].things[s], c.plans[1].idle[s])}
 }
 
 func compareSubjects(a, b subject) int {
@@ -158,9 +176,7 @@ func (c *comparison) shared(s subject, things [2]*thing) {
 		}
 		c.Unknown = append(c.Unknown, f)
 	}
-	if len(c.Differences)+len(c.Unknown) == before {
-		c.Same = append(c.Same, finding(s, "", things))
-	}
+	c.same[s] = len(c.Differences)+len(c.Unknown) == before
 }
 
 // mayOmit reports whether t may have the effect of an aspect that it lacks.
@@ -174,80 +190,4 @@ func (t *thing) mayOmit(other aspect) bool {
 		return ownWords && isFile // its steps have only what differs, and the other side has a whole file
 	}
 	return !sameTask
-}
-
-// oneSided judges what only one side changes.
-func (c *comparison) oneSided(s subject, side int) {
-	var things [2]*thing
-	things[side] = c.plans[side].things[s]
-	t, f := things[side], finding(s, "", things)
-	switch cause, excused := c.mayAlsoChange(s, 1-side); {
-	case t.vague || t.maybe != "":
-		f.Sides[side].Why = cmp.Or(t.why, t.maybe)
-	case excused:
-		f.Sides[1-side] = Side{Source: cause, Why: cause.why}
-	default:
-		f.Sides[side].Why = ""
-		c.Differences = append(c.Differences, f)
-		return
-	}
-	c.Unknown = append(c.Unknown, f)
-}
-
-// mayAlsoChange returns a task of one side that may change a subject without naming it. A task
-// that the other side has too is no such cause.
-func (c *comparison) mayAlsoChange(s subject, side int) (cause Source, found bool) {
-	p, other := c.plans[side], c.plans[1-side]
-	for _, task := range p.blind {
-		if !slices.ContainsFunc(other.blind, task.sameTitle) {
-			return task, true
-		}
-	}
-	for _, own := range slices.SortedFunc(maps.Keys(p.things), compareSubjects) {
-		t := p.things[own]
-		cause = t.Source
-		_, whole := t.aspects["type"]
-		switch {
-		case (own.holds(s) || s.holds(own)) && (t.vague || !whole && other.things[own] == nil):
-		case s.kind == handlerKind && t.vague && other.things[own] == nil: // it may notify that
-		case other.things[own] == nil && (own.kind == taskKind || s.kind == taskKind) && s.kind != handlerKind && own.kind != handlerKind &&
-			!maps.Equal(t.dialects(), other.things[s].dialects()):
-		default:
-			continue
-		}
-		cause.why = cmp.Or(cause.why, "may do the same in other terms")
-		return cause, true
-	}
-	return Source{}, false
-}
-
-func (s Source) sameTitle(other Source) bool { return s.Task == other.Task }
-
-func (t *thing) dialects() map[string]bool {
-	all := map[string]bool{}
-	for _, a := range t.aspects {
-		all[a.dialect] = true
-	}
-	return all
-}
-
-// blindTasks lists the tasks of which it is not even known what they concern.
-func (c *comparison) blindTasks() {
-	listed := map[string]bool{}
-	for _, f := range c.Unknown {
-		listed[f.Name] = listed[f.Name] || f.Kind == handlerKind
-	}
-	for _, task := range slices.Concat(c.plans[0].blind, c.plans[1].blind) {
-		if listed[task.Task] {
-			continue
-		}
-		listed[task.Task] = true
-		f := Finding{Kind: taskKind, Name: task.Task}
-		for i, p := range c.plans {
-			if at := slices.IndexFunc(p.blind, task.sameTitle); at >= 0 {
-				f.Sides[i] = Side{Source: p.blind[at], Why: p.blind[at].why}
-			}
-		}
-		c.Unknown = append(c.Unknown, f)
-	}
 }

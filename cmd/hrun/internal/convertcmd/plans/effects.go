@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -46,6 +47,9 @@ func (p *plan) add(task program.Planned) bool {
 		task.Task = outer.Inner()
 	}
 	r := reader{task, p, exports}
+	if r.name(); task.InSync {
+		return true
+	}
 	if task.Step.Bridged {
 		return false // its event has all that is known
 	}
@@ -78,14 +82,44 @@ func (p *plan) add(task program.Planned) bool {
 	return true
 }
 
-func (r reader) thing(s subject) *thing {
+// name notes what the task concerns, whether or not it changes that.
+func (r reader) name() {
+	for _, a := range slices.Concat(r.Reads, r.Alters) {
+		s := r.placed(subjectOf(a))
+		if r.plan.named[s] = true; a.Kind == effect.Tree && slices.Contains(r.Alters, a) {
+			r.plan.trees = append(r.plan.trees, s)
+		}
+	}
+	subjects := r.subjects()
+	if c, ok := commandOf(r.Task); ok {
+		subjects = []subject{{commandKind, canonical(c.line)}}
+		r.plan.named[r.placed(subjects[0])] = true
+	}
+	if r.Provisional && r.Step.Marker == nil && !r.onlyRereads() {
+		for _, s := range subjects {
+			r.plan.unsteady[r.placed(s)] = r.hide(&thing{Source: r.source(), vague: true})
+		}
+	}
+}
+
+// placed adds the delegate to a subject.
+func (r reader) placed(s subject) subject {
 	if on := r.Step.On; on != nil {
 		s.name += " on " + on.Name
 	}
-	t := r.plan.thing(s, Source{Task: bare(r.Step.Title), Place: cmp.Or(r.Step.Where().Place, r.Step.Caller.String())})
+	return s
+}
+
+func (r reader) source() Source {
+	return Source{Task: bare(r.Step.Title), Place: cmp.Or(r.Step.Where().Place, r.Step.Caller.String())}
+}
+
+func (r reader) hide(t *thing) *thing {
 	t.hidden, t.unnamed = t.hidden || r.Step.Hidden || r.Step.Terse, t.unnamed || r.Step.Hidden
 	return t
 }
+
+func (r reader) thing(s subject) *thing { return r.hide(r.plan.thing(r.placed(s), r.source())) }
 
 // onlyRereads reports whether the task only refreshes the package lists, or has systemd read its
 // files again. Typed tasks do both only if it is needed.
@@ -179,6 +213,10 @@ func (r reader) step(step tasks.Step) {
 	}
 	t := r.thing(s)
 	t.private = t.private || step.Private
+	earlier := t.aspects[step.Field]
+	if earlier.dialect == "" { // the forecast's, from which this step was planned
+		earlier = aspect{}
+	}
 	switch kind := effect.Kind(s.kind); {
 	case kind == effect.Unit && step.Field == state:
 		t.then(state, r.unitState(step))
@@ -186,12 +224,17 @@ func (r reader) step(step tasks.Step) {
 		t.aspects[step.Field] = aspect{value: step.Want}
 	case kind == effect.User || kind == effect.Group:
 		t.account(step, dialect)
-	case outlet.IsContent(step.Field, step.Was, step.Want):
-		t.aspects[step.Field] = aspect{value: effect.Text(step.Want).SHA256, text: &step.Want, dialect: dialect, ownWords: true}
+	case outlet.IsContent(step.Field, step.Was, step.Want) || earlier.text != nil:
+		text := step.Want
+		if earlier.text != nil { // this step was planned without that one, so it does not replace it
+			text = *earlier.text + text
+		}
+		t.aspects[step.Field] = aspect{value: effect.Text(earlier.value + step.Want).SHA256, text: &text, dialect: dialect, ownWords: true}
 	default:
-		t.aspects[step.Field] = aspect{value: step.Want, dialect: dialect, ownWords: true}
+		t.then(step.Field, step.Want)
+		t.aspects[step.Field] = aspect{value: t.aspects[step.Field].value, dialect: dialect, ownWords: true}
 	}
-	if strings.Contains(step.Want, sh.Masked) {
+	if strings.Contains(step.Want, sh.Masked) || earlier.value == sh.Masked {
 		t.aspects[step.Field] = aspect{value: sh.Masked, dialect: dialect, ownWords: true}
 	}
 }
@@ -216,6 +259,12 @@ func (t *thing) then(name, event string) {
 	t.aspects[name] = aspect{value: event}
 }
 
+// The options of package managers that change what else is installed or removed.
+var (
+	installOptions = lazyregexp.New(`--(no-)?install-recommends|install_weak_deps=\w+`)
+	removalOptions = lazyregexp.New(`\bpurge\b`)
+)
+
 // packages reads a step that has a line for each package: its name, and its state or version.
 func (r reader) packages(step tasks.Step) {
 	const absent = "not-installed"
@@ -231,7 +280,14 @@ func (r reader) packages(step tasks.Step) {
 		if strings.Contains(string(step.Do), name+"="+want) { // otherwise it is only today's version
 			verb += " " + want
 		}
-		r.thing(subject{string(effect.Package), name}).then(change, verb)
+		t := r.thing(subject{string(effect.Package), name})
+		options := installOptions
+		if t.then(change, verb); want == absent {
+			options = removalOptions
+		}
+		if given := options().FindString(string(step.Do)); given != "" { // the host may have it as its default
+			t.aspects["options"] = aspect{value: strings.TrimPrefix(given, "--"), dialect: "options"}
+		}
 	}
 }
 

@@ -1,6 +1,6 @@
-// Package plans compares two checks by what they would do to each host. Titles, the order of
-// tasks and the words in which a task describes its steps do not count, so a module and a typed
-// task with the same effect are equal.
+// Package plans compares two checks by what they would do to each host. Titles and the words
+// in which a task describes its steps do not count, so a module and a typed task with the same effect
+// are equal.
 package plans
 
 import (
@@ -24,9 +24,18 @@ type Check struct {
 type plan struct {
 	things map[subject]*thing
 	blind  []Source           // tasks that may change anything
-	seen   map[string]bool    // the places or titles of the waiting tasks whose subjects are known
+	seen   map[string]bool    // the places or titles of the waiting tasks whose subjects are known, until their events
 	idle   map[subject]*thing // handlers that have run, but report no change
 	broken bool               // the check has not come to its end
+
+	named    map[subject]bool   // what any task concerns, even one that is in sync
+	trees    []subject          // the paths that they concern with all that is below
+	unsteady map[subject]*thing // what is in sync, unless an earlier change reaches it
+
+	clock    int       // counts the tasks
+	touched  []subject // by the current one
+	history  []moment
+	reported int // how much of the history has had its event
 }
 
 // subject is what a task changes.
@@ -48,6 +57,7 @@ type thing struct {
 	hidden  bool   // its values, by no_log or the keyword diff
 	unnamed bool   // by no_log, since its name is an argument too
 	private bool   // only its owner may read it
+	handled bool   // a handler changes it
 }
 
 // aspect is one property of a thing, such as its mode.
@@ -67,6 +77,7 @@ type Source struct {
 	Task  string
 	Place string // FILE:LINE; may be empty
 	why   string // it cannot be compared
+	time  int    // of a blind task
 }
 
 func (c *Check) host(name string) *plan {
@@ -74,7 +85,9 @@ func (c *Check) host(name string) *plan {
 		c.hosts = map[string]*plan{}
 	}
 	if c.hosts[name] == nil {
-		c.hosts[name] = &plan{things: map[subject]*thing{}, seen: map[string]bool{}, idle: map[subject]*thing{}}
+		c.hosts[name] = &plan{
+			things: map[subject]*thing{}, seen: map[string]bool{}, idle: map[subject]*thing{}, named: map[subject]bool{}, unsteady: map[subject]*thing{},
+		}
 	}
 	return c.hosts[name]
 }
@@ -85,7 +98,7 @@ func (p *plan) thing(s subject, by Source) *thing {
 		p.things[s] = &thing{aspects: map[string]aspect{}}
 	}
 	t := p.things[s]
-	if !t.vague {
+	if p.touched = append(p.touched, s); !t.vague {
 		t.Source = by
 	}
 	return t
@@ -94,14 +107,16 @@ func (p *plan) thing(s subject, by Source) *thing {
 // doubt notes that a task makes the result unknown.
 func (t *thing) doubt(why string) { t.vague, t.why = true, cmp.Or(t.why, why) }
 
-// Add takes a task that is planned or waiting.
+// Add takes a task that is planned, waiting or in sync.
 func (c *Check) Add(task program.Planned) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.masker = task.Mask
-	if p := c.host(task.Host); p.add(task) && task.Waiting {
+	p := c.host(task.Host)
+	if p.add(task) && task.Waiting {
 		p.seen[cmp.Or(task.Step.Where().Place, task.Step.Title)] = true
 	}
+	p.tick()
 }
 
 // Masked returns a text without the secrets that the check has met. The check must have ended.
@@ -117,6 +132,7 @@ const (
 	whyWaits   = "waits for an earlier change"
 	whyBridged = "runs in Ansible, which does not say what it would do"
 	whySkipped = "is not run in a check"
+	whyUnsure  = "is in sync, unless an earlier change alters that"
 )
 
 // Report implements [report.Reporter].
@@ -127,6 +143,7 @@ func (c *Check) Report(e report.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p, by := c.host(e.Host), Source{Task: bare(e.Task), Place: e.Place}
+	defer p.conclude(e)
 	switch {
 	case e.Kind == report.Host, e.Result == report.Failed:
 		p.broken = true
@@ -157,8 +174,22 @@ func (c *Check) Report(e report.Event) {
 	}
 }
 
+// conclude ends a task once its event has been read.
+func (p *plan) conclude(e report.Event) {
+	p.tick()
+	for _, m := range p.history[p.reported:] {
+		if t := p.things[m.subject]; t != nil && e.Type == report.TypeHandler {
+			t.handled = true
+		}
+	}
+	if p.reported = len(p.history); e.Result == report.Waiting && !e.Continued {
+		delete(p.seen, cmp.Or(e.Place, e.Task)) // the next item of a loop may be blind
+	}
+}
+
 func (p *plan) addBlind(task Source, why string) {
-	if task.why = why; !slices.Contains(p.blind, task) {
+	task.why, task.time = why, p.clock
+	if !slices.ContainsFunc(p.blind, func(s Source) bool { return s.Task == task.Task && s.Place == task.Place && s.why == why }) {
 		p.blind = append(p.blind, task)
 	}
 }

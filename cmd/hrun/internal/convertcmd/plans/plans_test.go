@@ -222,6 +222,8 @@ func TestSteps(t *testing.T) {
 	}{
 		"today's version": {install(module{}, "1.2", "install app"), install(typed{}, "installed", ""), [3]int{1, 0, 0}},
 		"pinned version":  {install(module{}, "1.2", "install app=1.2"), install(typed{}, "installed", ""), [3]int{0, 1, 0}},
+		"recommends":      {install(module{}, "1.2", "--install-recommends"), install(typed{}, "installed", "--no-install-recommends"), [3]int{0, 1, 0}},
+		"host's default":  {install(module{}, "1.2", ""), install(typed{}, "installed", "--no-install-recommends"), [3]int{0, 0, 1}},
 		"waiting":         {install(module{}, "1.2", ""), waiting, [3]int{0, 0, 1}},
 		"started":         {planned(module{}, effect.Unit, "state", "dead", "started", ""), planned(typed{}, effect.Unit, "state", "inactive", "active", ""), [3]int{1, 0, 0}},
 		"restart":         {restarted, handler(systemd.Restart("app.service")), [3]int{1, 0, 0}},
