@@ -139,7 +139,8 @@ func runINI(c *module.Call) (module.Result, error) {
 		}
 		ini.Having = append(ini.Having, setting)
 	}
-	r.Editor, r.ReplaceLink = ini, !c.Bool("follow", false)
+	r.Follow = c.Bool("follow", false)
+	r.Editor, r.ReplaceLink = ini, !r.Follow
 	w, result, err := r.do(c)
 	if err != nil {
 		return result, err

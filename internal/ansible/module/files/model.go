@@ -99,9 +99,16 @@ func (r rewrite) Apply(got string, s effect.State) error {
 		return err
 	}
 	e, err := r.edit(f)
-	switch {
-	case err != nil || !e.changed && !f.Final.Exists():
+	if err != nil || !e.changed && !f.Final.Exists() {
 		return err
+	}
+	r, ofLink := r.sparingTarget(&f, e.changed)
+	if ofLink != (fileattr.Attributes{}) {
+		if err := ofLink.Change(s, f.Status, f.Umask, false); err != nil {
+			return err
+		}
+	}
+	switch {
 	case !e.changed:
 		return r.Writer.Attributes.Change(s, f.Final, f.Umask, false)
 	case r.ReplaceLink:

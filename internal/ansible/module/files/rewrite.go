@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/edit"
 	"github.com/hrun-dev/hrun/tasks"
@@ -23,6 +24,19 @@ type rewrite struct {
 
 	// ReplaceLink writes a file in place of a link. Otherwise the link's target is edited.
 	ReplaceLink bool
+
+	// Follow gives the attributes to the target of a link that stays. See [rewrite.sparingTarget].
+	Follow bool `definition:"-"`
+}
+
+// sparingTarget takes the mode and the owners out of an edit through a link. As in Ansible, the link itself
+// gets those owners, and the mode has no effect.
+func (r rewrite) sparingTarget(f *hostfile.File, changed bool) (_ rewrite, ofLink fileattr.Attributes) {
+	if a := &r.Writer.Attributes; f.Kind == hostfile.Link && !r.Follow && !(changed && r.ReplaceLink) {
+		ofLink = fileattr.Attributes{Owner: a.Owner, Group: a.Group}
+		a.Mode, a.Owner, a.Group, f.IDs = "", "", "", nil
+	}
+	return r, ofLink
 }
 
 func (r rewrite) String() string { return r.Editor.String() + " in " + r.Path.String() }
@@ -76,22 +90,27 @@ func (r rewrite) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	settles := true
+	settles, unknown, link := true, r.Writer.Attributes.Unknown(f), hostfile.File{Final: f.Status, IDs: f.IDs}
+	spared, ofLink := r.sparingTarget(&f, e.changed)
 	switch {
 	case e.changed:
 		if r.ReplaceLink {
 			f.Final.At = f.At
 		}
-		c, settles = r.Writer.plan(r.Probe, f, editedBody(e.data))
+		c, settles = spared.Writer.plan(r.Probe, f, editedBody(e.data))
 		again, err := r.Editor.Edit(e.Text)
 		settles = settles && err == nil && again.Text == e.Text
 	case f.Final.Exists():
-		c, settles = r.Writer.Attributes.Plan(f)
-		r.Writer.markPrivate(c.Steps, f, body{})
+		c, settles = spared.Writer.Attributes.Plan(f)
+		spared.Writer.markPrivate(c.Steps, f, body{})
 	default:
 		return tasks.Change{Tentative: f.Path + " does not exist"}, nil
 	}
-	return conclude(r, c, settles), r.Writer.Attributes.Unknown(f)
+	if ofLink != (fileattr.Attributes{}) {
+		owners, _ := ofLink.Plan(link)
+		c.Steps = append(c.Steps, owners.Steps...)
+	}
+	return conclude(r, c, settles), unknown
 }
 
 func (r rewrite) Sample() (before, after string) {

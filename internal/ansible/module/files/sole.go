@@ -83,6 +83,9 @@ func (p put) Edit(got string) (program.Edit, bool) {
 
 func (r rewrite) Edit(got string) (program.Edit, bool) {
 	e, ok := r.Writer.edit(got)
+	if f, _, _ := hostfile.Parse(got); f.Kind == hostfile.Link && r.Writer.Attributes != (fileattr.Attributes{}) && !r.Follow {
+		return e, false // the target will not have them
+	}
 	return e, ok && (!r.ReplaceLink || len(e.Names) == 1)
 }
 
