@@ -72,6 +72,29 @@ func TestDelegatedWorkThatNeverCountsDoesNotNotify(t *testing.T) {
 	l.expectNoFile("a", "log")
 }
 
+func TestDelegatedWorkNotifiesOnlyIfItTurnsOutToCount(t *testing.T) {
+	t.Parallel()
+	for scripts, want := range map[string]string{"true": "", "echo done": "handled\n", "echo done,true": "handled\n", "true,echo done": "handled\n"} {
+		l := newLab(t, "a", "b")
+		l.succeeds(false, func(p *recipes.Play) error {
+			hosts := p.Inventory.Hosts()
+			p.Stage("s", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+				log := h.Handler("log", command.Action{Script: l.appending("a", "handled", "").Script})
+				for script := range strings.SplitSeq(scripts, ",") {
+					h.Task(judged{command.Run{Name: script, Script: sh.Script(script)}}).On(hosts[1]).Notify(log)
+				}
+				return nil
+			}))
+			return nil
+		})
+		if want == "" {
+			l.expectNoFile("a", "log")
+		} else {
+			l.expectText(l.read("a", "log"), want)
+		}
+	}
+}
+
 func TestPendingHandlerOutlivesIdleWork(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")

@@ -3,10 +3,14 @@ package converge
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // delegation links a delegated task on its owner to the item that does the work on the
@@ -133,8 +137,9 @@ func (it *item) delegate(ctx context.Context) error {
 			p.report(report.Planned)
 			return nil
 		}
+		var fresh []program.Marker
 		if differs && p.mayCount() && !h.fleet.cfg.Check {
-			if err := it.notifyNow(ctx); err != nil {
+			if fresh, err = it.notifyNow(ctx, it.held == nil && uncounted.Judged(p.change.Script())); err != nil {
 				return err
 			}
 		}
@@ -143,6 +148,9 @@ func (it *item) delegate(ctx context.Context) error {
 				h.seen.touch()
 			}
 			return it.delegationError(ctx, err)
+		}
+		if fresh != nil && !remote.result.Changed {
+			return it.retract(ctx, fresh)
 		}
 		if differs && h.fleet.cfg.Check {
 			it.verdict = remote.verdict
@@ -243,16 +251,43 @@ func (it *item) delegationError(ctx context.Context, err error) error {
 	return it.fail(err)
 }
 
-// notifyNow records the task's handlers as pending before another host is changed.
-func (it *item) notifyNow(ctx context.Context) error {
+// notifyNow records the task's handlers as pending before another host is changed. For work that is judged
+// by its output, and so may turn out not to count, it returns those that were not pending before.
+func (it *item) notifyNow(ctx context.Context, judged bool) (fresh []program.Marker, err error) {
 	if len(it.notify) == 0 {
-		return nil
+		return nil, nil
 	}
 	h := it.host
-	results, err := h.run(ctx, session.Script{Purpose: session.Notification, Body: ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout})
-	if err == nil && results[0].Err != nil {
-		return it.fail(results[0].Err)
+	scripts := []session.Script{{Purpose: session.Notification, Body: ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout}}
+	if judged {
+		scripts = slices.Insert(scripts, 0, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
 	}
+	results, err := h.run(ctx, scripts...)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range results {
+		if r.Err != nil {
+			return nil, it.fail(r.Err)
+		}
+	}
+	for _, m := range it.notify {
+		if judged && !slices.Contains(parseLeftover(results[0].Stdout).files, m.File()) {
+			fresh = append(fresh, m)
+		}
+	}
+	return fresh, nil
+}
+
+// retract removes the markers of work that has not counted. If that fails, their handlers only run in vain.
+func (it *item) retract(ctx context.Context, markers []program.Marker) error {
+	h := it.host
+	script := session.Script{Purpose: session.Notification, Timeout: h.fleet.cfg.TaskTimeout}
+	for _, m := range markers {
+		script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
+	}
+	h.seen.touch()
+	_, err := h.run(ctx, script)
 	return err
 }
 
