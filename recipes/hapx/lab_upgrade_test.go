@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -109,11 +108,10 @@ func upgradeAtOnce(t *testing.T) {
 		t.Errorf("check: exit %d, or it has changed something", code)
 	}
 	for _, node := range []string{active, passive} {
-		// A check refreshes no lists, so it cannot see the new packages, and must say so.
-		if !slices.ContainsFunc(es, func(e labtest.Event) bool {
-			return e.Host == node && e.Task == "lists of packages" && e.Found == pkglists.Old
-		}) {
-			t.Errorf("check does not say that the lists of %s are old: %q", node, found(es, node))
+		for _, task := range []string{"packages of the cluster upgraded", node + " in standby"} {
+			if !slices.Contains(labtest.With(es, "planned"), node+": "+task) {
+				t.Errorf("check does not foresee %q on %s: %q", task, node, labtest.With(es, "planned"))
+			}
 		}
 	}
 

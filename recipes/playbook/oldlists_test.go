@@ -4,10 +4,14 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
@@ -80,6 +84,74 @@ tasks:
 	// Without lists, there is nothing to judge by.
 	do("rm /var/lib/apt/lists/*_Packages* && " + age)
 	drifts(report.Drifted, report.DriftUnknown)
+}
+
+func TestOldPackageListsHideNoUpgrade(t *testing.T) {
+	s := newPackagedSystem(t)
+	do := func(script string) { s.apply(s.play("\ntasks:\n- shell: " + script)) }
+	const age = "find /etc/apt -exec touch -d '2 days ago' {} + && touch -d '1 day ago' /var/lib/apt/lists"
+	do("apt-get install -y other engine")
+	debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: "2"})
+	do(age)
+	// Each task has a stage of its own, and the second is a rolling update.
+	inGo := func(all ...tasks.Task) recipes.Recipe {
+		return recipe(func(p *recipes.Play) error {
+			for i, task := range all {
+				p.Stage(strconv.Itoa(i), p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+					if i > 0 {
+						h.RollingUpdate(&recipes.Rolling{Name: "upgrade", Before: []tasks.Task{command.Run{Name: "drain", Script: "true"}}})
+					}
+					h.Task(task)
+					return nil
+				}))
+			}
+			return nil
+		})
+	}
+	patient := packages.Upgraded{CacheAge: 48 * time.Hour}
+	site := s.play(`
+tasks:
+- {name: no refresh, apt: {name: other, state: latest}}
+- {name: refresh, apt: {update_cache: true}}
+- {name: present, apt: {name: other}}
+- {name: current, apt: {name: engine, state: latest}}
+- {name: upgrade, apt: {upgrade: true}}`)
+	s.check(site)
+	s.expect(s.verdicts(), "no refresh=ok refresh=ok present=ok current=ok upgrade=planned")
+	for _, c := range []struct {
+		recipe recipes.Recipe
+		want   report.Drift
+	}{
+		{inGo(packages.Set{Latest: []string{"other"}}), report.Drifted},
+		{inGo(packages.Refresh{}, packages.Request{Names: []string{"other"}, State: packages.Latest}), report.Drifted},
+		{inGo(patient), report.InSync}, // its run keeps the lists
+		{inGo(packages.Lists{}, patient), report.Drifted},
+	} {
+		if got := s.check(c.recipe).Drift(); got != c.want {
+			t.Errorf("the check finds %s, want %s: %s", got, c.want, s.verdicts())
+		}
+	}
+	if !strings.Contains(s.verdicts(), "drain=planned") {
+		t.Errorf("the check foresees no rolling update: %s", s.verdicts())
+	}
+	do(`test -z "$(apt-cache madison other | grep ' 2 '; find /tmp /var -name Packages -o -name use)"`)
+
+	// The plan of such a check has the upgrade.
+	upgrade := inGo(packages.Upgraded{})
+	saved := s.saved(upgrade)
+	s.expect(s.verdicts(), "packages upgraded=planned")
+	if err := s.applyPlan(saved, upgrade); err != nil {
+		t.Fatal(err)
+	}
+	do("dpkg-query -W other | grep 2")
+
+	// If a source does not answer, the check cannot tell.
+	do("echo 'deb [trusted=yes] copy:/missing ./' >>/etc/apt/sources.list && " + age)
+	for _, r := range []recipes.Recipe{upgrade, inGo(packages.Lists{}, patient)} {
+		if got := s.check(r).Drift(); got != report.DriftUnknown {
+			t.Errorf("without new lists, the check finds %s: %s", got, s.verdicts())
+		}
+	}
 }
 
 func TestOldPackageListsDoNotFailACheck(t *testing.T) {

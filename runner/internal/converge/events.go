@@ -77,6 +77,9 @@ func (p plan) report(r report.Result) {
 	if p.change.Warning != "" && !it.step.Hidden {
 		h.events.WarnOf(it.owner.Name, p.change.Warning)
 	}
+	if h.fleet.cfg.Check && r == report.OK {
+		p.noteOldLists()
+	}
 	e := p.event(r)
 	e.Tries, e.Spent = it.failures, it.spent()
 	if failed {
@@ -85,9 +88,6 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		if r == report.OK && onlyRefreshes(p.change) {
-			it.owner.forecasts.refresh = it.step.Mention()
-		}
 		p.doubt = new(p.uncertainty())
 		e.Digest, e.Provisional = p.digest(), p.contingent || *p.doubt != ""
 		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {

@@ -34,6 +34,16 @@ const (
 
 // planOnline returns the item's plan in check mode, and reads what the forecast needs for that.
 func (it *item) planOnline(ctx context.Context) (p plan, err error) {
+	if p, err = it.planWithForecast(ctx); err != nil || !p.restsOnOldLists() {
+		return p, err
+	}
+	if err := it.readNewLists(ctx); err != nil {
+		return p, err
+	}
+	return it.planWithForecast(ctx)
+}
+
+func (it *item) planWithForecast(ctx context.Context) (p plan, err error) {
 	if !it.local() || it.forecast().Empty() {
 		return it.plan(), nil
 	}
@@ -187,16 +197,6 @@ func (p plan) excused() plan {
 	}
 	if cause = cmp.Or(cause, it.uncertainty(p.from)); cause != "" {
 		p.err = waitError{mayOverlap, cmp.Or(it.forecast().LikelyFix(), cause), p.err}
-	}
-	return p
-}
-
-// excusedByOldLists makes a failed task wait if it reads package lists that a run would have refreshed
-// by then. A check for drift does not plan that, so the forecast lacks it.
-func (p plan) excusedByOldLists() plan {
-	cause := p.item.owner.forecasts.refresh
-	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
-		p.err, p.predicted = waitError{overlaps, cause, p.err}, false
 	}
 	return p
 }

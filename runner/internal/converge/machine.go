@@ -49,7 +49,7 @@ type hostForecasts struct {
 	disks     map[diskKey]*forecast.Disk
 	remote    string // its machine, unless it connects locally
 	last      string // the title of its last planned change
-	refresh   string // the title of its last task that would refresh package lists in a run
+	lists     oldLists
 	doubts    doubts
 	unshared  doubts // since the last commit
 	dirty     bool

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
@@ -39,7 +38,7 @@ func (it *item) plan() plan {
 	case it.away != nil:
 		return it.away.plan
 	}
-	return it.planTask().foresee().excusedByOldLists()
+	return it.planTask().byNewLists().foresee().excusedByOldLists()
 }
 
 // planTask plans a local task, whatever its condition and the forecast.
@@ -70,11 +69,6 @@ func (it *item) planFrom(output string) (p plan) {
 		p.change.Tentative = "it was built from the output of " + it.changing
 	}
 	return p
-}
-
-// onlyRefreshes reports whether the age of package lists is the only known reason for a change.
-func onlyRefreshes(c tasks.Change) bool {
-	return c.Found == pkglists.Old || c.Found == pkglists.Unknown
 }
 
 // foundAfter returns what still holds of the probe's finding once work that always runs has run.

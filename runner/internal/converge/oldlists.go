@@ -1,0 +1,92 @@
+package converge
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A check for drift plans no refresh of package lists, since they grow old on every host. But the run would
+// install the upgrades that new lists offer. So a task that finds none in the old lists is probed again
+// with a temporary copy of new ones. Where that is not possible, it counts as not checked.
+
+// oldLists is what a check for drift knows of a host's package lists.
+type oldLists struct {
+	refresh string // the title of the last task that would refresh them in a run
+	offers  map[probeKey]offered
+}
+
+// offered is a probe's output with new lists.
+type offered struct {
+	output string
+	known  bool
+}
+
+// onlyRefreshes reports whether the age of package lists is the only known reason for a change.
+func onlyRefreshes(c tasks.Change) bool {
+	return c.Found == pkglists.Old || c.Found == pkglists.Unknown
+}
+
+// restsOnOldLists reports whether the task has found no upgrade in lists that a run would have refreshed.
+func (p plan) restsOnOldLists() bool {
+	it, h := p.item, p.item.host
+	if h.forecasts.lists.refresh == "" && p.change.Found != pkglists.Old || !h.fleet.cfg.DriftOnly ||
+		!p.inSync() || p.skipped || !it.local() || p.change.Found == pkglists.Unknown {
+		return false
+	}
+	reads := it.effects(p.from).Reads
+	return has(reads, effect.PackageLists) && has(reads, effect.Package)
+}
+
+// readNewLists prepares for [plan.byNewLists].
+func (it *item) readNewLists(ctx context.Context) error {
+	lists := &it.host.forecasts.lists
+	if _, asked := lists.offers[it.probeKey()]; asked {
+		return nil
+	}
+	return it.online(ctx, func() {
+		output, ok := it.disk().Run(pkglists.WithNew(it.task.Probe()))
+		set(&lists.offers, it.probeKey(), offered{output, ok && it.planFrom(output).err == nil})
+	})
+}
+
+// byNewLists returns the plan for the upgrades that only new lists offer, if there are any.
+func (p plan) byNewLists() plan {
+	it := p.item
+	if !p.restsOnOldLists() || !it.host.forecasts.lists.offers[it.probeKey()].known {
+		return p
+	}
+	again := it.planFrom(it.host.forecasts.lists.offers[it.probeKey()].output)
+	if again.inSync() {
+		return p
+	}
+	again.change.Found, again.change.Steps = pkglists.New, slices.Clone(again.change.Steps)
+	for i := range again.change.Steps {
+		again.change.Steps[i].Preview = "" // it would ask the old lists
+	}
+	return again
+}
+
+// noteOldLists is for a task that a check reports as ok.
+func (p *plan) noteOldLists() {
+	it, lists := p.item, &p.item.host.forecasts.lists
+	if p.restsOnOldLists() && !lists.offers[it.probeKey()].known {
+		p.change.Found = pkglists.Unknown
+	}
+	if onlyRefreshes(p.change) {
+		lists.refresh = it.step.Mention()
+	}
+}
+
+// excusedByOldLists makes a failed task wait if it reads package lists that a run would have refreshed
+// by then. The forecast lacks that refresh.
+func (p plan) excusedByOldLists() plan {
+	cause := p.item.host.forecasts.lists.refresh
+	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
+		p.err, p.predicted = waitError{overlaps, cause, p.err}, false
+	}
+	return p
+}
