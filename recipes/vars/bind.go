@@ -3,6 +3,7 @@ package vars
 import (
 	"runtime"
 
+	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/scope"
@@ -44,4 +45,13 @@ func Bind(h *recipes.Host, into Struct) error {
 	}
 	h.AddError(program.ErrIncomplete)
 	return program.ErrIncomplete
+}
+
+// Rebind updates the fields of a bound struct whose variables are templates, which may read what the
+// role has assigned since [Bind]. It leaves the fields alone that the role has changed itself. It
+// fails and panics like [Eval].
+func Rebind(h *recipes.Host, bound Struct) {
+	evaluate(h, "vars.Rebind", []Struct{bound}, true, func(s *scope.Scope, view *ansible.View) error {
+		return s.Rebind(view, scope.Fields(bound))
+	})
 }

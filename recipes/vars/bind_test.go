@@ -268,3 +268,30 @@ func TestErrorsQuoteNoSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestRebindFollowsWhatTheRoleHasAssigned(t *testing.T) {
+	for variables, want := range map[string]string{
+		"":                          "/new/log /new/run mine /new/log",
+		"log: /fixed":               "/fixed /new/run mine /fixed",
+		`log: "{{ home }}/other"`:   "/new/other /new/run mine /new/other",
+		`port: "{{ base | d(1) }}"`: "error: port",
+	} {
+		host{variables: variables}.expect(t, want, func(h *recipes.Host) (string, error) {
+			s := struct {
+				vars.Flat
+				Home string
+				Port int
+				Base *string `hrun:"assigned"`
+				Log  string  `default:"{{ home }}/log"`
+				Run  *string `default:"{{ base }}/run"`
+				Own  string  `default:"{{ home }}/own"`
+			}{Home: "/old"}
+			if err := vars.Bind(h, &s); err != nil || s.Run != nil {
+				return "bound wrongly", err
+			}
+			s.Home, s.Base, s.Own = "/new", new("/new"), "mine"
+			vars.Rebind(h, &s)
+			return fmt.Sprint(s.Log, " ", *s.Run, " ", s.Own, " ", render(h, "{{ log }}", &s)), nil
+		})
+	}
+}

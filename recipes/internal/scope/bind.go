@@ -81,11 +81,7 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 	bindAll := func() (faults []error) {
 		view := s.View(r)
 		for _, b := range all {
-			for _, fault := range s.bind(view, b, others) {
-				faults = append(faults, &inventory.ParameterError{
-					File: fault.Place.File, Line: fault.Place.Line, Variable: b.field.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
-				})
-			}
+			faults = append(faults, b.errors(s.bind(view, b, others))...)
 		}
 		return faults
 	}
@@ -100,6 +96,36 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 		}
 	}
 	return errors.Join(faults...)
+}
+
+// Rebind evaluates the templates of bound and unchanged fields again, in a view that has the changed ones.
+func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
+	var faults []error
+	for _, f := range fields {
+		old, changed := s.bindingOf(f)
+		if old == nil || changed || old.opened || f.Assigned() {
+			continue
+		}
+		if n, found, err := view.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) {
+			continue
+		}
+		b := &binding{field: f, declaration: old.declaration}
+		f.Value.SetZero()
+		faults = append(faults, b.errors(s.bind(view, b, func() []string { return nil }))...)
+		b.left, _ = decode.Encode(f.Value, value.Node{}) // as in Bind
+		s.bindings[f.Name] = append(s.bindings[f.Name], b)
+	}
+	s.conceal(fields)
+	return errors.Join(faults...)
+}
+
+func (b *binding) errors(faults []decode.Fault) (all []error) {
+	for _, fault := range faults {
+		all = append(all, &inventory.ParameterError{
+			File: fault.Place.File, Line: fault.Place.Line, Variable: b.field.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
+		})
+	}
+	return all
 }
 
 func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []decode.Fault {
