@@ -48,6 +48,13 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	return hd
 }
 
+// As returns an action that runs as another user, as [Step.As] does for a task:
+//
+//	h.Handler("restart nginx", recipes.As("root", systemd.Restart("nginx")))
+//
+// If it is pending, it runs even where the action alone would have become unnecessary.
+func As(user string, do tasks.Action) tasks.Action { return program.ActionAs(user, do) }
+
 func sameAction(a, b tasks.Action) bool {
 	if a, ok := a.(program.Interpreted); ok {
 		b, ok := b.(program.Interpreted)

@@ -32,7 +32,8 @@ func (h handler) isCondition() bool { return h.task.Module == goCondition }
 func (t *translator) handlers() (list []*project.Task) {
 	for _, s := range t.work.Handlers {
 		own := *s
-		own.Title, own.Task = s.Marker.Name, actionTask{name: s.Marker.Name, action: s.Marker.Action}
+		user, action := program.UserOf(s.Marker.Action)
+		own.Title, own.Task, own.User = s.Marker.Name, actionTask{name: s.Marker.Name, action: action}, user
 		task := t.start(&own, nil)
 		task.Action, task.Module = goTask, goTask
 		if y := t.work.YAML(s); y != nil {
@@ -145,9 +146,10 @@ func actionOf(t *project.Task) sh.Script {
 func (c *call) warnOfNamesakes(s *program.Step) {
 	for _, m := range s.Notify {
 		found, _ := c.handlersFor(plain(m.Name))
+		_, own := program.UserOf(m.Action)
 		for _, i := range found {
 			h := c.handlers[i]
-			if other := actionOf(h.task); other != "" && h.scope.role() != c.scope.role() && m.Action != (program.PlaybookHandler{}) && other != m.Action.Do() {
+			if other := actionOf(h.task); other != "" && h.scope.role() != c.scope.role() && m.Action != (program.PlaybookHandler{}) && other != own.Do() {
 				c.notice(warning.PlaybookTask.Labelf("%s: the handler %q of the role %s runs in place of this one, because it comes later in the play; "+
 					"give them different names", c.task.Place, m.Name, fullName(h.scope.role())))
 			}

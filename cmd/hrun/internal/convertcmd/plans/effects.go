@@ -54,7 +54,8 @@ func (p *plan) add(task program.Planned) bool {
 		return false // its event has all that is known
 	}
 	if m := task.Step.Marker; m != nil {
-		return r.handler(m.Action)
+		_, action := program.UserOf(m.Action)
+		return r.handler(action)
 	}
 	if h, ok := task.Task.(interface{ Action() tasks.Action }); ok { // the same in a playbook
 		return r.handler(h.Action())
