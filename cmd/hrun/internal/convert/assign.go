@@ -3,6 +3,7 @@ package convert
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,7 +51,7 @@ func (u *unit) assignable(c context, entries []value.Entry, included bool) (all 
 		if (included || !e.Value.HasTemplate()) && !slices.ContainsFunc(v.values, func(n value.Node) bool { return n.Place == e.Value.Place }) {
 			v.values = append(v.values, e.Value)
 		}
-		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) || v.fixed && !u.isTyped(v) {
+		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) {
 			err = consequence{fmt.Errorf("other YAML sets or needs %s", e.Key)}
 		}
 		if included && u.setAsFact[e.Key] {
@@ -73,6 +74,7 @@ func (u *unit) assign(c context, v *variable, e gocode.Expr) string {
 	}
 	u.assigned[v.Name], u.known = u.assigned[v.Name] || replaces, u.known.With(v.code())
 	u.thaw(v.Name)
+	u.outdate(v.Name)
 	return v.code() + " = " + e.Code + "\n"
 }
 
@@ -92,12 +94,18 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 			return statement{}, fmt.Errorf("the value of %s depends on how Ansible sets it", v.Name)
 		}
 		var e gocode.Expr
+		if n.Kind == value.List && n.HasTemplate() && !v.Type.Concrete() && !u.isLazy(v) { // Jinja puts its items together
+			n = asTemplate(n)
+		}
 		u.explore(func() {
 			// Jinja would see text, where an expression without a translation may give a boolean or a number.
 			if _, err := u.translator(c).Node(n, v.Type, v.field); err != nil && v.Type.Kind == shape.Text && v.Type.Exposed && n.IsTemplate() && !u.seemsText(n) {
 				u.decide(decision{is: lazy, name: v.Name})
 			}
 		})
+		if n.IsTemplate() && u.hasPlainType(c, n) {
+			u.log.reads = append(u.log.reads, v.Name)
+		}
 		switch {
 		case u.isTyped(v):
 			e, err = u.value(c, n, v.Type, true)
@@ -117,7 +125,38 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 	for i, v := range all {
 		s.body += u.assign(c, v, values[i])
 	}
+	s.body += u.rebind()
 	return s, nil
+}
+
+// asTemplate returns a list of expressions as one, or else the list.
+func asTemplate(list value.Node) value.Node {
+	var items []string
+	for _, n := range list.Items {
+		m := firstExpression().FindStringSubmatch(n.Text)
+		if !n.IsTemplate() || m == nil || m[1]+m[3] != "" || strings.Trim(m[2], "-+") != m[2] {
+			return list
+		}
+		items = append(items, m[2])
+	}
+	return value.Node{Place: list.Place, Kind: value.Text, Text: "{{ [" + strings.Join(items, ", ") + "] }}"}
+}
+
+// hasPlainType reports whether Go can compute a template, to a boolean or to text that Jinja would
+// not see as anything else. A variable that gets it is typed even if only Jinja reads it.
+func (u *unit) hasPlainType(c context, n value.Node) (plain bool) {
+	u.explore(func() {
+		v, err := u.translator(c).Template(n.Text)
+		if err != nil || v.Key != nil || v.Type.Mixed {
+			return
+		}
+		if other := u.find(v.Source); other != nil { // a copy of one of the role's own
+			plain = (other.fixed || other.assigned) && !v.Type.Inferred && v.Type.Kind <= shape.Bool
+		} else if v.Source == "" {
+			plain = v.Type.Kind == shape.Bool || v.Type.Kind == shape.Text && len(v.Parts()) > 1
+		}
+	})
+	return plain
 }
 
 // seemsText reports whether a template gives text, as far as the role itself tells.
@@ -161,9 +200,18 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 	if problem != nil {
 		return statement{}, problem
 	}
-	frozen := map[string][]decision{}
+	frozen, stale := map[string][]decision{}, map[string]bool{}
 	s, err := u.choose(c, ch, func(c context, file string) (s statement) {
 		c.locals = nil
+		// What the file sets again does not keep an earlier value that its other variables would outdate.
+		before := maps.Clone(u.frozen)
+		for name, waiting := range before {
+			u.frozen[name] = slices.DeleteFunc(slices.Clone(waiting), func(d decision) bool {
+				_, again := files[file].Get(d.name)
+				return d.is == lazy && again
+			})
+		}
+		clear(u.stale)
 		for i, e := range files[file].Pairs {
 			v, code := u.variable(e.Key), asText(e.Value)
 			if u.isTyped(v) {
@@ -171,7 +219,7 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 				read := u.closure(c, u.usesOf(e.Value)).names
 				later := slices.ContainsFunc(files[file].Pairs[i:], func(e value.Entry) bool { return slices.Contains(read, e.Key) })
 				var err error
-				if code, err = u.value(c, e.Value, v.Type, false); err != nil || later || gocode.Identifiers(code.Code)["need"] {
+				if code, err = u.value(c, e.Value, v.Type, false); err != nil || later || expr.MayFail(code) {
 					u.decide(decision{is: lazy, name: v.Name})
 				}
 				for _, name := range read {
@@ -180,8 +228,12 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 			}
 			s.body += u.assign(c, v, code)
 		}
+		u.frozen = before
+		maps.Copy(stale, u.stale)
 		return s
 	})
+	u.stale = stale
+	s.body += u.rebind()
 	for name, decisions := range frozen {
 		u.frozen[name] = append(u.frozen[name], decisions...)
 	}

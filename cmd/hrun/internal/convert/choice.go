@@ -2,16 +2,13 @@ package convert
 
 import (
 	"errors"
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -21,6 +18,10 @@ type choice struct {
 	options  []option
 	optional bool // it is no error if none exists
 	looped   bool // the task's loop gives the names
+
+	// The directories outside the role that first_found searches before its own, and after them.
+	before, after []string
+	terms         []value.Node // the names for those
 }
 
 type option struct{ name, file string }
@@ -29,29 +30,21 @@ var errNoChoice = errors.New("its file is not known to be one of the role's")
 
 // choice finds the files that include_tasks or include_vars can come to.
 func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice, err error) {
-	terms, dirs := []value.Node{target}, []string{""}
-	compact := strings.NewReplacer(" ", "", `"`, "'", "ansible.builtin.", "", "\n", "").Replace(target.Text)
-	search, looksUp := strings.CutPrefix(compact, "{{lookup('first_found',")
-	if t.Loop != nil && t.Loop.Lookup == "" && compact == "{{"+loopVariable(t.Loop)+"}}" {
-		query := strings.NewReplacer(" ", "", `"`, "'", "ansible.builtin.", "", "\n", "").Replace(t.Loop.Items.Text)
-		query = strings.NewReplacer("{{q(", "{{query(", ",wantlist=True", "").Replace(query)
-		search, ch.looped = strings.CutPrefix(strings.Replace(query, ",errors='ignore'", "", 1), "{{query('first_found',")
-		looksUp, ch.optional = ch.looped, strings.Contains(query, ",errors='ignore'")
+	terms, dirs, searches, err := u.search(c, t, target, &ch)
+	if err != nil {
+		return ch, err
 	}
-	switch l, isLocal := c.local(strings.TrimSuffix(search, ")}}")); {
-	case looksUp && isLocal && l.node != nil:
-		var skips bool
-		terms, dirs, skips = firstFound(*l.node)
-		ch.optional = ch.looped && (ch.optional || skips)
-	case ch.looped:
-		return ch, errNoChoice
-	case t.Loop != nil && project.ShortName(t.Loop.Lookup) == "first_found" && compact == "{{"+loopVariable(t.Loop)+"}}":
-		terms, dirs, ch.optional = firstFound(t.Loop.Items)
-		ch.looped = true
+	if first := slices.IndexFunc(dirs, func(dir string) bool { return !isOutside(dir) }); first >= 0 {
+		ch.before, ch.terms = dirs[:first], terms
+		ch.after = slices.DeleteFunc(slices.Clone(dirs[first:]), func(dir string) bool { return !isOutside(dir) })
+		if last := len(dirs) - len(ch.after); slices.ContainsFunc(dirs[first:last], isOutside) || len(ch.before)+len(ch.after) > 0 && t.Module != "include_vars" {
+			return ch, errNoChoice
+		}
+		dirs = dirs[first : len(dirs)-len(ch.after)]
 	}
 	kind := strings.TrimPrefix(t.Module, "include_")
 	bases := []string{kind, ".", path.Dir(u.relative(t.Place.File))}
-	if kind == "tasks" && (ch.looped || looksUp) {
+	if kind == "tasks" && searches {
 		bases[0] = "files"
 	}
 	settled := false // an earlier name always exists
@@ -63,7 +56,7 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 				return ch, errNoChoice
 			}
 			for _, o := range options {
-				if kind == "tasks" && (isMain(o.file) || u.startsWithFact(name) && slices.Contains(u.namedFiles(), o.name)) {
+				if kind == "tasks" && isMain(o.file) || !u.mayMean(c, name, o.name, kind) {
 					continue
 				}
 				if len(ch.options) > 0 && path.Dir(o.file) != path.Dir(ch.options[0].file) {
@@ -73,38 +66,20 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 					ch.options = append(ch.options, o)
 				}
 			}
-			if !found && !settled && len(options) > 0 {
+			if !found && !settled && slices.ContainsFunc(options, func(o option) bool { return slices.Contains(ch.options, o) }) {
 				found, term.Text = true, name
 				ch.names = append(ch.names, term)
 			}
 		}
 		settled = settled || found && !term.IsTemplate()
 	}
+	if settled {
+		ch.after = nil
+	}
 	if len(ch.options) == 0 {
 		return ch, errNoChoice
 	}
 	return ch, nil
-}
-
-// firstFound reads the terms of the lookup first_found.
-func firstFound(n value.Node) (terms []value.Node, dirs []string, optional bool) {
-	if len(n.Items) == 1 && n.Items[0].Kind == value.Mapping {
-		n = n.Items[0]
-	}
-	if n.Kind != value.Mapping {
-		return itemsOf(n), []string{""}, false
-	}
-	files, _ := n.Get("files")
-	paths, _ := n.Get("paths")
-	skip, _ := n.Get("skip")
-	for _, p := range itemsOf(paths) {
-		dirs = append(dirs, p.Text)
-	}
-	if dirs == nil {
-		dirs = []string{""}
-	}
-	optional, _ = value.ParseBool(skip.Text)
-	return itemsOf(files), dirs, optional
 }
 
 // matches returns the files that a name with templates can stand for, and the name without its
@@ -139,85 +114,56 @@ func (u *unit) matches(name string, bases []string) (short string, all []option,
 	return short, all, true
 }
 
-// startsWithFact reports whether a name starts with a template, and reads only facts.
-func (u *unit) startsWithFact(name string) bool {
-	return strings.HasPrefix(name, "{{") && !slices.ContainsFunc(u.usesIn(name).names, func(name string) bool { return !strings.HasPrefix(name, "ansible_") })
+// mayMean reports whether a name that starts with a fact, such as "{{ ansible_os_family }}.yml", can
+// stand for a file that it matches. Other includes of the role name some of those in their own way.
+func (u *unit) mayMean(c context, name, file, kind string) bool {
+	m := firstExpression().FindStringSubmatch(name)
+	if m == nil || m[1] != "" {
+		return true
+	}
+	hole := "{{ " + m[2] + " }}"
+	if l, ok := c.local(m[2]); ok && l.node != nil {
+		hole = l.node.Text
+	}
+	if read := u.usesIn(hole).names; len(read) == 0 || slices.ContainsFunc(read, func(name string) bool { return !strings.HasPrefix(name, "ansible_") }) {
+		return true
+	}
+	if kind == "tasks" && slices.Contains(u.inTasks(includedByName()), file) ||
+		slices.ContainsFunc(u.inTasks(includedByPrefix()), func(prefix string) bool {
+			return strings.HasPrefix(file, prefix) && prefix == strings.ToLower(prefix) && !isSystem(prefix)
+		}) {
+		return false
+	}
+	fact := plainFact().FindStringSubmatch(hole)
+	switch {
+	case fact == nil:
+		return true
+	case fact[1] == "os_family" || fact[1] == "distribution":
+		return file != strings.ToLower(file)
+	}
+	return fact[1] != "distribution_release" || !isSystem(file)
 }
 
-// namedFiles returns the files that the role includes by name. They are not among those that a
-// name such as "{{ ansible_os_family }}.yml" means.
-func (u *unit) namedFiles() []string {
-	if u.named == nil {
-		u.named = []string{}
-		pattern := regexp.MustCompile(`(?m)(?:include|include_tasks|import_tasks|file):\s*["']?([\w./-]+)["']?\s*$`)
-		for _, file := range u.files("tasks") {
-			for _, m := range pattern.FindAllStringSubmatch(u.text(file), -1) {
-				u.named = append(u.named, path.Base(m[1]))
+var (
+	includedByName   = lazyregexp.New(`(?m)(?:include|include_tasks|import_tasks|file):\s*["']?(?:[\w./-]+/)?([\w.-]+)["']?\s*$`)
+	includedByPrefix = lazyregexp.New(`(?m)["' /](\w+[_-])\{\{[^}]*\}\}\.ya?ml["']?\s*$`)
+	plainFact        = lazyregexp.New(`^\{\{\s*ansible_(?:facts(?:\.get\(|\.|\[))?["']?(\w+)["']?(?:\]|, *''\))?\s*\}\}$`)
+)
+
+// isSystem reports whether a name starts with that of a common distribution.
+func isSystem(name string) bool {
+	const systems = "alpine amazon archlinux centos debian fedora freebsd redhat rocky suse ubuntu"
+	return slices.ContainsFunc(strings.Fields(systems), func(system string) bool { return strings.HasPrefix(strings.ToLower(name), system) })
+}
+
+// inTasks returns what the group of a pattern matches in the role's files of tasks.
+func (p *pkg) inTasks(pattern *regexp.Regexp) []string {
+	return cached(p.matched, pattern, func() (all []string) {
+		for _, file := range p.files("tasks") {
+			for _, m := range pattern.FindAllStringSubmatch(p.text(file), -1) {
+				all = append(all, m[1])
 			}
 		}
-	}
-	return u.named
-}
-
-// choose writes a switch with a case for each file of a choice.
-func (u *unit) choose(c context, ch choice, write func(context, string) statement) (statement, error) {
-	if !ch.names[0].IsTemplate() {
-		return write(c, ch.options[0].file), nil
-	}
-	var names, cases []gocode.Expr
-	ending := path.Ext(ch.options[0].name)
-	if slices.ContainsFunc(ch.names, func(n value.Node) bool { return path.Ext(n.Text) != ending }) {
-		ending = ""
-	}
-	for _, n := range ch.names {
-		n.Text = strings.TrimSuffix(n.Text, ending)
-		e, err := u.value(c, n, shape.New(shape.Text), true)
-		if err != nil {
-			return statement{}, err
-		}
-		names = append(names, e)
-	}
-	for _, o := range ch.options {
-		cases = append(cases, gocode.String(strings.TrimSuffix(o.name, ending)))
-	}
-	subject := names[0]
-	if len(names) > 1 {
-		subject = gocode.Call("firstFound", append([]gocode.Expr{gocode.List("string", cases...)}, names...)...)
-		u.helpers["firstFound"] = `// firstFound returns the first of the names that is available, or "".
-func firstFound(available []string, names ...string) string {
-	if i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(available, name) }); i >= 0 {
-		return names[i]
-	}
-	return ""
-}`
-	}
-	c.depth++
-	c.includes = with(c.includes, c.task)
-	before, code := u.known, "switch "+subject.Code+" {\n"
-	var after expr.Known
-	var heads, bodies []string
-	if ch.optional {
-		after = before.With()
-	}
-	for i, o := range ch.options {
-		u.known = before
-		s := write(u.block(c), o.file)
-		if same := slices.Index(bodies, s.code()); same >= 0 {
-			heads[same] += ", " + cases[i].Code
-		} else {
-			heads, bodies = append(heads, cases[i].Code), append(bodies, s.code())
-		}
-		if after == nil {
-			after = u.known.With()
-		}
-		after = both(after, u.known)
-	}
-	for i, head := range heads {
-		code += fmt.Sprintf("case %s:\n%s", head, bodies[i])
-	}
-	if u.known = after; !ch.optional && ch.names[len(ch.names)-1].IsTemplate() {
-		kind := map[string]string{"include_vars": "variables", "include_tasks": "tasks"}[c.task.Module]
-		code += "default:\n" + u.failure(gocode.Concat(gocode.String("there are no "+kind+" for "), names[len(names)-1]))
-	}
-	return statement{body: code + "}\n"}, nil
+		return all
+	})
 }

@@ -153,7 +153,7 @@ func TestWhatGoWouldChangeStaysYAMLOrIsNoted(t *testing.T) {
 		`switch firstFound([]string{"a.yml"}, r.System, "a.yml")`: {main, "- {include_vars: '{{ item }}', with_first_found: ['../vars/{{ ansible_system }}', ../vars/a.yml]}", "vars/a.yml", "b: c"},
 		"YAML: include_tasks":                                     {main, "- {include_tasks: x.yml, no_log: true, loop: [a]}", "tasks/x.yml", "- command: ls {{ item }}"},
 		"YAML: file":                                              {main, "- file: {path: /a, state: directory, owner: '{{ b }}'}", defaults, "a: '{{ c | default(omit) }}'\nb: '{{ a }}'"},
-		"the type of a is not known":                              {main, "- set_fact: {a: ['{{ a }}']}"},
+		"the type of a is not known":                              {main, "- set_fact: {a: {b: '{{ a }}'}}"},
 		"x.yml:1: differs: the role does not include":             {main, "- ping:", "tasks/x.yml", "- ping:"},
 		"world.Pending(":                                          {main, "- apt: {update_cache: true}"},
 		"x.yml:1: YAML: command: r is only known":                 {main, "- {command: ls, register: r}\n- {include_tasks: x.yml, loop: [a, b]}", "tasks/x.yml", "- {command: ls, when: r.rc == 0}\n- {command: ls, register: r}"},

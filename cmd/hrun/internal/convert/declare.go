@@ -31,6 +31,11 @@ func (u *unit) isTyped(v *variable) bool {
 	return plain && (!v.Pointer() || v.specified)
 }
 
+// isOnlyTested reports whether Go asks if a variable is defined, and knows nothing else about it.
+func (u *unit) isOnlyTested(v *variable) bool {
+	return v.Asked && !v.Type.Concrete() && slices.Contains(u.log.reads, v.Name)
+}
+
 // field is the declaration of a variable.
 type field struct {
 	line  string
@@ -58,18 +63,20 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 			options = append(options, "required")
 		}
 	}
+	if u.isOnlyTested(v) {
+		typ = "*vars.YAML"
+	}
 	switch {
 	case v.written == nil || isTyped && v.isSecret() && !v.Null:
+	case !isTyped && u.assigned[v.Name]: // a value in the field would rank as assigned
+		byDefault = tagText(*v.written)
 	case !isTyped:
 		f.value.Value = asText(*v.written)
 	case v.written.Kind >= value.List && len(v.written.Items)+len(v.written.Pairs) == 0:
 	default:
 		e, err := expr.Translator{Types: &u.types}.Node(withoutTemplates(*v.written), v.Type, v.field)
 		if f.value.Value = e; err != nil {
-			f.value.Value, byDefault = gocode.Expr{}, yamltext.Line(*v.written)
-			if v.written.IsTemplate() && strings.HasPrefix(v.written.Text, "{{") && !strings.Contains(v.written.Text, "\n") {
-				byDefault = v.written.Text
-			}
+			f.value.Value, byDefault = gocode.Expr{}, tagText(*v.written)
 		}
 	}
 	f.line = v.field + " " + typ + shape.Tag(v.field, prefix, v.Name, byDefault, options...) + "\n"
@@ -77,6 +84,14 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 		f.line = "\n" + comment + f.line
 	}
 	return f
+}
+
+// tagText returns a value as the tag default takes it.
+func tagText(n value.Node) string {
+	if n.IsTemplate() && strings.HasPrefix(n.Text, "{{") && !strings.Contains(n.Text, "\n") {
+		return n.Text
+	}
+	return yamltext.Line(n)
 }
 
 // withoutTemplates returns null for a value that has templates, which no type takes.
@@ -95,7 +110,7 @@ func (u *unit) fieldsOf(parameters bool) (lines string, values []gocode.Field) {
 	}
 	for _, v := range u.variables {
 		replaces, assigned := u.assigned[v.Name]
-		declared := v.written != nil || assigned || slices.Contains(u.log.reads, v.Name) && u.isTyped(v) || v.specified && u.isTyped(v)
+		declared := v.written != nil || assigned || slices.Contains(u.log.reads, v.Name) && u.isTyped(v) || v.specified && u.isTyped(v) || u.isOnlyTested(v)
 		if own := v.fixed || v.fact || replaces && v.written == nil; declared && own != parameters {
 			f := u.field(v, prefix)
 			lines, values = lines+f.line, append(values, f.value)

@@ -61,12 +61,12 @@ func (u *unit) declareHandlers(outer context) (code string) {
 		var s statement
 		err := u.attempt(func() (err error) {
 			u.count(t, true)
-			s, err = u.repeated(c, nil, t.When, func(c context) (s statement, err error) {
+			s, err = u.repeated(c, nil, u.withoutCheckMode(c, t, t.When), func(c context) (s statement, err error) {
 				s.body, err = u.typedHandler(c, t)
 				return s, err
 			})
 			if err == nil && len(t.When) > 0 && (s.body == "" || u.isNamed(t)) {
-				err = noEquivalent("when")
+				err = errors.New("it has a condition, and a task in YAML may notify it")
 			}
 			return err
 		})
@@ -102,7 +102,15 @@ func (u *unit) declareHandlers(outer context) (code string) {
 
 // isNamed reports whether YAML may notify a handler, which must then be declared on every host.
 func (u *unit) isNamed(handler *project.Task) bool {
-	return u.is(namedHandler, handler.Name) || u.is(namedHandler, "")
+	return u.is(namedHandler, handler.Name) || u.is(namedHandler, "") ||
+		slices.ContainsFunc(handler.Listen, func(topic value.Node) bool { return u.is(namedHandler, topic.Text) })
+}
+
+// notifiesTopics reports whether the role itself notifies all that a handler listens to.
+func (u *unit) notifiesTopics(handler *project.Task) bool {
+	var notified []value.Node
+	u.within(func(t *project.Task) { notified = append(notified, t.Notify...) }, u.tasks...)
+	return !slices.ContainsFunc(handler.Listen, func(topic value.Node) bool { return topic.IsTemplate() || !slices.ContainsFunc(notified, topic.Same) })
 }
 
 // finishHandlers notes the results that handlers read, once all are known.
@@ -135,8 +143,8 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 		return "", errors.New("it has no equivalent")
 	case u.decided[decision{is: yamlHandler, task: t}]:
 		return "", errors.New("it reads a variable that is assigned after it is notified")
-	case t.Listen != nil:
-		return "", noEquivalent("listen")
+	case t.Listen != nil && (u.isNamed(t) || !u.notifiesTopics(t)):
+		return "", errors.New("a task in YAML, or one outside the role, may notify its topic")
 	case t.Loop != nil:
 		return "", noEquivalent("loop")
 	case u.isRead(t):
@@ -155,9 +163,21 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 		return "", errors.New("the module has no typed action")
 	}
 	for _, e := range s.keywords {
-		if e.Key != "tags" && (e.Key != "environment" || !s.hasEnvironment) {
+		switch {
+		case e.Key == "tags", e.Key == "vars", e.Key == "environment" && s.hasEnvironment, e.Key == "become", e.Key == "become_user":
+		case e.Key == "ignore_errors" && waitsInCheck(e.Value):
+		default:
 			return "", noEquivalent(e.Key)
 		}
+	}
+	user, err := u.becomes(c, s.keywords)
+	if err != nil {
+		return "", err
+	} else if !user.IsZero() {
+		work.Action = gocode.Call("recipes.As", user, work.Action)
+	}
+	if t.Listen != nil {
+		u.differsOnce(t.Place, "a typed handler listens only to the role's own tasks; others must notify it by its name")
 	}
 	return fmt.Sprintf("h.Handler(%s, %s)", gocode.String(t.Name), work.Action), nil
 }
@@ -167,7 +187,7 @@ func (u *unit) notified(c context, names []value.Node) (string, error) {
 	var all []string
 	u.needHandlers(c)
 	for _, n := range names {
-		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return textOf(t.Name).IsTemplate() }) {
+		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return mayRenderTo(t.Name, n.Text) }) {
 			return "", errors.New("which handlers it notifies is not known")
 		}
 		before, named := len(all), false
@@ -193,4 +213,30 @@ func (u *unit) notified(c context, names []value.Node) (string, error) {
 		}
 	}
 	return ".Notify(" + strings.Join(all, ", ") + ")", nil
+}
+
+// mayRenderTo reports whether a name has templates, and can come to some text.
+func mayRenderTo(name, text string) bool {
+	first, last := strings.Index(name, "{"), strings.LastIndex(name, "}")
+	return textOf(name).IsTemplate() && strings.HasPrefix(text, strings.TrimSpace(name[:first])) && strings.HasSuffix(text, strings.TrimSpace(name[max(first, last)+1:]))
+}
+
+// liftNotify returns the option by which the step of a task in YAML notifies its handlers, if one of
+// them could not be typed otherwise.
+func (u *unit) liftNotify(c context, t *project.Task) (option string) {
+	all := c.effective(t.Keywords)
+	names, _ := all.Get("notify")
+	needed := slices.ContainsFunc(u.handlers, func(h *project.Task) bool {
+		return slices.ContainsFunc(itemsOf(names), func(n value.Node) bool {
+			return h.When != nil && h.Name == n.Text || slices.ContainsFunc(h.Listen, n.Same)
+		})
+	})
+	if !needed || t.Module == "meta" || slices.ContainsFunc(all, func(e value.Entry) bool { return e.Key == "ignore_errors" || e.Key == "delegate_to" }) {
+		return ""
+	}
+	_ = u.attempt(func() (err error) { // otherwise the keyword stays
+		option, err = u.notified(c, itemsOf(names))
+		return err
+	})
+	return option
 }

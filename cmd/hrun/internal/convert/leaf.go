@@ -3,10 +3,10 @@ package convert
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/typed"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -42,7 +42,7 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 	} else if t.Loop != nil && c.try {
 		return statement{}, errors.New("its loop goes on after a failure, which the block may rescue")
 	}
-	changed, when := u.ifChanged(c, when)
+	changed, when := u.ifChanged(c, u.withoutCheckMode(c, t, when))
 	return u.repeated(c, t.Loop, when, func(c context) (statement, error) {
 		work, source, err := u.work(c, t)
 		if err != nil {
@@ -57,9 +57,19 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 		if t.Register != nil && !u.isRead(t) && t.Until == nil && t.ChangedWhen == nil && t.FailedWhen == nil {
 			u.note(t.Place, Differs, "%s is no longer registered, since the role does not read it", t.Register.Text)
 		}
-		s := statement{body: source.checks}
+		s, earlier := statement{body: source.checks}, maps.Clone(u.results)
+		var r *result
 		for _, task := range work.Tasks {
-			s.body += u.register(c, &result{work: work, skippable: changed != "", neverFails: areConstant(t.FailedWhen, false)}, "h.Task("+task.Code+")"+options+changed)
+			r = &result{work: work, skippable: changed != "", neverFails: t.FailedWhen != nil}
+			r.ranAnyway = u.modules[t.Module].Command && !areConstant(t.ChangedWhen, false) && strings.Contains(options, ".IgnoreFailure(")
+			s.body += u.register(c, r, "h.Task("+task.Code+")"+options+changed)
+		}
+		if u.judges(t) {
+			verdict, err := u.verdict(c, r)
+			if s.body += verdict; err != nil { // the task registers its result again, as YAML
+				u.results, u.produced[t] = earlier, u.produced[t]-1
+				return s, err
+			}
 		}
 		return s, nil
 	})
@@ -159,7 +169,7 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 		return typed.Work{}, nil, fmt.Errorf("it sets %s", c.locals[i].name)
 	}
 	s := &source{unit: u, c: c, keywords: c.effective(t.Keywords)}
-	call := &typed.Call{Source: s, Title: t.Module, Handler: c.handler, Kept: u.isRead(t), Unchanged: areConstant(t.ChangedWhen, false)}
+	call := &typed.Call{Source: s, Title: t.Module, Handler: c.handler, Kept: u.isRead(t) || u.judges(t), Unchanged: areConstant(t.ChangedWhen, false)}
 	if name := strings.Join(strings.Fields(t.Name), " "); name != "" && !textOf(name).IsTemplate() {
 		call.Title = name
 	}
@@ -192,87 +202,4 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 		return work, s, noEquivalent("changed_when")
 	}
 	return work, s, nil
-}
-
-// options returns the calls of a step's methods that stand for a task's keywords.
-func (u *unit) options(c context, t *project.Task, s *source) (code string, err error) {
-	_, notifies := s.keywords.Get("notify")
-	ignored := areConstant(t.FailedWhen, false) && !notifies
-	if t.FailedWhen != nil && !ignored {
-		return "", noEquivalent("failed_when")
-	}
-	for _, e := range s.keywords {
-		seconds, isNumber := shape.IntOf(e.Value)
-		become, _ := s.keywords.Get("become")
-		switch {
-		case e.Key == "vars", e.Key == "environment" && s.hasEnvironment, e.Key == "check_mode" && isConstant(e.Value, false):
-		case e.Key == "become_user" && isConstant(become, true):
-		case e.Key == "become_user" && become.Kind == value.Null && u.prologue != "": // the play becomes
-			var user gocode.Expr
-			user, err = u.value(c, e.Value, shape.New(shape.Text), true)
-			code += ".As(" + user.Code + ")"
-		case e.Key == "become" && isConstant(become, true):
-			user := gocode.String("root")
-			if n, ok := s.keywords.Get("become_user"); ok {
-				user, err = u.value(c, n, shape.New(shape.Text), true)
-			} else {
-				u.differsOnce(t.Place, "become means root, whatever become_user the play or the inventory has")
-			}
-			code += ".As(" + user.Code + ")"
-		case e.Key == "notify":
-			var handlers string
-			handlers, err = u.notified(c, itemsOf(e.Value))
-			code += handlers
-		case e.Key == "tags":
-			var tags []gocode.Expr
-			for _, n := range itemsOf(e.Value) {
-				if n.IsTemplate() || strings.ContainsAny(n.Text, ", \t\n") || slices.Contains([]string{"", "all", "tagged", "untagged"}, n.Text) {
-					return "", noEquivalent("tags")
-				}
-				tags = append(tags, gocode.String(n.Text))
-			}
-			code += gocode.Call(".Tags", tags...).Code
-		case e.Key == "timeout" && isNumber:
-			code += fmt.Sprintf(".Timeout(%d * time.Second)", seconds)
-		case e.Key == "ignore_errors" && isConstant(e.Value, true) && !notifies:
-			ignored = true
-		case e.Key == "ignore_errors" && slices.Equal(wordsOf(e.Value.Text), []string{"ansible_check_mode"}): // a check lets the task wait instead
-		case e.Key != "become" && isConstant(e.Value, false) && e.Key != "diff":
-		default:
-			err = noEquivalent(e.Key)
-		}
-		if err != nil {
-			return "", err
-		}
-	}
-	if t.Until != nil || t.Retries != nil {
-		option, err := retry(t)
-		if code += option; err != nil || areConstant(t.FailedWhen, false) {
-			return "", noEquivalent("until")
-		}
-	}
-	if ignored {
-		code += ".IgnoreFailure()"
-	}
-	return code, nil
-}
-
-// retry returns the option for a task that is repeated until it succeeds.
-func retry(t *project.Task) (string, error) {
-	if t.Register == nil || len(t.Until) != 1 {
-		return "", errors.ErrUnsupported
-	}
-	test, ok := strings.CutPrefix(strings.Join(strings.Fields(t.Until[0].Text), " "), t.Register.Text)
-	if !ok || !slices.Contains([]string{" is success", " is succeeded", " is successful", " is not failed"}, test) {
-		return "", errors.ErrUnsupported
-	}
-	numbers := []int{3, 5} // Ansible's defaults
-	for i, n := range []*value.Node{t.Retries, t.Delay} {
-		if n != nil {
-			if numbers[i], ok = shape.IntOf(*n); !ok || numbers[i] < 1 {
-				return "", errors.ErrUnsupported
-			}
-		}
-	}
-	return fmt.Sprintf(".Retry(%d, %d*time.Second)", numbers[0]+1, numbers[1]), nil
 }

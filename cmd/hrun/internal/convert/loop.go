@@ -75,6 +75,10 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 
 func (u *unit) loop(c context, loop *project.Loop, write func(context) (statement, error)) (statement, error) {
 	lookup := project.ShortName(loop.Lookup)
+	if m := firstExpression().FindStringSubmatch(loop.Items.Text); lookup == "dict" && m != nil && m[1]+m[3] == "" && plainReference().MatchString(m[2]) {
+		loop = new(*loop)
+		loop.Items.Text, lookup = "{{ "+m[2]+" | dict2items }}", ""
+	}
 	if lookup != "" && lookup != "items" && lookup != "list" {
 		return statement{}, fmt.Errorf("it loops with the lookup %s", lookup)
 	} else if loop.Pause != nil || loop.Extended != nil || loop.BreakWhen != nil {

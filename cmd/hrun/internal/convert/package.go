@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -45,7 +46,7 @@ type pkg struct {
 
 	// What does not change from pass to pass.
 	made         map[*project.Task]value.Node // the YAML of tasks, also of those that are in no file
-	named        []string                     // see [unit.namedFiles]
+	matched      map[*regexp.Regexp][]string
 	listed       map[string][]string
 	included     map[*project.Task][]string
 	taskUses     map[*project.Task]uses
@@ -60,7 +61,7 @@ func newPackage(dir string, o Options) *pkg {
 		loader: o.Loader, dir: dir, pkgName: gocode.PackageName(cmp.Or(o.Package, filepath.Base(dir))),
 		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
 		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
-		parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*project.Task]bool{},
+		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*project.Task]bool{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
 	for _, m := range catalog.Modules() {
@@ -146,9 +147,19 @@ func (p *pkg) text(file string) string {
 }
 
 // hasPlugin reports whether the role replaces a module by one of its own.
-func (p *pkg) hasPlugin(action string) bool {
-	return slices.ContainsFunc(slices.Concat(p.files("library"), p.files("action_plugins")), func(file string) bool {
-		return strings.TrimSuffix(path.Base(file), path.Ext(file)) == action
+func (p *pkg) hasPlugin(action string) bool { return len(p.pluginFiles(action)) > 0 }
+
+func (p *pkg) pluginFiles(action string) []string {
+	return slices.DeleteFunc(slices.Concat(p.files("library"), p.files("action_plugins")), func(file string) bool {
+		return strings.TrimSuffix(path.Base(file), path.Ext(file)) != action
+	})
+}
+
+// pluginSetsFacts reports whether one of the role's own modules may return facts. Only one that is
+// a single file of Python shows that it does not.
+func (p *pkg) pluginSetsFacts(action string) bool {
+	return slices.ContainsFunc(p.pluginFiles(action), func(file string) bool {
+		return !strings.HasPrefix(file, "library/") || path.Ext(file) != ".py" || len(p.files("module_utils")) > 0 || strings.Contains(p.text(file), "facts")
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 
 func (p *pkg) newUnit(name string, origin project.Origin) *unit {
 	u := &unit{
-		pkg: p, name: name, stateName: "state", origin: origin, pass: &pass{},
+		pkg: p, name: name, stateName: "state", origin: origin, pass: newPass(),
 		around: map[*project.Task][]project.Keywords{}, byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{},
 		decided: map[decision]bool{}, reasons: map[*project.Task]error{}, until: map[*project.Task]int{},
 	}

@@ -23,6 +23,7 @@ type result struct {
 	earlier    *result    // of the same name
 	skippable  bool
 	neverFails bool
+	ranAnyway  bool // it is a command whose failure is ignored, and which has then changed the host
 	stepless   bool // it is part of a task that stays YAML
 }
 
@@ -124,6 +125,8 @@ func (u *unit) readResult(c context, r *result) (expr.Value, error) {
 func (r *result) key(key string) (expr.Value, bool) {
 	maySkip := r.skippable || r.at.depth > 0
 	switch {
+	case key == "changed" && r.ranAnyway:
+		return expr.Of(gocode.Or(gocode.Code("%s.Changed", r.code), gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil"))), shape.Bool), true
 	case key == "changed":
 		return expr.Of(gocode.Code("%s.Changed", r.code), shape.Bool), true
 	case key == "skipped": // only a skipped task has this key
@@ -183,7 +186,7 @@ func (u *unit) ifChanged(c context, when []value.Node) (option string, rest []va
 		var steps []string
 		names := changedResults(tree.Body[0].(*syntax.Output).Value)
 		for _, name := range names {
-			if r := u.results[name]; r != nil && len(r.at.afters) == 0 && u.usable(c, r) {
+			if r := u.results[name]; r != nil && !r.ranAnyway && len(r.at.afters) == 0 && u.usable(c, r) {
 				steps = append(steps, u.step(c, r))
 			}
 		}

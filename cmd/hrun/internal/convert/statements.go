@@ -36,6 +36,7 @@ type context struct {
 	main, loop, try bool
 	handler         bool // it is translated before the handler runs
 	yaml            bool // the interpreter evaluates it
+	notifies        bool // its step does, in place of the keyword notify
 	literal         bool // it may read no variable
 	expanding       []string
 }

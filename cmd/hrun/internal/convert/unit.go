@@ -55,7 +55,10 @@ type pass struct {
 	assigned map[string]bool       // true if that may replace a value of the host's
 	produced map[*project.Task]int // how often a task with a result was written
 
-	setAsFact map[string]bool // by set_fact, which outranks a later include_vars
+	inputsOf  map[*variable]uses       // see [unit.inputs]
+	stale     map[string]bool          // the fields whose defaults read what the current task has assigned
+	switches  map[string][]value.Place // the calls of include_vars, by the code of their cases
+	setAsFact map[string]bool          // by set_fact, which outranks a later include_vars
 
 	hasHandlers  bool     // they have been declared
 	handlerReads []string // the variables that those in YAML read
@@ -69,6 +72,14 @@ type pass struct {
 	log  log
 	body string // of On
 	code string
+}
+
+func newPass() *pass {
+	return &pass{
+		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},
+		produced: map[*project.Task]int{}, setAsFact: map[string]bool{}, inputsOf: map[*variable]uses{}, stale: map[string]bool{},
+		switches: map[string][]value.Place{},
+	}
 }
 
 // log is what an attempt that fails takes back.
@@ -147,7 +158,7 @@ const maxPasses = 500
 // convert writes the unit until nothing new is learned.
 func (u *unit) convert() error {
 	u.prepare()
-	u.pass = &pass{}
+	u.pass = newPass()
 	for range maxPasses {
 		if len(u.errs) > 0 {
 			return errors.Join(u.errs...)
@@ -184,12 +195,12 @@ func (u *unit) learned() string {
 
 // write makes one pass over the unit.
 func (u *unit) write() {
-	u.previous, u.pass = u.pass, &pass{
-		results: map[string]*result{}, tainted: map[string]bool{}, frozen: map[string][]decision{}, assigned: map[string]bool{},
-		produced: map[*project.Task]int{}, setAsFact: map[string]bool{},
-	}
+	u.previous, u.pass = u.pass, newPass()
 	for _, v := range u.variables {
 		v.Given = v.written != nil || v.fact || v.assigned && !u.is(maybe, v.Name)
+		if u.mayBeUndefined(v) {
+			v.Given, v.Tested = false, true
+		}
 		for _, n := range v.values {
 			v.Type.Add(n)
 		}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -24,6 +23,8 @@ type uses struct {
 	templates []string // that it loads; "*" is any
 	runtime   string   // what it calls that must run when its task does
 	fragile   bool     // it looks up a computed key without a default
+	selects   bool     // it reads a key or an item
+	computes  bool     // it does more than print variables
 	opaque    bool     // it cannot be read
 }
 
@@ -40,6 +41,7 @@ func (a *uses) add(b uses) {
 	}
 	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
 	a.tested, a.groups = append(a.tested, b.tested...), append(a.groups, b.groups...)
+	a.selects, a.computes = a.selects || b.selects, a.computes || b.computes
 	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
 }
 
@@ -93,6 +95,15 @@ func (p *pkg) usesIn(text string) (all uses) {
 			all.groups = append(all.groups, v.Key)
 		}
 	}
+	all.selects = slices.ContainsFunc(found.Mentions, func(m jinja.Mention) bool { return len(m.Path) > 0 && m.Name != "ansible_facts" })
+	all.computes = slices.ContainsFunc(tree.Body, func(s syntax.Statement) bool {
+		if output, ok := s.(*syntax.Output); ok {
+			_, plain := jinja.MentionOf(output.Value)
+			return !plain
+		}
+		_, isText := s.(*syntax.Data)
+		return !isText
+	})
 	for _, t := range found.Templates {
 		all.templates = append(all.templates, t.Name)
 	}
@@ -186,82 +197,4 @@ func (u *unit) closure(c context, direct uses) (all uses) {
 		names++
 	}
 	return all
-}
-
-// expose returns the arguments that give Jinja its variables. If the Jinja is evaluated while the
-// play is built, it fails for what is only known later.
-func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
-	all := u.closure(c, direct)
-	if all.runtime != "" && !c.yaml {
-		return nil, runtimeError{all.runtime}
-	}
-	for _, name := range all.indirect {
-		if v := u.find(name); v != nil && v.assigned && slices.Contains(all.names, "hostvars") { // another host sees only what the interpreter has
-			u.decide(decision{is: dynamic, name: name})
-		}
-		all.names = append(all.names, name)
-	}
-	if all.opaque {
-		all.names = append(all.names, u.registered...)
-	}
-	u.log.jinja = append(u.log.jinja, all)
-	args = []gocode.Expr{gocode.Code("%s", u.self())}
-	named := func(name string, e gocode.Expr) {
-		args = append(args, gocode.Call("vars.Named", gocode.String(name), e))
-	}
-	for _, l := range c.locals { // a variable of the inventory may read these too
-		if inner, _ := c.local(l.name); l.node == nil && inner.Code == l.Code && (l.Type.Concrete() || slices.Contains(all.names, l.name)) {
-			l.Type.Expose()
-			named(l.name, l.Expr)
-		}
-	}
-	for _, name := range all.names {
-		l, isLocal := c.local(name)
-		switch {
-		case isLocal && (l.node == nil || c.yaml):
-			continue
-		case isLocal:
-			v, err := u.expand(c, u.translator(c), l)
-			if err == nil {
-				v, err = u.translator(c).Plain(v)
-			}
-			if err != nil || !v.Type.Concrete() {
-				return nil, runtimeError{name}
-			}
-			v.Type.Expose()
-			named(name, v.Expr)
-			continue
-		case !c.yaml:
-			if err := u.available(name); err != nil {
-				return nil, err
-			}
-		case slices.Contains(u.registered, name):
-			u.needResult(c, name)
-		}
-		if v := u.find(name); v != nil {
-			v.Type.Expose()
-			u.observe(c, v)
-		} else {
-			u.freeze(c, name)
-		}
-	}
-	if !c.yaml && len(c.afters) > 0 && slices.ContainsFunc(all.names, func(name string) bool { return strings.HasPrefix(name, "ansible_") }) {
-		u.log.reads = append(u.log.reads, u.variable("ansible_os_family").Name) // a function of After cannot gather facts
-	}
-	return args, nil
-}
-
-// jinja returns a call of a function of package vars that evaluates some text.
-func (u *unit) jinja(c context, function string, n value.Node, direct uses) (gocode.Expr, error) {
-	args, err := u.expose(c, direct)
-	if err != nil {
-		return gocode.Expr{}, err
-	}
-	text := n.Text
-	if function == "vars.When" {
-		text = strings.TrimSpace(text)
-	}
-	u.note(n.Place, StaysJinja, "%s", strings.Join(strings.Fields(text), " "))
-	u.count(c.task, false)
-	return gocode.Call(function, append([]gocode.Expr{gocode.Code("h"), gocode.String(text)}, args...)...), nil
 }

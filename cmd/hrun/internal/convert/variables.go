@@ -80,6 +80,12 @@ func isMagic(name string) bool {
 	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "inventory_") || slices.Contains(strings.Fields(magic), name)
 }
 
+// isRunState reports whether one of Ansible's variables tells about the run, which a build cannot see.
+func isRunState(name string) bool {
+	return slices.Contains(strings.Fields("play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name) ||
+		slices.ContainsFunc(strings.Fields("play_ failed_ loop role_ parent_"), func(start string) bool { return strings.HasPrefix(name, "ansible_"+start) })
+}
+
 // isSetting reports whether a variable may change where or as whom a task runs.
 func isSetting(name string) bool {
 	short, ok := strings.CutPrefix(name, "ansible_")
@@ -123,10 +129,7 @@ type taint struct {
 // available returns an error if a variable has no value that the build could know.
 func (u *unit) available(name string) error {
 	v := u.find(name)
-	during := name == "vars" && len(u.tainted)+len(u.results) > 0 || slices.Contains(strings.Fields("play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name)
-	for _, prefix := range []string{"ansible_play_", "ansible_failed_", "ansible_loop", "ansible_role_", "ansible_parent_"} {
-		during = during || strings.HasPrefix(name, prefix)
-	}
+	during := name == "vars" && len(u.tainted)+len(u.results) > 0 || isRunState(name)
 	own := v != nil && (v.written != nil || v.assigned)
 	changes := factKind(name) == shape.Unknown || slices.Contains(strings.Fields("ansible_hostname ansible_fqdn ansible_nodename ansible_domain ansible_kernel"), name)
 	short, isFact := strings.CutPrefix(name, "ansible_")
@@ -199,8 +202,11 @@ func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, erro
 	}
 	v := u.variable(name)
 	if u.isLazy(v) {
-		return expr.Value{}, fmt.Errorf("%s must be evaluated where it is used", name)
+		return expr.Value{}, errLazy(name)
+	} else if err := u.upToDate(c, v); err != nil {
+		return expr.Value{}, err
 	}
+	v.Asked = v.written == nil && !v.assigned && !v.specified
 	if u.observe(c, v); v.Type.Kind == shape.Opaque {
 		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
 	}
@@ -264,23 +270,4 @@ func (u *unit) literal(n value.Node, name string) *shape.Slot {
 		}
 	})
 	return slot
-}
-
-// isLazy reports whether a variable's templates must be evaluated where it is used, because Bind
-// could fail at them or come to another value.
-func (u *unit) isLazy(v *variable) bool {
-	if u.is(lazy, v.Name) {
-		return true
-	}
-	if v.written == nil || !v.written.HasTemplate() {
-		return false
-	}
-	all := u.closure(context{}, u.usesOf(*v.written))
-	return all.runtime != "" || all.fragile || u.mayOmit(context{}, *v.written) || slices.ContainsFunc(all.names, func(name string) bool {
-		other := u.find(name)
-		own := other != nil && other.written != nil
-		changes := other != nil && other.assigned || u.is(dynamic, name) || u.available(name) != nil || slices.Contains(u.localNames, name)
-		mayLack := !own && !isMagic(name) && !all.optional[name]
-		return changes || mayLack || slices.Contains([]string{"hostvars", "groups", "vars", "item"}, name)
-	})
 }

@@ -157,8 +157,8 @@ func (u *unit) staysInRole(t *project.Task) bool {
 		return true
 	}
 	c := context{}.withVars(t.Keywords)
-	if _, err := u.choice(c, t, t.Target()); err == nil {
-		return true
+	if ch, err := u.choice(c, t, t.Target()); err == nil {
+		return len(ch.before)+len(ch.after) == 0
 	}
 	// A name that only facts and the role's own variables decide is taken for one of its files.
 	read := u.closure(c, u.usesWithin(t)).names

@@ -116,6 +116,10 @@ func (u *unit) asYAML(c context, t *project.Task, why error) statement {
 		}
 	}
 	s, _ := u.guarded(c, condition, func(c context) (statement, error) {
+		if t.Block == nil && !isInclude(t) && !c.runsOnce(t) {
+			notify := u.liftNotify(c, t)
+			c.notifies, option = notify != "", notify+option
+		}
 		step := u.embed(c, "playbook.Task", t, when) + option
 		u.setByInterpreter(c, t)
 		if t.Block != nil {
@@ -177,13 +181,19 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 			u.decide(decision{is: namedHandler, name: n.Text})
 		}
 	}
-	handlers, _ := inherited.Get("notify")
-	notifies(itemsOf(handlers))
+	if handlers, _ := inherited.Get("notify"); c.notifies {
+		all = slices.DeleteFunc(all, func(e value.Entry) bool { return e.Key == "notify" })
+	} else {
+		notifies(itemsOf(handlers))
+	}
 	u.within(func(t *project.Task) {
 		if t.Block == nil && t.Module != "include_tasks" {
 			u.count(t, false)
 		}
-		if notifies(t.Notify); t.Module == "meta" || t.Role != nil || t.Module == "include_role" {
+		if !c.notifies {
+			notifies(t.Notify)
+		}
+		if t.Module == "meta" || t.Role != nil || t.Module == "include_role" {
 			u.mayFlush(c)
 		}
 		if t.Module == "include_tasks" || t.Block != nil && t.Block.Imported {
@@ -264,7 +274,7 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 				}
 				u.taint.facts = append(u.taint.facts, pattern)
 			}
-		case isFactsModule(t.Module) || u.hasPlugin(t.Action):
+		case isFactsModule(t.Module) || u.pluginSetsFacts(t.Action):
 			u.taint.facts, u.taint.foreign = append(u.taint.facts, "*"), true
 		}
 		if t != task && t.Register != nil {

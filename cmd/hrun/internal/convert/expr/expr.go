@@ -256,11 +256,10 @@ func (t Translator) expr(x syntax.Expr) (Value, error) {
 		if key, ok := constant[string](n.Key); ok {
 			return t.key(n.Of, key)
 		}
-		if call, ok := n.Of.(*syntax.Call); ok && isConstant(n.Key, int64(0)) { // text always has a first part
-			v, err := t.method(call)
-			if err == nil && v.Type.Kind == shape.List {
-				return Of(gocode.Code("%s[0]", v), shape.Text), nil
-			}
+		if i, ok := constant[int64](n.Key); ok {
+			return t.index(n.Of, int(i))
+		} else if isMinusOne(n.Key) {
+			return t.index(n.Of, -1)
 		}
 	case *syntax.List:
 		return t.list(n.Items)
@@ -344,21 +343,30 @@ func later(x syntax.Expr) func(Translator) (Value, error) {
 	return func(t Translator) (Value, error) { return t.plain(x) }
 }
 
-// choose translates a conditional expression. Go evaluates both branches, so neither may fail.
+// choose translates a conditional expression. A call evaluates both branches, so one that depends on
+// the condition needs a function literal.
 func (t Translator) choose(condition syntax.Expr, then, otherwise func(Translator) (Value, error)) (Value, error) {
 	t.Asserting = false
 	c, err := t.condition(condition)
 	if err != nil {
 		return c, err
 	}
-	t.Depth++
-	a, err := then(t)
-	b, errB := otherwise(t)
-	if err = errors.Join(err, errB); err != nil {
+	a, err := then(t.Assuming(c))
+	if err == nil && c.Const == true {
+		return a, nil
+	}
+	b, errB := otherwise(t.Assuming(Not(c)))
+	if errB == nil && c.Const == false {
+		return b, nil
+	}
+	if errors.Join(err, errB) != nil || !shape.Unify(a.Type, b.Type) || !a.Type.Concrete() || a.Code == "[]{}" || b.Code == "[]{}" {
 		return a, ErrUnsupported
 	}
-	if !shape.Unify(a.Type, b.Type) || a.Type.Kind == shape.List || gocode.Identifiers(a.Code + ";" + b.Code)["need"] {
-		return a, ErrUnsupported
+	if len(c.IfTrue)+len(c.IfFalse) > 0 || MayFail(a.Expr) || MayFail(b.Expr) {
+		if pointer, _ := strings.CutPrefix(a.Code, "*"); c.Code == pointer+" != nil" && !MayFail(b.Expr) && !strings.Contains(b.Code, "*") {
+			return Value{Expr: gocode.Call("or", gocode.Code("%s", pointer), b.Expr), Type: a.Type}, nil
+		}
+		return Value{Expr: gocode.Code("func() %s {\nif %s {\nreturn %s\n}\nreturn %s\n}()", t.Types.Go(a.Type, ""), c, a, b), Type: a.Type}, nil
 	}
 	return Value{Expr: gocode.Call("choose", c.Expr, a.Expr, b.Expr), Type: a.Type}, nil
 }

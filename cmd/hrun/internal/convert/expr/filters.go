@@ -14,7 +14,7 @@ import (
 // optional translates what a test or a default allows to be undefined.
 func (t Translator) optional(x syntax.Expr) (Value, error) {
 	v, err := t.expr(x)
-	if err == nil && (v.Uncertain || v.Key != nil || v.Nil == Omit || gocode.Identifiers(v.Code)["need"]) {
+	if err == nil && (v.Uncertain || v.Key != nil || v.Nil == Omit || MayFail(v.Expr)) {
 		err = ErrUnsupported
 	}
 	if err == nil && v.Slot != nil && !t.Known[v.Code] {
@@ -47,7 +47,7 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 		if !v.Defined.IsZero() {
 			c = Of(v.Defined, shape.Bool)
 		} else if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
-			if c = notNil(v); !v.Type.Concrete() && !strings.Contains(v.Source, ".") { // a key can be of type vars.YAML
+			if c = notNil(v); !v.Type.Concrete() && !t.mayBeYAML(v) {
 				err = v.Mismatch()
 			}
 		}
@@ -90,6 +90,11 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 	return Value{}, ErrUnsupported
 }
 
+// mayBeYAML reports whether a value without a type can be a pointer to vars.YAML.
+func (t Translator) mayBeYAML(v Value) bool {
+	return v.Slot != nil && (strings.Contains(v.Source, ".") || t.Guess && v.Slot.Asked)
+}
+
 func (t Translator) outcome(x syntax.Expr, key string) (Value, error) {
 	v, err := t.expr(x)
 	if err != nil {
@@ -112,76 +117,13 @@ func (t Translator) isType(n *syntax.Filter) (Value, error) {
 	case !t.Asserting:
 		v.Type.Kind = shape.Opaque
 	case k == shape.Unknown && v.Type.Kind == shape.List && v.Type.Concrete(), k == shape.Text && v.Type.Kind == shape.Mode, k != shape.Unknown && !v.Type.Mixed && v.Type.Want(k):
-		if gocode.Identifiers(v.Code)["need"] {
+		if MayFail(v.Expr) {
 			break
 		}
 		t.Checked(v.Source)
 		return Of(gocode.Bool(true), shape.Bool), nil
 	}
 	return v, v.Mismatch()
-}
-
-// version translates a comparison of a distribution's version, which only has numbers.
-func (t Translator) version(n *syntax.Filter) (Value, error) {
-	v, err := t.plain(n.Subject)
-	if err != nil || len(n.Positional) != 2 || !strings.HasPrefix(v.Source, "ansible_distribution_") || !strings.HasSuffix(v.Source, "version") {
-		return v, ErrUnsupported
-	}
-	other, err := t.text(n.Positional[0])
-	text, _ := other.Text()
-	written, _ := constant[string](n.Positional[1])
-	operator := strings.NewReplacer("lt", "<", "le", "<=", "gt", ">", "ge", ">=", "eq", "==", "ne", "!=").Replace(written)
-	if err != nil || text == "" || strings.Trim(text, "0123456789.") != "" || !slices.Contains(strings.Fields("< <= > >= == !="), operator) {
-		return v, ErrUnsupported
-	}
-	return Of(gocode.Binary(gocode.Call("compareVersions", v.Expr, other), operator, gocode.Int(0)), shape.Bool), nil
-}
-
-// function calls a function of texts.
-func (t Translator) function(name string, result shape.Kind, args ...syntax.Expr) (Value, error) {
-	var all []gocode.Expr
-	for _, x := range args {
-		e, err := t.text(x)
-		if err != nil {
-			return Value{}, err
-		}
-		all = append(all, e)
-	}
-	v := Of(gocode.Call(name, all...), result)
-	if result == shape.List {
-		v.Type.Item.Kind = shape.Text
-	}
-	return v, nil
-}
-
-// textFunction translates the filters and methods that are functions of texts.
-func (t Translator) textFunction(name string, subject syntax.Expr, args []syntax.Expr) (Value, error) {
-	f, ok := map[string]struct {
-		name   string
-		args   int
-		result shape.Kind
-	}{
-		"lower": {"strings.ToLower", 0, shape.Text}, "upper": {"strings.ToUpper", 0, shape.Text},
-		"trim": {"strings.TrimSpace", 0, shape.Text}, "strip": {"strings.TrimSpace", 0, shape.Text},
-		"basename": {"basename", 0, shape.Text}, "dirname": {"dirname", 0, shape.Text},
-		"replace": {"strings.ReplaceAll", 2, shape.Text}, "split": {"strings.Split", 1, shape.List},
-		"startswith": {"strings.HasPrefix", 1, shape.Bool}, "endswith": {"strings.HasSuffix", 1, shape.Bool},
-	}[name]
-	if !ok || len(args) != f.args || name == "split" && isConstant(args[0], "") {
-		return Value{}, ErrUnsupported
-	}
-	return t.function(f.name, f.result, append([]syntax.Expr{subject}, args...)...)
-}
-
-func (t Translator) method(n *syntax.Call) (Value, error) {
-	m, ok := n.Function.(*syntax.Attribute)
-	if !ok || len(n.Named) > 0 || n.Star != nil || n.StarStar != nil {
-		return Value{}, ErrUnsupported
-	}
-	if m.Name == "get" && len(n.Positional) == 2 {
-		return t.byDefault(&syntax.Filter{Subject: &syntax.Item{Of: m.Of, Key: n.Positional[0]}, Arguments: syntax.Arguments{Positional: n.Positional[1:]}})
-	}
-	return t.textFunction(m.Name, m.Of, n.Positional)
 }
 
 func (t Translator) filter(n *syntax.Filter) (Value, error) {
@@ -193,16 +135,13 @@ func (t Translator) filter(n *syntax.Filter) (Value, error) {
 	case n.Name == "ternary" && len(args) == 2:
 		return t.choose(n.Subject, later(args[0]), later(args[1]))
 	case n.Name == "join" && len(args) == 1:
-		v, err := t.plain(n.Subject)
-		if err != nil {
-			return v, err
-		} else if !v.Type.Want(shape.List) || !v.Type.Item.Want(shape.Text) {
-			return v, v.Mismatch()
-		}
-		separator, err := t.text(args[0])
-		return Of(gocode.Call("strings.Join", v.Expr, separator), shape.Text), err
+		return t.join(n.Subject, args[0])
 	case len(args) > 0:
 		return t.textFunction(n.Name, n.Subject, args)
+	case n.Name == "first":
+		return t.index(n.Subject, 0)
+	case n.Name == "last":
+		return t.index(n.Subject, -1)
 	case n.Name == "string":
 		e, err := t.text(n.Subject)
 		return Of(e, shape.Text), err
@@ -213,6 +152,8 @@ func (t Translator) filter(n *syntax.Filter) (Value, error) {
 	switch counts := n.Name == "length" || n.Name == "count"; {
 	case err != nil:
 		return v, err
+	case n.Name == "bool" && v.Type.Kind == shape.Text:
+		return Of(gocode.Call("toBool", v.Expr), shape.Bool), nil
 	case v.Type.Mixed && n.Name != "mandatory":
 	case n.Name == "int" && v.Type.Kind == shape.Text:
 		return Of(gocode.Call("toInt", v.Expr), shape.Int), nil
@@ -280,7 +221,7 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 // Or returns what a pointer leads to, or else a fallback of the same type.
 func (t Translator) Or(v Value, fallback gocode.Expr) Value {
 	e := gocode.Call("or", v.Expr, fallback)
-	if gocode.Identifiers(fallback.Code)["need"] { // it may fail, so it is only evaluated if it is used
+	if MayFail(fallback) { // it may fail, so it is only evaluated if it is used
 		e = gocode.Code("orElse(%s, func() %s { return %s })", v, t.Types.Go(v.Type, ""), fallback)
 	}
 	return Value{Expr: e, Type: v.Type, Source: v.Source, Depth: v.Depth}

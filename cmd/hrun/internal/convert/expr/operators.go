@@ -143,18 +143,33 @@ func (t Translator) binary(n *syntax.Binary) (Value, error) {
 		right, err := t.text(n.Right)
 		return Of(gocode.Concat(left, right), shape.Text), err
 	}
-	a, b, err := t.operands(n.Left, n.Right)
+	a, err := t.plain(n.Left)
+	if err != nil {
+		return a, err
+	}
+	b, err := t.plain(n.Right)
 	switch {
 	case err != nil:
-		return a, err
+		return b, err
+	case n.Operator == "+" && shape.Join(a.Type, b.Type):
+		return concat(a, b), nil
+	case !shape.Unify(a.Type, b.Type):
 	case a.Type.Kind == shape.Int && slices.Contains([]string{"+", "-", "*"}, n.Operator):
 		return Of(gocode.Binary(a.Expr, n.Operator, b.Expr), shape.Int), nil
 	case a.Type.Kind == shape.Text && n.Operator == "+":
 		return Of(gocode.Concat(a.Expr, b.Expr), shape.Text), nil
-	case a.Type.Kind == shape.List && n.Operator == "+" && len(a.Code) > 4 && len(b.Code) > 4: // an empty literal has no type
-		return Value{Expr: gocode.Call("slices.Concat", a.Expr, b.Expr), Type: a.Type}, nil
 	}
 	return a, ErrUnsupported
+}
+
+// concat joins two lists. It leaves out an empty literal, which may not spell its type.
+func concat(a, b Value) Value {
+	if items, literal := a.Items(); literal && len(items) == 0 {
+		return b
+	} else if items, literal := b.Items(); literal && len(items) == 0 {
+		return a
+	}
+	return Value{Expr: gocode.Call("slices.Concat", a.Expr, b.Expr), Type: a.Type}
 }
 
 func (t Translator) comparison(n *syntax.Comparison) (Value, error) {

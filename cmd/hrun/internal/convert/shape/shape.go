@@ -44,6 +44,7 @@ type Type struct {
 
 	octal bool   // all its values are modes
 	name  string // of a struct, once it has one
+	same  *Type  // that has replaced it as the item of a list
 }
 
 // Slot is a variable, or a key of a struct.
@@ -54,6 +55,7 @@ type Slot struct {
 	Given  bool // it always has a value
 	Needed bool // a task reads it whatever the conditions are
 	Tested bool // it may well be undefined
+	Asked  bool // Go may ask whether it is defined, even if it has no type
 	Null   bool // its default is null
 }
 
@@ -111,6 +113,31 @@ func Unify(a, b *Type) bool {
 		return false
 	}
 	return a.Kind != List || Unify(a.Item, b.Item)
+}
+
+// Join is like [Unify] for two lists that are concatenated. If their items are mappings, or not
+// known yet, they get one type, which learns from the values and the uses of both.
+func Join(a, b *Type) bool {
+	if a.Kind != List && b.Kind != List || !a.Want(List) || !b.Want(List) {
+		return false
+	}
+	for _, list := range []*Type{a, b} {
+		for list.Item.same != nil {
+			list.Item = list.Item.same
+		}
+	}
+	open := func(t *Type) bool { return t.Kind == Unknown || t.Kind == Struct && !t.Closed }
+	if x, y := a.Item, b.Item; x != y && open(x) && open(y) && !x.holds(y) && !y.holds(x) {
+		if x.Kind == Unknown {
+			x, y = y, x
+		}
+		x.Exposed, y.same = x.Exposed || y.Exposed, x
+		a.Item, b.Item = x, x
+		for _, key := range x.Keys { // the other list's items may lack it
+			key.Tested = key.Tested || y.Kind == Struct && !slices.ContainsFunc(y.Keys, func(s *Slot) bool { return s.Name == key.Name })
+		}
+	}
+	return a.Item == b.Item && a.Item.Kind != Opaque || Unify(a, b)
 }
 
 func (t *Type) holds(inner *Type) (found bool) {

@@ -25,6 +25,7 @@ type suite struct {
 	States   map[string]string // scripts that prepare the scratch directory, by name
 	// Machine, if set, makes each state a scratch Debian system, and is the script that describes one.
 	Machine string
+	Pure    bool // no expression stays Jinja
 	Cases   map[string]struct {
 		Tasks, Handlers yaml.Node
 		Stays           string   // part of the reason why a task stays YAML; if empty, none does
@@ -69,6 +70,9 @@ func convertCases(t *testing.T, dir string) (all []sample) {
 			}
 			if one.port, err = convert.Role(one.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"}); err != nil {
 				t.Fatalf("%s: %v", one.name, err)
+			}
+			if s.Pure && one.port.Typed != one.port.Tasks {
+				t.Errorf("%s is not all Go: %v", one.name, one.port.Notes)
 			}
 			all = append(all, one)
 		}

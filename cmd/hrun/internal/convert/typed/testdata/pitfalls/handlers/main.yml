@@ -17,3 +17,11 @@
 
 - name: signal
   set_fact: {p_signal: true}
+
+- name: listener
+  shell: echo late >> {{ root }}/late
+  listen: late
+
+- name: idle
+  shell: echo idle >> {{ root }}/late
+  when: root != ''

@@ -108,3 +108,10 @@
       loop: [a, b]
   rescue:
     - shell: echo rescued >> {{ root }}/attempts
+
+- name: A task in YAML notifies typed handlers by their topic
+  shell: echo {{ 9 | random }}
+  notify: late
+- name: Unless it has changed nothing
+  ping:
+  notify: idle

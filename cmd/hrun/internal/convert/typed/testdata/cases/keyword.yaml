@@ -1,0 +1,50 @@
+defaults:
+  k_table: {b: 1, a: 2}
+states:
+  none: "true"
+  done: touch done
+cases:
+  failed_when:
+    tasks:
+      - shell: test -e {{ root }}/done && exit 3; echo missing; exit 1
+        register: probe
+        failed_when: probe.rc not in [0, 1]
+      - command: touch {{ root }}/f
+        when: probe is succeeded and probe.rc == 1 and probe is changed
+  ignored_command_has_changed:
+    tasks:
+      - {command: "false", register: tried, ignore_errors: true}
+      - {command: "touch {{ root }}/f", when: tried is changed}
+  failed_when_output:
+    tasks:
+      - command: ls {{ root }}
+        register: listing
+        changed_when: false
+        check_mode: false
+        failed_when: ["listing.rc == 0", "'done' not in listing.stdout"]
+      - command: touch {{ root }}/f
+  until_status:
+    tasks:
+      - shell: echo >>{{ root }}/tries; test -e {{ root }}/done || ! touch {{ root }}/done
+        register: try
+        until: try.rc == 0
+        delay: 1
+  not_in_check:
+    tasks: [{command: "touch {{ root }}/f", when: not ansible_check_mode}]
+  with_dict:
+    tasks: [{shell: "echo {{ item.key }} {{ item.value }} >>{{ root }}/f", with_dict: "{{ k_table }}"}]
+  listen:
+    tasks: [{copy: {content: "", dest: "{{ root }}/done"}, notify: topic}]
+    handlers:
+      - {name: one, shell: "echo 1 >>{{ root }}/log", listen: topic}
+      - {name: never, shell: "echo 2 >>{{ root }}/log", listen: topic, when: root == 'x'}
+      - {name: three, shell: "echo 3 >>{{ root }}/log", listen: [topic]}
+  listen_to_others:
+    stays: outside the role
+    tasks: [{command: "true"}]
+    handlers: [{name: one, command: "true", listen: topic}]
+  handler_becomes:
+    tasks: [{file: {path: "{{ root }}", mode: "0777"}, notify: [one, two]}]
+    handlers:
+      - {name: one, shell: "id -un >{{ root }}/one", become: true}
+      - {name: two, shell: "id -un >{{ root }}/two", become: true, become_user: nobody}

@@ -1,0 +1,13 @@
+# A file of the project outranks the role's, which Go cannot follow.
+files:
+  vars/Linux.yml: "{o_name: role}"
+states:
+  overridden: "mkdir -p ../override; echo '{o_name: project}' > ../override/Linux.yml"
+cases:
+  first:
+    fails: [overridden]
+    tasks:
+      - include_vars: "{{ item }}"
+        with_first_found:
+          - {files: ["{{ ansible_system }}.yml"], paths: ["{{ inventory_dir }}/override", "{{ role_path }}/vars"]}
+      - shell: echo {{ o_name }} >{{ root }}/f
