@@ -2,6 +2,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log"
@@ -39,10 +40,15 @@ func main() {
 		Error   string
 	}
 	outcomes := map[string]outcome{}
+	for _, host := range result.Hosts {
+		if host.Err != nil {
+			err = nil // otherwise it is one of the build, which stops all hosts
+		}
+	}
 	for name, host := range result.Hosts {
 		o := outcome{Changed: host.Changed > 0}
-		if host.Err != nil {
-			o.Error = host.Err.Error()
+		if err := cmp.Or(host.Err, err); err != nil {
+			o.Error = err.Error()
 		}
 		outcomes[name] = o
 	}
