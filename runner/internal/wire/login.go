@@ -13,7 +13,8 @@ var ErrOutdated = errors.New("the shell's login is outdated")
 //	_fresh  succeed if none of them has changed since
 //
 // The database is only read again if its files have changed. They come last in the state, under names
-// that no other file has.
+// that no other file has. If stat(1) or a file system has only whole seconds, an edit may leave the times
+// as they were. The state then includes the content, too.
 const watching = `_watched=$(
 ` + watchedPaths + `)
 _login() {
@@ -21,6 +22,7 @@ _login() {
 '
   set --
   for _s in $_watched; do if [ -d "$_s" ]; then echo "$_s"; elif [ -e "$_s" ]; then set -- "$@" "$_s"; fi; done
+  [ -z "$_coarse" ] || { (_users); (for _s; do shift; [ ! -f "$_s" ] || set -- "$@" "$_s"; done; exec sha256sum -- "$@"); }
   exec stat -L -c '%n %i %s %z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _users() {
@@ -30,7 +32,8 @@ _fresh() {
   _is=$(_login)
   [ "$_is" = "$_was" ] || { [ "${_is%%/././*}" = "${_was%%/././*}" ] && [ "$(_users)" = "$_were" ] && _was=$_is; }
 }
-_was=$(_login) _were=$(_users)
+_coarse=; _was=$(_login) _were=$(_users)
+case $_was in *.000000000*) _coarse=1; _was=$(_login) ;; esac
 `
 
 // deciding defines a shell function, in addition to [watching].

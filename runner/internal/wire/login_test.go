@@ -126,3 +126,34 @@ func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 		}
 	})
 }
+
+func TestWholeSecondsHideNoChangeOfTheLogin(t *testing.T) {
+	const stat = `#!/bin/sh
+shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000000' -- "$@"
+`
+	inEveryShell(t, func(t *testing.T) {
+		for _, c := range []struct {
+			file, text string
+			outdated   bool
+		}{{"group", "staff:x:50:eve", false}, {"group", "staff:x:50:ann", true}, {".profile", "umask 077", true}} {
+			home := t.TempDir()
+			for name, text := range map[string]string{"group": "staff:x:50:bob\n", ".profile": "umask 022\n", "stat": stat} {
+				if err := os.WriteFile(filepath.Join(home, name), []byte(text), 0o755); err != nil {
+					t.Fatal(err)
+				}
+			}
+			do := logInWith(t, local.Prefix(func(inventory.Host) []string {
+				return []string{"unshare", "-rm", "sh", "-c", `mount --bind "$0" /etc/group && exec "$@"`, filepath.Join(home, "group")}
+			}), home, "USER=ann hrun_tools=$HOME:; echo 'echo 0' >hrun-self; chmod +x hrun-self")
+			var first, b wire.Batch
+			first.Watch()
+			do(&first)
+			outdated := false
+			b.Run(0, "echo "+sh.Word(c.text)+" >"+sh.Word(filepath.Join(home, c.file)))
+			b.Recheck(func() { outdated = true })
+			if do(&b); outdated != c.outdated {
+				t.Errorf("with %q in %s, outdated is %t", c.text, c.file, outdated)
+			}
+		}
+	})
+}
