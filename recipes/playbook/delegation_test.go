@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +10,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
 // newCrowd returns a lab with n hosts in the group web, and the host lb.
@@ -69,6 +73,36 @@ func TestDelegateThatIsLostBetweenCommandsIsReachedAgain(t *testing.T) {
 - {wait_for: {timeout: 1}}
 - {shell: 'echo next >>{{ there }}/log', delegate_to: lb}`)))
 	l.expect(l.read("lb/log"), "next next")
+}
+
+// The shells that are open when the file "cut" gets a line lose their next program, and only then end.
+func TestDelegateThatIsLostSilentlyIsReachedAgain(t *testing.T) {
+	const link = `dir=$1; shift; before=$(cat $dir/cut)
+while IFS= read -r line; do [ ! -s $dir/cut ] || [ -n "$before" ] || break; printf '%s\n' "$line"; done | "$@"`
+	for name, c := range map[string]struct {
+		hosts      int
+		first, cut string
+	}{
+		"by its visitor":      {1, "true", ""},
+		"by another delegate": {1, "true", ", delegate_to: localhost"},
+		"with its lanes":      {3, meet(3), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, _ := newCrowd(t, c.hosts)
+			l.write("lb/cut", "")
+			l.options.Dialers = transport.ByKind{inventory.Local: local.Prefix(func(h inventory.Host) []string {
+				if h.Name != "lb" {
+					return []string{"env"}
+				}
+				return []string{"sh", "-c", link, "sh", filepath.Join(l.dir, "lb")}
+			})}
+			l.apply(l.plays(l.onWeb(`
+- {shell: '` + c.first + `', delegate_to: lb, timeout: 100}
+- {shell: 'echo cut >>{{ there }}/cut'` + c.cut + `}
+- {shell: 'sleep 0.1; echo next >>{{ there }}/log', delegate_to: lb}`)))
+			l.expect(l.read("lb/log"), strings.TrimSpace(strings.Repeat("next ", c.hosts)))
+		})
+	}
 }
 
 func TestDelegatedCommandsSeeANewLogin(t *testing.T) {

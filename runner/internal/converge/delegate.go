@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -20,6 +21,8 @@ type delegation struct {
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
 	desk     *desk // during a visit in a wave
+
+	began time.Time // when the other hosts let the last visit start
 
 	meanwhile func() (wait func()) // starts work on the owner for the time of a visit; may be nil
 }
@@ -67,6 +70,7 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 		}
 	}
 	d.noteVisit()
+	away.began = time.Now()
 	if k := h.member; it.step.Exclusive && k.ticket != nil {
 		away.desk, d, k.ticket = k.ticket.desk, k.ticket.take(ctx), nil
 		defer away.desk.giveBack(d)
@@ -167,13 +171,14 @@ func (it *item) delegate(ctx context.Context) error {
 
 // work returns how a host probes the remote item, and how it then converges it.
 func (away *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
+	observeVisit := func(ctx context.Context, items []*item) error { return d.observeVisit(ctx, items, away.began) }
 	if away.desk == nil {
-		return d.observeVisit, d.converge
+		return observeVisit, d.converge
 	}
 	observed := false
 	observe = func(ctx context.Context, items []*item) error {
 		if !d.isLane && !d.Lock.held() { // the probe takes the lock, which lanes need
-			if err := d.observeVisit(ctx, items); err != nil {
+			if err := observeVisit(ctx, items); err != nil {
 				return err
 			}
 		}
@@ -183,7 +188,7 @@ func (away *delegation) work(d *Host) (observe, converge func(context.Context, [
 			}
 		}
 		observed = true
-		return d.observeVisit(ctx, items)
+		return observeVisit(ctx, items)
 	}
 	converge = func(ctx context.Context, items []*item) error {
 		if observed { // the changes of the wave's other steps are no reason to probe again; the chain has a guard
@@ -198,9 +203,13 @@ func (away *delegation) work(d *Host) (observe, converge func(context.Context, [
 }
 
 // observeVisit is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
-func (h *Host) observeVisit(ctx context.Context, items []*item) error {
+// That trip finds a lost connection while nothing can have run, and the work of any host may have broken it. So
+// the shell must have answered after all other work, or since the visit began.
+func (h *Host) observeVisit(ctx context.Context, items []*item, began time.Time) error {
+	s := h.session.Status()
+	alive := h.responsive() && (s.Answered.After(began) || s.Latest && h.fleet.peers == nil)
 	for _, it := range items {
-		if it.held != nil && it.task.Probe() == "" && h.responsive() {
+		if it.held != nil && it.task.Probe() == "" && alive {
 			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id}, h.seen.now())
 		}
 	}

@@ -120,7 +120,7 @@ func (t *ticket) take(ctx context.Context) *Host {
 	}
 	h, untried := at.next()
 	close(t.served)
-	if !untried || h.responsive() || h.works(ctx) {
+	if !untried || h.works(ctx) {
 		return h
 	}
 	if h.session.Close(); h.visits > 0 { // it has worked before, but its connection is gone

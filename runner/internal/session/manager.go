@@ -65,6 +65,8 @@ type Manager struct {
 	chains   atomic.Int64 // that have ended, on all hosts
 	sessions atomic.Int64 // that it has created
 	machines sync.Map     // lock ID to *machine
+
+	latest atomic.Pointer[shell] // whose batch was the last to end, on any host
 }
 
 // NewManager returns a manager, which must be closed after its sessions.

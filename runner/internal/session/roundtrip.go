@@ -61,6 +61,7 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 		}
 		began := false
 		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; each(r) })
+		s.manager.latest.Store(s.shell)
 		s.lock.id = cmp.Or(s.shell.wire.Lock(), s.lock.id)
 		if err == wire.ErrOutdated {
 			s.shell.broken, s.shell.login.outdated, err = nil, true, nil

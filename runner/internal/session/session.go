@@ -59,6 +59,7 @@ type Status struct {
 	Trips     int    // batches sent by all shells
 
 	Answered time.Time // when the shell finished its last batch; zero if it is known to be gone
+	Latest   bool      // no batch of the run has ended since
 }
 
 // Status returns the state of the session.
@@ -71,7 +72,7 @@ func (s *Session) Status() Status {
 		st.Locked = open.lock.Take && open.wire.Trips > 0 && open.broken == nil
 		st.Trips += open.wire.Trips
 		if open.broken == nil && !open.wire.Exited() {
-			st.Answered = open.answered
+			st.Answered, st.Latest = open.answered, s.manager.latest.Load() == open
 		}
 	}
 	for _, other := range s.kept {
