@@ -101,6 +101,10 @@ type Ordering struct {
 	// itself; it is set for an audit that is passed to [Driver.Do].
 	Audit   bool
 	Retrace func(Peek)
+
+	// Settles are the records that the flow removes next if the step, which always runs, succeeds. The host
+	// may do that at once.
+	Settles []Record
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

@@ -76,7 +76,7 @@ func TestChangedFilesShareARoundTrip(t *testing.T) {
 			l := newSeriesLab(t, c.hosts...)
 			l.write("t.j2", "{{ item }} of {{ inventory_hostname }}")
 			for host, got := range l.apply(l.play("\nstrategy: " + c.strategy + body)).Hosts {
-				if got.Changed != 4*n+2 || got.Trips != 5 { // the lock, the probes, the changes, the handler, and its record
+				if got.Changed != 4*n+2 || got.Trips != 4 { // the lock, the probes, the changes, and the handler
 					t.Errorf("%s: %+v", host, got.Counts)
 				}
 				l.expect(l.read(host+"/d/t2")+", "+l.read(host+"/log"), "2 of "+host+", told")

@@ -261,6 +261,10 @@ func (w *walker) runHandler(i int, at *scope) error {
 			sc.doubt = &program.Waiting{Why: h.maybe}
 		}
 		t := h.task
+		if left == nil {
+			_, remove := w.recordsAfter(i, h.notifications)
+			sc.lastRun = &lastRun{t, remove}
+		}
 		if left != nil && left.waived {
 			t = new(*t)
 			t.When, sc.keywords.When, left.task = nil, nil, t

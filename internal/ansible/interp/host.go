@@ -181,7 +181,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
-	var ordering program.Ordering
+	ordering := program.Ordering{Settles: c.settles()}
 	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
 		ordering.Edit, c.edits = editor.Edit, true
 	}

@@ -324,6 +324,15 @@ func (ns *notifications) current(name string) (program.Record, bool) {
 
 // clearRecords removes from the host what a handler has just done.
 func (w *walker) clearRecords(i int, done notifications) error {
+	rewrite, remove := w.recordsAfter(i, done)
+	if err := w.driver.Mark(true, rewrite...); err != nil {
+		return err
+	}
+	return w.driver.Mark(false, remove...)
+}
+
+// recordsAfter returns what becomes of a handler's records once it has run for some notifications.
+func (w *walker) recordsAfter(i int, done notifications) (rewrite, remove []program.Record) {
 	var names []string
 	for _, n := range done.own {
 		names = append(names, n.name)
@@ -332,7 +341,6 @@ func (w *walker) clearRecords(i int, done notifications) error {
 		names = append(names, e.record)
 	}
 	slices.Sort(names)
-	var rewrite, remove []program.Record
 	for _, name := range slices.Compact(names) {
 		r, needed := w.handlers[i].current(name)
 		for j := 0; j < len(w.handlers) && !needed; j++ { // handlers of one name share a record
@@ -346,8 +354,22 @@ func (w *walker) clearRecords(i int, done notifications) error {
 			rewrite = append(rewrite, r)
 		}
 	}
-	if err := w.driver.Mark(true, rewrite...); err != nil {
-		return err
+	return rewrite, remove
+}
+
+// settles implements [program.Ordering.Settles]. The call must be all that a handler does, and only its exit
+// status may decide whether that has succeeded.
+func (c *call) settles() []program.Record {
+	h := c.scope.lastRun
+	if h == nil || h.task != c.task || c.task.Loop != nil || len(c.scope.keywords.Notify) > 0 || c.run.worker ||
+		!c.run.modules[c.task.Module].Chains || !c.foreseeable(true) || c.readsResult() {
+		return nil
 	}
-	return w.driver.Mark(false, remove...)
+	return h.records
+}
+
+// lastRun is the run of a handler after which its records are removed.
+type lastRun struct {
+	task    *project.Task
+	records []program.Record
 }

@@ -42,6 +42,7 @@ type scope struct {
 
 	steps     []placedStep // of Go roles, that it is in
 	carryover *carryover   // nil unless it is in a handler that is a carryover
+	lastRun   *lastRun     // may be nil
 }
 
 func (p *Play) scope() *scope {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -208,6 +209,33 @@ func (d *driver) Mark(pending bool, records ...program.Record) error {
 	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, records) })
 }
 
+// settlement returns the command that removes a handler's records in the round trip of its work, or nil. If
+// that does not succeed, [driver.mark] removes them as usual.
+func (p plan) settlement() *session.Sequel {
+	s, h := p.item.step, p.item.host
+	records := s.Ordering().Settles
+	if len(records) == 0 || !p.change.Always || len(p.item.notify) > 0 || s.On != nil || hasOwnShell(s) { // such a shell has other records
+		return nil
+	}
+	var commands []string
+	for _, r := range records {
+		commands = append(commands, string(r.Marker().Remove()))
+	}
+	return &session.Sequel{Command: sh.Script(strings.Join(commands, " && ")), Succeeded: func() {
+		for _, r := range records {
+			h.noteRemoved(r.Marker().File())
+			set(&h.settled, r.Marker().File(), true)
+		}
+	}}
+}
+
+// noteRemoved notes that the current account does not have a marker.
+func (h *Host) noteRemoved(file string) {
+	if accounts, ok := h.pendingIn[file]; ok {
+		h.pendingIn[file] = slices.DeleteFunc(accounts, func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
+	}
+}
+
 func (d *driver) mark(pending bool, records []program.Record) error {
 	h := d.host
 	script := session.Script{Purpose: session.Notification, Body: ":", Timeout: h.fleet.cfg.TaskTimeout}
@@ -222,7 +250,10 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 			}
 			continue
 		}
-		script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
+		if !h.settled[m.File()] || hasAccount(h.pendingIn[m.File()], h.inventory) {
+			script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
+		}
+		delete(h.settled, m.File())
 		h.claim(m.File()) // a new shell may have found it
 		for _, in := range others {
 			d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+r.Name)
@@ -231,17 +262,20 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 	if err := d.recordAtHome(script.Notify); err != nil {
 		return err
 	}
-	err := h.conn.retry(d.ctx, func() error {
-		results, err := h.run(d.ctx, script)
-		if err != nil {
-			return err
-		}
-		return results[0].Err
-	})
+	var err error
+	if pending || len(script.Removes) > 0 {
+		err = h.conn.retry(d.ctx, func() error {
+			results, err := h.run(d.ctx, script)
+			if err != nil {
+				return err
+			}
+			return results[0].Err
+		})
+	}
 	for _, r := range records {
 		switch file := r.Marker().File(); {
 		case pending && accountRefused(err):
-			h.pendingIn[file] = slices.DeleteFunc(h.pendingIn[file], func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
+			h.noteRemoved(file)
 		case !pending && !accountRefused(err):
 			delete(h.pendingIn, file)
 		}

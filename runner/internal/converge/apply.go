@@ -98,6 +98,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if l.Assumes = it.assumes; i+1 < len(plans) {
 			l.Reply = it.reply
 		}
+		l.Sequel = p.settlement()
 		if len(plans) > 1 || it.presumed {
 			l.Edit = it.edit
 		}

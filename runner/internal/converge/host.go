@@ -43,6 +43,7 @@ type Host struct {
 	doubted    map[string]bool             // calls: the markers that a failed change may have left, by file
 	home       *inventory.Host             // the recipe's account, until [Host.comeHome]; may be nil
 	cleared    map[string]bool             // calls: the markers whose work the recipe has done, by file
+	settled    map[string]bool             // flows: see [plan.settlement]
 	listed     []inventory.Host            // the accounts whose markers are known
 	refused    []inventory.Host            // flows: see [Host.refuses]
 

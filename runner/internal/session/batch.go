@@ -79,12 +79,16 @@ type Link struct {
 
 	Reply   *program.Reply // see [wire.Link.Reply]
 	Assumes bool
+	Sequel  *Sequel
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
 
 	wire wire.Link
 }
+
+// Sequel is a [wire.Sequel].
+type Sequel = wire.Sequel
 
 // InSeries reports whether the prepared link is applied as a [tasks.Write], and not by its script.
 func (l Link) InSeries() bool { return l.wire.Write != nil }
@@ -162,7 +166,7 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 		for i, l := range b.Chain {
 			links[i] = l.wire
 			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
-			links[i].Reply, links[i].Assumes = l.Reply, l.Assumes
+			links[i].Reply, links[i].Assumes, links[i].Sequel = l.Reply, l.Assumes, l.Sequel
 			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)

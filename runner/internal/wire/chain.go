@@ -44,7 +44,16 @@ type Link struct {
 	Reply   *program.Reply
 	Assumes bool
 
+	Sequel *Sequel // of a link that always runs and has no Reply; may be nil
+
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
+}
+
+// Sequel is a quick command that runs once a link has succeeded and the host has sent its result. The chain
+// goes on whatever becomes of it.
+type Sequel struct {
+	Command   sh.Script
+	Succeeded func() // must not call the session
 }
 
 const earlySeconds = 3
@@ -208,11 +217,25 @@ func (c *chain) change(i int) {
 		}
 		return a.endsAt(c.failed) // as it does after an apply script that has no effect
 	})
+	if l.Sequel != nil {
+		c.sequel(*l.Sequel)
+	}
 	if e := l.Edit; byStatus {
 		status := sh.Cmd("stat", "-c", program.StatusFormat, e.Path)
 		fmt.Fprintf(&c.b, "case $(exec %s </dev/null 2>/dev/null 9>&-) in %s) ;; *) %s ;; esac\n", status, e.Status, stop(i+1))
 		c.parts = append(c.parts, func(a *answers) (int, error) { return a.endsAt(i + 1) })
 	}
+}
+
+func (c *chain) sequel(s Sequel) {
+	fmt.Fprintf(&c.b, "if { %s; } </dev/null >/dev/null 2>&1 9>&-; then _m sequel; fi\n", s.Command)
+	c.parts = append(c.parts, func(a *answers) (int, error) {
+		if succeeded, err := a.next("sequel"); err != nil || !succeeded {
+			return goesOn, err
+		}
+		s.Succeeded()
+		return goesOn, a.expect("sequel")
+	})
 }
 
 // verified takes what _v leads to, and returns the status of the probe.
