@@ -13,8 +13,9 @@ var ErrOutdated = errors.New("the shell's login is outdated")
 //	_fresh  succeed if none of them has changed since
 //
 // The database is only read again if its files have changed. They come last in the state, under names
-// that no other file has. If stat(1) or a file system has only whole seconds, an edit may leave the times
-// as they were. The state then includes the content, too.
+// that no other file has. If stat(1) or a file system has only whole seconds, a second edit may leave a file's
+// time as it was. So if such a time is recent, the state includes the content, too. The hour allows for the
+// clock of a file server.
 const watching = `_watched=$(
 ` + watchedPaths + `)
 _login() {
@@ -23,17 +24,25 @@ _login() {
   set --
   for _s in $_watched; do if [ -d "$_s" ]; then echo "$_s"; elif [ -e "$_s" ]; then set -- "$@" "$_s"; fi; done
   [ -z "$_coarse" ] || { (_users); (for _s; do shift; [ ! -f "$_s" ] || set -- "$@" "$_s"; done; exec sha256sum -- "$@"); }
-  exec stat -L -c '%n %i %s %z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
+  exec stat -L -c '%n %i %s %z %Z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _users() {
   exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" /etc/passwd /etc/group /var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _fresh() {
   _is=$(_login)
-  [ "$_is" = "$_was" ] || { [ "${_is%%/././*}" = "${_was%%/././*}" ] && [ "$(_users)" = "$_were" ] && _was=$_is; }
+  [ "$_is" = "$_was" ] || { [ "${_is%%/././*}" = "${_was%%/././*}" ] && [ "$(_users)" = "$_were" ] &&
+    case ${_is#*/././} in *.000000000*) ;; *) _was=$_is ;; esac; }
 }
 _coarse=; _was=$(_login) _were=$(_users)
-case $_was in *.000000000*) _coarse=1; _was=$(_login) ;; esac
+_d=$_was'
+'
+while :; do
+  case $_d in *.000000000*) _d=${_d#*.000000000} ;; *) break ;; esac
+  _s=${_d%%'
+'*}
+  [ "${_s##* }" -lt $((_began - 3600)) ] 2>/dev/null || { _coarse=1; _was=$(_login); break; }
+done
 `
 
 // deciding defines a shell function, in addition to [watching].

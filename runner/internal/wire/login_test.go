@@ -129,7 +129,7 @@ func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 
 func TestWholeSecondsHideNoChangeOfTheLogin(t *testing.T) {
 	const stat = `#!/bin/sh
-shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000000' -- "$@"
+shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000000 +0000 9999999999' -- "$@"
 `
 	inEveryShell(t, func(t *testing.T) {
 		for _, c := range []struct {

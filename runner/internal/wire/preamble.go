@@ -59,7 +59,7 @@ unset CDPATH ENV
 umask 022
 cd /
 _s=$(date +%%s)
-case $_s in '' | *[!0-9]*) hrun_ahead= ;; *) hrun_ahead=$((_s-%d)) ;; esac
+case $_s in '' | *[!0-9]*) _began=0 hrun_ahead= ;; *) _began=$_s hrun_ahead=$((_s-%d)) ;; esac
 %s_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
 _r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; _m "end $1 $_rc"; }
 _g() {
