@@ -64,7 +64,7 @@ type Step struct {
 	Optional bool   // if On cannot be reached, that fails neither host
 	Handles  bool   // it belongs to a handler
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
-	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
+	ReadOnly bool   // if it always runs, it is declared to change nothing, so it may be repeated
 	Chains   bool   // if it always runs or has an [Ordering.Edit], it may share a round trip with others; see [Certain]
 
 	Undecided bool // only its output tells whether it has changed anything

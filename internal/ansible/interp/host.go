@@ -192,7 +192,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.limit != nil
 	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
-	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
+	template.ReadOnly = c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
 	template.Undecided = !isConstant(c.task.ChangedWhen)
 	k.checkTimeout(c.scope.keywords.Timeout)

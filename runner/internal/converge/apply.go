@@ -93,8 +93,12 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {
 			break
 		}
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User}
+		if it.early && timed {
+			l.Absence = it.absenceOfSources()
+		}
 		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
-		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early && timed}
+		l.Early = it.early && timed
 		if l.Assumes = it.assumes; i+1 < len(plans) {
 			l.Reply = it.reply
 		}

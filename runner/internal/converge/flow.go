@@ -244,7 +244,7 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
 			enlisted = append(enlisted, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
-			if len(d.Batch().Hosts) > 1 { // other hosts are changing, too
+			if h.reviewSources(chain); len(d.Batch().Hosts) > 1 { // other hosts are changing, too
 				for _, scouted := range beyond {
 					h.seen.spend(scouted)
 				}

@@ -38,12 +38,15 @@ type flowChain struct {
 	wide            bool // a change may have altered anything
 	edited          places
 	altered         alterations
+
+	sources       []source // of the steps that follow a command; see sources.go
+	writesSources bool     // its commands may do so
 }
 
 // chainAfter returns the chain that starts with a plan.
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
-	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome}
+	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome, writesSources: d.host.mayHaveSources()}
 	if p.item.edit, p.item.reply = nil, nil; !c.open {
 		return c
 	}
@@ -77,7 +80,7 @@ func (p plan) edit() (e program.Edit, ok bool) {
 func (c *flowChain) note(p plan) {
 	e, ok := p.edit()
 	if !ok || e.Wide {
-		c.wide, c.passes = true, nil
+		c.wide, c.passes, c.writesSources = true, nil, c.writesSources || !p.onlyReads()
 		c.commands++
 	}
 	for _, s := range p.change.Steps {
@@ -132,7 +135,9 @@ func (c *flowChain) admits(p plan) bool {
 		return false
 	case ok && c.outdates(e):
 		return false
-	case len(s.Ordering().Sources) > 0 && (c.wide || c.altered.concern(s.Ordering().Sources)):
+	case len(c.sources) > 0 && !p.onlyReads():
+		return false
+	case len(s.Ordering().Sources) > 0 && (c.altered.concern(s.Ordering().Sources) || c.wide && !c.watch(p)):
 		return false
 	}
 	return slices.Equal(s.Ordering().Position, c.position) || ok && c.passes != nil && !e.Wide && c.passes(s, e)
@@ -181,6 +186,7 @@ func (d *driver) keep(enlisted []*item) {
 
 // take returns the item that an earlier chain has done for the same step, or nil.
 func (d *driver) take(it *item) *item {
+	d.done = slices.DeleteFunc(d.done, func(done *item) bool { return done.discarded })
 	i := slices.IndexFunc(d.done, func(done *item) bool { return done.step.ID == it.step.ID })
 	if i < 0 {
 		return nil

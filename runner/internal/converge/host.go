@@ -35,6 +35,7 @@ type Host struct {
 	lastFailed *item
 	eager      bool          // a stage has given it a task that is worth probing ahead of time
 	noSeries   bool          // a series of files has timed out, so each file gets its own time
+	hasSources bool          // it has been seen to have files of the control node; see sources.go
 	scriptTime time.Duration // of the probes and changes of its own items
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file

@@ -58,9 +58,10 @@ type item struct {
 	reply   *program.Reply // that its chain expects; see audits.go
 	assumes bool           // it only runs if the links before it have given theirs
 
-	early    bool // it is chained before the flow has come to it
-	presumed bool // its plan rests on an outdated observation; see [driver.presume]
-	overlaps bool // it is delegated, and runs in a wave; see lanes.go
+	early     bool // it is chained before the flow has come to it
+	discarded bool // and has to be done again; see sources.go
+	presumed  bool // its plan rests on an outdated observation; see [driver.presume]
+	overlaps  bool // it is delegated, and runs in a wave; see lanes.go
 
 	verdict
 }

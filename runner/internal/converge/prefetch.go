@@ -193,7 +193,8 @@ func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flo
 
 // expect returns the items after the current one that have to be probed, up to the next
 // change. If the host is about to change, that is all of them. Past a change that may start a chain,
-// it goes on while they have never been probed, because a chain needs an observation for each link.
+// it goes on while they have never been probed, because a chain needs an observation for each link. Past
+// read-only commands, it looks for all such items.
 func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, chain *flowChain) (due []*item) {
 	h := d.host
 	if ahead == nil || h.fleet.cfg.NoLookahead {
@@ -204,7 +205,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 		left = d.window.next()
 	}
 	queued := map[probeKey]int{current.probeKey(): 1}
-	pastChange := false
+	pastChange, pastWrite := false, false
 	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
 		links := len(chain.items)
 		o, p, err := d.peek(it, how, chain)
@@ -215,7 +216,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			}
 		}
 		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
-			pastChange, o, err = true, p.outcome(true), nil
+			pastChange, pastWrite, o, err = true, pastWrite || !p.onlyReads(), p.outcome(true), nil
 		}
 		return o, err
 	}
@@ -242,7 +243,8 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				queued[it.probeKey()]++
 			}
 			holder := h.holder(it, index)
-			if pastChange && holder != nil && holder.seen != nil && !listed[holder.id] {
+			known := pastChange && holder != nil && holder.seen != nil && !listed[holder.id]
+			if known && pastWrite {
 				return program.Outcome{}, program.ErrEnough
 			}
 			if holder == nil {
@@ -250,7 +252,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				holder, it.reported = it, true
 				h.enqueue(it)
 			}
-			if !listed[holder.id] && !holder.lazy && (changing || !h.seen.valid(holder)) {
+			if !known && !listed[holder.id] && !holder.lazy && (changing || !h.seen.valid(holder)) {
 				due, listed[holder.id] = append(due, holder), true
 			}
 			it.seen = holder.seen

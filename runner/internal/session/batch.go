@@ -79,6 +79,7 @@ type Link struct {
 
 	Reply   *program.Reply // see [wire.Link.Reply]
 	Assumes bool
+	Absence *Absence
 	Sequel  *Sequel
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
@@ -87,8 +88,11 @@ type Link struct {
 	wire wire.Link
 }
 
-// Sequel is a [wire.Sequel].
-type Sequel = wire.Sequel
+// Parts of a link.
+type (
+	Absence = wire.Absence
+	Sequel  = wire.Sequel
+)
 
 // InSeries reports whether the prepared link is applied as a [tasks.Write], and not by its script.
 func (l Link) InSeries() bool { return l.wire.Write != nil }
@@ -166,7 +170,8 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 		for i, l := range b.Chain {
 			links[i] = l.wire
 			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
-			links[i].Reply, links[i].Assumes, links[i].Sequel = l.Reply, l.Assumes, l.Sequel
+			links[i].Reply, links[i].Assumes = l.Reply, l.Assumes
+			links[i].Absence, links[i].Sequel = l.Absence, l.Sequel
 			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)

@@ -44,7 +44,8 @@ type Link struct {
 	Reply   *program.Reply
 	Assumes bool
 
-	Sequel *Sequel // of a link that always runs and has no Reply; may be nil
+	Absence *Absence // of a link without Write; may be nil
+	Sequel  *Sequel  // of a link that always runs and has no Reply; may be nil
 
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }

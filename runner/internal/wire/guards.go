@@ -92,6 +92,9 @@ func (c *chain) confirm(questions []question) {
 // guard adds the guard of a link. Unless, if not empty, is a "TEST ||" prefix that skips the probe.
 func (c *chain) guard(i int, unless string) {
 	l := c.links[i]
+	if l.Absence != nil {
+		c.confirmAbsence(i)
+	}
 	guarded := script{Guarded, l.Task}
 	c.runs(guarded)
 	fmt.Fprintf(&c.b, "_m '%s'\n", guarded.start())
@@ -107,6 +110,26 @@ func (c *chain) guard(i int, unless string) {
 			return 0, err
 		}
 		return a.endsAt(i)
+	})
+}
+
+// Absence ends a chain before its link if the host has one of the paths.
+type Absence struct {
+	Paths []string
+	Found func() // must not call the session
+}
+
+func (c *chain) confirmAbsence(i int) {
+	absence := c.links[i].Absence
+	for _, path := range absence.Paths {
+		fmt.Fprintf(&c.b, "[ ! -e %s ] || { _m found; %s; }\n", sh.Quote(path), stop(i))
+	}
+	c.parts = append(c.parts, func(a *answers) (int, error) {
+		if found, err := a.next("found"); err != nil || !found {
+			return goesOn, err
+		}
+		absence.Found()
+		return i, a.expect("found")
 	})
 }
 
