@@ -95,6 +95,8 @@ func field(directive byte, path string, s *unix.Stat_t) any {
 		return time.Unix(s.Ctim.Unix()).Format(timestamp)
 	case 'Y':
 		return s.Mtim.Sec
+	case 'Z':
+		return s.Ctim.Sec
 	}
 	return nil
 }

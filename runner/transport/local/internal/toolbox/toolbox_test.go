@@ -33,7 +33,7 @@ func TestToolsAgreeWithLinux(t *testing.T) {
 	shell(t, fixed, system, `echo text >file; chmod 4750 file; : >empty; ln -s file link; mkfifo pipe; echo x >'a\b
 c'; echo y >./-x; chown 4711:4712 empty; cat file ./-x a* link; readlink link`)
 	for _, script := range []string{
-		`cd ` + fixed + `; stat -c '%a %f %F %s %b %o %d %i %h %t %T %u %g %U %G|%y|%z|%Y %n 100%%' file empty link pipe . /dev/null`,
+		`cd ` + fixed + `; stat -c '%a %f %F %s %b %o %d %i %h %t %T %u %g %U %G|%y|%z|%Y %Z %n 100%%' file empty link pipe . /dev/null`,
 		`cd ` + fixed + `; stat -c %x empty; stat -L -c %F link; stat -Lc %a -- link; stat -c %s -- -x gone file; echo $?`,
 		`case $(stat -L -c '' gone 2>&1) in *': No such file or directory') echo absent ;; esac`,
 		`cd ` + fixed + `; sha256sum <file; sha256sum -- -x a* gone file; echo $?; for s in md5 sha1 sha224 sha384 sha512; do ${s}sum file; done`,
