@@ -74,11 +74,13 @@ type YAML string
 // Rest, embedded in a struct within a variable, accepts and keeps the keys that have no field.
 // Templates see the whole mapping in its original order. With or without Rest, a nil pointer in
 // such a struct is a missing key.
-type Rest struct{ kept }
+type Rest struct {
+	//lint:ignore U1000 package decode calls its unexported method
+	kept
+}
 
+// kept gives the embedded field a name that is not exported.
 type kept = decode.Rest
-
-var _ = Rest{kept: kept{}} // only package decode uses the field
 
 // Named returns one more variable, such as the item of a loop. It outranks the host's variables,
 // and the structs before it in a list. A nil pointer is null.
