@@ -39,7 +39,7 @@ func (u *unit) value(c context, n value.Node, typ *shape.Type, orJinja bool) (e 
 // assignable returns the variables that a task sets, or why Go cannot assign them here.
 func (u *unit) assignable(c context, entries []value.Entry, included bool) (all []*variable, err error) {
 	if c.loop || c.try || len(c.afters) > 0 {
-		err = errors.New("it is in a loop, or depends on the run")
+		err = errors.New("it is in a loop or a block with rescue, or follows a result")
 	}
 	for _, e := range entries {
 		_, isLocal := c.local(e.Key)
@@ -52,7 +52,7 @@ func (u *unit) assignable(c context, entries []value.Entry, included bool) (all 
 			v.values = append(v.values, e.Value)
 		}
 		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) {
-			err = consequence{fmt.Errorf("other YAML sets or needs %s", e.Key)}
+			err = consequence{fmt.Errorf("a task in YAML also sets or needs %s", e.Key)}
 		}
 		if included && u.setAsFact[e.Key] {
 			err = fmt.Errorf("it does not override what set_fact has assigned to %s", e.Key)
@@ -94,7 +94,7 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 			return statement{}, fmt.Errorf("the value of %s depends on how Ansible sets it", v.Name)
 		}
 		var e gocode.Expr
-		if n.Kind == value.List && n.HasTemplate() && !v.Type.Concrete() && !u.isLazy(v) { // Jinja puts its items together
+		if n.Kind == value.List && n.HasTemplate() && (v.Type.Kind != shape.List || !v.Type.Item.Concrete()) && !u.isLazy(v) { // Jinja puts its items together
 			n = asTemplate(n)
 		}
 		u.explore(func() {
@@ -161,16 +161,8 @@ func (u *unit) hasPlainType(c context, n value.Node) (plain bool) {
 
 // seemsText reports whether a template gives text, as far as the role itself tells.
 func (u *unit) seemsText(n value.Node) bool {
-	tree, err := syntax.Parse(n.Text, syntax.Options{LiteralBackslashes: true, NoHeader: true})
-	if err != nil || len(tree.Body) != 1 {
-		return true
-	}
-	output, ok := tree.Body[0].(*syntax.Output)
-	if !ok {
-		return true
-	}
-	switch x := output.Value.(type) {
-	case *syntax.Attribute, *syntax.Item:
+	switch x := onlyExpression(n).(type) {
+	case nil, *syntax.Attribute, *syntax.Item:
 		return true
 	case *syntax.Name:
 		v := u.find(x.Name)
@@ -203,7 +195,7 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 	frozen, stale := map[string][]decision{}, map[string]bool{}
 	s, err := u.choose(c, ch, func(c context, file string) (s statement) {
 		c.locals = nil
-		// What the file sets again does not keep an earlier value that its other variables would outdate.
+		// A variable that the file sets again loses its earlier value, so that cannot become outdated.
 		before := maps.Clone(u.frozen)
 		for name, waiting := range before {
 			u.frozen[name] = slices.DeleteFunc(slices.Clone(waiting), func(d decision) bool {
@@ -238,46 +230,4 @@ func (u *unit) includeVars(c context, ch choice) (statement, error) {
 		u.frozen[name] = append(u.frozen[name], decisions...)
 	}
 	return s, err
-}
-
-// check writes a call of assert or fail as a return of an error.
-func (u *unit) check(c context, args value.Layer) (statement, error) {
-	var failed expr.Value
-	message := textOf("failed as requested")
-	if that, ok := args.Get("that"); ok {
-		var holds expr.Value
-		var texts []string
-		for _, n := range itemsOf(that) {
-			t := u.translator(c).Assuming(holds)
-			t.Asserting, t.Depth = true, c.depth // the role fails unless all hold, so none is conditional
-			v, err := u.condition(c, t, n, true)
-			if err != nil {
-				return statement{}, err
-			}
-			if holds = expr.And(holds, v); v.Const != true {
-				texts = append(texts, strings.Join(strings.Fields(n.Text), " "))
-			} else if !strings.HasSuffix(strings.TrimSpace(n.Text), " defined") {
-				u.differsOnce(n.Place, `Go's types replace the assertions of types, and also accept null, and "8" for 8`)
-			}
-		}
-		failed, message = expr.Not(holds), value.Node{Kind: value.Verbatim, Text: "assertion failed: " + strings.Join(texts, " and ")}
-	} else if c.task.Module == "assert" {
-		return statement{}, errors.New("it has no conditions")
-	}
-	for _, e := range args {
-		switch e.Key {
-		case "msg", "fail_msg":
-			message = e.Value
-		case "that", "quiet", "success_msg":
-		default:
-			return statement{}, fmt.Errorf("the argument %s has no equivalent", e.Key)
-		}
-	}
-	return u.guarded(c, failed, func(c context) (s statement, err error) {
-		e := gocode.String(message.Text)
-		if message.Kind != value.Verbatim {
-			e, err = u.value(c, message, shape.New(shape.Text), true)
-		}
-		return statement{body: u.failure(e), ends: true}, err
-	})
 }

@@ -31,7 +31,7 @@ func (u *unit) changes(name string) bool {
 // could fail at them or come to another value.
 func (u *unit) isLazy(v *variable) bool {
 	all := u.inputs(v)
-	if u.is(lazy, v.Name) || all.runtime != "" || all.fragile {
+	if u.is(lazy, v.Name) || all.runtime != "" || all.fragile || all.partial && v.assigned {
 		return true
 	}
 	return len(all.names) > 0 && u.mayOmit(context{}, *v.written) || slices.ContainsFunc(all.names, func(name string) bool {
@@ -59,7 +59,7 @@ func (u *unit) mayLack(all uses, name string) bool {
 // mayBeUndefined reports whether a default may lack one of its inputs when it is bound.
 func (u *unit) mayBeUndefined(v *variable) bool {
 	all := u.inputs(v)
-	return slices.ContainsFunc(all.names, func(name string) bool { return u.mayLack(all, name) || all.selects && u.changes(name) })
+	return all.partial || slices.ContainsFunc(all.names, func(name string) bool { return u.mayLack(all, name) || all.selects && u.changes(name) })
 }
 
 // upToDate returns an error unless a field has the value that its default would have at this place.

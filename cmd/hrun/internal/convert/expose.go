@@ -1,10 +1,13 @@
 package convert
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -46,6 +49,13 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 		_, isLocal := c.local(name)
 		switch {
 		case isLocal:
+			continue
+		case !c.yaml && u.results[name] != nil && !c.handler && !all.opaque && !slices.Contains(all.indirect, name):
+			e, err := u.resultFor(c, u.results[name], all.parts)
+			if err != nil {
+				return nil, err
+			}
+			named(name, e)
 			continue
 		case !c.yaml:
 			if err := u.available(name); err != nil {
@@ -119,7 +129,7 @@ func (u *unit) localValue(c context, l local) (e gocode.Expr, err error) {
 		return e, nil
 	}
 	all := u.closure(c, u.usesOf(*l.node))
-	if u.changes(l.name) || u.available(l.name) != nil || all.fragile || all.selects || u.mayOmit(c, *l.node) || slices.ContainsFunc(all.names, func(name string) bool {
+	if u.changes(l.name) || u.available(l.name) != nil || all.fragile || all.partial || all.selects || u.mayOmit(c, *l.node) || slices.ContainsFunc(all.names, func(name string) bool {
 		_, isLocal := c.local(name)
 		return name == l.name || !isLocal && u.mayLack(all, name)
 	}) {
@@ -128,4 +138,35 @@ func (u *unit) localValue(c context, l local) (e gocode.Expr, err error) {
 	u.note(c.task.Place, StaysJinja, "the variable %s", l.name)
 	u.count(c.task, false)
 	return gocode.Call("vars.YAML", asText(*l.node)), nil
+}
+
+// resultFor returns the keys of a result that Jinja reads, if Go has all of them as text.
+func (u *unit) resultFor(c context, r *result, read []jinja.Mention) (gocode.Expr, error) {
+	tags := func(c context) value.Node {
+		n, _ := c.effective(c.task.Keywords).Get("tags")
+		return n
+	}
+	whole, err := u.readResult(c, r)
+	if err != nil || r.skippable || r.at.depth > 0 || !tags(c).Same(tags(r.at)) { // a skipped task has none of the keys
+		return gocode.Expr{}, runtimeError{r.name}
+	}
+	var keys []string
+	for _, m := range read {
+		if m.Name != r.name {
+			continue
+		} else if len(m.Path) == 0 {
+			return gocode.Expr{}, runtimeError{r.name}
+		}
+		keys = append(keys, fmt.Sprint(m.Path[0]))
+	}
+	slices.Sort(keys)
+	var items []gocode.Expr
+	for _, key := range slices.Compact(keys) {
+		if v, ok := r.key(key); !ok || v.Type.Kind != shape.Text {
+			return gocode.Expr{}, runtimeError{r.name}
+		}
+		v, _ := whole.Key(key) // it has the key
+		items = append(items, gocode.Code("%s: %s", gocode.String(key), v))
+	}
+	return gocode.Code("map[string]string%s", strings.TrimPrefix(gocode.List("", items...).Code, "[]")), nil
 }

@@ -139,8 +139,12 @@ func (u *unit) handlerName(t *project.Task) string {
 
 func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 	switch {
-	case isAction(t.Module) || t.Name == "" || textOf(t.Name).IsTemplate() || slices.ContainsFunc(t.Args, hasComputedKey):
-		return "", errors.New("it has no equivalent")
+	case isAction(t.Module):
+		return "", errors.New("the module has no typed action")
+	case t.Name == "" || textOf(t.Name).IsTemplate():
+		return "", errors.New("it has no fixed name")
+	case slices.ContainsFunc(t.Args, hasComputedKey):
+		return "", errors.New("its arguments are computed")
 	case u.decided[decision{is: yamlHandler, task: t}]:
 		return "", errors.New("it reads a variable that is assigned after it is notified")
 	case t.Listen != nil && (u.isNamed(t) || !u.notifiesTopics(t)):
@@ -188,7 +192,7 @@ func (u *unit) notified(c context, names []value.Node) (string, error) {
 	u.needHandlers(c)
 	for _, n := range names {
 		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return mayRenderTo(t.Name, n.Text) }) {
-			return "", errors.New("which handlers it notifies is not known")
+			return "", errors.New("the names of its handlers are computed")
 		}
 		before, named := len(all), false
 		for _, t := range slices.Backward(u.handlers) {

@@ -37,7 +37,7 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 	case isAction(t.Module):
 		return u.action(c, t, when)
 	}
-	if t.Register != nil && t.Loop != nil && u.isRead(t) {
+	if t.Loop != nil && u.isRead(t) && (c.loop || len(c.afters) > 0 || t.FailedWhen != nil || !u.onlyAskedForChange(t.Register.Text)) {
 		return statement{}, errors.New("the result of its loop is read")
 	} else if t.Loop != nil && c.try {
 		return statement{}, errors.New("its loop goes on after a failure, which the block may rescue")
@@ -67,7 +67,7 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 		if u.judges(t) {
 			verdict, err := u.verdict(c, r)
 			if s.body += verdict; err != nil { // the task registers its result again, as YAML
-				u.results, u.produced[t] = earlier, u.produced[t]-1
+				u.results, u.produced[c.task] = earlier, u.produced[c.task]-1
 				return s, err
 			}
 		}
@@ -79,7 +79,7 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 func (u *unit) isRead(task *project.Task) (read bool) {
 	if task.Register == nil {
 		return false
-	} else if read, ok := u.resultIsRead[task]; ok {
+	} else if read, ok := u.resultIsRead[task.Register]; ok {
 		return read
 	}
 	u.within(func(t *project.Task) {
@@ -91,7 +91,7 @@ func (u *unit) isRead(task *project.Task) (read bool) {
 		sets := t.Register != nil && t.Register.Text == task.Register.Text && !u.readsEarlier(context{}, t, t.When)
 		read = read || !sets && (all.opaque || slices.Contains(slices.Concat(all.names, all.indirect), task.Register.Text))
 	}, slices.Concat(u.tasks, u.handlers)...)
-	u.resultIsRead[task] = read
+	u.resultIsRead[task.Register] = read
 	return read
 }
 
@@ -118,7 +118,7 @@ func (u *unit) action(c context, t *project.Task, when []value.Node) (statement,
 		}
 	}
 	if u.isRead(t) || t.Until != nil || t.FailedWhen != nil || t.ChangedWhen != nil && !areConstant(t.ChangedWhen, false) {
-		return statement{}, errors.New("its result matters")
+		return statement{}, errors.New("its result is read, or judged by a keyword")
 	}
 	if tags, _ := c.effective(t.Keywords).Get("tags"); t.Module != "meta" && slices.ContainsFunc(itemsOf(tags), func(n value.Node) bool { return n.Text != "always" }) {
 		u.differsOnce(t.Place, "what has become plain Go, such as set_fact and assert, happens whatever tags are selected or skipped")
@@ -127,7 +127,10 @@ func (u *unit) action(c context, t *project.Task, when []value.Node) (statement,
 	write := func(context) (statement, error) { return statement{}, errors.New("it has no equivalent") }
 	switch message, _ := args.Get("msg"); {
 	case t.Module == "set_fact":
-		write = func(c context) (statement, error) { return u.setFact(c, args) }
+		write = func(inner context) (statement, error) {
+			inner.loop = c.loop // each item of its own loop sees what the last has set, as in Go
+			return u.setFact(inner, args)
+		}
 	case t.Module == "include_vars" && len(args) == 1:
 		ch, err := u.choice(c, t, t.Target())
 		if _, named := args.Get("name"); err != nil || named {
@@ -136,7 +139,7 @@ func (u *unit) action(c context, t *project.Task, when []value.Node) (statement,
 			loop = nil
 		}
 		write = func(c context) (statement, error) { return u.includeVars(c, ch) }
-	case checks && !c.try:
+	case checks:
 		write = func(c context) (statement, error) { return u.check(c, args) }
 	case t.Module == "meta" && t.Target().Text == "flush_handlers":
 		write = func(c context) (statement, error) {

@@ -52,7 +52,11 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 	if loop != nil {
 		// Ansible looks at the conditions before it complains about an undefined list.
 		own := project.Task{Loop: loop}
-		if i := slices.IndexFunc(when, func(n value.Node) bool { return u.readsOwn(c, &own, n) }); i >= 0 {
+		varies := func(n value.Node) bool {
+			return u.readsOwn(c, &own, n) || c.task.Module == "set_fact" &&
+				slices.ContainsFunc(u.closure(c, u.conditionUses(n)).names, func(name string) bool { return argumentsHave(c.task, name) })
+		}
+		if i := slices.IndexFunc(when, varies); i >= 0 {
 			outside = i
 		}
 	}
@@ -107,7 +111,7 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 	}
 	known := u.known
 	s, err := write(c) // even without the items, since it tells their type
-	if u.known = known; err == nil && (problem != nil || !items.Type.Concrete()) {
+	if u.known = known; err == nil && (problem != nil || !items.Type.Item.Concrete()) {
 		err = errors.New("the type of its items is not known")
 	}
 	if err != nil || s.body == "" {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
@@ -126,6 +127,29 @@ func (u *unit) withoutCheckMode(c context, t *project.Task, when []value.Node) [
 		}
 		return skips
 	})
+}
+
+// simplified returns a command without the conditions on its status that only restate what happens
+// anyway, as linters like to see them. Since a failure must end the host for that, it may not be ignored.
+func (u *unit) simplified(c context, task *project.Task) *project.Task {
+	if task.Register == nil || !u.modules[task.Module].Command || argumentsHave(task, "creates") || argumentsHave(task, "removes") {
+		return task
+	}
+	is := func(conditions []value.Node, test string) bool {
+		return len(conditions) == 1 && compact(conditions[0].Text) == task.Register.Text+test
+	}
+	t := *task
+	if is(t.FailedWhen, ".rc!=0") {
+		t.FailedWhen = nil
+	}
+	_, ignored := c.effective(t.Keywords).Get("ignore_errors")
+	if changes := is(t.ChangedWhen, ".rc==0"); t.FailedWhen == nil && !ignored && !c.try && (changes || is(t.ChangedWhen, ".rc!=0")) {
+		t.ChangedWhen = []value.Node{{Kind: value.Boolean, Text: strconv.FormatBool(changes)}}
+	}
+	if len(t.FailedWhen) == len(task.FailedWhen) && slices.EqualFunc(t.ChangedWhen, task.ChangedWhen, value.Node.Same) {
+		return task
+	}
+	return &t
 }
 
 // judges reports whether failed_when decides by the result of a command, which Go can do after it.

@@ -53,7 +53,7 @@ type pkg struct {
 	templates    map[string]uses
 	parsed       map[string]uses
 	roleWords    map[*project.Task][]string
-	resultIsRead map[*project.Task]bool
+	resultIsRead map[*value.Node]bool // by the keyword register
 }
 
 func newPackage(dir string, o Options) *pkg {
@@ -61,7 +61,7 @@ func newPackage(dir string, o Options) *pkg {
 		loader: o.Loader, dir: dir, pkgName: gocode.PackageName(cmp.Or(o.Package, filepath.Base(dir))),
 		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
 		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
-		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*project.Task]bool{},
+		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*value.Node]bool{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
 	for _, m := range catalog.Modules() {
@@ -76,7 +76,7 @@ func newPackage(dir string, o Options) *pkg {
 
 // reserved returns the names that no local variable may have.
 func (p *pkg) reserved() []string {
-	return slices.AppendSeq(strings.Fields("h r role err templates firstFound"), maps.Keys(p.helpers))
+	return slices.AppendSeq(strings.Fields("h r role err templates firstFound anyOf failHere"), maps.Keys(p.helpers))
 }
 
 // nameOf returns the identifier for a task's step or handler, or for a file. It is the same in each pass.
@@ -108,7 +108,7 @@ func (p *pkg) fail(err error) {
 
 // listFiles returns the files and links below a directory of the root, relative to the root.
 func listFiles(root, dir string) (files []string) {
-	// What cannot be listed is missed where it is used.
+	// A file that cannot be listed is reported as missing by what uses it.
 	_ = fs.WalkDir(os.DirFS(root), dir, func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && (d.Name() == ".git" || d.Name() == "__pycache__") {
 			return fs.SkipDir

@@ -24,6 +24,7 @@ type result struct {
 	skippable  bool
 	neverFails bool
 	ranAnyway  bool // it is a command whose failure is ignored, and which has then changed the host
+	looped     bool // it has a step for each item, and only tells whether any has changed
 	stepless   bool // it is part of a task that stays YAML
 }
 
@@ -37,9 +38,16 @@ func (u *unit) register(c context, r *result, step string) string {
 	r.code = u.nameOf(t, gocode.Unexported(r.name), gocode.Unexported(r.name+" result"))
 	u.results[r.name] = r
 	u.produced[t]++
+	r.looped = t.Loop != nil && !c.yaml
 	switch {
 	case !slices.Contains(u.previous.log.used, t):
 		return step + "\n"
+	case r.looped:
+		if u.produced[t] > 1 {
+			u.decide(decision{is: yamlResult, name: r.name})
+		}
+		u.fields = append(u.fields, r.code+" []recipes.Step")
+		return fmt.Sprintf("r.%s = append(r.%[1]s, %s)\n", r.code, step)
 	case !u.decided[decision{is: shared, task: t}]:
 		return r.code + " := " + step + "\n"
 	case c.loop || u.produced[t] > 1: // the field could keep an earlier step
@@ -101,7 +109,7 @@ func (u *unit) step(c context, r *result) string {
 
 // readResult translates a result.
 func (u *unit) readResult(c context, r *result) (expr.Value, error) {
-	if !u.usable(c, r) {
+	if r.looped || !u.usable(c, r) {
 		return expr.Value{}, runtimeError{r.name}
 	}
 	var keys func(prefix string) expr.Value
@@ -179,22 +187,60 @@ func (u *unit) after(c context, needed []*result, to int) (statement, int) {
 // list, and returns it as an option of a step.
 func (u *unit) ifChanged(c context, when []value.Node) (option string, rest []value.Node) {
 	for i, n := range when {
-		tree, err := syntax.ParseExpression(n.Text)
-		if err != nil || len(c.afters) > 0 {
-			continue
+		if len(c.afters) > 0 {
+			break
 		}
-		var steps []string
-		names := changedResults(tree.Body[0].(*syntax.Output).Value)
+		var steps, lists []string
+		names := changedIn(n)
 		for _, name := range names {
-			if r := u.results[name]; r != nil && !r.ranAnyway && len(r.at.afters) == 0 && u.usable(c, r) {
+			switch r := u.results[name]; {
+			case r == nil || r.ranAnyway || len(r.at.afters) > 0 || !u.usable(c, r):
+			case r.looped:
+				u.log.used = append(u.log.used, r.at.task)
+				lists = append(lists, "r."+r.code)
+			default:
 				steps = append(steps, u.step(c, r))
 			}
 		}
-		if len(names) > 0 && len(steps) == len(names) {
-			return ".IfChanged(" + strings.Join(steps, ", ") + ")", slices.Delete(slices.Clone(when), i, i+1)
+		if len(names) == 0 || len(steps)+len(lists) < len(names) {
+			continue
 		}
+		args := strings.Join(steps, ", ")
+		if lists != nil {
+			if steps != nil {
+				lists = append(lists, "[]recipes.Step{"+args+"}")
+			}
+			u.helpers["anyOf"], args = anyOf, "anyOf("+strings.Join(lists, ", ")+")..."
+		}
+		return ".IfChanged(" + args + ")", slices.Delete(slices.Clone(when), i, i+1)
 	}
 	return "", when
+}
+
+const anyOf = `// anyOf joins the steps of loops for IfChanged, which needs one even if they had no items.
+func anyOf(lists ...[]recipes.Step) []recipes.Step {
+	return append(slices.Concat(lists...), recipes.Step{})
+}`
+
+// onlyAskedForChange reports whether all conditions that read a result are of the kind that
+// [unit.ifChanged] takes.
+func (u *unit) onlyAskedForChange(name string) bool {
+	only := true
+	u.within(func(t *project.Task) {
+		for _, n := range t.When {
+			only = only && (!slices.Contains(u.conditionUses(n).names, name) || changedIn(n) != nil)
+		}
+	}, u.tasks...)
+	return only
+}
+
+// changedIn is [changedResults] for a condition as it is written.
+func changedIn(condition value.Node) []string {
+	tree, err := syntax.ParseExpression(condition.Text)
+	if err != nil {
+		return nil
+	}
+	return changedResults(tree.Body[0].(*syntax.Output).Value)
 }
 
 // changedResults returns the names in "a is changed or b.changed", or nil for another expression.

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/typed"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -86,12 +87,14 @@ func (s *source) argument(n value.Node, kind typed.Kind, fallback gocode.Expr) (
 // isList reports whether a template that cannot be translated seems to give a list. If it does not,
 // the port fails.
 func (u *unit) isList(n value.Node) bool {
-	words := wordsOf(n.Text)
-	if len(words) == 0 || !strings.HasPrefix(n.Text, "{{") || strings.Count(n.Text, "{{") > 1 {
-		return false
+	switch x := onlyExpression(n).(type) {
+	case *syntax.Filter:
+		return x.Name == "list"
+	case *syntax.Name:
+		v := u.find(x.Name)
+		return v != nil && v.Type.Kind == shape.List
 	}
-	v := u.find(words[0])
-	return words[len(words)-1] == "list" || len(words) == 1 && v != nil && v.Type.Kind == shape.List
+	return false
 }
 
 func (s *source) translated(n value.Node, kind typed.Kind, fallback gocode.Expr) (gocode.Expr, error) {

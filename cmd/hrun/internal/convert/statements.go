@@ -119,7 +119,8 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 	return strings.Join(parts, "\n"), ends
 }
 
-// consequence is a reason to keep a task as YAML that may only follow from its having been kept before.
+// consequence is a reason to keep a task as YAML that may itself result from an earlier pass keeping it.
+// The first reason is the one to report.
 type consequence struct{ error }
 
 // statement writes a task in Go, or else as YAML.
@@ -136,12 +137,16 @@ func (u *unit) statement(c context, t *project.Task) (s statement) {
 			s, err = u.include(inner, t)
 		default:
 			u.count(t, true)
-			s, err = u.leaf(inner, t)
+			s, err = u.leaf(inner, u.simplified(c, t))
 		}
 		return err
 	})
 	if err != nil {
-		if _, follows := errors.AsType[consequence](err); !follows || u.reasons[t] == nil {
+		_, follows := errors.AsType[consequence](err)
+		if late, ok := errors.AsType[runtimeError](err); ok && u.is(yamlResult, late.what) {
+			follows = true
+		}
+		if !follows || u.reasons[t] == nil {
 			u.reasons[t] = err
 		}
 		return u.asYAML(c, t, u.reasons[t])
@@ -302,6 +307,11 @@ func undefinedBy(when []value.Node) (names []string) {
 // failure returns the statement that fails the role with a message.
 func (u *unit) failure(message gocode.Expr) string {
 	u.returns++
+	return "return " + newError(message) + "\n"
+}
+
+// newError returns the code of an error with a message.
+func newError(message gocode.Expr) string {
 	if text, constant := message.Text(); constant { // in Go's style
 		text = strings.TrimRight(text, ".:! \n")
 		first, _, _ := strings.Cut(text, " ")
@@ -310,5 +320,5 @@ func (u *unit) failure(message gocode.Expr) string {
 		}
 		message = gocode.String(text)
 	}
-	return fmt.Sprintf("return errors.New(%s)\n", message)
+	return fmt.Sprintf("errors.New(%s)", message)
 }

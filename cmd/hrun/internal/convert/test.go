@@ -40,6 +40,7 @@ func factsFor(units ...*unit) string {
 		for _, some := range u.log.jinja {
 			read.add(some)
 		}
+		read.add(uses{names: u.log.reads})
 		for _, v := range u.variables {
 			read.add(u.usesOf(listOf(v.values)))
 		}

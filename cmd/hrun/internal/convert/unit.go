@@ -82,7 +82,7 @@ func newPass() *pass {
 	}
 }
 
-// log is what an attempt that fails takes back.
+// log is what a failed attempt rolls back.
 type log struct {
 	notes []Note
 	reads []string        // variables, by Go code
@@ -177,7 +177,7 @@ func (u *unit) convert() error {
 			return errors.Join(u.errs...)
 		}
 	}
-	return errors.New("the converter does not come to a result, which is a bug")
+	return errors.New("the conversion does not settle, which is a bug in hrun")
 }
 
 // learned returns all that is known about types.
@@ -197,7 +197,7 @@ func (u *unit) learned() string {
 func (u *unit) write() {
 	u.previous, u.pass = u.pass, newPass()
 	for _, v := range u.variables {
-		v.Given = v.written != nil || v.fact || v.assigned && !u.is(maybe, v.Name)
+		v.Given = v.written != nil || v.fact && factKind(v.Name) != shape.Unknown || v.assigned && !u.is(maybe, v.Name)
 		if u.mayBeUndefined(v) {
 			v.Given, v.Tested = false, true
 		}

@@ -19,13 +19,16 @@ type uses struct {
 	optional  map[string]bool // by name: every use allows it to be undefined
 	tested    []string        // the names that some use allows to be undefined
 	groups    []string
-	indirect  []string // the texts that may name a variable, as in hostvars
-	templates []string // that it loads; "*" is any
-	runtime   string   // what it calls that must run when its task does
-	fragile   bool     // it looks up a computed key without a default
-	selects   bool     // it reads a key or an item
-	computes  bool     // it does more than print variables
-	opaque    bool     // it cannot be read
+	parts     []jinja.Mention // what it reads of them
+	bound     []string        // the names that it reads only after it has bound them, perhaps in a branch
+	indirect  []string        // the texts that may name a variable, as in hostvars
+	templates []string        // that it loads; "*" is any
+	runtime   string          // what it calls that must run when its task does
+	partial   bool            // it looks up a computed key without a default, or a first item
+	fragile   bool            // it is meant to fail for some values
+	selects   bool            // it reads a key or an item
+	computes  bool            // it does more than print variables
+	opaque    bool            // it cannot be read
 }
 
 func (a *uses) add(b uses) {
@@ -41,7 +44,8 @@ func (a *uses) add(b uses) {
 	}
 	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
 	a.tested, a.groups = append(a.tested, b.tested...), append(a.groups, b.groups...)
-	a.selects, a.computes = a.selects || b.selects, a.computes || b.computes
+	a.parts, a.bound = append(a.parts, b.parts...), append(a.bound, b.bound...)
+	a.partial, a.selects, a.computes = a.partial || b.partial, a.selects || b.selects, a.computes || b.computes
 	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
 }
 
@@ -84,7 +88,12 @@ func (p *pkg) usesIn(text string) (all uses) {
 		return uses{runtime: "a template that cannot be parsed", opaque: true, indirect: wordsOf(text)}
 	}
 	found := template.Uses()
+	all.parts = found.Mentions
 	for _, v := range found.Variables {
+		if !slices.ContainsFunc(found.Mentions, func(m jinja.Mention) bool { return m.Name == v.Name }) && slices.Contains(found.Locals, v.Name) {
+			all.bound, all.parts = append(all.bound, v.Name), append(all.parts, jinja.Mention{Name: v.Name})
+			continue
+		}
 		if v.Name == "ansible_facts" && !slices.Contains([]string{"", "get", "keys", "items"}, v.Key) {
 			v.Name = "ansible_" + v.Key
 		}
@@ -137,7 +146,9 @@ func (p *pkg) usesIn(text string) (all uses) {
 		}
 	}
 	computed := strings.NewReplacer("['", "", `["`, "", " [", "", "([", "").Replace(text)
-	all.fragile = strings.Contains(computed, "[") && !strings.Contains(text, "default") || strings.Contains(text, "first") || strings.Contains(text, "mandatory")
+	all.partial = strings.Contains(computed, "[") && !strings.Contains(text, "default") ||
+		slices.ContainsFunc(tree.Filters, func(f *syntax.Filter) bool { return f.Name == "first" || f.Name == "last" })
+	all.fragile = strings.Contains(text, "first_found") || strings.Contains(text, "mandatory") || strings.Contains(text, "undef(")
 	return all
 }
 
@@ -152,6 +163,18 @@ func pluginOf(call *syntax.Call) string {
 	return ""
 }
 
+// onlyExpression returns the expression that a template consists of, or nil.
+func onlyExpression(n value.Node) syntax.Expr {
+	tree, err := syntax.Parse(n.Text, syntax.Options{LiteralBackslashes: true, NoHeader: true})
+	if err == nil && len(tree.Body) == 1 {
+		if output, ok := tree.Body[0].(*syntax.Output); ok {
+			return output.Value
+		}
+	}
+	return nil
+}
+
+// wordsOf returns what could be names in text that has no known syntax.
 func wordsOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool {
 		return r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
@@ -177,7 +200,15 @@ func (p *pkg) templateUses(name string) (all uses) {
 func (u *unit) closure(c context, direct uses) (all uses) {
 	all.add(direct)
 	var loaded []string
-	for names, templates := 0, 0; names < len(all.names) || templates < len(all.templates); {
+	for names, templates, bound := 0, 0, 0; names < len(all.names) || templates < len(all.templates) || bound < len(all.bound); {
+		if bound < len(all.bound) { // it may be the variable after all, if the role has one
+			name := all.bound[bound]
+			if _, isLocal := c.local(name); isLocal || u.find(name) != nil || u.tainted[name] || slices.Contains(u.registered, name) {
+				all.add(uses{names: []string{name}, optional: map[string]bool{name: true}, tested: []string{name}})
+			}
+			bound++
+			continue
+		}
 		if names == len(all.names) {
 			if name := all.templates[templates]; !slices.Contains(loaded, name) {
 				loaded = append(loaded, name)

@@ -51,47 +51,14 @@ func (u *unit) variable(name string) *variable {
 				v.Type.Item.Kind = shape.Text
 			}
 		}
+		if t := optionalFact(name); t != nil {
+			v.Type, v.fact, v.Tested = t, true, true
+		}
 		if u.variables, u.byName[name] = append(u.variables, v), v; u.previous != nil {
 			u.nameFields()
 		}
 	}
 	return v
-}
-
-// factKind returns the kind of a fact that every host has and that a role does not change, or Unknown.
-func factKind(name string) shape.Kind {
-	const texts = `os_family distribution distribution_major_version distribution_version distribution_release architecture machine system
-		kernel pkg_mgr service_mgr virtualization_type virtualization_role hostname fqdn nodename domain`
-	short, isFact := strings.CutPrefix(name, "ansible_")
-	switch {
-	case isFact && slices.Contains(strings.Fields(texts), short):
-		return shape.Text
-	case isFact && (short == "processor_vcpus" || short == "memtotal_mb"):
-		return shape.Int
-	case name == "group_names":
-		return shape.List
-	}
-	return shape.Unknown
-}
-
-// isMagic reports whether Ansible, and not the user, gives a variable its value.
-func isMagic(name string) bool {
-	const magic = "groups hostvars vars role_path role_name role_names playbook_dir play_hosts environment omit item"
-	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "inventory_") || slices.Contains(strings.Fields(magic), name)
-}
-
-// isRunState reports whether one of Ansible's variables tells about the run, which a build cannot see.
-func isRunState(name string) bool {
-	return slices.Contains(strings.Fields("play_hosts ansible_check_mode ansible_diff_mode ansible_run_tags ansible_skip_tags ansible_verbosity"), name) ||
-		slices.ContainsFunc(strings.Fields("play_ failed_ loop role_ parent_"), func(start string) bool { return strings.HasPrefix(name, "ansible_"+start) })
-}
-
-// isSetting reports whether a variable may change where or as whom a task runs.
-func isSetting(name string) bool {
-	short, ok := strings.CutPrefix(name, "ansible_")
-	return ok && short != "ssh_pipelining" && slices.ContainsFunc(strings.Fields("become sudo su_ connection host port user password ssh_ private_key shell_"), func(start string) bool {
-		return strings.HasPrefix(short, start)
-	})
 }
 
 // mayOmit reports whether a value, or a variable that it reads, mentions omit.
@@ -107,6 +74,7 @@ func (u *unit) mayOmit(c context, n value.Node) bool {
 	return slices.ContainsFunc(all, mentionsOmit)
 }
 
+// mentionsOmit looks at the text, because a template's uses leave out Jinja's own names.
 func mentionsOmit(n value.Node) bool {
 	return n.IsTemplate() && slices.Contains(wordsOf(n.Text), "omit") || slices.ContainsFunc(n.Items, mentionsOmit) ||
 		slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return mentionsOmit(e.Value) })
@@ -133,7 +101,7 @@ func (u *unit) available(name string) error {
 	own := v != nil && (v.written != nil || v.assigned)
 	changes := factKind(name) == shape.Unknown || slices.Contains(strings.Fields("ansible_hostname ansible_fqdn ansible_nodename ansible_domain ansible_kernel"), name)
 	short, isFact := strings.CutPrefix(name, "ansible_")
-	gathered := name != "ansible_managed" && slices.ContainsFunc(u.taint.facts, func(pattern string) bool {
+	gathered := !slices.Contains(strings.Fields("ansible_managed ansible_version ansible_connection ansible_user"), name) && slices.ContainsFunc(u.taint.facts, func(pattern string) bool {
 		matches, _ := path.Match(strings.TrimPrefix(pattern, "ansible_"), short)
 		return matches && (isFact || pattern != "*") || name == "ansible_facts"
 	})
@@ -197,7 +165,7 @@ func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, erro
 		return expr.Value{}, err
 	case name == "inventory_hostname":
 		return expr.Of(gocode.Code("h.Name"), shape.Text), nil
-	case u.find(name) == nil && factKind(name) == shape.Unknown && isMagic(name) || !shape.IsKey(name) || c.literal:
+	case u.find(name) == nil && factKind(name) == shape.Unknown && optionalFact(name) == nil && isMagic(name) || !shape.IsKey(name) || c.literal:
 		return expr.Value{}, fmt.Errorf("%s has no type", name)
 	}
 	v := u.variable(name)
@@ -206,7 +174,7 @@ func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, erro
 	} else if err := u.upToDate(c, v); err != nil {
 		return expr.Value{}, err
 	}
-	v.Asked = v.written == nil && !v.assigned && !v.specified
+	v.Asked = v.written == nil && !v.fact && !v.assigned && !v.specified
 	if u.observe(c, v); v.Type.Kind == shape.Opaque {
 		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
 	}

@@ -161,7 +161,7 @@ func (t Translator) filter(n *syntax.Filter) (Value, error) {
 		return v, nil
 	case counts && v.Type.Kind == shape.Text:
 		return Of(gocode.Code("len([]rune(%s))", v), shape.Int), nil
-	case counts && v.Type.Kind == shape.List && v.Type.Concrete():
+	case counts && t.hasLength(v):
 		return Of(gocode.Call("len", v.Expr), shape.Int), nil
 	}
 	return v, v.Mismatch()

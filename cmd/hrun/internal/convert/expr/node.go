@@ -74,7 +74,7 @@ func (t Translator) listNode(n value.Node, typ *shape.Type, hint string) (gocode
 		}
 		items = append(items, e)
 	}
-	if !typ.Concrete() {
+	if !typ.Concrete() || len(items) > 0 && !typ.Item.Concrete() {
 		return gocode.Expr{}, fmt.Errorf("a list's items are %s", typ.Item.Kind)
 	}
 	return gocode.List(t.Types.Go(typ, hint)[len("[]"):], items...), nil

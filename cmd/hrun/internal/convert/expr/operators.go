@@ -70,7 +70,7 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 func (t Translator) logical(n *syntax.Binary, operand func(Translator, syntax.Expr) (Value, error)) (Value, error) {
 	flip := func(v Value) Value { return v }
 	if n.Operator == "or" {
-		flip, t.Asserting = Not, false
+		flip, t.Asserting = Not, t.Asserting && isAbsence(n.Left)
 	}
 	left, err := operand(t, n.Left)
 	if err != nil || flip(left).Const == false {
@@ -78,6 +78,21 @@ func (t Translator) logical(n *syntax.Binary, operand func(Translator, syntax.Ex
 	}
 	right, err := operand(t.Assuming(flip(left)), n.Right)
 	return flip(And(flip(left), flip(right))), err
+}
+
+// isAbsence reports whether a condition only says that a variable or a key is missing.
+func isAbsence(x syntax.Expr) bool {
+	switch n := x.(type) {
+	case *syntax.Filter:
+		return n.Test && n.Name == "undefined"
+	case *syntax.Unary:
+		test, ok := n.Operand.(*syntax.Filter)
+		return ok && n.Operator == "not" && test.Test && test.Name == "defined"
+	case *syntax.Comparison:
+		_, isKey := constant[string](n.Operands[0])
+		return isKey && slices.Equal(n.Operators, []string{"not in"})
+	}
+	return false
 }
 
 func notNil(v Value) Value {
@@ -105,12 +120,22 @@ func (t Translator) truth(v Value) (Value, error) {
 		return Of(gocode.Binary(v.Expr, "!=", gocode.String("")), shape.Bool), nil
 	case shape.Int:
 		return Of(gocode.Binary(v.Expr, "!=", gocode.Int(0)), shape.Bool), nil
-	case shape.List:
-		if v.Type.Concrete() {
+	case shape.List, shape.Struct:
+		if t.hasLength(v) {
 			return Of(gocode.Binary(gocode.Call("len", v.Expr), ">", gocode.Int(0)), shape.Bool), nil
 		}
 	}
 	return v, v.Mismatch()
+}
+
+// hasLength reports whether a value is a collection that Go can count. Once nothing else tells the
+// type of its items, they stay YAML.
+func (t Translator) hasLength(v Value) bool {
+	isList := v.Type.Kind == shape.List
+	if t.Guess && v.Source != "" && (isList && !v.Type.Concrete() || v.Type.Kind == shape.Struct && len(v.Type.Keys) == 0) {
+		v.Type.Counted = true
+	}
+	return isList && v.Type.Concrete() || v.Type.IsMap()
 }
 
 // operands returns two values of the same type.
@@ -191,7 +216,7 @@ func (t Translator) comparison(n *syntax.Comparison) (Value, error) {
 	case equality && isConstant(right, nil):
 		v, err = t.isNone(left)
 	case equality && isList && len(list.Items) == 0:
-		if v, err = t.plain(left); err == nil && (!v.Type.Want(shape.List) || !v.Type.Concrete()) {
+		if v, err = t.plain(left); err == nil && (!v.Type.Want(shape.List) || !t.hasLength(v)) {
 			err = v.Mismatch()
 		}
 		v = Of(gocode.Binary(gocode.Call("len", v.Expr), "==", gocode.Int(0)), shape.Bool)

@@ -19,6 +19,12 @@ type Types struct {
 
 // Go returns how a concrete type is written. A struct that has no name yet is called after the hint.
 func (all *Types) Go(t *Type, hint string) string {
+	switch {
+	case t.IsMap():
+		return "map[string]vars.YAML"
+	case t.Kind == List && t.Counted && !t.Item.Concrete():
+		return "[]vars.YAML"
+	}
 	switch t.Kind {
 	case List:
 		return "[]" + all.Go(t.Item, singular(hint))

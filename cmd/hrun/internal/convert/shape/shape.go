@@ -40,6 +40,7 @@ type Type struct {
 	Inferred bool // from a use, and not from a value
 	Mixed    bool // text that may be a number or a boolean, so it can only be printed
 	Exposed  bool // Jinja reads it
+	Counted  bool // Go needs its length, even if nothing else is known about its items
 	Closed   bool // a struct that has no other keys
 
 	octal bool   // all its values are modes
@@ -243,8 +244,11 @@ func ModeOf(n value.Node) (fs.FileMode, bool) {
 
 // Concrete reports whether the type can be declared.
 func (t *Type) Concrete() bool {
-	return t.Kind != Unknown && t.Kind != Opaque && (t.Kind != List || t.Item.Concrete())
+	return t.Kind != Unknown && t.Kind != Opaque && (t.Kind != List || t.Counted || t.Item.Concrete())
 }
+
+// IsMap reports whether the type is a mapping of which Go only needs the length.
+func (t *Type) IsMap() bool { return t.Kind == Struct && t.Counted && len(t.Keys) == 0 }
 
 // Walk calls visit for the type and all within it.
 func (t *Type) Walk(visit func(*Type)) {
@@ -263,7 +267,7 @@ func (t *Type) Expose() { t.Walk(func(t *Type) { t.Exposed = true }) }
 func (s *Slot) State() string {
 	out := fmt.Sprint(s.Name, s.Needed, s.Tested, s.Null)
 	s.Type.Walk(func(t *Type) {
-		out += fmt.Sprint(int(t.Kind), t.Exposed, t.Mixed)
+		out += fmt.Sprint(int(t.Kind), t.Exposed, t.Mixed, t.Counted)
 		for _, k := range t.Keys {
 			out += fmt.Sprint(k.Name, k.Needed, k.Tested)
 		}

@@ -6,9 +6,13 @@ defaults:
   e_list: [a, b]
   e_base: [{name: a, mode: "0600"}]
   e_more: []
+  e_map: {}
+  e_table: {a: one}
+  e_entry: "{{ e_table[e_head] }}"
+  e_head: "{{ e_list | first }}"
 states:
   plain: "true"
-  other: "mkdir -p ../host_vars; echo '{e_text: a=b, e_switch: false, e_version: 1.10.3, e_list: [c], e_more: [{name: z, note: n}], e_given: g}' > ../host_vars/other.yml"
+  other: "mkdir -p ../host_vars; echo '{e_text: a=b, e_switch: false, e_version: 1.10.3, e_list: [c], e_more: [{name: z, note: n}], e_given: g, e_map: {b: [1], a: null}}' > ../host_vars/other.yml"
   odd: "mkdir -p ../host_vars; echo '{e_text: \"\", e_switch: 1, e_version: latest, e_list: []}' > ../host_vars/odd.yml"
 cases:
   text:
@@ -33,9 +37,36 @@ cases:
     tasks:
       - copy: {dest: "{{ root }}/{{ item.name }}", content: "{{ item.note | default('-') }}.", mode: "{{ item.mode | default('0640') }}"}
         loop: "{{ e_base + e_more }}"
+  counted:
+    tasks:
+      - {command: "touch {{ root }}/list", when: e_more | length > 0}
+      - {command: "touch {{ root }}/map", when: e_map}
+      - template: {src: counted.j2, dest: "{{ root }}/f"}
+  optional_facts:
+    tasks:
+      - copy: {dest: "{{ root }}/f", content: "{{ ansible_user_id }} {{ ansible_env.HOME }} {{ ansible_facts.userspace_bits }}."}
+      - {command: "touch {{ root }}/g", when: "ansible_selinux is defined and ansible_selinux.status == 'enabled'"}
+  settings:
+    tasks:
+      - {command: "touch {{ root }}/f", when: "ansible_connection == 'local' and ansible_version.full is version('2.9', '>=')"}
+  table:
+    tasks:
+      - {copy: {dest: "{{ root }}/f", content: "{{ e_entry }}."}, when: e_switch | bool}
+      - copy: {dest: "{{ root }}/g", content: "{{ e_head | default('none') }}."}
+    states: [plain, other]
+  asserted_if_given:
+    tasks:
+      - assert: {that: "e_given is not defined or e_given is string"}
+      - command: touch {{ root }}/f
+  accumulated:
+    tasks:
+      - {set_fact: {e_all: "{{ e_all | default([]) + [item ~ '!'] }}"}, loop: "{{ e_list }}"}
+      - {set_fact: {e_first: "{{ item }}"}, loop: "{{ e_list }}", when: e_first is not defined}
+      - copy: {dest: "{{ root }}/f", content: "{{ e_all | default([]) | join(' ') }} {{ e_first | default('none') }}."}
   fact_for_template:
     tasks:
       - set_fact: {e_many: "{{ e_list | length > 1 }}", e_path: "{{ root }}/x"}
       - template: {src: t.j2, dest: "{{ root }}/f"}
 files:
   templates/t.j2: "{{ e_many }} {{ e_path }} {% if e_many %}many{% endif %}"
+  templates/counted.j2: "{{ e_more }} {{ e_map }}."

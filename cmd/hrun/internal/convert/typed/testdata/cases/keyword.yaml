@@ -48,3 +48,33 @@ cases:
     handlers:
       - {name: one, shell: "id -un >{{ root }}/one", become: true}
       - {name: two, shell: "id -un >{{ root }}/two", become: true, become_user: nobody}
+  restated_status:
+    tasks:
+      - {command: "touch {{ root }}/f", register: a, changed_when: a.rc != 0, failed_when: a.rc != 0}
+      - {command: "rm {{ root }}/done", register: b, changed_when: b.rc == 0}
+      - {command: "touch {{ root }}/a", when: a is changed}
+      - {command: "touch {{ root }}/b", when: b is changed}
+  loop_has_changed:
+    tasks:
+      - {copy: {content: "", dest: "{{ root }}/{{ item }}"}, loop: [done], register: some}
+      - {copy: {content: "", dest: "{{ root }}/{{ item }}"}, loop: [a], when: item == 'b', register: nothing}
+      - {command: "true", changed_when: false, register: single}
+      - {command: "touch {{ root }}/some", when: some is changed or single.changed}
+      - {command: "touch {{ root }}/nothing", when: nothing.changed}
+  fail_in_block:
+    tasks:
+      - block:
+          - command: touch {{ root }}/before
+          - assert: {that: root.endswith('done')}
+          - command: touch {{ root }}/after
+        rescue:
+          - {command: "ls {{ root }}", register: listing}
+          - fail: {msg: "there is {{ listing.stdout }}"}
+        always:
+          - command: touch {{ root }}/always
+  result_in_template:
+    tasks:
+      - {command: "ls {{ root }}", register: listing, changed_when: false}
+      - template: {src: result.j2, dest: "{{ root }}/f"}
+files:
+  templates/result.j2: "{% for word in listing.stdout.split() %}<{{ word }}>{% endfor %}."
