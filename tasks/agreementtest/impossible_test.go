@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/alternatives"
+	"github.com/hrun-dev/hrun/tasks/apt"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/command"
@@ -29,6 +30,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/pip"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
+	"github.com/hrun-dev/hrun/tasks/repository"
 	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/sudo"
@@ -47,6 +49,7 @@ var untried = map[string]string{
 	"apt.Source":         "a source that cannot be reached is found out by asking it",
 	"command.Exec":       "like the module, it leaves the directory and the program to the run",
 	"debconf.Answers":    "debconf takes answers to questions that nobody asks",
+	"debconf.Selection":  "debconf takes answers to questions that nobody asks",
 	"guard.Guarded":      "what it does is up to the script that it is given",
 	"guard.Undone":       "it takes back what a guard has done, and a host without one is as wanted",
 	"outage.Answered":    "it waits for a measurement",
@@ -154,6 +157,21 @@ func impossible() map[string][]tasks.Task {
 		"openssl.Certificate": {openssl.Certificate{Path: "/srv/new", Key: "/srv/none", Names: []string{"a"}}, openssl.Certificate{Path: "/srv/new", Key: "/srv/file", Names: []string{"a"}}},
 		"openssl.PrivateKey":  {openssl.PrivateKey{Path: "/srv/none/a"}, openssl.PrivateKey{Path: "/srv/new", Owner: nobody}},
 		"pip.Packages":        {pip.Packages{Names: []string{"a"}, Python: "/srv/none"}},
+
+		"apt.TrustedKey": {apt.TrustedKey{From: "/srv/none"}, apt.TrustedKey{From: "/srv/file"}, apt.TrustedKey{ID: "0123456789ABCDEF"}},
+		"cron.Entry":     {cron.Entry{Name: "a", Command: "true", User: "missing"}, cron.Entry{Name: "a", Command: "true", User: "root", File: "directory"}},
+		"file.FromURL": {
+			file.FromURL{Path: "/srv/none/a", URL: "file:///srv/file"}, file.FromURL{Path: "/srv/new", URL: "file:///srv/file", Owner: nobody},
+		},
+		"file.Permissions": {
+			file.Permissions{Path: "/srv/none", Mode: 0o600}, file.Permissions{Path: "/srv/full", Owner: nobody, Recursive: true},
+			file.Permissions{Path: "/srv/file", Mode: 0o600, Recursive: true},
+		},
+		"user.Account":          {user.Account{Name: "new", UID: 1001}, user.Account{Name: "new", Group: "none"}, user.Account{Name: "anna", NoHome: true, KeyType: "ed25519"}},
+		"kernel.Loaded":         {kernel.Loaded{Name: "none"}},
+		"openssh.Authorization": {openssh.Authorization{User: "missing", Keys: key}, openssh.Authorization{User: "anna", Keys: key}},
+		"repository.Entry":      {repository.Entry{ID: "a", Options: map[string]string{"name": "a", "baseurl": "file:///srv"}}},
+		"sysctl.Entry":          {sysctl.Entry{Key: "net.none", Value: "1"}, sysctl.Entry{Key: "net.ipv4.ip_forward", Value: "1", File: "/srv/none/a"}},
 
 		// The host runs none of these servers and firewalls.
 		"firewalld.Setting":    {firewalld.Setting{Kind: firewalld.Port, Values: []string{"22/tcp"}}},

@@ -12,15 +12,19 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/apt"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/cron"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/git"
 	"github.com/hrun-dev/hrun/tasks/hostname"
 	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/mount"
+	"github.com/hrun-dev/hrun/tasks/openssh"
 	"github.com/hrun-dev/hrun/tasks/openssl"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/sysctl"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 	"github.com/hrun-dev/hrun/tasks/user"
@@ -35,14 +39,17 @@ var placeless = map[string]string{
 		repository.APKKey repository.Module repository.RPM repository.RPMKey selinux.Boolean selinux.Port sudo.Rules
 		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Unit systemd.UnitFile timezone.Zone user.Group
 		firewalld.Setting firewalld.Zone mysql.Database mysql.User postgresql.Database postgresql.Grant postgresql.Role
-		postgresql.Statement ufw.Firewall ufw.Rule apt.Entry packages.Refresh packages.Request service.Service`,
+		postgresql.Statement ufw.Firewall ufw.Rule apt.Entry packages.Refresh packages.Request service.Service
+		debconf.Selection kernel.Loaded repository.Entry`,
 	"leaves its paths to a program that follows links": "alternatives.Choice command.Exec pip.Packages",
 	"only looks": "command.Read expect.That file.Stat outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
 	"works as the user whose directory it is": "openssh.AuthorizedKeys openssh.KnownHost",
-	"wraps another task":                      "selinux.Optional",
-	"needs SELinux":                           "selinux.Module",
-	"does what its script says":               "guard.Guarded guard.Undone",
-	"needs SELinux, and is tested there":      "selinux.Label",
+	"is made of a module's task; see TestPortedTasksRefuseLinks": `cron.Entry file.FromURL file.Permissions
+		openssh.Authorization sysctl.Entry user.Account apt.TrustedKey`,
+	"wraps another task":                 "selinux.Optional",
+	"needs SELinux":                      "selinux.Module",
+	"does what its script says":          "guard.Guarded guard.Undone",
+	"needs SELinux, and is tested there": "selinux.Label",
 }
 
 // placed returns tasks that change something in a directory, by type. It holds the
@@ -225,5 +232,31 @@ func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// The tasks that are made of a module's own refuse such a link in their probe or their plan.
+func TestPortedTasksRefuseLinks(t *testing.T) {
+	h := host(t, "dash")
+	must(t, os.Symlink("../etc", h.Root+"/srv/link"))
+	must(t, os.Lchown(h.Root+"/srv/link", 1001, 1001))
+	all := []tasks.Task{
+		apt.TrustedKey{From: "/srv/file", Keyring: "/srv/link/new.gpg"},
+		user.Account{Name: "new", Home: "/srv/link/new"},
+		cron.Entry{Name: "a", Command: "true", User: "root", File: "/srv/link/group"},
+		file.FromURL{Path: "/srv/link/new", URL: "file:///srv/file"},
+		file.Permissions{Path: "/srv/link/group", Mode: 0o600},
+		file.Permissions{Path: "/srv", Symbolic: "go-r", Recursive: true},
+		openssh.Authorization{User: "anna", Keys: "ssh-rsa AAAA", Path: "/srv/link/group"},
+		sysctl.Entry{Key: "net.ipv4.ip_forward", Value: "1", File: "/srv/link/group"},
+	}
+	for i, r := range together(t, h, probes(all)) {
+		said := r.Stderr
+		if _, err := all[i].Plan(r.Stdout); r.Status == 0 && err != nil {
+			said = err.Error()
+		}
+		if !strings.Contains(said, "/srv/link is a link") {
+			t.Errorf("%s: got %q, want the link refused", all[i], said)
+		}
 	}
 }

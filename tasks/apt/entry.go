@@ -12,7 +12,8 @@ import (
 
 // Entry ensures that apt's one-line sources have a line, like Ansible's apt_repository. It accepts the
 // line in any of their files, and enables it if it is commented out. After a change, it downloads the
-// package lists; if that fails, it undoes the change.
+// package lists; if that fails, it undoes the change. Choose it for a PPA or for a line that hosts already
+// have in a .list file, and otherwise [Source].
 type Entry struct {
 	// Line is in the one-line format of sources.list(5). For "ppa:OWNER/NAME", the host gets the
 	// archive's key from Launchpad.

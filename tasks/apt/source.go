@@ -18,7 +18,8 @@ import (
 
 // Source manages /etc/apt/sources.list.d/NAME.sources, in the deb822 format of
 // sources.list(5). The signing key is embedded in the file, so key and source
-// change atomically.
+// change atomically. Choose it for a new source, and [Entry] only for a line that
+// hosts already have in a .list file.
 //
 // apt must be able to read the new file together with the other sources. If one
 // of them names the repository with another key, as a vendor's NAME.list may,

@@ -2,8 +2,6 @@ package command
 
 import (
 	"errors"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
@@ -16,7 +14,8 @@ import (
 
 // Exec runs a program as it would run after a login, like Ansible's command and shell modules: in
 // the login's directory, with its PATH, locale and umask. The program may leave a daemon behind.
-// Otherwise Exec is like [Run]. It can also be a handler's action.
+// It can also be a handler's action. Choose it for a program that needs those surroundings, and
+// [Run] for a script that must behave alike on every host.
 type Exec struct {
 	// Set one of these. Without Shell, Line is split into words at spaces outside quotes. In each
 	// word, ~ and $NAME are expanded, and nothing else is special.
@@ -86,13 +85,7 @@ func (e Exec) surround(script sh.Script) sh.Script {
 	if script == "" {
 		return ""
 	}
-	var exports sh.Script
-	for _, name := range slices.Sorted(maps.Keys(e.Environment)) {
-		if nameForm().MatchString(name) {
-			exports += login.Export(name, e.Environment[name])
-		}
-	}
-	return login.Umask + login.Complete(exports) + script
+	return login.Umask + login.Exports(e.Environment) + script
 }
 
 // String returns "command" and the first line of the command.

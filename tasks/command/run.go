@@ -13,6 +13,9 @@ import (
 // connection. Check mode shows it as planned, and does not run it. So
 // --assert-idempotent fails, unless the recipe makes the task conditional.
 //
+// Choose it for a script of your own, and [Exec] for a program that needs the
+// environment of a login.
+//
 // The fields are those of [Command].
 type Run struct {
 	Name              string

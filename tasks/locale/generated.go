@@ -22,6 +22,9 @@ import (
 type Generated struct {
 	Names []string // as in /usr/share/i18n/SUPPORTED, e.g. de_DE.UTF-8 or de_DE@euro
 
+	// IfMissing leaves /etc/locale.gen alone if programs can use all the locales, as Ansible does.
+	IfMissing bool
+
 	root string // path prefix; empty means /
 }
 
@@ -103,6 +106,8 @@ func (g Generated) Plan(got string) (c tasks.Change, err error) {
 	}
 	tool, got, _ := strings.Cut(got, "\n")
 	switch {
+	case g.IfMissing && len(lacking) == 0:
+		return c, nil
 	case tool == "foreign":
 		return c, errors.New("locale(1) is not installed: this system does not use glibc locales")
 	case tool != "tool" && len(lacking) == 0:

@@ -3,6 +3,7 @@ package packages
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,9 +18,16 @@ import (
 type choice struct {
 	manager Manager // empty means the host's, whose name is then the probe's first line
 	with    func(Manager) (tasks.Task, error)
+
+	environment map[string]string
 }
 
 func (c choice) validate() error {
+	for _, name := range slices.Sorted(maps.Keys(c.environment)) {
+		if !login.IsName(name) {
+			return fmt.Errorf("packages: %q is not the name of an environment variable", name)
+		}
+	}
 	if c.manager == "" {
 		return nil
 	}
@@ -40,17 +48,17 @@ func (c choice) task(m Manager) tasks.Task {
 
 func (c choice) probe() sh.Script {
 	if c.manager != "" {
-		return c.task(c.manager).Probe()
+		return login.Exports(c.environment) + c.task(c.manager).Probe()
 	}
 	var all []branch
 	for _, m := range owners {
 		all = append(all, branch{m, sh.Cmd("echo", string(m)) + "\n" + c.task(m).Probe()})
 	}
-	return ask(all...)
+	return login.Exports(c.environment) + ask(all...)
 }
 
 func (c choice) question() tasks.Question {
-	if c.manager == "" {
+	if c.manager == "" || len(c.environment) > 0 {
 		return tasks.Question{}
 	}
 	return tasks.QuestionOf(c.task(c.manager))
@@ -90,8 +98,12 @@ func (c choice) plan(got string) (Manager, tasks.Change, error) {
 		return m, tasks.Change{}, &tasks.FinalError{Err: err}
 	}
 	change, err := t.Plan(rest)
+	exports := login.Exports(c.environment)
 	for i := range change.Steps {
-		change.Steps[i].Do = login.Umask + change.Steps[i].Do
+		change.Steps[i].Do = login.Umask + exports + change.Steps[i].Do
+		if change.Steps[i].Preview != "" {
+			change.Steps[i].Preview = exports + change.Steps[i].Preview
+		}
 	}
 	return m, change, err
 }

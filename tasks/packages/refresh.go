@@ -19,6 +19,8 @@ type Refresh struct {
 	Manager   Manager       // empty means the one that [Owner] finds
 	CacheAge  time.Duration // keep lists that are younger, in whole seconds; only apt can do that
 	Uncounted bool          // it never counts as a change, and notifies no handler
+
+	Environment map[string]string // as in [Request]
 }
 
 var (
@@ -27,7 +29,7 @@ var (
 	_ tasks.Declarer = Refresh{}
 )
 
-func (r Refresh) choice() choice { return choice{r.Manager, r.with} }
+func (r Refresh) choice() choice { return choice{r.Manager, r.with, r.Environment} }
 
 func (r Refresh) with(m Manager) (tasks.Task, error) {
 	switch {

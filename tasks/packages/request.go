@@ -28,9 +28,9 @@ const (
 )
 
 // Request leaves the meaning of names to the host's package manager, like Ansible's package module.
-// Unlike in a [Set], a name may be a virtual package or a pattern, or have a version in any form
-// that the manager knows; and there may be no names. The package lists are used as they are;
-// [Refresh] renews them.
+// Choose it over [Set] only for its options, or if a name is a virtual package or a pattern, or has a
+// version in another form. There may be no names. The package lists are used as they are; [Refresh]
+// renews them.
 type Request struct {
 	Names   []string // each may hold several, with commas between them
 	State   State    // empty means Present
@@ -43,6 +43,12 @@ type Request struct {
 	Purge        bool     // apt: also remove configuration files
 	Release      string   // apt: prefer this release, such as "bookworm-backports"
 	Repositories []string // dnf: also use these disabled repositories
+	Without      []string // dnf: do not use these repositories; applies before Repositories
+	Exclude      []string // dnf: patterns of packages to leave alone
+	Unsigned     bool     // apt, dnf: accept packages that no trusted key has signed
+	Force        bool     // apt: like Unsigned and Downgrade, and also change held and essential packages
+
+	Environment map[string]string // variables for the package manager, such as http_proxy
 }
 
 var (
@@ -117,7 +123,7 @@ func (r Request) Plan(got string) (tasks.Change, error) {
 // countIf makes a change of one step count only if a test of its output succeeds.
 func countIf(c *tasks.Change, test sh.Script) { c.Steps[0].Do = uncounted.Unless(c.Steps[0].Do, test) }
 
-func (r Request) choice() choice { return choice{r.Manager, r.with} }
+func (r Request) choice() choice { return choice{r.Manager, r.with, r.Environment} }
 
 // with returns the task for one package manager.
 func (r Request) with(m Manager) (tasks.Task, error) {
@@ -132,6 +138,10 @@ func (r Request) with(m Manager) (tasks.Task, error) {
 		{"Purge", r.Purge, []Manager{APT}},
 		{"Release", r.Release != "", []Manager{APT}},
 		{"Repositories", len(split(r.Repositories)) > 0, []Manager{DNF}},
+		{"Without", len(split(r.Without)) > 0, []Manager{DNF}},
+		{"Exclude", len(split(r.Exclude)) > 0, []Manager{DNF}},
+		{"Unsigned", r.Unsigned, []Manager{APT, DNF}},
+		{"Force", r.Force, []Manager{APT}},
 	} {
 		if option.set && !slices.Contains(option.of, m) {
 			return nil, fmt.Errorf("%s does not work with %s", option.name, m)
@@ -161,7 +171,7 @@ const aptPatience, dnfPatience = 60, 30
 func (r Request) withAPT(names []string) (tasks.Task, error) {
 	o := aptget.Options{
 		Dpkg: []string{"force-confdef", "force-confold"}, LockTimeout: aptPatience,
-		Release: r.Release, Purge: r.Purge, Autoremove: r.Autoremove, Downgrade: r.Downgrade,
+		Release: r.Release, Purge: r.Purge, Autoremove: r.Autoremove, Downgrade: r.Downgrade, Unauthenticated: r.Unsigned, Force: r.Force,
 	}
 	if r.Recommends != nil {
 		o.Recommends = map[bool]string{true: "--install-recommends", false: "--no-install-recommends"}[*r.Recommends]
@@ -185,8 +195,16 @@ func (r Request) withDNF(names []string) (tasks.Task, error) {
 	if t.Autoremove && t.State != yum.Absent {
 		return nil, errors.New("with dnf, Autoremove needs the state absent")
 	}
-	for _, repository := range split(r.Repositories) {
-		t.Options = append(t.Options, "--enablerepo="+repository)
+	add := func(option string, values []string) {
+		for _, value := range split(values) {
+			t.Options = append(t.Options, option+value)
+		}
+	}
+	add("--disablerepo=", r.Without)
+	add("--enablerepo=", r.Repositories)
+	add("--exclude=", r.Exclude)
+	if r.Unsigned {
+		t.Options, t.Settings.Signatures = append(t.Options, "--nogpgcheck"), false
 	}
 	for _, name := range names {
 		spec, err := yum.ParseSpec(name)

@@ -10,7 +10,8 @@ import (
 
 // Set ensures that packages are installed, absent, at a given version, or held.
 // All differences are applied together: in one apt transaction, or in one
-// removal and one installation with dnf and apk.
+// removal and one installation with dnf and apk. Choose it whenever you can name
+// the packages, and [Request] only for patterns, virtual packages or its options.
 //
 // Each name is a real package, such as "corosync". With apt and dnf it may have
 // an architecture, as in "libc6:i386". Patterns, groups and virtual packages

@@ -21,6 +21,9 @@ func (m Module) Effects(string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (k RPMKey) Effects(string) tasks.Effects {
+func (k RPMKey) Effects(got string) tasks.Effects {
+	if k.From != "" {
+		return k.fetched().Effects(got)
+	}
 	return effect.Manages(tasks.Kind("rpm key").Of(k.String()))
 }

@@ -1,10 +1,13 @@
 package repository
 
 import (
+	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/ported"
+	"github.com/hrun-dev/hrun/internal/hosttask/rpmconf"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -15,73 +18,79 @@ import (
 type RPMKey struct {
 	Key    string // the public key, in ASCII armour; one key, with its subkeys
 	Absent bool   // remove the key
+
+	// From, in place of Key, is a URL or a path from which the host reads keys on every run, as with
+	// Ansible's rpm_key. With Absent, it may be an ID.
+	From        string
+	Fingerprint string // that one of the keys in From must have; optional
 }
 
 var (
-	_ tasks.Task    = RPMKey{}
-	_ tasks.Sampler = RPMKey{}
+	_ tasks.Task      = RPMKey{}
+	_ tasks.Sampler   = RPMKey{}
+	_ tasks.Secretive = RPMKey{}
 )
 
-// String returns "rpm key ID", with the last 16 digits of the fingerprint.
-func (k RPMKey) String() string {
-	id, err := fingerprint(k.Key)
-	if err != nil {
-		return "rpm key"
+func (k RPMKey) imported() rpmconf.Imported { return rpmconf.Imported{Key: k.Key, Absent: k.Absent} }
+
+func (k RPMKey) fetched() rpmconf.SigningKey {
+	t := rpmconf.SigningKey{Key: k.From, Absent: k.Absent, Verify: true}
+	if k.Fingerprint != "" {
+		t.Fingerprints = []string{installer.KeyID(k.Fingerprint)}
 	}
-	return "rpm key " + id[len(id)-16:]
+	return t
 }
 
-// Validate checks that Key is a single public key.
+func (k RPMKey) task() interface {
+	tasks.Task
+	tasks.Sampler
+} {
+	if k.From != "" {
+		return k.fetched()
+	}
+	return k.imported()
+}
+
+// String returns "rpm key ID", with the last 16 digits of the fingerprint, or "rpm key FROM".
+func (k RPMKey) String() string { return k.task().String() }
+
+// Validate checks that Key is a single public key, unless there is From.
 func (k RPMKey) Validate() error {
-	_, err := fingerprint(k.Key)
-	return err
+	switch {
+	case k.From == "" && k.Fingerprint == "":
+		return k.imported().Validate()
+	case k.Key != "" || k.From == "":
+		return errors.New("repository: set either Key, or From and perhaps Fingerprint")
+	case k.Fingerprint != "" && installer.KeyID(k.Fingerprint) == "":
+		return fmt.Errorf("repository: %q is not a fingerprint", k.Fingerprint)
+	}
+	return nil
 }
 
-// Probe prints "VERSION RELEASE" for each key. rpm stores keys as gpg-pubkey
-// packages, whose version is the end of the fingerprint, or all of it in rpm 6.
-func (k RPMKey) Probe() sh.Script {
-	return `keys=$(rpm -qa --qf '%{VERSION} %{RELEASE}\n' gpg-pubkey) && printf '%s\n' "$keys" | sort`
-}
+// Secrets returns the credentials in From.
+func (k RPMKey) Secrets() []sh.Secret { return ported.Credentials(k.From) }
+
+// Probe prints "VERSION RELEASE" for each key that rpm has, and then what is at From.
+func (k RPMKey) Probe() sh.Script { return k.task().Probe() }
 
 // Plan imports or removes the key as needed.
-func (k RPMKey) Plan(got string) (c tasks.Change, err error) {
-	id, err := fingerprint(k.Key)
-	if err != nil {
-		return c, err
+func (k RPMKey) Plan(got string) (tasks.Change, error) {
+	if err := k.Validate(); err != nil {
+		return tasks.Change{}, err
 	}
-	var there []string
-	for line := range strings.Lines(got) {
-		f := strings.Fields(line)
-		switch {
-		case len(f) == 0: // there are no keys
-		case len(f) != 2 || len(f[0]) < 8:
-			return c, fmt.Errorf("the probe printed %q, want the version and release of a key", line)
-		case strings.HasSuffix(id, strings.ToLower(f[0])):
-			there = append(there, "gpg-pubkey-"+f[0]+"-"+f[1])
-		}
+	if simulated, ok := strings.CutPrefix(got, sampled); ok {
+		got, k.Fingerprint = simulated, ""
 	}
-	slices.Sort(there)
-	switch {
-	case k.Absent && there != nil:
-		c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: "trusted", Want: "not trusted", Do: sh.Cmd("rpm", append([]string{"--erase", "--"}, there...)...)})
-	case !k.Absent && there == nil:
-		c.Add(tasks.Step{Op: tasks.Create, Field: "key", Was: "not trusted", Want: "trusted", Do: sh.Feed([]byte(k.Key), importKey)})
-	}
-	return c, nil
+	return k.task().Plan(got)
 }
-
-// importKey imports a key from standard input. rpm only accepts files.
-const importKey = `key=$(mktemp) || exit
-cat >"$key" && rpm --import "$key"
-status=$?
-rm -f "$key"
-exit "$status"`
 
 // Sample simulates a host without trusted keys.
 func (k RPMKey) Sample() (before, after string) {
-	id, err := fingerprint(k.Key)
-	if k.Absent || err != nil {
-		return "\n", "\n"
+	if before, after = k.task().Sample(); k.Fingerprint != "" {
+		return sampled + before, sampled + after
 	}
-	return "\n", id[len(id)-8:] + " 1\n"
+	return before, after
 }
+
+// sampled marks a sample, whose key cannot have the wanted fingerprint. No probe starts with it.
+const sampled = "sample: "

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/rpmconf"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -35,7 +36,7 @@ func TestValidate(t *testing.T) {
 	}
 	key, pem := fixture(t, "toys.asc"), fixture(t, "toys.rsa.pub")
 	half := key[:len(key)/2]
-	half = half[:strings.LastIndex(half, "\n")+1] + keyEnd
+	half = half[:strings.LastIndex(half, "\n")+1] + "-----END PGP PUBLIC KEY BLOCK-----"
 	for want, task := range map[string]interface{ Validate() error }{
 		`"../x" is not a valid repository name`:              RPM{Name: "../x", URL: url},
 		`"main" is not a valid repository name`:              RPM{Name: "main", URL: url},
@@ -52,7 +53,7 @@ func TestValidate(t *testing.T) {
 		`"a b" is not a tag`:                                 APK{URL: url, Tag: "a b"},
 		"must be a single complete":                          RPMKey{Key: key[:len(key)-20]},
 		"Key is truncated or damaged":                        RPMKey{Key: half},
-		"the Key is empty":                                   RPMKey{Key: keyBegin + "\n\n\n" + keyEnd},
+		"the Key is empty":                                   RPMKey{Key: "-----BEGIN PGP PUBLIC KEY BLOCK-----" + "\n\n\n" + "-----END PGP PUBLIC KEY BLOCK-----"},
 		"Key is a private key":                               RPMKey{Key: strings.ReplaceAll(key, "PUBLIC", "PRIVATE")},
 		`"toys" is not a valid apk key name`:                 APKKey{Name: "toys", Key: pem},
 		`"a b" is not a valid module name`:                   Module{Name: "a b"},
@@ -75,7 +76,7 @@ func TestValidate(t *testing.T) {
 
 // The fingerprint is the one that gpg shows.
 func TestFingerprint(t *testing.T) {
-	if got, err := fingerprint(fixture(t, "toys.asc")); err != nil || got != "02e7b004e88fadce8d886399807a64bdcaade579" {
+	if got, err := rpmconf.Fingerprint(fixture(t, "toys.asc")); err != nil || got != "02e7b004e88fadce8d886399807a64bdcaade579" {
 		t.Error(got, err)
 	}
 }

@@ -9,5 +9,8 @@ import (
 func (z Zone) Effects(string) tasks.Effects {
 	e := effect.Manages(tasks.Path.Of(z.link().Path, z.text().Path))
 	e.Reads = append(e.Reads, tasks.Path.Of(z.link().Target)...)
+	if z.UseSystemd {
+		e.Reads = append(e.Reads, tasks.Unit.Of("dbus")...)
+	}
 	return e
 }

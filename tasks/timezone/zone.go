@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
@@ -23,6 +24,10 @@ import (
 // clock uses local time.
 type Zone struct {
 	Name string // as in the tz database, e.g. Europe/Berlin or Etc/UTC
+
+	// UseSystemd leaves the change to timedatectl(1) where systemd runs, as Ansible does. /etc/timezone
+	// then does not count.
+	UseSystemd bool
 
 	root string // path prefix; empty means /
 }
@@ -67,8 +72,10 @@ func (z Zone) text() file.Text { return file.Text{Path: z.root + "/etc/timezone"
 
 // Probe prints "known" if the host has the zone, "unknown" if not, or "none" if
 // it has no tz database. The states of the link and of /etc/timezone follow.
+// With UseSystemd, it first prints "systemd" if that runs.
 func (z Zone) Probe() sh.Script {
-	return "z=" + sh.Word(z.root+database) + "\n" +
+	const look = "if [ -d /run/systemd/system ] && [ -S /run/dbus/system_bus_socket ] && command -v timedatectl >/dev/null; then echo systemd; fi\n"
+	return hosttask.If(z.UseSystemd, look) + "z=" + sh.Word(z.root+database) + "\n" +
 		"if [ -f \"$z\"" + sh.Word(z.Name) + " ]; then echo known; elif [ -d \"$z\" ]; then echo unknown; else echo none; fi &&\n" +
 		sh.Lines(sh.Group(z.link().Probe()), sh.Group(z.text().Probe()))
 }
@@ -79,6 +86,7 @@ func (z Zone) Plan(got string) (tasks.Change, error) {
 	if err := z.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
+	got, systemd := strings.CutPrefix(got, "systemd\n")
 	known, rest, _ := strings.Cut(got, "\n")
 	link, text, _ := strings.Cut(rest, "\n")
 	c, err := z.planLink(link)
@@ -86,7 +94,7 @@ func (z Zone) Plan(got string) (tasks.Change, error) {
 		return tasks.Change{}, err
 	}
 	linked := c.Empty()
-	if text != "absent\n" {
+	if text != "absent\n" && !systemd {
 		named, err := z.text().Plan(text, func(string) (string, error) { return z.Name + "\n", nil })
 		if err != nil {
 			return tasks.Change{}, err
@@ -103,6 +111,10 @@ func (z Zone) Plan(got string) (tasks.Change, error) {
 	exit 1
 fi
 ` + c.Steps[0].Preview
+	}
+	if !linked && systemd {
+		c.Steps = c.Steps[:1]
+		c.Steps[0].Do = sh.Cmd("timedatectl", "set-timezone", z.Name)
 	}
 	return c, nil
 }

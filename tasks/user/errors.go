@@ -1,6 +1,10 @@
 package user
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/hosttask/passwd"
+)
 
 // ForeignError reports that a user or group exists but is not local.
 type ForeignError struct{ Kind, Name string } // Kind is "user" or "group"
@@ -20,9 +24,7 @@ func (e *UnknownGroupError) Error() string {
 // ToolsError reports that the host lacks the tools to manage users and groups.
 type ToolsError struct{}
 
-func (*ToolsError) Error() string {
-	return "the host has no useradd(8): install the package passwd (Debian) or shadow (Alpine)"
-}
+func (*ToolsError) Error() string { return passwd.ErrTools.Error() }
 
 // BusyError reports that running processes prevent removing a user or changing
 // the UID or home directory. An earlier task may still stop them.
@@ -47,6 +49,4 @@ func (e *TakenError) Error() string {
 // primary group.
 type PrimaryError struct{ Group, User string }
 
-func (e *PrimaryError) Error() string {
-	return fmt.Sprintf("group %s is the primary group of user %s: change the user's group or remove the user first", e.Group, e.User)
-}
+func (e *PrimaryError) Error() string { return passwd.StillPrimary(e.Group, e.User).Error() }

@@ -3,7 +3,9 @@
 package login
 
 import (
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
@@ -135,3 +137,18 @@ func Export(name, value string) sh.Script {
 	}
 	return script
 }
+
+// Exports sets variables, and leaves out those whose names are not identifiers.
+func Exports(variables map[string]string) (script sh.Script) {
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		if IsName(name) {
+			script += Export(name, variables[name])
+		}
+	}
+	return Complete(script)
+}
+
+var identifier = lazyregexp.New(`^[A-Za-z_]\w*$`)
+
+// IsName reports whether a text can be the name of a variable.
+func IsName(text string) bool { return identifier().MatchString(text) }

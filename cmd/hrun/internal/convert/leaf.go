@@ -182,7 +182,7 @@ func (u *unit) work(c context, t *project.Task) (typed.Work, *source, error) {
 	}
 	for _, e := range argumentsOf(t) {
 		p, ok := m.Param(e.Key)
-		if _, twice := s.args.Get(p.Name); !ok || twice || p.Secret && e.Value.Kind != value.Null {
+		if _, twice := s.args.Get(p.Name); !ok || twice {
 			return typed.Work{}, nil, fmt.Errorf("the argument %s has no equivalent", e.Key)
 		} else if e.Value.Kind != value.Null {
 			s.args.Set(p.Name, e.Value)

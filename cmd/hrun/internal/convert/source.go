@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -176,6 +174,18 @@ func (s *source) MayOmit(name string) (may bool) {
 	return may
 }
 
+func (s *source) Pointer(name string, kind typed.Kind) (e gocode.Expr, err error) {
+	n, _ := s.args.Get(name)
+	err = s.attempt(func() error {
+		v, err := s.translator(s.c).Template(n.Text)
+		if e = v.Expr; err == nil && (v.Secret || v.Type.Mixed && kind != typed.Text || !v.Type.Want(typeOf(kind).Kind)) {
+			err = fmt.Errorf("in the argument %s, %s may have no value", name, v.Source)
+		}
+		return err
+	})
+	return e, err
+}
+
 func (s *source) Template(name string) (gocode.Expr, error) {
 	src, err := s.Argument(name, typed.Text, gocode.Expr{})
 	if err != nil {
@@ -212,12 +222,13 @@ func (s *source) File(name string) (gocode.Expr, error) {
 	if err != nil {
 		return src, err
 	}
-	text, _ := src.Text()
+	text, constant := src.Text()
+	if !constant {
+		return s.listedFile(name, src)
+	}
 	file := path.Join("files", strings.TrimPrefix(path.Clean(text), "files/"))
-	info, err := os.Lstat(filepath.Join(s.dir, file))
-	if err != nil || path.IsAbs(text) || !strings.HasPrefix(file, "files/") || !s.isPlainFile(file) || info.Size() > maxEmbedded ||
-		strings.HasPrefix(s.text(file), value.VaultHeader) {
-		return src, errors.New("its source is not a small, plain file of the role")
+	if path.IsAbs(text) || !s.isSmallFile(file) {
+		return src, errNoFile
 	}
 	code := s.nameOf(file, gocode.Unexported(path.Base(file)), gocode.Unexported(path.Base(file)+" file"))
 	s.helpers[code] = "//go:embed " + file + "\nvar " + code + " string"

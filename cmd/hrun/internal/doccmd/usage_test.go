@@ -91,6 +91,10 @@ func usages() map[string]recipes.RoleFunc {
 			)
 			return nil
 		},
+		"apt.TrustedKey": func(h *recipes.Host) error {
+			h.Do(apt.TrustedKey{From: "https://example.com/signing.asc", Keyring: "/etc/apt/keyrings/example.gpg"})
+			return nil
+		},
 		"cib.Configuration": func(h *recipes.Host) error {
 			h.Do(cib.Configuration{
 				Primitives: []cib.Primitive{{
@@ -153,6 +157,10 @@ func usages() map[string]recipes.RoleFunc {
 			h.Do(expect.That{Condition: condition.Listening{Port: 443}})
 			return nil
 		},
+		"cron.Entry": func(h *recipes.Host) error {
+			h.Do(cron.Entry{Name: "backup", User: "app", Schedule: "30 2 * * *", Command: "/opt/app/backup"})
+			return nil
+		},
 		"cron.Job": func(h *recipes.Host) error {
 			h.Do(cron.Job{Name: "report", Schedule: "@daily", Command: "/opt/report"})
 			return nil
@@ -164,6 +172,12 @@ func usages() map[string]recipes.RoleFunc {
 				}},
 				packages.Set{Names: []string{"postfix"}},
 			)
+			return nil
+		},
+		"debconf.Selection": func(h *recipes.Host) error {
+			h.Do(debconf.Selection{
+				Package: "postfix", Question: "postfix/mailname", Type: "string", Value: "example.com",
+			})
 			return nil
 		},
 		"file.Absent": func(h *recipes.Host) error {
@@ -213,8 +227,16 @@ func usages() map[string]recipes.RoleFunc {
 			}, reload)
 			return nil
 		},
+		"file.FromURL": func(h *recipes.Host) error {
+			h.Do(file.FromURL{Path: "/usr/local/bin/tool", URL: "https://example.com/tool", Mode: 0o755})
+			return nil
+		},
 		"file.Link": func(h *recipes.Host) error {
 			h.Do(file.Link{Path: "/srv/shop/current", Target: "releases/1.2"})
+			return nil
+		},
+		"file.Permissions": func(h *recipes.Host) error {
+			h.Do(file.Permissions{Path: "/srv/www", Symbolic: "u=rwX,go=rX", Owner: "www-data:www-data", Recursive: true})
 			return nil
 		},
 		"file.Replace": func(h *recipes.Host) error {
@@ -303,6 +325,10 @@ func usages() map[string]recipes.RoleFunc {
 			h.Do(kernel.Blacklist{Module: "usb_storage"})
 			return nil
 		},
+		"kernel.Loaded": func(h *recipes.Host) error {
+			h.Do(kernel.Loaded{Name: "br_netfilter"})
+			return nil
+		},
 		"kernel.Module": func(h *recipes.Host) error {
 			h.Do(kernel.Module{Name: "br_netfilter"})
 			return nil
@@ -381,6 +407,10 @@ func usages() map[string]recipes.RoleFunc {
 		},
 		"openrc.Service": func(h *recipes.Host) error {
 			h.Do(openrc.Service{Name: "nginx", State: openrc.Started, Boot: openrc.Enabled})
+			return nil
+		},
+		"openssh.Authorization": func(h *recipes.Host) error {
+			h.Do(openssh.Authorization{User: "anna", Keys: "https://example.com/anna.keys"})
 			return nil
 		},
 		"openssh.AuthorizedKeys": func(h *recipes.Host) error {
@@ -484,6 +514,12 @@ func usages() map[string]recipes.RoleFunc {
 			h.Do(repository.APKKey{Name: "toys.rsa.pub", Key: string(key)})
 			return nil
 		},
+		"repository.Entry": func(h *recipes.Host) error {
+			h.Do(repository.Entry{ID: "example", Options: map[string]string{
+				"name": "Example", "baseurl": "https://example.com/rpm", "gpgcheck": "true",
+			}})
+			return nil
+		},
 		"repository.Module": func(h *recipes.Host) error {
 			h.Do(repository.Module{Name: "postgresql", Stream: "16"})
 			return nil
@@ -529,6 +565,10 @@ func usages() map[string]recipes.RoleFunc {
 				Who: "deploy", NoPassword: true,
 				Commands: []string{"/usr/bin/systemctl reload haproxy"},
 			}}})
+			return nil
+		},
+		"sysctl.Entry": func(h *recipes.Host) error {
+			h.Do(sysctl.Entry{Key: "net.ipv4.ip_forward", Value: "1"})
 			return nil
 		},
 		"sysctl.Value": func(h *recipes.Host) error {
@@ -593,6 +633,10 @@ func usages() map[string]recipes.RoleFunc {
 				ufw.Rule{Action: ufw.Limit, Port: "22", Protocol: "tcp"},
 				ufw.Firewall{Enabled: new(true), Incoming: ufw.Reject},
 			)
+			return nil
+		},
+		"user.Account": func(h *recipes.Host) error {
+			h.Do(user.Account{Name: "anna", Groups: user.In("sudo"), Shell: new("/bin/bash"), KeyType: "ed25519"})
 			return nil
 		},
 		"user.Group": func(h *recipes.Host) error {

@@ -1,16 +1,13 @@
-// Package accounts has the modules user and group. They do not use tasks/user, which
-// cannot clear a property, and has other rules for locks and primary groups.
+// Package accounts has the modules user and group. Their tasks are in package passwd.
 package accounts
 
 import (
-	"cmp"
 	"errors"
 	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/user"
+	"github.com/hrun-dev/hrun/internal/hosttask/passwd"
 )
 
 // name returns the name of the user or group.
@@ -40,56 +37,26 @@ func number(c *module.Call, param string) string {
 	return strconv.Itoa(c.Int(param, 0))
 }
 
-// integer converts a number of passwd(5) or group(5) for a result.
-func integer(s string) int {
-	n, _ := strconv.Atoi(s)
-	return n
-}
-
-// options are the arguments of a program.
-type options []string
-
-// value adds an option, unless its value is empty.
-func (o *options) value(option, value string) {
-	if value != "" {
-		*o = append(*o, option, value)
-	}
-}
-
-func (o *options) flag(option string, set bool) {
-	if set {
-		*o = append(*o, option)
-	}
-}
-
 // define overrides a key of login.defs(5) with an argument, if that is given.
-func (o *options) define(c *module.Call, param, value string) {
+func define(c *module.Call, o *passwd.Options, param, value string) {
 	if value == "" {
 		return
 	}
 	if c.Bool("local", false) {
 		c.Invalid("%s and local are mutually exclusive", param)
 	}
-	o.value("-K", strings.ToUpper(param)+"="+value)
-}
-
-// equipped returns the change, with an error if the host cannot make it.
-func equipped(c tasks.Change, s state, err error) (tasks.Change, error) {
-	if !c.Empty() && !s.tools {
-		return c, cmp.Or[error](err, &user.ToolsError{})
-	}
-	return c, err
+	o.Value("-K", strings.ToUpper(param)+"="+value)
 }
 
 // failed adds what a program that has failed said to the result.
 func failed(result module.Result, o module.Outcome, err error) (module.Result, error) {
-	var missing missingGroup
+	var missing passwd.MissingGroup
 	switch {
 	case o.Status != 0:
 		result["rc"], result["msg"] = o.Status, o.Stderr
 	case errors.As(err, &missing):
 		result["msg"] = missing.Error()
-	case errors.As(err, new(*user.ToolsError)): // Ansible can use BusyBox's programs
+	case errors.Is(err, passwd.ErrTools): // Ansible can use BusyBox's programs
 		return nil, module.Unsupportedf("%v", err)
 	}
 	return result, err

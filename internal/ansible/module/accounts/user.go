@@ -2,10 +2,16 @@ package accounts
 
 import (
 	"cmp"
+	"math"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/passwd"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func manageUser(c *module.Call) (module.Result, error) {
@@ -14,7 +20,7 @@ func manageUser(c *module.Call) (module.Result, error) {
 	force, remove := c.Bool("force", false), c.Bool("remove", false)
 	result := module.Result{"name": a.Name, "state": state}
 	if state == "absent" {
-		o, err := c.Do(removal{Name: a.Name, Force: force, Home: remove, Local: a.Local})
+		o, err := c.Do(passwd.Removal{Name: a.Name, Force: force, Home: remove, Local: a.Local})
 		if err != nil {
 			return failed(result, o, err)
 		}
@@ -27,8 +33,7 @@ func manageUser(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return failed(result, o, err)
 	}
-	before, _ := parse(o.Before)
-	if before.exists {
+	if passwd.Exists(o.Before) {
 		result["append"], result["move_home"] = a.Append, a.Home.Move
 	} else {
 		result["system"], result["create_home"] = c.Bool("system", false), a.Home.Create
@@ -40,55 +45,24 @@ func manageUser(c *module.Call) (module.Result, error) {
 		result["groups"] = strings.Join(c.Strings("groups"), ",")
 	}
 	if o.Planned {
-		a.predict(result, before)
+		a.Foretell(result, o.Before)
 		return result, nil
 	}
-	now, err := parse(hostfile.After(o))
-	result["uid"], result["group"] = integer(now.uid), integer(now.gid)
-	result["comment"], result["home"], result["shell"] = now.comment, now.home, now.shell
-	if a.Key.File != "" {
-		result["ssh_key_file"], result["ssh_fingerprint"], result["ssh_public_key"] = now.more["keyfile"], now.more["fingerprint"], now.more["public"]
-	}
-	return result, err
+	return result, a.Describe(result, filecall.After(o))
 }
 
-// predict adds what a planned change is certain to leave.
-func (a account) predict(result module.Result, before state) {
-	if before.exists {
-		result["uid"], result["comment"], result["home"], result["shell"] = integer(before.uid), before.comment, before.home, before.shell
-		result["group"] = integer(before.gid)
-	}
-	if g, ok := before.group(a.Group); g.gid == unnumbered {
-		delete(result, "group")
-	} else if ok {
-		result["group"] = integer(g.gid)
-	}
-	if a.UID != "" {
-		result["uid"] = integer(a.UID)
-	}
-	if a.Comment != nil {
-		result["comment"] = *a.Comment
-	}
-	if a.Shell != nil {
-		result["shell"] = cmp.Or(before.more["shell"], *a.Shell)
-	}
-	if a.Home.Path != "" {
-		result["home"] = before.more["target"]
-	}
-}
-
-func readAccount(c *module.Call) account {
+func readAccount(c *module.Call) passwd.Account {
 	optional := func(param string) *string {
 		if !c.Has(param) {
 			return nil
 		}
 		return new(field(c, param))
 	}
-	a := account{
+	a := passwd.Account{
 		Name: name(c), UID: number(c, "uid"), Shared: c.Bool("non_unique", false), Local: c.Bool("local", false),
 		Group: field(c, "group"), SetGroups: c.Has("groups"), Append: c.Bool("append", false),
 		Comment: optional("comment"), Shell: optional("shell"),
-		Home: home{
+		Home: passwd.Home{
 			Path: field(c, "home"), Create: c.Bool("create_home", true), Move: c.Bool("move_home", false),
 			Skeleton: c.String("skeleton"),
 		},
@@ -104,10 +78,53 @@ func readAccount(c *module.Call) account {
 	if a.Append && !a.SetGroups {
 		c.Warn("append has no effect without groups")
 	}
-	a.New.flag("-r", c.Bool("system", false))
-	a.New.value("-Z", c.String("seuser"))
-	a.New.define(c, "umask", c.String("umask"))
-	a.New.define(c, "uid_min", number(c, "uid_min"))
-	a.New.define(c, "uid_max", number(c, "uid_max"))
+	a.New.Flag("-r", c.Bool("system", false))
+	a.New.Value("-Z", c.String("seuser"))
+	define(c, &a.New, "umask", c.String("umask"))
+	define(c, &a.New, "uid_min", number(c, "uid_min"))
+	define(c, &a.New, "uid_max", number(c, "uid_max"))
 	return a
+}
+
+func readKey(c *module.Call) passwd.Key {
+	if !c.Bool("generate_ssh_key", false) {
+		return passwd.Key{}
+	}
+	k := passwd.Key{Force: c.Bool("force", false), Generator: keyfile.Generator{
+		Type: cmp.Or(c.String("ssh_key_type"), "rsa"), Bits: c.Int("ssh_key_bits", 0),
+		Comment: passwd.KeyComment, Passphrase: sh.NewSecret(c.String("ssh_key_passphrase")),
+	}}
+	if c.Has("ssh_key_comment") {
+		k.Comment = sh.Word(c.String("ssh_key_comment"))
+	}
+	k.File = cmp.Or(c.String("ssh_key_file"), ".ssh/id_"+k.Type)
+	return k
+}
+
+var hashed = lazyregexp.New(`^!*(\*+|\$[^$]+\$.*\$?[./0-9A-Za-z]+|[./0-9A-Za-z]{13})?$`)
+
+func readPassword(c *module.Call) passwd.Password {
+	hash := c.String("password")
+	p := passwd.Password{
+		Hash: sh.NewSecret(hash), Given: c.Has("password"), Initial: c.Choice("update_password", "always", "on_create") == "on_create",
+		Lock: c.Bool("password_lock", false), Unlock: !c.Bool("password_lock", true),
+	}
+	if strings.ContainsAny(hash, ":\n\x00") {
+		c.Invalid("the password must be a hash, without a colon or a newline")
+	} else if !hashed().MatchString(hash) {
+		c.Warn("password looks like plain text, but must be a hash; use the filter password_hash")
+	}
+	for i, param := range []string{"min", "max", "warn", "account_disable"} {
+		if param = "password_expire_" + param; c.Has(param) {
+			p.Days[i] = strconv.Itoa(max(c.Int(param, 0), -1))
+		}
+	}
+	if c.Has("expires") {
+		seconds, err := strconv.ParseFloat(strings.TrimSpace(c.String("expires")), 64)
+		if err != nil || !(math.Abs(seconds) < 1e14) {
+			c.Invalid("expires must be a time in seconds since 1970, not %q", c.String("expires"))
+		}
+		p.Days[4] = strconv.Itoa(int(max(math.Floor(seconds/86400), -1)))
+	}
+	return p
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/commands"
 	"github.com/hrun-dev/hrun/internal/ansible/module/databases"
 	"github.com/hrun-dev/hrun/internal/ansible/module/facts"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/ansible/module/files"
 	"github.com/hrun-dev/hrun/internal/ansible/module/firewalls"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/keys"
 	"github.com/hrun-dev/hrun/internal/ansible/module/network"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages"
@@ -25,7 +25,7 @@ import (
 // Modules returns the modules that work on hosts. The interpreter has those that only
 // direct a play, such as set_fact.
 func Modules() []module.Module {
-	return hostfile.Completing(slices.Concat(
+	return filecall.Completing(slices.Concat(
 		accounts.Modules(),
 		commands.Modules(),
 		databases.Modules(),

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/accounts"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/passwd"
 )
 
 func (r reading) Effects(string) effect.Effects {
@@ -70,9 +70,9 @@ func (e entries) reads() []effect.Resource {
 	case "passwd", "shadow", "initgroups":
 		return named(effect.User)
 	case "group", "gshadow":
-		members := named(accounts.Members)
+		members := named(passwd.Members)
 		if strings.Trim(e.Key, "0123456789") == "" {
-			members = accounts.Members.All()
+			members = passwd.Members.All()
 		}
 		return slices.Concat(named(effect.Group), members)
 	case "hosts", "ahosts", "ahostsv4", "ahostsv6":

@@ -8,22 +8,23 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
 // putOf reads the arguments that copy and template share.
 func putOf(c *module.Call) put {
-	a := fileattr.ReadWithoutMode(c.Args)
+	a := filecall.ReadWithoutMode(c.Args)
 	p := put{
 		Dest: pathArg(c, "dest"), Follow: c.Bool("follow", false), Keep: !c.Bool("force", true),
 		Preserve: c.String("mode") == "preserve", Checksum: c.String("checksum"), Blind: true,
 	}
 	directories := a
-	directories.Mode = fileattr.ReadMode(c.Args, "directory_mode")
+	directories.Mode = filecall.ReadMode(c.Args, "directory_mode")
 	if !p.Preserve {
-		a.Mode = fileattr.ReadMode(c.Args, "mode")
+		a.Mode = filecall.ReadMode(c.Args, "mode")
 	}
 	p.Writer = writerOf(c, a)
 	p.Writer.Directories = directories

@@ -7,8 +7,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -34,7 +35,7 @@ func criteriaOf(c *module.Call) criteria {
 		kind: hostfile.Kind(strings.TrimPrefix(c.Choice("file_type", "file", "any", "directory", "link"), "any")), hidden: c.Bool("hidden", false),
 		age:   quantity(c, "age", map[string]int64{"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}),
 		size:  quantity(c, "size", map[string]int64{"": 1, "b": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}),
-		stamp: c.Choice("age_stamp", "mtime", "atime", "ctime"), mode: fileattr.ReadMode(c.Args, "mode"), exact: c.Bool("exact_mode", true),
+		stamp: c.Choice("age_stamp", "mtime", "atime", "ctime"), mode: filecall.ReadMode(c.Args, "mode"), exact: c.Bool("exact_mode", true),
 		whole: c.Bool("read_whole_file", false), encoding: charsetNamed(c.String("encoding")),
 	}
 	if _, text := c.Value("mode").(string); c.Has("mode") && !text {

@@ -5,8 +5,8 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -37,8 +37,12 @@ func (d directory) recurses() bool {
 	return d.Recurse && (d.Attributes != fileattr.Attributes{} || d.Times != times{})
 }
 
+func (d directory) below() fileattr.Below {
+	return fileattr.Below{Attributes: d.Attributes, Modified: d.Times.Modified, Accessed: d.Times.Accessed, Follow: d.Follow}
+}
+
 func (d directory) Probe() sh.Script {
-	return d.look().Probe() + module.If(d.recurses(), d.listAttributes())
+	return d.look().Probe() + module.If(d.recurses(), d.below().List(d.look()))
 }
 
 func (d directory) Question() tasks.Question {
@@ -56,13 +60,13 @@ func (d directory) Plan(got string) (c tasks.Change, err error) {
 	s, a := f.Final, d.Attributes
 	settles := !d.Times.current() && a.Mode.Under(f.Umask).Settles(0o777&^f.Umask, true)
 	switch {
-	case d.recurses() && rest == noFind:
+	case d.recurses() && rest == fileattr.NoFind:
 		return c, module.Unsupportedf("the host has no find(1), which recurse needs: install findutils")
 	case s.Kind == hostfile.Directory && d.OnlyNew:
 		return c, nil
 	case s.Kind == hostfile.Directory:
 		if c, settles = adjust(f, a, d.Times); d.recurses() {
-			steps, settled, err := d.below(f, rest)
+			steps, settled, err := d.below().Plan(f, rest)
 			if err != nil {
 				return c, err
 			}

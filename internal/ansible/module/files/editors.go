@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/edit"
 )
 
 // rewriteOf reads the arguments that the editing modules share.
 func rewriteOf(c *module.Call, create bool, missing string) rewrite {
 	c.Require("path")
-	r := rewrite{Path: pathArg(c, "path"), Encoding: encodingArg(c, "encoding"), Writer: writerOf(c, fileattr.Read(c.Args)), Missing: missing}
+	r := rewrite{Path: pathArg(c, "path"), Encoding: encodingArg(c, "encoding"), Writer: writerOf(c, filecall.Read(c.Args)), Missing: missing}
 	r.Writer.Parents = c.Bool("create", create)
 	return r
 }

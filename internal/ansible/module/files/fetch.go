@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

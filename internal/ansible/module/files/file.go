@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -16,7 +17,7 @@ func runFile(c *module.Call) (module.Result, error) {
 	state := c.Choice("state", "", "absent", "directory", "file", "hard", "link", "touch")
 	var a fileattr.Attributes
 	if state != "absent" {
-		a = fileattr.Read(c.Args)
+		a = filecall.Read(c.Args)
 	}
 	follow, force, recurse, times := c.Bool("follow", true), c.Bool("force", false), c.Bool("recurse", false), timesOf(c, state == "touch")
 	if state == "" && recurse {

@@ -6,9 +6,9 @@ import (
 	"path"
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 )
 
 // The tasks that write a regular file are their own [effect.Model]. Each Apply follows the cases

@@ -11,7 +11,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 )
 
 // failure is an error in the words that playbooks test for, with further keys for the result.
@@ -61,7 +62,7 @@ func pathArg(c *module.Call, name string) hostfile.Path {
 // is now. If the change was only planned, known is false.
 func looked(o module.Outcome) (before, after hostfile.File, known bool) {
 	before, _, _ = hostfile.Parse(o.Before) // Plan has accepted both
-	after, _, err := hostfile.Parse(hostfile.After(o))
+	after, _, err := hostfile.Parse(filecall.After(o))
 	return before, after, err == nil
 }
 

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 )
 
 // The tasks of the file module are their own [effect.Model]. Each Apply follows the cases of its Plan.
@@ -67,7 +68,7 @@ func (d directory) Effects(got string) effect.Effects {
 
 func (d directory) Predict(got string, s effect.State) (string, error) {
 	look, listing, err := d.look().Predict(got, s)
-	if err != nil || !d.recurses() || listing == noFind {
+	if err != nil || !d.recurses() || listing == fileattr.NoFind {
 		return look + listing, err
 	}
 	f, _, err := hostfile.Parse(look)
@@ -88,7 +89,7 @@ func (d directory) Predict(got string, s effect.State) (string, error) {
 	return look + "\n" + strings.Join(lines, ""), err
 }
 
-// inside is the counterpart of [directory.walk].
+// inside is the counterpart of the walk of [fileattr.Below].
 func (d directory) inside(dir string, s effect.State) (all []hostfile.Status, err error) {
 	files, err := s.Below(dir)
 	for _, f := range files {

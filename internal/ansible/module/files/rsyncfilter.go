@@ -4,7 +4,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 )
 

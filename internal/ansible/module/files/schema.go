@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 )
 
 // Modules returns the modules of this package.
@@ -19,7 +19,7 @@ func Modules() []module.Module {
 func fileModule() module.Module {
 	return module.Module{
 		Names: []string{"file"}, Run: runFile,
-		Params: fileattr.PathParams([]module.Param{
+		Params: filecall.PathParams([]module.Param{
 			{Name: "path", Aliases: []string{"dest", "name"}, Type: module.Path, Required: true},
 			{Name: "state", Choices: []string{"absent", "directory", "file", "hard", "link", "touch"}},
 			{Name: "src", Type: module.Path},
@@ -38,7 +38,7 @@ func copyModule() module.Module {
 	return module.Module{
 		Names: []string{"copy"}, Run: runCopy, Dest: "dest", Missing: "dest is required",
 		Sources: srcIn("files"), ExpandsHome: destUnlessRemote(false),
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "src", Type: module.Path},
 			{Name: "content", Type: module.Raw},
 			{Name: "dest", Type: module.Path, Required: true},
@@ -73,7 +73,7 @@ func templateModule() module.Module {
 	return module.Module{
 		Names: []string{"template"}, Run: runTemplate, Dest: "dest", Missing: "src and dest are required",
 		Sources: srcIn("templates"), ExpandsHome: inAnyCall("dest"),
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "block_start_string"},
 			{Name: "block_end_string"},
 			{Name: "variable_start_string"},
@@ -153,7 +153,7 @@ func replaceModule() module.Module {
 func iniModule() module.Module {
 	return module.Module{
 		Names: []string{"ini_file"}, Run: runINI,
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "path", Aliases: []string{"dest"}, Type: module.Path, Required: true},
 			{Name: "section"},
 			{Name: "section_has_values", Type: module.List, Items: module.Mapping},
@@ -332,7 +332,7 @@ func assembleModule() module.Module {
 	return module.Module{
 		Names: []string{"assemble"}, Run: runAssemble, Dest: "dest", Missing: "src and dest are required",
 		Sources: srcIn("files"), ExpandsHome: destUnlessRemote(true),
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "src", Type: module.Path, Required: true},
 			{Name: "dest", Type: module.Path, Required: true},
 			{Name: "delimiter"},
@@ -348,7 +348,7 @@ func assembleModule() module.Module {
 
 // editorParams adds the parameters that the editors share to a module's own.
 func editorParams(own []module.Param) []module.Param {
-	return fileattr.Params(append(own, []module.Param{
+	return filecall.Params(append(own, []module.Param{
 		{Name: "path", Aliases: []string{"dest", "destfile", "name"}, Type: module.Path, Required: true},
 		{Name: "backup", Type: module.Boolean, Default: false},
 		{Name: "validate"},

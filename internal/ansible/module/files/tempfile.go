@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -28,7 +28,7 @@ func runTempfile(c *module.Call) (module.Result, error) {
 	result := module.Result{}
 	if _, after, known := looked(o); known {
 		result["path"] = after.Path
-		fileattr.Describe(result, o)
+		filecall.Describe(result, o)
 	}
 	return result, nil
 }

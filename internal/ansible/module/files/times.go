@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja/pytime"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -17,7 +17,7 @@ import (
 // form of [time.DateTime].
 type times struct{ Modified, Accessed string }
 
-const now = "now"
+const now = fileattr.Now
 
 func timesOf(c *module.Call, touch bool) times {
 	read := func(name string) string {
@@ -45,18 +45,13 @@ func (t times) look(l hostfile.Look) hostfile.Look {
 	return l
 }
 
-// touch returns the command, without its paths, that sets one time.
-func touch(option, want string, link bool) sh.Script {
-	return "touch -c " + sh.Script(option) + module.If(link, " -h") + module.If(want != now, " -d "+sh.Word(want))
-}
-
 // set returns the script that sets the times of a path, or "".
 func (t times) set(s hostfile.Status) sh.Script {
 	link, at := s.Kind == hostfile.Link, " "+sh.Word(s.At)
 	if t.Modified == t.Accessed { // a user who may write a file can only set both to now
-		return module.If(t.Modified != "", touch("-am", t.Modified, link)+at)
+		return module.If(t.Modified != "", fileattr.Touch("-am", t.Modified, link)+at)
 	}
-	return sh.Lines(module.If(t.Modified != "", touch("-m", t.Modified, link)+at), module.If(t.Accessed != "", touch("-a", t.Accessed, link)+at))
+	return sh.Lines(module.If(t.Modified != "", fileattr.Touch("-m", t.Modified, link)+at), module.If(t.Accessed != "", fileattr.Touch("-a", t.Accessed, link)+at))
 }
 
 // adjust returns the steps that give f.Final its attributes and times. settles is false if a

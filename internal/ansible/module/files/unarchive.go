@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -22,7 +22,7 @@ func runUnarchive(c *module.Call) (module.Result, error) {
 	c.Exclusive("include", "exclude")
 	src, remote := pathArg(c, "src"), c.Bool("remote_src", !c.Bool("copy", true))
 	u := unpack{
-		Dest: pathArg(c, "dest"), Attributes: fileattr.Read(c.Args), KeepNewer: c.Bool("keep_newer", false),
+		Dest: pathArg(c, "dest"), Attributes: filecall.Read(c.Args), KeepNewer: c.Bool("keep_newer", false),
 		Selection: selection{Include: c.Strings("include"), Exclude: c.Strings("exclude"), Options: c.Strings("extra_opts")},
 	}
 	for i, pattern := range u.Selection.Exclude {

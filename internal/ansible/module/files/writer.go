@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/internal/warning"

@@ -10,9 +10,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/ansible/module/files"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/openssl"
@@ -21,7 +20,7 @@ import (
 func privateKey(c *module.Call) (module.Result, error) {
 	c.Require("path")
 	kind, size := c.Choice("type", "RSA", "ECC", "Ed25519"), c.Int("size", 4096)
-	name, err := hostfile.Absolute(c, c.String("path"))
+	name, err := filecall.Absolute(c, c.String("path"))
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +39,7 @@ func privateKey(c *module.Call) (module.Result, error) {
 		k.Type, result["curve"] = openssl.KeyType("ecdsa-p"+strings.TrimSuffix(strings.TrimPrefix(curve, "secp"), "r1")), curve
 	}
 	if c.Has("mode") {
-		mode, err := strconv.ParseUint(string(fileattr.ReadMode(c.Args, "mode")), 8, 9)
+		mode, err := strconv.ParseUint(string(filecall.ReadMode(c.Args, "mode")), 8, 9)
 		if err != nil || mode == 0 {
 			c.Unsupported("hrun implements only an octal mode from 0001 to 0777 for a private key")
 		}

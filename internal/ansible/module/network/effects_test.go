@@ -4,8 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -13,7 +14,7 @@ import (
 func TestWhatRequestsAlter(t *testing.T) {
 	get, post := web.Request{Method: "GET", URL: "http://server/app.tar"}, web.Request{Method: "POST", URL: "http://server/api"}
 	found := func(path string) string {
-		return unsure + "\n" + destination{}.Sample(hostfile.Path{Name: path}, hostfile.Regular)
+		return transfer.Unsure + "\n" + transfer.Destination{}.Sample(hostfile.Path{Name: path}, hostfile.Regular)
 	}
 	for name, c := range map[string]struct {
 		task     tasks.Task
@@ -22,12 +23,12 @@ func TestWhatRequestsAlter(t *testing.T) {
 		complete bool
 	}{
 		"a file in a home": {
-			download{Request: get, Into: destination{Path: "~/app"}}, found("/root/app"), effect.Path.Of("/root/app"), true,
+			transfer.Download{Request: get, Into: transfer.Destination{Path: "~/app"}}, found("/root/app"), effect.Path.Of("/root/app"), true,
 		},
-		"the same, not probed": {download{Request: get, Into: destination{Path: "~/app"}}, "", effect.Path.All(), true},
-		"a new directory":      {download{Request: get, Into: destination{Path: "/opt/"}}, "", effect.Path.Of("/opt/app.tar"), true},
+		"the same, not probed": {transfer.Download{Request: get, Into: transfer.Destination{Path: "~/app"}}, "", effect.Path.All(), true},
+		"a new directory":      {transfer.Download{Request: get, Into: transfer.Destination{Path: "/opt/"}}, "", effect.Path.Of("/opt/app.tar"), true},
 		"a response": {
-			exchange{Request: get, Into: destination{Path: "/opt/"}, Creates: "/done"}, "", effect.Path.Of("/opt/app.tar", "/done"), true,
+			exchange{Request: get, Into: transfer.Destination{Path: "/opt/"}, Creates: "/done"}, "", effect.Path.Of("/opt/app.tar", "/done"), true,
 		},
 		"a request that writes": {exchange{Request: post}, "", effect.Undeclared.Of("POST http://server/api"), false},
 		"a checkout":            {checkout{Dest: "src"}, "dest /root/src\n", effect.Tree.Of("/root/src"), true},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -238,7 +239,7 @@ func (g checkout) Plan(got string) (c tasks.Change, err error) {
 			return c, nil
 		}
 	}
-	c = unverified(step)
+	c = transfer.Unverified(step)
 	if g.Depth > 0 && !g.shallow(t) {
 		c.Warning = warning.PlaybookTask.Label("git ignores depth for a version that is neither a branch nor a tag, unless refspec is given")
 	}

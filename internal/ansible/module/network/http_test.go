@@ -19,6 +19,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -209,7 +210,7 @@ func TestPreviewOfADownload(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	base, _ := serve(t)
 	for path, status := range map[string]int{"/file": 0, "/private": 0, "/redirect?to=/nosuch": 1} {
-		if r := h.Run(download{Request: web.Request{URL: base + path, Redirects: "all", Timeout: 60}}.preview()); r.Status != status {
+		if r := h.Run(transfer.Download{Request: web.Request{URL: base + path, Redirects: "all", Timeout: 60}}.Preview()); r.Status != status {
 			t.Errorf("%s: %+v", path, r)
 		}
 	}

@@ -2,7 +2,7 @@ package network
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 )
 
 // Modules returns the modules of this package.
@@ -89,7 +89,7 @@ func gitModule() module.Module {
 
 // requestParams adds the parameters of a request to a module's own.
 func requestParams(own []module.Param) []module.Param {
-	return fileattr.Params(append(own, []module.Param{
+	return filecall.Params(append(own, []module.Param{
 		{Name: "url", Required: true},
 		{Name: "url_password", Aliases: []string{"password"}, Secret: true},
 		{Name: "force_basic_auth", Type: module.Boolean, Default: false},

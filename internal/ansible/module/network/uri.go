@@ -12,10 +12,11 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -32,7 +33,7 @@ var (
 func uri(c *module.Call) (module.Result, error) {
 	e := exchange{
 		Request: readRequest(c, 30), Creates: c.String("creates"), Removes: c.String("removes"), Content: c.Bool("return_content", false),
-		Into: destination{Path: c.String("dest"), Attributes: fileattr.Read(c.Args)}, Statuses: []string{"200"}, Force: c.Bool("force", false),
+		Into: transfer.Destination{Path: c.String("dest"), Attributes: filecall.Read(c.Args)}, Statuses: []string{"200"}, Force: c.Bool("force", false),
 	}
 	e.ReadOnly = c.ReadOnly && e.Into.Path == ""
 	c.Ran = e.ReadOnly
@@ -90,7 +91,7 @@ func uri(c *module.Call) (module.Result, error) {
 	}
 	if dest, saved := r.Fields["dest"]; saved {
 		result["path"] = dest
-		changed, err := e.Into.finish(c, r, result)
+		changed, err := finish(c, e.Into, r, result)
 		result["changed"] = changed || r.Code != 304 // as in Ansible, even if the content is the same
 		return result, err
 	}
@@ -170,11 +171,11 @@ func (e exchange) result(r web.Response) module.Result {
 type exchange struct {
 	Request          web.Request
 	Creates, Removes string
-	Statuses         []string    // with these, the response is saved
-	Into             destination // optional
-	Force            bool        // fetch it although the file may be up to date
-	Content          bool        // report the content, even if it is not JSON
-	ReadOnly         bool        // the probe sends the request
+	Statuses         []string             // with these, the response is saved
+	Into             transfer.Destination // optional
+	Force            bool                 // fetch it although the file may be up to date
+	Content          bool                 // report the content, even if it is not JSON
+	ReadOnly         bool                 // the probe sends the request
 }
 
 // What the probe prints if the request is not to be sent.
@@ -213,7 +214,7 @@ func (e exchange) Plan(got string) (tasks.Change, error) {
 	case got == removed || e.ReadOnly:
 		return tasks.Change{Tentative: "a planned change may alter the outcome"}, nil
 	}
-	return unverified(tasks.Step{
+	return transfer.Unverified(tasks.Step{
 		Op: tasks.Run, Field: "request", Was: "due", Want: "sent", Do: login.Directory + e.script(),
 		Summary: tasks.Summary{Planned: "would send", Done: "sent", Complete: true},
 	}), nil
@@ -222,14 +223,14 @@ func (e exchange) Plan(got string) (tasks.Change, error) {
 func (e exchange) script() sh.Script {
 	saves := e.Into.Path != ""
 	s := web.Helpers + web.Scratch("") + "since=\n" +
-		module.If(saves, e.Into.locate(e.Request)+module.If(!e.Force, `if [ -z "$into" ] && [ -f "$dest" ]; then modified "$dest"; fi`+"\n")) +
+		module.If(saves, e.Into.Locate(e.Request)+module.If(!e.Force, `if [ -z "$into" ] && [ -f "$dest" ]; then modified "$dest"; fi`+"\n")) +
 		e.Request.Fetch() + "report\n" +
 		`if ` + module.If(e.Content, "true || ") + `header content-type | grep -Eqi '[/+](json|javascript)'; then
 	ln "$t/body" "$t/shown" || cp "$t/body" "$t/shown" || exit; fi` + "\n"
 	if saves {
 		s += `case ` + sh.Word(" "+strings.Join(e.Statuses, " ")+" ") + ` in *" $code "*)
 	case $code in -1) ;; 304) printf 'dest %s\n' "$dest" ;; *) rename
-` + e.Into.save() + `	esac
+` + e.Into.Save() + `	esac
 esac
 `
 	}

@@ -8,7 +8,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 )
 
 func limits(c *module.Call) (module.Result, error) {
@@ -33,10 +34,10 @@ func limits(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	before, _ := textfile.Files(o)
+	before, _ := filecall.Edited(o)
 	_, line := l.apply(before.Text)
 	result := module.Result{"msg": line}
-	if backup := textfile.Backup(o); backup != "" {
+	if backup := filecall.Backup(o); backup != "" {
 		result["backup_file"] = backup
 	}
 	return result, nil

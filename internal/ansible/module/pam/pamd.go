@@ -6,9 +6,10 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 )
 
 // stamp starts the second line of a file that has been edited. The host adds the time.
@@ -46,9 +47,9 @@ func pamd(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	before, _ := textfile.Files(o)
+	before, _ := filecall.Edited(o)
 	_, changes := e.apply(parseRules(before.Text))
-	return module.Result{"change_count": changes, "backupdest": textfile.Backup(o)}, nil
+	return module.Result{"change_count": changes, "backupdest": filecall.Backup(o)}, nil
 }
 
 // service edits the rules of a PAM service that equal Match.

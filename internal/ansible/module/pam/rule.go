@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 

@@ -25,11 +25,7 @@ func (l locales) Effects(got string) effect.Effects {
 	return e
 }
 
-func (z zone) Effects(got string) effect.Effects {
-	e := z.Zone.Effects(strings.TrimPrefix(got, withSystemd))
-	e.Reads = append(e.Reads, effect.Unit.Of("dbus")...)
-	return e
-}
+func (z zone) Effects(got string) effect.Effects { return z.task().Effects(got) }
 
 func (hardwareClock) Effects(string) effect.Effects {
 	return effect.Manages(effect.Path.Of("/etc/adjtime"))

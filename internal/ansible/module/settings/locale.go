@@ -52,9 +52,10 @@ func (l locales) Plan(got string) (c tasks.Change, err error) {
 		}
 	}
 	switch {
-	case l.Absent && compiled == nil, !l.Absent && len(compiled) == len(l.Names):
+	case l.Absent && compiled == nil:
 		return c, nil
 	case !l.Absent:
+		l.IfMissing = true // only here, since the digests of saved plans do not have it
 		return l.Generated.Plan(got)
 	}
 	c, err = file.Text{Path: "/etc/locale.gen"}.Plan(lines[len(lines)-1], func(old string) (string, error) {

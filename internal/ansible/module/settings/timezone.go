@@ -25,31 +25,16 @@ func setTimezone(c *module.Call) (module.Result, error) {
 	return nil, err
 }
 
-// zone is a time zone that, as in Ansible, is left to systemd where that runs. Then only
-// /etc/localtime counts.
-type zone struct{ timezone.Zone }
+// zone is a time zone with UseSystemd. The digests of saved plans do not have that field.
+type zone struct{ Zone timezone.Zone }
 
-const withSystemd = "systemd\n"
+func (z zone) task() timezone.Zone { return timezone.Zone{Name: z.Zone.Name, UseSystemd: true} }
 
-func (z zone) Probe() sh.Script {
-	return "if [ -d /run/systemd/system ] && [ -S /run/dbus/system_bus_socket ] && command -v timedatectl >/dev/null; then echo systemd; fi\n" + z.Zone.Probe()
-}
-
-func (z zone) Sample() (before, after string) { return z.Zone.Sample() }
-
-func (z zone) Plan(got string) (tasks.Change, error) {
-	got, systemd := strings.CutPrefix(got, withSystemd)
-	if !systemd {
-		return z.Zone.Plan(got)
-	}
-	lines := append(strings.SplitAfterN(got, "\n", 3), "")
-	c, err := z.Zone.Plan(lines[0] + lines[1] + "absent\n")
-	if err == nil && !c.Empty() {
-		c.Steps = c.Steps[:1]
-		c.Steps[0].Do = sh.Cmd("timedatectl", "set-timezone", z.Name)
-	}
-	return c, err
-}
+func (z zone) String() string                        { return z.task().String() }
+func (z zone) Validate() error                       { return z.task().Validate() }
+func (z zone) Probe() sh.Script                      { return z.task().Probe() }
+func (z zone) Sample() (before, after string)        { return z.task().Sample() }
+func (z zone) Plan(got string) (tasks.Change, error) { return z.task().Plan(got) }
 
 // hardwareClock is the task that says whether the hardware clock keeps local time.
 type hardwareClock struct{ Keeps string } // "UTC" or "local"

@@ -14,10 +14,12 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -28,7 +30,7 @@ func opensshKeypair(c *module.Call) (module.Result, error) {
 	c.Choice("backend", "auto", "opensshbin", "cryptography")
 	c.Choice("private_key_format", "auto", "ssh")
 	k := keypair{
-		Path: c.String("path"), Absent: c.Choice("state", "present", "absent") == "absent", Attributes: fileattr.Read(c.Args),
+		Path: c.String("path"), Absent: c.Choice("state", "present", "absent") == "absent", Attributes: filecall.Read(c.Args),
 		Type: c.Choice("type", "rsa", "dsa", "ecdsa", "ed25519"), Passphrase: sh.NewSecret(c.String("passphrase")),
 		Comment: c.String("comment"), SetComment: c.Has("comment"),
 		Regenerate: c.Choice("regenerate", "partial_idempotence", "full_idempotence", "never", "fail", "always"),
@@ -56,7 +58,7 @@ func opensshKeypair(c *module.Call) (module.Result, error) {
 		return result, err
 	}
 	if !k.Absent {
-		p, err = readPair(hostfile.After(o))
+		p, err = readPair(filecall.After(o))
 	}
 	if kind, bits := p.key.describe(); kind != "" && !k.Absent {
 		result["type"], result["size"] = kind, bits
@@ -215,7 +217,7 @@ func (k keypair) give(at string, f hostfile.File, mode uint32) sh.Script {
 }
 
 func (k keypair) generate(p pair, was, want string) (c tasks.Change) {
-	g := Generator{
+	g := keyfile.Generator{
 		Type: k.Type, Bits: k.Bits, Comment: sh.Word(k.Comment), Passphrase: k.Passphrase,
 		Prepare: sh.Lines(k.give("./key", p.private, 0o600), k.give("./key.pub", p.public, 0o644)),
 	}

@@ -11,8 +11,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 )
 
 var errOtherHost = errors.New("key is for another host: its first field does not match name")
@@ -36,7 +37,7 @@ func knownHosts(c *module.Call) (module.Result, error) {
 		edit.Besides = effect.Path.Of(edit.Path + ".old")
 	}
 	o, err := c.Do(edit)
-	before, after := textfile.Files(o)
+	before, after := filecall.Edited(o)
 	result := module.Result{"name": c.String("name"), "key": c.Value("key"), "hash_host": k.Hash, "state": state, "path": before.Path}
 	if text, failed := k.Edit(before.Text); err == nil && failed == nil {
 		result["diff"] = map[string]any{"before": before.Text, "after": text, "before_header": before.Path, "after_header": before.Path}

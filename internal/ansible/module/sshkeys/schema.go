@@ -1,8 +1,9 @@
+// Package sshkeys has the modules authorized_key, known_hosts and openssh_keypair.
 package sshkeys
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 )
 
 // Modules returns the modules of this package.
@@ -44,7 +45,7 @@ func knownHostsModule() module.Module {
 func opensshKeypairModule() module.Module {
 	return module.Module{
 		Names: []string{"openssh_keypair"}, Run: opensshKeypair,
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "path", Type: module.Path, Required: true},
 			{Name: "state", Default: "present", Choices: []string{"present", "absent"}},
 			{Name: "type", Default: "rsa", Choices: []string{"rsa", "dsa", "ecdsa", "ed25519"}, Bridged: []string{"rsa1"}},

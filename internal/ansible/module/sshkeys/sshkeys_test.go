@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -23,7 +24,7 @@ func TestKeypairWithPassphrase(t *testing.T) {
 
 func TestExclusiveNeedsAKey(t *testing.T) {
 	for _, text := range []string{"", " \n", "# no keys\n"} {
-		if got, err := (keyList{Text: text, Exclusive: true}).Edit("ssh-rsa AAAA1 ann\n"); err == nil {
+		if got, err := (keyfile.List{Text: text, Exclusive: true}).Edit("ssh-rsa AAAA1 ann\n"); err == nil {
 			t.Errorf("%q leaves %q, want an error", text, got)
 		}
 	}
@@ -51,8 +52,8 @@ func TestTheNextRunFinishesAKeypair(t *testing.T) {
 func TestHalfOfAnInterruptedPairIsNoKey(t *testing.T) {
 	h := scratchtest.New(t, "dash", nil, map[string]string{"mv": `[ "$2" != key ] && /bin/mv "$@"`})
 	const paths = `owner= key=$ROOT/id public=$ROOT/id.pub; `
-	h.Run(paths + Generator{Type: "ed25519", Comment: "x"}.Script())
-	if r := h.Run(paths + `[ -s "$public" ] && ! ` + HasKey + ` && rmdir "$ROOT"/.id* && ` + HasKey); r.Err() != nil {
+	h.Run(paths + keyfile.Generator{Type: "ed25519", Comment: "x"}.Script())
+	if r := h.Run(paths + `[ -s "$public" ] && ! ` + keyfile.HasKey + ` && rmdir "$ROOT"/.id* && ` + keyfile.HasKey); r.Err() != nil {
 		t.Error(r.Err())
 	}
 }

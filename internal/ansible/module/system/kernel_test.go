@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/selinux"
-	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // Containers can neither load modules nor enable SELinux, so these tests fake the tools.
@@ -128,14 +127,5 @@ func TestMountPointThatCannotBeResolved(t *testing.T) {
 		if got := h.Probe(mountPoint{Entry: fstabEntry{Point: point}}); got != want {
 			t.Errorf("%s is %q, want %q", point, got, want)
 		}
-	}
-}
-
-func TestTheAnswerHasAllValuesOfAParameter(t *testing.T) {
-	h := taskstest.NewHost(t, "dash", map[string]string{"grep": `printf '%s:1024\t65000\n' "$3"`})
-	p := parameter{Name: "net.ipv4.ip_local_port_range"}
-	answer, ok := h.Answer(p)
-	if probed := h.Probe(p); !ok || answer != probed || !strings.Contains(answer, "is 1024\t65000\n") {
-		t.Errorf("the answer is %q (%t), and the probe prints %q", answer, ok, probed)
 	}
 }

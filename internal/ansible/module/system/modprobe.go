@@ -1,91 +1,30 @@
 package system
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
-	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/hosttask/kernelstate"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-var moduleName = lazyregexp.New(`^\w[\w:-]*$`)
-
 func modprobe(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	name, params, state := c.String("name"), c.String("params"), c.Choice("state", "present", "absent")
-	words, err := shellwords.Split(params, false)
-	if err != nil || !moduleName().MatchString(name) {
-		c.Invalid("%q with the parameters %q is not a valid kernel module", name, params)
+	loaded, err := kernelstate.Load(name, params, state == "absent")
+	if err != nil {
+		c.Invalid("%w", err)
 	}
-	all := []tasks.Task{loaded{Name: name, Params: words, Absent: state == "absent"}}
+	all := []tasks.Task{loaded}
 	if persistent := c.Choice("persistent", "disabled", "present", "absent"); persistent != "disabled" {
 		all = append(all, atBoot{Name: name, Params: strings.Fields(params), Absent: persistent == "absent"})
 	}
 	_, err = c.Do(all...)
 	return module.Result{"name": name, "params": params, "state": state}, err
-}
-
-// loaded is the task that loads or unloads a kernel module. It does not compare the
-// parameters of one that is loaded.
-type loaded struct {
-	Name   string
-	Params []string
-	Absent bool
-}
-
-func (l loaded) String() string { return "module " + l.Name }
-
-// look prints "loaded" and succeeds if /proc/modules lists the module.
-func (l loaded) look() sh.Script {
-	return `case $loaded_modules in *"
-"` + sh.Word(strings.ReplaceAll(l.Name, "-", "_")+" ") + `*) echo loaded ;; *) false ;; esac`
-}
-
-const listModules sh.Script = `loaded_modules="
-$(cat /proc/modules 2>/dev/null)" || :`
-
-// Probe asks modprobe(8) about aliases and built-in modules: it has nothing to do for them.
-// What an install command of modprobe.d(5) does cannot be known.
-func (l loaded) Probe() sh.Script {
-	return listModules + "\n" + l.look() + ` && exit
-command -v modprobe >/dev/null || { echo nomodprobe; exit; }
-todo=$(` + sh.Cmd("modprobe", "-n", "-v", l.Name) + ` 2>/dev/null) || { echo missing; exit; }
-case ${todo##*"
-"} in '' | builtin*) echo loaded ;; install*) echo replaced ;; *) echo unloaded ;; esac`
-}
-
-func (l loaded) Question() tasks.Question {
-	return tasks.Question{Probe: l.Probe(), Query: listModules, Answer: l.look()}
-}
-
-func (l loaded) Plan(got string) (c tasks.Change, err error) {
-	switch now := strings.TrimSpace(got); {
-	case l.Absent && now == "loaded":
-		c.Differ("module", now, "not loaded", login.Start+sh.Cmd("modprobe", "-r", l.Name))
-	case l.Absent || now == "loaded":
-	case now == "nomodprobe":
-		err = fmt.Errorf("the host has no modprobe(8) to load %s: install kmod", l.Name)
-	case now == "missing":
-		err = fmt.Errorf("the running kernel has no module %s", l.Name)
-	default:
-		c.Differ("module", "not loaded", "loaded", login.Start+sh.Cmd("modprobe", append([]string{l.Name}, l.Params...)...))
-		c.Always = now == "replaced"
-	}
-	return c, err
-}
-
-func (l loaded) Sample() (before, after string) {
-	if l.Absent {
-		return "unloaded\n", "unloaded\n"
-	}
-	return "unloaded\n", "loaded\n"
 }
 
 // atBoot is the task that lists a module in modules-load.d(5) and its parameters in

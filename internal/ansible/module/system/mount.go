@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -61,12 +62,12 @@ func mount(c *module.Call) (module.Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		backup, all = textfile.Backup(o), all[1:]
+		backup, all = filecall.Backup(o), all[1:]
 	}
 	o, err := c.Do(all...)
 	result := module.Result{"name": e.Point, "opts": e.Options, "dump": e.Dump, "passno": e.Pass, "fstab": edit.Path, "boot": boot}
 	if !edit.Backup || !o.Planned {
-		result["backup_file"] = cmp.Or(backup, textfile.Backup(o))
+		result["backup_file"] = cmp.Or(backup, filecall.Backup(o))
 	}
 	for _, param := range []string{"src", "fstype"} {
 		if c.Has(param) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/selinux"
@@ -159,4 +159,11 @@ func (m mode) Sample() (before, after string) {
 	_, after = m.file().Sample()
 	status, _, _ := strings.Cut(after, "\ntext\n")
 	return "disabled\n" + status + "\ntext\n", "disabled\n" + after
+}
+
+func digit(on bool) string {
+	if on {
+		return "1"
+	}
+	return "0"
 }

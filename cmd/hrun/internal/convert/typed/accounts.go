@@ -1,50 +1,70 @@
 package typed
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 )
 
-// userRule leaves passwords to the module, which has other rules for locks.
 func userRule(c *Call) Work {
-	name := gocode.F("Name", c.Text("name"))
-	if c.Choice("state", "present") == "absent" {
-		if c.Flag("force", false) {
-			return c.Refuse("no task removes a user by force")
-		}
-		c.Honor("uid", "group", "groups", "append", "comment", "shell", "home", "create_home", "system")
-		removal := gocode.Struct("user.User", name, gocode.F("Absent", gocode.Bool(true)), gocode.F("RemoveHome", c.Bool("remove", false)))
-		return Work{Tasks: []gocode.Expr{removal}}
+	name, absent := gocode.F("Name", c.Text("name")), isAbsent(c)
+	removal := []gocode.Field{gocode.F("Absent", absent), gocode.F("RemoveHome", c.Bool("remove", false)), gocode.F("Force", c.Bool("force", false))}
+	if absent.Const == true {
+		c.Honor("uid", "group", "groups", "append", "comment", "shell", "home", "create_home", "move_home", "system", "update_password")
+		return oneTask("user.Account", append([]gocode.Field{name}, removal...)...)
 	}
-	c.Honor("force", "remove", "update_password")
-	if c.Flag("generate_ssh_key", false) || c.Flag("move_home", false) {
-		return c.Refuse("no task generates a user's key or moves a home directory")
+	return oneTask("user.Account", append([]gocode.Field{
+		name, gocode.F("UID", c.Get("uid", Int, gocode.Int(0))), gocode.F("System", c.Bool("system", false)),
+		gocode.F("Group", c.Text("group")), gocode.F("Groups", membership(c)),
+		gocode.F("Comment", optional(c, "comment", Text)), gocode.F("Shell", optional(c, "shell", Text)),
+		gocode.F("Home", c.Text("home")), gocode.F("NoHome", gocode.Not(c.Bool("create_home", true))), gocode.F("MoveHome", c.Bool("move_home", false)),
+		gocode.F("Password", passwordOf(c)), gocode.F("KeepPassword", keepsPassword(c)), gocode.F("Locked", optional(c, "password_lock", Bool)),
+		gocode.F("KeyType", keyType(c)),
+	}, removal...)...)
+}
+
+func passwordOf(c *Call) gocode.Expr {
+	if !c.Has("password") {
+		return gocode.Expr{}
 	}
-	group, shell, comment := c.Text("group"), c.Text("shell"), c.Text("comment")
-	// The module would clear the property, and the task leaves it alone.
-	if c.Has("comment") && !neverEmpty(comment) {
-		return c.Refuse("comment may be empty")
+	hash := unlessEmpty(c, "password")
+	if strings.Contains(hash.Code, "vars.Eval[") { // such as password_hash, with another salt in each build
+		c.Refuse("its password is computed")
 	}
-	if c.Has("shell") && !neverEmpty(shell) {
-		if shell.Const != nil || c.MayOmit("shell") {
-			return c.Refuse("shell may be empty")
-		}
-		c.Require(gocode.Binary(shell, "!=", gocode.String("")), "a user's shell must not be empty")
+	return gocode.Call("sh.NewSecret", hash)
+}
+
+func keepsPassword(c *Call) gocode.Expr {
+	when := c.Get("update_password", Text, gocode.String("always"))
+	keeps := gocode.Binary(when, "==", gocode.String("on_create"))
+	if valid := gocode.Or(gocode.Binary(when, "==", gocode.String("always")), keeps); valid.Const == false {
+		c.Refuse("update_password is not valid")
+	} else if c.Err == nil {
+		c.Require(valid, "update_password must be always or on_create")
 	}
-	home := c.Text("home")
-	for _, e := range slices.Concat(home.Parts(), shell.Parts()) {
-		if text, _ := e.Text(); strings.ContainsAny(text, "~$") || len(text) > 1 && e.Code == home.Code && path.Clean(text) != text {
-			return c.Refuse("home or shell is no plain path")
-		}
+	return keeps
+}
+
+// keyType returns the type of key to generate, which is empty for none.
+func keyType(c *Call) gocode.Expr {
+	generate, kind := c.Bool("generate_ssh_key", false), c.Get("ssh_key_type", Text, gocode.String("rsa"))
+	if generate.Const == false {
+		return gocode.Expr{}
+	} else if !neverEmpty(kind) {
+		kind = gocode.Call("cmp.Or", kind, gocode.String("rsa"))
 	}
-	return Work{Tasks: []gocode.Expr{gocode.Struct("user.User",
-		name, gocode.F("UID", accountID(c, "uid")), gocode.F("System", c.Bool("system", false)),
-		gocode.F("Group", group), gocode.F("DefaultGroup", gocode.Bool(!neverEmpty(group))), gocode.F("Groups", membership(c)),
-		gocode.F("Home", home), gocode.F("CreateHome", c.Bool("create_home", true)), gocode.F("Shell", shell), gocode.F("Comment", comment),
-	)}}
+	if generate.Const == true {
+		return kind
+	}
+	c.Declare("keyTypeIf", `// keyTypeIf returns the type of an account's key if one is wanted.
+func keyTypeIf(wanted bool, keyType string) string {
+	if wanted {
+		return keyType
+	}
+	return ""
+}`)
+	return gocode.Call("keyTypeIf", generate, kind)
 }
 
 // neverEmpty reports whether a text has a literal part.
@@ -52,9 +72,9 @@ func neverEmpty(e gocode.Expr) bool {
 	return slices.ContainsFunc(e.Parts(), func(part gocode.Expr) bool { text, _ := part.Text(); return text != "" })
 }
 
-// accountID returns uid or gid. The tasks take 0 for any, but only root can have that, and has it already.
-func accountID(c *Call, name string) gocode.Expr {
-	id := c.Get(name, Int, gocode.Int(0))
+// groupID returns gid. The task takes 0 for any, but only root can have that, and has it already.
+func groupID(c *Call) gocode.Expr {
+	id := c.Get("gid", Int, gocode.Int(0))
 	if id.Const == nil {
 		return gocode.Call("int64", id)
 	}
@@ -71,17 +91,8 @@ func membership(c *Call) gocode.Expr {
 		omitted = gocode.List("string")
 	}
 	groups := c.Get("groups", Texts, omitted)
-	items, _ := groups.Items()
-	names, constant := groups.Const.([]string)
-	odd := func(name string) bool { return name == "" || strings.ContainsAny(name, ", ") }
-	if !constant || slices.ContainsFunc(names, odd) || len(slices.Compact(slices.Sorted(slices.Values(names)))) < len(names) {
-		c.Declare("groupNames", `// groupNames returns each name in a list whose items may have several, with commas between them.
-func groupNames(list []string) []string {
-	names := strings.Fields(strings.ReplaceAll(strings.Join(list, " "), ",", " "))
-	slices.Sort(names)
-	return slices.Compact(names)
-}`)
-		groups = gocode.Call("groupNames", groups)
+	items, literal := groups.Items()
+	if !literal {
 		items = []gocode.Expr{gocode.Code("%s...", groups)}
 	}
 	switch add.Const {
@@ -100,7 +111,7 @@ func groupRule(c *Call) Work {
 	case absent.Const == true:
 		c.Honor("gid", "system")
 	case absent.Const == false:
-		fields = append(fields, gocode.F("GID", accountID(c, "gid")), gocode.F("System", c.Bool("system", false)))
+		fields = append(fields, gocode.F("GID", groupID(c)), gocode.F("System", c.Bool("system", false)))
 	case c.Has("gid") || c.Has("system"): // an absent group must not have them
 		return c.Refuse("state is not a constant")
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/shellwords"
 	"github.com/hrun-dev/hrun/tasks/file"

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/tasks/file"
 )
 
 func templateRule(c *Call) Work {
@@ -39,7 +38,7 @@ func sourced(c *Call, body gocode.Expr, template bool) Work {
 	_, slash := cutSlash(c.Get("dest", Text, gocode.Expr{}))
 	dest := pathArgument(c, "dest", slash)
 	if !slash {
-		if !namesFile(c, dest, src, "src", template) {
+		if !namesFile(c, dest, src, template) {
 			return c.Refuse("dest may be a directory")
 		}
 		return contentTask(c, dest, body)
@@ -65,9 +64,9 @@ var (
 	directoryName = lazyregexp.New(`(?i)(dir|directory|folder|home)$`)
 )
 
-// namesFile reports whether dest is meant as the name of the file that an argument has the source of.
+// namesFile reports whether dest is meant as the name of the file that src has the content of.
 // If it is a directory after all, the task fails.
-func namesFile(c *Call, dest, src gocode.Expr, source string, template bool) bool {
+func namesFile(c *Call, dest, src gocode.Expr, template bool) bool {
 	last := func(e gocode.Expr) gocode.Expr { return e.Parts()[len(e.Parts())-1] }
 	if directoryName().MatchString(last(dest).Code) {
 		return false
@@ -79,7 +78,7 @@ func namesFile(c *Call, dest, src gocode.Expr, source string, template bool) boo
 		if strings.HasSuffix(to, ".d") || standardDirectory(to) {
 			return true
 		}
-		return !extension().MatchString(to) && !anyExample(c, source, func(from string) bool {
+		return !extension().MatchString(to) && !anyExample(c, "src", func(from string) bool {
 			from = path.Base(from)
 			return template && (from == "x" || strings.HasSuffix(from, ".j2")) || // nobody wants a file of that name
 				from != "x" && (path.Base(to) == from || path.Base(to) == extension().ReplaceAllString(from, ""))
@@ -88,31 +87,15 @@ func namesFile(c *Call, dest, src gocode.Expr, source string, template bool) boo
 }
 
 func getURLRule(c *Call) Work {
-	url, dest, sum := c.Get("url", Text, gocode.Expr{}), pathArgument(c, "dest", false), c.Get("checksum", Text, gocode.Expr{})
-	const prefix = "sha256:"
-	digest := gocode.Call("strings.TrimPrefix", sum, gocode.String(prefix))
-	if head, _ := sum.Parts()[0].Text(); strings.HasPrefix(head, prefix) {
-		digest = gocode.Concat(append([]gocode.Expr{gocode.String(head[len(prefix):])}, sum.Parts()[1:]...)...)
-	}
-	unfit := func(sum string) bool {
-		digits, ok := strings.CutPrefix(sum, prefix)
-		return !ok || (file.Download{Path: "/x", URL: "http://x", SHA256: digits}).Validate() != nil
-	}
-	switch address, constant := url.Text(); {
-	case sum.IsZero() || anyExample(c, "checksum", unfit):
-		return c.Refuse("file.Download needs a SHA-256 digest")
-	case constant && file.CheckURL(address) != nil:
-		return c.Refuse("file.Download does not take its URL")
-	case !namesFile(c, dest, url, "url", false):
-		return c.Refuse("dest may be a directory")
-	case !c.Flag("validate_certs", true):
-		return c.Refuse("file.Download checks certificates")
-	}
-	c.Honor("force", "timeout") // a file with the digest is kept either way; the task has its own limits
+	needCertificates(c)
+	return fileTask("FromURL", c.Get("dest", Text, gocode.Expr{}),
+		gocode.F("URL", c.Get("url", Text, gocode.Expr{})), gocode.F("Checksum", c.Text("checksum")), gocode.F("Force", c.Bool("force", false)),
+		gocode.F("Mode", fileMode(c, gocode.Int(0), false)), gocode.F("Owner", fileOwner(c)), gocode.F("Timeout", timeoutOf(c)))
+}
 
-	// The module would keep a link that leads to the right content.
-	noLink := gocode.Struct("condition.Command", gocode.F("Name", gocode.Concat(dest, gocode.String(" is not a link"))),
-		gocode.F("Script", gocode.Call("sh.Cmd", gocode.String("test"), gocode.String("!"), gocode.String("-L"), dest)))
-	return expectation(noLink).followedBy(fileTask("Download", dest, gocode.F("URL", url), gocode.F("SHA256", digest),
-		gocode.F("Mode", fileMode(c, keepMode(), false)), gocode.F("Owner", fileOwner(c))))
+func timeoutOf(c *Call) gocode.Expr {
+	if !c.Has("timeout") {
+		return gocode.Expr{}
+	}
+	return atLeastASecond(c.Get("timeout", Int, gocode.Int(10)), 0)
 }

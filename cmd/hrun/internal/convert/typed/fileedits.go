@@ -23,19 +23,6 @@ func nonempty(c *Call, name string) gocode.Expr {
 	return e
 }
 
-// stateAbsent returns the condition that state is absent, and not present.
-func stateAbsent(c *Call) gocode.Expr {
-	state := c.Get("state", Text, gocode.String("present"))
-	absent := gocode.Binary(state, "==", gocode.String("absent"))
-	switch valid := gocode.Or(gocode.Binary(state, "==", gocode.String("present")), absent); {
-	case valid.Const == false:
-		c.Refuse("state is neither present nor absent")
-	case valid.Const == nil && c.Err == nil:
-		c.Require(valid, "state must be present or absent")
-	}
-	return absent
-}
-
 // unlessEnd leaves out the position that is the default.
 func unlessEnd(after gocode.Expr) gocode.Expr {
 	if after.Const == "EOF" {
@@ -45,7 +32,7 @@ func unlessEnd(after gocode.Expr) gocode.Expr {
 }
 
 func lineRule(c *Call) Work {
-	absent := stateAbsent(c)
+	absent := isAbsent(c)
 	if !c.Has("line") && (absent.Const != true || !c.Has("regexp") && !c.Has("search_string")) {
 		return c.Refuse("it has no line")
 	}
@@ -61,7 +48,7 @@ func blockRule(c *Call) Work {
 	return editTask(c, "EditBlock",
 		gocode.F("Marker", nonempty(c, "marker")), gocode.F("Body", c.Text("block")),
 		gocode.F("After", unlessEnd(nonempty(c, "insertafter"))), gocode.F("Before", nonempty(c, "insertbefore")),
-		gocode.F("Absent", stateAbsent(c)), gocode.F("Create", c.Bool("create", false)))
+		gocode.F("Absent", isAbsent(c)), gocode.F("Create", c.Bool("create", false)))
 }
 
 func replaceRule(c *Call) Work {
@@ -71,7 +58,7 @@ func replaceRule(c *Call) Work {
 }
 
 func iniRule(c *Call) Work {
-	absent := stateAbsent(c)
+	absent := isAbsent(c)
 	switch {
 	case !c.Flag("exclusive", true), c.Flag("follow", false), c.Flag("allow_no_value", false):
 		return c.Refuse("file.EditINI sets one value, and follows no link")

@@ -27,10 +27,10 @@ func (w Work) followedBy(next Work) Work {
 
 func fileRule(c *Call) Work {
 	c.Honor("unsafe_writes")
-	if c.Flag("recurse", false) {
-		return c.Refuse("no task follows links as recurse does")
+	state, recurse := c.Choice("state", ""), c.Flag("recurse", false)
+	if recurse && state != "directory" {
+		return c.Refuse("it recurses without state=directory")
 	}
-	state := c.Choice("state", "")
 	if state == "absent" {
 		c.Honor("mode", "owner", "group", "follow", "force")
 		return fileTask("Absent", pathArgument(c, "path", false), gocode.F("Recursive", gocode.Bool(true)))
@@ -39,19 +39,29 @@ func fileRule(c *Call) Work {
 		return linkRule(c)
 	}
 	c.Honor("force")
-	at := pathArgument(c, "path", state == "directory")
-	if state == "directory" {
-		if !c.Flag("follow", true) {
-			return c.Refuse("file.Directory follows a link")
+	switch follow := c.Flag("follow", true); {
+	case !follow && state == "":
+		return attributesTask(c, pathArgument(c, "path", false)) // which fails at a link
+	case !follow && state != "touch":
+		return c.Refuse("the tasks follow a link")
+	case state == "directory":
+		at := pathArgument(c, "path", true)
+		w := directoryTask(at, fileMode(c, keepMode(), true), fileOwner(c))
+		if recurse && hasAttributes(c) {
+			return w.followedBy(permissionsTask(c, at, true))
 		}
-		return directoryTask(at, fileMode(c, keepMode(), true), fileOwner(c))
-	}
-	c.Honor("follow") // the tasks fail at a link
-	switch {
+		return w
+	case state == "" && !hasAttributes(c):
+		return c.Refuse("it has no attribute to set")
 	case state == "":
-		return attributesTask(c, at)
+		return permissionsTask(c, c.Get("path", Text, gocode.Expr{}), false)
+	case state == "file":
+		at := pathArgument(c, "path", false)
+		w := expectation(gocode.Struct("condition.Command", gocode.F("Name", gocode.Concat(at, gocode.String(" is no directory"))),
+			gocode.F("Script", gocode.Call("sh.Cmd", gocode.String("test"), gocode.String("!"), gocode.String("-d"), at))))
+		return w.followedBy(permissionsTask(c, at, false))
 	case state == "touch":
-		return touchRule(c, at)
+		return touchRule(c, pathArgument(c, "path", false))
 	}
 	return c.Refuse("no task is equivalent to state=%s", state)
 }
@@ -67,7 +77,7 @@ func touchRule(c *Call, at gocode.Expr) (w Work) {
 	} else if times != "preserve preserve" {
 		return c.Refuse("no task sets the times of a file")
 	}
-	if times == "now now" && !c.Has("mode") && !c.Has("owner") && !c.Has("group") {
+	if times == "now now" && !hasAttributes(c) {
 		return w
 	}
 	return w.followedBy(attributesTask(c, at))
@@ -77,6 +87,19 @@ func directoryTask(at, mode, owner gocode.Expr) Work {
 	dir, constant := at.Text()
 	return fileTask("Directory", at, gocode.F("Mode", mode), gocode.F("Owner", owner),
 		gocode.F("ParentsAlike", gocode.Bool(!constant || !standardDirectory(path.Dir(dir)))))
+}
+
+func hasAttributes(c *Call) bool { return c.Has("mode") || c.Has("owner") || c.Has("group") }
+
+func permissionsTask(c *Call, at gocode.Expr, recursive bool) Work {
+	var mode gocode.Field
+	if symbolic, ok := symbolicMode(c); ok {
+		mode = gocode.F("Symbolic", gocode.String(string(symbolic)))
+		c.Honor("mode")
+	} else {
+		mode = gocode.F("Mode", fileMode(c, gocode.Int(0), false))
+	}
+	return fileTask("Permissions", at, mode, gocode.F("Owner", fileOwner(c)), gocode.F("Recursive", gocode.Bool(recursive)))
 }
 
 func attributesTask(c *Call, at gocode.Expr) Work {
@@ -93,7 +116,7 @@ func attributesTask(c *Call, at gocode.Expr) Work {
 func linkRule(c *Call) Work {
 	at, target, force := pathArgument(c, "path", false), c.Get("src", Text, gocode.Expr{}), c.Flag("force", false)
 	link := fileTask("Link", at, gocode.F("Target", target), gocode.F("Force", gocode.Bool(force)))
-	adjusts := c.Has("mode") || c.Has("owner") || c.Has("group")
+	adjusts := hasAttributes(c)
 	switch sample := samplePath(target); {
 	case target.IsZero():
 		return c.Refuse("it has no src")
@@ -112,7 +135,7 @@ func linkRule(c *Call) Work {
 		target = hostPath(c, "src", gocode.Concat(parentOf(at), gocode.String("/"), target))
 	}
 	if adjusts { // they are those of the target, which therefore has to exist
-		return attributesTask(c, target).followedBy(link)
+		return permissionsTask(c, target, false).followedBy(link)
 	}
 	return expectation(gocode.Struct("condition.Path", gocode.F("Path", target))).followedBy(link)
 }

@@ -54,11 +54,22 @@ func newMachine(t *testing.T) *taskstest.Host {
 		"etc/shadow":        "root:*:19000:0:99999:7:::\n",
 		"etc/login.defs":    "MAIL_DIR /var/mail\nUID_MIN 1000\nGID_MIN 1000\nUSERGROUPS_ENAB yes\n",
 		"etc/skel/.profile": "umask 022\n",
+		"opt/bin/crontab":   crontab,
 		"home/.keep":        "",
 	} {
 		debiantest.Write(t, h, name, body)
 	}
+	must(t, os.Chmod(h.Root+"/opt/bin/crontab", 0o755))
+	h.Shell.Path = []string{"/opt/bin"}
 	h.Shell.Env = append(h.Shell.Env, "HOME=/root", "TMPDIR=/tmp")
 	h.Isolate("-n")
 	return h
 }
+
+// crontab stands in for the program, which comes with a daemon.
+const crontab = `#!/bin/sh
+user=root
+if [ "$1" = -u ]; then user=$2; shift 2; fi
+if [ "$1" = - ]; then exec cat >"/opt/crontab.$user"; fi
+cat "/opt/crontab.$user" 2>/dev/null || { echo "no crontab for $user" >&2; exit 1; }
+`

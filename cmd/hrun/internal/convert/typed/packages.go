@@ -1,6 +1,10 @@
 package typed
 
-import "github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
+)
 
 // packageRule converts the module of a packages.Manager, or package if that is empty.
 func packageRule(manager string) Rule {
@@ -14,15 +18,16 @@ func packageRule(manager string) Rule {
 		if manager == "APT" {
 			c.Honor("force_apt_get") // aptitude is never used
 		}
+		environment := gocode.F("Environment", c.Check(c.Environment()))
 		fields := requestFields(c, manager)
 		if manager == "" && fields != nil && c.Has("update_cache") && (c.Kept || c.Notifies) {
 			return c.Refuse("whether update_cache counts as a change depends on the package manager")
 		}
-		if refresh := refreshOf(c, owner, fields != nil && manager != "Pacman"); !refresh.IsZero() {
+		if refresh := refreshOf(c, owner, environment, fields != nil && manager != "Pacman"); !refresh.IsZero() {
 			w.Tasks = append(w.Tasks, refresh)
 		}
 		if fields != nil {
-			w.Tasks = append(w.Tasks, gocode.Struct("packages.Request", append([]gocode.Field{owner}, fields...)...))
+			w.Tasks = append(w.Tasks, gocode.Struct("packages.Request", slices.Concat([]gocode.Field{owner}, fields, []gocode.Field{environment})...))
 		} else if c.Honor("state", "changed_when"); w.Tasks == nil {
 			return c.Refuse("it names no package")
 		}
@@ -32,7 +37,7 @@ func packageRule(manager string) Rule {
 
 // refreshOf returns the task for update_cache and cache_valid_time, or zero. Before a transaction, it
 // does not count as a change.
-func refreshOf(c *Call, owner gocode.Field, before bool) gocode.Expr {
+func refreshOf(c *Call, owner, environment gocode.Field, before bool) gocode.Expr {
 	seconds := c.Get("cache_valid_time", Int, gocode.Int(0))
 	n, constant := seconds.Const.(int)
 	if n != 0 { // the lists are then updated in any case
@@ -47,7 +52,7 @@ func refreshOf(c *Call, owner gocode.Field, before bool) gocode.Expr {
 	if constant {
 		age = secondsOf(n)
 	}
-	return gocode.Struct("packages.Refresh", owner, gocode.F("CacheAge", age), gocode.F("Uncounted", gocode.Bool(before || c.Unchanged)))
+	return gocode.Struct("packages.Refresh", owner, gocode.F("CacheAge", age), gocode.F("Uncounted", gocode.Bool(before || c.Unchanged)), environment)
 }
 
 // secondsOf returns seconds as a time.Duration in the largest unit that fits, or zero for 0.
@@ -108,12 +113,14 @@ func requestFields(c *Call, manager string) []gocode.Field {
 
 // requestOptions returns the fields for the arguments that only some package managers have.
 func requestOptions(c *Call, manager string) []gocode.Field {
-	var recommends gocode.Expr
+	var recommends, unsigned, force gocode.Expr
 	switch {
 	case manager == "APT":
-		recommends = optionalBool(c, "install_recommends")
+		recommends = optional(c, "install_recommends", Bool)
+		unsigned, force = c.Bool("allow_unauthenticated", false), c.Bool("force", false)
 	case manager == "DNF":
-		recommends = optionalBool(c, "install_weak_deps")
+		recommends = optional(c, "install_weak_deps", Bool)
+		unsigned = c.Bool("disable_gpg_check", false)
 	case manager == "Zypper" && c.Has("disable_recommends"):
 		recommends = gocode.Call("new", gocode.Not(c.Bool("disable_recommends", true)))
 	}
@@ -121,14 +128,13 @@ func requestOptions(c *Call, manager string) []gocode.Field {
 		gocode.F("Recommends", recommends), gocode.F("Autoremove", c.Bool("autoremove", false)),
 		gocode.F("Downgrade", c.Bool("allow_downgrade", false)), gocode.F("Purge", c.Bool("purge", false)),
 		gocode.F("Release", c.Text("default_release")), gocode.F("Repositories", commaList(c, "enablerepo")),
+		gocode.F("Without", commaList(c, "disablerepo")), gocode.F("Exclude", commaList(c, "exclude")), gocode.F("Unsigned", unsigned), gocode.F("Force", force),
 	}
 }
 
 func aptRepositoryRule(c *Call) Work {
 	c.Honor("install_python_apt")
-	if !c.Flag("validate_certs", true) {
-		return c.Refuse("it does not verify certificates")
-	}
+	needCertificates(c)
 	return Work{Tasks: []gocode.Expr{gocode.Struct("apt.Entry",
 		gocode.F("Line", c.Text("repo")), gocode.F("File", c.Text("filename")),
 		gocode.F("Absent", isAbsent(c)), gocode.F("NoRefresh", gocode.Not(c.Bool("update_cache", true))),

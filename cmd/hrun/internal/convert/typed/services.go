@@ -38,7 +38,7 @@ func serviceRule(systemd bool) Rule {
 			w.Tasks = append(w.Tasks, gocode.Struct("service.DaemonReload"))
 		}
 		if wanted {
-			enabled, masked := gocode.F("Enabled", optionalBool(c, "enabled")), gocode.F("Masked", optionalBool(c, "masked"))
+			enabled, masked := gocode.F("Enabled", optional(c, "enabled", Bool)), gocode.F("Masked", optional(c, "masked", Bool))
 			w.Tasks = append(w.Tasks, gocode.Struct("service.Service", name, state, enabled, masked, only))
 		}
 		return w

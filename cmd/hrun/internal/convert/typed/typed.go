@@ -58,6 +58,9 @@ type Source interface {
 	// MayOmit reports whether an argument that is given can come to omit or null.
 	MayOmit(name string) bool
 
+	// Pointer translates such an argument to a pointer, which is then nil.
+	Pointer(name string, kind Kind) (gocode.Expr, error)
+
 	// Template returns the text of the role's template that an argument names, as the module template
 	// would write it, and File that of a small regular file of the role.
 	Template(name string) (gocode.Expr, error)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/aptkey"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
@@ -37,7 +38,7 @@ func TestKeyWithoutAptKey(t *testing.T) {
 	if got := run(t, h, "stat -c %a /etc/apt/trusted.gpg.d/807A64BDCAADE579.gpg"); got != "644\n" {
 		t.Errorf("the keyring has the mode %s", got)
 	}
-	h.Expect("apt_key", args{"data": string(key), "keyring": mainKeyring}, want{"failed": true})
+	h.Expect("apt_key", args{"data": string(key), "keyring": aptkey.MainKeyring}, want{"failed": true})
 	h.Expect("apt_key", args{"id": "CAADE579", "state": "absent"}, want{"changed": true})
 	run(t, h, `[ ! -e /etc/apt/trusted.gpg ] && [ -z "$(ls /etc/apt/trusted.gpg.d)" ]`)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -33,7 +33,7 @@ func deb822Repository(c *module.Call) (module.Result, error) {
 	c.Bool("install_python_debian", false)
 	slug := notSlug().ReplaceAllString(spaces().ReplaceAllString(strings.ToLower(c.String("name")), "-"), "")
 	dest, key := aptget.SourcesDirectory+slug+".sources", keyrings+"/"+slug
-	mode := cmp.Or(fileattr.ReadMode(c.Args, "mode"), "644").Apply(0o644, false)
+	mode := cmp.Or(filecall.ReadMode(c.Args, "mode"), "644").Apply(0o644, false)
 	result := module.Result{"dest": dest, "key_filename": nil, "repo": nil}
 	if c.Choice("state", aptget.Present, aptget.Absent) == aptget.Absent {
 		_, err := c.Do(file.Absent{Path: dest}, file.Absent{Path: key + ".asc"}, file.Absent{Path: key + ".gpg"})

@@ -1,21 +1,16 @@
 package apt
 
 import (
-	"crypto/sha256"
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/hosttask/debconfdb"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/packages"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func debconf(c *module.Call) (module.Result, error) {
 	c.Require("name")
-	a := answer{
+	a := debconfdb.Answer{
 		Package: c.String("name"), Question: c.String("question"), Value: c.String("value"), Unseen: c.Bool("unseen", false),
 		Type: c.Choice("vtype", "", "boolean", "error", "multiselect", "note", "password", "seen", "select", "string", "text", "title"),
 	}
@@ -23,8 +18,6 @@ func debconf(c *module.Call) (module.Result, error) {
 		c.Require("question", "vtype", "value")
 	}
 	switch _, list := c.Value("value").([]any); {
-	case a.Type == "boolean" || a.Type == "seen":
-		a.Value = strings.ToLower(a.Value)
 	case a.Type == "multiselect" && list:
 		for _, item := range c.List("value") {
 			switch item.(type) {
@@ -37,19 +30,15 @@ func debconf(c *module.Call) (module.Result, error) {
 	case a.Type == "password":
 		c.Conceal(a.Value)
 	}
-	if a.Value = strings.TrimSpace(a.Value); strings.Contains(a.Value, "\n") || strings.ContainsAny(a.Package+a.Question, " \t\n|") {
+	a, fits := a.Normal()
+	if !fits {
 		c.Unsupported("hrun needs one word each for name and question, and one line for value")
 	}
 	o, err := c.Do(a)
 	if err != nil {
 		return nil, err
 	}
-	previous := map[string]any{}
-	for question, is := range parseAnswers(o.Before) {
-		if previous[question] = is.value; strings.HasPrefix(is.value, digest) {
-			previous[question] = "(password omitted)"
-		}
-	}
+	previous := debconfdb.Values(o.Before)
 	if !o.Changed {
 		return module.Result{"msg": "", "current": previous}, nil
 	}
@@ -57,96 +46,4 @@ func debconf(c *module.Call) (module.Result, error) {
 		previous[a.Question] = ""
 	}
 	return module.Result{"msg": "", "current": map[string]any{a.Question: a.Value}, "previous": previous}, nil
-}
-
-// answer is the task that answers a question of debconf. Unlike debconf.Answers, it accepts
-// a value that nobody has confirmed, and reports the package's other answers.
-type answer struct {
-	Package, Question, Type, Value string // without a question, it only reads
-	Unseen                         bool
-	Unordered                      bool // the choices in Value may be stored in any order
-}
-
-const (
-	debconfDatabase = "/var/cache/debconf/"
-	digest          = "sha256:"
-)
-
-func (a answer) String() string { return strings.TrimSpace("debconf " + a.Package + " " + a.Question) }
-
-// Probe prints "QUESTION|SEEN|VALUE" for the package's questions, with digests for passwords.
-// A question without a value has its template's default.
-func (a answer) Probe() sh.Script {
-	return "cd " + debconfDatabase + ` || exit
-answers() {
-	` + sh.Cmd("env", "owner="+a.Package, "awk", `BEGIN { RS = ""; FS = "\n" }
-{ split("", f); for (i = 1; i <= NF; i++) if (at = index($i, ":")) f[substr($i, 1, at - 1)] = substr($i, at + 2) }
-FILENAME != "templates.dat" && index(", " f["Owners"] ",", ", " ENVIRON["owner"] ",") {
-	start = f["Name"] "|" (f["Flags"] ~ /seen/ ? "true" : "false") "|"
-	if ("Value" in f) print start f["Value"]; else { unset[start] = f["Template"]; open++ }
-}
-FILENAME == "templates.dat" { if (!open) exit; defaults[f["Name"]] = f["Default"] }
-END { for (start in unset) print start defaults[unset[start]] }`) + ` "$1" templates.dat
-}
-open=$(answers config.dat) || exit
-printf '%s\n' "$open" | sort
-[ -r passwords.dat ] && [ -s passwords.dat ] || exit 0
-answers passwords.dat | sort | while IFS= read -r line; do
-	value=${line#*|*|}
-	sum=$(printf %s "$value" | sha256sum)
-	printf '%s\n' "${line%"$value"}` + digest + `${sum%% *}"
-done`
-}
-
-func (a answer) Sample() (before, after string) {
-	switch a.Type {
-	case "":
-		return "", ""
-	case "seen":
-		return "", a.Question + "|" + a.Value + "|\n"
-	}
-	return "", a.Question + "|true|" + a.Value + "\n"
-}
-
-type stored struct{ seen, value string }
-
-func parseAnswers(got string) map[string]stored {
-	all := map[string]stored{}
-	for line := range strings.Lines(got) {
-		if f := strings.SplitN(strings.TrimSuffix(line, "\n"), "|", 3); len(f) == 3 {
-			all[f[0]] = stored{f[1], f[2]}
-		}
-	}
-	return all
-}
-
-func (a answer) Plan(got string) (c tasks.Change, err error) {
-	if a.Question == "" {
-		return tasks.Change{Tentative: "a planned change may alter the answers"}, nil
-	}
-	is, known := parseAnswers(got)[a.Question]
-	choices := func(list string) []string { return slices.Sorted(strings.SplitSeq(list, ", ")) }
-	if a.Type == "seen" {
-		is.value = is.seen
-	}
-	if known && (is.value == a.Value || is.value == fmt.Sprintf("%s%x", digest, sha256.Sum256([]byte(a.Value))) ||
-		a.Unordered && slices.Equal(choices(is.value), choices(a.Value))) {
-		return c, nil
-	}
-	was, want := fmt.Sprintf("%q", is.value), fmt.Sprintf("%q", a.Value)
-	if a.Type == "password" || strings.HasPrefix(is.value, digest) {
-		was, want = "(another secret)", sh.Masked
-	}
-	if !known {
-		was = "absent"
-	}
-	set := sh.Script("debconf-set-selections")
-	if a.Unseen {
-		set += " -u"
-	}
-	c.Differ("answer", was, want, sh.Lines(
-		sh.Group(packages.Await([]string{debconfDatabase + "config.dat", debconfDatabase + "passwords.dat", debconfDatabase + "templates.dat"}, 0)),
-		sh.Feed([]byte(strings.Join([]string{a.Package, a.Question, a.Type, a.Value}, " ")+"\n"), set),
-	))
-	return c, nil
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -14,7 +14,7 @@ func aptRepository(c *module.Call) (module.Result, error) {
 	c.Require("repo")
 	c.Bool("install_python_apt", true)
 	state := c.Choice("state", aptget.Present, aptget.Absent)
-	mode := fileattr.ReadMode(c.Args, "mode")
+	mode := filecall.ReadMode(c.Args, "mode")
 	s := aptget.Source{
 		Repo: strings.TrimSpace(c.String("repo")), Absent: state == aptget.Absent, Filename: c.String("filename"), Codename: c.String("codename"),
 		Mode: string(mode), Chmod: mode.ForChmod(), Verify: c.Bool("validate_certs", true),

@@ -2,37 +2,23 @@ package dnf
 
 import (
 	"cmp"
-	"errors"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
+	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/rpmconf"
 	"github.com/hrun-dev/hrun/internal/hosttask/yum"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
-)
-
-// The parameters that become options of the same name, by their types.
-const (
-	switches = "async countme enabled enablegroups gpgcheck keepalive module_hotfixes protect repo_gpgcheck s3_enabled " +
-		"skip_if_unavailable ssl_check_cert_permissions sslverify"
-	lineLists = "baseurl gpgkey"
-	wordLists = "exclude includepkgs"
-	texts     = "bandwidth cost deltarpm_metadata_percentage deltarpm_percentage failovermethod gpgcakey http_caching include ip_resolve " +
-		"keepcache metadata_expire metadata_expire_filter metalink mirrorlist mirrorlist_expire password priority proxy proxy_password " +
-		"proxy_username retries sslcacert sslclientcert sslclientkey throttle timeout ui_repoid_vars username"
 )
 
 func yumRepository(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	state := c.Choice("state", yum.Present, yum.Absent)
-	r := repoSection{ID: c.String("name")}
+	r := rpmconf.Section{ID: c.String("name")}
 	r.Path = hostfile.Join(cmp.Or(c.String("reposdir"), "/etc/yum.repos.d"), cmp.Or(c.String("file"), r.ID)+".repo")
-	all, attributes := []tasks.Task{r}, fileattr.Read(c.Args)
+	all, attributes := []tasks.Task{r}, filecall.Read(c.Args)
 	if state == yum.Present {
 		if !c.Has("baseurl") && !c.Has("metalink") && !c.Has("mirrorlist") {
 			c.Invalid("a repository needs baseurl, mirrorlist or metalink")
@@ -56,86 +42,14 @@ func readRepository(c *module.Call) map[string]string {
 			}
 		}
 	}
-	read(texts, c.String)
-	read(lineLists, func(param string) string { return strings.Join(c.Strings(param), "\n") })
-	read(wordLists, func(param string) string { return strings.Join(c.Strings(param), " ") })
-	read(switches, func(param string) string {
+	read(rpmconf.Texts, c.String)
+	read(rpmconf.LineLists, func(param string) string { return strings.Join(c.Strings(param), "\n") })
+	read(rpmconf.WordLists, func(param string) string { return strings.Join(c.Strings(param), " ") })
+	read(rpmconf.Switches, func(param string) string {
 		if c.Bool(param, false) {
 			return "1"
 		}
 		return "0"
 	})
 	return options
-}
-
-// repoSection is the task that sets or removes one section of a file of repositories.
-type repoSection struct {
-	Path, ID string
-	Options  map[string]string // nil means absent
-}
-
-func (r repoSection) String() string { return "repository " + r.ID }
-
-func (r repoSection) text() textfile.Edit { return textfile.Edit{Path: r.Path, Editor: r, Prune: true} }
-
-func (r repoSection) Probe() sh.Script { return r.text().Probe() }
-
-func (r repoSection) Question() tasks.Question { return r.text().Question() }
-
-func (r repoSection) Sample() (before, after string) { return r.text().Sample() }
-
-// Edit implements [textfile.Editor].
-func (r repoSection) Edit(old string) (string, error) {
-	sections, err := parseSections(old)
-	i := slices.IndexFunc(sections, func(s section) bool { return s.id == r.ID })
-	switch {
-	case err != nil, i < 0 && r.Options == nil, i >= 0 && r.Options != nil && maps.Equal(sections[i].options, r.Options):
-		return old, err
-	case i >= 0:
-		sections = slices.Delete(sections, i, i+1)
-	}
-	if r.Options != nil {
-		sections = append(sections, section{r.ID, r.Options})
-	}
-	return format(sections), nil
-}
-
-func (r repoSection) Plan(got string) (tasks.Change, error) { return r.text().Plan(got) }
-
-type section struct {
-	id      string
-	options map[string]string
-}
-
-// parseSections reads an INI file, in which indented lines continue a value.
-func parseSections(text string) (sections []section, err error) {
-	key := ""
-	for line := range strings.Lines(text) {
-		trimmed := strings.TrimSpace(line)
-		switch at := strings.IndexAny(trimmed, "=:"); {
-		case trimmed == "" || trimmed[0] == '#' || trimmed[0] == ';':
-		case key != "" && line[0] != trimmed[0]:
-			sections[len(sections)-1].options[key] += "\n" + trimmed
-		case trimmed[0] == '[' && strings.Contains(trimmed, "]"):
-			sections, key = append(sections, section{trimmed[1:strings.LastIndexByte(trimmed, ']')], map[string]string{}}), ""
-		case at > 0 && sections != nil:
-			key = strings.ToLower(strings.TrimSpace(trimmed[:at]))
-			sections[len(sections)-1].options[key] = strings.TrimSpace(trimmed[at+1:])
-		default:
-			return nil, errors.New("it has a line that is neither a section nor an option")
-		}
-	}
-	return sections, nil
-}
-
-func format(sections []section) string {
-	var text strings.Builder
-	for _, s := range sections {
-		text.WriteString("[" + s.id + "]\n")
-		for _, key := range slices.Sorted(maps.Keys(s.options)) {
-			text.WriteString(key + " = " + strings.ReplaceAll(s.options[key], "\n", "\n\t") + "\n")
-		}
-		text.WriteString("\n")
-	}
-	return text.String()
 }

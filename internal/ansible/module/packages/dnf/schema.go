@@ -2,7 +2,7 @@ package dnf
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 )
 
 // Modules returns the modules of this package.
@@ -52,7 +52,7 @@ func dnfModule() module.Module {
 func yumRepositoryModule() module.Module {
 	return module.Module{
 		Names: []string{"yum_repository"}, Run: yumRepository,
-		Params: fileattr.Params([]module.Param{
+		Params: filecall.Params([]module.Param{
 			{Name: "name", Required: true},
 			{Name: "description"},
 			{Name: "file"},

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"

@@ -4,6 +4,8 @@ defaults:
   add: true
   login: /bin/bash
   wanted: present
+  blank: ""
+  users: [{name: app, password: $6$salt$hash, renew: on_create}, {name: ben, comment: Ben, uid: 1200, locked: true}, {name: cara, state: absent}]
 states:
   none: "true"
   group: groupadd app
@@ -21,5 +23,21 @@ cases:
   absent:
     tasks: [user: {name: app, state: absent, remove: true}, group: {name: app, state: absent}]
   comment:
-    tasks: [user: {name: app, comment: "{{ login }}"}]
-    stays: comment
+    tasks: [user: {name: app, comment: "{{ blank }}", home: /opt/app, move_home: true}]
+  listed:
+    tasks:
+      - user:
+          name: "{{ item.name }}"
+          comment: "{{ item.comment | default(omit) }}"
+          uid: "{{ item.uid | default(omit) }}"
+          password: "{{ item.password | default(omit) }}"
+          update_password: "{{ item.renew | default('always') }}"
+          password_lock: "{{ item.locked | default(omit) }}"
+          state: "{{ item.state | default('present') }}"
+        loop: "{{ users }}"
+  key:
+    tasks: [user: {name: app, generate_ssh_key: "{{ add }}", ssh_key_type: ed25519, groups: "", password: "!"}]
+    states: [none]
+  salted:
+    tasks: [user: {name: app, password: "{{ login | password_hash('sha512') }}"}]
+    stays: password

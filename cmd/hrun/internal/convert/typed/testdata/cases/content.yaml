@@ -3,7 +3,6 @@ defaults:
   who: daemon
   permissions: "0604"
   overwrite: false
-  sum: sha256:5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03
   target: /etc/app
   tools: /usr/bin
   items: [{name: a.conf, owner: daemon, mode: "0600"}, {name: b.conf}]
@@ -11,6 +10,7 @@ files:
   templates/a.conf.j2: "{{ greeting }}\n"
   templates/plain.conf: "{{ greeting }}\n"
   files/a.conf: "hello\n"
+  files/b.conf: "other\n"
 states:
   none: "true"
   same: echo hello >a.conf; chmod 600 a.conf
@@ -73,13 +73,14 @@ cases:
   orphan:
     tasks: [copy: {src: a.conf, dest: "{{ root }}/d/a.conf"}]
     states: [none, setgid]
-  download:
-    tasks: [get_url: {url: "{{ server }}/a.conf", dest: "{{ root }}/a.conf", checksum: "{{ sum }}", group: daemon}]
-    states: [none, same, other, link]
-    fails: [link]
-  unchecked:
-    tasks: [get_url: {url: "{{ server }}/a.conf", dest: /a.conf}]
-    stays: needs a SHA-256 digest
+  listed:
+    tasks:
+      - {copy: {src: "{{ item }}", dest: "{{ root }}/{{ item }}"}, loop: [a.conf, b.conf]}
+      - {copy: {src: "{{ item.from }}.conf", dest: "{{ root }}/", mode: "{{ item.mode }}"}, with_items: [{from: b, mode: "0600"}]}
+    states: [none, other]
+  unlisted:
+    tasks: [{copy: {src: "{{ item.name }}", dest: "{{ root }}/{{ item.name }}"}, loop: "{{ items }}"}]
+    stays: not a small, plain file
   unnamed:
     tasks: [copy: {src: a.conf, dest: "{{ target }}"}]
     stays: dest may be a directory

@@ -9,12 +9,17 @@ states:
   fresh: touch -d yesterday /var/lib/apt/lists
   plain: echo 'APT::Install-Recommends "false";' >/etc/apt/apt.conf.d/plain; apt-get update
   installed: apt-get update; apt-get -y install aa=1.0 bb
+  newer: |
+    apt-get update; apt-get -y install aa; apt-mark hold aa
+    echo 'DPkg::Post-Invoke {"echo invoked >>/opt/log";};' >/opt/apt.conf
 cases:
   present:
     tasks: [{package: {name: "{{ packages }}", state: present}, notify: log}, package: {name: "{{ nothing }}"}]
+    states: [fresh, plain, installed]
     handlers: [{name: log, shell: echo handled >>/opt/log}]
   latest:
     tasks: [{apt: {name: "a*,dd", state: "{{ wanted }}", update_cache: true, cache_valid_time: "{{ seconds }}"}, notify: log}]
+    states: [fresh, plain, installed]
     handlers: [{name: log, shell: echo handled >>/opt/log}]
   marked:
     tasks: [{apt: {name: dd}, notify: log}]
@@ -32,6 +37,9 @@ cases:
       - apt_repository: {repo: "deb [trusted=yes] file:/repo ./", filename: toys}
       - apt_repository: {repo: "deb file:/old ./", state: "{{ gone }}", update_cache: false}
     states: [fresh]
+  forced:
+    tasks: [{apt: {name: aa=1.0, force: true, allow_unauthenticated: true, update_cache: true}, environment: {APT_CONFIG: /opt/apt.conf}}]
+    states: [newer]
   upgrade:
     tasks: [apt: {upgrade: dist}]
     stays: upgrade=dist

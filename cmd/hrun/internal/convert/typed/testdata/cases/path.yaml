@@ -36,10 +36,18 @@ cases:
     states: [none, link, dangling, setgid]
   mode:
     tasks: [file: {path: "{{ root }}/p", mode: "0750"}]
+    fails: [dangling]
+  relative:
+    tasks: [file: {path: "{{ root }}/p", mode: "go-r,+x"}]
+    fails: [dangling]
+  regular:
+    tasks: [file: {path: "{{ root }}/p", state: file, mode: "0640"}]
+  unfollowed:
+    tasks: [file: {path: "{{ root }}/p", group: daemon, follow: false}]
     fails: [link, dangling]
   owner:
     tasks: [file: {path: "{{ root }}/p", group: daemon}]
-    fails: [link, dangling]
+    fails: [dangling]
   touch:
     tasks: [file: {path: "{{ root }}/p", state: touch, mode: "0600", modification_time: preserve, access_time: preserve}]
     fails: [directory, link, dangling]
@@ -89,8 +97,17 @@ cases:
     tasks: [{file: {path: "{{ root }}/p", mode: "{{ item.mode | default(omit) }}"}, loop: [{mode: "0700"}, {}]}]
     states: [file, directory]
   recurse:
-    tasks: [file: {path: /srv/p, state: directory, owner: daemon, recurse: true}]
-    stays: recurse
+    tasks:
+      - shell: "cd {{ root }}; mkdir -p p/r; echo a >p/r/a; ln -s a p/r/b"
+      - file: {path: "{{ root }}/p", state: directory, owner: "{{ who }}", mode: "u=rwX,g=rX,o=", recurse: true}
+      - file: {path: "{{ root }}/q/r", state: directory, group: bin, mode: "0750", recurse: true}
+    states: [none, link]
+  outward: # once the link is the user's, it could lead root anywhere
+    tasks:
+      - shell: "cd {{ root }}; mkdir p; echo b >b; ln -s ../b p/b"
+      - file: {path: "{{ root }}/p", state: directory, owner: daemon, recurse: true}
+    states: [none]
+    fails: [none]
   hard:
     tasks: [file: {path: /srv/p, src: /srv/q, state: hard}]
     stays: state=hard
