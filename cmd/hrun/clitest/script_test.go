@@ -35,6 +35,7 @@ func TestMain(m *testing.M) {
 		"hrun-page":     func() { os.Exit(cli.Main(cli.Of("page", "one file", page{Greeting: "Hello"}))) },
 		"hrun-compiler": compiler,
 		"hrun-role":     func() { os.Exit(cli.Main(cli.Of("site", "an Ansible role", borrower{}))) },
+		"hrun-gorole":   goRoleProgram,
 		"hrun-stored":   storedProgram,
 		"hrun-desk":     deskProgram,
 		"mac":           mac,
