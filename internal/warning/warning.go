@@ -42,6 +42,7 @@ const (
 	GitOverHTTP          Name = "git-over-http"
 	HAProxyDuplicateName Name = "haproxy-duplicate-name"
 	HAProxyFragments     Name = "haproxy-fragments"
+	IgnoredGoRole        Name = "ignored-go-role"
 	IgnoredInventory     Name = "ignored-inventory"
 	IgnoredSetting       Name = "ignored-setting"
 	LeftoverHandler      Name = "leftover-handler"
@@ -85,7 +86,7 @@ func Names() []Name {
 	return []Name{
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
-		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
+		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,

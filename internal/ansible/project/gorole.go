@@ -1,6 +1,7 @@
 package project
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,8 +21,33 @@ const (
 
 // IsGoRole reports whether a role's directory has a Go package in place of tasks/main.yml.
 func IsGoRole(dir string) bool {
-	return !slices.ContainsFunc(variants(filepath.Join(dir, "tasks", "main")), func(path string) bool { return kindOf(path) == plainFile }) &&
-		len(GoFiles(dir)) > 0
+	return mainTasks(dir) == "" && len(GoFiles(dir)) > 0
+}
+
+// mainTasks returns the path of a role's tasks/main.yml, or "".
+func mainTasks(dir string) string {
+	for _, path := range variants(filepath.Join(dir, "tasks", "main")) {
+		if kindOf(path) == plainFile {
+			return path
+		}
+	}
+	return ""
+}
+
+// IgnoredGo says which Go files of a role do not run, as after half a swap with its port, or returns "".
+func (l *Loader) IgnoredGo(dir string) string {
+	if IsGoRole(dir) {
+		return ""
+	}
+	if names := GoFiles(dir); len(names) > 0 {
+		return fmt.Sprintf("the role in %s runs as YAML, and its Go files (%s) are ignored; to run those instead, remove %s",
+			l.Shown(dir), strings.Join(names, ", "), l.Shown(mainTasks(dir)))
+	}
+	if inner := filepath.Join(dir, filepath.Base(dir)); IsGoRole(inner) { // where mv puts a port if the role is still there
+		return fmt.Sprintf("the role in %s runs as YAML, and the Go package in %s is ignored; to run that instead, put it in the role's place",
+			l.Shown(dir), l.Shown(inner))
+	}
+	return ""
 }
 
 // IsOwnGoRole is like [IsGoRole] for a role that no play has asked for. Its code runs once it is compiled in,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // use is a request for a role.
@@ -82,6 +83,8 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	r.Params = u.params
 	if r.Go = IsGoRole(r.Dir); r.Go {
 		u.RoleOptions = ld.goOptions(r, u.RoleOptions, t.Place)
+	} else if ignored := ld.IgnoredGo(r.Dir); ignored != "" {
+		ld.warn(warning.IgnoredGoRole.Label(ignored))
 	}
 	r.Defaults, r.Vars = ld.roleVars(r, "defaults", u.DefaultsFrom, t.Place), ld.roleVars(r, "vars", u.VarsFrom, t.Place)
 	if r.Go && ld.o.GoVariables != nil {

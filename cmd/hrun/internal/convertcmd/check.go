@@ -44,6 +44,9 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 	if info, err := os.Stat(f.dir); err != nil || !info.IsDir() || resolved(f.dir) == resolved(src.shown()) {
 		return cmderr.Usagef("-o %s must be the directory of the port", f.dir)
 	}
+	if ignored := src.loader.IgnoredGo(resolved(f.dir)); ignored != "" && src.dir != "" { // it would prove nothing about the port
+		return errors.New(ignored)
+	}
 	if err := f.switchProgram(ctx, in, src); err != nil {
 		return err
 	}
