@@ -152,13 +152,16 @@ func (p *Play) refusal(t *project.Task, sc *scope, s distribution) error {
 	if t.Module == "meta" {
 		action = metaAction(t)
 	}
-	switch fatal := sc.keywords.AnyErrorsFatal; {
+	switch fatal, once := sc.keywords.AnyErrorsFatal, sc.keywords.RunOnce; {
 	case t.Module == "pause" && !hasArgument(t, "seconds", "minutes"):
 		return errPause(t.Place)
 	case s.several && action == "clear_host_errors":
 		return t.Place.Errorf("clear_host_errors cannot be used with several queues; use a block with rescue, or ignore_errors")
 	case s.several && action == "refresh_inventory":
 		return t.Place.Errorf("refresh_inventory cannot be used with several queues, because workers may read different inventories; use add_host, or start a second run")
+	case s.spans && t.Module == project.GoRole && once != nil && !isFalse([]value.Node{*once}):
+		return once.Place.Errorf("run_once cannot be used on a Go role if the hosts are in several queues, because other workers cannot " +
+			"know which tasks its code chooses; give the role a play for one host")
 	case s.spans && p.free && (action == "end_play" || action == "end_batch"):
 		return errFree(t.Place, action)
 	case s.spans && p.free && fatal != nil && !isFalse([]value.Node{*fatal}):
