@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -34,6 +35,9 @@ func New(inv *inventory.Inventory, options Options) *Client {
 func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error) {
 	if client := remote.ClientOf(ctx); client != nil && client.Attached != nil {
 		return follow(ctx, client.Attached, client.Request, nil, c.options.Reporter)
+	}
+	if w := remote.WorkerOf(ctx); w != nil && w.Unfit != "" {
+		return Result{}, engine.Withdraw(ctx, w)
 	}
 	job, err := c.Prepare(ctx, rs...)
 	if err != nil {

@@ -80,8 +80,15 @@ type Worker struct {
 	OnStop func(drain func(grace context.Context))
 
 	// Decline, if not nil, is called by a worker that should take over a queue, but has built another
-	// play. It has done no work, and does not end the run: the engine leaves that to another worker.
+	// play, or none. It has done no work, and does not end the run: the engine leaves that to another worker.
 	Decline func()
+
+	// Joined is set once the command has opened the journal.
+	Joined bool
+
+	// Unfit, if not empty, is why the command could not get that far. It must be free of secrets. The
+	// runner then only declines the run, if that has begun.
+	Unfit string
 }
 
 // Run is a client's access to a run.

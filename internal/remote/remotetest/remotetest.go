@@ -20,6 +20,9 @@ type Engine struct {
 	// returns true, the worker dies instead, and another one takes over.
 	Dies func(queue string, n int) bool
 
+	// Declines lets a worker leave the run to another, which starts at once.
+	Declines bool
+
 	workers sync.WaitGroup
 	current sync.Map // the latest *worker of each queue
 }
@@ -57,7 +60,11 @@ func (e *Engine) Start(req remote.Request) *Run {
 					w.drain = drain
 					e.current.Store(queue, w)
 				}
-				err := e.Work(remote.WithWorker(ctx, &remote.Worker{Queue: queue, Request: req, Journal: w, OnStop: onStop}), queue)
+				worker := &remote.Worker{Queue: queue, Request: req, Journal: w, OnStop: onStop}
+				if e.Declines {
+					worker.Decline = func() { w.dead.Store(true) }
+				}
+				err := e.Work(remote.WithWorker(ctx, worker), queue)
 				if stop(); w.dead.Load() {
 					continue
 				}

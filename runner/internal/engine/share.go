@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/journal"
 	"github.com/hrun-dev/hrun/runner/internal/spread"
@@ -31,6 +32,7 @@ type share struct {
 // play with that digest. Events and the outcome go to the journal; the error says that they
 // could not, or that scripts of an earlier worker may still be running.
 func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv *inventory.Inventory, build func(context.Context, recipes.Facts) (*recipes.Play, error)) error {
+	w.Joined = true
 	log, err := journal.Open(ctx, w, e.Audience)
 	if err != nil {
 		return err
@@ -72,6 +74,23 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 	ending.Aborted = ending.Aborted || fault.Is[*otherPlayError](err)
 	ending.Err = log.Pack(errors.Join(err, orphans))
 	return errors.Join(log.End(ending), orphans)
+}
+
+// Withdraw leaves a run that has begun to another worker, because this one cannot load the project. A
+// run that has not begun is better ended at once.
+func Withdraw(ctx context.Context, w *remote.Worker) error {
+	log, err := journal.Open(ctx, w, fault.Command)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	if !log.Past.Begun || log.Past.Ended || ctx.Err() != nil {
+		return nil
+	}
+	events := event.Emitter{Reporter: log}
+	events.Warn(warning.WorkerLost.Labelf("a worker cannot take over queue %s, and the run waits for one that can: %s", w.Queue, w.Unfit))
+	defer w.Decline()
+	return log.Commit(ctx)
 }
 
 // abortedError is the cause of a run that cannot go on in step with the other workers.

@@ -45,7 +45,7 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 		err = apply(remote.WithWorker(ctx, w), s.run.Args)
 	}
 	if s.declined.Load() {
-		notify("run %s: left to another worker, because this one builds a different play; the attach command shows why", s.run.ID)
+		notify("run %s: left to another worker, because this one builds a different play, or none; the attach command shows why", s.run.ID)
 		s.cancel(errShutdown)
 		return
 	}

@@ -31,6 +31,11 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 		}
 	}
 	err := applyRecipes(f.inventory.ShareSecrets(ctx), in, f, args)
+	if w := remote.WorkerOf(ctx); w != nil && err != nil && !w.Joined && w.Decline != nil && ctx.Err() == nil {
+		w.Unfit = in.Masked(err.Error())
+		_, failed := runner.New(nil, runner.Options{}).Apply(ctx)
+		err = errors.Join(err, failed)
+	}
 	if f.assertIdempotent && errors.Is(err, remote.ErrDetached) {
 		return errors.Join(errors.New("detached from the run, so --assert-idempotent has not checked it"), remote.ErrUnobserved)
 	}
