@@ -238,6 +238,9 @@ func (s *source) File(name string) (gocode.Expr, error) {
 func (s *source) Environment() (gocode.Expr, error) {
 	s.hasEnvironment = true
 	written, _ := s.keywords.Get("environment")
+	if all := itemsOf(written); len(all) == 1 && all[0].IsTemplate() && all[0].Kind == value.Text && !s.isList(all[0]) {
+		return s.jinja(s.c, "vars.Eval[map[string]string]", all[0], s.usesOf(all[0]))
+	}
 	var merged value.Layer
 	for _, n := range itemsOf(written) {
 		if n.Kind != value.Mapping || hasComputedKey(n) {

@@ -117,6 +117,13 @@ func alternativesRule(c *Call) Work {
 		gocode.F("Link", optionalPath(c, "link")), gocode.F("Priority", optional(c, "priority", Int)), gocode.F("State", state))
 }
 
+func sebooleanRule(c *Call) Work {
+	if !c.Flag("persistent", false) {
+		return c.Refuse("selinux.Boolean also sets the value at boot")
+	}
+	return oneTask("selinux.Boolean", gocode.F("Name", c.Text("name")), gocode.F("On", c.Get("state", Bool, gocode.Expr{})))
+}
+
 func debconfRule(c *Call) Work {
 	if !c.Has("question") || !c.Has("vtype") || !c.Has("value") {
 		return c.Refuse("it answers no question")

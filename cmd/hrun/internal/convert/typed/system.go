@@ -16,7 +16,7 @@ func systemRules() map[string]Rule {
 		"user": userRule, "group": groupRule, "authorized_key": authorizedKeyRule,
 		"apt_key": aptKeyRule, "rpm_key": rpmKeyRule, "yum_repository": yumRepositoryRule, "debconf": debconfRule,
 		"sysctl": sysctlRule, "modprobe": modprobeRule, "cron": cronRule, "timezone": timezoneRule, "locale_gen": localeRule,
-		"alternatives": alternativesRule,
+		"alternatives": alternativesRule, "seboolean": sebooleanRule,
 	}
 }
 

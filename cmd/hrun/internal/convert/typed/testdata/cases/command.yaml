@@ -1,6 +1,7 @@
 defaults:
   words: "'b c' $V *"
   sh: ""
+  variables: {A: "{{ words }}", B: 1, C: true}
 states:
   none: "true"
   done: touch f.done
@@ -11,6 +12,10 @@ cases:
         args: {chdir: "{{ root }}"}
         environment: {V: "{{ root | basename }}"}
       - command: {argv: [touch, "{{ root }}/x y", "{{ root }}/$NOPE"]}
+  mapped:
+    tasks:
+      - {shell: "echo $A $B $C >{{ root }}/f", environment: "{{ variables }}"}
+      - {shell: "echo $A >{{ root }}/g", environment: "{{ unset | default({}) }}"}
   surroundings:
     tasks:
       - shell: "{ basename $PWD | tr -d 0-9; umask; echo $PATH $LC_ALL; } >{{ root }}/f"

@@ -108,6 +108,9 @@ cases:
       - file: {path: "{{ root }}/p", state: directory, owner: daemon, recurse: true}
     states: [none]
     fails: [none]
+  boolean: # both fail without SELinux
+    tasks: [seboolean: {name: hrun_none, state: true, persistent: true}]
+    states: [none]
   hard:
     tasks: [file: {path: /srv/p, src: /srv/q, state: hard}]
     stays: state=hard
