@@ -49,6 +49,15 @@ func TestWarningsShowNoNameButCanBeAccepted(t *testing.T) {
 	}
 }
 
+func TestRepeatedWarningsAreCounted(t *testing.T) {
+	p := newProject(t)
+	p.write("warns.yml", "- hosts: a\n  gather_facts: false\n  tasks:\n"+strings.Repeat("  - command: true executable=/bin/sh\n", 3))
+	p.expect("ansible-playbook -i hosts warns.yml", 0, "warns.yml:4: ", "[WARNING]: the warnings also apply to 2 more places; -v shows all\n")
+	if out := p.expect("ansible-playbook -i hosts warns.yml -v", 0, "warns.yml:5: ", "warns.yml:6: "); strings.Contains(out, "also apply") {
+		t.Errorf("nothing was left out:\n%s", out)
+	}
+}
+
 func TestNothingIsIgnoredSilently(t *testing.T) {
 	p := newProject(t)
 	p.expect("ANSIBLE_STDOUT_CALLBACK=awx_display ANSIBLE_CALLBACKS_ENABLED=timer ansible-playbook local.yml --scp-extra-args=-O --sftp-extra-args=-q", 0,

@@ -229,6 +229,13 @@ func (r *Run) Finish() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.format.finish(&r.stats)
+	repeats := 0
+	for _, w := range r.warnings.All {
+		repeats += len(w.Also)
+	}
+	if repeats > 0 && r.options.Verbosity == 0 {
+		r.screen.warn("the warnings also apply to " + describe.Plural(repeats, "more place") + "; -v shows all")
+	}
 	if r.stats.waiting {
 		r.screen.warn("the tasks that are waiting could not be checked, and may change something; the recap counts them as skipped")
 	}
