@@ -14,4 +14,6 @@
 // case that still fails in the same way. To try other seeds, and only count those that fail:
 //
 //	go test ./runner/checktest -v -seeds 1001-2000 -shrink=false
+//
+// Rolling deploys with audits and delegation have the build tag soak, and are also compared with Ansible.
 package checktest_test

@@ -34,7 +34,7 @@ func filePlaybook(d dice, root string) scenario {
 	stages := layout(d)
 	for i, hosts := range stages {
 		m.neighbor = neighbor(stages, i)
-		s.stages = append(s.stages, stage{hosts, a.steps(d.between(7, 11)/len(stages), 0)})
+		s.stages = append(s.stages, stage{hosts: hosts, steps: a.steps(d.between(7, 11)/len(stages), 0)})
 	}
 	return s
 }

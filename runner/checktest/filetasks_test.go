@@ -34,7 +34,7 @@ func fileRecipe(d dice, root string) scenario {
 			}
 			return fileTask(t, dir)
 		}
-		s.stages = append(s.stages, stage{hosts, p.steps(d.between(7, 11)/len(stages), 0)})
+		s.stages = append(s.stages, stage{hosts: hosts, steps: p.steps(d.between(7, 11)/len(stages), 0)})
 	}
 	return s
 }

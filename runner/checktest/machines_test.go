@@ -16,11 +16,13 @@ func TestMachines(t *testing.T) {
 
 // machinesSite is a scratch site whose hosts count as machines of their own. A command on one can still
 // use the other's directory, which stands for the network.
-func machinesSite(t *testing.T) site {
+func machinesSite(t *testing.T) site { return machinesSiteOf(t, "a", "b") }
+
+func machinesSiteOf(t *testing.T, names ...string) site {
 	t.Helper()
-	s := scratchSite(t)
+	s := scratchSiteOf(t, names...)
 	hosts := fmt.Sprintf("localhost ansible_connection=local hrun_state=%s/state/localhost\n", s.project)
-	for _, name := range []string{"a", "b"} {
+	for _, name := range names {
 		hosts += fmt.Sprintf("%s ansible_host=%[1]s.invalid hrun_state=%s/state/%[1]s\n", name, s.project)
 	}
 	var err error
@@ -50,7 +52,7 @@ func machinesPlaybook(d dice, root string) scenario {
 			}
 			return pick(d, kinds...)()
 		}
-		s.stages = append(s.stages, stage{hosts, a.steps(d.between(4, 6), 0)})
+		s.stages = append(s.stages, stage{hosts: hosts, steps: a.steps(d.between(4, 6), 0)})
 	}
 	return s
 }

@@ -10,10 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
 
+const appTemplate = "port=1\nnames={{ names | default([]) | join(',') }}\n"
+
 // playbooks is the language in which the variable dir is each host's directory.
 func playbooks() language {
 	return language{source: playbookSource, recipe: func(t *testing.T, at site, s scenario) recipes.Recipe {
-		write(t, at.project, "app.j2", "port=1\nnames={{ names | default([]) | join(',') }}\n")
+		write(t, at.project, "app.j2", appTemplate)
 		return playbook.Playbook{Files: []string{write(t, at.project, "site.yml", playbookSource(at.root, s))}}
 	}}
 }
@@ -26,6 +28,9 @@ func playbookSource(root string, s scenario) string {
 		notified := func(h step) bool { return strings.Contains(list.String(), "notify: "+h.name) }
 		writeSteps(&list, "  ", "handlers", slices.DeleteFunc(slices.Clone(s.handlers), func(h step) bool { return !notified(h) }))
 		fmt.Fprintf(&b, "- name: play %d\n  hosts: %s\n  gather_facts: false\n", i+1, strings.Join(st.hosts, ","))
+		for _, o := range st.options {
+			fmt.Fprintf(&b, "  %s: %s\n", o.key, o.value)
+		}
 		fmt.Fprintf(&b, "  vars: {dir: \"%s/{{ inventory_hostname }}\"}\n%s", root, &list)
 	}
 	return b.String()

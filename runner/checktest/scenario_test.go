@@ -21,8 +21,9 @@ type scenario struct {
 
 // stage is a play of a playbook, or a stage of a recipe.
 type stage struct {
-	hosts []string
-	steps []step
+	hosts   []string
+	steps   []step
+	options []option // of a play
 }
 
 // step is a task, or a block of steps.
@@ -41,13 +42,14 @@ type option struct{ key, value string }
 func (s *step) set(key, value string) { s.options = append(s.options, option{key, value}) }
 
 // rescuersBefore returns the names of a playbook's tasks that are in a rescue, up to the task with a title.
+// In a play with batches, that is all of them.
 func (s scenario) rescuersBefore(title string) (names []string) {
-	reached := false
+	reached, batches := false, false
 	var walk func(steps []step, rescuing bool)
 	walk = func(steps []step, rescuing bool) {
 		for _, st := range steps {
 			reached = reached || strings.HasPrefix(title, st.name)
-			if rescuing && !reached && st.action != "" {
+			if rescuing && (!reached || batches) && st.action != "" {
 				names = append(names, st.name)
 			}
 			walk(st.block, rescuing)
@@ -56,6 +58,7 @@ func (s scenario) rescuersBefore(title string) (names []string) {
 		}
 	}
 	for _, st := range s.stages {
+		batches = !reached && slices.ContainsFunc(st.options, func(o option) bool { return o.key == "serial" })
 		walk(st.steps, false)
 	}
 	return names
@@ -96,10 +99,10 @@ func (s scenario) smaller() (all []scenario) {
 			add(func(c *scenario) { c.stages = splice(s.stages, i) })
 		}
 		if len(st.hosts) > 1 {
-			add(func(c *scenario) { c.stages = splice(s.stages, i, stage{st.hosts[:1], st.steps}) })
+			add(func(c *scenario) { c.stages = splice(s.stages, i, stage{st.hosts[:1], st.steps, st.options}) })
 		}
 		for _, steps := range smallerSteps(st.steps) {
-			add(func(c *scenario) { c.stages = splice(s.stages, i, stage{st.hosts, steps}) })
+			add(func(c *scenario) { c.stages = splice(s.stages, i, stage{st.hosts, steps, st.options}) })
 		}
 	}
 	for i := range s.drift {

@@ -39,10 +39,7 @@ type language struct {
 
 // test tries each seed in a subtest.
 func (f family) test(t *testing.T) {
-	first, last := 1, f.seeds
-	if *seedRange != "" {
-		first, last = parseRange(t, *seedRange)
-	}
+	first, last := seedsUpTo(t, f.seeds)
 	total := tally{broken: map[property]int{}}
 	t.Cleanup(func() { total.report(t, f.seeds) })
 	name := t.Name()
@@ -79,9 +76,13 @@ func (f family) test(t *testing.T) {
 	}
 }
 
-func parseRange(t *testing.T, text string) (first, last int) {
+// seedsUpTo returns the range that -seeds asks for, or else the usual one.
+func seedsUpTo(t *testing.T, usual int) (first, last int) {
 	t.Helper()
-	from, to, isRange := strings.Cut(text, "-")
+	if *seedRange == "" {
+		return 1, usual
+	}
+	from, to, isRange := strings.Cut(*seedRange, "-")
 	if !isRange {
 		to = from
 	}

@@ -13,14 +13,14 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 )
 
-// site is where scenarios run: the hosts a and b.
+// site is where scenarios run: the hosts a and b, or more.
 type site struct {
 	inventory *inventory.Inventory
 	options   runner.Options
 	project   string // a directory on the control node, for playbooks and plans
 	root      string // holds each host's directory, which has the host's name
 
-	// each runs a script in the directory of both hosts, and returns the output.
+	// each runs a script in the directory of each host, and returns the output.
 	each func(script string) string
 
 	// reset undoes all that a scenario has done.
@@ -54,13 +54,15 @@ func listing(format string, paths ...string) string {
 
 // scratchSite returns hosts that are directories of this machine. Besides theirs, the root has
 // the directory "control", for files of the control node.
-func scratchSite(t *testing.T) site {
+func scratchSite(t *testing.T) site { return scratchSiteOf(t, "a", "b") }
+
+func scratchSiteOf(t *testing.T, names ...string) site {
 	t.Helper()
 	project, err := filepath.EvalSymlinks(t.TempDir())
 	must(t, err)
 	root, state := filepath.Join(project, "root"), filepath.Join(project, "state")
 	var hosts strings.Builder
-	for _, name := range []string{"a", "b", "localhost"} {
+	for _, name := range append(slices.Clip(names), "localhost") {
 		fmt.Fprintf(&hosts, "%s ansible_connection=local hrun_state=%s/%[1]s\n", name, state)
 	}
 	inv, err := inventory.Load(write(t, project, "hosts", hosts.String()))
@@ -77,12 +79,12 @@ func scratchSite(t *testing.T) site {
 	return site{
 		inventory: inv, project: project, root: root,
 		each: func(script string) string {
-			return run("for host in a b; do (cd root/$host || exit\n" + script + "\n) || exit; done")
+			return run("for host in " + strings.Join(names, " ") + "; do (cd root/$host || exit\n" + script + "\n) || exit; done")
 		},
 		reset: func() {
 			must(t, os.RemoveAll(root))
 			must(t, os.RemoveAll(state))
-			for _, name := range []string{"a", "b", "control"} {
+			for _, name := range append(slices.Clip(names), "control") {
 				must(t, os.MkdirAll(filepath.Join(root, name), 0o755))
 			}
 		},

@@ -25,7 +25,7 @@ func systemPlaybook(d dice, _ string) scenario {
 			}
 			return s
 		}
-		s.stages = append(s.stages, stage{hosts, a.steps(d.between(7, 10)/len(stages), 0)})
+		s.stages = append(s.stages, stage{hosts: hosts, steps: a.steps(d.between(7, 10)/len(stages), 0)})
 	}
 	return s
 }

@@ -24,7 +24,7 @@ func systemRecipe(d dice, root string) scenario {
 	stages := layout(d)
 	for i, hosts := range stages {
 		p.delegate = neighbor(stages, i)
-		s.stages = append(s.stages, stage{hosts, p.steps(d.between(7, 10)/len(stages), 0)})
+		s.stages = append(s.stages, stage{hosts: hosts, steps: p.steps(d.between(7, 10)/len(stages), 0)})
 	}
 	return s
 }

@@ -82,6 +82,9 @@ func (w workspace) ansible(t testing.TB, program string) (r recording) {
 	if !w.c.Container { // for these, Ansible ignores HOME
 		words = append(words, "ANSIBLE_REMOTE_TEMP="+w.path("state/tmp"), "ANSIBLE_ASYNC_DIR="+w.path("state/async"))
 	}
+	if w.c.generated {
+		words = append(words, "ANSIBLE_FORKS=1")
+	}
 	for name, value := range w.c.settings() {
 		words = append(words, name+"="+value)
 	}
@@ -97,7 +100,7 @@ func (w workspace) ansible(t testing.TB, program string) (r recording) {
 		w.startRun(t, i+1)
 		must(t, os.WriteFile(w.path("results"), nil, 0o644))
 		out, err := w.command(t.Context(), words...).CombinedOutput()
-		if (err != nil) != w.c.fails && !w.c.moved {
+		if (err != nil) != w.c.fails && !w.c.moved && !w.c.generated {
 			t.Fatalf("run %d ended with the error %v, and the option fails is %t:\n%s", i+1, err, w.c.fails, out)
 		}
 		if strings.Contains(string(out), "Failure using method") {
@@ -106,7 +109,7 @@ func (w workspace) ansible(t testing.TB, program string) (r recording) {
 		if testing.Verbose() {
 			t.Logf("%s", out)
 		}
-		r = append(r, run{failed: err != nil, hosts: w.results(t)})
+		r = append(r, run{failed: err != nil, hosts: w.withFiles(t, w.results(t))})
 	}
 	return r
 }

@@ -30,7 +30,7 @@ type Case struct {
 	installed, available []string
 	uses                 []string
 	alone, local         bool
-	hardened             bool
+	hardened, generated  bool
 	moved                bool // to a hardened host; see [Hardened]
 	differences          []difference
 }
@@ -96,6 +96,7 @@ func (c *Case) set(option string) error {
 	switches := map[string]*bool{
 		"fails": &c.fails, "check": &c.check, "twice": &c.twice, "current": &c.current, "old": &c.old, "legacy": &c.legacy,
 		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak, "hardened": &c.hardened, "local": &c.local,
+		"generated": &c.generated,
 	}
 	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available, "uses": &c.uses}
 	switch {

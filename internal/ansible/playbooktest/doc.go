@@ -22,6 +22,8 @@
 //	flags ...        --tags, --skip-tags, --limit, -e, --force-handlers, --start-at-task,
 //	                 --vault-password-file, and playbooks in place of site.yml
 //	fails            the run is meant to fail
+//	generated        the run may fail, and the files that it leaves are compared too; Ansible
+//	                 has one fork, so that hosts edit a shared file in their order
 //	check            first, hrun's check mode must succeed and change nothing
 //	twice            a second run is recorded and compared too; {{ run }} is 1 or 2
 //	current          record with the current release only, which has the community collections

@@ -2,6 +2,7 @@ package playbooktest
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -33,10 +34,14 @@ func Replay(t *testing.T, cases []Case) {
 			if err != nil {
 				t.Logf("run %d: %v", i+1, err)
 			}
-			got = append(got, run{failed: err != nil, hosts: fold(events, want[min(i, len(want)-1)], w.neutral)})
+			got = append(got, run{failed: err != nil, hosts: w.withFiles(t, fold(events, want[min(i, len(want)-1)], w.neutral))})
 		}
 		if diff := udiff.Unified("Ansible", "hrun", want.String(), got.ran().String()); diff != "" {
 			t.Errorf("hrun does not do what is recorded:\n%s", diff)
+			if c.generated {
+				text, _ := os.ReadFile(c.path)
+				t.Logf("the case:\n%s", text)
+			}
 		}
 	})
 }

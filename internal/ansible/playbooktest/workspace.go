@@ -158,3 +158,18 @@ func (w workspace) command(ctx context.Context, words ...string) *exec.Cmd {
 
 // neutral replaces the path that differs from one test to the next.
 func (w workspace) neutral(text string) string { return strings.ReplaceAll(text, w.root, "/ROOT") }
+
+// withFiles adds what a generated case has left to the tasks of its hosts, as if one more host had listed it.
+func (w workspace) withFiles(t testing.TB, hosts map[string][]task) map[string][]task {
+	t.Helper()
+	if !w.c.generated {
+		return hosts
+	}
+	const list = `cd "$1" && find . -printf '%p %M %n %l\n' -type f -exec grep -Hn '' {} ';'`
+	out, err := w.command(t.Context(), "sh", "-c", list, "sh", w.path("work")).Output()
+	must(t, err)
+	for _, line := range slices.Sorted(strings.Lines(w.neutral(string(out)))) {
+		hosts["(files)"] = append(hosts["(files)"], task{name: oneLine(line), status: ok})
+	}
+	return hosts
+}
