@@ -124,10 +124,15 @@ func rpms() []rpmtest.Package {
 func TestSoakRequestWithDNF(t *testing.T) {
 	t.Parallel()
 	compare(t, func() *taskstest.Host { return rpmtest.NewHost(t, "dash", rpms()...) }, "rpm -qa | sort",
-		"changed ok changed ok ok changed failed failed",
+		"changed ok changed ok ok changed failed failed failed changed changed",
 		request("virtual,aa-1.0", packages.Present), request("virtual", "installed"), request("aa", packages.Latest), request("a*", packages.Latest),
 		refreshing(), request("bb", "removed"), request("nosuch", packages.Present),
 		pair{args{"name": "aa", "purge": true}, []tasks.Task{packages.Request{Names: []string{"aa"}, Purge: true}}},
+		pair{args{"name": "bb", "disablerepo": "*"}, []tasks.Task{packages.Request{Names: []string{"bb"}, Without: []string{"*"}}}},
+		request("cc", packages.Absent),
+		pair{args{"name": "bb", "exclude": "c*", "disable_gpg_check": true}, []tasks.Task{
+			packages.Request{Names: []string{"bb"}, Exclude: []string{"c*"}, Unsigned: true},
+		}},
 	)
 }
 
