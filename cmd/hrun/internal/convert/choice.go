@@ -85,7 +85,7 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 // matches returns the files that a name with templates can stand for, and the name without its
 // directory. It reports false if the name may lead out of the role.
 func (u *unit) matches(name string, bases []string) (short string, all []option, ok bool) {
-	hole := regexp.MustCompile(`(?s)\{\{.*?\}\}`)
+	hole := templateHole()
 	if first := hole.FindString(name); strings.HasPrefix(name, first+"/") && strings.Trim(first, "{} ") == "role_path" {
 		name, bases = name[len(first)+1:], []string{"."}
 	}
@@ -145,6 +145,7 @@ func (u *unit) mayMean(c context, name, file, kind string) bool {
 }
 
 var (
+	templateHole     = lazyregexp.New(`(?s)\{\{.*?\}\}`)
 	includedByName   = lazyregexp.New(`(?m)(?:include|include_tasks|import_tasks|file):\s*["']?(?:[\w./-]+/)?([\w.-]+)["']?\s*$`)
 	includedByPrefix = lazyregexp.New(`(?m)["' /](\w+[_-])\{\{[^}]*\}\}\.ya?ml["']?\s*$`)
 	plainFact        = lazyregexp.New(`^\{\{\s*ansible_(?:facts(?:\.get\(|\.|\[))?["']?(\w+)["']?(?:\]|, *''\))?\s*\}\}$`)

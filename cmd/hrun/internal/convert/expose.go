@@ -27,7 +27,9 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 	if all.opaque {
 		all.names = append(all.names, u.registered...)
 	}
-	u.log.jinja = append(u.log.jinja, all)
+	if u.log.jinja = append(u.log.jinja, all); all.searches {
+		u.log.keep = append(u.log.keep, "vars")
+	}
 	args = []gocode.Expr{gocode.Code("%s", u.self())}
 	named := func(name string, e gocode.Expr) {
 		args = append(args, gocode.Call("vars.Named", gocode.String(name), e))

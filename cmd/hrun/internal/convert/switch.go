@@ -34,6 +34,9 @@ func (u *unit) choose(c context, ch choice, write func(context, string) statemen
 	}
 	for _, n := range ch.names {
 		n.Text = strings.TrimSuffix(n.Text, ending)
+		if len(ch.names) > 1 || ch.optional {
+			n = u.skippingUndefined(c, n)
+		}
 		e, err := u.value(c, n, shape.New(shape.Text), true)
 		if err != nil {
 			return statement{}, err
@@ -93,6 +96,23 @@ func firstFound(available []string, names ...string) string {
 	return statement{body: guard + "switch " + subject.Code + " {\n" + code + "}\n"}, nil
 }
 
+// skippingUndefined returns a name that matches no file if one of its variables is undefined, since
+// first_found then goes on to the next.
+func (u *unit) skippingUndefined(c context, name value.Node) value.Node {
+	name.Text = templateHole().ReplaceAllStringFunc(name.Text, func(hole string) string {
+		read := u.usesIn(hole)
+		mayLack := slices.ContainsFunc(read.names, func(name string) bool {
+			_, isLocal := c.local(name)
+			return !isLocal && (u.mayLack(read, name) || optionalFact(name) != nil)
+		})
+		if !mayLack || read.computes {
+			return hole
+		}
+		return strings.TrimSuffix(hole, "}}") + "| default('undefined') }}"
+	})
+	return name
+}
+
 // sharedSwitch returns the method for the cases of an include_vars if another one has the same, or "".
 func (u *unit) sharedSwitch(c context, cases string) string {
 	if c.task.Module != "include_vars" || gocode.Identifiers(cases)["h"] {
@@ -128,7 +148,9 @@ func (u *unit) refuseOutside(c context, ch choice, dirs []string) (string, error
 	search := mappingOf(value.Pair(c.task.Place, "files", listOf(ch.terms)), value.Pair(c.task.Place, "paths", listOf(paths)))
 	c.locals = with(c.locals, local{name: "search", node: &search})
 	condition := value.Node{Place: c.task.Place, Kind: value.Text, Text: "query('first_found', search, errors='ignore') | length > 0"}
-	found, err := u.jinja(c, "vars.When", condition, u.conditionUses(condition))
+	read := u.conditionUses(condition)
+	read.searches = false // not among the role's own files
+	found, err := u.jinja(c, "vars.When", condition, read)
 	where := strings.NewReplacer("{{", "", "}}", "", " ", "").Replace(strings.Join(dirs, ","))
 	u.note(c.task.Place, Differs, "the role fails if it would take its variables from %s; put those in the inventory", where)
 	return statement{condition: found, body: u.failure(gocode.String("the variables in " + where + " must be in the inventory"))}.code(), err

@@ -28,6 +28,7 @@ type uses struct {
 	fragile   bool            // it is meant to fail for some values
 	selects   bool            // it reads a key or an item
 	computes  bool            // it does more than print variables
+	searches  bool            // for files, with first_found
 	opaque    bool            // it cannot be read
 }
 
@@ -44,6 +45,7 @@ func (a *uses) add(b uses) {
 	}
 	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
 	a.tested, a.groups = append(a.tested, b.tested...), append(a.groups, b.groups...)
+	a.searches = a.searches || b.searches
 	a.parts, a.bound = append(a.parts, b.parts...), append(a.bound, b.bound...)
 	a.partial, a.selects, a.computes = a.partial || b.partial, a.selects || b.selects, a.computes || b.computes
 	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
@@ -148,7 +150,8 @@ func (p *pkg) usesIn(text string) (all uses) {
 	computed := strings.NewReplacer("['", "", `["`, "", " [", "", "([", "").Replace(text)
 	all.partial = strings.Contains(computed, "[") && !strings.Contains(text, "default") ||
 		slices.ContainsFunc(tree.Filters, func(f *syntax.Filter) bool { return f.Name == "first" || f.Name == "last" })
-	all.fragile = strings.Contains(text, "first_found") || strings.Contains(text, "mandatory") || strings.Contains(text, "undef(")
+	all.searches = slices.ContainsFunc(tree.Calls, func(call *syntax.Call) bool { return pluginOf(call) == "first_found" })
+	all.fragile = all.searches || strings.Contains(text, "mandatory") || strings.Contains(text, "undef(")
 	return all
 }
 

@@ -57,6 +57,11 @@ cases:
         vars: {options: {files: ["{{ ansible_system }}.yml", other.yml], paths: ["{{ role_path }}/vars"]}}
       - include_vars: "{{ v_found[0] }}"
       - shell: echo {{ v_dir }} >{{ root }}/f
+  search_skips_undefined:
+    tasks:
+      - include_vars: "{{ item }}"
+        with_first_found: ["{{ v_flavor }}.yml", other.yml]
+      - shell: echo {{ v_dir }} {{ v_flavor | default('') }} >{{ root }}/f
   search_outside:
     tasks:
       - include_vars: "{{ item }}"
