@@ -156,6 +156,7 @@ func TestWhatGoWouldChangeStaysYAMLOrIsNoted(t *testing.T) {
 		"the type of a is not known":                              {main, "- set_fact: {a: {b: '{{ a }}'}}"},
 		"x.yml:1: differs: the role does not include":             {main, "- ping:", "tasks/x.yml", "- ping:"},
 		"-- vars/a.yml --":                                        {main, `- set_fact: {a: "{{ lookup('first_found', 'vars/a.yml') }}"}`, "vars/a.yml", "b: c"},
+		"}\n\n\th.Task(command.Exec{Line: \"always\"})":           {main, `- {command: always, when: "a != 'x' or a != 'y'"}`, defaults, "a: x"},
 		"world.Pending(":                                          {main, "- apt: {update_cache: true}"},
 		"x.yml:1: YAML: command: r is only known":                 {main, "- {command: ls, register: r}\n- {include_tasks: x.yml, loop: [a, b]}", "tasks/x.yml", "- {command: ls, when: r.rc == 0}\n- {command: ls, register: r}"},
 		"differs: become means root":                              {main, "- {command: ls, become: true}"},

@@ -20,7 +20,12 @@ type Expr struct {
 	level    int    // of its outermost operator, as in the Go specification; 0 means none
 	parts    []Expr // of a concatenation, or the items of a list
 	opposite *Expr  // a better way to write its negation
+
+	tests []test // the comparisons with literals that it is, or that it joins
 }
+
+// test is a comparison of a variable with a literal.
+type test struct{ variable, operator, literal string }
 
 // Code returns an operand, such as a name or a call. The arguments may be expressions.
 func Code(format string, args ...any) Expr { return Expr{Code: fmt.Sprintf(format, args...)} }
@@ -185,7 +190,11 @@ func Binary(left Expr, operator string, right Expr) Expr {
 		level = multiplicative
 	}
 	write := func(operator string) Expr {
-		return Expr{Code: left.within(level) + " " + operator + " " + right.within(level+1), level: level}
+		e := Expr{Code: left.within(level) + " " + operator + " " + right.within(level+1), level: level}
+		if right.Const != nil && !strings.Contains(left.Code, "(") {
+			e.tests = []test{{left.Code, operator, right.Code}}
+		}
+		return e
 	}
 	e := write(operator)
 	if level == comparison {
@@ -245,15 +254,26 @@ func logical(level int, all []Expr) Expr {
 	}
 	write := func(level int, negate bool) Expr {
 		var codes []string
+		var tests []test
 		for _, e := range operands {
 			if negate {
 				e = Not(e)
 			}
-			codes = append(codes, e.within(level))
+			if codes = append(codes, e.within(level)); e.level == level || e.level == comparison {
+				tests = append(tests, e.tests...)
+			}
 		}
-		return Expr{Code: strings.Join(codes, map[int]string{and: " && ", or: " || "}[level]), level: level}
+		return Expr{Code: strings.Join(codes, map[int]string{and: " && ", or: " || "}[level]), level: level, tests: tests}
 	}
 	e := write(level, false)
+	for _, a := range e.tests { // vet rejects x != 1 || x != 2, which roles do write
+		decides := func(b test) bool {
+			return b.variable == a.variable && b.operator == a.operator && b.literal != a.literal
+		}
+		if a.operator == map[int]string{and: "==", or: "!="}[level] && slices.ContainsFunc(e.tests, decides) {
+			return Bool(level == or)
+		}
+	}
 	e.opposite = new(write(and+or-level, true))
 	return e
 }
