@@ -46,6 +46,12 @@ func readSource(t *testing.T) source {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// yum_repository shares the names of its options with a built-in task.
+	shared, err := parser.ParseFile(s.files, "../../../hosttask/rpmconf/section.go", nil, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.add(shared)
 	return s
 }
 
