@@ -17,7 +17,7 @@ type Questioner interface {
 // them. Like a probe, their scripts must not change the host. They may set
 // variables and define functions whose names do not start with "_" or "hrun_",
 // and may change IFS, set -f and the positional parameters, which each script gets
-// anew. They must not change anything else in the shell, shadow a command or leave a
+// again. They must not change anything else in the shell, shadow a command or leave a
 // process behind. If a script exits or hangs, the remaining tasks run their probes.
 type Question struct {
 	// Probe is the script that the question stands in for. The question is ignored

@@ -11,7 +11,7 @@ import (
 // fact. The build drops it with the host's work, and with the later errors that may follow from it.
 var ErrIncomplete = errors.New("a fact has yet to be gathered; return this error as it is, or wrap it with %w")
 
-// ErrGuessed is an [ErrIncomplete] after which the role has gone on with a zero value. Any later
+// ErrGuessed is an [ErrIncomplete] after which the role has continued with a zero value. Any later
 // error may follow from that, and so may a panic.
 var ErrGuessed = fmt.Errorf("%w", ErrIncomplete)
 

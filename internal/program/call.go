@@ -72,10 +72,10 @@ type Declared struct {
 	Rolling bool // only its rolling update may run it
 }
 
-// Surroundings is what a [Call] gets to know of the recipe that it is part of.
+// Surroundings is what a [Call] knows about the recipe that it is part of.
 type Surroundings struct {
 	Step     *Step
-	Handled  bool // the recipe goes on if it fails
+	Handled  bool // the recipe continues if it fails
 	CleansUp bool // it runs even if the run has stopped
 
 	// Notices has one for each of the call's handlers. The call updates them.

@@ -183,7 +183,7 @@ type Lookahead func(changing bool, peek Peek)
 // [*Waiting] if that cannot be told, and [ErrEnough] if looking further is of no use.
 type Peek func(s *Step, how Confidence) (Outcome, error)
 
-// Confidence says how well a lookahead knows that the flow will come to a step.
+// Confidence says how well a lookahead knows that the flow will reach a step.
 type Confidence int
 
 // The degrees of confidence.

@@ -74,16 +74,15 @@ func newBrowser(t *testing.T, namespace string) *browser {
 	return b
 }
 
-// signIn says what is to be typed when a page asks who is there. Without a
-// password the question is dismissed.
+// signIn sets the credentials for a login prompt. Without a password, the prompt is dismissed.
 func (b *browser) signIn(user, password string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.user, b.password, b.refused = user, password, password == ""
 }
 
-// answer is what a person does while a page loads. It must not wait for the
-// browser, which waits for it; nor matters what becomes of a page that is left.
+// answer acts as the user while a page loads. It must not wait for the browser, which is waiting for
+// it. Errors from an abandoned page do not matter.
 func (b *browser) answer(event any) {
 	switch e := event.(type) {
 	case *fetch.EventRequestPaused:
@@ -138,8 +137,7 @@ func evaluate[T any](b *browser, script string) T {
 	return value
 }
 
-// picture writes what the browser shows, as a file that is as small as it can be
-// with the colours that are there most.
+// picture saves a screenshot, reduced to its most common colors to keep the file small.
 func (b *browser) picture(path string) {
 	b.t.Helper()
 	shot, err := chromedp.Run(b.ctx, chromedp.Screenshot(chromedp.CSS("body")))

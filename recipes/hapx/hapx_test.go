@@ -205,7 +205,7 @@ func TestNoFurtherPackages(t *testing.T) {
 	}
 }
 
-// What systemd runs it also reloads, and then no agent is needed.
+// If systemd runs HAProxy, it also reloads it, and no agent is needed.
 func TestProxyByItsUnit(t *testing.T) {
 	p, err := build(t, hapx.Recipe{Pacemaker: pacemaker.Service{Proxy: pacemaker.Proxy{Agent: "systemd:haproxy"}}}, pair()...)
 	if err != nil {

@@ -59,7 +59,7 @@ func TestLabBadInputIsRefusedBeforeAnythingIsContacted(t *testing.T) {
 		code                  int
 	}{
 		{"an unknown parameter", edited(t, "    vip:", "    vipp:"), `edited.*\.yaml:\d+: hapx: unknown parameter "vipp" \(did you mean "vip"\?\)`, nil, 1},
-		{"a VIP that is no prefix", edited(t, "192.168.4.20/27", "192.168.4.20"), `edited.*\.yaml:\d+: hapx: .*vip`, nil, 1},
+		{"a VIP that is not a prefix", edited(t, "192.168.4.20/27", "192.168.4.20"), `edited.*\.yaml:\d+: hapx: .*vip`, nil, 1},
 		{"an authkey of 64 bytes", cluster.Inventory, `64 bytes`, []string{"-e", `{"hapx": {"auth_key": "` + strings.Repeat("k", 64) + `"}}`}, 1},
 		{"an inventory that is not YAML", broken, `broken\.yaml:2`, nil, 1},
 		{"an unknown recipe", cluster.Inventory, `did you mean "hapx"`, nil, 5},

@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// BenchmarkLabUp measures the way from nothing to an address that answers, with
-// image and packages in the cache, and what of it is hrun's own work.
+// BenchmarkLabUp measures the time until a new lab's VIP answers, with the image and packages cached,
+// and hrun's share of it.
 func BenchmarkLabUp(b *testing.B) {
 	l := labtest.Prepare(b, "../../examples/hapx.yaml")
 	var took, own time.Duration

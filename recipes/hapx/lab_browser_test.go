@@ -19,9 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// A person who signs in to the page with statistics sees the servers, and sees
-// them again after the service has moved, from the other node. With
-// HRUN_SCREENSHOTS=DIR the pictures are left in DIR.
+// The stats page shows the servers after a login, and again from the other node after a failover. With
+// HRUN_SCREENSHOTS=DIR, screenshots are saved in DIR.
 func TestLabStatsPageInABrowser(t *testing.T) {
 	const page = "http://192.168.4.20:32700/"
 	answers(t, cluster.Lab)

@@ -77,7 +77,7 @@ func TestLabKilledBetweenWriteAndRestartStillRestarts(t *testing.T) {
 	since := now(t)
 	cluster.On(t, passive, "sed -i '/provider:/a wait_for_all: 1' /etc/corosync/corosync.conf")
 
-	// The file is put right with a debt; the run dies before it pays.
+	// The file is repaired, and the run dies before its handler.
 	run := cluster.Command(t.Context(), "apply", "hapx")
 	slow := "mv /usr/bin/systemctl /usr/bin/systemctl.real && printf '#!/bin/sh\\ncase $1 in restart) sleep 600;; esac\\nexec /usr/bin/systemctl.real \"$@\"\\n' >/usr/bin/systemctl && chmod 755 /usr/bin/systemctl"
 	cluster.On(t, passive, slow)
@@ -94,7 +94,7 @@ func TestLabKilledBetweenWriteAndRestartStillRestarts(t *testing.T) {
 		t.Fatalf("restarted already: %v", got)
 	}
 	if owed := cluster.On(t, passive, "ls /var/lib/hrun/owed"); !strings.Contains(owed, "corosync") {
-		t.Fatalf("the debt is gone: %q", owed)
+		t.Fatalf("the pending handler is gone: %q", owed)
 	}
 
 	es, code := cluster.Events(t, "hapx")
@@ -110,12 +110,11 @@ func TestLabKilledBetweenWriteAndRestartStillRestarts(t *testing.T) {
 		t.Errorf("started %q, want %q", got, want)
 	}
 	if owed := cluster.On(t, passive, "ls -A /var/lib/hrun/owed"); owed != "" {
-		t.Errorf("still owed: %q", owed)
+		t.Errorf("still pending: %q", owed)
 	}
 }
 
-// A node with a new key cannot talk to one with the old key, so nobody waits
-// for anybody: all restart at once, after all have the key.
+// Nodes with different keys cannot communicate, so all get the new key and then restart at once.
 func TestLabNewKeyRestartsAllNodesAtOnce(t *testing.T) {
 	since := now(t)
 	if err := os.Remove(filepath.Join(cluster.dir, "examples/.hrun/secrets/corosync-authkey")); err != nil {

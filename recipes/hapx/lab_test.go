@@ -52,9 +52,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// checkout copies what git knows of this module, as a clone would have it, and
-// gives the lab of the example a name and a port of its own, so that it does
-// not meet the lab of whoever runs the tests.
+// checkout copies the module's tracked files, and gives the example lab its own name and port, so that
+// it does not collide with the user's lab.
 func checkout(slot *labtest.Slot) (lab, error) {
 	dir, err := os.MkdirTemp("", "hrun-lab-")
 	if err != nil {

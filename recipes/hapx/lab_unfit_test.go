@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// Each of these is refused with the reason, and nothing is changed on any node:
-// something that a run would put right stays as it is.
+// Each of these is refused with the reason, and no node changes, not even to repair drift.
 func TestLabUnfitNodesAreRefusedBeforeAnythingIsChanged(t *testing.T) {
 	const drift = "# by hand"
 	cluster.On(t, "hapx-node01", "echo '"+drift+"' >>/etc/haproxy/haproxy.cfg")
@@ -58,7 +57,7 @@ func TestLabUnfitNodesAreRefusedBeforeAnythingIsChanged(t *testing.T) {
 				t.Errorf("exit %d, want %d and %q:\n%s", code, c.code, c.want, out)
 			}
 			if found := cluster.On(t, "hapx-node01", "tail -n 1 /etc/haproxy/haproxy.cfg"); found != drift+"\n" {
-				t.Errorf("it was put right all the same: %q", found)
+				t.Errorf("it was repaired anyway: %q", found)
 			}
 		})
 	}

@@ -16,7 +16,7 @@ import (
 // newer offers a node newer versions of the packages of some sources that it
 // has: those that it was made of, with a longer number. Where there is a script
 // /tmp/postinst-NAME it is run when that package is installed. A package is an archive
-// of ar(5), of which only the second member, the control files, is made anew.
+// of ar(5), of which only the second member, the control files, is rebuilt.
 const newer = `mkdir -p /srv/newer && cd /srv/newer && rm -f ./*.deb || exit
 member() { printf '%-16s%-12s%-6s%-6s%-8s%-10s\140\n' "$1" 0 0 0 100644 "$2"; }
 for deb in /srv/repo/*.deb; do
@@ -76,7 +76,7 @@ func versions(t *testing.T, node, suffix string) int {
 	return strings.Count(cluster.On(t, node, "dpkg-query -W -f '${Package} ${db:Status-Status} ${Version}.\\n'"), suffix+".")
 }
 
-// whole fails the test unless both nodes serve, and hrun owes nothing.
+// whole fails the test unless both nodes serve, and nothing is pending.
 func whole(t *testing.T) {
 	t.Helper()
 	for _, node := range []string{"hapx-node01", "hapx-node02"} {
@@ -148,7 +148,7 @@ func upgradeKilled(t *testing.T) {
 	offer(t, "+hrun2", "haproxy libqb")
 	clients := watch(t)
 	moments := []struct {
-		task  string // that has come to its end
+		task  string // that has finished
 		pause time.Duration
 	}{
 		{" in standby", 0},
@@ -242,7 +242,7 @@ func upgradeInStandby(t *testing.T) {
 	whole(t)
 }
 
-// found returns what clients have seen of a node's turn.
+// found returns what clients have seen during a node's upgrade.
 func found(es []labtest.Event, node string) string {
 	for _, e := range es {
 		if e.Host == node && e.Task == "clients are answered during the turn of "+node {

@@ -29,7 +29,7 @@ type resumeOwn struct{ pacemaker.Resume }
 // Paid reports whether hrun's own maintenance mode is already off.
 func (r resumeOwn) Paid() sh.Script { return r.Resume.Paid() + " || " + maintenance.Borrowed }
 
-// watchdog adds the stage that lets the nodes end maintenance mode by themselves. It
+// watchdog adds the stage that lets the nodes end maintenance mode without a run. It
 // precedes all stages that enter it.
 func (r Recipe) watchdog(p *recipes.Play, nodes []inventory.Host, vip maintenance.VIP) {
 	watchdog := maintenance.Watchdog{VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout}

@@ -39,8 +39,7 @@ func TestSimulatedClusterChanges(t *testing.T) {
 	recipestest.Golden(t, "changed.txt", world.Apply())
 }
 
-// The examples are what they say, with nothing wrong in them, and no danger but
-// those that they speak of.
+// The examples are valid, and cause only the warnings that they mention.
 func TestExampleInventories(t *testing.T) {
 	for example, warnings := range map[string]int{"hapx.yaml": 2, "arbiter.yaml": 0, "three.yaml": 0} {
 		inv, err := inventory.Load("../../examples/" + example)
@@ -99,8 +98,7 @@ func TestSimulatedClusterShrinks(t *testing.T) {
 	recipestest.Golden(t, "shrunk.txt", world.Apply())
 }
 
-// No node is given a configuration without those who leave before these are
-// gone. Where nobody leaves, nobody waits.
+// No node gets the new node list until the removed nodes are gone. If none is removed, none waits.
 func TestNodesWaitForThoseWhoLeave(t *testing.T) {
 	const wait, write = "wait until those who leave are members no more", "corosync transport"
 	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27}\n")

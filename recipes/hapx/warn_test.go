@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What is dangerous is said, and nothing else.
+// Only dangerous settings cause a warning.
 func TestWarnings(t *testing.T) {
 	const split, both, open = "both claim 192.168.4.20", "two may claim 192.168.4.20", "the default password"
 	const race, ignored = "can fence the healthy one", "ignore lets a node that loses its link fence"

@@ -55,7 +55,7 @@ func TestNothingFollowsAnAuditThatFails(t *testing.T) {
 	}
 }
 
-// A play with ignore_unreachable chains nothing, so it shows what a chain has to come to.
+// A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestAssumedRepliesChangeNoResult(t *testing.T) {
 	parts := []string{
 		audit("LOG"), audit("LOG"), audit("LOG; cat {{ dir }}/flag"), audit("LOG; test -e {{ dir }}/flag"), audit("LOG; echo {{ round }}"),

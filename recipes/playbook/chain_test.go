@@ -144,7 +144,7 @@ tasks:
 	l.expect(l.results(), "first=changed own=changed")
 }
 
-// A play with ignore_unreachable chains nothing, so it shows what a chain has to come to.
+// A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestChainsChangeNoResult(t *testing.T) {
 	parts := []string{
 		`{shell: "LOG"}`,

@@ -335,7 +335,7 @@ func TestOneForkKeepsTheOrderOfTheHosts(t *testing.T) {
 	l.expect(l.read("a/log"), "a b")
 }
 
-// A play with ignore_unreachable chains nothing, so it shows what a chain has to come to.
+// A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestChainsOfEditsChangeNoResult(t *testing.T) {
 	tasks := []string{
 		`copy: {content: "N {{ inventory_hostname }}", dest: PATH}`, `copy: {content: N, dest: PATH, force: false}`, `copy: {content: same, dest: PATH, mode: "0640"}`,

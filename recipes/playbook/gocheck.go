@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// rehearse returns the Go roles that the program lacks, or else the errors that they are bound to have.
+// rehearse returns the Go roles that the program lacks, or else the errors that they are certain to have.
 func (f *preflight) rehearse(p *recipes.Play, startAt string) (err error) {
 	if !f.run.UsesGo() {
 		return nil

@@ -69,8 +69,8 @@ func goRoles(p *recipes.Play) map[string]interp.GoRole {
 // errDeclared ends a role once it has shown its variables.
 var errDeclared = errors.New("the variables are known")
 
-// declare finds the variables. Those that are no defaults are only in the struct that On binds. Errors are
-// left for the hosts to meet.
+// declare finds the variables. Those other than defaults are only in the struct that On binds. Errors are
+// reported when a host runs the role.
 func (r *goRole) declare() {
 	role := r.New().(recipes.Role)
 	fields := decode.BoundFields(reflect.Indirect(reflect.ValueOf(role)))
@@ -208,7 +208,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	return work, errors.Join(faults...)
 }
 
-// needs adds the facts that the role has asked for in vain.
+// needs adds the facts that the role has asked for and lacks.
 func (b *building) needs(work *interp.GoWork) (err error) {
 	work.Needs = map[string]sh.Script{}
 	for _, n := range b.play.Needs() {

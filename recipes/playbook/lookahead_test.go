@@ -30,7 +30,7 @@ func TestRunWithNothingToDoTakesFewRoundTrips(t *testing.T) {
 	}
 }
 
-// What was probed ahead of time must not outlive a change, by whichever host.
+// An early probe must not outlive a change on any host.
 func TestProbesAheadDoNotHideChanges(t *testing.T) {
 	for _, hosts := range [][]string{{"a"}, {"a", "b", "c"}} {
 		t.Run(strings.Join(hosts, ""), func(t *testing.T) {

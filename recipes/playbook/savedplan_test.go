@@ -38,7 +38,7 @@ func (l *lab) planAndApply(rs ...recipes.Recipe) {
 	}
 }
 
-// statefulTasks log "one first 1 0" if they start afresh.
+// statefulTasks log "one first 1 0" if they start from scratch.
 const statefulTasks = `
 - set_fact: {words: "{{ words | default([]) + ['one'] }}"}
 - shell: echo {{ words | join(' ') }} >>{{ dir }}/log

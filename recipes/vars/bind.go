@@ -18,7 +18,7 @@ import (
 // fs.FileMode. A string gets the text that Jinja would print. Value sources such as {env: NAME} are read.
 //
 // It is an error if a value does not fit its field, if a required field is not set, if the host
-// lacks the fact for a field that is no pointer, or if an extra variable or a role parameter sets an
+// lacks the fact for a field that is not a pointer, or if an extra variable or a role parameter sets an
 // assigned field. Bind also returns an error if a value needs a fact that has yet to be gathered.
 // The role should return either.
 func Bind(h *recipes.Host, into Struct) error {

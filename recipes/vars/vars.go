@@ -31,7 +31,7 @@
 //	default:"YAML"   the default of a zero field, which may have templates
 //	hrun:"required"  it must be set, and not be null or empty text
 //	hrun:"fixed"     ranks like vars/main.yml: above the inventory, below parameters and -e
-//	hrun:"assigned"  the role assigns it after Bind, like set_fact; zero is no default
+//	hrun:"assigned"  the role assigns it after Bind, like set_fact; zero is not a default
 //
 // A default that starts with {{, or is not valid YAML, is text. A zero field that is named after a
 // fact, such as `yaml:"ansible_os_family"`, has no default.

@@ -14,8 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/user"
 )
 
-// What a task misses, an earlier one may bring. Until then Plan returns an error, or a
-// preview fails, and check waits if a change is pending. Afterwards the task can be done.
+// An earlier task may create what a task needs. Until then, Plan or a preview fails, and check waits
+// if a change is planned. Afterwards the task succeeds.
 func TestEarlierTasksBringWhatIsMissing(t *testing.T) {
 	var first, then []tasks.Task
 	for _, c := range []struct{ earlier, task tasks.Task }{

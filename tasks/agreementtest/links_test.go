@@ -95,9 +95,8 @@ var rootless = map[string]string{
 	"mount.Mount":   "a mount point is named without links",
 }
 
-// The directory in which the tasks work is exchanged, after they have looked at it, for
-// a link that another user has made. Neither do they go on, nor does check plan
-// anything then. If the link is root's, all is well.
+// After the probe, the tasks' directory is replaced by another user's link. Apply then stops, and
+// check plans nothing. A link that root owns is followed.
 func TestLinksOfOtherUsersAreNotFollowed(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
@@ -166,8 +165,8 @@ func TestLinksOfOtherUsersAreNotFollowed(t *testing.T) {
 	}
 }
 
-// furnish returns all tasks of placed and their types, each with a directory of its own
-// in /srv/home/conf, and makes what they need. The same is in /srv/precious.
+// furnish returns all tasks of placed and their types, each with its own directory in /srv/home/conf,
+// and creates what they need. /srv/precious gets a copy.
 func furnish(t *testing.T, h *taskstest.Host) (names []string, all []tasks.Task) {
 	t.Helper()
 	without := strings.Join(slices.Collect(maps.Values(placeless)), " ")

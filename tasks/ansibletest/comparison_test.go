@@ -61,7 +61,7 @@ type scene struct {
 	comparisons []comparison
 }
 
-// scenes returns all that is compared, with what is fetched from a server.
+// scenes returns all comparisons, given the URL of the server for downloads.
 func scenes(t testing.TB, url string) []scene {
 	return []scene{paths(), contents(), lines(), software(), accounts(), system(), fetch(t, url)}
 }
@@ -114,7 +114,7 @@ func (s scene) compare(t *testing.T) {
 	unlisted(t, s.name, trees)
 }
 
-// judge compares what differs with what is listed.
+// judge compares the actual differences with the listed ones.
 func (c comparison) judge(t *testing.T, got found) {
 	t.Helper()
 	for _, d := range c.differs {

@@ -27,7 +27,7 @@ func TestDocument(t *testing.T) {
 	taskstest.Text(t, "../"+document, before+begin+table(t)+end+after)
 }
 
-// table is what is compared, in Markdown.
+// table returns the comparisons in Markdown.
 func table(t testing.TB) string {
 	t.Helper()
 	var b strings.Builder

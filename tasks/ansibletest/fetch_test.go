@@ -21,7 +21,7 @@ import (
 
 const program = "#!/bin/sh\necho \"it's here\"\n"
 
-// serve has a server on this machine for what is fetched.
+// serve starts a local server for downloads.
 func serve(t testing.TB) (url string) {
 	t.Helper()
 	mux := http.NewServeMux()
@@ -35,7 +35,7 @@ func serve(t testing.TB) (url string) {
 	return s.URL
 }
 
-// fetch compares what comes from servers, and out of archives.
+// fetch compares downloads and archives.
 func fetch(t testing.TB, url string) scene {
 	return scene{name: "fetch", comparisons: []comparison{downloaded(url), undigested(url), another(url), unpacked(t), checkedOut()}, start: func(t testing.TB, h *taskstest.Host) {
 		t.Helper()

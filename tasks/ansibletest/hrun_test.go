@@ -21,8 +21,7 @@ func (s scene) host(t testing.TB) *taskstest.Host {
 	return h
 }
 
-// hrun checks, applies and applies again, and returns what each comparison came
-// to, and the tree that is left.
+// hrun checks, applies and applies again, and returns each comparison's result and the final tree.
 func (s scene) hrun(t testing.TB) ([]report, tree) {
 	t.Helper()
 	h := s.host(t)
@@ -42,8 +41,8 @@ func (s scene) hrun(t testing.TB) ([]report, tree) {
 	return reports, look(t, h)
 }
 
-// outcome is what is reported of some tasks that are one wish. In check, what
-// cannot be judged waits for the changes before it, as it does in a run.
+// outcome is the combined result of the tasks for one module call. In a check, a task that cannot be
+// planned waits for earlier changes, as in a run.
 func outcome(t testing.TB, h *taskstest.Host, all []tasks.Task, apply bool) string {
 	t.Helper()
 	said := "ok"
@@ -76,8 +75,7 @@ func outcome(t testing.TB, h *taskstest.Host, all []tasks.Task, apply bool) stri
 
 var temporary = regexp.MustCompile(`/tmp/tmp\.\w+(/\w+)?`)
 
-// lastLine is where a failure says what it is, without a name that is another
-// each time. What comes before may have times in it.
+// lastLine returns a failure's last line, without random names. Earlier lines may contain times.
 func lastLine(said string) string {
 	lines := strings.Split(strings.TrimSpace(said), "\n")
 	return temporary.ReplaceAllString(lines[len(lines)-1], "CANDIDATE")

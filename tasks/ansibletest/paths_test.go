@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// paths compares what there is in a file system.
+// paths compares the tasks for paths.
 func paths() scene {
 	return scene{name: "paths", comparisons: slices.Concat(directories(), links(), attributes()), start: func(t testing.TB, h *taskstest.Host) {
 		t.Helper()

@@ -63,7 +63,7 @@ func (s scene) play(t testing.TB, h *taskstest.Host, flags string) []string {
 	return said
 }
 
-// verdict is the sum of what a play says of its tasks.
+// verdict combines the results of a play's tasks.
 func verdict(t testing.TB, play string) string {
 	t.Helper()
 	said := ""

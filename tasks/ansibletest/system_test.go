@@ -24,7 +24,7 @@ const (
 	twoKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPJ9I7iUiKl2VrUsryXIEHCf5vnt8xbfw7vMmJR90NAt"
 )
 
-// system compares what makes a host what it is.
+// system compares the tasks for system settings.
 func system() scene {
 	comparisons := []comparison{named(), known(), scheduled(), unscheduled(), sourced(), answered(), commanded(), awaited(), missed()}
 	return scene{name: "system", isolate: []string{"-u"}, comparisons: comparisons, start: func(t testing.TB, h *taskstest.Host) {

@@ -231,7 +231,7 @@ func TestOthersAndKept(t *testing.T) {
 	})
 }
 
-// A mistake in the archive is seen in check mode as well, where names tell it.
+// Check mode also finds a mistake in the archive, if the member names show it.
 func TestPreview(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/app"}
@@ -288,7 +288,7 @@ func TestUnknownOwnerIsTyped(t *testing.T) {
 	}
 }
 
-// Of a host without the program, check says what will be done once it is there.
+// On a host without the program, check still shows the planned steps.
 func TestWithoutTheProgram(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

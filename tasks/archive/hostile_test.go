@@ -201,7 +201,7 @@ func TestNothingIsLeftOfAFailure(t *testing.T) {
 	})
 }
 
-// What is kept is not lost where it cannot be kept, nor taken from elsewhere.
+// A kept file is not lost if it cannot be carried over, and is never taken from elsewhere.
 func TestKeptOrNothing(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		put(t, h.Root+"/precious/f", []byte("kept"))

@@ -27,7 +27,7 @@ func TestLinkWithAnotherTarget(t *testing.T) {
 			t.Fatalf("the link leads to %q: %v", target, r.Err())
 		}
 
-		// A record without targets is no reason to extract again.
+		// A record without targets is not a reason to extract again.
 		record := x.Into + "/.hrun-archive"
 		put(t, record, regexp.MustCompile(`(?m)^link .*\n`).ReplaceAll([]byte(read(t, record)), nil))
 		if c, err := h.Plan(x); err != nil || !c.Empty() {

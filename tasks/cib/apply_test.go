@@ -16,8 +16,7 @@ func TestSecondApplyChangesNothing(t *testing.T) {
 	c.differs(wanted, "")
 }
 
-// No script puts the cluster into maintenance mode: not to look, not to see
-// what would happen, and not to change anything.
+// No probe, preview or change puts the cluster into maintenance mode.
 func TestNeverEntersMaintenanceMode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)

@@ -65,8 +65,8 @@ func TestSecretParametersAreNotShown(t *testing.T) {
 	}
 }
 
-// Nor are those shown that nobody declares: of a device that is to go, and of
-// one that had its password by another name.
+// Undeclared parameters are hidden too: those of a device that is being removed, and a password under
+// an old name.
 func TestForeignParametersOfFencingAreNotShown(t *testing.T) {
 	live := func(id string) string {
 		return `<primitive id="` + id + `" class="stonith" type="external/ipmi"><instance_attributes id="` + id + `-i">` +
@@ -87,7 +87,7 @@ func TestForeignParametersOfFencingAreNotShown(t *testing.T) {
 	}
 }
 
-// What is said of a configuration has the password as XML has it.
+// The password is also masked in its XML-escaped form.
 func TestSecretParametersAreMaskedAsXML(t *testing.T) {
 	var masked []string
 	for _, s := range fenced().Secrets() {

@@ -44,7 +44,7 @@ func newCluster(t testing.TB) cluster {
 	return h
 }
 
-// empty lays down the CIB of a cluster that nobody has configured.
+// empty writes the CIB of an unconfigured cluster.
 func empty(t testing.TB, root string) { run(t, root, "cibadmin --empty >$CIB_file") }
 
 // crm runs a line of crmsh; -F, because the agents' metadata come from a

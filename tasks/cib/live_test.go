@@ -48,8 +48,7 @@ func TestFromNothing(t *testing.T) {
 `)
 }
 
-// What a person changes behind hrun's back is found, shown and cured, and what
-// that person adds is left alone.
+// Manual changes are detected, shown and repaired, and manual additions are kept.
 func TestDrift(t *testing.T) {
 	t.Parallel()
 	for name, d := range soak.Entries(t, 4, map[string]struct{ change, shows string }{

@@ -30,8 +30,8 @@ var wanted = Configuration{
 	Absent:      []string{"old"},
 }
 
-// Whatever is in a cluster, a merge is final, is shown if and only if there is
-// something to do, survives being printed, and leaves foreign things alone.
+// For any cluster, a merge is idempotent, has a diff exactly if it changes something, survives
+// printing, and keeps foreign objects.
 func TestMerge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		live := drawLive(t)
@@ -130,7 +130,7 @@ func collect(n *node, inside bool, own *[]*node) {
 	}
 }
 
-// change does to a node what a person might.
+// change edits a node as an administrator might.
 func change(t *rapid.T, live, n *node, count *int) {
 	*count++
 	id := fmt.Sprintf("other-%d", *count)
@@ -158,7 +158,7 @@ func change(t *rapid.T, live, n *node, count *int) {
 	}
 }
 
-// foreignOf prints the objects that nobody declared, where they stand.
+// foreignOf prints the undeclared objects, with their positions.
 func foreignOf(root *node) string {
 	var b strings.Builder
 	for _, section := range root.elements("") {

@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// ports returns one that somebody listens on, and one that nobody does.
+// ports returns an open port and a closed one.
 func ports(t *testing.T) (open, closed uint16) {
 	t.Helper()
 	var numbers [2]uint16

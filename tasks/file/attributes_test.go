@@ -33,8 +33,7 @@ func TestAttributesConform(t *testing.T) {
 	)
 }
 
-// Links are given away themselves, what they point to is not, nor what is
-// mounted.
+// The owner changes for links themselves, but not for their targets or for mounts.
 func TestAttributesStayBelow(t *testing.T) {
 	if os.Getuid() != 0 {
 		return // only root can give files away

@@ -62,7 +62,7 @@ func TestBackupsAreNumberedAndNeverReplaced(t *testing.T) {
 	})
 }
 
-// What stands where a backup would go stays, whatever it is.
+// A backup never replaces anything at its path.
 func TestBackupGoesAroundWhatIsThere(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("d/f", "old", 0o644)(t, h.Root)
@@ -91,7 +91,7 @@ func TestBackupOfASecretIsPrivate(t *testing.T) {
 	})
 }
 
-// What was open to all before may hold what only some may know now.
+// A file that was world-readable may hold a secret that the new mode protects.
 func TestBackupIsNotMoreOpenThanTheNewFile(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		for name, c := range map[string]struct{ old, wanted, backup os.FileMode }{
@@ -117,8 +117,8 @@ func TestBackupIsNotMoreOpenThanTheNewFile(t *testing.T) {
 	})
 }
 
-// A candidate that is refused replaces nothing, so nothing has to be kept; and
-// what cannot be kept is not replaced.
+// A refused file replaces nothing, so it needs no backup. If the backup fails, the file is not
+// replaced.
 func TestNoBackupOfWhatStays(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("f", "old", 0o644)(t, h.Root)
@@ -139,7 +139,7 @@ func TestNoBackupOfWhatStays(t *testing.T) {
 	}
 }
 
-// Someone else's link in place of the old file is not what is kept.
+// Another user's link in place of the old file is not followed for the backup.
 func TestBackupDoesNotFollowLinks(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("home/f", "old", 0o644)(t, h.Root)

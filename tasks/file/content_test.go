@@ -60,7 +60,7 @@ func TestContentConforms(t *testing.T) {
 	)
 }
 
-// stranger returns an owner other than this user, if it may give files away.
+// stranger returns another owner, if this user may change ownership.
 func stranger() string {
 	if os.Geteuid() == 0 {
 		return "daemon:12"

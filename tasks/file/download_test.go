@@ -115,7 +115,7 @@ func TestDownloadFetchers(t *testing.T) {
 	})
 }
 
-// Whatever goes wrong, the old file stays and nothing else.
+// After any failure, the old file stays, and no temporary file does.
 func TestDownloadRefused(t *testing.T) {
 	url := serve(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// seen returns a server that records what is sent to it as Authorization, and
-// its address under another name than the first server has.
+// seen returns a server that records Authorization headers, and its address under a host name other
+// than the first server's.
 func seen(t *testing.T, got *string) string {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -14,9 +14,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// onTmpfs runs the plan of a task, made while "old\n" is in d/f, on a file
-// system of its own that is prepared by the script and holds the same. It
-// returns the status and words of the apply script, and what is in d afterwards.
+// onTmpfs plans a task while d/f holds "old\n", and applies it on a separate file system with the same
+// file, which the script prepares. It returns the apply script's status and output, and the content of
+// d afterwards.
 func onTmpfs(t *testing.T, h *taskstest.Host, options string, prepare sh.Script, task tasks.Task) (r taskstest.Result) {
 	t.Helper()
 	write("d/f", "old\n", 0o640)(t, h.Root)

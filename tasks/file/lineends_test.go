@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// A line is the wanted one whatever ends it, and a new one ends as the others do.
+// A line matches with either line ending, and a new one gets the file's.
 func TestLineEndsOfWindows(t *testing.T) {
 	const block = "x\r\n# BEGIN hrun b\r\nmax=1\r\n# END hrun b\r\n"
 	for name, c := range map[string]struct {

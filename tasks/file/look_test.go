@@ -19,7 +19,7 @@ func unprivileged(h *taskstest.Host) {
 	}
 }
 
-// A path in a directory that may not be searched is not absent: nobody knows.
+// A path in an unsearchable directory is unknown, not absent.
 func TestCannotLook(t *testing.T) {
 	for _, kind := range []string{"dash", "ash"} {
 		h := taskstest.NewHost(t, kind, nil)

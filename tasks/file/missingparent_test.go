@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Whose directory is missing says so, and what will be done once it is there.
+// A task whose directory is missing reports that, with its planned steps.
 func TestPredictedWhereTheDirectoryIsMissing(t *testing.T) {
 	for _, task := range []tasks.Task{
 		Content{Path: "/a/b", Body: "new\n"},

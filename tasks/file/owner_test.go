@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// What shall belong to nobody that the host knows is refused before anything is done,
-// and told with what will be done once the owner is there.
+// An unknown owner is refused before any change, and the error shows the planned steps.
 func TestUnknownOwner(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

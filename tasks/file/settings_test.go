@@ -88,7 +88,7 @@ func TestSettingsAreEdited(t *testing.T) {
 		"new, with line ends of DOS":   {ini(file.Setting{Key: "c", Value: "2"}), "a=1\r\nb=1", "a=1\r\nb=1\r\nc=2\r\n"},
 		"bare, with line ends of DOS":  {ini(file.Setting{Key: "a", Value: "2"}), "a\r\n", "a=2\r\n"},
 		"joined in DOS":                {ini(file.Setting{Key: "a", Value: "1"}), "b=1 \\\r\na=5\r\n", "b=1 \\\r\na=5\r\na=1\r\n"},
-		"apostrophes are no quotes":    {ini(file.Setting{Key: "a", Value: "2"}), "b=it's\na=1\nc=don't\n", "b=it's\na=2\nc=don't\n"},
+		"apostrophes are not quotes":   {ini(file.Setting{Key: "a", Value: "2"}), "b=it's\na=1\nc=don't\n", "b=it's\na=2\nc=don't\n"},
 		"quotes that do not end":       {ini(file.Setting{Key: "a", Value: "2"}), "b=5\" wide\na=1\n", "b=5\" wide\na=2\n"},
 		"in sync below quotes":         {ini(file.Setting{Key: "a", Value: "2"}), "b=\"\na=1\n\"\na=2\n", "b=\"\na=1\n\"\na=2\n"},
 		"all are indented":             {ini(file.Setting{Section: "s", Key: "a", Value: "2"}), "[s]\n\tb = 1\n\ta = 1\n", "[s]\n\tb = 1\n\ta = 2\n"},
@@ -115,7 +115,7 @@ func TestSettingsAreEdited(t *testing.T) {
 	}
 }
 
-// What may be a part of another setting is not changed, and neither is a part of one.
+// A line that may continue another setting is not changed, nor is a setting of several lines.
 func TestSettingsOfSeveralLines(t *testing.T) {
 	for name, text := range map[string]string{
 		"within quotes":         "NOTE=\"\nPORT=80 is open\n\"\nPORT=1\n",
@@ -141,8 +141,8 @@ func TestSettingsOfSeveralLines(t *testing.T) {
 	}
 }
 
-// Whatever the text: afterwards the keys are as wanted, all other lines stay in
-// their order, and there is nothing more to do.
+// For any text, the keys end up as wanted, other lines keep their order, and a second run changes
+// nothing.
 func TestSettingsAreThereAndOthersStay(t *testing.T) {
 	line := rapid.SampledFrom([]string{"a=1\n", "a = 2\n", "#a=3\n", "; b\n", "b=1\n", "\n", "[s]\n", "[t]\n", "a\n", "ab=1\n"})
 	ours := func(l string) bool {

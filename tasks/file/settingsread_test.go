@@ -15,9 +15,8 @@ import (
 // refused is what a text becomes that the task leaves alone.
 const refused = "refused"
 
-// read has the setting made in each text, in turn, and then all of them read by the
-// program, which is given their paths and prints a line for each. The texts come with
-// what it must print, or refused.
+// read applies the setting to each text, and then runs the program, which gets their paths and prints
+// a line for each. Each text comes with the expected line, or refused.
 func read(t *testing.T, task file.Settings, texts [][2]string, program ...string) {
 	t.Helper()
 	dir := t.TempDir()

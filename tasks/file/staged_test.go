@@ -29,8 +29,8 @@ func TestContentOfAMountedFile(t *testing.T) {
 	})
 }
 
-// What a crash of the host has left beside a file, perhaps with a secret, goes with
-// the next write. What may be in use stays.
+// The next write removes temporary files from a crash, which may hold a secret. Those that may be in
+// use stay.
 func TestLeftCandidatesAreRemoved(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write(".hrun.000old/f", "secret", 0o600)(t, h.Root)

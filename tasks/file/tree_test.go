@@ -120,7 +120,7 @@ func TestTreeShowsEachDifference(t *testing.T) {
 	})
 }
 
-// Nobody meant the system by a link to it.
+// A link to a system directory is not purged.
 func TestPurgeSparesTheSystemBehindALink(t *testing.T) {
 	for _, at := range []string{"/", "/etc"} {
 		c, err := file.Tree{Path: "/srv/d", Purge: true}.Plan("at " + at + "\ndirectory 755 0:0 root:root\nnames\n./x\x00")
@@ -163,7 +163,7 @@ func TestPurgeStaysInTheTree(t *testing.T) {
 	})
 }
 
-// What is mounted in the tree stays, and check says so.
+// Mounts in the tree stay, and check says so.
 func TestPurgeSparesWhatIsMounted(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		h.Shell.Argv = append([]string{"unshare", "-rm"}, h.Shell.Argv...)

@@ -53,7 +53,7 @@ func TestUploadConforms(t *testing.T) {
 	)
 }
 
-// What is there already is not sent.
+// A file that is in sync is not uploaded.
 func TestUploadInSync(t *testing.T) {
 	large := local(t, 2<<20)
 	each(t, func(t *testing.T, h *taskstest.Host) {
@@ -70,7 +70,7 @@ func TestUploadInSync(t *testing.T) {
 	})
 }
 
-// What arrives in part replaces nothing.
+// A partial upload replaces nothing.
 func TestUploadCutShort(t *testing.T) {
 	large := local(t, 2<<20)
 	each(t, func(t *testing.T, h *taskstest.Host) {

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What a task refuses when it is added to a host, its Plan refuses, too.
+// Plan refuses the same values as Validate.
 func TestValidate(t *testing.T) {
 	sum := strings.Repeat("ab", 32)
 	faulty := []tasks.Task{

@@ -9,8 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// A verifier finds what the file names relative to where it lies, in check and in
-// apply, and nothing of that is left behind.
+// A verifier resolves paths relative to the file, in check and in apply, and leaves nothing behind.
 func TestVerifierFindsTheNeighbours(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

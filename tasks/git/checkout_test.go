@@ -227,7 +227,7 @@ func TestErrorsAreTyped(t *testing.T) {
 	}
 }
 
-// Without encryption, only a commit is what was asked for.
+// Without encryption, only a commit ID guarantees the content.
 func TestWarnOfAnInsecureAddress(t *testing.T) {
 	commit := strings.Repeat("a", 40)
 	got := "directory 755 0:0 root:root\nremote " + commit + "\trefs/heads/main\nrepository\norigin same\nhead " + commit + "\n"

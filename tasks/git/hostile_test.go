@@ -127,7 +127,7 @@ func TestAsAnotherUser(t *testing.T) {
 
 func TestSubmodules(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
-		// Git does not fetch submodules from paths unless it is told that it may.
+		// Git does not fetch submodules from paths unless that is allowed.
 		h.Shell.Env = append(h.Shell.Env, "GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=protocol.file.allow", "GIT_CONFIG_VALUE_0=always")
 		module, origin := h.Root+"/module", h.Root+"/it's origin"
 		run(t, h.Root, "init", "-q", module)
@@ -182,7 +182,7 @@ func TestNobodyIsAskedForAPassword(t *testing.T) {
 	}
 }
 
-// Where the first checkout fails for want of space, nothing is left of it.
+// If the first checkout runs out of space, it leaves nothing behind.
 func TestFullAndReadOnly(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
 		change, err := h.Plan(c)

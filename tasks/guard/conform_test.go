@@ -13,15 +13,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// waiting is a guard that begins to undo at once, as every script of these
-// tests has a shell of its own, and does not come to its end before it is asked,
-// or the test is over.
+// waiting returns a guard that starts its undo at once, because every script of these tests has its
+// own shell. The undo blocks until it is released or the test ends.
 func waiting(root string) guard.Guard {
 	dir := filepath.Join(root, "it's run")
 	return guard.Guard{Name: "drain", Dir: dir, Undo: ": >" + sh.Word(dir+"/began") + "; until [ -e " + sh.Word(dir+"/drain/now") + " ] || ! [ -d " + sh.Word(dir) + " ]; do sleep 0.05; done"}
 }
 
-// stands arms the guard. It has come to wait by the end.
+// stands arms the guard, and returns once that is waiting.
 func stands(t testing.TB, root string) {
 	t.Helper()
 	runs(t, waiting(root).Arm())

@@ -6,8 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/guard"
 )
 
-// A node is put in standby for a while. Whatever becomes of the run, it is not
-// left there.
+// A node is put in standby temporarily. It does not stay there, however the run ends.
 func ExampleGuarded() {
 	standby := guard.Guard{
 		Name: "standby",

@@ -88,9 +88,8 @@ func TestGuardIsDetached(t *testing.T) {
 	})
 }
 
-// A shell that is at work does not see that the connection has ended: what has
-// started it does. Here that is timeout(1). What the shell is at would work
-// against the guard, and ends before that begins.
+// A busy shell does not notice that the connection has ended, but its parent does, here timeout(1).
+// The shell's script would interfere with the undo, so it is killed first.
 func TestGuardSeesTheEndAboveABusyShell(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := guardtest.Begin(t, append([]string{"timeout", "600"}, shell...)...)
@@ -117,7 +116,7 @@ func TestGuardDoesNotStandForEver(t *testing.T) {
 	})
 }
 
-// Whoever tidies up /run takes nothing from a guard but what it says.
+// A guard still undoes its change if /run is cleaned.
 func TestGuardUndoesWithoutItsDirectory(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := guardtest.Begin(t, shell...)
@@ -154,8 +153,8 @@ func TestGuardEndsWhatGoesOnMeanwhile(t *testing.T) {
 	})
 }
 
-// What goes on would have nobody left to end it. What is to be undone is left to
-// the next run, which ends what goes on in the moment in which it begins anew.
+// Without the guard, nothing could stop the activity. The undo is left to the next run, which stops
+// the old activity as it starts a new one.
 func TestNothingGoesOnWithoutTheGuard(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := guardtest.Begin(t, shell...)

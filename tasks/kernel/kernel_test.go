@@ -134,7 +134,7 @@ func TestBlacklistConforms(t *testing.T) {
 	)
 }
 
-// What is in use is not removed by force.
+// A module that is in use is not removed by force.
 func TestModuleInUse(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, commands())

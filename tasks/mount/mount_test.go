@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// kernel stands in for the kernel and its commands: a table in the form of
-// /proc/self/mountinfo, and what adds and removes its lines.
+// kernel is a mock of the kernel and its commands: a table like /proc/self/mountinfo, and programs
+// that add and remove its lines.
 func kernel() map[string]string {
 	return map[string]string{
 		"mount": `t=none o=rw
@@ -32,8 +32,8 @@ p=$p awk '$5 != ENVIRON["p"]' "$f" >"$f.new" && mv "$f.new" "$f"`,
 
 const disk = "# <file system> <mount point>\nUUID=abc / ext4 errors=remount-ro 0 1\n"
 
-// machine makes a host with a mount point, a table of what is mounted there, in
-// which DIR is the mount point, and an fstab.
+// machine returns a host with a mount point, a mount table in which DIR is that mount point, and an
+// fstab.
 func machine(mounted, fstab string) func(testing.TB, string) {
 	return func(t testing.TB, root string) {
 		t.Helper()

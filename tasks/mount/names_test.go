@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// The kernel may list what is wanted under another type or source than fstab has:
-// it is not unmounted for that.
+// The kernel may list a mount with another type or source than fstab. That does not cause a remount.
 func TestMountedUnderAnotherName(t *testing.T) {
 	at := func(m Mount) func(string) tasks.Task {
 		return func(root string) tasks.Task {

@@ -8,8 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// apply has the task done for real, and returns what was planned. There must be
-// nothing left to do then.
+// apply applies the task for real, and returns its plan. A second plan must be empty.
 func apply(t *testing.T, h *taskstest.Host, m Mount) string {
 	t.Helper()
 	c, r := h.Apply(m)
@@ -42,7 +41,7 @@ func isolated(t *testing.T, kind string) *taskstest.Host {
 	return h
 }
 
-// What the real kernel and the real commands make of it.
+// This uses the real kernel and the real commands.
 func TestMountForReal(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
@@ -96,7 +95,7 @@ func TestMountForReal(t *testing.T) {
 	}
 }
 
-// What someone works in is not taken away.
+// A busy mount is not removed.
 func TestMountLeavesWhatIsBusy(t *testing.T) {
 	h := isolated(t, "dash")
 	scratch := Mount{Source: "tmpfs", Path: h.Root + "/srv", Type: "tmpfs", root: h.Root}
@@ -114,8 +113,8 @@ func TestMountLeavesWhatIsBusy(t *testing.T) {
 	}
 }
 
-// mount(8) leaves some types to programs, which mount what they like: here a tmpfs
-// of another name. It stays until something else is wanted.
+// mount(8) leaves some types to helpers, which may mount anything: here, a tmpfs with another name. It
+// stays until the task changes.
 func TestMountedByAProgram(t *testing.T) {
 	h := isolated(t, "dash")
 	r := h.Run(`cd "$ROOT" && mkdir upper work && mount -t overlay -o lowerdir=/usr/sbin,upperdir=upper,workdir=work overlay /usr/sbin &&

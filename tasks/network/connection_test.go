@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// What the run has come in by is not taken away, also where sudo(8) has hidden
-// how it came.
+// The address and route of the run's own connection are not removed, even if sudo(8) hides that
+// connection.
 func TestConnectionStays(t *testing.T) {
 	own := network.Address{Device: "v0", Prefix: netip.MustParsePrefix("192.168.4.2/27"), Absent: true}
 	six := network.Address{Device: "v0", Prefix: netip.MustParsePrefix("fd00::2/64"), Absent: true}

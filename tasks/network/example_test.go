@@ -17,7 +17,7 @@ func ExampleAddress() {
 	// <nil>
 }
 
-// What has been added for a while is taken away again by the absent form.
+// The absent form removes a temporary route.
 func ExampleRoute() {
 	lab := network.Route{To: netip.MustParsePrefix("192.168.4.0/27"), Via: netip.MustParseAddr("10.0.0.2")}
 	change, err := lab.Plan("routes\n")

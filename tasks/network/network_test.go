@@ -18,7 +18,7 @@ ip addr add 192.168.4.2/27 dev v0 && /usr/sbin/ip addr add fd00::2/64 dev v0 nod
 
 func only(task tasks.Task) func(string) tasks.Task { return func(string) tasks.Task { return task } }
 
-// In the words of ip(8), the kernel is as it was to begin with.
+// ip(8) shows the same state at the end as at the start.
 func TestAddressConforms(t *testing.T) {
 	on := func(prefix string) network.Address {
 		return network.Address{Device: "v0", Prefix: netip.MustParsePrefix(prefix)}

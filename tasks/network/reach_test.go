@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// Check says of a route what the kernel says once it is asked for it.
+// Check predicts whether the kernel accepts a route.
 func TestCheckKnowsWhatTheKernelReaches(t *testing.T) {
 	const prepare = link + ` && ip link set lo up && /usr/sbin/ip link add w0 type veth peer name w1 && ip addr add 172.16.0.1/24 dev w0 &&
 ip route add 10.7.0.0/16 via 192.168.4.1 && ip route add default via 192.168.4.1 && ip -6 route add fd07::/64 via fd00::1`

@@ -24,8 +24,7 @@ const rules = `
 		update @seen { ip saddr }
 	}`
 
-// What the task compares with is what the real nft makes of the rules, in a
-// network namespace of the test's own.
+// The task compares with the rules as the real nft prints them, here in a private network namespace.
 func TestTableConforms(t *testing.T) {
 	filter := func(table Table) func(string) tasks.Task {
 		return func(root string) tasks.Task {
@@ -60,7 +59,7 @@ func TestTableConforms(t *testing.T) {
 	)
 }
 
-// What a table accepts, firewalld may still reject: said before the change and after.
+// firewalld may reject what a table accepts. The task warns of that before and after the change.
 func TestTableWarnsOfFirewalld(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	h.Isolate("-n")
@@ -79,8 +78,7 @@ func TestTableWarnsOfFirewalld(t *testing.T) {
 	}
 }
 
-// Rules whose meaning nobody can see are left alone only as long as nobody
-// touches them.
+// Rules that cannot be compared are in sync only as long as they are not edited.
 func TestTableNotesWhatItHasSet(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, map[string]string{"unshare": "echo unshare failed >&2; exit 1"})
@@ -164,7 +162,7 @@ func TestTableIsReplacedAtOnce(t *testing.T) {
 	}
 }
 
-// Text is for a file that is loaded at boot, whatever is there then.
+// Text is for a file that is loaded at boot, whatever the current rules are.
 func TestTextCanBeLoadedTwice(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	h.Isolate("-n")

@@ -38,8 +38,8 @@ func TestServiceThatDoesNotStart(t *testing.T) {
 	}
 }
 
-// What each action does, and then whether a restart is paid that is owed since this
-// boot, one that is owed since another, and a reload.
+// What each action does, and then whether it satisfies a restart pending since this
+// boot, one pending since another, and a reload.
 func TestActions(t *testing.T) {
 	h := newHost(t, "dash")
 	paid := func(a tasks.Action, boot sh.Script) sh.Script {

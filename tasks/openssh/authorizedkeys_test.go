@@ -133,7 +133,7 @@ func TestDirectorySwappedForALink(t *testing.T) {
 	}
 }
 
-// What the user may not read is not shown to whoever runs the task.
+// A file that the user may not read is not shown in the output.
 func TestSecretsOfOthersAreNotRead(t *testing.T) {
 	h, task := daemon(t, "dash")
 	if err := os.Remove(h.Root + "/home/.ssh/authorized_keys"); err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// login logs in by a key at a real sshd, which reads the files of the scratch host
-// and talks to ssh over a pipe. It returns what both print.
+// login logs in with a key to a real sshd, which reads the scratch host's files and talks to ssh over
+// a pipe. It returns the output of both.
 func login(t *testing.T, h *taskstest.Host) string {
 	t.Helper()
 	files := h.Root + "/" + keysFile
@@ -21,8 +21,8 @@ func login(t *testing.T, h *taskstest.Host) string {
 	return strings.TrimSpace(string(out))
 }
 
-// What the task promises is what sshd makes of it, which reads a second file and
-// goes on to the next line if one is not for this client.
+// The real sshd must behave as the task promises. It reads a second file, and tries the next line if
+// one does not match the client.
 func TestLogin(t *testing.T) {
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // sshd wants it
 		t.Fatal(err)

@@ -70,7 +70,7 @@ func (s *service) asking(r *guardtest.Run, password string) outage.Asking {
 	return outage.Asking{Name: "asking", Request: request, Dir: r.File("it's run")}
 }
 
-// A page that hangs is asked all the same, and what it did meanwhile is told.
+// Requests continue while a page hangs, and their results are reported.
 func TestAsking(t *testing.T) {
 	const password = `it's "unguessable" \n`
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
@@ -107,7 +107,7 @@ func TestAsking(t *testing.T) {
 	})
 }
 
-// To be connected is all that is asked of what is no page.
+// Without a page to request, a connection is enough.
 func TestAskingForAConnection(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		s, r := serve(t, ""), guardtest.Begin(t, shell...)

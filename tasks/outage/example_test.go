@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// A client asks for a page all the time while something else is done to the
-// service, and says what became of its requests.
+// A client requests a page continuously while the service is changed, and reports the results.
 func ExampleAsking() {
 	request := outage.Request{URL: "http://192.0.2.1:8080/"}
 	asking := outage.Asking{Name: "web-asking", Request: request}

@@ -54,8 +54,8 @@ ip address add 192.0.2.1/27 dev eth0 && ip address del 192.0.2.1/27 dev eth0 && 
 	})
 }
 
-// What was seen before a crash is not lost, and does not go on after it. Here the
-// crash is that of all that watches.
+// The log survives a crash, and an interval does not extend beyond it. Here the crash kills all
+// watchers.
 func TestHoldingThroughACrash(t *testing.T) {
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := node(t, shell...)
@@ -64,7 +64,7 @@ func TestHoldingThroughACrash(t *testing.T) {
 		r.Do("ip address add 2001:db8::1/64 dev eth0 nodad")
 		r.Do(steps(t, six, "none\n"))
 		guardtest.Kill(t, r.File("it's run/holding"))
-		r.Do("printf 'at 1795' >>" + sh.Word(r.File("it's run/holding.log"))) // it did not come to the end of the line
+		r.Do("printf 'at 1795' >>" + sh.Word(r.File("it's run/holding.log"))) // the line is incomplete
 		r.Do("rm -r " + sh.Word(r.File("it's run/holding")))                  // as /run is empty after a boot
 		r.Do("ip address del 2001:db8::1/64 dev eth0")
 		six.Again = true

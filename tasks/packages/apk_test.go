@@ -11,10 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// alpine stands in for a host with apk 2: its database, whose place is the
-// directory of a test here, is $ROOT/installed, and its lists of packages $ROOT/lists,
-// "name version" a line, oldest first. An update takes those of $ROOT/published. It does what apk 2.14 and 3.0 were seen to do:
-// what is not in $ROOT/world goes with the last package that needs it, and here
+// alpine is a mock of a host with apk 2. Its database is $ROOT/installed, and its package lists are
+// $ROOT/lists, with one "name version" a line, oldest first. An update copies $ROOT/published. As in
+// apk 2.14 and 3.0, a package that is not in $ROOT/world is removed with its last dependent; here,
 // needy needs aa.
 func alpine() map[string]string {
 	return map[string]string{
@@ -111,7 +110,7 @@ func TestConformAPK(t *testing.T) {
 	taskstest.ConformInTurn(t, cases...)
 }
 
-// apk would install what provides a name, and remove before it looks.
+// apk would install a provider of the name, and would remove packages before it checks the name.
 func TestAPKRefusesWhatIsNoPackage(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", alpine())
 	alpineHost("aa 1.0-r1")(t, h.Root)
@@ -133,7 +132,7 @@ func TestAPKRefusesWhatIsNoPackage(t *testing.T) {
 	}
 }
 
-// What was published after apk has last looked is found.
+// A package that is newer than apk's lists is found.
 func TestAPKFetchesListsThatLackAPackage(t *testing.T) {
 	h := taskstest.NewHost(t, "busybox", alpine())
 	alpineHost()(t, h.Root)

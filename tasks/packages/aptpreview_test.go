@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// Check tells what comes along, and of what the lists lack that it cannot tell.
+// Check lists the dependencies, and says so if the lists lack a package.
 func TestPreviewOfInstallations(t *testing.T) {
 	h := debian(t, "dash")
 	debiantest.Publish(t, h,

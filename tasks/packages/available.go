@@ -39,7 +39,7 @@ func (a Available) wanted() Set {
 	return Set{Names: a.Set.Names, DNF: a.Set.DNF, Manager: a.Set.Manager}
 }
 
-// Probe prints nothing if all is well. Otherwise it prints some of the lines "enable
+// Probe prints nothing if all packages are available. Otherwise it prints some of the lines "enable
 // REPOSITORY", "unreachable REPOSITORY", "lacks MANAGER NAME..." and "unknown NAME...".
 func (a Available) Probe() sh.Script {
 	s := a.wanted()

@@ -37,7 +37,7 @@ func debian(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// bring applies the task as the runner would: what it did is verified.
+// bring applies and verifies the task, as the runner would.
 func bring(t *testing.T, h *taskstest.Host, task tasks.Task) tasks.Change {
 	t.Helper()
 	c, r := h.Apply(task)

@@ -90,8 +90,7 @@ func TestDnfConforms(t *testing.T) {
 	)
 }
 
-// What dnf would take for something else is refused before anything is changed, also
-// if something is to be removed.
+// A name that dnf would resolve to another package is refused before any change, also for a removal.
 func TestDnfRefusals(t *testing.T) {
 	h := rocky(t, "dash")
 	h.Run(with("/repo/aa-1.0-1.noarch.rpm"))
@@ -121,8 +120,8 @@ func TestDnfRefusals(t *testing.T) {
 	}
 }
 
-// What is published after dnf has last looked is found. Of what no repository has, or only
-// in an older version, there is nothing newer.
+// A package that is newer than dnf's lists is found. One that no repository has, or has only in an
+// older version, counts as the latest.
 func TestDnfListsThatAreMissing(t *testing.T) {
 	h := rocky(t, "dash")
 	rpmtest.Publish(t, h, "more", rpmtest.Package{Name: "conf", Version: "4.0-1"}, rpmtest.Package{Name: "local", Version: "1.0-1"})

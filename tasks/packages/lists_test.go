@@ -28,8 +28,8 @@ func fresh(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// A source that cannot be read leaves the lists old: the apply script ends well, as
-// apt may still know enough, but the task has failed.
+// An unreadable source leaves the lists old. The apply script succeeds, since apt may still know
+// enough, but the task fails.
 func TestListsOfAnUnreachableSource(t *testing.T) {
 	h := debian(t, "dash")
 	bring(t, h, Lists{})

@@ -127,7 +127,7 @@ func TestMerge(t *testing.T) {
 	}
 }
 
-// What a package manager cannot do, no other task can change: check fails, too.
+// No other task can add a feature to a package manager, so check fails too.
 func TestWhatAManagerCannotDoIsFinal(t *testing.T) {
 	for _, c := range []struct {
 		task tasks.Task

@@ -14,7 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// apt-get would install something else in place of a name that is no package: a
+// apt-get would install something else in place of a name that is not a package: a
 // provider of a virtual one, every package that a dot happens to match, and
 // for a name that ends in "-" it would even remove one.
 func TestWhatIsNoPackageIsRefusedBeforeAnythingIsInstalled(t *testing.T) {
@@ -161,8 +161,8 @@ func TestWaitsForTheDpkgLock(t *testing.T) {
 	}
 }
 
-// What a maintainer script says is shown, and once its cause is gone the next
-// run finishes what was left half done.
+// A maintainer script's error is shown. Once the cause is fixed, the next run finishes the
+// installation.
 func TestInterruptedAndFailedInstallations(t *testing.T) {
 	h := debian(t, "dash")
 	_, r := h.Apply(Set{Names: []string{"broken"}})

@@ -39,8 +39,7 @@ func TestUpgradedShowsWhatGoes(t *testing.T) {
 	}
 }
 
-// What is of the sources is upgraded, and nothing else; what was there for
-// others still is.
+// Only the packages of the sources are upgraded, and automatic ones stay automatic.
 func TestUpgradedSources(t *testing.T) {
 	h := debian(t, "dash")
 	bring(t, h, Set{Names: []string{"toy=1.0", "aa=1.0-1"}})
@@ -60,7 +59,7 @@ func TestUpgradedSources(t *testing.T) {
 	}
 }
 
-// What would have to go is not taken away for the sources' sake.
+// An upgrade of the sources never removes a package.
 func TestUpgradedSourcesRemoveNothing(t *testing.T) {
 	h := debian(t, "dash")
 	bring(t, h, Set{Names: []string{"ee=1.0", "old"}})
@@ -73,7 +72,7 @@ func TestUpgradedSourcesRemoveNothing(t *testing.T) {
 	}
 }
 
-// What a failed script has left is seen, and finished as soon as it can be.
+// A half-configured package is detected, and finished as soon as possible.
 func TestUpgradedFinishesWhatIsHalfDone(t *testing.T) {
 	h := debian(t, "dash")
 	if r := h.Run("apt-get -q update && apt-get -q -y install broken"); r.Status == 0 {

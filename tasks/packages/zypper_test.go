@@ -76,7 +76,7 @@ type day struct {
 	shows, previews, leaves string
 }
 
-// lives applies one set after the other. List lists what is installed.
+// lives applies the sets in order. List prints the installed packages.
 func lives(t *testing.T, h *taskstest.Host, list sh.Script, days []day) {
 	t.Helper()
 	for _, d := range days {

@@ -55,7 +55,7 @@ func TestProbeSaysWhyAndWhetherItCouldLook(t *testing.T) {
 	}
 }
 
-// What the package managers of other systems say, as they say it.
+// This uses the real output of other systems' package managers.
 func TestOtherSystems(t *testing.T) {
 	required := "echo 'Core libraries or services have been updated since boot-up:'; echo 'Reboot is required to fully utilize these updates.'; exit 1"
 	for _, c := range []struct {
@@ -77,7 +77,7 @@ func TestOtherSystems(t *testing.T) {
 	}
 }
 
-// What follows the reboot in a script must not be done before the host is down.
+// Commands after the reboot must not run before the host is down.
 func TestApplyScriptNeverSucceeds(t *testing.T) {
 	for name, c := range map[string]struct{ reboot, want string }{
 		"nothing happens":            {":", "the host did not go down within 1 s"},
@@ -109,7 +109,7 @@ func TestPaidByAnotherBoot(t *testing.T) {
 		h := taskstest.NewHost(t, kind, nil)
 		for boot, want := range map[string]int{strings.TrimSpace(string(now)): 1, "b1946ac9": 0} {
 			if r := h.Run("owed_boot=" + sh.Word(boot) + " owed_at=-\n" + reboot.Now{}.Paid()); r.Status != want {
-				t.Errorf("%s: owed since boot %s: status %d, want %d", kind, boot, r.Status, want)
+				t.Errorf("%s: pending since boot %s: status %d, want %d", kind, boot, r.Status, want)
 			}
 		}
 	}

@@ -62,7 +62,7 @@ func TestRulesPlans(t *testing.T) {
 	taskstest.Golden(t, "rules-probe", deploy.Probe())
 }
 
-// What visudo refuses never arrives, and check says so.
+// Rules that visudo refuses are never installed, and check says so.
 func TestRefusedByVisudo(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)
@@ -82,7 +82,7 @@ func TestRefusedByVisudo(t *testing.T) {
 	}
 }
 
-// sudo itself says what a rule allows.
+// The real sudo confirms what a rule allows.
 func TestSudoReadsWhatIsMeant(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", nil)
 	lines("sudoers", "", 0o440)(t, h.Root)

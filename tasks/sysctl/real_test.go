@@ -8,8 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// The kernel's own parameters, in a network namespace that ends with the test:
-// this machine keeps what it has.
+// This sets real kernel parameters, in a private network namespace, so the machine is not affected.
 func TestValueForReal(t *testing.T) {
 	value := func(key, value string) func(string) tasks.Task {
 		return func(root string) tasks.Task { return Value{Key: key, Value: value, File: root + conf} }
@@ -84,7 +83,7 @@ cat ipv4/ip_forward ipv6/conf/all/forwarding ipv4/tcp_ecn ipv4/conf/all/accept_r
 	}
 }
 
-// What a later file sets wins at boot, which a run would see only afterwards.
+// A later file wins at boot, which a run would otherwise notice only afterwards.
 func TestOverruledAtBoot(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		h := configured(t, kind)

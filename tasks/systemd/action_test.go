@@ -19,7 +19,7 @@ func TestActionsGolden(t *testing.T) {
 	}
 }
 
-// The debt is written 100.00 s after the boot.
+// The handler is notified 100.00 s after the boot.
 func TestPaid(t *testing.T) {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {

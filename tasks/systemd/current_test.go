@@ -93,7 +93,7 @@ func write(t testing.TB, root, name, body string) {
 	}
 }
 
-// What systemctl does not say must not pass for an answer.
+// Missing output from systemctl must not count as an answer.
 func TestCurrentMustKnowWhen(t *testing.T) {
 	for name, says := range map[string]string{
 		"no start": `printf '%s\n' LoadState=loaded ActiveState=active InactiveExitTimestamp=`,

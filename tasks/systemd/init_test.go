@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// silent returns a host whose systemctl fails. What is in /run, by directory, says
-// what runs it.
+// silent returns a host whose systemctl fails. The directories in /run show its init system.
 func silent(t *testing.T, run string) *taskstest.Host {
 	t.Helper()
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": "echo 'Failed to connect to bus' >&2; exit 3"})

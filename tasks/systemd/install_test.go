@@ -87,7 +87,7 @@ func TestManagedUnderAnotherName(t *testing.T) {
 	}
 }
 
-// What is stopped is not off as long as a socket starts it again.
+// A stopped service is not off while its socket can start it.
 func TestStoppedWithItsSocketOpen(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": `case "$*" in
 *is-active*docker.socket) ;;
@@ -133,7 +133,7 @@ func TestRestartThatWouldOnlyStop(t *testing.T) {
 	}
 }
 
-// What is only there while the system runs may come with another unit.
+// A file that exists only at run time may come from another unit.
 func TestCheckKnowsWhatKeepsAUnitFromStarting(t *testing.T) {
 	for said, want := range map[string]int{
 		"x.service: ConditionPathExists=/etc/x failed.\nConditions failed.": 1,
@@ -155,7 +155,7 @@ func TestCheckKnowsWhatKeepsAUnitFromStarting(t *testing.T) {
 	}
 }
 
-// What a mount brings cannot be there before it is mounted.
+// Files on a mount cannot exist before it is mounted.
 func TestCheckLeavesToSystemdWhatAnotherUnitBrings(t *testing.T) {
 	for state, want := range map[string]int{"active\ninactive": 0, "active\nactive": 1} {
 		h := taskstest.NewHost(t, "dash", map[string]string{

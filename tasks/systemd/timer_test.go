@@ -41,8 +41,7 @@ func TestTimerForAServiceThatIsThere(t *testing.T) {
 	}
 }
 
-// What is absent goes in the opposite order, and the service only if it is the
-// timer's own.
+// The units are removed in reverse order, and the service only if it is the timer's own.
 func TestTimerAbsent(t *testing.T) {
 	for command, want := range map[string]string{
 		"":          "unit x.timer, unit file x.timer",

@@ -121,7 +121,7 @@ func TestUnitFileOfWhatIsNotThereYet(t *testing.T) {
 	}
 }
 
-// What the manager says, and what that means for the file at /etc.
+// Each case has systemd's answer, and what it means for the file in /etc.
 func TestStaleManager(t *testing.T) {
 	for shown, want := range map[string][2]string{ // with and without a path
 		"FragmentPath=\nNeedDaemonReload=no":                               {"read", "read"},

@@ -50,7 +50,7 @@ func (r *recorder) Errorf(f string, a ...any) { fmt.Fprintf(&r.said, f+"\n", a..
 func (r *recorder) Fatal(args ...any)         { r.Error(args...); runtime.Goexit() }
 func (r *recorder) Fatalf(f string, a ...any) { r.Errorf(f, a...); runtime.Goexit() }
 
-// faults returns what Conform has against the task.
+// faults returns the violations that Conform finds in the task.
 func faults(t *testing.T, c Case) string {
 	r := &recorder{TB: t}
 	done := goroutine(func() { c.conform(r, c.host(r, "dash")) })

@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What scripts may rely on: these are the runner's promises.
+// The test shell gives scripts the same guarantees as the runner.
 func TestShellIsLikeTheRunners(t *testing.T) {
 	for _, kind := range []string{"dash", "busybox", "ash"} {
 		h := NewHost(t, kind, map[string]string{"where": `echo "$PATH" | sed 's|.*:/usr/local/sbin|/usr/local/sbin|'`})

@@ -77,7 +77,7 @@ func TestHomeIsRemoved(t *testing.T) {
 	}
 }
 
-// busybox alone can say that all is well, but not make it so.
+// With only busybox, the task can report a group as in sync, but cannot change it.
 func TestNoTools(t *testing.T) {
 	var missing *ToolsError
 	for _, c := range []struct {

@@ -96,7 +96,7 @@ func TestPasswordKeepsTheLock(t *testing.T) {
 	}
 }
 
-// What one can see of a process is its arguments.
+// Other users can see the arguments of a process.
 func TestPasswordIsNoArgument(t *testing.T) {
 	spies := shadow()
 	for name, command := range spies {

@@ -87,7 +87,7 @@ func OfSource[R any, P interface {
 	}}
 }
 
-// OfRole registers the Go role in a directory, for the playbooks that name it. It is no recipe of its own.
+// OfRole registers the Go role in a directory, for the playbooks that name it. It cannot be applied directly.
 // Defaults may be nil. A program that lists its roles itself only sets the source's Dir, which may
 // then be relative to the working directory.
 func OfRole[R any, P interface {

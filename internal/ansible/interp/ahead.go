@@ -27,7 +27,7 @@ type lookahead struct {
 
 	certain bool     // see certainty.go
 	from    *target  // of the change that it has started at, if it is certain
-	passed  bool     // it has come to a task that other hosts have yet to reach
+	passed  bool     // it has reached a task that other hosts have yet to reach
 	sources []string // see [program.Ordering.Sources]
 }
 

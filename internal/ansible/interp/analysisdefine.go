@@ -190,7 +190,7 @@ func (c *call) perform(given *jinja.Dict) error {
 	return err
 }
 
-// knownArguments evaluates each argument by itself, and leaves out those that fail.
+// knownArguments evaluates each argument separately, and leaves out those that fail.
 func (c *call) knownArguments() (given *jinja.Dict, err error) {
 	given = &jinja.Dict{}
 	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, c.run.modules[c.task.Module]), c.task.Args) {

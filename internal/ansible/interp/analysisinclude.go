@@ -101,7 +101,7 @@ func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 	}
 	given.Delete(project.FreeForm)
 	for _, path := range files {
-		if given.Set("file", path); c.perform(given) != nil { // it is no list of tasks
+		if given.Set("file", path); c.perform(given) != nil { // it is not a list of tasks
 			continue
 		}
 		inner := at

@@ -167,7 +167,7 @@ func (b *batch) arrive(arrival, host string) *shared {
 	return s
 }
 
-// absent returns the healthy hosts that have not come to a task that runs once.
+// absent returns the healthy hosts that have not reached a task that runs once.
 func (b *batch) absent(s *shared) []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -61,7 +61,7 @@ func (c *call) bridgesArguments(action string, m module.Module, given *jinja.Dic
 	return true
 }
 
-// handOver gives the bridge a call that hrun's own module has found that it cannot carry out.
+// handOver gives the bridge a call that hrun's own module turns out not to support.
 func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Result, error) {
 	if c.changes { // Ansible's module would report only the rest of the change
 		return nil, invalidError{why}

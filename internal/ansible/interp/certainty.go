@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// A lookahead that starts at a command or an edit is certain as long as the real walk is bound to do the
+// A lookahead that starts at a command or an edit is certain as long as the real walk is sure to do the
 // same, provided that those succeed and the other tasks are in sync. The engine makes these changes
 // in one round trip. Certainty ends for good at whatever the lookahead cannot repeat exactly: an
 // unknown or random value, a lookup, a failure, a pause, handlers, or a task at which other hosts

@@ -277,7 +277,7 @@ func (r *Run) isControlNode(name string) bool {
 // onWorker reports whether a durable engine runs the host, even as its only worker.
 func (w *walker) onWorker() bool { return w.driver != nil && (w.run.worker || w.driver.Shared()) }
 
-// refusal is [Play.Distributable] for a call that the run has come to.
+// refusal is [Play.Distributable] for a call that the run has reached.
 func (c *call) refusal() error {
 	if !c.onWorker() {
 		return nil

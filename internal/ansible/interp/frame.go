@@ -65,7 +65,7 @@ func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
 	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[rendezvousKey]int{}}
 }
 
-// Task adds a task. Late says that hosts are at work.
+// Task adds a task. Late means that hosts are already running.
 func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) {
 	s := &Single{Written: w, Vars: given, frame: f}
 	if f.play.run.vars.Mask(given); late {
@@ -124,7 +124,7 @@ func (f *Frame) becomes() bool {
 	return f.host.Connection.Become.Enabled
 }
 
-// walk gives work, which may be nil, a walker that goes on where the host's previous one has ended.
+// walk gives work, which may be nil, a walker that continues where the host's previous one has ended.
 func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surroundings, place []int, work func(*walker) error) error {
 	if f.memory != around.Memory {
 		f.memory, f.kept = around.Memory, kept{}
@@ -255,7 +255,7 @@ func (in *seat) refusal(t *project.Task, sc *scope) error {
 	return nil
 }
 
-// resume lets the run go on with the variables that an earlier build of the play has left, which
+// resume continues the run with the variables that an earlier build of the play has left, which
 // happens if the recipe asks for a result.
 func (r *Run) resume(memory *sync.Map) {
 	r.mu.Lock()

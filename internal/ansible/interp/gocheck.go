@@ -16,9 +16,9 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// This file runs the code of Go roles before any host is contacted. What only the run will show is unknown then.
+// This file runs the code of Go roles before any host is contacted. Run-time values are unknown at that point.
 
-// UsesGo reports whether a loader of the run has come to a Go role.
+// UsesGo reports whether a loader of the run has found a Go role.
 func (r *Run) UsesGo() bool { return r.usesGo.Load() }
 
 // MissingGoRoles returns a [*NotCompiledError] for each Go role that a play names and the program lacks.
@@ -36,7 +36,7 @@ func (r *Run) MissingGoRoles(tree *project.Play) error {
 	return errors.Join(errs...)
 }
 
-// Rehearsal finds the errors that the Go roles of a run are bound to have. The zero value is at its start.
+// Rehearsal finds the errors that the Go roles of a run are certain to have. The zero value is ready to use.
 type Rehearsal struct {
 	state  vars.State // has what earlier tasks may set as unknown
 	doubts bool       // they may set any variable
@@ -112,7 +112,7 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 	}
 }
 
-// role runs the code of the scope's role for the hosts that are certain to come to it.
+// role runs the code of the scope's role for the hosts that are certain to reach it.
 func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 	var assigned []string
 	doubts := false

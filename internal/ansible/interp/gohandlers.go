@@ -19,7 +19,7 @@ import (
 )
 
 // Among the play's handlers, a Go role has a stand-in, in whose place its own ones run. They are known once
-// the host comes to the role. If a task may notify one before that, the role's code runs only for their
+// the host reaches the role. If a task may notify one before that, the role's code runs only for their
 // names, and again if such a foreseen handler is due.
 
 // goCondition is the module of a handler that never runs. It only records that a task with IfChanged is due.
@@ -142,7 +142,7 @@ func actionOf(t *project.Task) sh.Script {
 }
 
 // warnOfNamesakes follows a change by a step. As in Ansible, it notifies the last handler of each name,
-// which a role in Go hardly expects to be another one's.
+// and a Go role is unlikely to mean another role's.
 func (c *call) warnOfNamesakes(s *program.Step) {
 	for _, m := range s.Notify {
 		found, _ := c.handlersFor(plain(m.Name))
@@ -157,12 +157,12 @@ func (c *call) warnOfNamesakes(s *program.Step) {
 	}
 }
 
-// foreseeHandlers adds those of the Go roles that the host has not come to.
+// foreseeHandlers adds those of the Go roles that the host has not reached.
 func (w *walker) foreseeHandlers() {
 	for i := range w.handlers {
 		if h := w.handlers[i]; h.isStandIn() && !h.declared {
 			sc := h.scope.enter(&h.task.Keywords)
-			work, _ := w.foresee(sc) // the role reports it, if the host comes to that
+			work, _ := w.foresee(sc) // the role reports it, if the host reaches it
 			list := w.translator(work, sc).handlers()
 			for j, t := range list {
 				list[j] = &project.Task{Keywords: h.task.Keywords, Action: project.GoHandlers, Module: project.GoHandlers, Listen: t.Listen}

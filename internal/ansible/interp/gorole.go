@@ -21,7 +21,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A role that is written in Go is a dynamic include. When a host comes to it, its code runs with the
+// A role that is written in Go is a dynamic include. When a host reaches it, its code runs with the
 // variables there, and its steps become tasks (gosteps.go) and handlers (gohandlers.go) of the play.
 
 // GoRole is a role that is compiled into the program. It is safe for concurrent use.
@@ -33,7 +33,7 @@ type GoRole interface {
 	Build(Arrival) (*GoWork, error)
 }
 
-// Arrival is where a host has come to a Go role.
+// Arrival is the place where a host has reached a Go role.
 type Arrival struct {
 	Name  string // of this use of the role; see [walker.useName]
 	Host  inventory.Host
@@ -53,7 +53,7 @@ type GoWork struct {
 	Steps, Handlers []*program.Step
 	Become          bool
 	Assigned        vars.Ranked          // what the rest of the play gets to see
-	Needs           map[string]sh.Script // the probes of missing facts, without which the rest is void
+	Needs           map[string]sh.Script // the probes of missing facts, without which the other fields are invalid
 
 	Secrets, Warnings []string
 
@@ -249,7 +249,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 }
 
 // selectsGoRole reports whether a Go role has a task that the run selects. Its tasks may have tags of their
-// own, and a role that is left out must not fail for want of a variable.
+// own, and a role that is left out must not fail because a variable is missing.
 func (w *walker) selectsGoRole(sc *scope, k *keywords) bool {
 	if w.started && w.filter.Selects(k.tags(sc)) {
 		return true

@@ -120,7 +120,7 @@ func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	if s.On != nil {
 		t.delegate(task, s)
 	}
-	if s.User != "" { // a keyword would lose against the inventory
+	if s.User != "" { // the inventory would override a keyword
 		task.Vars = new(vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", s.User)))
 	}
 	return task
@@ -200,7 +200,7 @@ type placedStep struct {
 	depth int
 }
 
-// sharedID is like [scope.id], but the same for the hosts that come to one line of a Go role.
+// sharedID is like [scope.id], but the same for the hosts that reach one line of a Go role.
 func (sc *scope) sharedID() string {
 	if len(sc.steps) == 0 || sc.handler {
 		return sc.id()
@@ -209,7 +209,7 @@ func (sc *scope) sharedID() string {
 	return fmt.Sprint(s.key, sc.position[min(s.depth, len(sc.position)):])
 }
 
-// arrivalKey is the [walker.taskKey] with which a host comes to a task that runs once. In a Go role, hosts may
+// arrivalKey is the [walker.taskKey] with which a host reaches a task that runs once. In a Go role, hosts may
 // have it at different positions, so that follows on a second line.
 func (w *walker) arrivalKey(t *project.Task, sc *scope) string {
 	if len(sc.steps) == 0 {

@@ -194,7 +194,7 @@ func (c *call) record(o *outcome) error {
 			if isNew := h.add(n); isNew && (!c.marked || c.failedStep) {
 				mark = append(mark, c.recordOf(h, n))
 			}
-		case c.marked && goesOn: // a step has written the record in vain
+		case c.marked && goesOn: // a step has written a record that is not needed
 			if r, needed := h.current(c.notification(i).name); !needed {
 				unmark = append(unmark, r)
 			} else if len(r.Notes) > 0 {

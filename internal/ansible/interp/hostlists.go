@@ -9,7 +9,7 @@ import (
 )
 
 // members is what the lists of a play's hosts are made from, besides the failures. As in Ansible, it
-// starts anew with each batch.
+// is reset for each batch.
 type members struct {
 	matched  []string        // by the play's pattern, whatever its order says; nil for a role in a Go recipe
 	added    []string        // by add_host, even if they do not match

@@ -26,7 +26,7 @@ type Invocation struct {
 	Facts *jinja.Dict
 
 	Become bool
-	Late   bool // it is added during the run, and so is no part of the run's digest
+	Late   bool // it is added during the run, and so is not part of the run's digest
 }
 
 // invocationResult is the variable that has the result of an [Invocation].

@@ -17,7 +17,7 @@ type others interface {
 	set(w *walker, host string, e effect)       // changes the variables of any host
 	useShell(w *walker, shell inventory.Host) error
 
-	// arrive registers the host for a task that runs once; with nil, it runs the task by itself.
+	// arrive registers the host for a task that runs once; with nil, it runs the task alone.
 	// The leader then gives effects to the hosts that have not arrived.
 	arrive(w *walker, key string) *shared
 	lead(w *walker, once *shared, effects []effect)

@@ -75,7 +75,7 @@ func (p *projections) get(name string) (any, bool) {
 	return v, true
 }
 
-// progress is the variable _task: what the current task has come to so far.
+// progress is the variable _task: the current task's result so far.
 type progress struct {
 	loops   bool
 	done    []any         // the results of the earlier items

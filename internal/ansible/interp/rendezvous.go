@@ -9,7 +9,7 @@ import (
 // Under the linear strategy, hosts wait for each other by their positions. The IDs of a Go recipe's
 // steps cannot serve as those, since its conditions and loops give each host its own.
 
-// rendezvous is a task that the hosts of a stage do together: the same line of the recipe, for the same time.
+// rendezvous is a task that the hosts of a stage do together: the nth use of one line of the recipe.
 type rendezvous struct {
 	rendezvousKey
 	rank int // counts from 1

@@ -105,7 +105,7 @@ type Run struct {
 	crossReads  bool        // see [Run.readsHostVars]
 	unpublished atomic.Bool // hosts keep their variables to their own worker
 
-	usesGo atomic.Bool // a loader has come to a Go role
+	usesGo atomic.Bool // a loader has found a Go role
 	muted  atomic.Bool // warnings are dropped
 	asking sync.Mutex  // held while the user is asked
 

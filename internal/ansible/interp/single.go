@@ -87,7 +87,7 @@ func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *sco
 	if step.On != nil {
 		sc.keywords.DelegateTo, sc.keywords.Become = new(vars.Written(step.On.Name)), nil
 	}
-	if step.User != "" { // a keyword would lose against the inventory
+	if step.User != "" { // the inventory would override a keyword
 		sc.params = append(slices.Clip(sc.params), vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", step.User)))
 	}
 	if step.Attempts > 1 {

@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// outcome is what a task, or one item of its loop, has come to.
+// outcome is the result of a task, or of one item of its loop.
 type outcome struct {
 	result  jinja.Mapping // what register stores
 	effects []effect      // on the variables of the host; they have been applied
@@ -139,7 +139,7 @@ func (w *walker) throttle(sc *scope, n int) error {
 	return w.wait(sc.below(-2, w.batch.rank[w.host]/n), true)
 }
 
-// share gives what a task that runs once has defined to the hosts that do not come to it, such
+// share gives what a task that runs once has defined to the hosts that do not reach it, such
 // as those outside its include.
 func (w *walker) share(once *shared, t *project.Task, sc *scope) {
 	var effects []effect

@@ -46,7 +46,7 @@ func (r *Run) Recipe(dir string) (*Play, error) {
 }
 
 // Read parses a task or a handler of the role whose directory is the node's base. Late says that hosts
-// are at work, so that it is no part of the run's digest.
+// are already running, so it is not part of the run's digest.
 func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
 	dir := n.Place.Base
 	role := p.recipe.roles[dir]
@@ -97,7 +97,7 @@ func (w *Written) Tree(dir string, handler bool) *project.Play {
 	return &project.Play{Dir: dir, Tasks: inRole(w.Task), Handlers: inRole(w.handlers...)}
 }
 
-// inspect notes what can be told of a task before the run.
+// inspect records what is known about a task before the run.
 func (p *Play) inspect(w *Written) {
 	sc, templated := p.scope(), false
 	sc.single, sc.roles = &Single{Written: w}, []*project.Role{w.Role}

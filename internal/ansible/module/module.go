@@ -23,7 +23,7 @@ type Module struct {
 	Rules []Rule
 
 	// Lacks lists the keys that Ansible's result has and this one may not, such as "diff" or
-	// "extract_results.cmd". An expression that looks for one in vain gets a warning.
+	// "extract_results.cmd". An expression that reads a missing one gets a warning.
 	Lacks []string
 
 	// Missing may replace the error for missing required arguments, where playbooks test for Ansible's words.

@@ -117,7 +117,7 @@ func (l lists) Effects(string) effect.Effects {
 // JustUpdated is the predicted output for lists that an earlier task updates.
 const JustUpdated = "just new\n"
 
-// shortestValidity is the time in seconds for which a run is taken to go on after an update.
+// shortestValidity is the time in seconds that a run is assumed to last after an update.
 const shortestValidity = 600
 
 func (l lists) Predict(got string, s effect.State) (string, error) {

@@ -45,7 +45,7 @@ type Look struct {
 	Unless  string
 	Backups bool // the names of its backups
 	Account bool // see [File.Account]
-	Blind   bool // a file that cannot be read is no error, and then has neither Sums nor a preview
+	Blind   bool // a file that cannot be read is not an error, and then has neither Sums nor a preview
 }
 
 // status is the format of stat(1) that [ParseStatus] reads. Names come last, because they

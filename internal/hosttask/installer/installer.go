@@ -1,4 +1,4 @@
-// Package installer has what the tasks share that run a package manager.
+// Package installer has the code that the package tasks share.
 package installer
 
 import (

@@ -1,4 +1,4 @@
-// Package launch has the task that runs a program in the surroundings of a login.
+// Package launch has the task that runs a program in a login's environment.
 package launch
 
 import (

@@ -130,7 +130,7 @@ const Umask sh.Script = `umask "${hrun_umask:-022}"
 func Export(name, value string) sh.Script {
 	script := "export " + sh.Script(name) + "=" + sh.Word(value) + "\n"
 	switch name {
-	case "LC_ALL": // or commands would take C for hrun's own setting
+	case "LC_ALL": // or commands would mistake C for hrun's own setting
 		script += "hrun_locale=$LC_ALL\n"
 	case "PATH":
 		script += KeepTools

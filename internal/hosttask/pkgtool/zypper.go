@@ -113,7 +113,7 @@ settled() {
 			script += "! has " + name + " || " + sh.Cmd("report", spec, "installed", "not-installed")
 		case removes && (m[3] == "" || r.State == Latest):
 			script += "! has " + name + " || " + sh.Cmd("report", spec, "installed", "not-installed", "-"+spec)
-		case removes: // Ansible does not look such a name up, and so takes it to be absent
+		case removes: // Ansible does not look such a name up, and so treats it as absent
 		case !plainName().MatchString(m[2]):
 			script += open
 		default:
@@ -126,7 +126,7 @@ settled() {
 	return script + "[ $# = 0 ] || " + hosttask.If(!r.Refresh, `settled -- "$@" || `) + `for name; do report "${name#+}" "$doubt" '' "$name"; done`
 }
 
-// Plan runs zypper again if it has upgraded itself first, which the status 103 says.
+// Plan runs zypper again if it has upgraded itself first, as the status 103 indicates.
 func (r zypperRequest) Plan(got string) (tasks.Change, error) {
 	if got == Transactional {
 		return tasks.Change{}, nil

@@ -33,7 +33,7 @@ func TestLooksBeforeAndAfter(t *testing.T) {
 	for _, s := range play.Stages {
 		before, after := strings.HasPrefix(s.Name, "before: "), strings.HasPrefix(s.Name, "after: ")
 		if s.ReadOnly() != (before || after) {
-			t.Errorf("stage %s is a survey: %v", s.Name, s.ReadOnly())
+			t.Errorf("stage %s is read-only: %v", s.Name, s.ReadOnly())
 		}
 		if before {
 			looks = append(looks, s.Name)
@@ -51,7 +51,7 @@ func TestRefusesToRunInPart(t *testing.T) {
 	}
 }
 
-// What is asked is what clients ask.
+// The test sends the same requests as clients do.
 func TestAsks(t *testing.T) {
 	secret := hapx.Recipe{VIP: netip.MustParsePrefix("192.168.4.19/27")}
 	secret.Proxy.Stats.Bind, secret.Proxy.Stats.Path, secret.Proxy.Stats.Password = "*:8404", "/stats", sh.NewSecret("hunter2")
@@ -84,7 +84,7 @@ func TestAsks(t *testing.T) {
 	}
 }
 
-// What everybody knows is no secret: it would be masked in admin.sock, too.
+// The default password is not a secret: it would be masked in admin.sock, too.
 func TestMasksNoOrdinaryWord(t *testing.T) {
 	for _, s := range recipestest.Build(t, nodes(t), failover.Recipe{}).Stages {
 		for _, h := range s.Hosts {

@@ -59,8 +59,8 @@ func TestSimulatedUpgrade(t *testing.T) {
 	}
 }
 
-// A node whose packages cannot be upgraded stays in standby, and the other one
-// as it is; the next run begins with it.
+// If a node's upgrade fails, it stays in standby and the other node is untouched. The next run starts
+// with it.
 func TestSimulatedUpgradeThatBreaks(t *testing.T) {
 	world := simulated(t)
 	world.FailHalfway("hapx-node02", software, "apt\nhaproxy|half-configured\n")

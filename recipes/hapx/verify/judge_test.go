@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// told is what was found, and behind " ! " what is wrong.
+// told returns the summary, and any faults after " ! ".
 func told(found string, faults health.Faults) string {
 	if len(faults) > 0 {
 		return found + " ! " + faults.Error()
@@ -25,7 +25,7 @@ func file(t *testing.T, name string) string {
 	return string(text)
 }
 
-// Each case changes what crm_mon prints of a cluster that is well.
+// Each case alters crm_mon's output for a healthy cluster.
 func TestStates(t *testing.T) {
 	well := file(t, "crm-mon.xml")
 	names, own := []string{"hapx-node01", "hapx-node02"}, []string{"virtual-ip-resource", "haproxy-resource"}
@@ -148,7 +148,7 @@ func TestConstraints(t *testing.T) {
 		}
 	}
 	if _, faults, _ := judgeConstraints("<constraints"); len(faults) != 1 {
-		t.Error("what cannot be read is no fault")
+		t.Error("unreadable output is not reported as a fault")
 	}
 }
 

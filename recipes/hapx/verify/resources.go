@@ -171,7 +171,7 @@ func judgeConstraints(text string) (found string, faults health.Faults, sees boo
 		}
 		where := "on " + l.Node
 		switch {
-		case l.Node == "": // by a rule, as where it ends by itself
+		case l.Node == "": // by a rule, such as one that expires
 			where = "on or off a node"
 		case strings.HasPrefix(l.Score, "-"):
 			where = "off " + l.Node

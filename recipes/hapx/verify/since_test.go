@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// A node has the address where somebody else than the cluster has given it:
-// what the cluster's programs say of that is not taken for another place.
+// A node has the address, but not from the cluster. The output of the cluster's tools must not be read
+// as another location.
 func TestSinceWhereTheClusterKnowsNothing(t *testing.T) {
 	const name, complains = "echo node01", "echo 'error: No such device or address' >&2; exit "
 	for _, c := range []struct {

@@ -30,7 +30,7 @@ func TestEveryStageIsASurvey(t *testing.T) {
 	play := recipestest.Build(t, pair(t), verify.Recipe{})
 	for _, s := range play.Stages {
 		if !s.ReadOnly() || s.Once {
-			t.Errorf("stage %s: a survey: %v, of one node: %v", s.Name, s.ReadOnly(), s.Once)
+			t.Errorf("stage %s: read-only: %v, of one node: %v", s.Name, s.ReadOnly(), s.Once)
 		}
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
@@ -41,11 +41,11 @@ func TestEveryStageIsASurvey(t *testing.T) {
 		}
 	}
 	if len(play.Warnings) == 0 {
-		t.Error("two nodes without an arbiter are no danger")
+		t.Error("two nodes without an arbiter cause no warning")
 	}
 }
 
-// A cluster that hapx has not made is not as described, and nothing is made.
+// A cluster that hapx has not built is reported as drifted, and nothing is created.
 func TestSimulatedNodesThatAreNew(t *testing.T) {
 	fresh := recipestest.Simulate(t, recipestest.Build(t, pair(t), verify.Recipe{}))
 	before := fresh.Check()
@@ -59,7 +59,7 @@ func TestSimulatedNodesThatAreNew(t *testing.T) {
 	}
 }
 
-// Nothing is wrong with a cluster that hapx has made, and that is well.
+// verify finds no fault in a healthy cluster that hapx has built.
 func TestSimulatedClusterThatIsWell(t *testing.T) {
 	world := recipestest.SimulateAfter(t, recipestest.Build(t, pair(t), hapx.Recipe{}), recipestest.Build(t, pair(t), verify.Recipe{}))
 	read := func(name string) string {

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
-// Named is a variable that is no field. [Fields] accepts a struct that embeds it.
+// Named is a variable that is not a field. [Fields] accepts a struct that embeds it.
 type Named struct {
 	Name  string
 	Value reflect.Value

@@ -121,7 +121,7 @@ func (s *Scope) View(r vars.Ranked) *vars.View {
 	return s.run.ViewOf(&s.host.Host, r.Assign(vars.State{}), r.Over(sc))
 }
 
-// Guess notes that the role goes on with a made-up value. From then on, its errors are dropped, and
+// Guess notes that the role continues with a placeholder. From then on, its errors are dropped, and
 // no lookup with effects runs for it.
 func (s *Scope) Guess() {
 	s.guessed = true

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
-// Walk is the place in a playbook at which a host has come to a Go role. Its variables replace
+// Walk is the place in a playbook at which a host has reached a Go role. Its variables replace
 // the inventory's, and it has only the facts that the playbook has gathered.
 type Walk struct {
 	Run *vars.Run

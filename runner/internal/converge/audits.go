@@ -32,7 +32,7 @@ func (a *audits) expected(s *program.Step) *program.Reply {
 	return &program.Reply{}
 }
 
-// learn takes note of a step's outcome. The rest of a chain is sent in vain after a wrong assumption, so
+// learn takes note of a step's outcome. The rest of a chain is wasted after a wrong assumption, so
 // their number follows how well they have done.
 func (a *audits) learn(it *item, o program.Outcome) {
 	if !it.step.Ordering().Audit {

@@ -35,7 +35,7 @@ func (c *chain) handle(r session.Result) {
 		c.ended, c.done, c.declined = true, min(r.ID, len(c.plans)), h.applying.Swap(nil)
 	case r.Kind == session.Guarded && c.links[c.position[r.ID]].InSeries(): // a series has timed out
 		h.noSeries = true
-		h.applying.Store(nil) // it may have gone on until it was killed
+		h.applying.Store(nil) // it may have continued until it was killed
 	case r.Kind == session.Applied:
 		c.ran(c.position[r.ID], r)
 	case r.Kind == session.Probed && !c.ended:

@@ -191,7 +191,7 @@ func (away *delegation) work(d *Host) (observe, converge func(context.Context, [
 		return observeVisit(ctx, items)
 	}
 	converge = func(ctx context.Context, items []*item) error {
-		if observed { // the changes of the wave's other steps are no reason to probe again; the chain has a guard
+		if observed { // the changes of the wave's other steps do not require another probe; the chain has a guard
 			observed = false
 			if err := d.convergeOnce(ctx, items, nil); err != nil {
 				return err
@@ -288,7 +288,7 @@ func (it *item) notifyNow(ctx context.Context, judged bool) (fresh []program.Mar
 	return fresh, nil
 }
 
-// retract removes the markers of work that has not counted. If that fails, their handlers only run in vain.
+// retract removes the markers of work that has not counted. If that fails, their handlers just run needlessly.
 func (it *item) retract(ctx context.Context, markers []program.Marker) error {
 	h := it.host
 	script := session.Script{Purpose: session.Notification, Timeout: h.fleet.cfg.TaskTimeout}

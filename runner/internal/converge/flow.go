@@ -26,7 +26,7 @@ type driver struct {
 	beside []*item // of that work, the tasks that a lookahead has passed
 
 	held   []held  // the steps that the flow has not reported yet
-	done   []*item // by a chain, before the flow has come to them
+	done   []*item // by a chain, before the flow has reached them
 	window window
 	audits audits
 	clock  taskClock

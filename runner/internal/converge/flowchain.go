@@ -12,7 +12,7 @@ import (
 // earlier ones have succeeded. The tasks between them are in sync, and the chain guards
 // that. The flow then comes to these steps as usual, and finds them done.
 
-// If a link fails, the rest of its chain was sent in vain.
+// If a link fails, the rest of its chain is wasted.
 const (
 	maxCommands = 64
 	maxBytes    = 8 << 20 // of the scripts

@@ -58,7 +58,7 @@ type item struct {
 	reply   *program.Reply // that its chain expects; see audits.go
 	assumes bool           // it only runs if the links before it have given theirs
 
-	early     bool // it is chained before the flow has come to it
+	early     bool // it is chained before the flow has reached it
 	discarded bool // and has to be done again; see sources.go
 	presumed  bool // its plan rests on an outdated observation; see [driver.presume]
 	overlaps  bool // it is delegated, and runs in a wave; see lanes.go

@@ -101,7 +101,7 @@ func (h *Host) forecastOf(machine string) *forecast.Forecast {
 func (h *Host) forecast() *forecast.Forecast { return h.forecastOf(h.machine()) }
 
 // forecast returns that of the machine that the item runs on. For a delegated task it is the owner's,
-// so that it does not depend on the order in which hosts come to the delegate.
+// so that it does not depend on the order in which hosts reach the delegate.
 func (it *item) forecast() *forecast.Forecast { return it.owner.forecastOf(it.host.machine()) }
 
 // noteChange says that the host has added the change of a task to a forecast.

@@ -29,12 +29,12 @@ type offer struct {
 	changes bool  // the host has made it for a change of its own
 }
 
-// covers reports whether a granted offer lets a step run before the other hosts have come to it.
+// covers reports whether a granted offer lets a step run before the other hosts have reached it.
 func (o *offer) covers(s *program.Step, e program.Edit) bool {
 	return o != nil && slices.Compare(s.Ordering().Position, o.horizon) <= 0 && slices.Equal(o.claims[s.ID].Names, e.Names)
 }
 
-// mayPass reports whether the host would go on whatever becomes of the others. With one fork, the hosts
+// mayPass reports whether the host would continue regardless of the others. With one fork, the hosts
 // do each task in their order, which waiting for a horizon would upset.
 func (d *driver) mayPass() bool {
 	h := d.host

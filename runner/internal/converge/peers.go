@@ -183,7 +183,7 @@ func doubtsFrom(d journal.Doubts) doubts {
 	return doubts{spill: of(d.Spill), assumed: of(d.Assumed), altered: elsewhere{of(d.Altered)}}
 }
 
-// DisagreementError says that two workers have come to different plays in mid-run.
+// DisagreementError says that two workers have built different plays in mid-run.
 type DisagreementError struct{ Queues []string }
 
 func (e *DisagreementError) Error() string {

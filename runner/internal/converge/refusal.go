@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// A host that does not let the login user become root is of no use to a recipe, but a flow goes on
+// A host that does not let the login user become root is useless to a recipe, but a flow continues
 // with its next step. Only the steps that need root fail.
 
 // accountRefused reports whether an error says that the host's own shell has been refused.

@@ -11,7 +11,7 @@ import (
 // version is the first byte of a page and of a request.
 const version = 1
 
-// page is an entry of the journal. Each list is compressed by itself, so that a reader only
+// page is an entry of the journal. Each list is compressed separately, so that a reader only
 // pays for those that it needs.
 type page struct {
 	Worker string // new for each worker that takes up the queue

@@ -29,7 +29,7 @@ func TestDnsmasq(t *testing.T) {
 	)
 }
 
-// What is to be replaced does not stand against what replaces it.
+// The old version of the file does not conflict with the new one.
 func TestDnsmasqReplaces(t *testing.T) {
 	const old = "dhcp-leasefile=/run/leases\n"
 	h := taskstest.NewHost(t, "dash", nil)

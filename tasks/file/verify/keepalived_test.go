@@ -33,7 +33,7 @@ func TestKeepalivedFileIsMissing(t *testing.T) {
 	}
 }
 
-// What it says in spite of exit status 0 is a refusal.
+// These warnings count as errors, although the exit status is 0.
 func TestKeepalivedWarns(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", map[string]string{"keepalived": "echo 'x is ignored' >&2; echo 'x is ignored' >&2"})
 	put(t, h.Root+"/f", "")

@@ -54,7 +54,7 @@ func Append(text, line string) string {
 }
 
 // Finish ends the last line of a text, unless the text is unchanged: a missing
-// newline alone is no reason to replace a file.
+// newline alone is not a reason to replace a file.
 func Finish(old, edited string) string {
 	if edited == old || edited == "" || strings.HasSuffix(edited, "\n") {
 		return edited

@@ -44,7 +44,7 @@ func TestNeedOfAnOrdinaryUser(t *testing.T) {
 	}
 }
 
-// What the step has a preview for is still looked at.
+// The step's own preview still runs.
 func TestNeedKeepsThePreview(t *testing.T) {
 	c := tasks.Change{Steps: []tasks.Step{{Field: "a", Do: "true", Preview: "exit 3"}}}
 	writable.Need(&c, "/tmp/new")

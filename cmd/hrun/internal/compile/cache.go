@@ -66,13 +66,13 @@ func RememberRoles(users, roles []string) {
 	}
 }
 
-// RememberedRoles returns the directories of [RememberRoles]. They may be anything by now.
+// RememberedRoles returns the directories of [RememberRoles]. They may have changed since.
 func RememberedRoles(users []string) []string {
 	e, err := entryOf(Packages{Recipes: append([]string{"roles of"}, users...)})
 	if err != nil {
 		return nil
 	}
-	text, _ := os.ReadFile(filepath.Join(e.dir, "roles")) // there mostly is none
+	text, _ := os.ReadFile(filepath.Join(e.dir, "roles")) // there usually is none
 	return strings.FieldsFunc(string(text), func(r rune) bool { return r == 0 })
 }
 

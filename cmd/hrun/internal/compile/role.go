@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/fileowner"
 )
 
-// ErrNoRole means that a role's directory has a package that is no role.
+// ErrNoRole means that a role's directory has a package that is not a role.
 var ErrNoRole = errors.New("a role without tasks/main.yml that has Go files must be a package other than main, with a type Role that has an On method")
 
 // role is a package that exports the type Role.
@@ -28,7 +28,7 @@ type role struct {
 	implied      bool   // there is no such go.mod
 }
 
-// IsRole reports whether a directory's package may be a role. One that does not parse may.
+// IsRole reports whether a directory's package may be a role. It is true if the package does not parse.
 func IsRole(dir string) bool {
 	_, err := inspectRole(dir)
 	return !errors.Is(err, ErrNoRole)
@@ -71,7 +71,7 @@ func (r *role) locate(n int) {
 	r.root, r.importPath = root, path.Join(r.module, filepath.ToSlash(within))
 }
 
-// moduleAround returns the nearest directory that has a go.mod, and the text of that. It passes over one that
+// moduleAround returns the nearest directory that has a go.mod, and that file's text. It skips one that
 // another user has left in a directory such as /tmp.
 func moduleAround(dir string) (root, text string) {
 	for last := ""; dir != last; last, dir = dir, filepath.Dir(dir) {
@@ -128,7 +128,7 @@ func (b *builder) linkRoles() (lines string, err error) {
 const goVersion = "go 1.26.0\n"
 
 // implyModule makes the scratch directory the module of roles that have none. It uses the hrun that
-// this program is made of.
+// this program was built from.
 func (b *builder) implyModule() error {
 	version, clone := gotool.OwnModule()
 	mod, sums := "module hrun.invalid/main\n"+goVersion+"require "+gotool.Hrun+" ", []byte{}

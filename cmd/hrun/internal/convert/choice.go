@@ -16,7 +16,7 @@ import (
 type choice struct {
 	names    []value.Node // without their directory; the first that exists counts
 	options  []option
-	optional bool // it is no error if none exists
+	optional bool // it is not an error if none exists
 	looped   bool // the task's loop gives the names
 
 	// The directories outside the role that first_found searches before its own, and after them.

@@ -9,7 +9,7 @@ import (
 )
 
 // Ansible evaluates a default that has templates wherever it is used, and Bind does so once. Such a
-// field is kept up to date with Rebind if that comes to the same. Otherwise it stays YAML, and is lazy.
+// field is kept up to date with Rebind if that is equivalent. Otherwise it stays YAML, and is lazy.
 
 func errLazy(name string) error { return fmt.Errorf("%s must be evaluated where it is used", name) }
 

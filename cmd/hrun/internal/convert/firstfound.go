@@ -65,7 +65,7 @@ func (u *unit) search(c context, t *project.Task, target value.Node, ch *choice)
 // onlySetter returns the call of set_fact that always gives a variable its value before a task of the
 // same file, or nil.
 func (u *unit) onlySetter(reader *project.Task, name string) *project.Task {
-	tasks, _ := u.load(u.relative(reader.Place.File)) // a playbook is no list of tasks
+	tasks, _ := u.load(u.relative(reader.Place.File)) // a playbook is not a list of tasks
 	i := slices.IndexFunc(tasks, func(t *project.Task) bool {
 		_, sets := argumentsOf(t).Get(name)
 		return sets && t.Module == "set_fact" && t.When == nil && t.Loop == nil && t.Place.Line < reader.Place.Line

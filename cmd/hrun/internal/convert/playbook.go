@@ -75,7 +75,7 @@ func (p *pkg) playUnit(play *project.Play) *unit {
 	u := p.newUnit(p.names.Take(true, gocode.Exported(about)), project.Origin{Play: play})
 	u.stateName = p.names.Take(true, gocode.Unexported(about+" state"))
 	if paths.Abs(play.Dir) != p.dir {
-		p.fail(play.Place.Errorf("the play is in another directory than the first one; convert its playbook by itself"))
+		p.fail(play.Place.Errorf("the play is in another directory than the first one; convert its playbook separately"))
 	}
 	refuse := func(keyword string, n *value.Node, allowed ...string) {
 		if n != nil && !slices.Contains(allowed, n.Text) {

@@ -249,7 +249,7 @@ func (u *unit) group(c context, t *project.Task) (statement, error) {
 			return statement{}, runtimeError{name}
 		}
 	}
-	// Ansible evaluates the conditions anew for each task.
+	// Ansible evaluates the conditions again for each task.
 	when := slices.Concat(c.when, t.When)
 	read := u.closure(c, u.conditionUses(when...)).names
 	isRead := func(name string) bool { return slices.Contains(read, name) }

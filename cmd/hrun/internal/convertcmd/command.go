@@ -172,7 +172,7 @@ func (f *convertFlags) convert(ctx context.Context, in *invocation.Invocation, s
 	return s.print(in, f.output.JSON())
 }
 
-// otherGoFiles returns the files that are compiled with the package, but are no part of it.
+// otherGoFiles returns the files that are compiled with the package, but are not part of it.
 func otherGoFiles(dir string, own []convert.File) (others []string) {
 	for _, name := range entries(dir) {
 		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !slices.ContainsFunc(own, func(f convert.File) bool { return f.Name == name }) {

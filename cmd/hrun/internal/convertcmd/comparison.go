@@ -122,7 +122,7 @@ func (c comparison) masked(text string) string {
 	return c.sides[0].check.Masked(c.sides[1].check.Masked(c.in.Masked(text)))
 }
 
-// maskedCode is like masked for a text that may have a command, whose words have been quoted anew.
+// maskedCode is like masked for a text that may have a command, whose words have been quoted again.
 func (c comparison) maskedCode(text string) string {
 	text = c.masked(text)
 	if words := unquoted(text); c.split.Text(words) != words {

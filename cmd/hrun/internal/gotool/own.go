@@ -15,14 +15,14 @@ import (
 // CloneVariable names a clone of hrun, for the Go roles of a project without a go.mod.
 const CloneVariable = "HRUN_CLONE"
 
-// OwnModule returns where the go command can get the hrun that this program is made of: from a clone,
+// OwnModule returns where the go command can get the hrun that this program was built from: from a clone,
 // or else as a version. Both may be empty.
 func OwnModule() (version, clone string) {
 	if named := os.Getenv(CloneVariable); named != "" {
 		return "", paths.Abs(named)
 	}
 	version = Version()
-	executable, _ := os.Executable() // without it, there is one clone less to try
+	executable, _ := os.Executable() // on error, this candidate is skipped
 	_, source, _, _ := runtime.Caller(0)
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, m := range info.Deps {

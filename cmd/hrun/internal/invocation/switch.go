@@ -34,7 +34,7 @@ func (in *Invocation) SwitchProgramOf(ctx context.Context, names []string, confi
 			return err
 		}
 	}
-	// It is not known yet which roles the run needs, so one that does not compile is no error here.
+	// It is not known yet which roles the run needs, so one that does not compile is not an error here.
 	if roles := in.goRolesNear(ctx, names, config); len(roles) > 0 {
 		if in.unavailable = in.switchTo(ctx, dirs, roles); ctx.Err() != nil {
 			return in.unavailable

@@ -17,7 +17,7 @@ type Module struct {
 }
 
 // EnsureModule makes the package in a directory a module, unless it is in one. It does not edit
-// that of the user. Clone may be empty.
+// the user's go.mod. Clone may be empty.
 func EnsureModule(ctx context.Context, dir, clone string) (Module, error) {
 	file, err := gotool.Run(ctx, dir, "env", "GOMOD")
 	if err != nil {

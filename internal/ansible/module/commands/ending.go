@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 )
 
-// ending is what became of a process.
+// ending is the outcome of a process.
 type ending struct {
 	Found          string // the guard's verdict; the other fields are set if it was due
 	Status         int

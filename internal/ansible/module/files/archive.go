@@ -23,7 +23,7 @@ type selection struct {
 }
 
 // tar returns the command for the archive $a, whose compression is in $z. It reads standard
-// input, because tar takes a name with a colon for a remote one.
+// input, because tar treats a name with a colon as remote.
 func (s selection) tar(action sh.Script) sh.Script {
 	words := slices.Clone(s.Options)
 	for _, pattern := range s.Exclude {

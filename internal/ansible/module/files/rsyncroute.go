@@ -141,7 +141,7 @@ func (s *synchronization) target(user, address string) string {
 	return s.onHost
 }
 
-// useSSH prepares a run in which rsync logs in by itself, as in Ansible.
+// useSSH prepares a run in which rsync makes its own connection, as in Ansible.
 func (s *synchronization) useSSH(r module.Route, elsewhere bool) error {
 	if s.do = s.c.DoLocal; elsewhere {
 		s.do = s.c.Do

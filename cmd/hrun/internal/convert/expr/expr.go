@@ -182,7 +182,7 @@ func (t Translator) Plain(v Value) (Value, error) {
 	return v, nil
 }
 
-// selectable returns an operand for a selector, which follows a pointer by itself.
+// selectable returns an operand for a selector, which dereferences a pointer implicitly.
 func selectable(e gocode.Expr) string {
 	if code, isDeref := strings.CutPrefix(e.Code, "*"); isDeref {
 		return code

@@ -57,7 +57,7 @@ func fileRule(c *Call) Work {
 		return permissionsTask(c, c.Get("path", Text, gocode.Expr{}), false)
 	case state == "file":
 		at := pathArgument(c, "path", false)
-		w := expectation(gocode.Struct("condition.Command", gocode.F("Name", gocode.Concat(at, gocode.String(" is no directory"))),
+		w := expectation(gocode.Struct("condition.Command", gocode.F("Name", gocode.Concat(at, gocode.String(" is not a directory"))),
 			gocode.F("Script", gocode.Call("sh.Cmd", gocode.String("test"), gocode.String("!"), gocode.String("-d"), at))))
 		return w.followedBy(permissionsTask(c, at, false))
 	case state == "touch":

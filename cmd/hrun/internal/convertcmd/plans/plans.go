@@ -45,7 +45,7 @@ type subject struct{ kind, name string }
 const (
 	commandKind = "command"
 	handlerKind = "handler"
-	taskKind    = "task" // for want of anything better
+	taskKind    = "task" // the fallback
 )
 
 // thing is what will become of a subject.

@@ -40,7 +40,7 @@ func (p *plan) concerns(s subject) bool {
 }
 
 // mayAlsoChange returns a task of one side that may change a subject without naming it. A task
-// that the other side has too is no such cause, nor is one at another place in the order.
+// that the other side has too is not such a cause, nor is one at another place in the order.
 func (c *comparison) mayAlsoChange(s subject, side int) (cause Source, found bool) {
 	p, other := c.plans[side], c.plans[1-side]
 	for _, task := range p.blind {

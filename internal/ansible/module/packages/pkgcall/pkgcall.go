@@ -1,4 +1,4 @@
-// Package pkgcall has what the modules share that run a package manager.
+// Package pkgcall has the code that the package modules share.
 package pkgcall
 
 import (
