@@ -72,7 +72,7 @@ func documentedTasks(t *testing.T) []doccmd.Task {
 func TestEveryTaskHasAnExample(t *testing.T) {
 	for _, task := range documentedTasks(t) {
 		if task.Listed && task.Name != "file.Text" && (task.Summary == "" || !strings.Contains(task.Example, task.Name)) { // that is for writing tasks
-			t.Errorf("%s needs a doc comment, and an example in internal/doccmd/usage_test.go", task.Name)
+			t.Errorf("%s needs a doc comment, and an example in internal/doccmd/usage_*_test.go", task.Name)
 		}
 	}
 }

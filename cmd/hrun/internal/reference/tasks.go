@@ -8,6 +8,7 @@ import (
 	"go/printer"
 	"go/token"
 	"go/types"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -18,8 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
 )
 
-// usageFile has the examples, as a map from names to functions.
-const usageFile = "cmd/hrun/internal/doccmd/usage_test.go"
+// usageFiles have the examples, as maps from names to functions.
+const usageFiles = "cmd/hrun/internal/doccmd/usage_*_test.go"
 
 // Tasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
 // and of what else a role needs. It lists the types with a plan, and all that docs/tasks.md names.
@@ -28,7 +29,7 @@ func Tasks(root string) (all []doccmd.Task, err error) {
 	if err != nil {
 		return nil, err
 	}
-	usages, err := readUsages(filepath.Join(root, usageFile))
+	usages, err := readUsages(os.DirFS(root))
 	if err != nil {
 		return nil, err
 	}
@@ -66,8 +67,16 @@ func Tasks(root string) (all []doccmd.Task, err error) {
 func isDeprecated(comment string) bool { return strings.Contains(comment, "\nDeprecated:") }
 
 // readUsages returns the examples by name.
-func readUsages(path string) (map[string]string, error) {
-	source, err := os.ReadFile(path)
+func readUsages(root fs.FS) (map[string]string, error) {
+	paths, err := fs.Glob(root, usageFiles)
+	var source []byte
+	for _, path := range paths {
+		text, err := fs.ReadFile(root, path)
+		if err != nil {
+			return nil, err
+		}
+		source = append(source, text...)
+	}
 	usages := map[string]string{}
 	for _, m := range regexp.MustCompile(`(?ms)^\t\t"([\w. ]+)": func[^\n]*\n(.*?)^\t\t\treturn nil\n\t\t},`).FindAllStringSubmatch(string(source), -1) {
 		body := strings.ReplaceAll(regexp.MustCompile(`(?m)^\t\t\t`).ReplaceAllString(m[2], ""), "\t", "  ")

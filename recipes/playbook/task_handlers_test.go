@@ -1,0 +1,114 @@
+package playbook_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+func TestHandlersOfBothKinds(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(text string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			w := word{Word: "early"}
+			l.restart(h)
+			check := playbook.Handler(h, `
+				name: check
+				shell: echo {{ word }} {{ wrote is changed }} >>{{ dir }}/log
+				notify: restart`, &w)
+			playbook.Handler(h, `{listen: topic, shell: "echo heard >>{{ dir }}/log"}`)
+			playbook.Handler(h, `{name: idle, fail: }`)
+			h.Task(file.Content{Path: l.dir + "/a/one", Body: text}).Notify(check)
+			playbook.Task(h, `{name: write, copy: {dest: "{{ dir }}/two", content: `+text+`}, register: wrote, notify: topic}`)
+			playbook.Task(h, `{name: read, command: "true", register: out, changed_when: out.rc != 0, notify: idle, check_mode: false}`)
+			w.Word = "late"
+			return nil
+		})
+	}
+	l.apply(site("x"))
+	l.expect(l.read("a/log"), "late True heard restart")
+	l.apply(site("x"))
+	l.expect(l.read("a/log"), "late True heard restart")
+	l.check(site("y"))
+	l.expect(strings.NewReplacer(l.dir, "", "Gathering Facts=ok ", "").Replace(l.results()),
+		"file /a/one=planned write=planned read=waiting handler restart=ok check=planned shell=planned idle=waiting handler restart=planned")
+}
+
+func TestAHandlerSeesWhatOnlyGoHasAssigned(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		var s struct {
+			vars.Flat
+			Color string    `hrun:"assigned"`
+			Shade vars.YAML `hrun:"assigned"`
+		}
+		err := vars.Bind(h, &s)
+		s.Color, s.Shade = "red", "dark {{ color }}"
+		h.Task(command.Run{Name: "change", Script: ":"}).Notify(playbook.Handler(h, `{name: say, shell: "echo {{ shade }} >>{{ dir }}/log"}`, &s))
+		return err
+	}))
+	l.expect(l.read("a/log"), "dark red")
+}
+
+func TestHandlersInYAMLStayPending(t *testing.T) {
+	l := newLab(t, "a")
+	site := func(gate string) recipe {
+		return onAll(func(h *recipes.Host) error {
+			l.restart(h)
+			typed := playbook.Handler(h, `{name: typed, shell: "echo typed >>{{ dir }}/log"}`)
+			playbook.Handler(h, `{name: own, shell: "echo own >>{{ dir }}/log", when: wrote is changed}`)
+			h.Task(file.Content{Path: l.dir + "/a/one", Body: "x"}).Notify(typed)
+			playbook.Task(h, `{copy: {dest: "{{ dir }}/two", content: x}, register: wrote, notify: [own, restart]}`)
+			playbook.Task(h, `{command: "true", register: out, changed_when: out.rc != 0, notify: [restart, typed]}`)
+			playbook.Task(h, `{command: "`+gate+`", changed_when: false}`)
+			return nil
+		})
+	}
+	l.fails("command", site("false"))
+	if got := l.results(); !strings.HasSuffix(got, "handler own=skipped") {
+		t.Errorf("the first run reports %s", got)
+	}
+	l.check(site("true"))
+	for range 2 {
+		l.apply(site("true"))
+		l.expect(l.read("a/log"), "restart typed own")
+	}
+}
+
+func TestFlushesRunHandlersOfBothKinds(t *testing.T) {
+	l := newLab(t, "a")
+	site := onAll(func(h *recipes.Host) error {
+		both := []*recipes.Handler{playbook.Handler(h, `{name: check, shell: "echo check >>{{ dir }}/log"}`), l.restart(h)}
+		h.Task(command.Run{Name: "change", Script: ":"}).Notify(both...)
+		playbook.Task(h, `{meta: flush_handlers, when: ansible_system == "Linux"}`)
+		playbook.Task(h, `{name: again, shell: "echo 1 >>{{ dir }}/log", notify: [restart, check]}`)
+		h.Flush()
+		say(h, "2")
+		return nil
+	})
+	l.check(site)
+	l.expect(l.results(), "Gathering Facts=ok command change=planned check=planned handler restart=planned again=planned check=planned handler restart (flushed early)=planned say=planned handler restart=ok")
+	l.apply(site)
+	l.expect(l.read("a/log"), "check restart 1 check restart 2")
+}
+
+func TestFailedLoopNotifiesNoHandler(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(onAll(func(h *recipes.Host) error {
+		l.restart(h)
+		playbook.Handler(h, `{name: own, shell: "echo own >>{{ dir }}/log"}`)
+		playbook.Task(h, `{command: "{{ item }}", loop: ["false", "true"], notify: [restart, own], ignore_errors: true}`)
+		playbook.Task(h, `{command: "{{ item }}", loop: ["true", "false"], notify: [restart, own]}`).IgnoreFailure()
+		h.Flush()
+		return nil
+	}))
+	if left, _ := filepath.Glob(l.dir + "/a/state/owed/to-*"); len(left) > 0 || l.read("a/log") != "" {
+		t.Errorf("has run: %q, pending: %v", l.read("a/log"), left)
+	}
+}
