@@ -14,11 +14,14 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
-// hideTemplates has the hosts find the directory "templates" as "mount", and only there.
+// hideTemplates has the hosts find the directory "templates" as "mount", and only there. Their uptime stands
+// still, so no chain ends because the machine is slow.
 func (l *lab) hideTemplates() {
 	l.must(os.Mkdir(filepath.Join(l.dir, "mount"), 0o755))
+	l.write("uptime", "100.00 100.00\n")
 	l.options.Dialers = transport.ByKind{inventory.SSH: local.Prefix(func(inventory.Host) []string {
-		const hide = `mount --bind "$0/templates" "$0/mount" && mount -t tmpfs none "$0/templates" && exec "$@"`
+		const hide = `mount --bind "$0/templates" "$0/mount" && mount -t tmpfs none "$0/templates" &&
+mount --bind "$0/uptime" /proc/uptime && exec "$@"`
 		return []string{"unshare", "-rm", "sh", "-c", hide, l.dir}
 	})}
 }

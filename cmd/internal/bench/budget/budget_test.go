@@ -207,6 +207,7 @@ func start(t *testing.T) *sandbox.Host {
 	host, err := sandbox.Start(sandbox.Memory)
 	must(t, err)
 	t.Cleanup(func() { must(t, host.Close()) })
+	must(t, host.FreezeUptime())
 	return host
 }
 

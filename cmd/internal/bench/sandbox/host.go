@@ -125,6 +125,16 @@ func (h *Host) command(words ...string) *exec.Cmd {
 	return cmd
 }
 
+// FreezeUptime stops the clock by which hrun ends a chain that takes long, so that the number
+// of round trips does not depend on this machine's load.
+func (h *Host) FreezeUptime() error {
+	const freeze = "cp /proc/uptime /run/uptime && mount --bind /run/uptime /proc/uptime"
+	if out, err := h.command("sh", "-c", freeze).CombinedOutput(); err != nil {
+		return fmt.Errorf("freeze the uptime: %w: %s", err, out)
+	}
+	return nil
+}
+
 // Root returns the path of the host's root directory on this machine.
 func (h *Host) Root() string { return "/proc/" + h.pid + "/root" }
 
