@@ -71,6 +71,7 @@ type Effects struct {
 	modeled []Resource
 
 	manifest *Manifest
+	prefix   string
 	traits   Trait
 	consults []Resource
 }

@@ -28,8 +28,12 @@ func ManifestOf(e Effects) *Manifest { return e.manifest }
 
 // After returns the effects of a task whose scripts all start with a prefix, such as exports.
 func After(prefix string, e Effects) Effects {
+	e.prefix = prefix + e.prefix
 	if m := e.manifest; m != nil {
 		return WithManifest(e, Manifest{prefix + m.Packages, prefix + m.Contents, m.Sources})
 	}
 	return e
 }
+
+// PrefixOf returns what [After] has noted, for a script that runs on the task's behalf.
+func PrefixOf(e Effects) string { return e.prefix }

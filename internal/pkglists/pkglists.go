@@ -20,10 +20,11 @@ const (
 // New is the Found of a change that such a check has planned from the output of [WithNew].
 const New = "judged by new package lists, which a run would download"
 
-// WithNew returns a script that runs a probe while apt reads an updated copy of its lists. It fails
-// on other systems, and unless all sources answer. The hooks of an update would write outside the copy.
-func WithNew(probe sh.Script) sh.Script {
-	return `[ -s /var/lib/dpkg/status ] && hrun_lists=$(mktemp -d /var/tmp/hrun-lists.XXXXXX || mktemp -d) || exit
+// WithNew returns a script that runs a probe while apt reads an updated copy of its lists. Exports are
+// those of the probe, and may name a proxy. It fails on other systems, if APT_CONFIG is taken, and unless all
+// sources answer. The hooks of an update would write outside the copy.
+func WithNew(exports, probe sh.Script) sh.Script {
+	return exports + `[ -z "${APT_CONFIG-}" ] && [ -s /var/lib/dpkg/status ] && hrun_lists=$(mktemp -d /var/tmp/hrun-lists.XXXXXX || mktemp -d) || exit
 trap 'rm -rf "$hrun_lists"' EXIT
 trap 'exit 1' HUP INT TERM
 chmod 755 "$hrun_lists" && mkdir -p "$hrun_lists/apt/partial" || exit

@@ -154,6 +154,42 @@ tasks:
 	}
 }
 
+func TestOldPackageListsAreRenewedInTheTasksEnvironment(t *testing.T) {
+	s := newPackagedSystem(t)
+	s.apply(s.play(`
+tasks:
+- apt: {name: other}
+- shell: find /etc/apt -exec touch -d '2 days ago' {} + && touch -d '1 day ago' /var/lib/apt/lists
+- copy: {dest: /etc/own.conf, content: ""}`))
+	debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: "2"})
+	debiantest.Write(t, s.host, "fakes/apt-get", `#!/bin/sh
+case $* in *update) [ "$ROUTE" = proxy ] || exit 100 ;; esac
+exec /usr/bin/apt-get "$@"`)
+	s.must(os.Chmod(filepath.Join(s.host.Root, "fakes/apt-get"), 0o755))
+	route := map[string]string{"ROUTE": "proxy"}
+	inGo := recipe(func(p *recipes.Play) error {
+		p.Stage("upgrade", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			h.Task(packages.Refresh{Environment: route})
+			h.Task(packages.Request{Names: []string{"other"}, State: packages.Latest, Environment: route})
+			return nil
+		}))
+		return nil
+	})
+	if got := s.check(inGo).Drift(); got != report.Drifted {
+		t.Errorf("in Go, the check finds %s: %s", got, s.verdicts())
+	}
+	for variables, want := range map[string]report.Drift{
+		"OTHER: x":     report.DriftUnknown,
+		"ROUTE: proxy": report.Drifted,
+		"ROUTE: proxy, APT_CONFIG: /etc/own.conf": report.DriftUnknown, // it would hide the new lists
+	} {
+		site := s.play("\nenvironment: {" + variables + "}\ntasks: [apt: {update_cache: true}, apt: {name: other, state: latest}]")
+		if got := s.check(site).Drift(); got != want {
+			t.Errorf("with %s, the check finds %s, want %s: %s", variables, got, want, s.verdicts())
+		}
+	}
+}
+
 func TestOldPackageListsDoNotFailACheck(t *testing.T) {
 	s := newPackagedSystem(t)
 	debiantest.Publish(t, s.host, debiantest.Package{Name: "newcomer", Version: "1"})

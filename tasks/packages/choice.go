@@ -76,7 +76,8 @@ func (c choice) chosen(got string) (m Manager, head string) {
 
 func (c choice) effects(got string) tasks.Effects {
 	m, head := c.chosen(got)
-	return effect.Section(head, c.task(m).(tasks.Declarer).Effects(strings.TrimPrefix(got, head)))
+	declared := c.task(m).(tasks.Declarer).Effects(strings.TrimPrefix(got, head))
+	return effect.After(string(login.Exports(c.environment)), effect.Section(head, declared))
 }
 
 func (c choice) sample() (before, after string) {

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A check for drift plans no refresh of package lists, since they grow old on every host. But the run would
@@ -48,7 +49,8 @@ func (it *item) readNewLists(ctx context.Context) error {
 		return nil
 	}
 	return it.online(ctx, func() {
-		output, ok := it.disk().Run(pkglists.WithNew(it.task.Probe()))
+		exports := sh.Script(effect.PrefixOf(it.effects(it.seen.Stdout)))
+		output, ok := it.disk().Run(pkglists.WithNew(exports, it.task.Probe()))
 		set(&lists.offers, it.probeKey(), offered{output, ok && it.planFrom(output).err == nil})
 	})
 }
