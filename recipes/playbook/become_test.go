@@ -37,7 +37,7 @@ func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 		"su":   "wrong wrong right", // each user has a password of their own
 	} {
 		t.Run(method, func(t *testing.T) {
-			l := newLab(t, "a")
+			l := newSerialLab(t, "a")
 			l.asksForPasswords()
 			l.apply(l.play(`
 become: true
@@ -60,7 +60,7 @@ tasks:
 }
 
 func TestLookingAheadBecomesNobody(t *testing.T) {
-	l := newLab(t, "a")
+	l := newSerialLab(t, "a")
 	l.sudo(`echo "$4" >>$dir/log; shift 5; exec "$@"`)
 	l.fails("the end", l.play(`
 tasks:

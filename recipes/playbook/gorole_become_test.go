@@ -7,7 +7,7 @@ import (
 )
 
 func TestHandlerOfAGoRoleRunsAsAnotherUser(t *testing.T) {
-	l := newLab(t, "a")
+	l := newSerialLab(t, "a")
 	l.sudo(`echo "$4" >>$dir/users; shift 5; exec "$@"`)
 	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
 		s.conf(h).Notify(h.Handler("restart", recipes.As("daemon", s.logs("restart"))))

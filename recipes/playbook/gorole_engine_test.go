@@ -77,7 +77,7 @@ func TestCheckOfAGoRoleWaitsForWhatItReads(t *testing.T) {
 }
 
 func TestGoRoleBecomesAsThePlaySays(t *testing.T) {
-	l := newLab(t, "a")
+	l := newSerialLab(t, "a")
 	l.asksForPasswords()
 	l.goRole("roles/app", func(h *recipes.Host, s *appState) error { s.conf(h); return nil })
 	l.apply(l.play("\nroles: [app]"))

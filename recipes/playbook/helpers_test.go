@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -31,7 +33,8 @@ func newLab(t *testing.T, hosts ...string) *lab {
 	return newSerialLab(t, hosts...)
 }
 
-// newSerialLab is for tests that change the environment.
+// newSerialLab is for tests that change the environment, or become another user: that user's lock
+// is outside the lab.
 func newSerialLab(t *testing.T, hosts ...string) *lab {
 	l := &lab{T: t, dir: t.TempDir()}
 	var text string
@@ -39,7 +42,9 @@ func newSerialLab(t *testing.T, hosts ...string) *lab {
 		l.write(host+"/log", "")
 		text += fmt.Sprintf("%s ansible_connection=local dir=%[2]s hrun_state=%[2]s/state\n", host, filepath.Join(l.dir, host))
 	}
-	l.write("hosts", text)
+	if l.write("hosts", text); !slices.Contains(hosts, "localhost") { // otherwise all labs share its lock
+		l.write("host_vars/localhost.yml", "hrun_state: "+strconv.Quote(filepath.Join(l.dir, "state")))
+	}
 	l.load()
 	return l
 }

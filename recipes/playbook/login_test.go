@@ -54,7 +54,7 @@ tasks:
 }
 
 func TestEachOtherUserIsProbedInOneRoundTrip(t *testing.T) {
-	l := newLab(t, "a")
+	l := newSerialLab(t, "a")
 	l.sudo(`echo "$4" >>$dir/log; user=$4; shift 5; exec setpriv --reuid "$user" "$@"`)
 	var tasks strings.Builder
 	for _, path := range []string{"/usr", "/var", "/etc"} {
@@ -71,7 +71,7 @@ func TestEachOtherUserIsProbedInOneRoundTrip(t *testing.T) {
 }
 
 func TestRootNeedsNoSudo(t *testing.T) {
-	l := newLab(t, "a")
+	l := newSerialLab(t, "a")
 	bin := filepath.Dir(l.write("a/bin/empty", ""))
 	for dir := bin; dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) { // the other user needs sh
 		if err := os.Chmod(dir, 0o755); err != nil {

@@ -305,4 +305,6 @@ func TestBridgeReplacesResidents(t *testing.T)          { residentsAreReplaced(n
 func TestBridgedChecksUseAResident(t *testing.T)        { checksUseAResident(newLab(t, "a")) }
 func TestBridgeSharesNoOwnModuleUtils(t *testing.T)     { ownModuleUtilsAreNotShared(newLab(t, "a")) }
 func TestBridgeKeepsResidentsPrivate(t *testing.T)      { residentsArePrivate(newLab(t, "a")) }
-func TestBridgeGivesOtherUsersNoResident(t *testing.T)  { otherUsersHaveNoResident(newLab(t, "a")) }
+func TestBridgeGivesOtherUsersNoResident(t *testing.T) {
+	otherUsersHaveNoResident(newSerialLab(t, "a"))
+}
