@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/edit"
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -51,10 +52,13 @@ func (e editing) probe() sh.Script {
 	if e.create {
 		first = nearest()
 	}
+	var ofLink sh.Script
 	if !e.noLink {
-		first += followFile()
+		if first += followFile(); e.owner != "" {
+			ofLink = printLinkOwner(e.path)
+		}
 	}
-	return e.masks().umask() + lookFrom(first, e.path, e.owner, wholeText(), "")
+	return ofLink + e.masks().umask() + lookFrom(first, e.path, e.owner, wholeText(), "")
 }
 
 func (e editing) question() tasks.Question {
@@ -78,8 +82,10 @@ func (e editing) plan(got string) (c tasks.Change, err error) {
 	if err := e.check(); err != nil {
 		return c, err
 	}
+	ofLink, got := cutLinkOwner(got)
 	_, umask, got := cutUmask(got)
 	was, err := parse(e.path, got)
+	followed := strings.HasPrefix(got, link.Told(was.at))
 	if e.optional && (was.kind == "missing" || blocked(got) != nil) {
 		was.kind = "absent"
 	} else if err := cmp.Or(blocked(got), err); err != nil {
@@ -92,7 +98,16 @@ func (e editing) plan(got string) (c tasks.Change, err error) {
 	case !exists:
 		return tasks.Change{Tentative: e.path + " does not exist", Warning: unexpanded(e.path)}, nil
 	}
+	var owning tasks.Change
 	b := e.under(umask, 0o666)
+	if ofLink.ids != "" {
+		if owning, err = e.ownLink(ofLink); err != nil {
+			return c, err
+		}
+	}
+	if followed {
+		b = e.sparingTarget().under(umask, 0o666)
+	}
 	b.path, b.source = was.at, Source{Text: text}
 	if err := CheckPath(b.path); err != nil {
 		return c, err
@@ -100,6 +115,10 @@ func (e editing) plan(got string) (c tasks.Change, err error) {
 	was.rest = fmt.Sprintf("%s %d\n%s", digest(old), len(old), old)
 	if c, err = b.replace(was); err != nil {
 		return c, err
+	}
+	c.Steps = append(c.Steps, owning.Steps...)
+	if followed && e.mode != KeepMode && was.mode != octal(e.mode) {
+		c.Warning = fmt.Sprintf("%s is a link, so %s keeps its mode %s", e.path, was.at, was.mode)
 	}
 	again, err := e.editor.Edit(text)
 	settles := text == old || err == nil && again.Text == text
@@ -137,8 +156,9 @@ func (e editing) effects() tasks.Effects {
 	v := view{path: e.path, owner: e.owner, follows: effect.Regular, parents: e.create, more: printText}
 	if e.noLink {
 		v.follows = effect.Absent
+		return masked{v, e.change}.effects()
 	}
-	return masked{v, e.change}.effects()
+	return effect.WithModel(tasks.Effects{Reads: v.reads(), Alters: v.subject()}, linkModel{masked{v, e.change}, e})
 }
 
 func (e editing) change(f effect.File, umask fs.FileMode, s effect.State) (err error) {

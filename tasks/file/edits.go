@@ -16,6 +16,9 @@ var _ = []Part{EditLine{}, EditBlock{}, EditText{}, EditINI{}}
 // EditLine edits a line as Ansible's lineinfile does. Unlike [Line], it replaces
 // only the last match, appends the line if no other place is found, and takes
 // Python's regular expressions.
+//
+// If Path is a link, the file keeps its mode and owner, and the link gets Owner.
+// A new user other than root is then a [KindError].
 type EditLine struct {
 	Path string // absolute
 
@@ -84,7 +87,8 @@ func (l EditLine) Sample() (before, after string) { return l.editing().sample() 
 func (l EditLine) Effects(string) tasks.Effects { return l.editing().effects() }
 
 // EditBlock edits the lines between two markers as Ansible's blockinfile does.
-// Unlike [Block], it takes any marker, and Python's regular expressions.
+// Unlike [Block], it takes any marker, and Python's regular expressions. It treats
+// a link as [EditLine] does.
 type EditBlock struct {
 	Path string // absolute
 
@@ -142,7 +146,7 @@ func (b EditBlock) Effects(string) tasks.Effects { return b.editing().effects() 
 
 // EditText replaces every match of a pattern as Ansible's replace does. Unlike
 // [Replace], it takes Python's regular expressions, and may change the file again
-// on every run.
+// on every run. It treats a link as [EditLine] does.
 type EditText struct {
 	Path  string // absolute
 	Match string // ^ and $ match at the start and end of each line

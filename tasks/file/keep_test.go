@@ -1,11 +1,13 @@
 package file_test
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -85,4 +87,31 @@ func TestEditsConform(t *testing.T) {
 			return file.EditINI{Path: root + "/f", Section: "s", Option: "a", Value: "1"}
 		}},
 	)
+}
+
+func TestEditThroughALinkSparesItsTarget(t *testing.T) {
+	const got = "link-owner 0:0 root:root\n"
+	rest := link.Told("/real") + "file 644 2:2 bin:bin\ntext\na\n"
+	for owner, want := range map[string]string{"": "", "root:root": "", "-:daemon": "owner of the link", "0:1": "owner of the link", "daemon:root": "refused"} {
+		c, err := file.EditLine{Path: "/f", Line: "a", Mode: 0o600, Owner: owner}.Plan(got + rest)
+		var fields []string
+		for _, s := range c.Steps {
+			fields = append(fields, s.Field)
+		}
+		if _, ok := errors.AsType[*file.KindError](err); ok {
+			fields = append(fields, "refused")
+		} else if err != nil || !strings.Contains(c.Warning, "/real keeps its mode 644") {
+			t.Errorf("%q: got the warning %q, %v", owner, c.Warning, err)
+		}
+		if got := strings.Join(fields, ", "); got != want {
+			t.Errorf("%q: got %q, want %q", owner, got, want)
+		}
+	}
+	taskstest.Conform(t, taskstest.Case{Name: "link", Task: func(root string) tasks.Task {
+		_, group, _ := strings.Cut(stranger(), ":")
+		return file.EditLine{Path: root + "/l", Line: "b", Mode: 0o600, Owner: "-:" + group}
+	}, Setup: func(t testing.TB, root string) {
+		write("f", "a\n", 0o644)(t, root)
+		symlink("f", "l")(t, root)
+	}})
 }

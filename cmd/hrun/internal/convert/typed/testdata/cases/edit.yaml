@@ -15,6 +15,9 @@ cases:
     tasks:
       - lineinfile: {path: "{{ root }}/f", line: c=1, insertafter: ^b=, create: true, owner: daemon}
       - lineinfile: {path: "{{ root }}/d/e/f", line: c=1, create: true, owner: daemon}
+    fails: [link]
+  owner:
+    tasks: [replace: {path: "{{ root }}/f", regexp: nothing, owner: root, group: "2", mode: "0600"}]
   first:
     tasks:
       - lineinfile: {path: "{{ root }}/f", search_string: a=, line: a=9, firstmatch: true, insertbefore: BOF}
