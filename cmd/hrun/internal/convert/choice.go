@@ -55,10 +55,7 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 			if !ok || term.Kind != value.Text {
 				return ch, errNoChoice
 			}
-			for _, o := range options {
-				if kind == "tasks" && isMain(o.file) || !u.mayMean(c, name, o.name, kind) {
-					continue
-				}
+			for _, o := range u.meant(c, t, name, options) {
 				if len(ch.options) > 0 && path.Dir(o.file) != path.Dir(ch.options[0].file) {
 					return ch, errNoChoice // the order of the directories would matter
 				}
@@ -114,24 +111,51 @@ func (u *unit) matches(name string, bases []string) (short string, all []option,
 	return short, all, true
 }
 
-// mayMean reports whether a name that starts with a fact, such as "{{ ansible_os_family }}.yml", can
-// stand for a file that it matches. Other includes of the role name some of those in their own way.
-func (u *unit) mayMean(c context, name, file, kind string) bool {
+// meant returns the files that a name can stand for, of those that it matches. One that starts with a
+// fact, such as "{{ ansible_os_family }}.yml", also matches files that the role includes in other ways.
+func (u *unit) meant(c context, t *project.Task, name string, matched []option) []option {
+	ofTasks, hole := t.Module == "include_tasks", u.leadingFact(c, name)
+	matched = slices.DeleteFunc(slices.Clone(matched), func(o option) bool {
+		return ofTasks && isMain(o.file) || hole != "" && (o.file == u.relative(t.Place.File) || !u.mayStartWith(hole, o.name))
+	})
+	if !ofTasks || hole == "" {
+		return matched
+	}
+	named := func(o option) bool {
+		return slices.Contains(u.inTasks(includedByName()), o.name) && (!systemFact().MatchString(hole) || !isSystem(o.name))
+	}
+	meant := slices.DeleteFunc(slices.Clone(matched), named)
+	for i := 0; i < len(meant); i++ { // dnf.yml may include yum.yml, which some hosts get directly
+		for _, m := range includedByName().FindAllStringSubmatch(u.text(meant[i].file), -1) {
+			if at := slices.IndexFunc(matched, func(o option) bool { return o.name == m[1] }); at >= 0 && !slices.Contains(meant, matched[at]) {
+				meant = append(meant, matched[at])
+			}
+		}
+	}
+	return slices.DeleteFunc(matched, func(o option) bool { return !slices.Contains(meant, o) })
+}
+
+// leadingFact returns the template that a name starts with if that reads only facts, or else "".
+func (u *unit) leadingFact(c context, name string) string {
 	m := firstExpression().FindStringSubmatch(name)
 	if m == nil || m[1] != "" {
-		return true
+		return ""
 	}
 	hole := "{{ " + m[2] + " }}"
 	if l, ok := c.local(m[2]); ok && l.node != nil {
 		hole = l.node.Text
 	}
 	if read := u.usesIn(hole).names; len(read) == 0 || slices.ContainsFunc(read, func(name string) bool { return !strings.HasPrefix(name, "ansible_") }) {
-		return true
+		return ""
 	}
-	if kind == "tasks" && slices.Contains(u.inTasks(includedByName()), file) ||
-		slices.ContainsFunc(u.inTasks(includedByPrefix()), func(prefix string) bool {
-			return strings.HasPrefix(file, prefix) && prefix == strings.ToLower(prefix) && !isSystem(prefix)
-		}) {
+	return hole
+}
+
+// mayStartWith reports whether the name of a file can start with the value of a template of facts.
+func (u *unit) mayStartWith(hole, file string) bool {
+	if slices.ContainsFunc(u.inTasks(includedByPrefix()), func(prefix string) bool {
+		return strings.HasPrefix(file, prefix) && prefix == strings.ToLower(prefix) && !isSystem(prefix)
+	}) {
 		return false
 	}
 	fact := plainFact().FindStringSubmatch(hole)
@@ -148,6 +172,7 @@ var (
 	templateHole     = lazyregexp.New(`(?s)\{\{.*?\}\}`)
 	includedByName   = lazyregexp.New(`(?m)(?:include|include_tasks|import_tasks|file):\s*["']?(?:[\w./-]+/)?([\w.-]+)["']?\s*$`)
 	includedByPrefix = lazyregexp.New(`(?m)["' /](\w+[_-])\{\{[^}]*\}\}\.ya?ml["']?\s*$`)
+	systemFact       = lazyregexp.New(`(?:os_family|distribution)\b`)
 	plainFact        = lazyregexp.New(`^\{\{\s*ansible_(?:facts(?:\.get\(|\.|\[))?["']?(\w+)["']?(?:\]|, *''\))?\s*\}\}$`)
 )
 
