@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -89,7 +90,7 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 	var values []gocode.Expr
 	for i, v := range all {
 		n := args[i].Value
-		if _, isBool := value.ParseBool(n.Text); n.Kind == value.Text && (isBool || c.task.KeyValue && !n.IsTemplate()) || v.Name == "cacheable" ||
+		if _, isBool := value.ParseBool(n.Text); n.Kind == value.Text && (isBool || c.task.KeyValue && !n.IsTemplate()) || v.Name == "cacheable" || maySpellCollection(n) ||
 			slices.ContainsFunc(all[:i], func(earlier *variable) bool { return slices.Contains(u.closure(c, u.usesOf(n)).names, earlier.Name) }) {
 			return statement{}, fmt.Errorf("the value of %s depends on how Ansible sets it", v.Name)
 		}
@@ -128,6 +129,15 @@ func (u *unit) setFact(c context, args value.Layer) (statement, error) {
 	s.body += u.rebind()
 	return s, nil
 }
+
+// maySpellCollection reports whether a template writes a list or a mapping as text, which set_fact converts
+// before Ansible 2.19.
+func maySpellCollection(n value.Node) bool {
+	text := strings.TrimSpace(templateHole().ReplaceAllString(templateTag().ReplaceAllString(n.Text, ""), "x"))
+	return n.IsTemplate() && len(text) > 1 && slices.Contains([]string{"[]", "{}"}, text[:1]+text[len(text)-1:])
+}
+
+var templateTag = lazyregexp.New(`(?s)\{%.*?%\}|\{#.*?#\}`)
 
 // asTemplate returns a list of expressions as one, or else the list.
 func asTemplate(list value.Node) value.Node {

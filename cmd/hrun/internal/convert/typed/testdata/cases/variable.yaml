@@ -72,3 +72,7 @@ cases:
     tasks:
       - template: {src: t.j2, dest: "{{ root }}/f", mode: "0644"}
         vars: {v_any: "{{ inner | reverse | list }}", inner: "{{ range(3) | list }}"}
+  list_as_text:
+    stays: depends on how Ansible sets it
+    tasks:
+      - set_fact: {v_list: "[{% for n in [1, 2] %}'{{ v_name }}', {% endfor %}]"}
