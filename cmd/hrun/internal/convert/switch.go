@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -35,7 +36,9 @@ func (u *unit) choose(c context, ch choice, write func(context, string) statemen
 	for _, n := range ch.names {
 		n.Text = strings.TrimSuffix(n.Text, ending)
 		if len(ch.names) > 1 || ch.optional {
-			n = u.skippingUndefined(c, n)
+			if n, err = u.skippingUndefined(c, n); err != nil {
+				return statement{}, err
+			}
 		}
 		e, err := u.value(c, n, shape.New(shape.Text), true)
 		if err != nil {
@@ -98,19 +101,22 @@ func firstFound(available []string, names ...string) string {
 
 // skippingUndefined returns a name that matches no file if one of its variables is undefined, since
 // first_found then goes on to the next.
-func (u *unit) skippingUndefined(c context, name value.Node) value.Node {
+func (u *unit) skippingUndefined(c context, name value.Node) (_ value.Node, err error) {
 	name.Text = templateHole().ReplaceAllStringFunc(name.Text, func(hole string) string {
 		read := u.usesIn(hole)
 		mayLack := slices.ContainsFunc(read.names, func(name string) bool {
 			_, isLocal := c.local(name)
 			return !isLocal && (u.mayLack(read, name) || optionalFact(name) != nil)
 		})
+		if read.computes && mayLack && len(read.tested) == 0 {
+			err = errors.New("it skips a name whose variable is undefined, and computes that name")
+		}
 		if !mayLack || read.computes {
 			return hole
 		}
 		return strings.TrimSuffix(hole, "}}") + "| default('undefined') }}"
 	})
-	return name
+	return name, err
 }
 
 // sharedSwitch returns the method for the cases of an include_vars if another one has the same, or "".

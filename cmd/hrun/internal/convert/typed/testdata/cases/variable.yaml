@@ -76,3 +76,8 @@ cases:
     stays: depends on how Ansible sets it
     tasks:
       - set_fact: {v_list: "[{% for n in [1, 2] %}'{{ v_name }}', {% endfor %}]"}
+  search_skips_computed:
+    stays: skips a name whose variable is undefined
+    tasks:
+      - include_vars: "{{ item }}"
+        with_first_found: ["{{ v_flavor | lower }}.yml", other.yml]
