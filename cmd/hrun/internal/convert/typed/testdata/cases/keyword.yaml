@@ -13,7 +13,12 @@ cases:
         when: probe is succeeded and probe.rc == 1 and probe is changed
   ignored_command_has_changed:
     tasks:
-      - {command: "false", register: tried, ignore_errors: true}
+      - {shell: "false", register: tried, ignore_errors: true}
+      - {command: "touch {{ root }}/f", when: tried is changed}
+  ignored_program_may_be_missing:
+    stays: tried
+    tasks:
+      - {command: no-such-program, register: tried, ignore_errors: true}
       - {command: "touch {{ root }}/f", when: tried is changed}
   failed_when_output:
     tasks:
