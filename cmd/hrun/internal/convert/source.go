@@ -95,6 +95,15 @@ func (u *unit) isList(n value.Node) bool {
 	return false
 }
 
+// mayBeList is like [unit.isList], but also suspects a template that reads a list.
+func (u *unit) mayBeList(n value.Node) bool {
+	_, literal := onlyExpression(n).(*syntax.List)
+	return literal || u.isList(n) || slices.ContainsFunc(u.usesOf(n).names, func(name string) bool {
+		v := u.find(name)
+		return v != nil && v.Type.Kind == shape.List
+	})
+}
+
 func (s *source) translated(n value.Node, kind typed.Kind, fallback gocode.Expr) (gocode.Expr, error) {
 	t, want := s.translator(s.c), typeOf(kind)
 	v, err := t.Template(n.Text)
@@ -238,7 +247,7 @@ func (s *source) File(name string) (gocode.Expr, error) {
 func (s *source) Environment() (gocode.Expr, error) {
 	s.hasEnvironment = true
 	written, _ := s.keywords.Get("environment")
-	if all := itemsOf(written); len(all) == 1 && all[0].IsTemplate() && all[0].Kind == value.Text && !s.isList(all[0]) {
+	if all := itemsOf(written); len(all) == 1 && all[0].IsTemplate() && all[0].Kind == value.Text && !s.mayBeList(all[0]) {
 		return s.jinja(s.c, "vars.Eval[map[string]string]", all[0], s.usesOf(all[0]))
 	}
 	var merged value.Layer

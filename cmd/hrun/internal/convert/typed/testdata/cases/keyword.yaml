@@ -1,5 +1,6 @@
 defaults:
   k_table: {b: 1, a: 2}
+  k_tables: [{A: 1}, {B: 2}]
 states:
   none: "true"
   done: touch done
@@ -34,6 +35,9 @@ cases:
         register: try
         until: try.rc == 0
         delay: 1
+  environment_of_several:
+    stays: environment
+    tasks: [{command: env, environment: "{{ k_given | default(k_tables) }}"}]
   not_in_check:
     tasks: [{command: "touch {{ root }}/f", when: not ansible_check_mode}]
   with_dict:
