@@ -43,10 +43,11 @@ type Request struct {
 	Purge        bool     // apt: also remove configuration files
 	Release      string   // apt: prefer this release, such as "bookworm-backports"
 	Repositories []string // dnf: also use these disabled repositories
-	Without      []string // dnf: do not use these repositories; applies before Repositories
 	Exclude      []string // dnf: patterns of packages to leave alone
 	Unsigned     bool     // apt, dnf: accept packages that no trusted key has signed
 	Force        bool     // apt: like Unsigned and Downgrade, and also change held and essential packages
+
+	SkipRepositories []string // dnf: do not use these; applies before Repositories
 
 	Environment map[string]string // variables for the package manager, such as http_proxy
 }
@@ -138,7 +139,7 @@ func (r Request) with(m Manager) (tasks.Task, error) {
 		{"Purge", r.Purge, []Manager{APT}},
 		{"Release", r.Release != "", []Manager{APT}},
 		{"Repositories", len(split(r.Repositories)) > 0, []Manager{DNF}},
-		{"Without", len(split(r.Without)) > 0, []Manager{DNF}},
+		{"SkipRepositories", len(split(r.SkipRepositories)) > 0, []Manager{DNF}},
 		{"Exclude", len(split(r.Exclude)) > 0, []Manager{DNF}},
 		{"Unsigned", r.Unsigned, []Manager{APT, DNF}},
 		{"Force", r.Force, []Manager{APT}},
@@ -200,7 +201,7 @@ func (r Request) withDNF(names []string) (tasks.Task, error) {
 			t.Options = append(t.Options, option+value)
 		}
 	}
-	add("--disablerepo=", r.Without)
+	add("--disablerepo=", r.SkipRepositories)
 	add("--enablerepo=", r.Repositories)
 	add("--exclude=", r.Exclude)
 	if r.Unsigned {

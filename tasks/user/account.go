@@ -34,11 +34,12 @@ type Account struct {
 	KeepPassword bool      // only a new user gets Password
 	Locked       *bool     // whether a "!" disables the password
 
-	KeyType string // such as "ed25519": generate ~/.ssh/id_TYPE, without a passphrase, if it is missing
+	KeyType    string // such as "ed25519": generate ~/.ssh/id_TYPE, without a passphrase, if it is missing
+	ReplaceKey bool   // generate it on every run
 
 	Absent     bool // remove the user; only Name, RemoveHome and Force count
 	RemoveHome bool
-	Force      bool // with Absent, even if the user is logged in; otherwise, replace the key on every run
+	Force      bool // remove the user even if logged in
 }
 
 func (a Account) task() ported.Task {
@@ -71,7 +72,7 @@ func (a Account) task() ported.Task {
 		}
 	}
 	if a.KeyType != "" {
-		t.Key = passwd.Key{File: ".ssh/id_" + a.KeyType, Force: a.Force, Generator: keyfile.Generator{Type: a.KeyType, Comment: passwd.KeyComment}}
+		t.Key = passwd.Key{File: ".ssh/id_" + a.KeyType, Force: a.ReplaceKey, Generator: keyfile.Generator{Type: a.KeyType, Comment: passwd.KeyComment}}
 	}
 	return ported.Task{Inner: t, Path: a.Home, Invalid: err}
 }

@@ -128,7 +128,7 @@ func TestSoakRequestWithDNF(t *testing.T) {
 		request("virtual,aa-1.0", packages.Present), request("virtual", "installed"), request("aa", packages.Latest), request("a*", packages.Latest),
 		refreshing(), request("bb", "removed"), request("nosuch", packages.Present),
 		pair{args{"name": "aa", "purge": true}, []tasks.Task{packages.Request{Names: []string{"aa"}, Purge: true}}},
-		pair{args{"name": "bb", "disablerepo": "*"}, []tasks.Task{packages.Request{Names: []string{"bb"}, Without: []string{"*"}}}},
+		pair{args{"name": "bb", "disablerepo": "*"}, []tasks.Task{packages.Request{Names: []string{"bb"}, SkipRepositories: []string{"*"}}}},
 		request("cc", packages.Absent),
 		pair{args{"name": "bb", "exclude": "c*", "disable_gpg_check": true}, []tasks.Task{
 			packages.Request{Names: []string{"bb"}, Exclude: []string{"c*"}, Unsigned: true},

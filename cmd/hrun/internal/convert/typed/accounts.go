@@ -14,13 +14,20 @@ func userRule(c *Call) Work {
 		c.Honor("uid", "group", "groups", "append", "comment", "shell", "home", "create_home", "move_home", "system", "update_password")
 		return oneTask("user.Account", append([]gocode.Field{name}, removal...)...)
 	}
+	key, replace := keyType(c), gocode.Expr{}
+	if !key.IsZero() {
+		replace = c.Bool("force", false)
+	}
+	if absent.Const == false {
+		removal = nil
+	}
 	return oneTask("user.Account", append([]gocode.Field{
 		name, gocode.F("UID", c.Get("uid", Int, gocode.Int(0))), gocode.F("System", c.Bool("system", false)),
 		gocode.F("Group", c.Text("group")), gocode.F("Groups", membership(c)),
 		gocode.F("Comment", optional(c, "comment", Text)), gocode.F("Shell", optional(c, "shell", Text)),
 		gocode.F("Home", c.Text("home")), gocode.F("NoHome", gocode.Not(c.Bool("create_home", true))), gocode.F("MoveHome", c.Bool("move_home", false)),
 		gocode.F("Password", passwordOf(c)), gocode.F("KeepPassword", keepsPassword(c)), gocode.F("Locked", optional(c, "password_lock", Bool)),
-		gocode.F("KeyType", keyType(c)),
+		gocode.F("KeyType", key), gocode.F("ReplaceKey", replace),
 	}, removal...)...)
 }
 

@@ -128,7 +128,8 @@ func requestOptions(c *Call, manager string) []gocode.Field {
 		gocode.F("Recommends", recommends), gocode.F("Autoremove", c.Bool("autoremove", false)),
 		gocode.F("Downgrade", c.Bool("allow_downgrade", false)), gocode.F("Purge", c.Bool("purge", false)),
 		gocode.F("Release", c.Text("default_release")), gocode.F("Repositories", commaList(c, "enablerepo")),
-		gocode.F("Without", commaList(c, "disablerepo")), gocode.F("Exclude", commaList(c, "exclude")), gocode.F("Unsigned", unsigned), gocode.F("Force", force),
+		gocode.F("SkipRepositories", commaList(c, "disablerepo")), gocode.F("Exclude", commaList(c, "exclude")),
+		gocode.F("Unsigned", unsigned), gocode.F("Force", force),
 	}
 }
 
