@@ -196,7 +196,7 @@ func (u *unit) ifChanged(c context, when []value.Node) (option string, rest []va
 		names := changedIn(n)
 		for _, name := range names {
 			switch r := u.results[name]; {
-			case r == nil || r.ranAnyway || len(r.at.afters) > 0 || !u.usable(c, r):
+			case r == nil || r.survivesFailure() || len(r.at.afters) > 0 || !u.usable(c, r):
 			case r.looped:
 				u.log.used = append(u.log.used, r.at.task)
 				lists = append(lists, "r."+r.code)
@@ -217,6 +217,13 @@ func (u *unit) ifChanged(c context, when []value.Node) (option string, rest []va
 		return ".IfChanged(" + args + ")", slices.Delete(slices.Clone(when), i, i+1)
 	}
 	return "", when
+}
+
+// survivesFailure reports whether the role goes on after the task has failed. IfChanged would then count
+// a change that was only begun.
+func (r *result) survivesFailure() bool {
+	ignore, has := r.at.effective(r.at.task.Keywords).Get("ignore_errors")
+	return r.at.try || r.at.task.FailedWhen != nil || has && !isConstant(ignore, false) && !waitsInCheck(ignore)
 }
 
 const anyOf = `// anyOf joins the steps of loops for IfChanged, which needs one even if they had no items.

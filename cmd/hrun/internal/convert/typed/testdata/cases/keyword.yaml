@@ -16,6 +16,10 @@ cases:
     tasks:
       - {shell: "false", register: tried, ignore_errors: true}
       - {command: "touch {{ root }}/f", when: tried is changed}
+  ignored_failure_is_no_change:
+    tasks:
+      - {copy: {content: a, dest: "{{ root }}/a", validate: "false %s"}, register: tried, ignore_errors: true}
+      - {command: "touch {{ root }}/f", when: tried is changed}
   ignored_program_may_be_missing:
     stays: tried
     tasks:
