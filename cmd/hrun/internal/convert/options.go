@@ -18,7 +18,7 @@ import (
 func (u *unit) options(c context, t *project.Task, s *source) (code string, err error) {
 	_, notifies := s.keywords.Get("notify")
 	ignores := slices.ContainsFunc(s.keywords, func(e value.Entry) bool { return e.Key == "ignore_errors" || e.Key == "timeout" })
-	ignored := (areConstant(t.FailedWhen, false) || u.judges(t) && !ignores) && !notifies
+	ignored := (areConstant(t.FailedWhen, false) || u.judges(t) && !ignores && !c.try) && !notifies
 	if t.FailedWhen != nil && !ignored {
 		return "", noEquivalent("failed_when")
 	}

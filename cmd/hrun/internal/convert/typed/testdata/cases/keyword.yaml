@@ -25,6 +25,13 @@ cases:
     tasks:
       - {command: no-such-program, register: tried, ignore_errors: true}
       - {command: "touch {{ root }}/f", when: tried is changed}
+  failed_when_rescued:
+    stays: failed_when
+    tasks:
+      - block:
+          - {command: "true", register: probe, failed_when: probe.rc == 0}
+        rescue:
+          - {command: "touch {{ root }}/f", when: probe is failed}
   failed_when_output:
     tasks:
       - command: ls {{ root }}
