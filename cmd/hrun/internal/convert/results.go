@@ -133,7 +133,8 @@ func (u *unit) readResult(c context, r *result) (expr.Value, error) {
 func (r *result) key(key string) (expr.Value, bool) {
 	maySkip := r.skippable || r.at.depth > 0
 	switch {
-	case key == "changed" && r.ranAnyway && r.at.task.Module == "command": // it has not if the program is missing
+	case key == "changed" && (r.ranAnyway && r.at.task.Module == "command" || r.at.try || r.work.Tasks == nil && r.survivesFailure()):
+		// A command that fails has changed the host unless its program is missing, and Go cannot tell these apart.
 		return expr.Value{}, false
 	case key == "changed" && r.ranAnyway:
 		return expr.Of(gocode.Or(gocode.Code("%s.Changed", r.code), gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil"))), shape.Bool), true

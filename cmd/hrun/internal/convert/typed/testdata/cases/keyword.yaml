@@ -20,6 +20,18 @@ cases:
     tasks:
       - {copy: {content: a, dest: "{{ root }}/a", validate: "false %s"}, register: tried, ignore_errors: true}
       - {command: "touch {{ root }}/f", when: tried is changed}
+  ignored_loop_has_changed:
+    stays: tried
+    tasks:
+      - {command: "false", loop: [a], register: tried, ignore_errors: true}
+      - {command: "touch {{ root }}/f", when: tried is changed}
+  rescued_command_has_changed:
+    stays: tried
+    tasks:
+      - block:
+          - {shell: "false", register: tried}
+        rescue:
+          - {command: "touch {{ root }}/f", when: tried is changed}
   ignored_program_may_be_missing:
     stays: tried
     tasks:
