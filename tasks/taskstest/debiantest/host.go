@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -85,12 +86,19 @@ func Bare(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// Write writes a file on the host, creating parent directories.
+// Write writes a file on the host, creating parent directories. The file is newer than those before it.
 func Write(t testing.TB, h *taskstest.Host, name, body string) {
 	t.Helper()
 	path := filepath.Join(h.Root, name)
 	must(t, os.MkdirAll(filepath.Dir(path), 0o755))
-	must(t, os.WriteFile(path, []byte(body), 0o644))
+	// File times advance once per tick of the kernel, and the age of package lists depends on them.
+	for start := time.Now(); ; time.Sleep(time.Millisecond) {
+		must(t, os.WriteFile(path, []byte(body), 0o644))
+		info, err := os.Stat(path)
+		if must(t, err); info.ModTime().After(start) || time.Since(start) > time.Second {
+			return
+		}
+	}
 }
 
 func must(t testing.TB, err error) {
