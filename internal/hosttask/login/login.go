@@ -64,8 +64,12 @@ unset hrun_login hrun_locale hrun_path OLDPWD
 // has a single quote, so this also works in a nested, quoted script.
 func Complete(stored sh.Script) sh.Script {
 	s := strings.ReplaceAll(string(stored), string(KeepTools), string(KeepTools)+`PATH=${hrun_tools-}$PATH; eval "${hrun_enter-}"`+"\n")
-	return sh.Script(strings.ReplaceAll(s, string(StoredEnvironment), string(Environment)))
+	return sh.Script(strings.ReplaceAll(s, string(StoredEnvironment), string(Environment+functions)))
 }
+
+// functions defines the functions again that bash has imported from the login, such as module.
+const functions sh.Script = `[ -z "${hrun_functions-}" ] || command eval "$hrun_functions"
+`
 
 // UnderPython adds [PythonLocale] to a script that [Complete] has returned.
 func UnderPython(s sh.Script) sh.Script {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/stall"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -22,7 +23,7 @@ import (
 // of that file behind a mark. A shell may read ahead, or leave in the input what
 // it has not come to, so it gets one command, and the body only after the mark:
 // by then nothing reads the input but cat.
-const receiver = `{ %s
+const receiver = `{ ` + wire.Pristine + `%s
 umask 077
 set -C
 %s

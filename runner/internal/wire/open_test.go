@@ -16,18 +16,24 @@ import (
 func inEveryShell(t *testing.T, test func(*testing.T)) {
 	for _, shell := range []string{"dash", "bash", "busybox"} {
 		t.Run(shell, func(t *testing.T) {
-			path, err := exec.LookPath(shell)
-			if err != nil {
-				t.Fatal(err)
-			}
-			dir := t.TempDir()
-			if err := os.Symlink(path, filepath.Join(dir, "sh")); err != nil {
-				t.Fatal(err)
-			}
-			t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+			useShell(t, shell)
 			test(t)
 		})
 	}
+}
+
+// useShell makes a program the sh of the sessions that the test opens.
+func useShell(t *testing.T, shell string) {
+	t.Helper()
+	path, err := exec.LookPath(shell)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.Symlink(path, filepath.Join(dir, "sh")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 }
 
 // open opens a session with the sh that comes first in PATH.

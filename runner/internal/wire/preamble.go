@@ -51,7 +51,7 @@ type Options struct {
 // name, because the shell owns it, whereas our output may be a socket or belong to
 // another user. If that fails, sha256sum sees empty input, so a matching digest is
 // confirmed by probing again, as a guard.
-const preamble = `_N=%s
+const preamble = Pristine + `_N=%s
 hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH hrun_umask=$(umask)
 ` + language.Restore + `LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
 export LC_ALL PATH
