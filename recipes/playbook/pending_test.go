@@ -141,6 +141,79 @@ func TestPendingHandlerHasTheValuesOfItsRun(t *testing.T) {
 	}
 }
 
+// The first run fails for want of a file, which the second finds.
+func TestWhatThisRunHasSetWins(t *testing.T) {
+	const (
+		test    = `command: "test -e {{ dir }}/fixed", register: tested`
+		lenient = `{` + test + `, failed_when: false, changed_when: false}`
+		verify  = `{name: gate, ` + test + `, changed_when: false, listen: restart}`
+	)
+	reload := func(condition string) string {
+		return `{name: reload, listen: restart, when: "` + condition + `", ` + echo("ran") + `}`
+	}
+	for name, c := range map[string]struct{ tasks, handlers, want string }{
+		"handler":          {writeConf, verify + ", " + reload("tested is succeeded"), "ran"},
+		"status":           {writeConf, verify + ", " + reload("tested.rc == 0 and conf.changed"), "ran"},
+		"changing handler": {writeConf, `{name: gate, ` + test + `, listen: restart}, ` + reload("tested.rc == 0"), "ran"},
+		"loop":             {writeConf, `{name: gate, ` + test + `, loop: [1, 2], listen: restart}, ` + reload("tested is succeeded"), "ran"},
+		"include":          {writeConf, verify + `, {name: reload, listen: restart, include_tasks: reload.yml}`, "included"},
+		"on failure":       {writeConf, verify + ", " + reload("tested is failed"), ""},
+		"task":             {writeConf + ", " + lenient + ", " + gate, reload("tested.rc == 0"), "ran"},
+		"ignored":          {writeConf + `, {` + test + `, ignore_errors: true}, ` + gate, reload("tested is succeeded"), "ran"},
+		"stat":             {writeConf + `, {stat: {path: "{{ dir }}/fixed"}, register: found}, ` + gate, reload("found.stat.exists"), "ran"},
+		"flag":             {writeConf + `, {` + test + `, failed_when: false}, set_fact: {fine: "{{ tested.rc == 0 }}"}, ` + gate, reload("fine and conf.changed"), "ran"},
+		"argument":         {writeConf + ", " + lenient + ", " + gate, `{name: restart, ` + echo("status {{ tested.rc }}") + `}`, "status 0"},
+		"set argument":     {writeConf + ", " + lenient + `, set_fact: {port: "{{ 80 + tested.rc }}"}, ` + gate, `{name: restart, ` + echo("port {{ port }}") + `}`, "port 80"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("reload.yml", `[{when: tested.rc == 0, `+echo("included")+`}]`)
+			site := l.play("\ntasks: [" + c.tasks + "]\nhandlers: [" + c.handlers + "]")
+			l.fails("gate", site)
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
+			l.expect(l.read("a/log")+l.records(), c.want)
+		})
+	}
+}
+
+// The second run finds the configuration broken, and the third does not.
+func TestPendingHandlerThatIsSkippedStaysPending(t *testing.T) {
+	const test = `{command: "test ! -e {{ dir }}/broken", register: tested, changed_when: false, ignore_errors: true}`
+	guarded := `{name: restart, when: tested is succeeded, ` + echo("ran") + `}`
+	for name, c := range map[string]struct {
+		tasks, handler string
+		again          bool
+	}{
+		"held":           {writeConf + ", " + test + ", " + gate, guarded, false},
+		"notified again": {writeConf + ", " + test + ", " + gate, guarded, true},
+		"not reached":    {writeConf + ", " + gate + ", " + test, guarded, false},
+		"flag":           {writeConf + ", " + test + `, set_fact: {fine: "{{ tested.rc == 0 }}"}, ` + gate, `{name: restart, when: fine, ` + echo("ran") + `}`, false},
+		"include":        {writeConf + ", " + test + ", " + gate, `{name: restart, include_tasks: restart.yml}`, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("restart.yml", "["+guarded+"]")
+			site := l.play("\ntasks: [" + c.tasks + "]\nhandlers: [" + c.handler + "]")
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			l.write("a/broken", "")
+			if c.again {
+				l.write("a/conf", "edited")
+			}
+			warnings := fmt.Sprint(l.apply(site).Warnings)
+			l.expect(l.read("a/log"), "")
+			if !strings.Contains(warnings, "stays pending") {
+				t.Errorf("the warnings are %s", warnings)
+			}
+			l.must(os.Remove(filepath.Join(l.dir, "a/broken")))
+			l.apply(site)
+			l.expect(l.read("a/log")+l.records(), "ran")
+		})
+	}
+}
+
 func TestPendingValuesSurviveTheDeathOfTheShell(t *testing.T) {
 	l := newLab(t, "a")
 	site := l.play(`
@@ -312,11 +385,14 @@ func TestRecordsWithoutNotes(t *testing.T) {
 		"plain":     {"to-restart", "handlers: [{name: restart, " + echo("ran") + "}]", "ran"},
 		"one use":   {"to-instance+%3A+restart+%7B%7B+inst+%7D%7D", "roles: [{role: instance, inst: two}]", "two"},
 		"two uses":  {"to-instance+%3A+restart+%7B%7B+inst+%7D%7D", "roles: [{role: instance, inst: one}, {role: instance, inst: two}]", ""},
+		"one name":  {"to-named+%3A+restart", "roles: [{role: named, inst: one}, {role: named, inst: two}]", "two"},
 		"condition": {"to-restart", "tasks: [" + writeConf + "]\nhandlers: [{name: restart, when: conf.changed, " + echo("ran") + "}]", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
 			instanceRole(l, "restart {{ inst }}")
+			l.write("roles/named/tasks/main.yml", `[{copy: {content: x, dest: "{{ dir }}/{{ inst }}"}, notify: restart}]`)
+			l.write("roles/named/handlers/main.yml", `[{name: restart, `+echo("{{ inst }}")+`}]`)
 			for _, file := range []string{"two", "conf", "fixed"} {
 				l.write("a/"+file, "x")
 			}
@@ -324,6 +400,9 @@ func TestRecordsWithoutNotes(t *testing.T) {
 			warnings := l.apply(l.play("\n" + c.play)).Warnings
 			if l.expect(l.read("a/log"), c.want); (c.want == "") != (len(warnings) == 1) || (c.want == "") != (l.records() != "") {
 				t.Errorf("warnings %q, records %q", warnings, l.records())
+			}
+			if name == "two uses" && !strings.Contains(fmt.Sprint(warnings), "does not say which use of the role") {
+				t.Errorf("the warnings are %q", warnings)
 			}
 		})
 	}

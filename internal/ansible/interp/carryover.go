@@ -30,13 +30,18 @@ type carryover struct {
 	earlierRun
 	task   *project.Task
 	values *jinja.Dict // that differ from today's; may be nil
-	held   bool        // its condition did, so it is not done if it is skipped
-	waived bool        // and cannot be evaluated again, so it is taken to hold
+	needed bool        // it is not done if it is skipped, since the earlier run might have run it
+	varied bool        // this run has replaced values of the earlier one, or has a failed result for it
+	waived bool        // its condition held and cannot be evaluated again, so it is taken to hold
 	unsure bool        // check mode: this run may notify it too, and then define more
 
-	begun bool  // an item of its loop has run
-	lacks error // what it lacks to run; nil if nothing
+	begun  bool  // an item of its loop has run
+	worked bool  // a task has run for it that does more than include others
+	lacks  error // what it lacks to run; nil if nothing
 }
+
+var errNoInstance = errors.New("its record is from an older release, and does not say which use of the role has notified it; " +
+	"do its work by hand where that is needed")
 
 // leftover returns the record of the earlier run that the scope's tasks run for, or nil.
 func (sc *scope) leftover() *program.Record {
@@ -73,12 +78,10 @@ func (w *walker) belongs(r program.Record, h *handler) bool {
 	if r.Name != h.marker && !strings.HasPrefix(r.Name, h.marker+instanceMark) {
 		return false
 	}
-	now := w.instanceOf(h)
-	if len(r.Notes) == 0 { // from an older release, it may stand for any use of a role
-		return r.Name == h.marker && !slices.ContainsFunc(w.handlers, func(other handler) bool {
-			return other.marker == h.marker && !maps.Equal(w.instanceOf(&other), now)
-		})
+	if len(r.Notes) == 0 { // from an older release
+		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !w.isShadowed(h))
 	}
+	now := w.instanceOf(h)
 	view := w.quietly(h.scope.enter(&h.task.Keywords), nil)
 	return slices.ContainsFunc(r.Notes, func(line string) bool {
 		then, ok := parseNote(line)
@@ -96,20 +99,43 @@ func (w *walker) belongs(r program.Record, h *handler) bool {
 	})
 }
 
-// carryovers returns the earlier runs for which the handler has to run. One whose values are today's is
-// left out if this run has notified the handler too.
-func (w *walker) carryovers(h handler) (all []*carryover) {
-	for _, e := range h.earlier {
-		left := w.recall(h, e)
-		repeats := func(other *carryover) bool {
-			return left.lacks == nil && other.lacks == nil && other.record == e.record && sameValues(left.values, other.values)
-		}
-		today := h.notified && left.isPlain() && (e.scope == h.scope || h.has(e.record))
-		if !today && !slices.ContainsFunc(all, repeats) {
-			all = append(all, left)
+// hasOtherInstance reports whether the play has a handler for another use of the same definition.
+func (w *walker) hasOtherInstance(h *handler) bool {
+	own := w.instanceOf(h)
+	return slices.ContainsFunc(w.handlers, func(other handler) bool {
+		return other.marker == h.marker && !maps.Equal(w.instanceOf(&other), own)
+	})
+}
+
+// isShadowed reports whether another use of a handler's role gets the notifications for its name.
+func (w *walker) isShadowed(h *handler) bool {
+	var notified *handler
+	for i, other := range w.handlers {
+		if other.marker == h.marker && (notified == nil || other.group > notified.group) {
+			notified = &w.handlers[i]
 		}
 	}
-	return all
+	return notified.task != h.task && w.hasOtherInstance(h)
+}
+
+// carryovers returns the earlier runs for which the handler has to run. Those whose values are today's are
+// covered instead if this run has notified the handler too.
+func (w *walker) carryovers(h handler) (all, covered []*carryover) {
+	for _, e := range h.earlier {
+		left := w.recall(h, e)
+		same := slices.IndexFunc(all, func(other *carryover) bool {
+			return left.lacks == nil && other.lacks == nil && other.record == e.record && sameValues(left.values, other.values)
+		})
+		switch {
+		case h.notified && left.isPlain() && (e.scope == h.scope || h.has(e.record)):
+			covered = append(covered, left)
+		case same < 0:
+			all = append(all, left)
+		case left.needed && !all[same].needed: // its note is the one to keep
+			all[same] = left
+		}
+	}
+	return all, covered
 }
 
 func sameValues(a, b *jinja.Dict) bool { return a == b || a != nil && b != nil && jinja.Equal(a, b) }
@@ -117,42 +143,95 @@ func sameValues(a, b *jinja.Dict) bool { return a == b || a != nil && b != nil &
 // recall restores the variables of an earlier run.
 func (w *walker) recall(h handler, e earlierRun) *carryover {
 	left := &carryover{earlierRun: e, task: h.task, unsure: h.maybe != nil}
-	u, view := w.usageOf(&h), w.quietly(e.scope.enter(&h.task.Keywords), nil)
-	then, ok := parseNote(e.line)
 	if e.line == "" { // nothing tells what the condition was
-		left.held = slices.ContainsFunc(u.names, func(name string) bool { _, set := w.state.Set(name); return set })
+		left.needed = slices.ContainsFunc(w.usageOf(&h).names, func(name string) bool { _, set := w.state.Set(name); return set })
+		if jinja.IsTemplate(h.task.Name) && w.hasOtherInstance(&h) {
+			left.lacks = errNoInstance
+		}
 		return left
-	} else if !ok {
+	}
+	then, ok := parseNote(e.line)
+	if !ok {
 		left.lacks = errors.New("its record cannot be read")
 		return left
 	}
-	left.held = then.Held
-	restorer, undecided := memento.Restorer{Literals: w.literals}, false
-	for _, name := range slices.Sorted(maps.Keys(then.Values)) {
-		if view.Extra(name) || !u.has(name) {
+	latest := *left
+	w.restore(h, then, left, false)
+	if then.Held || h.task.Loop != nil || len(h.task.When)+len(e.scope.keywords.When) == 0 {
+		return left
+	}
+	// The earlier values must not rule out what this run's allow.
+	w.restore(h, then, &latest, true)
+	if !w.allows(left) && w.allows(&latest) {
+		return &latest
+	}
+	return left
+}
+
+// allows reports whether the condition of a carryover holds, or may.
+func (w *walker) allows(left *carryover) bool {
+	sc := left.scope.enter(&left.task.Keywords)
+	k := keywords{view: w.quietly(sc, left.values)}
+	holds, _ := k.all(sc.keywords.When)
+	return holds || isUnknown(k.err)
+}
+
+// restore gives a carryover the values of its note. With latest, all that this run has set replaces them.
+func (w *walker) restore(h handler, then note, left *carryover, latest bool) {
+	u, view := w.usageOf(&h), w.quietly(left.scope.enter(&h.task.Keywords), nil)
+	restorer := memento.Restorer{Literals: w.literals, Again: h.notified, Latest: latest}
+	var undecided, failing, unforeseen bool
+	for _, name := range u.names {
+		if view.Extra(name) {
 			continue
 		}
 		now, set := w.state.Set(name)
+		kept, noted := then.Values[name]
+		if !noted {
+			unforeseen = unforeseen || set && tellsMoreThanChange(u, name, now)
+			continue
+		}
 		if !set {
 			now = jinja.Undefined{}
 			if declared, defined, _ := view.Var(name); defined {
 				now = declared
 			}
 		}
-		switch v, differs, complete := restorer.Restore(then.Values[name], now); {
-		case complete && differs:
-			left.values = withLocals(left.values, jinja.DictOf(name, v))
+		v, differs, complete := restorer.Restore(kept, now)
+		failing = failing || isFailure(v)
+		isResult, _ := memento.Outcome(kept)
+		switch {
+		case complete && !differs:
+		case set && !isResult && (latest || slices.Contains(then.Repeatable, name)):
+			left.varied = true
 		case complete:
+			left.values = withLocals(left.values, jinja.DictOf(name, v))
 		case u.work[name] || h.task.Loop != nil:
 			left.lacks = fmt.Errorf("%s was different then", name)
 		default:
 			undecided = true
 		}
 	}
-	if undecided && then.Held && !slices.ContainsFunc(u.names, func(name string) bool { return !u.work[name] && view.Extra(name) }) {
-		left.waived = true
+	left.varied = left.varied || restorer.Replaced || failing
+	left.needed = failing || unforeseen || then.Held && !restorer.Recovered || left.varied && h.task.Loop != nil
+	overridden := slices.ContainsFunc(u.names, func(name string) bool { return !u.work[name] && view.Extra(name) })
+	left.waived = undecided && then.Held && !overridden && !left.varied
+}
+
+// tellsMoreThanChange reports whether a handler reads more of a variable than whether a task has changed something.
+func tellsMoreThanChange(u *usage, name string, v any) bool {
+	keeper := memento.Keeper{Reads: u.has, Secret: func(string) bool { return true }}
+	isResult, detailed := memento.Outcome(keeper.Keep(name, v))
+	return !isResult || detailed
+}
+
+func isFailure(v any) bool {
+	result, ok := v.(jinja.Mapping)
+	if !ok {
+		return false
 	}
-	return left
+	failed, _ := result.Get("failed")
+	return failed == true
 }
 
 // literals calls f for the values that the project spells out.
@@ -171,14 +250,26 @@ func (w *walker) literals(f func(any)) {
 	w.quietly(w.scope(), nil).Literals(f)
 }
 
+// noteWork follows a task that has run.
+func (w *walker) noteWork(t *project.Task, sc *scope) {
+	if sc.carryover != nil && w.ahead == nil && !w.includes(t) && t.Module != "meta" {
+		sc.carryover.worked = true
+	}
+}
+
 // settleCarryover keeps a carryover pending, with a warning, unless it is done.
 func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
-	if left.lacks == nil && (ran || !left.held) {
-		return
-	}
 	why := "its condition is false in this run, so it stays pending"
-	if left.lacks != nil {
+	switch {
+	case left.lacks == errNoInstance:
+		why = left.lacks.Error()
+	case left.lacks != nil:
 		why = fmt.Sprintf("this run lacks a value for it, so it stays pending (%v); pass the value with -e", left.lacks)
+	case !ran && left.needed:
+	case ran && left.varied && !left.worked && w.includes(left.task) && w.ahead == nil:
+		why = "all that it includes is skipped in this run, so it stays pending"
+	default:
+		return
 	}
 	w.handlers[i].stranded = extend(w.handlers[i].stranded, left.earlierRun)
 	w.warnOfCarryover(left, why)

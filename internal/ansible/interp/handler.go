@@ -271,7 +271,7 @@ func (w *walker) runHandler(i int, at *scope) error {
 		}
 		return w.task(t, &sc)
 	}
-	carried := w.carryovers(h)
+	carried, covered := w.carryovers(h)
 	today := h.notified || h.maybe != nil && !slices.ContainsFunc(carried, (*carryover).isPlain)
 	for n, left := range carried {
 		place, executed := at, w.executed
@@ -285,10 +285,15 @@ func (w *walker) runHandler(i int, at *scope) error {
 		}
 		w.settleCarryover(i, left, w.executed > executed)
 	}
+	executed := w.executed
 	if today {
 		if err := run(h.scope, at, nil, h.inherited); err != nil {
 			return err
 		}
+	}
+	for _, left := range covered {
+		left.worked = true // as far as this run's values ask for
+		w.settleCarryover(i, left, w.executed > executed)
 	}
 	return w.clearRecords(i, h.notifications)
 }

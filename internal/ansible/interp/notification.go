@@ -20,7 +20,8 @@ import (
 // A handler's variables are of three kinds. Those of -e, of a role's use and of an include say which
 // instance it is, so each instance has its own record. Those that tasks have set are gone after the run,
 // so the record has a note of them. All others are the project's: the next run takes them as they
-// are then, since an edit may be the fix for what has failed.
+// are then, since an edit may be the fix for what has failed. For the same reason, what the next run
+// sets itself replaces a noted value, unless that tells what the failed run has changed.
 
 const (
 	noteVersion  = 1
@@ -34,6 +35,8 @@ type note struct {
 	Instance map[string]string `json:"instance,omitempty"` // digests, by variable
 	Values   map[string]any    `json:"values,omitempty"`
 	Held     bool              `json:"held,omitempty"` // the handler has a condition, and it was true
+
+	Repeatable []string `json:"repeatable,omitempty"` // of Values; see [walker.isRepeatable]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -132,9 +135,6 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 	}
 	view := w.quietly(sc.enter(&h.task.Keywords), nil)
 	digests := map[string]string{}
-	declares := func(layers []value.Node, name string) bool {
-		return slices.ContainsFunc(layers, func(n value.Node) bool { _, has := n.Get(name); return has })
-	}
 	for _, name := range append([]string{renderedName}, u.names...) {
 		_, set := w.state.Set(name)
 		_, local := sc.locals.Lookup(name)
@@ -142,7 +142,7 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 		case name == renderedName && jinja.IsTemplate(h.task.Name):
 		case !u.work[name]:
 			continue
-		case view.Extra(name) || local || declares(sc.params, name) || !set && declares(sc.vars, name):
+		case view.Extra(name) || local || hasKey(sc.params, name) || !set && hasKey(sc.vars, name):
 		default:
 			continue
 		}
@@ -212,8 +212,10 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 	k := keywords{view: w.quietly(sc, assumed)}
 	holds, _ := k.all(sc.keywords.When)
 	n.note.Held, n.note.Values = holds && len(sc.keywords.When) > 0 && h.task.Loop == nil, map[string]any{}
+	n.note.Repeatable = nil
 	for _, name := range u.names {
 		v, set := assumed.Lookup(name)
+		isAssumed := set
 		if !set {
 			v, set = w.state.Set(name)
 		}
@@ -230,6 +232,9 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 		w.run.with(w.host, func(s *hostState) { hidden = hidden || s.hidden[name] })
 		keeper := memento.Keeper{Reads: u.has, Secret: func(text string) bool { return hidden || w.isSecret(text) }}
 		n.note.Values[name], n.varies = keeper.Keep(name, v), true
+		if !isAssumed && w.isRepeatable(name, w.assignments) {
+			n.note.Repeatable = append(n.note.Repeatable, name)
+		}
 	}
 }
 

@@ -195,6 +195,8 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	}
 	if !o.skipped {
 		w.executed++
+		w.noteAssignment(t, sc)
+		w.noteWork(t, sc)
 	}
 	w.register(t, sc, nil, o.result)
 	w.noteOutcome(t, sc, o)

@@ -30,6 +30,7 @@ type walker struct {
 	finished       []string        // the keys of the roles that have run
 	handlers       []handler
 	results        *stepResult // of the steps of Go roles, the latest first
+	assignments    *assignment
 
 	started  bool  // it has reached Options.StartAt
 	at       []int // the position of its latest wait

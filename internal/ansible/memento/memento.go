@@ -138,11 +138,23 @@ func withoutSecrets(v any, depth int) (_ any, had bool) {
 type Restorer struct {
 	Literals func(func(any)) // yields the texts and numbers that the project spells out
 
+	// Again says that this run has notified the handler too. A task that has changed something in both runs
+	// then has two results that count.
+	Again bool
+
+	// Latest lets every result of this run replace that of the earlier one.
+	Latest bool
+
+	// Restore sets these. Replaced says that a result of this run has replaced another, and Recovered that
+	// only the other one was a failure.
+	Replaced, Recovered bool
+
 	byDigest map[string]any
 }
 
 // Restore returns the value of a memento that has been through JSON. Now is what the variable has
-// today, or [jinja.Undefined]; it supplies what the memento lacks. A result counts as changed if it was in
+// today, or [jinja.Undefined]; it supplies what the memento lacks. A task's result of today replaces the
+// earlier one, unless that describes a change which today's does not. It counts as changed if it was in
 // either run. Differs says whether the value is not now, and complete whether all of it was found.
 func (r *Restorer) Restore(kept, now any) (v any, differs, complete bool) {
 	switch kept := kept.(type) {
@@ -214,10 +226,16 @@ func (r *Restorer) mapping(kept map[string]any, now any) (_ any, differs, comple
 		}
 		return v
 	}
+	_, undefined := get("changed").(jinja.Undefined)
+	hasRun := isResult && isMapping && !undefined && get("skipped") != true
 	restored := overlay{over: &jinja.Dict{}, base: today}
 	differs, complete = !isMapping, true
 	for _, key := range slices.Sorted(maps.Keys(kept)) {
-		if _, undefined := get(key).(jinja.Undefined); isResult && key == "changed" && kept[key] == false && !undefined {
+		if isMapping && !undefined && isResult && key == "changed" && kept[key] == false {
+			continue
+		}
+		if hasRun && key == "failed" { // today's run decides that
+			r.Recovered = r.Recovered || get(key) != true
 			continue
 		}
 		v, other, whole := r.Restore(kept[key], get(key))
@@ -231,7 +249,37 @@ func (r *Restorer) mapping(kept map[string]any, now any) (_ any, differs, comple
 		restored.over.Set("skipped", false)
 		differs = true
 	}
-	return restored.final(), differs, complete
+	if !hasRun || kept["results"] != nil || r.keepsEarlier(kept, get) {
+		return restored.final(), differs, complete
+	}
+	r.Replaced = r.Replaced || differs || !complete
+	if kept["changed"] == false || get("changed") == true {
+		return now, false, true
+	}
+	return overlay{over: jinja.DictOf("changed", true), base: today}.final(), true, true
+}
+
+// keepsEarlier reports whether the earlier result of a task describes a change that today's does not.
+func (r *Restorer) keepsEarlier(kept map[string]any, today func(key string) any) bool {
+	if r.Latest || kept["changed"] == false || kept["failed"] == true || today("failed") == true {
+		return false
+	}
+	if today("changed") != true {
+		return true
+	}
+	status, hasStatus := kept["rc"].(float64)
+	return r.Again && (!hasStatus || jinja.Equal(int64(status), today("rc")))
+}
+
+// Outcome reports whether a memento is that of a task's result, and whether it says more than that
+// the task has succeeded, with or without a change.
+func Outcome(kept any) (isResult, detailed bool) {
+	m, _ := kept.(map[string]any)
+	_, isResult = m["changed"].(bool)
+	for key := range m {
+		detailed = detailed || key != "changed" && key != "skipped"
+	}
+	return isResult, detailed
 }
 
 // overlay is a mapping in which some keys are replaced. Base may be nil.

@@ -1,0 +1,108 @@
+package interp
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// assignment is a task that has set variables, by set_fact or register. The assignments of a play
+// form an immutable list, the latest first, which lookaheads share.
+type assignment struct {
+	task    *project.Task
+	scope   *scope
+	earlier *assignment
+}
+
+func (a *assignment) registers(name string) bool {
+	if a.task.Register == nil {
+		return false
+	}
+	_, projected := a.task.Register.Get(name)
+	return projected || a.task.Register.Text == name
+}
+
+func (a *assignment) sets(name string) bool {
+	return a.registers(name) || a.task.Module == "set_fact" && hasKey(a.task.Args, name)
+}
+
+// find returns the latest assignment of a variable, or nil.
+func (a *assignment) find(name string) *assignment {
+	for a != nil && !a.sets(name) {
+		a = a.earlier
+	}
+	return a
+}
+
+func hasKey(mappings []value.Node, key string) bool {
+	return slices.ContainsFunc(mappings, func(n value.Node) bool {
+		_, has := n.Get(key)
+		return has
+	})
+}
+
+// noteAssignment follows a task that has run. What it has set replaces the values that notified
+// handlers have inherited from a failed run.
+func (w *walker) noteAssignment(t *project.Task, sc *scope) {
+	if t.Register == nil && t.Module != "set_fact" {
+		return
+	}
+	w.assignments = &assignment{task: t, scope: sc, earlier: w.assignments}
+	for i, h := range w.handlers {
+		if h.inherited == nil {
+			continue
+		}
+		rest := &jinja.Dict{}
+		for name, v := range h.inherited.All {
+			if !w.assignments.sets(name.(string)) {
+				rest.Set(name, v)
+			}
+		}
+		w.handlers[i].inherited = rest
+	}
+}
+
+// isRepeatable reports whether a later run sets a variable to the same effect, so that its value can
+// replace this run's. That is not so if the value tells what this run has changed, or which use of a
+// role it is in. Only the assignments in the list count.
+func (w *walker) isRepeatable(name string, list *assignment) bool {
+	a := list.find(name)
+	if a == nil {
+		return false
+	}
+	if a.registers(name) && !w.run.onlyReads(a.task) {
+		return false
+	}
+	if a.task.Loop != nil || a.earlier.find(name) != nil {
+		return false
+	}
+	view := w.quietly(a.scope, nil)
+	read := map[string]bool{}
+	for _, n := range a.task.Args {
+		view.Mention(read, n, false)
+	}
+	for _, n := range a.scope.keywords.When {
+		view.Mention(read, n, true)
+	}
+	for other := range read {
+		_, local := a.scope.locals.Lookup(other)
+		if local || view.Extra(other) || hasKey(a.scope.params, other) {
+			return false
+		}
+		_, set := w.state.Set(other)
+		if set && other != name && !w.isRepeatable(other, a.earlier) {
+			return false
+		}
+	}
+	return true
+}
+
+// onlyReads reports whether a task can never report a change.
+func (r *Run) onlyReads(t *project.Task) bool {
+	if len(t.ChangedWhen) > 0 {
+		return isFalse(t.ChangedWhen)
+	}
+	return r.modules[t.Module].Reports
+}
