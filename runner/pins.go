@@ -29,7 +29,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 	key := j.planKey(ctx, !j.preview)
 	made.Pins.Values = key.Encrypt(j.book.Values().Recorded(key.ID() == ""))
 	if slices.ContainsFunc(made.Tasks, isInexact) {
-		made.Pins.Inputs = j.inputs(ctx, key, made.Tasks, sources)
+		made.Pins.Inputs, _ = j.inputs(ctx, key, made.Tasks, sources)
 	}
 	if made.Pins.Values != "" || made.Pins.Inputs != nil {
 		made.Pins.Key = key.ID()
@@ -61,8 +61,12 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Ta
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, found, key)
 		if made.Pins.Inputs != nil {
-			now := j.inputs(ctx, key, made.Tasks, sources)
-			stale.Inputs = pin.Changes(pin.Without(made.Pins.Inputs, made.Withheld), pin.Without(now, made.Withheld))
+			now, idle := j.inputs(ctx, key, made.Tasks, sources)
+			then := pin.Without(made.Pins.Inputs, made.Withheld)
+			for _, name := range idle { // earlier versions pinned those too
+				delete(then, name)
+			}
+			stale.Inputs = pin.Changes(then, pin.Without(now, made.Withheld))
 		}
 	} else {
 		j.request.warn(errNoPlanKey)
@@ -119,7 +123,8 @@ func isInexact(t plan.Task) bool {
 }
 
 // inputs returns the digests for [plan.Pins.Inputs], given the plan's tasks and the sources of a check.
-func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sources []pin.Source) map[string]string {
+// It also returns the names of the inputs that it leaves out because they cannot reach a change.
+func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sources []pin.Source) (digests map[string]string, idle []string) {
 	var in pin.Inputs
 	for _, s := range sources {
 		s.Pin(&in)
@@ -144,7 +149,7 @@ func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sou
 			digests[shown] = key.Digest("input", name+"\x00"+sum)[:32]
 		}
 	}
-	return digests
+	return digests, in.Idle()
 }
 
 // pinTasks adds the definitions of the Go tasks that a run may come to, although the plan does not say what

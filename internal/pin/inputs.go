@@ -15,6 +15,28 @@ import (
 type Inputs struct {
 	parts map[string]map[string]bool
 	files map[string]string // sums, by path
+	idle  *Inputs           // that cannot reach a change; may be nil
+}
+
+// Unless returns where to add an input, given whether it is idle, which means that it cannot reach a change.
+func (in *Inputs) Unless(idle bool) *Inputs {
+	if !idle {
+		return in
+	}
+	if in.idle == nil {
+		in.idle = &Inputs{files: in.FileSums()}
+	}
+	return in.idle
+}
+
+// Idle returns the names of the inputs that were only added as idle.
+func (in *Inputs) Idle() (names []string) {
+	for name := range in.Unless(true).parts {
+		if in.parts[name] == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // Add adds a part of an input, such as its value for one host. Order and repetition do not count. The

@@ -66,6 +66,10 @@ type scan struct {
 	read   map[string]string   // by absolute path: the plugin that reads it
 	writes bool                // a task may write on the control node
 
+	// By absolute path:
+	direct  map[string]bool // more than a lookup may read it
+	sources map[string]bool // it is a playbook, or a role's or an include's YAML
+
 	produces bool // it is meant to, since its host is not the control node, or is localhost
 }
 
@@ -73,7 +77,7 @@ type scan struct {
 func (r *Run) newScan(sums map[string]string) *scan {
 	return &scan{
 		run: r, top: paths.Abs(r.plays[0].tree.Dir), sums: sums, entries: map[string]bool{}, visited: map[[2]string]bool{},
-		files: map[string][]string{}, read: map[string]string{},
+		files: map[string][]string{}, read: map[string]string{}, direct: map[string]bool{}, sources: map[string]bool{},
 	}
 }
 
@@ -90,6 +94,7 @@ func (r *Run) scan(sums map[string]string) *scan {
 	for _, path := range sources {
 		s.add(portable(path, s.top, nil), path)
 		delete(s.read, paths.Abs(path))
+		s.sources[paths.Abs(path)] = true
 	}
 	for i, source := range roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources() {
 		if dir := paths.FirstDir([]string{source}); dir != "" {
@@ -227,6 +232,7 @@ func (s *scan) add(label, path string) {
 	if path = paths.Abs(path); s.lookup != "" && s.read[path] != "password" {
 		s.read[path] = s.lookup
 	}
+	s.direct[path] = s.direct[path] || s.lookup == ""
 	if !s.first(label, path) {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/dataflow"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -27,11 +28,14 @@ import (
 // reads is what a check has read on the control node. It implements [vars.Reads].
 type reads struct {
 	files, trees sync.Map // paths
-	values       sync.Map // pairs of a name and a text
+	lookedUp     sync.Map // paths that lookups have found
+	varsFiles    sync.Map // paths
+	env, answers sync.Map // pairs of a name and a text
 }
 
-func (r *reads) File(path string)        { r.files.Store(path, true) }
-func (r *reads) Value(name, text string) { r.values.Store([2]string{name, text}, true) }
+func (r *reads) File(path string)      { r.files.Store(path, true) }
+func (r *reads) LookedUp(path string)  { r.lookedUp.Store(path, true) }
+func (r *reads) Env(name, text string) { r.env.Store([2]string{name, text}, true) }
 
 // traceReads notes what a call would read that the check does not carry out, although the run may.
 func (c *call) traceReads() {
@@ -75,16 +79,20 @@ func (r *Run) Pin(in *pin.Inputs) {
 		tree.add("", path.(string))
 		for path := range tree.files {
 			found[path] = found[path] || !isByproduct(path)
+			s.direct[path] = true
 		}
 	}
-	for path := range r.reads.files.Range {
-		if info, err := os.Stat(path.(string)); err == nil && info.Mode().IsRegular() {
-			found[path.(string)] = true
+	for _, read := range []*sync.Map{&r.reads.files, &r.reads.lookedUp} {
+		for path := range read.Range {
+			if info, err := os.Stat(path.(string)); err == nil && info.Mode().IsRegular() {
+				found[path.(string)] = true
+			}
 		}
 	}
+	var files []string
 	m := &mentions{words: map[string]bool{}}
 	add := func(path string) {
-		in.AddFile(pinnedName(path, s.top), path)
+		files = append(files, path)
 		m.text(r.textOf(path))
 	}
 	for path, counts := range found {
@@ -114,10 +122,19 @@ func (r *Run) Pin(in *pin.Inputs) {
 	if r.UsesGo() { // its source does not spell out the names that it reads
 		m.indirect, m.words["groups"] = true, true
 	}
-	r.pinInventory(in, m)
+	flow := r.dataflow(files, s)
+	for _, path := range files {
+		in.Unless(r.isIdleFile(flow, path, s)).AddFile(pinnedName(path, s.top), path)
+	}
+	r.pinInventory(in, m, flow)
 	r.pinSettings(in)
-	for pair := range r.reads.values.Range {
-		in.Add(pair.([2]string)[0], pair.([2]string)[1])
+	for pair := range r.reads.env.Range {
+		name, text := pair.([2]string)[0], pair.([2]string)[1]
+		in.Unless(flow.IdleEnv(name)).Add("environment variable "+name, text)
+	}
+	for pair := range r.reads.answers.Range {
+		name, text := pair.([2]string)[0], pair.([2]string)[1]
+		in.Unless(flow.IdleVariable(name)).Add("the answer for "+name, text)
 	}
 }
 
@@ -162,16 +179,13 @@ type mentions struct {
 	indirect bool // they may compute the name of a variable
 }
 
-var (
-	word          = lazyregexp.New(`[A-Za-z_]\w*`)
-	indirectReads = lazyregexp.New(`\bhostvars\b|\bvars(\s*[\[|}]|\.(get|items|keys|values)\b)|['".](vars|varnames)['"]|\bwith_(\S+\.)?var(s|names)\b`)
-)
+var word = lazyregexp.New(`[A-Za-z_]\w*`)
 
 func (m *mentions) text(text string) {
 	for _, w := range word().FindAllString(text, -1) {
 		m.words[w] = true
 	}
-	m.indirect = m.indirect || indirectReads().MatchString(text)
+	m.indirect = m.indirect || dataflow.ReadsIndirectly(text)
 }
 
 func (m *mentions) nodes(nodes ...value.Node) {
@@ -185,7 +199,7 @@ func (m *mentions) nodes(nodes ...value.Node) {
 }
 
 // pinInventory adds the variables and groups that the run may read. A value may mention more of them.
-func (r *Run) pinInventory(in *pin.Inputs, m *mentions) {
+func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
 	o := r.options
 	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
 	local, _ := all.Host(o.Localhost.Name)
@@ -206,12 +220,13 @@ func (r *Run) pinInventory(in *pin.Inputs, m *mentions) {
 		for _, h := range others {
 			delete(variables[name], h.Name)
 		}
-		in.AddVariable(name, variables[name])
+		in.Unless(flow.IdleVariable(name)).AddVariable(name, variables[name])
 	}
 	if m.words["groups"] || m.words["group_names"] || m.words["inventory_hostnames"] {
+		idle := !flow.Reaches("groups", "group_names", "inventory_hostnames", "with_inventory_hostnames")
 		for _, group := range all.Groups() {
 			members, _ := all.Members(fmt.Sprint(group))
-			in.Add(fmt.Sprint("group ", group), fmt.Sprintf("%q", members))
+			in.Unless(idle).Add(fmt.Sprint("group ", group), fmt.Sprintf("%q", members))
 		}
 	}
 }

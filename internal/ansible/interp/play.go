@@ -373,6 +373,7 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 	if k.err != nil || missing != nil {
 		return cmp.Or(k.err, entry.Place.Errorf("%w", missing))
 	}
+	w.run.reads.varsFiles.Store(found, true)
 	read, err := w.run.readVariables(found)
 	w.files = append(slices.Clip(w.files), read)
 	return err

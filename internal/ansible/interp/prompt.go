@@ -71,7 +71,7 @@ func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
 	if private && answer != "" {
 		p.run.conceal(answer)
 	} else if !private {
-		p.run.reads.Value("the answer for "+q.Name, cmp.Or(answer, fallback))
+		p.run.reads.answers.Store([2]string{q.Name, cmp.Or(answer, fallback)}, true)
 	}
 	if answer = cmp.Or(answer, fallback); q.Encrypt == nil {
 		return answer, k.err

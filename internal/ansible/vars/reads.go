@@ -13,14 +13,26 @@ import (
 
 // Reads is told what a task reads on the control node, for a saved plan.
 type Reads interface {
-	File(path string)        // it may also be a directory that is only searched
-	Value(name, text string) // such as "environment variable HOME"
+	File(path string)     // it may also be a directory that is only searched
+	LookedUp(path string) // the same, for a lookup
+	Env(name, text string)
 }
 
 func (v *View) noteFile(path string) {
-	if reads := v.root.scope.Reads; reads != nil && !v.login {
+	switch reads := v.root.scope.Reads; {
+	case reads == nil || v.login:
+	case v.seeking:
+		reads.LookedUp(path)
+	default:
 		reads.File(path)
 	}
+}
+
+// Find is [View.Find], for a lookup.
+func (s *surroundings) Find(kind, name string) (string, error) {
+	s.seeking = true
+	defer func() { s.seeking = false }()
+	return s.View.Find(kind, name)
 }
 
 // noteLookup notes the answers that do not follow from the files that a lookup has found.
@@ -33,7 +45,7 @@ func (v *View) noteLookup(q request, found []any) {
 	case "env":
 		for i, term := range q.terms {
 			if name := fmt.Sprint(term); len(found) == len(q.terms) && !secret.IsName(name) {
-				reads.Value("environment variable "+name, fmt.Sprint(found[i]))
+				reads.Env(name, fmt.Sprint(found[i]))
 			}
 		}
 	case "fileglob":

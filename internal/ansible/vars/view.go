@@ -80,6 +80,7 @@ type View struct {
 	scope Scope
 
 	foreign  bool          // it is an item of hostvars
+	seeking  bool          // a lookup is looking for a file
 	keywords LoginKeywords // of the last call of Login
 	memo     memo
 	decided  []decision // see [View.Values]
