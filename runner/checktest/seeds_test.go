@@ -56,6 +56,9 @@ func (f family) test(t *testing.T) {
 			s := f.generate(newDice(uint64(seed)), at.root)
 			tr, broken := attempt(s)
 			total.add(tr, broken)
+			if at.system != "" {
+				compareWithReference(t, at, s, f.language)
+			}
 			if len(broken) == 0 {
 				return
 			}

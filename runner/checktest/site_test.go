@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
 )
@@ -19,6 +20,9 @@ type site struct {
 	options   runner.Options
 	project   string // a directory on the control node, for playbooks and plans
 	root      string // holds each host's directory, which has the host's name
+
+	// system has the hosts' tools, unless it is empty.
+	system systemtest.System
 
 	// each runs a script in the directory of each host, and returns the output.
 	each func(script string) string
@@ -77,7 +81,7 @@ func scratchSiteOf(t *testing.T, names ...string) site {
 		return string(out)
 	}
 	return site{
-		inventory: inv, project: project, root: root,
+		inventory: inv, project: project, root: root, system: systemtest.Chosen(), options: optionsFor(t, systemtest.Chosen()),
 		each: func(script string) string {
 			return run("for host in " + strings.Join(names, " ") + "; do (cd root/$host || exit\n" + script + "\n) || exit; done")
 		},

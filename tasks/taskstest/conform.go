@@ -12,10 +12,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/aymanbagabas/go-udiff"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -111,8 +113,25 @@ func (c Case) on(t *testing.T, kinds ...string) {
 		name = c.Task("/").String()
 	}
 	for _, kind := range kinds {
-		t.Run(name+"/"+kind, func(t *testing.T) { c.conform(t, c.host(t, kind)) })
+		t.Run(name+"/"+kind, func(t *testing.T) {
+			if !isSystem(kind) {
+				c.conform(t, c.host(t, kind))
+				return
+			}
+			if diff := udiff.Unified("dash", kind, c.leaves(t, "dash"), c.leaves(t, kind)); diff != "" {
+				t.Errorf("the task leaves other files:\n%s", diff)
+			}
+		})
 	}
+}
+
+// leaves tries the case on a kind of host, and describes the files afterwards.
+func (c Case) leaves(t testing.TB, kind string) string {
+	t.Helper()
+	began := time.Now()
+	h := c.host(t, kind)
+	c.conform(t, h)
+	return systemtest.Listing{Scratch: h.Root, Began: began}.Of(t, h.Root)
 }
 
 func (c Case) host(t testing.TB, kind string) *Host {
@@ -135,7 +154,8 @@ func (c Case) make(t testing.TB, kind string) *Host {
 	if c.Host != nil {
 		return c.Host(t, kind)
 	}
-	if kind == "busybox" && c.MachineTools {
+	onlyApplets := kind == "busybox" || kind == string(systemtest.BusyBox)
+	if onlyApplets && c.MachineTools {
 		kind = "ash"
 	}
 	return NewHost(t, kind, c.Commands)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -22,7 +23,12 @@ type Host struct {
 
 // Kinds lists the kinds of host that [NewHost] makes and every task must work
 // on.
-func Kinds() []string { return soak.InRotation("dash", "busybox") }
+func Kinds() []string {
+	if system := systemtest.Chosen(); system != "" {
+		return []string{string(system)}
+	}
+	return soak.InRotation("dash", "busybox")
+}
 
 // NewHost creates a scratch host that is removed when the test ends. kind is
 // "dash" (with the local tools), "busybox" (shell and tools), or "ash" (the
@@ -45,11 +51,18 @@ func NewHost(t testing.TB, kind string, commands map[string]string) *Host {
 		}
 	case "ash":
 	default:
-		t.Fatalf("unknown kind of host %q", kind)
+		if !isSystem(kind) {
+			t.Fatalf("unknown kind of host %q", kind)
+		}
+		h.Shell.Argv = []string{"sh"}
+		h.Shell.enter = systemtest.System(kind).Start(t).Enter
 	}
 	h.stand(commands)
 	return h
 }
+
+// isSystem reports whether a kind of host is the real system on which hrun's soak tests are repeating a test.
+func isSystem(kind string) bool { return kind != "" && kind == string(systemtest.Chosen()) }
 
 func (h *Host) stand(commands map[string]string) {
 	h.t.Helper()

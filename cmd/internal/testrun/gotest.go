@@ -22,6 +22,7 @@ type job struct {
 	lanes     int           // packages at a time; 0 means one for each processor
 	timeout   time.Duration // of each package; 0 means Go's default
 	flags     []string      // of the tests
+	variables []string      // for the tests, as NAME=VALUE
 }
 
 // cheaply halves the time of the second build that the race detector needs.
@@ -83,6 +84,7 @@ func goCommand(ctx context.Context, args ...string) *exec.Cmd {
 
 func (j job) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := goCommand(ctx, args...)
+	cmd.Env = append(cmd.Environ(), j.variables...)
 	if j.race {
 		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1")
 	}

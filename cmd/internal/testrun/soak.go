@@ -61,10 +61,21 @@ type selector struct {
 	below     bool // it includes the packages below dir
 }
 
+// isVariable reports whether an item of a part's work sets a variable for the tests.
+func isVariable(item string) bool { return strings.HasPrefix(item, "HRUN_") }
+
+// variablesOf returns those that a part sets, as NAME=VALUE.
+func variablesOf(p parts.Part) []string {
+	return slices.DeleteFunc(slices.Clone(p.Work), func(item string) bool { return !isVariable(item) })
+}
+
 func selectorsOf(p parts.Part) (selectors []selector, flags []string) {
 	for _, item := range p.Work {
 		if strings.HasPrefix(item, "-") {
 			flags = append(flags, item)
+			continue
+		}
+		if isVariable(item) {
 			continue
 		}
 		dir, test, _ := strings.Cut(item, ":")
@@ -99,12 +110,15 @@ func subtests(selectors []selector, d declaration) (patterns []string) {
 }
 
 // jobsOf returns the jobs of a part, and the tests that they run. A test belongs to the parts that
-// name it most precisely, except for the subtests that others name.
+// name it most precisely, except for the subtests that others name. Parts with different
+// variables take no tests from each other.
 func (s *source) jobsOf(p parts.Part, all []parts.Part) (jobs []job, tests []declaration) {
 	own, flags := selectorsOf(p)
+	variables := variablesOf(p)
 	var others []selector
 	for _, other := range all {
-		if selectors, _ := selectorsOf(other); other.Name != p.Name {
+		if other.Name != p.Name && slices.Equal(variablesOf(other), variables) {
+			selectors, _ := selectorsOf(other)
 			others = append(others, selectors...)
 		}
 	}
@@ -135,7 +149,10 @@ func (s *source) jobsOf(p parts.Part, all []parts.Part) (jobs []job, tests []dec
 			if len(run) == 0 {
 				continue
 			}
-			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.starts[pkg] || s.guards[pkg] || isNested(pkg), skip: strings.Join(skip, "|"), flags: flags}
+			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.starts[pkg] || s.guards[pkg] || isNested(pkg), skip: strings.Join(skip, "|"), flags: flags, variables: variables}
+			if len(variables) > 0 { // another part has these tests with the race detector
+				j.race = false
+			}
 			if tagged {
 				j.what, j.race, j.tags, j.run = fmt.Sprint(p.Name, ", with machines,"), false, "lab,soak", labTests
 			}

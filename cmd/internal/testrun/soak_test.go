@@ -19,6 +19,7 @@ below 1 a/...
 two 1 f:TestSoakFaults/two
 first 1 f:TestSoakHints -seeds=1
 second 1 f:TestSoakHints -seeds=2
+again 1 HRUN_SYSTEM=bash a/c ab
 rest 1 ...`)
 	if err != nil {
 		t.Fatal(err)
@@ -36,6 +37,7 @@ rest 1 ...`)
 		"two: -tags lab,soak -run ^TestSoakFaults$/^two$ ./f",
 		"first: -tags lab,soak -run ^TestSoakHints$ ./f -seeds=1",
 		"second: -tags lab,soak -run ^TestSoakHints$ ./f -seeds=2",
+		"again: ./a/c ./ab",
 		"rest: ./ab ./f",
 		"rest: -tags lab,soak -run ^TestSoakFaults$|^TestLabUp$ -skip ^TestSoakFaults$/^two$ ./f",
 	}

@@ -98,7 +98,7 @@ func (cs *containers) boot(t, owner testing.TB, layers, tools string) machine {
 		}
 	})
 	// What enters a container keeps its capabilities, and the kernel is this machine's.
-	return machine{shared: shared, enter: []string{
+	return machine{shared: shared, booted: true, enter: []string{
 		"nsenter", "-t", strings.TrimSpace(pid), "-a", "-r", "-w", "setpriv", "--bounding-set=-sys_module,-sys_nice,-sys_time,-sys_rawio",
 	}}
 }

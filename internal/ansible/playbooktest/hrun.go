@@ -20,30 +20,34 @@ import (
 // Replay runs the cases with hrun, and compares its events with the recordings.
 func Replay(t *testing.T, cases []Case) {
 	each(t, cases, nil, func(t *testing.T, c Case, cs *containers) {
-		want, err := readRecording(t, c).expected(c.differences)
-		must(t, err)
-		w := cs.workspace(t, c, "hrun", "")
-		if c.check {
-			w.check(t, want[0])
-		}
-		var got recording
-		for i := range c.runs() {
-			w.startRun(t, i+1)
-			var events []report.Event
-			_, err := w.client(t, &events).Apply(t.Context(), w.recipe(t))
-			if err != nil {
-				t.Logf("run %d: %v", i+1, err)
-			}
-			got = append(got, run{failed: err != nil, hosts: w.withFiles(t, fold(events, want[min(i, len(want)-1)], w.neutral))})
-		}
-		if diff := udiff.Unified("Ansible", "hrun", want.String(), got.ran().String()); diff != "" {
-			t.Errorf("hrun does not do what is recorded:\n%s", diff)
-			if c.generated {
-				text, _ := os.ReadFile(c.path)
-				t.Logf("the case:\n%s", text)
-			}
-		}
+		cs.workspace(t, c, "hrun", "").replay(t)
 	})
+}
+
+func (w workspace) replay(t *testing.T) {
+	t.Helper()
+	want, err := readRecording(t, w.c).expected(w.c.differences)
+	must(t, err)
+	if w.c.check {
+		w.check(t, want[0])
+	}
+	var got recording
+	for i := range w.c.runs() {
+		w.startRun(t, i+1)
+		var events []report.Event
+		_, err := w.client(t, &events).Apply(t.Context(), w.recipe(t))
+		if err != nil {
+			t.Logf("run %d: %v", i+1, err)
+		}
+		got = append(got, run{failed: err != nil, hosts: w.withFiles(t, fold(events, want[min(i, len(want)-1)], w.neutral))})
+	}
+	if diff := udiff.Unified("Ansible", "hrun", want.String(), got.ran().String()); diff != "" {
+		t.Errorf("hrun does not do what is recorded:\n%s", diff)
+		if w.c.generated {
+			text, _ := os.ReadFile(w.c.path)
+			t.Logf("the case:\n%s", text)
+		}
+	}
 }
 
 func (w workspace) recipe(t testing.TB) recipes.Recipe {
@@ -106,11 +110,11 @@ func (w workspace) check(t testing.TB, first run) {
 func (w workspace) files(t testing.TB) string {
 	t.Helper()
 	dirs := []string{w.path("work"), w.path("home"), w.path("project")}
-	if w.c.Container {
+	if w.machine.booted {
 		dirs = append(dirs, "/etc", "/home", "/opt", "/root", "/srv", "/usr", "/var/lib/apt", "/var/lib/dpkg", "/var/spool")
 	}
 	const list = `find "$@" -xdev -path /srv/repo -prune -o -printf '%p %m %U:%G %s %C@\n'`
-	out, err := w.command(t.Context(), append([]string{"sh", "-c", list, "sh"}, dirs...)...).CombinedOutput()
+	out, err := w.inspect(t.Context(), list, dirs...).CombinedOutput()
 	if err != nil {
 		must(t, fmt.Errorf("listing files: %w: %s", err, strings.TrimSpace(string(out))))
 	}

@@ -20,6 +20,8 @@ import (
 type machine struct {
 	enter  []string // the command that runs its arguments there; nil for this machine
 	shared string   // a directory that has the same path here and there
+	booted bool     // it is a container with Debian 12
+	login  []string // variables that a login exports, besides the usual ones
 }
 
 // workspace has the files of one case, below root.
@@ -146,7 +148,9 @@ func (w workspace) prefix() []string {
 	if w.c.Container {
 		login = []string{"HOME=/root", "USER=root"}
 	}
-	return slices.Concat(w.machine.enter, []string{"env", "-i", "-C", w.path("project"), "PATH=" + searchPath, "LANG=C.UTF-8"}, login)
+	// The env of BusyBox cannot change the directory.
+	inProject := []string{"sh", "-c", `cd "$0" && exec "$@"`, w.path("project")}
+	return slices.Concat(w.machine.enter, inProject, []string{"env", "-i", "PATH=" + searchPath, "LANG=C.UTF-8"}, login, w.machine.login)
 }
 
 const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -154,6 +158,14 @@ const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 func (w workspace) command(ctx context.Context, words ...string) *exec.Cmd {
 	words = append(w.prefix(), words...)
 	return exec.CommandContext(ctx, words[0], words[1:]...)
+}
+
+// inspect returns the command for a script that looks at the case's files with GNU's tools.
+func (w workspace) inspect(ctx context.Context, script string, arguments ...string) *exec.Cmd {
+	if !w.machine.booted {
+		w.machine = machine{}
+	}
+	return w.command(ctx, append([]string{"sh", "-c", script, "sh"}, arguments...)...)
 }
 
 // neutral replaces the path that differs from one test to the next.
@@ -166,7 +178,7 @@ func (w workspace) withFiles(t testing.TB, hosts map[string][]task) map[string][
 		return hosts
 	}
 	const list = `cd "$1" && find . -printf '%p %M %n %l\n' -type f -exec grep -Hn '' {} ';'`
-	out, err := w.command(t.Context(), "sh", "-c", list, "sh", w.path("work")).Output()
+	out, err := w.inspect(t.Context(), list, w.path("work")).Output()
 	must(t, err)
 	for _, line := range slices.Sorted(strings.Lines(w.neutral(string(out)))) {
 		hosts["(files)"] = append(hosts["(files)"], task{name: oneLine(line), status: ok})

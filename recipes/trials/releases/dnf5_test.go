@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/dnf"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -19,7 +20,7 @@ import (
 )
 
 func TestSoakDNF5(t *testing.T) {
-	root := build(t, "sid-dnf5", image.Release{Distribution: "debian", Suite: "sid"}, "ansible-core,createrepo-c,dnf5,python3-libdnf5,rpm")
+	root := systemtest.Build(t, "sid-dnf5", image.Release{Distribution: "debian", Suite: "sid"}, "ansible-core,createrepo-c,dnf5,python3-libdnf5,rpm")
 	t.Run("module", func(t *testing.T) { testDNF5Module(t, withToys(t, root)) })
 	t.Run("backend", func(t *testing.T) { testDNF5Backend(t, withToys(t, root)) })
 	t.Run("tasks", func(t *testing.T) { testDNF5Tasks(t, withToys(t, root)) })

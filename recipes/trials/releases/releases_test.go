@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -24,7 +25,7 @@ func TestSoakDebian(t *testing.T) {
 	for _, suite := range []string{"bullseye", "bookworm", "trixie", "sid"} {
 		t.Run(suite, func(t *testing.T) {
 			release := image.Release{Distribution: "debian", Suite: suite}
-			root := build(t, suite, release, tools)
+			root := systemtest.Build(t, suite, release, tools)
 			t.Log(isolated(t, root).run("dpkg-query -W cloud-init corosync haproxy keepalived openssh-server pacemaker"))
 			t.Run("haproxy", func(t *testing.T) { testHAProxy(t, isolated(t, root)) })
 			t.Run("cluster", func(t *testing.T) { testCluster(t, isolated(t, root)) })

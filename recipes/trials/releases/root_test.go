@@ -7,39 +7,16 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-const (
-	cache = "/var/cache/hrun-releases"
-	tools = "cloud-init,corosync,curl,haproxy,iproute2,iputils-ping,keepalived,openssh-server,pacemaker,pacemaker-cli-utils,procps"
-)
-
-// build returns the root file system of a release with these packages; options are
-// for mmdebstrap. It is cached under its name for a week, after which the release may
-// have new versions. It has no security updates, which mirrors drop first when a
-// release reaches its end of life.
-func build(t *testing.T, name string, r image.Release, packages string, options ...string) string {
-	t.Helper()
-	dir := filepath.Join(cache, name)
-	script := "image=" + sh.Word(dir) + " tools=" + sh.Word(packages) + `
-mkdir -p "$image" && exec 8>"$image/lock" && flock 8 || exit
-[ -d "$image/root" ] && [ "$(find "$image/tools" -mtime -7 -exec cat {} +)" = "$tools" ] && exit
-` + r.Bootstrap(packages, append(options, "--dpkgopt=force-unsafe-io", "--aptopt=APT::Default-Release "+r.Suite)...) + `rm -rf --one-file-system "$image/tools" "$image/root" &&
-mv "$image/new" "$image/root" && echo "$tools" >"$image/tools"`
-	if out, err := exec.Command("nice", "sh", "-c", string(script)).CombinedOutput(); err != nil {
-		t.Fatalf("building %s: %v\n%s", r, err, out)
-	}
-	return filepath.Join(dir, "root")
-}
+const tools = "cloud-init,corosync,curl,haproxy,iproute2,iputils-ping,keepalived,openssh-server,pacemaker,pacemaker-cli-utils,procps"
 
 // boot mounts a writable copy of the root $1 below $2, and stays in it as the init
 // process, which reaps daemons.

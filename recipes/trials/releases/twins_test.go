@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 	"github.com/hrun-dev/hrun/tasks"
@@ -34,7 +35,7 @@ type twins struct {
 // newTwins gives the base's disk this file name. Debian's VBoxManage is a wrapper that
 // warns of the missing kernel module, so the program itself comes first in PATH.
 func newTwins(t *testing.T, disk string) twins {
-	root := build(t, "virtualbox", image.Release{Distribution: "debian", Suite: "sid"}, "iproute2,procps,virtualbox,virtualbox-source",
+	root := systemtest.Build(t, "virtualbox", image.Release{Distribution: "debian", Suite: "sid"}, "iproute2,procps,virtualbox,virtualbox-source",
 		`--setup-hook=find "$1/etc/apt" -name '*.list' -exec sed -i 's/ main$/ main contrib/' {} +`)
 	w := twins{t: t, vbox: isolated(t, root), box: vboxtest.New(t), dir: t.TempDir()}
 	w.mock = host{t, taskstest.Shell{Path: filepath.SplitList(os.Getenv("PATH"))[:1]}}
