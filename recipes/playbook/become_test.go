@@ -71,3 +71,14 @@ tasks:
 - {stat: {path: /usr}, become: true, become_user: sys}`))
 	l.expect(l.read("a/log"), "bin")
 }
+
+func TestMistypedPasswordDoesNotReachAllHosts(t *testing.T) {
+	l := newSerialLab(t, "a", "b", "c", "d")
+	l.asksForPasswords()
+	l.fails("have refused it, so this host did not get it", l.play(`
+become: true
+become_user: bin
+vars: {ansible_become_password: wrong}
+tasks: [stat: {path: /usr}]`))
+	l.expect(l.read("a/log"), "wrong wrong")
+}

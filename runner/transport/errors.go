@@ -67,6 +67,7 @@ type BecomeError struct {
 	Reason BecomeReason
 	Stderr string // what the method's program printed
 	Method string // "su" or "doas"; empty means sudo
+	Detail string // qualifies the reason, such as one that is only presumed; may be empty
 }
 
 // BecomeReason says why sudo, su or doas failed.
@@ -93,6 +94,9 @@ func (e *BecomeError) Error() string {
 	s := fmt.Sprintf("cannot become %s: %s", e.User, reason)
 	if why := strings.TrimSpace(e.Stderr); e.Reason == BecomeFailed && why != "" {
 		s += ": " + why
+	}
+	if e.Detail != "" {
+		s += " (" + e.Detail + ")"
 	}
 	return s
 }

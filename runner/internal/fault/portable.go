@@ -87,7 +87,7 @@ func kinds() []kind {
 		kindOf("host-key", func(e *transport.HostKeyError, c *coder) { c.text(&e.Host, &e.File, &e.Got, &e.Want).number(&e.Line) }),
 		kindOf("unknown-host", func(e *transport.UnknownHostError, c *coder) { c.text(&e.Host, &e.File, &e.Type, &e.Got) }),
 		kindOf("become", func(e *transport.BecomeError, c *coder) {
-			c.name((*string)(&e.Reason), &e.Method).text(&e.User, &e.Stderr)
+			c.name((*string)(&e.Reason), &e.Method).text(&e.User, &e.Stderr, &e.Detail)
 		}),
 		kindOf("exit", func(e *transport.ExitError, c *coder) { c.number(&e.Status).name(&e.Signal) }),
 

@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -15,57 +16,128 @@ import (
 var errTerminal = errors.New("a terminal is needed")
 
 // attended answers the program until the shell is ready, it refuses or the context ends.
-func (s *attempt) attended(ctx context.Context, inner *transport.Shell) (*transport.Shell, error) {
-	stderr := newPump(inner.Stderr)
-	abandon := func() error {
-		stderr.stop()
-		return inner.Close()
+//
+// It sends the password only after a prompt, and only once. If none is needed (cached credentials,
+// NOPASSWD), none is sent, so a shell never reads it as a command.
+func (s *attempt) attended(ctx context.Context, inner *transport.Shell, start Start) (*transport.Shell, error) {
+	talk := s.converse(inner)
+	talk.say(ctx, s.question())
+	var refusal, err error
+	prompted := talk.await(ctx)
+	switch {
+	case prompted && s.withheld:
+		err = ErrAsked
+	case prompted:
+		refusal, err = s.authenticate(ctx, talk)
+	case !talk.over():
+		err = s.late(talk.stdout.stage(), context.Cause(ctx))
+	case s.typed() && talk.stdout.stage() == ready: // the typist would take a line of the program
+		err = s.refused(transport.BecomeFailed, "it has not asked for the password that it needed before")
+	case s.needsTerminal(talk.stdout.stage(), talk.said):
+		err = errTerminal
 	}
-	fail := func(err error) (*transport.Shell, error) {
-		_ = abandon()
-		go func() { _ = inner.Wait() }()
+	if !talk.over() {
+		kill(ctx, start, talk.pid)
+	}
+	if err != nil {
+		talk.abandon()
 		return nil, err
 	}
-	stdout := &markReader{from: inner.Stdout, prefix: []byte(s.prefix())}
-	talk := &conversation{attempt: s, stdin: inner.Stdin}
-	settled := make(chan struct{})
-	go func() {
-		defer close(settled)
-		talk.run(stdout, stderr)
-	}()
-	select {
-	case <-settled:
-	case <-ctx.Done():
-		return fail(s.late(stdout.stage(), context.Cause(ctx)))
-	}
-	said, at := talk.said, stdout.stage()
-	if talk.asked == 1 && !s.withheld && s.password != "" && at == asking && classify(said) == transport.PasswordWrong {
-		s.noteWrong()
-	}
-	switch {
-	case talk.asked > 0 && s.withheld:
-		return fail(ErrAsked)
-	case talk.asked > 0 && s.password == "":
-		return fail(s.refused(transport.PasswordNeeded, said))
-	case s.typed() && at == ready && talk.asked == 0: // the typist would take a line of the program
-		return fail(s.refused(transport.BecomeFailed, "it has not asked for the password that it needed before"))
-	case s.method != "" && s.password != "" && !s.terminal && at == asking && classify(said) == transport.PasswordNeeded,
-		s.lacksTerminal(at, said):
-		return fail(errTerminal)
+	if !talk.over() { // its outputs are of no use, and a program that has survived would never end them
+		talk.abandon()
+		return ended(talk.said, refusal), nil
 	}
 	return &transport.Shell{
 		Stdin:  inner.Stdin,
-		Stdout: stdout,
-		Stderr: io.MultiReader(strings.NewReader(said), stderr),
+		Stdout: talk.stdout,
+		Stderr: io.MultiReader(strings.NewReader(talk.said), talk.stderr),
 		Wait: func() error {
 			end := inner.Wait()
-			if talk.asked > 1 && at != ready {
-				return s.refused(transport.PasswordWrong, said)
+			if refusal != nil {
+				return refusal
 			}
-			return s.refusal(end, stdout.stage(), said)
+			return s.refusal(end, talk.stdout.stage(), talk.said)
 		},
-		Close: abandon,
+		Close: talk.close,
 	}, nil
+}
+
+// authenticate answers the first prompt, if the host may get the password. It returns the refusal
+// if that counts as wrong, and an error if the context ends.
+func (s *attempt) authenticate(ctx context.Context, talk *conversation) (refusal, err error) {
+	if s.password == "" {
+		return s.refused(transport.PasswordNeeded, talk.said), nil
+	}
+	ctx, resume, cancel := paused(ctx)
+	defer cancel()
+	err = s.login.Begin(ctx, s.become)
+	resume()
+	if known, ok := errors.AsType[*password.Refusal](err); ok {
+		return s.wrong(known.Detail, talk.said), nil
+	}
+	if err != nil {
+		return nil, s.late(asking, err)
+	}
+
+	talk.say(ctx, s.password+"\n")
+	outcome := password.Wrong
+	if askedAgain := talk.await(ctx); !askedAgain {
+		outcome = talk.outcome(ctx)
+	}
+	refused := s.login.Finish(s.become, outcome)
+	switch {
+	case outcome == password.Wrong:
+		return s.wrong("", talk.said), nil
+	case outcome == password.Failed && refused:
+		return s.wrong(presumption(s.name(), talk.said), talk.said), nil
+	case !talk.over():
+		return nil, s.late(asking, context.Cause(ctx))
+	}
+	return nil, nil
+}
+
+// presumption qualifies the claim that a password is wrong with the program's last words.
+func presumption(program, said string) string {
+	said = strings.TrimSpace(said)
+	if said == "" {
+		return "presumably: " + program + " has failed without a message"
+	}
+	return fmt.Sprintf("presumably: %s printed %q", program, said[strings.LastIndexByte(said, '\n')+1:])
+}
+
+// paused returns a context that ends like ctx, except that the time until resume is called does not
+// count toward its deadline. A host that waits for another is not slow.
+func paused(ctx context.Context) (_ context.Context, resume, cancel func()) {
+	deadline, limited := ctx.Deadline()
+	left := time.Until(deadline)
+	if !limited || left <= 0 {
+		return ctx, func() {}, func() {}
+	}
+	later, end := context.WithCancelCause(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		if ctx.Err() != context.DeadlineExceeded {
+			end(context.Cause(ctx))
+		}
+	})
+	resume = func() {
+		timer := time.AfterFunc(left, func() {
+			<-ctx.Done()
+			end(context.Cause(ctx))
+		})
+		context.AfterFunc(later, func() { timer.Stop() })
+	}
+	return later, resume, func() {
+		stop()
+		end(nil)
+	}
+}
+
+// needsTerminal reports whether a program that has not prompted would work on a terminal.
+func (s *attempt) needsTerminal(at stage, said string) bool {
+	if s.method == "" {
+		return s.lacksTerminal(at, said)
+	}
+	return s.password != "" && !s.terminal && at == asking && classify(said) == transport.PasswordNeeded
 }
 
 // late returns an error that names the step that timed out.
@@ -76,107 +148,15 @@ func (s *attempt) late(at stage, why error) error {
 	return fmt.Errorf("cannot become %s: the login user's shell runs no command: %w", s.user, why)
 }
 
-// conversation is the exchange with the method's program.
-type conversation struct {
-	*attempt
-	stdin io.WriteCloser
-
-	said  string // what else was on standard error so far
-	begun bool   // the program has started, as standard error tells
-	asked int    // how often it has prompted
-}
-
-// foreignPrompt matches the prompts of su and doas, which cannot be chosen: an unfinished
-// line that mentions a password.
-var foreignPrompt = lazyregexp.New(`(?i)[^\n]*password[^\n]*: ?$`)
-
-// run answers the program until the shell is ready or the output ends. It sends the
-// password only after a prompt, and only once. If none is needed (cached credentials,
-// NOPASSWD), none is sent, so a shell never reads it as a command. A second prompt
-// means that the password was wrong.
-func (c *conversation) run(stdout *markReader, stderr *pump) {
-	if _, err := io.WriteString(c.stdin, c.question()); err != nil {
-		return // the end of the output says why
-	}
-	c.listen(stdout, stderr)
-}
-
-// listen is [conversation.run] after the question.
-func (c *conversation) listen(stdout *markReader, stderr *pump) {
-	settled, prompts := make(chan struct{}), make(chan struct{}, 2)
-	go func() {
-		defer close(settled)
-		stdout.await(func(held []byte) []byte { // the su of BusyBox prompts here
-			at := foreignPrompt().FindIndex(held)
-			if at == nil || c.method != "su" {
-				return held
-			}
-			select {
-			case prompts <- struct{}{}:
-			default: // a third one changes nothing
-			}
-			return held[:at[0]]
-		})
-	}()
-	for chunks := stderr.chunks; chunks != nil || settled != nil; {
-		n := 0
-		select {
-		case <-settled:
-			settled = nil // the reason for a refusal may still be on its way
-		case <-prompts:
-			n = 1
-		case chunk, more := <-chunks:
-			if !more {
-				chunks = nil
-			}
-			n = c.hear(string(chunk))
-		}
-		if stdout.settled() {
-			n = 0
-		}
-		for range n {
-			if c.asked++; c.withheld || c.password == "" {
-				return
-			}
-			c.answer()
-		}
-		if settled == nil && stdout.settled() && (c.method == "" || c.begun || !stdout.needed()) {
-			return
-		}
+// ended returns a shell that has already ended with an error.
+func ended(stderr string, err error) *transport.Shell {
+	return &transport.Shell{
+		Stdin: discarding{io.Discard}, Stdout: strings.NewReader(""), Stderr: strings.NewReader(stderr),
+		Wait:  func() error { return err },
+		Close: func() error { return nil },
 	}
 }
 
-// hear adds to what was said, and returns how many prompts it has taken out.
-func (c *conversation) hear(chunk string) (prompts int) {
-	c.said += chunk
-	if c.method == "" {
-		prompts = strings.Count(c.said, c.prompt())
-		c.said = strings.ReplaceAll(c.said, c.prompt(), "")
-	} else if before, after, found := strings.Cut(c.said, c.prefix()+string(asking)+"\n"); found {
-		c.said, c.begun = before+after, true
-		chunk = after
-	}
-	if c.begun && chunk != "" {
-		if at := foreignPrompt().FindStringIndex(c.said); at != nil {
-			c.said, prompts = c.said[:at[0]], 1
-		}
-	}
-	if c.typed() { // in case it echoes
-		c.said = strings.ReplaceAll(c.said, c.password+"\r\n", "")
-	}
-	if len(c.said) > 2*maxNoise {
-		c.said = c.said[len(c.said)-maxNoise:]
-	}
-	return prompts
-}
+type discarding struct{ io.Writer }
 
-// answer answers the latest prompt. A write that fails needs no care here: the program has
-// gone, and the end of its output says so.
-func (c *conversation) answer() {
-	if c.asked == 1 {
-		_, _ = io.WriteString(c.stdin, c.password+"\n")
-		return
-	}
-	c.noteWrong()
-	_ = c.stdin.Close()
-}
+func (discarding) Close() error { return nil }

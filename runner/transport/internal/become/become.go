@@ -28,7 +28,7 @@ type Start func(ctx context.Context, words []string) (*transport.Shell, error)
 // shell stands, so that the password can only ever reach that program. A refusal shows as
 // the end of the shell's output and a [*transport.BecomeError] from its Wait.
 //
-// A password that the host has refused is not sent again; see [password.With].
+// A password that has started no shell is not sent again; see [password.With].
 //
 // A login shell may start another program instead of the command, from one of
 // its own files or because the server says so. If that is a shell, it is asked
@@ -54,13 +54,15 @@ func shell(ctx context.Context, b inventory.Become, m *Memory, start Start, with
 	if err != nil {
 		return nil, err
 	}
-	login := password.From(ctx)
-	s.noteWrong = func() { login.Refuse(b) }
-	if !withheld && login.Refused(b) {
-		if s.method == "su" { // it cannot be told not to ask, and counts a prompt without an answer
-			return nil, s.refused(transport.PasswordWrong, "")
+	s.login = password.From(ctx)
+	s.known = s.login.Refusal(b)
+	if s.known != nil && !withheld {
+		switch s.method {
+		case "su":
+			return nil, s.wrong(s.known.Detail, "")
+		case "doas":
+			s.password = "" // a rule may need none
 		}
-		s.password, s.knownWrong = "", true // a rule may need none
 	}
 	s.memory, s.terminal = m, s.method == "" && m.requiresTerminal.Load()
 	shell, err := s.run(ctx, start)
@@ -76,6 +78,7 @@ func shell(ctx context.Context, b inventory.Become, m *Memory, start Start, with
 
 // attempt is one way to the shell of another user.
 type attempt struct {
+	become     inventory.Become
 	method     string // empty for sudo
 	exe, flags []string
 	user       string
@@ -83,14 +86,14 @@ type attempt struct {
 	always     bool // even for the login user
 	withheld   bool // the host must not get the password
 	terminal   bool // the program gets one, to ask for the password or because of requiretty
-	knownWrong bool // there is a password, but the host has refused it before
-	noteWrong  func()
+	login      password.Login
+	known      *password.Refusal // from an earlier attempt; may be nil
 	memory     *Memory
 	nonce      string // makes the marks of this call unlike any other output
 }
 
 func newAttempt(b inventory.Become, withheld bool) (*attempt, error) {
-	s := &attempt{method: b.Method, user: cmp.Or(b.User, "root"), password: string(b.Password), always: b.Always, withheld: withheld, nonce: rand.Text()}
+	s := &attempt{become: b, method: b.Method, user: cmp.Or(b.User, "root"), password: string(b.Password), always: b.Always, withheld: withheld, nonce: rand.Text()}
 	if s.method == "sudo" {
 		s.method = ""
 	}
@@ -111,14 +114,20 @@ func (s *attempt) name() string { return cmp.Or(s.method, "sudo") }
 // typed reports whether the password goes through the terminal. sudo reads it from its input.
 func (s *attempt) typed() bool { return s.terminal && s.method != "" }
 
+// attends reports whether the program may prompt. su cannot be told not to. sudo can, but some
+// releases then count a failure for the account, so it is told that only until it has needed a password.
+func (s *attempt) attends() bool {
+	return s.password != "" || s.method == "su" || s.method == "" && s.known != nil
+}
+
 func (s *attempt) run(ctx context.Context, start Start) (*transport.Shell, error) {
 	inner, err := start(ctx, s.words())
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case s.password != "" || s.method == "su": // su would take the first line for a password
-		return s.attended(ctx, inner)
+	case s.attends():
+		return s.attended(ctx, inner, start)
 	case s.method == "" && !s.terminal:
 		return s.tentatively(inner, start), nil
 	}
@@ -126,11 +135,22 @@ func (s *attempt) run(ctx context.Context, start Start) (*transport.Shell, error
 }
 
 func (s *attempt) refused(why transport.BecomeReason, stderr string) error {
-	if why == transport.PasswordNeeded && s.knownWrong {
-		why = transport.PasswordWrong
+	if why == transport.PasswordNeeded && s.known != nil && s.become.Password != "" {
+		return s.wrong(s.known.Detail, stderr)
 	}
 	return &transport.BecomeError{User: s.user, Reason: why, Stderr: stderr, Method: s.method}
 }
+
+func (s *attempt) wrong(detail, stderr string) error {
+	return &transport.BecomeError{User: s.user, Reason: transport.PasswordWrong, Stderr: stderr, Method: s.method, Detail: detail}
+}
+
+// started follows the prefix in the mark of [attempt.announce].
+const started = "p"
+
+// announce is a command that prints the ID of the shell that is about to become the method's program.
+// Nothing before it on standard error is a prompt.
+func (s *attempt) announce() string { return "echo " + s.prefix() + started + "$$ >&2" }
 
 // mark is a command that says how far the way is.
 func (s *attempt) mark(at stage) string { return "echo " + s.prefix() + string(at) }

@@ -6,6 +6,12 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
+// failedAfterAuthentication reports whether the output has a message that only follows a right password.
+func (s *attempt) failedAfterAuthentication(output string) bool {
+	const noLogin = "This account is currently not available"
+	return s.method == "" && classify(output) == transport.NotAllowed || strings.Contains(output, noLogin)
+}
+
 // classify tells from sudo's messages why it refused. They are those of the C
 // locale, from sudo's sources (src/sudo.c, plugins/sudoers/auth/sudo_auth.c,
 // plugins/sudoers/check.c, plugins/sudoers/logging.c) of 1.8 and 1.9, and of

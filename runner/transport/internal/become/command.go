@@ -18,11 +18,13 @@ func (s *attempt) words() []string {
 		arrived = "false"
 	}
 	script := fmt.Sprintf(`read -r question; if %s; then %s; exec sh; fi; shift; %s; `, arrived, s.mark(ready), s.mark(asking))
-	if s.method != "" && (s.password != "" || s.method == "su") {
-		script += s.mark(asking) + " >&2; " // nothing before it is a prompt
-	}
 	script += untranslated
 	command := s.command()
+	if s.attends() && s.terminal {
+		command = slices.Concat([]string{"sh", "-c", s.announce() + `; exec "$@"`, "sh"}, command)
+	} else if s.attends() {
+		script += s.announce() + "; "
+	}
 	switch {
 	case s.typed():
 		script, command = script+typist, inTerminal(command)
@@ -53,7 +55,7 @@ func (s *attempt) command() []string {
 			how = nil
 		}
 	default:
-		if s.password != "" {
+		if s.attends() {
 			how = []string{"-S", "-p", s.prompt()}
 		}
 	}

@@ -44,16 +44,18 @@ type tentative struct {
 // tentatively wraps the first attempt of a sudo that must not prompt.
 func (s *attempt) tentatively(inner *transport.Shell, start Start) *transport.Shell {
 	open, closed := context.WithCancel(context.Background())
-	stdout, stderr := &markReader{from: inner.Stdout, prefix: []byte(s.prefix())}, newPump(inner.Stderr)
+	talk := s.converse(inner)
+	stdout, stderr := talk.stdout, talk.stderr
 	t := &tentative{settled: make(chan struct{}), open: open}
 	t.first = &transport.Shell{
 		Stdin: &input{WriteCloser: inner.Stdin, first: s.question()}, Stdout: stdout, Wait: inner.Wait,
-		Close: func() error { stderr.stop(); return inner.Close() },
+		Close: talk.close,
 	}
 	go t.limitLingering()
 	go func() {
-		talk := &conversation{attempt: s}
-		talk.listen(stdout, stderr)
+		for !talk.over() {
+			talk.await(context.Background())
+		}
 		if at := stdout.stage(); !s.lacksTerminal(at, talk.said) || !t.repeat(*s, start) {
 			final := *t.first
 			final.Stderr = io.MultiReader(strings.NewReader(talk.said), stderr)

@@ -39,23 +39,30 @@ func OnTerminal(ctx context.Context, b inventory.Become, script string, start St
 	}
 	answered := make(chan error, 1)
 	out := bufio.NewReader(shell.Stdout)
-	var hidden atomic.Value
-	go func() { answered <- s.typePassword(shell.Stdin, out, &hidden) }()
+	var seen sighting
+	go func() { answered <- s.typePassword(shell.Stdin, out, &seen) }()
 	select {
 	case err = <-answered:
 	case <-ctx.Done():
 		err = s.late(asking, context.Cause(ctx))
-		if text, _ := hidden.Load().(string); strings.TrimSpace(text) != "" {
+		if text, _ := seen.text.Load().(string); strings.TrimSpace(text) != "" {
 			text = strings.ReplaceAll(text, s.password, secret.Placeholder) // the terminal may have echoed it
 			err = fmt.Errorf("%w; it printed %q", err, strings.TrimSpace(text))
 		}
 	}
 	if err != nil {
+		kill(ctx, start, int(seen.pid.Load()))
 		_ = shell.Close()
 		return nil, err
 	}
 	shell.Stdout = out
 	return shell, nil
+}
+
+// sighting is what [attempt.typePassword] has read so far.
+type sighting struct {
+	text atomic.Value // a string: what has followed the prompt
+	pid  atomic.Int64 // of sudo, while that is running
 }
 
 // typable reports whether a terminal would pass the password on unchanged.
@@ -79,26 +86,35 @@ func (s *attempt) terminalWords(script string) []string {
 	default:
 		args = slices.Concat(s.flags, []string{s.user, "-c", run})
 	}
-	choose := "if " + s.same() + `; then exec sh -c "$2"; fi; shift 2; exec "$@"`
-	return slices.Concat([]string{"sh", "-c", choose, "sh", s.user, run}, s.exe, args)
+	choose := "if " + s.same() + `; then exec sh -c "$2"; fi; shift 2; `
+	if s.password != "" {
+		choose += s.announce() + "; "
+	}
+	return slices.Concat([]string{"sh", "-c", choose + `exec "$@"`, "sh", s.user, run}, s.exe, args)
 }
 
 // typePassword reads the terminal up to the mark of the other user's shell, and answers
-// sudo's first prompt. A second one means that the password was wrong. It keeps what it has
-// read since that prompt in hidden, as a string.
-func (s *attempt) typePassword(keyboard io.Writer, screen *bufio.Reader, hidden *atomic.Value) error {
+// sudo's first prompt. A second one means that the password was wrong.
+func (s *attempt) typePassword(keyboard io.Writer, screen *bufio.Reader, seen *sighting) error {
 	var said strings.Builder
 	prompt, mark, asked := s.prompt(), s.prefix()+string(ready), false
 	for said.Len() < maxNoise {
-		hidden.Store(said.String())
+		seen.text.Store(said.String())
 		c, err := screen.ReadByte()
 		if err != nil {
+			seen.pid.Store(0)
 			break
 		}
 		said.WriteByte(c)
 		switch text := said.String(); {
 		case c == '\n' && strings.HasSuffix(strings.TrimSpace(text), mark):
 			return nil
+		case c == '\n':
+			if before, pid, _ := s.cutStart(text); pid != 0 {
+				seen.pid.Store(int64(pid))
+				said.Reset()
+				said.WriteString(before)
+			}
 		case !strings.HasSuffix(text, prompt):
 		case asked:
 			return s.refused(transport.PasswordWrong, "")
@@ -111,5 +127,9 @@ func (s *attempt) typePassword(keyboard io.Writer, screen *bufio.Reader, hidden 
 		}
 	}
 	text := strings.ReplaceAll(said.String(), "\r", "")
-	return s.refused(classify(text), text)
+	why := classify(text)
+	if asked && why != transport.PasswordWrong && !s.failedAfterAuthentication(text) {
+		return s.wrong(presumption(s.name(), strings.ReplaceAll(text, s.password, secret.Placeholder)), "")
+	}
+	return s.refused(why, text)
 }

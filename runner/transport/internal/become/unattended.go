@@ -2,6 +2,7 @@ package become
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -31,7 +32,12 @@ func (s *attempt) refusal(end error, at stage, stderr string) error {
 	case at == replaced:
 		return s.refused(transport.ShellReplaced, "")
 	case at == asking && (end == nil || errors.As(end, &exit)):
-		return s.refused(classify(stderr), stderr)
+		why := classify(stderr)
+		triedPAM := why == transport.PasswordNeeded || strings.Contains(stderr, "PAM error") // as sudo-rs says
+		if triedPAM && s.method == "" && s.password == "" {
+			s.login.Missing(s.become)
+		}
+		return s.refused(why, stderr)
 	}
 	return end
 }
