@@ -219,13 +219,15 @@ func (r *liveRoster) Add(name string, groups []string, vars value.Layer) (change
 		}
 	}
 	h.Groups = slices.Concat(h.Groups, joined)
-	if h, err = r.rebuilt(h, vars); err != nil {
+	stronger, err := r.stronger(h, vars)
+	if err != nil {
 		return false, err
 	}
-	if known && len(joined) == 0 && !slices.ContainsFunc(vars, func(e value.Entry) bool {
-		before, set := old.Vars[e.Key]
-		return !set || !before.node.Same(h.Vars[e.Key].node)
-	}) {
+	if h, err = r.rebuilt(h, slices.Concat(vars, stronger)); err != nil {
+		return false, err
+	}
+	isNew := func(e value.Entry) bool { return !r.hasInline(old, e, stronger) }
+	if known && len(joined) == 0 && !slices.ContainsFunc(vars, isNew) {
 		return false, nil
 	}
 	if !known {

@@ -43,14 +43,57 @@ func (r *liveRoster) readVars(d *draft) error {
 
 // newHost returns a host that the inventory does not list, with only its own variables.
 func (r *liveRoster) newHost(name string, local bool) (Host, error) {
-	h, files := Host{Name: name, Vars: Vars{}, env: r.inv.env}, &draftHost{}
+	h := Host{Name: name, Vars: Vars{}, env: r.inv.env}
 	if local {
 		h.Vars = r.local.Vars.named()
 		h.Vars["ansible_connection"] = newValue("ansible_connection", verbatim("local"))
 	}
-	err := r.readVars(&draft{hostOrder: []string{name}, hosts: map[string]*draftHost{name: files}})
-	h.Vars.add(files.files, r.inv.env.from.Config.defaults.Merge, nil)
+	files, err := r.hostVars(name)
+	h.Vars.add(files, r.inv.env.from.Config.defaults.Merge, nil)
 	return h, err
+}
+
+// hostVars reads the host_vars of a host.
+func (r *liveRoster) hostVars(name string) (value.Layer, error) {
+	h := &draftHost{}
+	err := r.readVars(&draft{hostOrder: []string{name}, hosts: map[string]*draftHost{name: h}})
+	return h.files, err
+}
+
+// stronger returns the entries of a host's host_vars that override those of add_host. As in Ansible,
+// these count as if the inventory file had them.
+func (r *liveRoster) stronger(h Host, added value.Layer) (value.Layer, error) {
+	names := map[string]bool{}
+	for _, e := range added {
+		if _, has := h.Vars[e.Key]; has {
+			names[e.Key] = true
+		}
+	}
+	if len(names) == 0 {
+		return nil, nil
+	}
+	files, err := r.hostVars(h.Name)
+	return slices.DeleteFunc(files, func(e value.Entry) bool { return !names[e.Key] }), err
+}
+
+// hasInline reports whether the inventory file or add_host has already given a host this value, even
+// if -e or the stronger entries hide it.
+func (r *liveRoster) hasInline(h *Host, e value.Entry, stronger value.Layer) bool {
+	top, has := h.Vars[e.Key]
+	if !has {
+		return false
+	}
+	for _, v := range top.chain() {
+		inFile := slices.ContainsFunc(stronger, func(s value.Entry) bool { return s.Value.Place == v.node.Place })
+		if inFile || v.node.Place.Extra {
+			continue
+		}
+		if r.inv.env.from.Config.defaults.Merge {
+			e.Value = value.Merge(v.node, e.Value)
+		}
+		return v.group() == "" && v.node.Same(e.Value)
+	}
+	return false
 }
 
 // unsettled reports whether a listed host still has the variables that Go recipes see.
