@@ -130,6 +130,26 @@ func TestMissingKey(t *testing.T) {
 	}
 }
 
+func TestMissingKeyLeavesTheAgent(t *testing.T) {
+	w := newWorld(t)
+	w.outside["node:22"] = newServer(t, w.authorize).address
+	h := w.host("node")
+	h.Connection.KeyFiles = []string{"/nonexistent/key"}
+	w.dialer.AgentSocket = newAgent(t, w.keyFile)
+	w.reaches(t, h)
+
+	h.Connection.IdentitiesOnly = true
+	if err := w.fails(t, h); !strings.Contains(err.Error(), "/nonexistent/key: no such file") {
+		t.Errorf("with IdentitiesOnly: %v", err)
+	}
+	h.Connection.IdentitiesOnly = false
+	otherKey, _ := newKeyFile(t)
+	w.dialer.AgentSocket = newAgent(t, otherKey)
+	if err := w.fails(t, h); !strings.Contains(err.Error(), "/nonexistent/key: no such file") {
+		t.Errorf("with a refused agent: %v", err)
+	}
+}
+
 // TestDefaultUser logs in as the current user where none is named.
 func TestDefaultUser(t *testing.T) {
 	w := newWorld(t)

@@ -26,7 +26,7 @@ func (c *contact) explain(err error, now time.Time) error {
 	if !refused(err) || c.booting {
 		return err
 	}
-	all := []error{err}
+	all := append([]error{err}, c.skipped...)
 	for _, k := range c.keys {
 		if e := k.CheckValidity(now); e != nil {
 			all = append(all, (*CertificateError)(e))

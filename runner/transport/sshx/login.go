@@ -28,6 +28,7 @@ type login struct {
 	password     string
 	sudoPassword bool // the work there may want a password, too
 	keys         []*identity.Key
+	skipped      []error    // of the named keys that cannot be read; as for ssh, other credentials may do
 	ownKey       bool       // the inventory or the program names a key or an SSH CA
 	keysOnly     bool       // the keys were named, or there is an SSH CA: nothing else is offered
 	authority    *authority // nil if there is none
@@ -65,8 +66,7 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 		return nil, err
 	}
 	l.ownKey = len(l.keys) > 0 || len(c.KeyFiles) > 0 || c.PrivateKey != "" || c.Authority != ""
-	l.keysOnly = l.ownKey || c.IdentitiesOnly
-	if l.keys, err = d.readKeys(h, l.keys); err != nil {
+	if err := d.readKeys(h, l); err != nil {
 		return nil, err
 	}
 	if l.certificates, _, err = identity.Certificates(h.settings, d.now()); err != nil {
@@ -92,27 +92,32 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	return l, err
 }
 
-// readKeys appends the private keys for a connection: those that it names and those of
+// readKeys adds the private keys for a connection: those that it names and those of
 // IdentityFile, or the default ones. Each refused key counts against MaxAuthTries, so the
 // default keys are not offered with a certificate.
-func (d *Dialer) readKeys(h hop, keys []*identity.Key) ([]*identity.Key, error) {
+func (d *Dialer) readKeys(h hop, l *login) error {
 	c := h.host.Connection
 	if c.PrivateKey != "" {
 		k, err := identity.Parse(string(c.PrivateKey), string(c.Passphrase))
 		if err != nil {
-			return nil, err
+			return err
 		}
-		keys = append(keys, k)
+		l.keys = append(l.keys, k)
 	}
-	if len(c.KeyFiles) > 0 || c.Authority == "" && len(keys) == 0 && !h.settings.Has("identityfile") {
-		files, err := d.keys.ReadAll(c.KeyFiles)
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, files...)
+	named, skipped := d.keys.Named(c.KeyFiles)
+	l.keys, l.skipped = append(l.keys, named...), skipped
+	l.keysOnly = len(l.keys) > 0 || c.Authority != "" || c.IdentitiesOnly
+	if !l.ownKey && !h.settings.Has("identityfile") {
+		l.keys = d.keys.Default()
 	}
 	configured, _, err := d.keys.Configured(h.settings)
-	return append(keys, slices.DeleteFunc(configured, func(k *identity.Key) bool { return slices.Contains(keys, k) })...), err
+	l.keys = append(l.keys, slices.DeleteFunc(configured, func(k *identity.Key) bool { return slices.Contains(l.keys, k) })...)
+	usesAgent := l.agentSocket != "" && !l.keysOnly
+	hasOthers := len(l.keys) > 0 || c.Authority != "" || l.password != "" || usesAgent
+	if len(skipped) > 0 && !hasOthers {
+		return skipped[0]
+	}
+	return err
 }
 
 // forwardedAgent returns the socket of the agent that the host may use, or "".

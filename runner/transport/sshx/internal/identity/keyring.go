@@ -25,23 +25,24 @@ type stampedKey struct {
 // security keys are left out: only the agent can sign with them.
 func defaultKeys() []string { return []string{"id_ed25519", "id_ecdsa", "id_rsa"} }
 
-// ReadAll reads the named keys, of which each must exist, or the default
-// ones, of which any may be missing or useless.
-func (r *Keyring) ReadAll(files []string) ([]*Key, error) {
-	if len(files) > 0 {
-		keys := make([]*Key, len(files))
-		for i, file := range files {
-			k, err := r.Read(strings.TrimSuffix(file, ".pub"))
-			if err != nil {
-				return nil, err
-			}
-			keys[i] = k
+// Named returns the keys of the files that can be read, and the errors of the others.
+func (r *Keyring) Named(files []string) (keys []*Key, skipped []error) {
+	for _, file := range files {
+		k, err := r.Read(strings.TrimSuffix(file, ".pub"))
+		if err != nil {
+			skipped = append(skipped, err)
+			continue
 		}
-		return keys, nil
+		keys = append(keys, k)
 	}
+	return keys, skipped
+}
+
+// Default returns the default keys, of which any may be missing or useless.
+func (r *Keyring) Default() []*Key {
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return nil, nil // without a home there are no default keys
+		return nil // without a home there are no default keys
 	}
 	var keys []*Key
 	for _, name := range defaultKeys() {
@@ -49,7 +50,7 @@ func (r *Keyring) ReadAll(files []string) ([]*Key, error) {
 			keys = append(keys, k)
 		}
 	}
-	return keys, nil
+	return keys
 }
 
 // Read returns one key.
