@@ -140,3 +140,16 @@ tasks:
 - {name: copy, copy: {src: pulled/app, dest: "{{ dir }}/copy"}}`))
 	l.expect(l.results(), "push=planned edit=waiting pull=planned copy=waiting")
 }
+
+func TestSynchronizeReportsWhatRsyncHasDone(t *testing.T) {
+	l := newRemoteLab(t)
+	for file, text := range map[string]string{"src/.rsync-filter": "- kept\n", "a/dest/kept": "1", "a/dest/old": "1"} {
+		l.write(file, text)
+	}
+	l.apply(l.play(`
+tasks: [{name: sync, synchronize: {src: src/, dest: "{{ dir }}/dest/", delete: true}}]`))
+	l.expect(l.tree("a/dest"), "kept=1")
+	if done := l.event("sync").Steps[0].Want; strings.Contains(done, "kept") || !strings.Contains(done, "*deleting   old") {
+		t.Errorf("the run reports %q", done)
+	}
+}

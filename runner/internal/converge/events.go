@@ -19,6 +19,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
+// performer is a task whose program may do other things than its plan lists, and prints what it does.
+type performer interface {
+	Performed(planned tasks.Step, output string) tasks.Step
+}
+
+// performerOf returns the task, or one that it wraps, if that is a performer.
+func performerOf(t tasks.Task) performer {
+	if outer, wraps := t.(interface{ Inner() tasks.Task }); wraps {
+		return performerOf(outer.Inner())
+	}
+	p, _ := t.(performer)
+	return p
+}
+
 func (p plan) event(r report.Result) report.Event {
 	it := p.item
 	e := report.Event{
@@ -32,6 +46,9 @@ func (p plan) event(r report.Result) report.Event {
 		return e
 	}
 	for i, s := range p.change.Steps {
+		if t := performerOf(it.task); t != nil && r == report.Changed {
+			s = t.Performed(s, it.result.Stdout)
+		}
 		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary, Private: s.Private})
 		if s.Field == "packages" && s.Summary.Done == "" {
 			e.Steps[i].Summary = describe.Packages(s.Was, s.Want)

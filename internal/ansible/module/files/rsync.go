@@ -267,14 +267,32 @@ func (t transfer) Plan(string) (tasks.Change, error) {
 	step := tasks.Step{Op: tasks.Run, Field: "rsync", Was: "due", Want: "done", Do: login.UnderPython(login.Complete(t.Script))}
 	step.Summary = tasks.Summary{Planned: "would run rsync", Done: "ran rsync", Complete: true}
 	if len(t.Items) > 0 {
-		step.Op, step.Field, step.Was, step.Want = tasks.Update, "changes", "", strings.Join(t.Items, "\n")+"\n"
-		what := fmt.Sprintf("%d of its entries", len(t.Items))
-		step.Summary = tasks.Summary{Planned: "would change " + what, Done: "changed " + what}
+		step = listed(step, t.Items)
 	}
 	if t.Refilters {
 		step.Want += "(and the deletions that follow from the new filter rules)\n"
 		step.Summary.Planned += ", and may delete others: the filter rules change"
-		step.Summary.Done += ", including filter rules"
 	}
 	return tasks.Change{Always: true, Steps: []tasks.Step{step}}, nil
+}
+
+// Performed replaces the items of the dry run with those that rsync has printed.
+func (t transfer) Performed(planned tasks.Step, output string) tasks.Step {
+	_, items, _ := parseDryRun(output)
+	switch {
+	case len(t.Items) == 0: // with some options, its output does not list the changes
+		return planned
+	case len(items) == 0:
+		planned.Want, planned.Summary.Done = "", "ran rsync, which had nothing left to change"
+		return planned
+	}
+	return listed(planned, items)
+}
+
+// listed returns a step that shows items of rsync's output.
+func listed(step tasks.Step, items []string) tasks.Step {
+	step.Op, step.Field, step.Was, step.Want = tasks.Update, "changes", "", strings.Join(items, "\n")+"\n"
+	what := fmt.Sprintf("%d of its entries", len(items))
+	step.Summary = tasks.Summary{Planned: "would change " + what, Done: "changed " + what}
+	return step
 }
