@@ -202,3 +202,16 @@ tasks:
 - {stat: {path: /}}` + restart))
 	l.expect(l.read("a/log"), "restart")
 }
+
+// Ansible ends the host at the failure.
+func TestRescueAndAlwaysRunInTheIncludeOfAHandler(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("restart.yml", `
+- block: [{name: try, command: "false"}]
+  rescue: [{name: recover, command: "true"}]
+  always: [{name: clean up, command: "true"}]`)
+	l.apply(l.play(`
+tasks: [{name: change, command: "true", notify: restart}]
+handlers: [{name: restart, include_tasks: restart.yml}]`))
+	l.expect(l.results(), "change=changed try=rescued recover=changed clean up=changed")
+}
