@@ -12,6 +12,7 @@ func TestPlans(t *testing.T) {
 	unit := func(active, file string) string {
 		return "systemd\nId=web.service\nLoadState=loaded\nActiveState=" + active + "\nUnitFileState=" + file + "\n"
 	}
+	const unloaded = "systemd\nLoadState=not-found\nActiveState=inactive\ninit-script="
 	for _, tt := range []struct {
 		s         service
 		got, want string // the steps, or the error
@@ -30,6 +31,9 @@ func TestPlans(t *testing.T) {
 		{service{State: Started}, unit("inactive", "masked"), "unit web.service is masked, so it cannot be enabled or started"},
 		{service{State: Stopped}, "systemd\nLoadState=not-found\n", "Could not find the requested service web: host"},
 		{service{Masked: On}, "systemd\nLoadState=not-found\n", "masked"},
+		{service{State: Restarted, Enabled: On}, unloaded + "disabled\n", "enabled started"},
+		{service{State: Stopped, Enabled: Off}, unloaded + "disabled\n", ""},
+		{service{State: Started, Enabled: On}, unloaded + "enabled\n", "Unable to start service web: systemd has not loaded its init script; add daemon_reload"},
 		{service{State: Started, Enabled: On}, "unit files\nUnitFileState=disabled\nignores-commands=yes\n", "enabled"},
 		{service{State: Started}, "unit files\nUnitFileState=disabled\ncannot-control=no bus\n", "cannot control web: no bus"},
 		{service{State: Started}, "unit files\nUnitFileState=\ncannot-control=no bus\n", "Could not find the requested service web: host"},

@@ -71,6 +71,10 @@ func (s service) describeUnit(known sh.Script) sh.Script {
 	if s.Enabled != "" || s.Masked != "" {
 		script = known + "\n" + unitfiles.Correct(s.Systemctl()) + "\n" + script
 	}
+	if s.Scope == "system" && (s.Enabled != "" || s.State != "") { // systemd loads a new script only when it reloads
+		script += `
+case $s in *LoadState=not-found*) [ ! -f ` + s.script() + ` ] || echo "init-script=$(` + s.Systemctl("is-enabled", s.Unit()) + ` 2>/dev/null)" ;; esac`
+	}
 	if s.Enabled == "" {
 		return script
 	}
@@ -140,11 +144,12 @@ func Properties(got string) map[string]any {
 
 func (s service) planUnit(got string) (c tasks.Change, err error) {
 	p, live := values(got), strings.HasPrefix(got, Systemd+"\n")
-	file, active := cmp.Or(p["is-enabled"], p["UnitFileState"]), p["ActiveState"]
+	script, unloaded := p["init-script"]
+	file, active := cmp.Or(script, p["is-enabled"], p["UnitFileState"]), p["ActiveState"]
 	masked := p["LoadState"] == "masked" || strings.HasPrefix(file, "masked")
 	name := cmp.Or(p["Id"], s.Unit()) // systemctl refuses to enable an alias
 	now := observed{
-		missing: p["LoadState"] == "not-found" || !live && (file == "" || file == "not-found"),
+		missing: p["LoadState"] == "not-found" && !unloaded || !live && (file == "" || file == "not-found"),
 		state:   active,
 		running: slices.Contains([]string{"active", "activating", "reloading", "refreshing"}, active),
 		halted:  active == "inactive" || active == "failed",
@@ -169,9 +174,14 @@ func (s service) planUnit(got string) (c tasks.Change, err error) {
 		}
 		c.Warning, s.State = "systemd is offline, as in a chroot: services are neither started nor stopped", ""
 	}
-	switch runs := s.Enabled == On && now.enabled == Off || s.State != "" && s.State != Stopped && (s.State != Started || !now.running); {
+	starts := s.State != "" && s.State != Stopped && (s.State != Started || !now.running)
+	runs := starts || s.Enabled == On && now.enabled == Off
+	reloads := s.Enabled != "" && s.Enabled != now.enabled // systemctl does that after it has enabled or disabled a script
+	switch {
 	case now.missing && (s.State != "" || s.Enabled != ""):
 		return tasks.Change{}, s.notFound()
+	case unloaded && starts && !reloads:
+		return tasks.Change{}, fmt.Errorf("%s %s: systemd has not loaded its init script; add daemon_reload", "Unable to start service", s.Name)
 	case runs && (s.Masked == On || masked && s.Masked == ""):
 		return tasks.Change{}, fmt.Errorf("unit %s is masked, so it cannot be enabled or started", name)
 	case now.missing && s.Masked != On:
