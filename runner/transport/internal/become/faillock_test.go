@@ -34,19 +34,20 @@ done
 // account opens shells as one run does.
 type account struct {
 	*testing.T
-	ctx context.Context
-	dir string
+	ctx    context.Context
+	dir    string
+	dialer transport.Dialer
 }
 
 func newAccount(t *testing.T, sudo string) account {
 	dir := standIn(t, sudo)
 	ctx := password.With(t.Context(), (&password.Refusals{}).Of(inventory.Host{Name: "here"}))
-	return account{t, ctx, dir}
+	return account{t, ctx, dir, local.Dialer{}}
 }
 
 func (a account) dial(b inventory.Become) transport.Conn {
 	b.Enabled = true
-	c, err := local.Dialer{}.Dial(a.ctx, inventory.Host{Connection: inventory.Connection{Become: b}})
+	c, err := a.dialer.Dial(a.ctx, inventory.Host{Connection: inventory.Connection{Become: b}})
 	if err != nil {
 		a.Fatal(err)
 	}
