@@ -12,11 +12,17 @@ import (
 // same inside and outside a container. Without /proc, it prints "-" for unknown.
 const now = `{ read -r hrun_stat </proc/self/stat && set -- ${hrun_stat##*") "} && echo "${20}" || echo -; } 2>/dev/null`
 
+// Unrecorded is the last line of errors of a script from [MarkPending] that has not started its change.
+const Unrecorded = "cannot record the pending handlers in the state directory"
+
 // MarkPending wraps the script of a change so that it writes the markers. They are synced
 // before the change, and timestamped after it, so a service that starts during the change
 // still needs its restart.
 //
-// Records need no timestamp, so most changes find them written already, and only sync them.
+// Records need no timestamp, so most changes find them written already, and only sync them. Their
+// handlers also run without them, so they are left out if the shell can write nowhere, and has set hrun_stateless.
+//
+// Once the change is made, a failure to write is ignored. A marker without a timestamp is still pending.
 //
 // A failed change may have had a partial effect, so its markers stay. The new ones are
 // removed only if the script unchanged then succeeds.
@@ -31,37 +37,37 @@ func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
 	list := sh.Script(strings.Join(names, " "))
 	define, write := notesOf(markers)
 	each := func(before, first sh.Script) sh.Script {
-		return sh.Group(`for hrun_debt in ` + list + `; do
+		return sh.Group(`hrun_written=1; for hrun_debt in ` + list + `; do
   ` + before + write(first) + ` &&
-  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
-done`)
+  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || hrun_written=
+done; [ -n "$hrun_written" ]`)
 	}
 	const (
 		noteNew = `[ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"` + "\n  "
 		untimed = `printf '%s -\n' "$hrun_boot"`
 	)
-	var before, files, after sh.Script
+	var optional, before, files, after sh.Script
 	if slices.ContainsFunc(markers, func(m Marker) bool { return !m.record }) {
 		before, after = each(noteNew, untimed), sh.Lines(`hrun_at=$(`+now+`)`, each("", `printf '%s %s\n' "$hrun_boot" "$hrun_at"`))
 	} else {
+		optional = `[ -n "${hrun_stateless-}" ] || `
 		define, before = define+recorded, each(noteNew+"! hrun_recorded || continue\n  ", untimed)
 		after = each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  ", untimed) // a run that the change has started may remove it
 		for _, name := range names {
 			files += ` "$hrun_state"/owed/` + sh.Script(name)
 		}
 	}
+	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, "sync"+files+` "$hrun_state"/owed`)
 	return sh.Lines(
-		define+`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`,
-		`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
+		define+`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
 		`set --`,
-		before,
-		"sync"+files+` "$hrun_state"/owed`,
+		sh.Group(optional+sh.Group(record)+` || { rm -f "$@" 2>/dev/null; echo '`+Unrecorded+`' >&2; exit 1; }`),
 		sh.Group(sh.Subshell(change)+` || {
   hrun_failed=$?
   if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
   exit $hrun_failed
 }`),
-		after,
+		sh.Group(sh.Group(after)+" 2>/dev/null || :"),
 	)
 }
 

@@ -78,6 +78,7 @@ const (
 	UnselectedResult     Name = "unselected-result"
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
+	UnwritableState      Name = "unwritable-state"
 	WorkerLost           Name = "worker-lost"
 )
 
@@ -91,7 +92,7 @@ func Names() []Name {
 		NoMatch, NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
-		UnselectedResult, UnusedCASetting, UnusedVariable, WorkerLost,
+		UnselectedResult, UnusedCASetting, UnusedVariable, UnwritableState, WorkerLost,
 	}
 }
 

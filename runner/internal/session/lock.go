@@ -1,6 +1,7 @@
 package session
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,9 @@ type lockState struct {
 	id      string   // see [Status.LockID]
 	evict   string   // a dead run whose shells the next shell kills
 	evicted []string // each run is tried once
+	spare   bool     // see [wire.Session.Spare]
+
+	unrecorded bool // the last batch that was to record pending handlers could not; see [recordFilter]
 }
 
 // SetLock says how shells take the lock from now on. It does not affect an open one.
@@ -45,17 +49,21 @@ func (s *Session) shellOptions() wire.Options {
 	return o
 }
 
-// canRetry reports whether a new shell can get past the lock, and prepares for it:
-// the lock is optional, or its holder is this run, one that it succeeds, or a dead run of this
-// control node.
-func (s *Session) canRetry(e *wire.LockedError) bool {
+// canRetry reports whether a new shell can get past an error of the lock, and prepares for it: the
+// state directory cannot be used, the lock is optional, or its holder is a run that this one succeeds,
+// or a dead run of this control node.
+func (s *Session) canRetry(err error) bool {
 	l := &s.lock
-	if l.want.Optional {
-		l.want = Lock{Scope: l.want.Scope}
+	if err == wire.ErrNeedsSpare {
+		l.spare = true
 		return true
 	}
-	if l.want.Scope != "" && slices.Contains(e.Runs, s.manager.id) { // this run has the whole machine, under another name
-		l.want.Scope = ""
+	e, ok := errors.AsType[*wire.LockedError](err)
+	if !ok {
+		return false
+	}
+	if l.want.Optional {
+		l.want = Lock{Scope: l.want.Scope}
 		return true
 	}
 	for _, run := range e.Runs {

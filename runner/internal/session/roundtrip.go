@@ -28,9 +28,7 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 	case s.shell.broken != nil: // perhaps by another host's query, so its type must not leak
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errors.New(s.shell.broken.Error())}
 	}
-	if !b.Overlaps {
-		defer s.manager.machine(s.lock.id).enter(b.use())()
-	}
+	defer s.manager.machine(s.lock.id).enter(b.use())()
 	shares, ordered := s.split(b)
 	var err error
 	if ordered || len(shares) == 1 {
@@ -60,7 +58,17 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			b.Watch = true
 		}
 		began := false
-		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; each(r) })
+		s.shell.wire.Spare = s.lock.spare
+		records := recordFilter{batch: &b, each: each, retry: !s.lock.unrecorded}
+		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; records.take(r) })
+		s.warnOfShortage()
+		if err == nil && len(b.Chain)+len(b.Scripts) > 0 {
+			s.lock.unrecorded = records.failed
+			s.shell.login.outdated = s.shell.login.outdated || records.failed
+		}
+		if records.finish(err) {
+			continue
+		}
 		s.manager.latest.Store(s.shell)
 		s.lock.id = cmp.Or(s.shell.wire.Lock(), s.lock.id)
 		if err == wire.ErrOutdated {
@@ -75,7 +83,7 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			}
 			return nil
 		}
-		if locked, ok := errors.AsType[*wire.LockedError](err); !ok || !s.canRetry(locked) {
+		if !s.canRetry(err) {
 			return s.classify(err)
 		}
 		s.closeShell() // none of the batch has run

@@ -14,7 +14,7 @@ _pin() {
   [ ! -L "$_s" ] && [ /proc/$$/fd/3 -ef "$_s" ] && _pinned=$_s
 }
 if [ "$hrun_state" != /var/lib/hrun ] && [ ! -O "$hrun_state" ]; then
-  for _s in /var/tmp /var/tmp /var/tmp /tmp; do
+  for _s in /var/tmp /var/tmp /var/tmp /tmp /dev/shm; do
     _s=$_s/hrun-state-$(id -u)
     mkdir -m 700 "$_s" 2>/dev/null
     if [ -d "$_s" ] && [ ! -L "$_s" ] && [ -O "$_s" ] && _pin; then hrun_state=$_s; break; fi

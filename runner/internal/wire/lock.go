@@ -11,12 +11,15 @@ import (
 )
 
 // What the end mark of the lock says. Standard output has the identity of the
-// lock, and if it is held a line for each holder.
+// lock, and then the state directory, or if the lock is held a line for each holder.
 const (
 	lockTaken   = 0
 	lockHeld    = 1
 	lockMissing = 2 // standard error: a program that the work needs
 	lockRefused = 3 // standard error: why
+	lockNoRoom  = 4 // see [Session.Spare]
+	lockSpare   = 5 // taken, in the spare directory; standard error: why
+	lockNowhere = 6 // nothing can be written; standard error: why
 )
 
 // Shells are those of a run that hold a lock.
@@ -34,6 +37,10 @@ type Shells struct {
 // downgrades to a shared lock (_hold). The downgrade is not atomic (flock(2)), so the
 // group is read again afterwards. The group of the machine's lock is the run, or
 // [scoped] if the run has a scope, in which case it also holds the scope's lock.
+//
+// A run is never in its own way: its shells join each other whatever their scopes. So one without a
+// scope may join the scoped group. It does so only if no other run is left there, and its line then
+// keeps other runs out (_compatible). Each side looks again after it has written its line.
 //
 // The file has a line for each shell, and a machine may have hundreds of names. So a shell stops
 // reading at the first line of its group, unless an earlier try may have added its own further down.
@@ -59,24 +66,21 @@ _hold() {
   else
     _s=$(eval "exec flock -n $1 $1>&$1" 2>&1)
     case $?$_s in
-      0*) _line >"$2" || { _full; return 3; } ;;
+      0*) _line >"$2" || return 4 ;;
       1) _joins "$2" "$3" || return 1 ;;
       *) printf '%%s\n' "$_s" >&2; return 3 ;;
     esac
   fi
   eval "flock -s -n $1 $1>&$1" 2>/dev/null || return 1
   _joins "$2" "$3" || { eval "flock -u $1 $1>&$1"; return 1; }
-  [ -n "$_mine" ] || _line >>"$2" || { _full; return 3; }
-}
-_full() {
-  set -- $(df -Pk "$hrun_state" 2>/dev/null | tail -n 1)
-  [ "$4" != 0 ] || echo "the disk of $hrun_state is full" >&2
+  [ -n "$_mine" ] || _line >>"$2" || return 4
 }
 _line() { printf '%%s\t%%s\t%%s\t%%s\t%%s\n' "$_owner" "$_group" "$_run" "$_pgid" $$; }
 _joins() {
   _mine= _ok=1
   while IFS=$_tab read -r _o _g _r _p _i; do
-    [ "$_g" = "$2" ] && _ok=0
+    if [ "$_g" = "$2" ] || [ "$_r" = "$_run" ]; then _ok=0; fi
+    [ "$_g" != "$_run" ] || _group=$_run
     [ "$_i" = $$ ] && _mine=1
     case $_ok,$_mine,$_tries in 0,1,* | 0,,0) break ;; esac
   done <"$1"
@@ -84,8 +88,21 @@ _joins() {
 }
 _holders() {
   while IFS=$_tab read -r _o _g _r _p _i; do
-    if [ -z "$_i" ] || [ /proc/"$_i"/fd/"$1" -ef "$2" ] || { [ -n "${hrun_tools-}" ] && kill -0 "$_i" 2>/dev/null; }; then printf '%%s\t%%s\t%%s\n' "$_o" "$_r" "$_p"; fi
+    [ "$_r" != "$_run" ] || continue
+    if [ -z "$_i" ] || _alive "$1" "$2"; then printf '%%s\t%%s\t%%s\n' "$_o" "$_r" "$_p"; fi
   done <"$2"
+}
+_alive() { [ /proc/"$_i"/fd/"$1" -ef "$2" ] || { [ -n "${hrun_tools-}" ] && kill -0 "$_i" 2>/dev/null; }; }
+_rivals() {
+  while IFS=$_tab read -r _o _g _r _p _i; do
+    case $_tab$_run$_tab$_within in *"$_tab$_r$_tab"*) continue ;; esac
+    if [ -n "$_i" ] && [ "$_g" != "$2" ] && _alive 9 "$1"; then return 0; fi
+  done <"$1"
+  return 1
+}
+_compatible() {
+  IFS=$_tab read -r _o _g _r <"$_lock"
+  [ "$_g" != %[4]s ] || ! _rivals "$_lock" "$_group"
 }
 _end() {
   _ps=
@@ -106,7 +123,7 @@ _take() {
   _group=${_scope:+%[4]s}
   _group=${_group:-$_run} _at=9 _in=$_lock _nested=
   _inherit
-  _hold 9 "$_lock" "$_group" || return
+  _compatible && _hold 9 "$_lock" "$_group" && _compatible || return
   if [ -n "$_scope" ]; then
     _group=$_run _at=5 _in=$_lock-$_scope
     _inherit
@@ -114,7 +131,7 @@ _take() {
   fi
   [ -n "$_nested" ] || return 0
   _group=$_run _at=4 _in=$_lock-nested-%[8]d
-  (umask 077; true 4<>"$_in") && exec 4<>"$_in" || return 3
+  true 4<>"$_in" && exec 4<>"$_in" || return 4
   _hold 4 "$_in" "$_group"
 }
 _within=%[7]s
@@ -132,42 +149,69 @@ _announced() {
 }
 _announce() {
   [ /proc/$$/fd/"$1" -ef "$2" ] || { echo "the host has neither flock nor /proc; hosts must run Linux" >&2; return 3; }
-  true >"$2.$$" || return 3
+  true >"$2.$$" || return 4
   for _s in "$2".[0-9]*; do [ -e /proc/"${_s##*.}" ] || rm -f "$_s"; done
-  if ! _announced "$@"; then _line >"$2" || { _full; return 3; }; return 0; fi
+  if ! _announced "$@"; then _line >"$2" || return 4; return 0; fi
   _n=
   while IFS=$_tab read -r _o _g _r _p _i; do
-    if [ "$_g" = "$3" ] && [ -e "$2.$_i" ] && [ /proc/"$_i"/fd/"$1" -ef "$2" ]; then _n=1; fi
+    [ "$_g" = "$3" ] || [ "$_r" = "$_run" ] || continue
+    [ "$_g" != "$_run" ] || _group=$_run
+    if [ -e "$2.$_i" ] && [ /proc/"$_i"/fd/"$1" -ef "$2" ]; then _n=1; fi
   done <"$2"
-  if [ -n "$_n" ]; then _line >>"$2" || { _full; return 3; }; return 0; fi
+  if [ -n "$_n" ]; then _line >>"$2" || return 4; return 0; fi
   rm -f "$2.$$"
   sleep 0.0$(($$ %% 10)) 2>/dev/null
   return 1
+}
+_open() {
+  _lock=$hrun_state/lock
+  true 9<>"$_lock" && exec 9<>"$_lock" || return 4
+  if [ -n "$_scope" ]; then true 5<>"$_lock-$_scope" && exec 5<>"$_lock-$_scope" || return 4; fi
+  _s=$(exec stat -c '%%d:%%i %%a' "$_lock" 2>/dev/null)
+  _id=${_s%% *}
+  [ "${_s#* }" = 600 ] || chmod 600 "$_lock" || return 4
+}
+_room() {
+  [ -d "$1" ] || mkdir -p "$1" || return
+  echo >"$1/.room.$$"; _s=$?
+  rm -f "$1/.room.$$"
+  return $_s
+}
+%[9]s
+_ends() {
+  _lock=$1/lock
+  [ -r "$_lock" ] || return 0
+  %[5]s
 }
 _lock() {
   for _s in sha256sum tee; do
     command -v $_s >/dev/null || { echo $_s >&2; return 2; }
   done
-  _lock=$hrun_state/lock
-  umask 077
-  [ -d "$hrun_state" ] || mkdir -p "$hrun_state" || return 3
-  true 9<>"$_lock" && chmod 600 "$_lock" && exec 9<>"$_lock" || return 3
-  if [ -n "$_scope" ]; then true 5<>"$_lock-$_scope" && exec 5<>"$_lock-$_scope" || return 3; fi
-  umask 022
-  stat -c %%d:%%i "$_lock" 2>/dev/null || echo -
-  %[5]s
-  _now; _until=$((_t+%[6]d)) _tries=0
+  _ends "$_disk"
+  ! _spared || _ends "$_spare"
+  _now; _until=$((_t+%[6]d)) _tries=0 _id= _h=
   while :; do
-    _take; _rc=$?
-    [ $_rc = 1 ] || return $_rc
+    umask 077; _try; _rc=$?; umask 022
+    [ $_rc = 1 ] || break
     _h=$(_holders $_at "$_in") _tries=$((_tries+1))
     _now
-    if [ $_t -ge $_until ] && [ $_tries -gt 3 ]; then printf '%%s\n' "$_h"; return 1; fi
+    if [ $_t -ge $_until ] && [ $_tries -gt 3 ]; then printf '%%s\n' "${_id:--}" "$_h"; return 1; fi
     _nap || return 3
   done
+  printf '%%s\n' "${_id:--}" "$hrun_state"
+  return $_rc
 }
-_m "start lock"; _lock; _rc=$?; _m "end lock $_rc"; [ $_rc = 0 ] || exit 1
+_m "start lock"; _lock; _rc=$?; _m "end lock $_rc"; case $_rc in [1-4]) exit 1 ;; esac
 `
+
+// onDisk defines _try, which makes one attempt at the lock in the state directory. Any write can be
+// the first to fail, so it tests that there is room for a new file. It looks for a spare directory
+// again once it has the lock, since the shells there look at this lock only after they have created that.
+const onDisk = `_try() {
+  [ $_tries != 0 ] || { ! _spared && _room "$_disk" && _open; } || return 4
+  _take || return
+  ! _spared || return 4
+}`
 
 // scoped is the group of all runs that have a scope.
 const scoped = "scoped"
@@ -192,7 +236,7 @@ func lockProgram(o Options) string {
 	if len(o.Within) > 0 {
 		within = "\t" + strings.Join(o.Within, "\t") + "\t"
 	}
-	return fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within))
+	return findSpare + "\n" + fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), onDisk)
 }
 
 // RunOf returns the run that a shell belongs to, from the text of a lock that it holds, or "".
@@ -215,7 +259,7 @@ func (o Options) lockTime() time.Duration {
 
 // locked is the outcome of the lock.
 func (s *Session) locked(status int, stdout, stderr string) error {
-	id, holders, _ := strings.Cut(stdout, "\n")
+	id, rest, _ := strings.Cut(stdout, "\n")
 	if id != "-" && s.Boot() != "" {
 		s.lock = s.Boot() + " " + id
 	}
@@ -223,10 +267,19 @@ func (s *Session) locked(status int, stdout, stderr string) error {
 	case lockTaken:
 		return nil
 	case lockHeld:
-		return heldBy(holders, s.lock)
-	}
-	if status == lockMissing {
+		return heldBy(rest, s.lock)
+	case lockMissing:
 		return &NoLockError{Missing: strings.TrimSpace(stderr)}
+	case lockSpare:
+		s.shortage = &Shortage{Reason: reasonIn(stderr), Spare: rest}
+		return nil
+	case lockNowhere:
+		s.shortage = &Shortage{Reason: reasonIn(stderr)}
+		return nil
+	case lockNoRoom:
+		if !s.Spare {
+			return ErrNeedsSpare
+		}
 	}
 	return &NoLockError{Stderr: stderr}
 }

@@ -129,22 +129,12 @@ func TestLockThatCannotBeTaken(t *testing.T) {
 			if err := os.WriteFile(file, nil, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			err := take(open(t, wire.Options{State: file, Owner: "me"}))
+			s := open(t, wire.Options{State: file, Owner: "me"})
+			s.Spare = true
+			err := take(s)
 			var no *wire.NoLockError
 			if !errors.As(err, &no) || no.Missing != "" || !strings.Contains(err.Error(), file) {
 				t.Errorf("%T: %v", err, err)
-			}
-		})
-		t.Run("a full disk", func(t *testing.T) {
-			dir, bin := t.TempDir(), t.TempDir()
-			full := fmt.Sprintf("#!/bin/sh\nexec unshare -m /bin/sh -c 'mount -t tmpfs -o size=4k none %[1]s && echo >%[1]s/all; dd if=/dev/zero of=%[1]s/all bs=4k count=2 2>/dev/null; exec /bin/sh'\n", dir)
-			if err := os.WriteFile(filepath.Join(bin, "sh"), []byte(full), 0o700); err != nil {
-				t.Fatal(err)
-			}
-			t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-			err := take(open(t, wire.Options{State: dir, Owner: "me"}))
-			if want := "the disk of " + dir + " is full"; err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("%v, want %s", err, want)
 			}
 		})
 		t.Run("a directory in its place", func(t *testing.T) {
@@ -152,7 +142,9 @@ func TestLockThatCannotBeTaken(t *testing.T) {
 			if err := os.Mkdir(filepath.Join(dir, "lock"), 0o700); err != nil {
 				t.Fatal(err)
 			}
-			err := take(open(t, wire.Options{State: dir, Owner: "me"}))
+			s := open(t, wire.Options{State: dir, Owner: "me"})
+			s.Spare = true
+			err := take(s)
 			var no *wire.NoLockError
 			if !errors.As(err, &no) || no.Missing != "" || !strings.Contains(err.Error(), "lock") {
 				t.Errorf("%T: %v", err, err)

@@ -142,3 +142,39 @@ func TestLockIsJoinedWithoutReadingAllOfIt(t *testing.T) {
 		}
 	})
 }
+
+// The control node can have a name with a scope and one without.
+func TestLockIsSharedByARunWhateverItsScopes(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		for _, scopes := range [][]string{{"red", "", "red"}, {"", "red", ""}} {
+			dir := t.TempDir()
+			for _, scope := range scopes {
+				if err := take(open(t, wire.Options{State: dir, Owner: "me", Scope: scope})); err != nil {
+					t.Fatalf("%q: %v", scopes, err)
+				}
+			}
+			var locked *wire.LockedError
+			err := take(open(t, wire.Options{State: dir, Owner: "another", Scope: "blue"}))
+			if !errors.As(err, &locked) {
+				t.Errorf("%q: the run has the whole machine, but another gets %v", scopes, err)
+			}
+		}
+	})
+}
+
+func TestLockIsNotWidenedWhileAnotherRunSharesIt(t *testing.T) {
+	dir := t.TempDir()
+	start := func(run, scope string) error {
+		return take(open(t, wire.Options{State: dir, Owner: run, Scope: scope}))
+	}
+	if err := errors.Join(start("me", "red"), start("another", "blue")); err != nil {
+		t.Fatal(err)
+	}
+	var locked *wire.LockedError
+	if err := start("me", ""); !errors.As(err, &locked) || locked.Holder != "another" {
+		t.Error(err)
+	}
+	if err := start("another", "blue"); err != nil {
+		t.Errorf("the attempt has locked the other run out: %v", err)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,6 +35,10 @@ type Session struct {
 
 	Patience Patience // if set before the first batch
 
+	// Spare, if set before the first batch, lets the lock fall back on a spare directory if the state
+	// directory is full or read-only. Without it, the shell ends with [ErrNeedsSpare] then.
+	Spare bool
+
 	shell    *transport.Shell
 	activity activity
 	nonce    string
@@ -48,7 +53,8 @@ type Session struct {
 	group   int
 	boot    string
 
-	lock string // see [Session.Lock]
+	lock     string    // see [Session.Lock]
+	shortage *Shortage // may be nil
 }
 
 // New returns a session over a shell. Nothing is sent before the first batch.
@@ -82,7 +88,7 @@ func (s *Session) Greeted() bool {
 }
 
 // Do sends the batch and calls each with every result as it comes. The error
-// is a [*LockedError], [ErrOutdated], a [*NoLockError], an [*EndedError], a [*DisorderError] or a
+// is a [*LockedError], [ErrOutdated], [ErrNeedsSpare], a [*NoLockError], an [*EndedError], a [*DisorderError] or a
 // [*fault.StalledError]; the session is then over. Without an error, each script that
 // the batch runs has had one result, in the order of the batch.
 func (s *Session) Do(b *Batch, each func(Result)) error {
@@ -90,6 +96,9 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	s.once.Do(s.listen)
 	if s.Trips == 0 {
 		program = s.options.program(s.nonce, time.Now()) + program
+		if s.Spare {
+			program = strings.Replace(program, onDisk, onDiskOrSpare, 1)
+		}
 	}
 	if s.options.Guest {
 		program += guestEnd
