@@ -12,6 +12,9 @@ type Claim struct {
 	Shared   bool // the task only adds to it, which others may do too
 }
 
+// AnyFile returns the claims of a task that may write any file.
+func AnyFile() []Claim { return []Claim{{Resource: Resource{Kind: Path, Name: Wildcard}}} }
+
 // Conflict reports whether tasks with these claims have to run one after the other.
 func Conflict(a, b []Claim) bool {
 	return slices.ContainsFunc(a, func(c Claim) bool {

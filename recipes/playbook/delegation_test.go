@@ -216,3 +216,96 @@ func TestDelegatedCommandsOverlapOnAWorker(t *testing.T) {
 		}
 	}
 }
+
+// rendezvous is a module that ends only once four calls have started. It has its directory in its text, since
+// an argument with a path would make the calls take turns.
+func (l *lab) rendezvous() {
+	l.write("library/shell_api", fmt.Sprintf(`#!/bin/sh
+# WANT_JSON
+cd %s/lb && touch at.$$ && until [ $(ls | grep -c ^at) -ge 4 ]; do sleep 0.05; done
+echo '{"changed": true}'`, l.dir))
+	l.write("library/python_api.py", fmt.Sprintf(`#!/usr/bin/python3
+import glob, time
+from ansible.module_utils.basic import AnsibleModule
+module = AnsibleModule({"name": {}, "url": {}, "calls": {"type": "int", "default": 4}})
+prefix = "%s/lb/at.%%d." %% module.params["calls"]
+open(prefix + module.params["name"], "w").close()
+while len(glob.glob(prefix + "*")) < module.params["calls"]:
+    time.sleep(0.05)
+module.exit_json(changed=True)`, l.dir))
+}
+
+func TestDelegatedModulesRunAtTheSameTime(t *testing.T) {
+	const call = "{name: '{{ inventory_hostname }}', url: 'https://api.example.org/v1'}, timeout: 100"
+	for name, tasks := range map[string]string{
+		"standalone":      "\n- {shell_api: " + call + ", delegate_to: localhost}",
+		"free":            "\n- {shell_api: " + call + ", delegate_to: web00, when: inventory_hostname != 'web00'}\n- {shell_api: " + call + ", when: inventory_hostname == 'web00'}\nstrategy: free",
+		"after a warm-up": "\n- {python_api: {name: first, calls: 1}, delegate_to: lb, run_once: true}\n- {python_api: " + call + ", delegate_to: lb}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, web := newCrowd(t, 4)
+			l.rendezvous()
+			result := l.apply(l.plays(l.onWeb(tasks)))
+			for _, host := range web {
+				if result.Hosts[host].Changed == 0 {
+					t.Errorf("%s: %+v", host, result.Hosts[host].Counts)
+				}
+			}
+		})
+	}
+}
+
+func TestDelegatedModulesThatNameAPathLoseNoUpdate(t *testing.T) {
+	for _, strategy := range []string{"linear", "free"} {
+		t.Run(strategy, func(t *testing.T) {
+			l, _ := newCrowd(t, 6)
+			l.write("lb/count", "0")
+			l.write("library/count", `#!/bin/sh
+. "$1"; n=$(cat $counter); sleep 0.06; echo $((n+1)) >$counter; echo '{}'`)
+			l.apply(l.plays(l.onWeb(`
+- {count: {counter: '{{ there }}/count'}, delegate_to: lb}
+- {count: {counter: '{{ there }}/count'}, delegate_to: "{{ ['lb', 'localhost'][inventory_hostname[-1] | int % 2] }}"}
+- {lineinfile: {path: '{{ there }}/log', line: '{{ inventory_hostname }}'}, delegate_to: "{{ ['lb', 'web00'][inventory_hostname == 'web03'] }}"}
+strategy: ` + strategy)))
+			l.expect(fmt.Sprint(l.read("lb/count"), " ", len(strings.Fields(l.read("lb/log")))), "12 6")
+		})
+	}
+}
+
+// Each host waits, at a delegate, for something that the other does only after delegated tasks of its own.
+func TestFreeHostsDoNotWaitForTheDelegatedTasksOfOthers(t *testing.T) {
+	for name, c := range map[string]struct{ of00, of01 string }{
+		"one delegate":  {"localhost", "localhost"},
+		"two delegates": {"lb", "localhost"},
+		"each other":    {"web01", "web00"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, _ := newCrowd(t, 2)
+			l.apply(l.plays(l.onWeb(`
+- when: inventory_hostname == 'web00'
+  delegate_to: ` + c.of00 + `
+  block:
+  - {shell: 'touch {{ there }}/waiting; until [ -e {{ there }}/registered ]; do sleep 0.05; done', timeout: 100}
+  - {wait_for: {path: '{{ there }}/up', timeout: 100}}
+  - {command: 'touch {{ there }}/done'}
+- when: inventory_hostname == 'web01'
+  block:
+  - {wait_for: {path: '{{ there }}/waiting', timeout: 100}, delegate_to: ` + c.of01 + `}
+  - {copy: {dest: '{{ there }}/registered', content: db}, delegate_to: ` + c.of01 + `}
+  - {command: 'true', delegate_to: ` + c.of01 + `}
+  - {copy: {dest: '{{ there }}/up', content: db}}
+  - {wait_for: {path: '{{ there }}/done', timeout: 100}}
+strategy: free`)))
+		})
+	}
+}
+
+func TestEditsAtDifferentDelegatesRunAtTheSameTime(t *testing.T) {
+	l, _ := newCrowd(t, 2)
+	l.write("meet", "cd "+l.dir+"; touch at.$1; until [ -e at.web00 ] && [ -e at.web01 ]; do sleep 0.05; done")
+	l.apply(l.plays(l.onWeb(`
+- copy: {dest: '{{ dir }}/conf', content: x, validate: "sh {{ playbook_dir }}/meet {{ inventory_hostname }} %s"}
+  delegate_to: "{{ 'lb' if inventory_hostname == 'web00' else 'localhost' }}"
+  timeout: 100`)))
+	l.expect(l.read("web00/conf")+l.read("web01/conf"), "xx")
+}

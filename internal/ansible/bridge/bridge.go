@@ -38,6 +38,7 @@ type Bridge struct {
 	fleet   fleet
 	pythons sync.Map // the interpreters that Ansible has discovered, by [Target]
 	plain   sync.Map // the modules that are known to have no action plugin; see [Bridge.workerFor]
+	editors sync.Map // by the path of a module; see [Bridge.editsByDefault]
 	styles  sync.Map // of modules, by path
 	own     sync.Map // see [Bridge.Overrides]
 }

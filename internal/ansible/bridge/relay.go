@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -27,7 +28,12 @@ type relayed struct {
 	// Nonce, if not empty, makes the script a probe that no earlier one can stand for. That is
 	// how it runs in check mode, on the plugin's word that it changes nothing.
 	Nonce string
+
+	claims []effect.Claim `definition:"-"` // see [relay.claims]
 }
+
+// Overlaps implements [module.Overlapping].
+func (r relayed) Overlaps() ([]effect.Claim, bool) { return r.claims, len(r.claims) == 0 }
 
 func (relayed) String() string { return "bridged module" }
 
@@ -63,6 +69,9 @@ type relay struct {
 	host      module.Host
 	probes    bool       // nothing may be changed
 	residents *residents // may be nil
+
+	claims    []effect.Claim // the files that the task may edit
+	delegated bool
 }
 
 // output is what a script has printed, and its exit status.
@@ -82,6 +91,7 @@ func (r relay) run(task relayed) (output, error) {
 	if r.probes {
 		task.Nonce = rand.Text()
 	}
+	task.claims = r.claims
 	o, err := r.host.Do(task)
 	if err != nil {
 		return output{}, err

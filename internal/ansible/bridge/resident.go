@@ -93,8 +93,9 @@ var notice = lazyregexp.New(`(?m)^hrun-python (started|runs|lacks) (\d+)(?: (\d+
 // their output, so a worker that takes over a run can replay them.
 func (r relay) module(p payload) (output, error) {
 	digest := fmt.Sprintf("%x", sha256.Sum256([]byte(p.library)))
-	for range 2 {
-		script, carries := r.residents.script(p, digest)
+	anyShell := r.delegated && len(r.claims) == 0 // a second try would wait for the calls of all other hosts
+	for try := range 2 {
+		script, carries := r.residents.script(p, digest, anyShell || try > 0)
 		o, err := r.run(relayed{Script: script})
 		m := notice().FindStringSubmatch(o.stderr)
 		if err != nil || m == nil {
@@ -165,15 +166,16 @@ fi
 exec 3>&- 4<&-
 `
 
-// script returns the script that runs a payload, and whether that carries the library.
-func (rs *residents) script(p payload, digest string) (script sh.Script, carries bool) {
+// script returns the script that runs a payload, and whether that carries the library, as it does
+// with mustCarry.
+func (rs *residents) script(p payload, digest string, mustCarry bool) (script sh.Script, carries bool) {
 	name := plainCommand().FindStringSubmatch(p.command)
 	if rs == nil || name == nil {
 		return command(p.command, p.whole()), true
 	}
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	carries = rs.wary > 0 || len(rs.all) == 0 || !slices.Contains(rs.all[len(rs.all)-1].libraries, digest)
+	carries = mustCarry || rs.wary > 0 || len(rs.all) == 0 || !slices.Contains(rs.all[len(rs.all)-1].libraries, digest)
 	rs.wary = max(rs.wary-1, 0)
 
 	var b strings.Builder

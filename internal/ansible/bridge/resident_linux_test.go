@@ -42,7 +42,7 @@ func TestOnlyTheResidentGetsARequest(t *testing.T) {
 				t.Fatal(err)
 			}
 			rs.note("started", fmt.Sprint(sh.Process.Pid), fmt.Sprint(holder.Process.Pid), "digest", true)
-			script, _ := rs.script(testPayload(), "digest")
+			script, _ := rs.script(testPayload(), "digest", false)
 			fmt.Fprintln(stdin, script)
 			stdin.Close()
 			err = sh.Wait()

@@ -104,10 +104,12 @@ func Expect(host module.Host) error {
 func (b *Bridge) Run(ctx context.Context, t Task, host module.Host, scope Scope) (module.Result, error) {
 	var got any
 	var err error
+	r := relay{host: host, probes: t.Probes, claims: b.claimsOf(t), delegated: t.Target.Delegated}
 	if file := b.Standalone(t.Name, t.Collections); file != "" {
-		got, err = standalone(file, t, relay{host: host, probes: t.Probes}, scope)
+		got, err = standalone(file, t, r, scope)
 	} else {
-		got, err = b.inAnsible(ctx, t, relay{host, t.Probes, b.fleet.of(t.Target)}, scope)
+		r.residents = b.fleet.of(t.Target)
+		got, err = b.inAnsible(ctx, t, r, scope)
 	}
 	if err != nil {
 		return module.Result{"changed": false}, err

@@ -23,9 +23,9 @@ type member struct {
 	// For the barrier that it leaves:
 	err, stop error
 
-	failed  bool    // in this job, if anybody watches
-	ticket  *ticket // while it delegates in a wave
-	invited bool    // see [grant]
+	failed     bool // in this job, if anybody watches
+	concurrent bool // its delegated steps may run at the same time as those of others
+	invited    bool // see [grant]
 
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
@@ -43,7 +43,7 @@ type pause struct {
 	position []int    // in a flow
 	offer    *offer   // may be nil
 
-	step *program.Step // that it delegates
+	ticket *ticket // of the step that it delegates; nil if that has to run alone
 }
 
 type reason int
@@ -120,11 +120,18 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*membe
 // job runs the hosts in rounds, between which all of them are paused. Others may be nil.
 func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
 	crew := newCrew(hosts, work, failed)
-	for _, h := range hosts {
-		h.lanes.close()
+	for _, k := range crew {
+		k.concurrent = !f.cfg.Check && f.width(w) != 1
+		k.host.lanes.close()
+		k.host.inJob = true
 	}
+	defer func() {
+		for _, h := range hosts {
+			h.inJob = false
+		}
+	}()
 	round := func(due []*member) {
-		for ; len(due) > 0; due = f.delegations(w, crew) {
+		for ; len(due) > 0; due = delegations(crew) {
 			began := f.changes.Load()
 			f.parallel(w, len(due), func(i int) {
 				since := began
@@ -183,12 +190,12 @@ func paused(crew []*member, match func(pause) bool) (due []*member) {
 }
 
 // delegations returns the members that go on next because of a delegated task, if any.
-func (f *Fleet) delegations(w Width, crew []*member) []*member {
+func delegations(crew []*member) []*member {
 	switch i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); {
 	case i < 0:
 		return paused(crew, func(p pause) bool { return p.why == delegated })
-	case crew[i].paused.step.Ordering().Overlaps && !f.cfg.Check && f.width(w) != 1:
-		return f.wave(paused(crew[i:], func(p pause) bool { return p.why == delegating }))
+	case crew[i].paused.ticket != nil:
+		return wave(paused(crew[i:], func(p pause) bool { return p.why == delegating }))
 	default: // one at a time, so that no edit of a file is lost
 		return []*member{crew[i]}
 	}

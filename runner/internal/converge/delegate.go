@@ -20,7 +20,8 @@ type delegation struct {
 	remote   *item // of a task that is added during the run: nil until the first visit
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
-	desk     *desk // during a visit in a wave
+
+	ticket *ticket // during a visit through the queue
 
 	began time.Time // when the other hosts let the last visit start
 
@@ -60,31 +61,38 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 			return err
 		}
 	}
-	if it.step.Exclusive {
-		_ = h.pause(pause{why: delegating, step: it.step}) // only barriers fail
-		if h.mirror == nil || it.held == nil {             // see [recorder.Do]
+	var t *ticket
+	if h.queues(it.step) && it.held != nil {
+		t = newTicket(d, it.step)
+	}
+	if h.pausesFor(it.step) || it.step.Exclusive && t == nil {
+		_ = h.pause(pause{why: delegating, ticket: t}) // only barriers fail
+		if h.mirror == nil || it.held == nil {         // see [recorder.Do]
 			defer h.pause(pause{why: delegated})
 		}
-		if away.meanwhile != nil { // nobody visits the owner now
+		if away.meanwhile != nil { // nobody uses the owner's shell now
 			defer away.meanwhile()()
 		}
+	} else if t != nil {
+		d.lanes.join(t, d.inJob)
+		defer func() { h.seen.resume(h.seen.now()) }() // the step may have waited for any host
 	}
 	d.noteVisit()
-	away.began = time.Now()
-	if k := h.member; it.step.Exclusive && k.ticket != nil {
-		away.desk, d, k.ticket = k.ticket.desk, k.ticket.take(ctx), nil
-		defer away.desk.giveBack(d)
+	away.began, away.ticket = time.Now(), t
+	if t != nil {
+		defer d.lanes.leave(t)
+		d = d.lanes.take(ctx, t)
 	}
 	if away.remote == nil {
-		// Once there are lanes, the lock is settled, and a change would close them.
-		if it.addRemote(d); !it.independent && (away.desk == nil || away.desk.newLane == nil) {
+		it.addRemote(d)
+		if !it.independent && (t == nil || t.leads()) {
 			d.Lock.Require(true)
 		}
 	}
 	remote := away.remote
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
-	if remote.overlaps = away.desk != nil; d.isLane {
+	if d.isLane {
 		defer d.unlist(remote)
 	} else if it.held != nil {
 		own, to := d.inventory, *it.step.On
@@ -172,26 +180,31 @@ func (it *item) delegate(ctx context.Context) error {
 // work returns how a host probes the remote item, and how it then converges it.
 func (away *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
 	observeVisit := func(ctx context.Context, items []*item) error { return d.observeVisit(ctx, items, away.began) }
-	if away.desk == nil {
+	t := away.ticket
+	if t == nil {
 		return observeVisit, d.converge
 	}
 	observed := false
-	observe = func(ctx context.Context, items []*item) error {
-		if !d.isLane && !d.Lock.held() { // the probe takes the lock, which lanes need
-			if err := observeVisit(ctx, items); err != nil {
-				return err
-			}
+	observe = func(ctx context.Context, items []*item) (err error) {
+		switch {
+		case !t.leads() || d.Lock.held(): // lanes need a shell that has the lock
+		case t.step.Probing == program.Probing{}:
+			err = observeVisit(ctx, items)
+		default: // the probe may take long
+			_, err = d.run(ctx)
 		}
-		if !d.isLane {
-			if err := away.desk.offer(ctx); err != nil {
-				return err
-			}
+		if err != nil {
+			return err
+		}
+		if t.leads() {
+			t.delegate.lanes.offer(t)
 		}
 		observed = true
 		return observeVisit(ctx, items)
 	}
 	converge = func(ctx context.Context, items []*item) error {
-		if observed { // the changes of the wave's other steps do not require another probe; the chain has a guard
+		defer t.awaitFiles()()
+		if observed { // the changes of other steps do not require another probe; the chain has a guard
 			observed = false
 			if err := d.convergeOnce(ctx, items, nil); err != nil {
 				return err

@@ -101,6 +101,7 @@ type Fleet struct {
 	halted  atomic.Bool               // a flow has stopped the run
 	pardons sync.Map                  // see [program.Driver.Pardon]
 	memory  sync.Map                  // see [program.Surroundings.Memory]
+	kernels sync.Map                  // boot ID to *queue; see [ticket.awaitFiles]
 	peers   *peers                    // nil unless the run is distributed
 
 	machines machines        // check mode

@@ -60,6 +60,7 @@ type Host struct {
 	delegation sync.Mutex // held while the host works for another one
 	visits     int        // by the steps of other hosts' flows
 	lanes      lanes
+	inJob      bool // it is a member of the current job
 	isLane     bool // it is only a further shell of the host of that name
 	atBarrier  struct{ failed, changing bool }
 

@@ -61,7 +61,6 @@ type item struct {
 	early     bool // it is chained before the flow has reached it
 	discarded bool // and has to be done again; see sources.go
 	presumed  bool // its plan rests on an outdated observation; see [driver.presume]
-	overlaps  bool // it is delegated, and runs in a wave; see lanes.go
 
 	verdict
 }

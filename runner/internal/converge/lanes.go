@@ -3,201 +3,210 @@ package converge
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// Delegated steps that may overlap run in waves, while no other work is done. In a wave, the visitors
-// of a delegate use its shell one at a time. If that keeps them waiting, they get lanes: further
-// shells in the same account, each with a [Host] of its own, so that visitors share no state.
+// The steps in a delegate's queue use its shell one at a time. If that keeps them waiting, or the
+// delegate needs the shell itself, they get lanes: further shells, each with a [Host] of its own, so
+// that steps share no state.
 
-// lanePatience is how long a delegate's visitors wait for one of them to finish before they open
-// lanes. It is about what a new shell costs, so quick commands need none.
+// lanePatience is how long steps wait for one of them to finish before they open lanes. It is about
+// what a new shell costs, so quick commands need none.
 const lanePatience = 40 * time.Millisecond
 
-// wave returns the members whose delegated steps run next. The first of the waiting ones is among them.
-func (f *Fleet) wave(waiting []*member) (due []*member) {
-	owners, desks := map[*Host]bool{}, map[*Host]*desk{}
-	var claimed []effect.Claim // also by those that have to wait, which keeps edits in the order of the hosts
-	for _, k := range waiting {
-		s := k.paused.step
-		if !s.Ordering().Overlaps {
-			continue
-		}
-		to := f.Host(*s.On)
-		at, conflict := desks[to], effect.Conflict(s.Ordering().Claims, claimed)
-		claimed = append(claimed, s.Ordering().Claims...)
-		if conflict || owners[to] || desks[k.host] != nil || at != nil && !at.serves(s) {
-			continue
-		}
-		if at == nil {
-			at = &desk{delegate: to, first: s}
-			desks[to] = at
-		}
-		owners[k.host], k.ticket, due = true, at.enqueue(), append(due, k)
-	}
-	for _, at := range desks {
-		at.open()
-	}
-	return due
+// lanes hands out the shells of a delegate. Lanes serve all batches of a play, and last until the
+// delegate is part of a job itself, or gives up its lock. The queue's mutex guards the pools, too.
+type lanes struct {
+	queue
+	pools []*pool
+	spent int // round trips of the lanes that are closed
+
+	lent   bool  // a step has the delegate's own shell
+	lentTo *pool // most recently; its lanes may share the delegate's login
 }
 
-// desk hands out the shells of a delegate during one wave.
-type desk struct {
-	delegate *Host
-	first    *program.Step
-	visitors int
-	last     *ticket
+// pool is the shells of one account.
+type pool struct {
+	sample *program.Step // the first that has used it
+	idle   []*Host
+	users  int
 
-	free    chan *Host    // the delegate or a lane
-	offered chan struct{} // closed once lanes can be opened
-	newLane func() *Host
-	idle    []*Host // lanes of earlier waves; only for the visitor at the head of the queue
-
-	mu       sync.Mutex
-	progress time.Time // when a visitor last finished
-	refused  bool      // a lane could not be opened, so no more are tried
+	// These are reset whenever nobody uses the pool.
+	newLane  func() *Host // nil until the first user's shell has responded
+	refused  bool         // a lane could not be opened, so no more are tried
+	progress time.Time    // when a step last finished
 }
 
-// ticket is a visitor's place in the queue of a desk.
-type ticket struct {
-	desk   *desk
-	before *ticket // nil for the first
-	served chan struct{}
-}
-
-// serves reports whether a step needs the same kind of shell as the others.
-func (at *desk) serves(s *program.Step) bool {
-	return sameAccount(*s.On, *at.first.On) && hasOwnShell(s) == hasOwnShell(at.first)
-}
-
-func (at *desk) enqueue() *ticket {
-	at.visitors++
-	at.last = &ticket{desk: at, before: at.last, served: make(chan struct{})}
-	return at.last
-}
-
-func (at *desk) open() {
-	at.free, at.offered = make(chan *Host, at.visitors), make(chan struct{})
-	at.free <- at.delegate
-}
-
-// offer is called by the visitor that has the delegate itself. Lanes wait for this, so a host that
-// is down, locked or refuses the login is not tried by all visitors at once.
-func (at *desk) offer(ctx context.Context) error {
-	d := at.delegate
-	s, ok := d.session.(*session.Session)
-	if !ok || at.visitors == 1 || at.newLane != nil {
-		return nil
+// join adds a ticket to the end of the queue.
+func (l *lanes) join(t *ticket, busy bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	i := slices.IndexFunc(l.pools, func(p *pool) bool {
+		return sameAccount(*p.sample.On, t.account()) && hasOwnShell(p.sample) == hasOwnShell(t.step)
+	})
+	if i < 0 {
+		i = len(l.pools)
+		l.pools = append(l.pools, &pool{sample: t.step})
 	}
-	if !d.Lock.held() {
-		if _, err := d.run(ctx); err != nil {
-			return err
-		}
-	}
-	d.lanes.closeIf(func(lane *Host) bool { return lane.Failed() || !sameAccount(lane.inventory, d.inventory) })
-	in, newSession := d.inventory, s.Lanes()
-	at.idle, at.progress = slices.Clone(d.lanes.open), time.Now()
-	at.newLane = func() *Host {
-		lane := hostWith(d.fleet, in, newSession())
-		lane.isLane, lane.seen.primed = true, true
-		d.lanes.add(lane)
-		return lane
-	}
-	close(at.offered)
-	return nil
+	t.pool, t.busy = l.pools[i], busy
+	l.tickets = append(l.tickets, t)
 }
 
-// take returns the delegate or one of its lanes, which the caller must give back.
-func (t *ticket) take(ctx context.Context) *Host {
-	at := t.desk
-	if t.before != nil {
-		<-t.before.served
-	}
-	h, untried := at.next()
-	close(t.served)
-	if !untried || h.works(ctx) {
-		return h
-	}
-	if h.session.Close(); h.visits > 0 { // it has worked before, but its connection is gone
-		if h = at.newLane(); h.works(ctx) {
+// take waits for the ticket's turn, and returns the delegate or one of its lanes.
+func (l *lanes) take(ctx context.Context, t *ticket) *Host {
+	for {
+		h := l.next(t)
+		if t.leads() || h.works(ctx) {
 			return h
 		}
 		h.session.Close()
+		l.giveUp(t)
 	}
-	at.mu.Lock()
-	at.refused = true
-	at.mu.Unlock()
-	return <-at.free
 }
 
-// next waits for a shell that is free, or else returns a lane that has yet to be tried.
-func (at *desk) next() (h *Host, untried bool) {
-	select {
-	case h = <-at.free:
-		return h, false
-	case <-at.offered:
-	}
+// next assigns a shell to the ticket. A lane may not work.
+func (l *lanes) next(t *ticket) *Host {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	for {
-		at.mu.Lock()
-		wait, refused := time.Until(at.progress.Add(lanePatience)), at.refused
-		at.mu.Unlock()
-		switch {
-		case refused || len(at.free) > 0:
-			return <-at.free, false
-		case len(at.idle) > 0:
-			h, at.idle = at.idle[0], at.idle[1:]
-			return h, true
-		case wait <= 0:
-			return at.newLane(), true
+		if l.isNext(t) {
+			t.shell = l.choose(t)
 		}
-		select {
-		case h = <-at.free:
-			return h, false
-		case <-time.After(wait):
+		if t.shell != nil {
+			break
 		}
+		l.wait()
 	}
+	t.first = t.pool.users == 0
+	t.pool.users++
+	l.changed.Broadcast()
+	return t.shell
 }
 
-func (at *desk) giveBack(h *Host) {
-	if h.isLane && h.Failed() {
+// isNext reports whether the ticket is the first of its pool that lacks nothing but a shell.
+func (l *lanes) isNext(t *ticket) bool {
+	blocked := func(t *ticket) bool { return slices.ContainsFunc(l.before(t), t.conflicts) }
+	goesFirst := func(other *ticket) bool { return other.pool == t.pool && other.shell == nil && !blocked(other) }
+	return !blocked(t) && !slices.ContainsFunc(l.before(t), goesFirst)
+}
+
+// choose returns nil if the ticket has to wait. All but the first user of a pool wait until that one's
+// shell has responded, so a host that is down, locked or refuses the login is not tried by all at once.
+func (l *lanes) choose(t *ticket) *Host {
+	p := t.pool
+	if p.users == 0 {
+		l.closeIdle(p, func(lane *Host) bool { return lane.Failed() || !lane.session.Status().Open })
+	}
+	if !t.busy && !l.lent && (l.lentTo == nil || l.lentTo == p || l.lentTo.users == 0) {
+		l.lent, l.lentTo = true, p
+		return t.delegate
+	}
+	if p.users > 0 && p.newLane == nil {
+		return nil
+	}
+	if i := slices.IndexFunc(p.idle, func(lane *Host) bool { return !lane.Failed() }); i >= 0 {
+		lane := p.idle[i]
+		p.idle = slices.Delete(p.idle, i, i+1)
+		return lane
+	}
+	if p.users == 0 {
+		return t.separateLane()
+	}
+	if p.refused {
+		return nil
+	}
+	if left := time.Until(p.progress.Add(lanePatience)); left > 0 {
+		time.AfterFunc(left, l.wake)
+		return nil
+	}
+	return p.newLane()
+}
+
+func (l *lanes) wake() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.changed.Broadcast()
+}
+
+// separateLane returns a lane with a login of its own.
+func (t *ticket) separateLane() *Host {
+	f := t.delegate.fleet
+	s := f.cfg.Open(t.account())
+	if real, ok := s.(*session.Session); ok {
+		real.KeepUploads()
+	}
+	return newLane(f, t.account(), s)
+}
+
+// offer lets other steps open lanes that share the login of the ticket's shell, which has responded.
+func (l *lanes) offer(t *ticket) {
+	h := t.shell
+	s, ok := h.session.(*session.Session)
+	if !ok {
 		return
 	}
-	at.mu.Lock()
-	at.progress = time.Now()
-	at.mu.Unlock()
-	at.free <- h
-}
-
-// works reports whether a lane has a shell that responds, and shares the lock.
-func (h *Host) works(ctx context.Context) bool {
-	h.session.Recover()
-	return h.session.Connect(ctx, 1) == nil && h.session.Do(ctx, session.Batch{Overlaps: true}, func(session.Result) {}) == nil
-}
-
-// lanes are the further shells of a delegate. They serve all batches of a play, and last until the
-// delegate is part of a job itself, or gives up its lock.
-type lanes struct {
-	mu    sync.Mutex
-	open  []*Host
-	spent int // round trips of those that are closed
-}
-
-func (l *lanes) add(lane *Host) {
+	in, newSession := h.inventory, s.Lanes()
+	scope, whole := h.Lock.scope, h.Lock.whole
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.open = append(l.open, lane)
+	p := t.pool
+	if p.newLane == nil {
+		l.closeIdle(p, func(lane *Host) bool { return !sameAccount(lane.inventory, in) })
+		p.progress = time.Now()
+	}
+	p.newLane = func() *Host {
+		lane := newLane(h.fleet, in, newSession())
+		lane.Lock.scope, lane.Lock.whole = scope, whole
+		return lane
+	}
+	l.changed.Broadcast()
 }
 
-func (l *lanes) closeIf(match func(*Host) bool) {
+// giveUp takes back a lane that does not work. If it has worked before, only its connection is gone.
+func (l *lanes) giveUp(t *ticket) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.open = slices.DeleteFunc(l.open, func(lane *Host) bool {
-		if !match(lane) && lane.session.Status().Open {
+	t.pool.refused = t.pool.refused || t.shell.visits == 0
+	l.spent += t.shell.session.Status().Trips
+	l.vacate(t)
+}
+
+// leave takes the ticket out of the queue, and its shell back.
+func (l *lanes) leave(t *ticket) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.remove(t)
+	switch {
+	case t.shell == nil:
+		return
+	case t.shell.isLane:
+		t.pool.idle = append(t.pool.idle, t.shell)
+		t.delegate.seen.noteVisit()
+	default:
+		l.lent = false
+	}
+	t.pool.progress = time.Now()
+	l.vacate(t)
+}
+
+func (l *lanes) vacate(t *ticket) {
+	p := t.pool
+	t.shell = nil
+	p.users--
+	if p.users == 0 {
+		p.newLane, p.refused = nil, false
+	}
+	l.changed.Broadcast()
+}
+
+// closeIdle needs the mutex.
+func (l *lanes) closeIdle(p *pool, match func(*Host) bool) {
+	p.idle = slices.DeleteFunc(p.idle, func(lane *Host) bool {
+		if !match(lane) {
 			return false
 		}
 		lane.session.Close()
@@ -206,14 +215,36 @@ func (l *lanes) closeIf(match func(*Host) bool) {
 	})
 }
 
-func (l *lanes) close() { l.closeIf(func(*Host) bool { return true }) }
+// close closes the lanes of the pools that are not in use. In the others, lanes may share a login.
+func (l *lanes) close() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, p := range l.pools {
+		l.closeIdle(p, func(*Host) bool { return p.users == 0 })
+	}
+}
 
+// trips leaves out the lanes that are in use.
 func (l *lanes) trips() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	n := l.spent
-	for _, lane := range l.open {
-		n += lane.session.Status().Trips
+	for _, p := range l.pools {
+		for _, lane := range p.idle {
+			n += lane.session.Status().Trips
+		}
 	}
 	return n
+}
+
+func newLane(f *Fleet, in inventory.Host, s Session) *Host {
+	lane := hostWith(f, in, s)
+	lane.isLane, lane.seen.primed = true, true
+	return lane
+}
+
+// works reports whether a lane has a shell that responds, and shares the lock.
+func (h *Host) works(ctx context.Context) bool {
+	h.session.Recover()
+	return h.session.Connect(ctx, 1) == nil && h.session.Do(ctx, session.Batch{}, func(session.Result) {}) == nil
 }

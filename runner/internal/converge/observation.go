@@ -18,6 +18,7 @@ type observations struct {
 	primed  bool          // the probes of all stages were sent
 	since   int64         // when the hosts that are now working started
 	touched int64         // when this host was last changed, or another one on its behalf
+	visited atomic.Int64  // when one of its lanes last finished a step
 }
 
 // justTimedOut is the time of an observation whose probe has just timed out. It is
@@ -34,6 +35,9 @@ func (o *observations) resume(at int64) { o.since = at }
 
 // touch says that the host is being changed.
 func (o *observations) touch() { o.touched = o.clock.Add(1) }
+
+// noteVisit says that a lane may have changed the host. It is safe for concurrent use.
+func (o *observations) noteVisit() { o.visited.Store(o.now()) }
 
 // include counts the changes of another host as this one's, since it has made them happen.
 func (o *observations) include(other *observations) { o.touched = max(o.touched, other.touched) }
@@ -66,7 +70,7 @@ func (o *observations) settleTimeout(it *item, needed bool) {
 }
 
 func (o *observations) valid(it *item) bool {
-	return it.seen != nil && it.seenAt >= max(o.since, o.touched, o.expired.Load()) && it.seen.Err != errNotProbed
+	return it.seen != nil && it.seenAt >= max(o.since, o.touched, o.visited.Load(), o.expired.Load()) && it.seen.Err != errNotProbed
 }
 
 // spend keeps any further step from using the item's observation.

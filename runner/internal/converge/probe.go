@@ -105,7 +105,7 @@ func (h *Host) unobserved(wanted, later []*item, all bool) (due []*item) {
 // newBatch returns a batch with the probes of the items, which belong to one host.
 func newBatch(items []*item) session.Batch {
 	h := items[0].host
-	b := session.Batch{Probes: make([]session.Probe, len(items)), Overlaps: items[0].overlaps}
+	b := session.Batch{Probes: make([]session.Probe, len(items))}
 	for i, it := range items {
 		b.Probes[i] = session.Probe{
 			ID: it.id, Revision: it.revision, Task: cmp.Or(it.shortcut(), it.task), User: it.step.User,

@@ -89,7 +89,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 		c.Status, c.Stdout, c.Stderr, c.Cut, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Cut, o.Start, o.End
 		return err
 	})
-	if s.Exclusive { // only now, or the result would be lost if the worker stops while others delegate
+	if r.host.pausesFor(s) { // only now, or the result would be lost if the worker stops while others delegate
 		_ = r.host.pause(pause{why: delegated}) // only barriers fail
 	}
 	if !replayed {

@@ -10,6 +10,7 @@ import (
 func (s *Session) Lanes() func() *Session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.uploads.swept = true // the uploads of lanes are in use
 	host, conn, lock := s.host, s.conn, lockState{want: s.lock.want, id: s.lock.id}
 	return func() *Session { return s.manager.lane(host, conn, lock) }
 }
@@ -17,6 +18,10 @@ func (s *Session) Lanes() func() *Session {
 func (m *Manager) lane(host inventory.Host, conn transport.Conn, lock lockState) *Session {
 	s := m.Session(host)
 	s.lock, s.conn = lock, becoming(conn, host.Connection.Become)
-	s.uploads.noSFTP, s.uploads.swept = true, true // the uploads of other lanes are in use
+	s.KeepUploads()
 	return s
 }
+
+// KeepUploads is for a new session that works beside others of the same host. It does not remove
+// their uploads, which it could not tell from those of a killed run.
+func (s *Session) KeepUploads() { s.uploads.noSFTP, s.uploads.swept = true, true }
