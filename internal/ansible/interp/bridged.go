@@ -147,8 +147,10 @@ func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict, checki
 		Diff:  k.bool(own.Diff, c.run.options.Diff), NoLog: c.hidden(), Timeout: k.seconds(own.Timeout, 0),
 	}
 	t.Probes = t.Check || checking
-	if limit := k.seconds(c.task.Async, 0); k.number(c.task.Poll, 1) != 0 {
-		t.Timeout = cmp.Or(t.Timeout, limit)
+	limit := k.seconds(c.task.Async, 0)
+	poll := k.number(c.task.Poll, module.DefaultPoll)
+	if poll != 0 {
+		t.Timeout = cmp.Or(t.Timeout, module.JobLimit(limit, poll))
 	} else if !t.Probes {
 		t.Async = limit
 	}

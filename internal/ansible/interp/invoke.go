@@ -92,7 +92,7 @@ func (c *call) dispatch() (module.Result, error) {
 	m := c.run.modules[name]
 	a := c.run.actions[name]
 	given := c.arguments(&k, m, a.raw)
-	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
+	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, module.DefaultPoll)
 	checking := c.driver != nil && c.driver.Check()
 	readOnly := checking && c.declaredReadOnly(&k, m) // the check may run its command
 	if k.err != nil {
@@ -130,7 +130,7 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 	}
 	var result module.Result
-	h := &host{call: c, args: args, limit: limit, readOnly: readOnly}
+	h := &host{call: c, args: args, limit: module.JobLimit(limit, poll), readOnly: readOnly}
 	request := &module.Call{Host: h, Args: args, Name: name, ReadOnly: readOnly}
 	if h.request = request; c.ahead != nil {
 		request.Expect = h.probeAhead

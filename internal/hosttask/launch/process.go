@@ -2,6 +2,7 @@
 package launch
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -24,6 +25,9 @@ type process struct {
 	Declared Declared `definition:"-"`
 	Direct   bool     `definition:"-"` // Ansible starts it without Python
 	Job      bool     `definition:"-"` // Script has the guard, and starts the program in the background
+
+	// Actual, if not empty, runs in place of Script, which then only keeps the digests of saved plans valid.
+	Actual sh.Script `definition:"-"`
 }
 
 // What a guard prints.
@@ -87,7 +91,7 @@ func complain(message string) sh.Script {
 
 // Started is the script in its directory.
 func (p process) Started() sh.Script {
-	script := p.Script
+	script := cmp.Or(p.Actual, p.Script)
 	if rest, ok := strings.CutPrefix(string(script), StoredDirectory); ok {
 		script = login.ProgramDirectory + sh.Script(rest)
 	}

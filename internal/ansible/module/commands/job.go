@@ -72,16 +72,19 @@ func startJob(c *module.Call, p launch.Process, r report) (module.Result, error)
 	if err != nil {
 		return nil, err
 	}
-	start := directory + p.Verdict() + `command -v setsid >/dev/null || { echo 'async needs the program setsid' >&2; exit 1; }
+	start := func(limit time.Duration) sh.Script {
+		return directory + p.Verdict() + `command -v setsid >/dev/null || { echo 'async needs the program setsid' >&2; exit 1; }
 (umask 077; mkdir -p "$hrun_jobs") && hrun_job=$(mktemp "$hrun_jobs/j$$.XXXXXX") &&
 printf '%s\n' ` + sh.Word(jobFormat) + ` "$hrun_boot" ` + sh.Word(string(stored)) + ` "$hrun_found" >"$hrun_job" || exit
 if [ "$hrun_found" = ` + launch.Due + ` ]; then
 	export hrun_job hrun_login hrun_locale hrun_path
-	printf %s ` + sh.Word(string(supervisor(p, c.Async))) + ` | setsid sh || exit
+	printf %s ` + sh.Word(string(supervisor(p, limit))) + ` | setsid sh || exit
 fi
 printf %s "$hrun_job"`
-	p.Declared.Creates, p.Declared.Removes = "", ""
-	o, err := c.Do(launch.Process{Title: p.Title, Script: start, Declared: p.Declared, Job: true})
+	}
+	job := launch.Process{Title: p.Title, Script: start(c.Async), Actual: start(module.JobLimit(c.Async, 0)), Declared: p.Declared, Job: true}
+	job.Declared.Creates, job.Declared.Removes = "", ""
+	o, err := c.Do(job)
 	if err != nil || o.Planned {
 		return nil, err
 	}
