@@ -45,6 +45,13 @@ for name in base64 chmod chown cp date find head ln mkdir mktemp mv readlink rea
 	ln .bsd $name
 done
 
+cat >ps <<'PS'
+#!/mnt/linux/dash
+[ "$*" = '-A -o pid= -o ppid= -o pgid= -o stat=' ] || { echo "ps: illegal option -- $*" >&2; exit 64; }
+cat /mnt/proc/[0-9]*/stat 2>/dev/null | sed -En 's/^([0-9]+) .*\) (.) ([0-9]+) ([0-9]+) .*/  \1  \3  \4 \2s/p'
+PS
+chmod +x ps
+
 cd "$OLDPWD"
 mount --rbind /proc /mnt/proc
 mount -t tmpfs tmpfs /proc

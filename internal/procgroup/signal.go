@@ -1,4 +1,5 @@
-// Package procgroup signals process groups from the scripts that run on hosts.
+// Package procgroup has the shell functions that signal processes on hosts: a whole group, or those of
+// one script.
 package procgroup
 
 // Signal defines the shell function signal_group NAME GROUP. If sh has no builtin kill,

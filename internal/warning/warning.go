@@ -56,6 +56,7 @@ const (
 	NoStandby            Name = "no-standby"
 	OutsideLimit         Name = "outside-limit"
 	PackageLists         Name = "package-lists"
+	PackagesInstalling   Name = "packages-installing"
 	PartialCluster       Name = "partial-cluster"
 	PartialParameters    Name = "partial-parameters"
 	PasswordlessSudo     Name = "passwordless-sudo"
@@ -89,7 +90,7 @@ func Names() []Name {
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, NameResolution, NoCrashTest,
-		NoMatch, NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		NoMatch, NoStandby, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
 		UnselectedResult, UnusedCASetting, UnusedVariable, UnwritableState, WorkerLost,

@@ -130,6 +130,9 @@ func (c *chain) interrupted(ctx context.Context, err error) error {
 	if it := c.host.applying.Load(); it != nil && c.failure == nil {
 		c.reportUpTo(c.position[it.id]) // their guards have held, and the change may depend on their results
 	}
+	if session.Unsent(err) {
+		return err
+	}
 	lost, ok := errors.AsType[*fault.HostError](err)
 	if ok && lost.Lost && !c.ended && c.failure == nil && c.abandon(ctx.Err() != nil) {
 		return &unrepeatable{lost}

@@ -110,7 +110,7 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	switch {
 	case h.seen.valid(it):
 		return nil
-	case it.probeKey().probe == "":
+	case it.probeKey().probe == "" && (d.Check() || h.responsive()):
 		h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id}, now)
 		return nil
 	}

@@ -43,6 +43,8 @@ type Batch struct {
 	timeouts map[int]time.Duration // by ID
 	alone    bool                  // the run has no other session
 	outdated bool                  // the chain has changed the shell's login, so the results of Then are void
+
+	chainSent *bool // a shell may have got the chain; shared by all copies of the batch, and may be nil
 }
 
 // Probe asks for the state of a task.

@@ -32,6 +32,10 @@ type Config struct {
 	// the runs that this one takes over from: their shells are killed if they hold a lock.
 	ID       string
 	Succeeds []string
+
+	// Patience lasts for as long as a canceled run may wait for a package manager that is installing.
+	// If it is nil, that is stopped like any other program.
+	Patience context.Context
 }
 
 // Timing shortens waits for tests and simulations. The zero value changes nothing.

@@ -18,10 +18,32 @@ var ErrTimedOut = errors.New("a script timed out")
 // call the session. If the context is canceled, the running script is killed.
 //
 // The error is [ErrTimedOut], a [*fault.HostError], a [*fault.LockedError] or the
-// context's. After an error the shell is broken until [Session.Recover].
+// context's. After an error the shell is broken until [Session.Recover]. See also [Unsent].
 func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	b.chainSent = new(bool)
+	err := s.roundTrip(ctx, b, each)
+	if lost, ok := errors.AsType[*fault.HostError](err); ok && lost.Lost && len(b.Chain) > 0 && !*b.chainSent {
+		lost.Err = &unsentError{lost.Err}
+	}
+	return err
+}
+
+// unsentError wraps why a host was lost; see [Unsent].
+type unsentError struct{ error }
+
+func (e *unsentError) Unwrap() error { return e.error }
+
+// Unsent reports whether a host was lost before it got a chain, so that none of that can have run.
+func Unsent(err error) bool { return fault.Is[*unsentError](err) }
+
+var errEndedIdle = errors.New("the connection has ended while it was idle")
+
+func (s *Session) roundTrip(ctx context.Context, b Batch, each func(Result)) error {
+	if s.shell != nil && s.shell.broken == nil && s.shell.wire.Exited() {
+		s.shell.broken = errEndedIdle
+	}
 	switch {
 	case s.shell == nil:
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errNoConnection}

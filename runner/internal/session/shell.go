@@ -1,16 +1,13 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/procgroup"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -67,6 +64,10 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 			each(b.result(r))
 		}
 	})
+	refused := s.broken == wire.ErrOutdated || fault.Is[*wire.LockedError](s.broken) // before any script
+	if len(b.Chain) > 0 && b.chainSent != nil && !refused {
+		*b.chainSent = true
+	}
 	if s.broken == nil {
 		s.login.end(b, before)
 		s.answered = time.Now()
@@ -87,60 +88,6 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 		s.broken = w.silent
 	}
 	return s.broken
-}
-
-// grace is how long a script has to exit after SIGTERM, and how long the connection
-// then has to confirm it.
-const grace = 10 * time.Second
-
-// kill terminates the shell's process group through a second shell, and waits for
-// done. If that does not help, it closes the connection, and reports false if a
-// script may still be running.
-func (s *shell) kill(done <-chan struct{}) bool {
-	group := s.wire.Group()
-	s.terminate(grace, 2*grace)
-	select {
-	case <-done:
-		return true
-	case <-time.After(cmp.Or(s.cfg.Timing.KillWait, grace)):
-		_ = s.conn.Close()
-		return group == 0
-	}
-}
-
-// abandon gives up a shell that has stalled. It may hold the lock, so it is killed if the
-// host still allows that. Other hosts may be waiting, so the attempt is brief.
-func (s *shell) abandon() {
-	const brief = 3 * time.Second
-	s.terminate(brief, brief)
-	_ = s.conn.Close()
-}
-
-// terminate signals the shell's process group through a second shell. The limits are for
-// opening that shell and for its work.
-func (s *shell) terminate(open, work time.Duration) {
-	group := s.wire.Group()
-	if group == 0 {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), open)
-	defer cancel()
-	shell, err := s.conn.Shell(ctx)
-	if err != nil {
-		return
-	}
-	stop := time.AfterFunc(work, func() { _ = shell.Close() })
-	defer stop.Stop()
-	go func() { _, _ = io.Copy(io.Discard, shell.Stderr) }()
-	_, _ = fmt.Fprintf(shell.Stdin, procgroup.Signal+`signal_group TERM %[1]d
-n=0
-while [ $n -lt %[2]d ] && signal_group 0 %[1]d; do sleep 0.1 || exit 1; n=$((n+1)); done
-signal_group KILL %[1]d
-exit
-`, group, int(grace.Seconds()*10))
-	_ = shell.Stdin.Close()
-	_, _ = io.Copy(io.Discard, shell.Stdout)
-	_ = shell.Close()
 }
 
 // once runs one batch in a shell that takes no lock, closes that shell, and returns

@@ -66,7 +66,8 @@ func (w *watchdog) guard(host string) {
 				_ = w.shell.conn.Close()
 			}
 		case <-w.ctx.Done():
-			if !w.shell.kill(w.done) {
+			ended := w.shell.interrupt(host, w.done)
+			if !ended {
 				w.shell.cfg.Events.Warn(warning.UnkilledScript.Label(host + ": a script could not be killed: it may still be running, and holding the lock"))
 			}
 			return

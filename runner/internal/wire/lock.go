@@ -107,15 +107,9 @@ _compatible() {
 _end() {
   _ps=
   while IFS=$_tab read -r _o _g _r _p _i; do
-    if [ "$_r" = "$1" ] && [ "${2:-$_p}" = "$_p" ] && [ "$_p" -gt 1 ] && [ /proc/"$_i"/fd/9 -ef "$_lock" ]; then _ps="$_ps $_p"; fi
+    if [ "$_r" = "$1" ] && [ "${2:-$_p}" = "$_p" ] && [ "$_p" -gt 1 ] && [ /proc/"$_i"/fd/9 -ef "$_lock" ]; then _ps="$_ps $_i/$_p"; fi
   done <"$_lock"
-  for _p in $_ps; do
-    for _s in TERM KILL; do
-      signal_group $_s "$_p" 2>/dev/null
-      _n=0
-      while [ $_n -lt 50 ] && signal_group 0 "$_p" 2>/dev/null; do _nap; _n=$((_n+1)); done
-    done
-  done
+  for _p in $_ps; do stop_script "${_p%%/*}" "${_p#*/}"; done
 }
 _nap() { sleep 0.2 2>/dev/null || sleep 1; }
 _now() { { read -r _t _s </proc/uptime; } 2>/dev/null || _t=$(date +%%s); _t=${_t%%%%.*}; }
@@ -219,7 +213,7 @@ const scoped = "scoped"
 func lockProgram(o Options) string {
 	ends := ":"
 	if o.Ends.Run != "" {
-		ends = procgroup.Signal + "_end " + sh.Quote(o.Ends.Run)
+		ends = procgroup.Stop + "_end " + sh.Quote(o.Ends.Run)
 		if o.Ends.Group != 0 {
 			ends += fmt.Sprintf(" %d", o.Ends.Group)
 		}
@@ -252,7 +246,7 @@ func RunOf(lock string, shell int) (run string) {
 // lockTime is how long the lock's program may wait by design.
 func (o Options) lockTime() time.Duration {
 	if o.Ends.Run != "" {
-		return o.LockWait + time.Minute // _end waits for each process group
+		return o.LockWait + time.Minute // _end waits for each script
 	}
 	return o.LockWait
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/language"
+	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -27,7 +28,7 @@ type Options struct {
 	// shares their locks, and excludes the other runs that they start.
 	Within []string
 
-	// Ends lists abandoned shells that still hold the lock. They and their children are
+	// Ends lists abandoned shells that still hold the lock. They and their running scripts are
 	// killed before the lock is taken.
 	Ends Shells
 }
@@ -60,8 +61,8 @@ umask 022
 cd /
 _s=$(date +%%s)
 case $_s in '' | *[!0-9]*) _began=0 hrun_ahead= ;; *) _began=$_s hrun_ahead=$((_s-%d)) ;; esac
-%s_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
-_r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; _m "end $1 $_rc"; }
+%s` + procgroup.Generations + procgroup.LastScript + `_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
+_r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; case $1 in probe*) ;; *) _next ;; esac; _m "end $1 $_rc"; }
 _g() {
   [ -n "$1" ] || { [ "$2" = ` + emptyDigest + ` ]; return; }
   _d=$( { { ( _e "$1" ) </dev/null 7>&-; echo $? >&7; } | sha256sum 7>&-; } 7>&1 2>/dev/null 9>&- )
@@ -78,7 +79,7 @@ _v() {
 %s
 _self() { read -r _s </proc/self/stat; set -- ${_s##*") "}; _pgid=$3 _s=; read -r _s </proc/sys/kernel/random/boot_id; }
 [ -z "${hrun_tools-}" ] || _self() { set -- $(hrun-self); _pgid=$1 _s=$2; }
-_self; _m "hello $_pgid $_s"
+_self; _m "hello $_pgid/$$ $_s"
 `
 
 // emptyDigest is the [Guard] of a task without a probe, such as most commands.

@@ -9,6 +9,7 @@
 package wire
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"strconv"
@@ -51,6 +52,7 @@ type Session struct {
 	mu      sync.Mutex
 	greeted bool
 	group   int
+	process int
 	boot    string
 
 	lock     string    // see [Session.Lock]
@@ -69,6 +71,13 @@ func (s *Session) Group() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.group
+}
+
+// Process returns the process ID of the shell, if [Session.Group] is not 0. It is safe for concurrent use.
+func (s *Session) Process() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cmp.Or(s.process, s.group)
 }
 
 // Boot returns the boot id of the host (random(4)), or "" as long as the shell
@@ -139,7 +148,9 @@ func (s *Session) hello(self []string) {
 		s.boot = self[1]
 	}
 	if len(self) > 0 {
-		if n, err := strconv.Atoi(self[0]); err == nil && n > 1 {
+		group, process, _ := strings.Cut(self[0], "/")
+		s.process, _ = strconv.Atoi(process)
+		if n, err := strconv.Atoi(group); err == nil && n > 1 {
 			s.group = n
 		} // otherwise there is none to end; the connection's end has to do
 	}

@@ -17,13 +17,11 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// grace is how long a closed shell and its programs have between the hangup
-// and the kill.
+// grace is how long a closed shell has between the hangup and the kill.
 const grace = 2 * time.Second
 
-// process is one running shell. It leads a session, so that a hangup reaches
-// the programs it started, and so that none of them can ask the terminal of
-// the person at the keyboard for anything.
+// process is one running shell. It leads a session, so that none of its programs can ask the
+// terminal of the person at the keyboard for anything.
 type process struct {
 	cmd            *exec.Cmd
 	stdin          io.WriteCloser
@@ -88,8 +86,8 @@ func (p *process) shell() *transport.Shell {
 	}
 }
 
-// close hangs up on the session and lets go of the pipes. It does not wait
-// for the processes to end; a goroutine sees to that.
+// close hangs up on the shell and lets go of the pipes. It does not wait
+// for the shell to end; a goroutine sees to that.
 func (p *process) close() {
 	p.abort.Do(func() {
 		p.signal(syscall.SIGHUP)
@@ -109,16 +107,9 @@ func (p *process) close() {
 	})
 }
 
-// signal reaches the whole process group, unless its leader was waited for:
-// its number may then be another's. Processes that became another user may
-// not be signalled; for them the end of their pipes has to do.
-func (p *process) signal(s syscall.Signal) {
-	select {
-	case <-p.done:
-	default:
-		_ = syscall.Kill(-p.cmd.Process.Pid, s)
-	}
-}
+// signal reaches only the shell. As over SSH, the daemons that its scripts have started go on. A
+// shell that became another user may not be signalled; for that, the end of its pipes has to do.
+func (p *process) signal(s syscall.Signal) { _ = p.cmd.Process.Signal(s) }
 
 // toEnd is a pipe that is closed once it was read to its end.
 type toEnd struct{ io.ReadCloser }

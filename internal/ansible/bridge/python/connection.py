@@ -12,9 +12,22 @@ from hrun_bridge import runtime
 # A short module spends most of its time importing from the ZIP file in its payload. Python
 # compiles each file there twice, once only to learn its name, and looks for garbage among
 # objects that are all still in use. This runs first, in any Python that a host may have.
+#
+# SIGTERM would leave the directory of that ZIP file behind. An exception could be caught, so
+# the handler removes it, and then lets the signal do its work. A daemon that the module
+# has forked keeps the handler, but does not own the directory.
 PRELUDE = b"""\
 def _hrun_prelude():
-    import functools, gc, zipimport
+    import functools, gc, os, signal, sys, zipimport
+    def stop(number, _frame, owner=os.getpid()):
+        import shutil
+        for path in sys.path if os.getpid() == owner else ():
+            directory = os.path.dirname(path)
+            if os.path.basename(directory).startswith("ansible_") and path.endswith("_payload.zip"):
+                shutil.rmtree(directory, True)
+        signal.signal(number, signal.SIG_DFL)
+        os.kill(os.getpid(), number)
+    signal.signal(signal.SIGTERM, stop)
     gc.set_threshold(50000)
     if hasattr(zipimport, "_compile_source"):
         zipimport._compile_source = functools.lru_cache(1)(zipimport._compile_source)
