@@ -9,6 +9,9 @@ import (
 
 // watchBackends is the role that tells pacemaker whether a node reaches a backend server.
 func (r Recipe) watchBackends() recipes.Role {
+	if r.NoSupervision { // see [Recipe.watch]
+		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
+	}
 	return link.Backends{Check: backends.Watched(r.Proxy).Program()}
 }
 

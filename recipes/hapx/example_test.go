@@ -100,11 +100,8 @@ func Example() {
 	// packages pacemaker crmsh
 	// agent IPaddr2
 	// unit pacemaker
+	// no hooks of an earlier hrun-guard
 	// file /usr/local/sbin/hrun-guard -> restart hrun-guard
-	// directory /etc/systemd/system/corosync.service.d
-	// file /etc/systemd/system/corosync.service.d/hrun-guard.conf -> restart hrun-guard
-	// directory /etc/systemd/system/pacemaker.service.d
-	// file /etc/systemd/system/pacemaker.service.d/hrun-guard.conf -> restart hrun-guard
 	// file /etc/systemd/system/hrun-guard.service -> restart hrun-guard
 	// unit hrun-guard.service
 	// file /usr/local/sbin/hrun-reach

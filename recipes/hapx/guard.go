@@ -6,23 +6,18 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/guard"
 )
 
-// guard is the role that watches corosync and pacemaker.
-func (r Recipe) guard() guard.Guard {
-	service, _ := r.service().Configuration() // the stage that writes it reports the error
-	g := guard.Guard{
-		Address: r.Pacemaker.Address.ID, Proxy: r.Pacemaker.Proxy.ID, Extra: service.Prune,
-		Unit: r.Pacemaker.Proxy.Agent == systemdAgent, Token: r.Corosync.Token,
+// guard is the role that restarts corosync. With fencing, pacemaker deals with such a node.
+func (r Recipe) guard() recipes.Role {
+	if r.NoSupervision || r.Pacemaker.Fences() {
+		return guard.Gone{}
 	}
-	for _, v := range r.VIPs() {
-		g.VIPs = append(g.VIPs, v.VIP.Addr())
-	}
-	return g
+	return guard.Guard{Token: r.Corosync.Token}
 }
 
-// awake adds the stage that replaces frozen daemons. It precedes even the preflight,
+// awake adds the stage that resumes frozen daemons. It precedes even the preflight,
 // which cannot judge a cluster that does not answer.
 func (r Recipe) awake(p *recipes.Play, nodes []inventory.Host) {
-	s := p.Stage("cluster daemons", nodes, only(guard.Awake{Guard: r.guard()}))
+	s := p.Stage("cluster daemons", nodes, only(guard.Awake{}))
 	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.PassUnreachable()
 	s.Tags = []string{recipes.Always}
 }

@@ -89,6 +89,11 @@ type Recipe struct {
 	Arbiter string
 	Device  qdevice.Settings // quorum device settings, used if Arbiter is set
 
+	// NoSupervision removes hrun's own services from the nodes, which restart a corosync that
+	// has died or hangs, move the VIPs off a node that has lost a link or its backends, and end
+	// the maintenance mode of an interrupted run; default false.
+	NoSupervision bool
+
 	Kubeadm  Kubeadm             // configuration file for kubeadm
 	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
-	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // apart is the role of a remaining node while others are removed.
@@ -35,8 +34,8 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
 	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
-		pacemaker.Stopped{}, link.Unwatched{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{}, guard.Gone{},
-		only(systemd.Off(maintenance.Unit)))
+		guard.Gone{}, pacemaker.Stopped{}, link.Unwatched{NICs: link.Of(r.VIPs())}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{},
+		maintenance.Unwatched{})
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()
 }

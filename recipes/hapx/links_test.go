@@ -16,7 +16,32 @@ import (
 
 // Pacemaker's own scheduler places a service that runs on the node a.
 func TestPlacementFollowsTheLinks(t *testing.T) {
-	p, err := buildLayout(t, "", `hapx: {nic: eth0, addresses: [{vip: 192.168.4.9/27, nic: eth1}], pacemaker: {stickiness: INFINITY}}`)
+	expectPlaces(t, "100", map[string]string{ // the main VIP, haproxy, the additional VIP
+		"":                     "a a a",
+		"a/eth0":               "b b b",
+		"a/eth1":               "b b b",
+		"b/eth0 b/eth1":        "a a a",
+		"a/eth0 b/eth0":        "a a a",
+		"a/eth1 b/eth1":        "a a a",
+		"a/eth0 b/eth1":        "b b b",
+		"a/eth1 b/eth0":        "a a a",
+		"a/eth0 b/standby":     "a a a",
+		"a/eth1 b/isolated":    "a a a",
+		"a/eth0 a/eth1 b/eth1": "b b b",
+
+		"a/eth0 a/eth1 a/isolated b/standby": "a a a",
+	})
+}
+
+func TestLinksOutweighAnyStickiness(t *testing.T) {
+	for _, stickiness := range []string{"30000", "INFINITY"} {
+		expectPlaces(t, stickiness, map[string]string{"": "a a a", "a/eth0": "b b b", "a/eth1": "b b b", "a/eth1 b/eth1": "a a -"})
+	}
+}
+
+// expectPlaces takes the faults of the nodes, and where the resources must run then.
+func expectPlaces(t *testing.T, stickiness string, places map[string]string) {
+	p, err := buildLayout(t, "", `hapx: {nic: eth0, addresses: [{vip: 192.168.4.9/27, nic: eth1}], pacemaker: {stickiness: "`+stickiness+`"}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,27 +68,26 @@ func TestPlacementFollowsTheLinks(t *testing.T) {
 	run(`for id in a b; do cibadmin --create --scope nodes --xml-text "<node id='$id' uname='$id'/>"; done
 crm_simulate -x cib.xml --node-up a --simulate --save-output one.xml
 crm_simulate -x one.xml --node-up b --simulate --save-output both.xml`)
-	for down, want := range map[string]string{ // the main VIP, haproxy, the additional VIP
-		"":              "a a a",
-		"a/eth0":        "b b b",
-		"a/eth1":        "b b b",
-		"b/eth0 b/eth1": "a a a",
-		"a/eth1 b/eth1": "a a -",
-		"a/eth0 b/eth1": "b b -",
-		"a/eth1 b/eth0": "a a -",
-	} {
+	for down, want := range places {
 		script := sh.Script("cp both.xml cib.xml\n")
 		for _, d := range strings.Fields(down) {
-			node, nic, _ := strings.Cut(d, "/")
-			script += sh.Cmd("crm_attribute", "--node", node, "--name", "hrun-link-"+nic, "--update", "down") + "\n"
+			node, fault, _ := strings.Cut(d, "/")
+			name, value := "hrun-link-"+fault, "down"
+			switch fault {
+			case "standby":
+				name, value = "standby", "on"
+			case "isolated":
+				name, value = "hrun-backends", "isolated"
+			}
+			script += sh.Cmd("crm_attribute", "--node", node, "--name", name, "--update", value) + "\n"
 		}
 		_, status, _ := strings.Cut(run(script+"crm_simulate -x cib.xml --simulate"), "Revised Cluster Status")
-		var places []string
+		var got []string
 		for _, m := range regexp.MustCompile(`(?m)\):\s+(?:Started (\w)|Stopped)`).FindAllStringSubmatch(status, -1) {
-			places = append(places, (m[1] + "-")[:1])
+			got = append(got, (m[1] + "-")[:1])
 		}
-		if !slices.Equal(places, strings.Fields(want)) {
-			t.Errorf("with %q down, the places are %v, want %s", down, places, want)
+		if !slices.Equal(got, strings.Fields(want)) {
+			t.Errorf("with %q down, the places are %v, want %s", down, got, want)
 		}
 	}
 }

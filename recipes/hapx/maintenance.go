@@ -32,7 +32,10 @@ func (r resumeOwn) Paid() sh.Script { return r.Resume.Paid() + " || " + maintena
 // watchdog adds the stage that lets the nodes end maintenance mode without a run. It
 // precedes all stages that enter it.
 func (r Recipe) watchdog(p *recipes.Play, nodes []inventory.Host, vip maintenance.VIP) {
-	watchdog := maintenance.Watchdog{VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout}
+	var watchdog recipes.Role = maintenance.Watchdog{VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout}
+	if r.NoSupervision {
+		watchdog = maintenance.Unwatched{}
+	}
 	p.Stage("maintenance watchdog", nodes, watchdog, only(maintenance.Saved{})).Tags = []string{recipes.Always}
 }
 

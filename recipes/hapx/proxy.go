@@ -23,7 +23,10 @@ func (r Recipe) proxy() haproxy.Proxy {
 // proxyRole installs haproxy and the firewall.
 func (r Recipe) proxyRole(nodes []inventory.Host) recipes.Role {
 	proxy := r.proxy()
-	return liveness.Watched{Proxy: r.rollback(nodes).Around(proxy.Behind(r.firewall(nodes))), Agent: proxy.ManagedBy == haproxy.Pacemaker}
+	return liveness.Watched{
+		Proxy: r.rollback(nodes).Around(proxy.Behind(r.firewall(nodes))),
+		Agent: proxy.ManagedBy == haproxy.Pacemaker, NoWatchdog: r.NoSupervision,
+	}
 }
 
 func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {

@@ -20,7 +20,9 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	}
 	partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 6}.Stage(p, "membership")
 	service.NeedsQuorum = true
-	service.Locations = slices.Concat(service.Locations, r.linkBans(service.Prune), r.backendScores(service.Prune))
+	if !r.NoSupervision {
+		service.Locations = slices.Concat(service.Locations, r.linkScores(service.Prune), r.backendScores(service.Prune))
+	}
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
 	r.leftovers(p, nodes, service.Prune)
 	return nil

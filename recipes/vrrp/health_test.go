@@ -81,6 +81,52 @@ func TestHealth(t *testing.T) {
 	}
 }
 
+// haproxy would pass a connection on to a backend, which may log it as broken.
+func TestHealthCompletesNoConnection(t *testing.T) {
+	proxy, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	body, err := Recipe{Port: proxy.Addr().(*net.TCPAddr).Port}.Settled().script()
+	if err != nil {
+		t.Fatal(err)
+	}
+	body = strings.Replace(body, "vip=192.168.1.100", "vip=127.0.0.1", 1)
+	h := taskstest.NewHost(t, "dash", map[string]string{"ip": ":", "systemctl": ":"})
+	// On a busy machine, the kernel may send the delayed acknowledgment before the reset.
+	for range 10 {
+		if r := h.Run(sh.Cmd("bash", "-c", body)); r.Status != 0 {
+			t.Fatal(r)
+		}
+		if !hasQueued(t, proxy) {
+			return
+		}
+	}
+	t.Error("the check has completed a connection")
+}
+
+// hasQueued empties a listener's queue, and reports whether a connection was in it.
+func hasQueued(t *testing.T, l net.Listener) (queued bool) {
+	t.Helper()
+	last, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer last.Close()
+	for {
+		conn, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = conn.Close()
+		if conn.RemoteAddr().String() == last.LocalAddr().String() {
+			return queued
+		}
+		queued = true
+	}
+}
+
 // Where haproxy listens on the VIP alone, it is not asked elsewhere.
 func TestHealthAsksWhereHaproxyListens(t *testing.T) {
 	for bind, want := range map[string]string{

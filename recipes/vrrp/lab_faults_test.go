@@ -44,7 +44,6 @@ func TestSoakSupervision(t *testing.T) {
 		"killed":              "kill -STOP " + main + " && kill -KILL " + vrrp + " " + main,
 		"main process killed": "kill -KILL " + main,
 		"frozen":              "kill -STOP " + main + " " + vrrp,
-		"main process frozen": "kill -STOP " + main,
 		"VRRP process frozen": "kill -STOP " + vrrp,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,6 +52,14 @@ func TestSoakSupervision(t *testing.T) {
 			l.held(t, name, "lb1")
 		})
 	}
+	t.Run("the last node waits for its peer", func(t *testing.T) {
+		l.On(t, "lb2", "systemctl stop keepalived")
+		l.On(t, "lb1", "kill -STOP "+main+" && kill -KILL "+vrrp+" "+main)
+		l.stays(t, "lb1", 20*time.Second, "lb1", "lb2")
+		l.On(t, "lb2", "systemctl start keepalived")
+		l.Eventually(t, "lb1", "systemctl is-active keepalived")
+		l.held(t, "restarted", "lb1")
+	})
 	t.Run("the machines stall", func(t *testing.T) {
 		was := l.On(t, "lb1", "echo "+main)
 		for _, node := range []string{"lb2", "lb1"} {

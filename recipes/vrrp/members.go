@@ -42,10 +42,10 @@ func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
 		return
 	}
 	r.Health.Off = true
-	s := p.Stage("leave", removed, r.health(), recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(systemd.Off("keepalived"), leftover.Gone{Own: h.Address.Addr(), History: leftover.Keepalived(true)}, file.Absent{Path: configPath})
+	s := p.Stage("leave", removed, r.health(), supervise.Unsupervised{}, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(systemd.Off("keepalived"), leftover.Gone{Own: h.Address.Addr(), History: leftover.Keepalived(true)}, supervise.NoScripts(), file.Absent{Path: configPath})
 		return nil
-	}), supervise.Removed{})
+	}))
 	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.SkipUnreachable()
 }
 

@@ -11,7 +11,7 @@ import (
 
 // proxyRole installs haproxy and the firewall.
 func (r Recipe) proxyRole(nodes []inventory.Host, firewall recipes.Role) recipes.Role {
-	return liveness.Watched{Proxy: r.rollback(nodes).Around(r.Proxy.Behind(firewall))}
+	return liveness.Watched{Proxy: r.rollback(nodes).Around(r.Proxy.Behind(firewall)), NoWatchdog: r.NoSupervision}
 }
 
 func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {

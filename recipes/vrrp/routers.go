@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -106,6 +107,9 @@ func (r Recipe) tracked() []keepalived.Script {
 // difference between two priorities. A master that reloads with a new script keeps the
 // VIPs only if it has a weight, so even the heartbeat has one.
 func (r Recipe) weighted(gap int) []keepalived.Script {
+	if r.NoSupervision {
+		return nil
+	}
 	const heaviest = 253
 	heartbeat := keepalived.Script{Name: supervise.ScriptPrefix + "heartbeat", Command: supervise.HeartbeatPath, Fall: 10, Rise: 1}
 	if gap >= heaviest { // no weight could move the VIPs
@@ -133,11 +137,18 @@ func (r Recipe) nics(n inventory.Host) []string {
 // routerRole installs keepalived, and what watches over it.
 func (r Recipe) routerRole(routers []keepalived.Named) recipes.Role {
 	watcher := supervise.Backends{VIP: r.VIP.Addr(), Reach: backends.Watched(r.Proxy).Program()}
-	supervised := supervise.Keepalived{Router: of(routers, unhurried), ScriptUser: r.Router.WithDefaults().ScriptUser}
+	var vips []netip.Addr
 	for _, a := range r.VIPs() {
-		supervised.VIPs = append(supervised.VIPs, a.VIP.Addr())
+		vips = append(vips, a.VIP.Addr())
 	}
-	return recipes.RoleFunc(func(h *recipes.Host) error {
-		return errors.Join(link.Kept{NICs: r.nics(h.Host), Fragile: r.VIP.Addr()}.On(h), watcher.On(h), supervised.On(h))
+	return of(routers, func(n keepalived.Named) recipes.Role {
+		return recipes.RoleFunc(func(h *recipes.Host) error {
+			kept := link.Kept{NICs: r.nics(h.Host), Fragile: r.VIP.Addr()}
+			if r.NoSupervision {
+				return errors.Join(kept.On(h), supervise.Unsupervised{Router: unhurried(n)}.On(h))
+			}
+			supervised := supervise.Keepalived{Router: unhurried(n), VIPs: vips, Interface: n.Interface, ScriptUser: r.Router.WithDefaults().ScriptUser}
+			return errors.Join(kept.On(h), watcher.On(h), supervised.On(h))
+		})
 	})
 }

@@ -100,6 +100,11 @@ type Recipe struct {
 
 	Clock time.Duration // maximum clock offset of a node from the control node; negative disables the check; default 30s
 
+	// NoSupervision removes hrun's own services from the nodes, which restart a keepalived
+	// or haproxy that has died or hangs, and move the VIPs off a node that reaches no
+	// backend; default false. Health has its own switch.
+	NoSupervision bool
+
 	Health   Health   // periodic health check on each node
 	Kubeadm  Kubeadm  // configuration file for kubeadm
 	Packages []string // extra packages for the nodes, or an empty list for none; default curl
@@ -150,12 +155,13 @@ func (r Recipe) Build(p *recipes.Play) error {
 	all := slices.Concat(nodes, removed)
 	sole := r.sole(all, routers)
 	preflight.First(p, nodes, sole, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }),
-		agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
+		agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight(), r.disarmed())
 	r.leave(p, removed)
 	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), of(routers, r.contest),
 		r.proxyRole(nodes, filter), r.routerRole(routers), r.health(), r.kubeadmOf(r.GroupName()))
 	r.rollback(nodes).Stage(p)
 	r.reconcile(p, nodes, routers)
+	r.unsupervised(p, nodes)
 	preferred(p, nodes, routers)
 	leftovers(p, nodes, routers)
 	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {

@@ -47,7 +47,13 @@ func (c Check) assemble(answers []recipes.Answer) cluster {
 func (c cluster) some(is func(view) bool) bool { return slices.ContainsFunc(c.views, is) }
 
 func (c cluster) up() bool {
-	return c.some(func(v view) bool { return v.has("held") && v.has("proxy") })
+	return c.some(func(v view) bool { return v.has("held") && v.has("proxy") && !c.unlinked(v) })
+}
+
+// unlinked reports whether a node has told pacemaker that the main VIP's interface is down.
+// It keeps the service if no other node can take it.
+func (c cluster) unlinked(v view) bool {
+	return slices.ContainsFunc(v.Bans, func(b crmmon.Ban) bool { return b.Node == v.host && c.own(b.Resource) && forLink(b) })
 }
 
 // holders returns the nodes that have the VIP on an interface.
@@ -119,6 +125,7 @@ func (c cluster) report() (faults health.Faults) {
 	const ifSplit = "if the cluster is split, follow that finding; otherwise "
 	overrides, spare := c.overrides(), c.spare()
 	stranded := slices.IndexFunc(c.views, func(v view) bool { return v.has("held") && !v.answers() })
+	stuckOnLink := slices.IndexFunc(c.views, func(v view) bool { return v.has("held") && c.unlinked(v) })
 	switch {
 	case c.some(view.interrupted):
 		faults.Add(c.headline()+": an unfinished change has left maintenance mode on", c.apply()+", which finishes the change")
@@ -130,11 +137,13 @@ func (c cluster) report() (faults health.Faults) {
 			headline = "two nodes hold the VIP"
 		}
 		faults.Add(headline+": "+c.views[stranded].host+" has "+c.best.facts["vip"]+", but its corosync or pacemaker does not answer", c.apply())
-	case !c.up() && !c.elsewhere() && c.some(func(v view) bool { return v.has("held") }):
-		faults.Add("the service is down: haproxy does not run on the node with "+c.best.facts["vip"], c.apply())
 	case !c.up() && !c.elsewhere() && len(c.unreachable) > 0 && c.linksDown():
 		faults.Add("the service is down: the interface of a VIP is down on "+strings.Join(c.best.Online(), " and ")+", and "+c.missing(),
 			"bring "+strings.Join(c.unreachable, " and ")+" back, or repair the link; with fencing, a node that loses its link may have powered off its peer")
+	case !c.up() && stuckOnLink >= 0:
+		faults.Add("the service is down: the interface of a VIP is down on "+c.views[stuckOnLink].host+", and no other node has taken over", "repair the link")
+	case !c.up() && !c.elsewhere() && c.some(func(v view) bool { return v.has("held") }):
+		faults.Add("the service is down: haproxy does not run on the node with "+c.best.facts["vip"], c.apply())
 	case !c.up() && !c.elsewhere():
 		faults.Add("the service is down: no node holds "+c.best.facts["vip"], "the findings below give the cause; if there is none, "+c.apply())
 	case c.splitBrain():
@@ -234,15 +243,15 @@ func (c cluster) able(name string) bool {
 
 func (c cluster) own(resource string) bool { return resource == c.VIP.Resource || resource == c.proxy }
 
-// bans returns the constraints that keep the service off a node.
+// bans returns the constraints that keep the service off a node, or make it useless there.
 func (c cluster) bans() []crmmon.Ban {
-	return slices.DeleteFunc(slices.Clone(c.best.Bans), func(b crmmon.Ban) bool { return !b.Absolute() || !c.own(b.Resource) })
+	return slices.DeleteFunc(slices.Clone(c.best.Bans), func(b crmmon.Ban) bool { return !b.Absolute() && !forLink(b) || !c.own(b.Resource) })
 }
 
 // forLink reports whether a ban is due to an interface that is down.
 func forLink(b crmmon.Ban) bool { return strings.Contains(b.ID, "-link-") }
 
-// linksDown reports whether that keeps the service off all online nodes.
+// linksDown reports whether that is so on all online nodes.
 func (c cluster) linksDown() bool {
 	online := c.best.Online()
 	return len(online) > 0 && !slices.ContainsFunc(online, func(name string) bool {

@@ -1,15 +1,19 @@
 package guard
 
 import (
+	_ "embed"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Awake replaces frozen daemons as the [Guard] would, on a node where that does not run.
-// It belongs before all tasks that ask the daemons anything.
-type Awake struct{ Guard Guard }
+//go:embed processes.sh
+var processes string
+
+// Awake resumes the daemons that a signal or a freezer holds. It belongs before all tasks
+// that ask them anything.
+type Awake struct{}
 
 var (
 	_ tasks.Questioner = Awake{}
@@ -40,18 +44,28 @@ func compact(script string) (short string) {
 // Question implements [tasks.Questioner].
 func (a Awake) Question() tasks.Question { return tasks.Question{Probe: a.Probe(), Answer: a.Probe()} }
 
-// Plan kills the daemons if they stay frozen, and starts them again.
-func (a Awake) Plan(got string) (c tasks.Change, err error) {
+// Plan resumes them. It kills none, which could get the node fenced.
+func (Awake) Plan(got string) (c tasks.Change, err error) {
 	if names := strings.Fields(got); len(names) > 0 {
-		once := sh.Cmd("sh", "-c", a.Guard.program(), "hrun-guard", "once")
-		c.Differ(strings.Join(names, ", "), "frozen", "responsive", once+"\n"+restart)
+		c.Differ(strings.Join(names, ", "), "frozen", "responsive", sh.Script(compact(processes))+resume)
 	}
 	return c, nil
 }
 
-// restart gives systemd a moment to notice the deaths, without which it would start nothing.
-const restart sh.Script = `sleep 1
-systemctl start corosync pacemaker`
+// resume then waits for the node to rejoin, and for the cluster to catch up.
+const resume sh.Script = `set +f
+for unit in corosync pacemaker corosync-qdevice; do
+	for freezer in /sys/fs/cgroup /sys/fs/cgroup/unified; do
+		freezer=$freezer/system.slice/$unit.service/cgroup.freeze
+		{ read -r on <"$freezer"; } 2>/dev/null && [ "$on" = 1 ] || continue
+		timeout 10 systemctl thaw $unit 2>/dev/null
+		echo 0 >"$freezer"
+	done
+done
+daemons
+for daemon in $found; do kill -s CONT "${daemon%:*}" 2>/dev/null; done
+sleep 5
+timeout 70 crm_resource --wait --timeout=60s >&2 || :`
 
 // Sample simulates daemons that run.
 func (Awake) Sample() (before, after string) { return "", "" }

@@ -1,101 +1,55 @@
-// Package guard makes a node hand over its VIPs when corosync or pacemaker dies or hangs,
-// and rejoin the cluster when it can.
+// Package guard restarts a corosync that has died or hangs, which neither its unit nor
+// pacemaker does. Without fencing, its node would otherwise hold the VIPs for good, next
+// to the node that has taken over.
 //
-// systemd restarts the daemons, and runs the hooks. Neither daemon supports its watchdog,
-// so a small service kills those that hang.
-//
-// The node keeps a VIP until it hears on the link that another machine has it. Whether one
-// will take over depends on quorum, standby, maintenance mode, rules and failures, and any
-// record of those is out of date once pacemaker has died.
+// The guard touches neither pacemaker's daemons, which pacemakerd repairs, nor the VIPs.
+// Once the node has rejoined, pacemaker finds the service on two nodes, and restarts it on one.
 package guard
 
 import (
 	_ "embed"
 	"fmt"
-	"net/netip"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 const (
-	unit        = "hrun-guard.service"
-	programPath = "/usr/local/sbin/hrun-guard"
+	name        = "hrun-guard"
+	unit        = name + ".service"
+	programPath = "/usr/local/sbin/" + name
 	units       = "/etc/systemd/system/"
 	written     = "# Written by hrun; changes are lost.\n"
-
-	dependentsPath = "/run/hrun-guard.units"     // lists the units to start once corosync is back
-	unmanagedPath  = "/run/hrun-guard.unmanaged" // exists from a daemon's death until pacemaker has rejoined
 )
 
-var (
-	//go:embed processes.sh
-	processes string
-	//go:embed holder.pl
-	holder string
-	//go:embed vips.sh
-	vips string
-	//go:embed guard.sh
-	logic string
-)
+//go:embed guard.sh
+var logic string
 
-// Guard is the role of a cluster node. Put it after the roles that install corosync and
-// pacemaker. It restarts neither.
+// Guard is the role of a node of a cluster without fencing. Put it after the roles that
+// install corosync and pacemaker. It restarts neither.
 type Guard struct {
-	VIPs           []netip.Addr
-	Address, Proxy string        // resource ids of the main VIP and of haproxy
-	Extra          string        // what the ids of the other VIPs start with
-	Unit           bool          // pacemaker runs haproxy through systemd, not through its agent
-	Token          time.Duration // corosync's token timeout
+	Token time.Duration // corosync's token timeout
 }
 
-// patience returns how many seconds a daemon may hang. After a token timeout, the other
+// patience returns how many seconds corosync may hang. After a token timeout, the other
 // nodes have given up on this one, and after another they take over.
 func (g Guard) patience() int { return max(6, int((2 * g.Token).Seconds())) }
 
-// handover returns how many seconds the daemons stay down while the node has a VIP. If it
-// rejoined during a takeover, pacemaker would find the service on two nodes, and restart it.
-// systemd allows a hook 90 seconds.
-func (g Guard) handover() int { return min(60, 2*g.patience()) }
-
 func (g Guard) program() string {
-	var addresses []string
-	for _, a := range g.VIPs {
-		addresses = append(addresses, a.String())
-	}
-	stop := "OCF_RESOURCE_INSTANCE=$proxy /usr/lib/ocf/resource.d/heartbeat/haproxy stop"
-	if g.Unit {
-		stop = "systemctl stop --no-block haproxy"
-	}
-	return fmt.Sprintf(`#!/bin/sh
-%s#
-# Hands over the VIPs when corosync or pacemaker dies, and kills those that hang.
-
-vips=%s
-address=%s proxy=%s extra=%s
-patience=%d handover=%d
-cib=%s
-dependents=`+dependentsPath+` unmanaged=`+unmanagedPath+`
-stop_proxy() { %s; }
-holder() { LC_ALL=C perl -e %s "$@"; }
-
-%s
-%s
-%s`, written, sh.Quote(strings.Join(addresses, " ")), sh.Quote(g.Address), sh.Quote(g.Proxy), sh.Quote(g.Extra),
-		g.patience(), g.handover(), maintenance.CIB, stop, sh.Quote(holder), processes, vips, logic)
+	const heading = "#!/bin/sh\n" + written + "#\n# Restarts corosync if it dies or hangs. Pacemaker does the rest.\n\n"
+	return fmt.Sprintf("%spatience=%d # seconds\n%s", heading, g.patience(), logic)
 }
 
 const service = written + `[Unit]
-Description=Restart corosync and pacemaker if they hang
+Description=Restart corosync if it dies or hangs
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=` + programPath + ` watch
+ExecStart=` + programPath + `
 Restart=always
 RestartSec=2
 
@@ -103,51 +57,36 @@ RestartSec=2
 WantedBy=multi-user.target
 `
 
-// dropIn extends a daemon's unit.
-type dropIn struct{ daemon, service string }
-
-func dropIns() []dropIn {
-	return []dropIn{
-		{"corosync", "Restart=on-failure\nRestartSec=2\nExecStartPost=-" + programPath + " corosync-started\n" +
-			"ExecStop=\nExecStop=-/usr/sbin/corosync-cfgtool -H --force\n" + // it fails after a clean exit, which must not cause a restart
-			"ExecStopPost=-" + programPath + " corosync-stopped\n"},
-		{"pacemaker", "ExecStopPost=-" + programPath + " pacemaker-stopped\n"},
+// hooks returns the files of an earlier guard, which the daemons' units also ran.
+func hooks() []string {
+	return []string{
+		units + "corosync.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
+		"/run/hrun-guard.units", "/run/hrun-guard.unmanaged",
 	}
 }
 
-func (d dropIn) directory() string { return units + d.daemon + ".service.d" }
-func (d dropIn) path() string      { return d.directory() + "/hrun-guard.conf" }
-
-// On installs the hooks and starts the service. Unlike those of package systemd, plain
-// files are probed without starting a process.
+// On installs and starts the service. Unlike those of package systemd, plain files are
+// probed without starting a process.
 func (g Guard) On(h *recipes.Host) error {
-	restart := h.Handler("restart hrun-guard", restarted{})
+	restart := h.Handler("restart "+name, restarted{})
+	h.Do(helper.Absent{What: "hooks of an earlier " + name, Files: hooks()})
 	h.DoThen(file.Content{Path: programPath, Body: g.program(), Mode: 0o755, Owner: "root:root"}, restart)
-	for _, d := range dropIns() {
-		body := written + "[Unit]\nStartLimitIntervalSec=0\n\n[Service]\n" + d.service
-		h.Do(file.Directory{Path: d.directory(), Mode: 0o755, Owner: "root:root"})
-		h.DoThen(file.Content{Path: d.path(), Body: body, Mode: 0o644, Owner: "root:root"}, restart)
-	}
 	h.DoThen(file.Content{Path: units + unit, Body: service, Mode: 0o644, Owner: "root:root"}, restart)
 	h.Do(systemd.Running(unit))
 	return nil
 }
 
-// restarted is the action that puts new units or a new program into effect.
+// restarted is the action that puts a new unit or a new program into effect.
 type restarted struct{}
 
 func (restarted) Do() sh.Script   { return "systemctl daemon-reload && systemctl restart " + unit }
 func (restarted) Paid() sh.Script { return "" }
 
-// Gone is the role of a node that has left the cluster. Put it after the roles that stop
-// corosync and pacemaker.
+// Gone is the role of a node without a guard.
 type Gone struct{}
 
-// On stops the service, and removes the hooks and their state.
+// On stops and removes the service.
 func (Gone) On(h *recipes.Host) error {
-	h.Do(systemd.Off(unit), file.Absent{Path: dependentsPath}, file.Absent{Path: unmanagedPath})
-	for _, d := range dropIns() {
-		h.Do(systemd.DropIn{Unit: d.daemon + ".service", Name: "hrun-guard", Absent: true})
-	}
+	h.Do(helper.Absent{What: name, Services: []string{name}, Files: hooks()})
 	return nil
 }

@@ -1,16 +1,14 @@
 # daemons sets $found to PID:NAME for each of the cluster's daemons, except those in
-# containers. The kernel truncates the names. Reading /proc is slow in sh, so only new
-# PIDs are checked for their unit.
+# containers. The kernel truncates the names.
 daemons() {
-	known="${found-} " found=
+	found=
 	for path in /proc/[0-9]*/comm; do
 		{ read -r name <"$path"; } 2>/dev/null || continue
 		case $name in
 		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | \
 			pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
 			pid=${path%/comm} pid=${pid##*/}
-			case $known in *" $pid:$name "*) ;; *) supervised "$pid" "$name" || continue ;; esac
-			if inspect "$pid"; then found="$found $pid:$name"; fi
+			if supervised "$pid" "$name" && inspect "$pid"; then found="$found $pid:$name"; fi
 			;;
 		esac
 	done
@@ -31,10 +29,9 @@ supervised() {
 	return 1
 }
 
-# inspect PID sets $state, and $cpu in seconds. It fails if the process has ended.
+# inspect PID sets $state. It fails if the process has ended.
 inspect() {
-	{ read -r _ _ state _ _ _ _ _ _ _ _ _ _ user system _ <"/proc/$1/stat"; } 2>/dev/null || return
-	cpu=$(((user + system) / 100))
+	{ read -r _ _ state _ <"/proc/$1/stat"; } 2>/dev/null || return
 	[ "$state" != Z ]
 }
 

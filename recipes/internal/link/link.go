@@ -1,4 +1,4 @@
-// Package link keeps VIPs off network interfaces that are down or have no carrier,
+// Package link moves VIPs off network interfaces that are down or have no carrier,
 // and off nodes that reach no backend server. It also reports such interfaces.
 package link
 

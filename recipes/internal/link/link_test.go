@@ -69,25 +69,26 @@ func TestSomewhere(t *testing.T) {
 	}
 }
 
-// The watcher's clock is replaced by a list of states, one for each second.
+// Each word is the state of eth1 at one look, or "stopped" if it is down and pacemaker does
+// not answer.
 func TestWatcher(t *testing.T) {
-	const up, down = "--name hrun-link-eth1 --update-both up --delay 2\n", "--name hrun-link-eth1 --update-both down --delay 2\n"
+	const up, down = "--name hrun-link-eth1 --update-both up --delay 4\n", "--name hrun-link-eth1 --update-both down --delay 4\n"
 	const cleanup = "--cleanup --resource x --node a\n--cleanup --resource y --node a\n"
 	for states, want := range map[string]string{
-		"up down up down up":               up,
-		"up down down down":                up + down + down,
-		"down up up up up up":              strings.Repeat(down, 5) + up + cleanup,
-		"down up up up up down up up up":   strings.Repeat(down, 9),
-		strings.Repeat("unknown ", 31):     up + up,
-		"up lowerlayerdown lowerlayerdown": up + down,
+		"up up unknown":          up,
+		"up down lowerlayerdown": up + down + down,
+		"down up up":             down + up + cleanup,
+		"up stopped down":        up + down,
 	} {
 		dir := t.TempDir()
 		taskstest.Files(map[string]string{"eth0/operstate": "up\n", "eth1/operstate": ""})(t, dir+"/")
-		script := strings.NewReplacer("/sys/class/net", dir, "ticks=0", `ticks=0
-tick() { read -r next && echo "$next" >eth1/operstate; }
-timeout() { shift; case $1,$* in crm_node,*) echo a ;; *link-eth0*) ;; *) shift; echo "$*" >>calls ;; esac; }`).Replace(watcher)
-		cmd := exec.CommandContext(t.Context(), "bash", "-c", script, "hrun-links", "eth0=main", "eth1=x,y")
-		cmd.Dir, cmd.Stdin = dir, strings.NewReader(strings.Join(strings.Fields(states), "\n")+"\n")
+		fakes := `ip() { printf '%s\n' ` + states + `; }
+next() { read -r state && echo "$state" >eth1/operstate; }
+timeout() { shift; case $1,$* in crm_node,*) echo a ;; *link-eth0*) ;; *) shift; [ "$state" != stopped ] && echo "$*" >>calls ;; esac; }
+`
+		script := strings.NewReplacer("/sys/class/net", dir, "while :;", "while next;", "read -r -t 5", ":").Replace(watcher)
+		cmd := exec.CommandContext(t.Context(), "bash", "-c", fakes+script, "hrun-links", "eth0=main", "eth1=x,y")
+		cmd.Dir = dir
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -24,7 +25,7 @@ var watcher string
 // It is a systemd unit and not a cloned resource, so that a passive node still runs
 // no resources, and a failure of the watcher cannot get a node fenced.
 type Watch struct {
-	NICs      []string            // that of the main VIP first
+	NICs      []string
 	Resources map[string][]string // ids of the VIPs on each interface
 }
 
@@ -69,11 +70,20 @@ func (r restarted) Do() sh.Script {
 
 func (restarted) Paid() sh.Script { return "" }
 
-// Unwatched is the role of a node that has left the cluster.
-type Unwatched struct{}
+// Unwatched is the role of a node without [Watch] and [Backends].
+type Unwatched struct{ NICs []string }
 
-// On stops and disables the watchers.
-func (Unwatched) On(h *recipes.Host) error {
-	h.Do(systemd.Off(linksService+".service"), systemd.Off(BackendsAttribute+".service"))
+// On removes the watchers, and what they have told pacemaker, if that runs.
+func (u Unwatched) On(h *recipes.Host) error {
+	attributes := sh.Word(BackendsAttribute)
+	for _, nic := range u.NICs {
+		attributes += " " + sh.Word(Attribute(nic))
+	}
+	h.Do(helper.Absent{
+		What:     linksService + " or " + BackendsAttribute,
+		Services: []string{linksService, BackendsAttribute},
+		Files:    []string{backendsCheck},
+		Cleanup:  "for name in " + attributes + `; do timeout 10 attrd_updater --name "$name" --delete >/dev/null 2>&1 || :; done`,
+	})
 	return nil
 }

@@ -35,18 +35,23 @@ const Yields sh.Script = `yields() {
 }`
 
 // The rule for contested VIPs is not a script of its own, because a master that reloads
-// with a new script may release the VIPs.
+// with a new script may release the VIPs. A haproxy that hangs passes: its restart takes no
+// longer than a failover, and the last node would lose the VIPs until the next election.
 const check = `#!/bin/sh
 # Written by hrun; changes are lost.
 #
-# keepalived's check of haproxy: it fails if there is none, or if the current worker
-# is stopped. It needs no privileges, and a busy haproxy cannot delay it.
-#
-# During an unfinished change, it also fails while another node has the VIPs.
+# keepalived's check of haproxy: it fails if there is none. During an unfinished change,
+# it also fails while another node has the VIPs.
 
 ` + string(Yields) + `
 ! yields || exit 1
+{ read -r master <` + pidPath + `; } 2>/dev/null || exec pgrep -x haproxy
+{ read -r _ name state _ <"/proc/$master/stat"; } 2>/dev/null && [ "$name" = '(haproxy)' ] && [ "$state" != Z ]
+`
 
+// Serves is the condition that haproxy runs, and that no signal has stopped its current worker.
+const Serves sh.Script = `(
+set +f
 { read -r master <` + pidPath + `; } 2>/dev/null || master= # then any haproxy counts
 newest=-1 verdict=1
 for dir in /proc/[0-9]*; do
@@ -64,7 +69,7 @@ for dir in /proc/[0-9]*; do
 	[ "$3" != T ] || verdict=1
 done
 exit "$verdict"
-`
+)`
 
 // Check returns the tasks that install the program at [CheckPath].
 func Check() []tasks.Task {

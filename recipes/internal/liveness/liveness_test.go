@@ -24,7 +24,7 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 		t.Fatal(err)
 	}
 	task := answering{Examine: function, PIDFile: pidfile, Replace: "exit 1"}
-	expect := func(when, why string, tracked bool) {
+	expect := func(when, why string, tracked, serves bool) {
 		t.Helper()
 		if got := h.Probe(task); got != why {
 			t.Errorf("%s: the probe printed %q, want %q", when, got, why)
@@ -32,11 +32,14 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 		if r := h.Run(sh.Script(strings.ReplaceAll(check, pidPath, pidfile))); (r.Status == 0) != tracked {
 			t.Errorf("%s: keepalived's check exits with %d", when, r.Status)
 		}
+		if r := h.Run(sh.Script(strings.ReplaceAll(string(Serves), pidPath, pidfile))); (r.Status == 0) != serves {
+			t.Errorf("%s: Serves exits with %d", when, r.Status)
+		}
 	}
 	if err := os.WriteFile(pidfile, fmt.Appendln(nil, 1<<22+1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	expect("with a stale pid file", "", false)
+	expect("with a stale pid file", "", false, false)
 
 	if err := exec.Command("haproxy", "-W", "-D", "-f", config, "-p", pidfile).Run(); err != nil {
 		t.Fatal(err)
@@ -45,13 +48,13 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 	worker := "until read -r master <" + sh.Word(pidfile) + " && worker=$(pgrep -P $master); do sleep 0.1; done\n"
 	t.Cleanup(func() { h.Run(worker + "kill -s KILL $master $worker") })
 	h.Run(worker)
-	expect("after the start", "", true)
+	expect("after the start", "", true, true)
 	h.Run(worker + `kill -s STOP $worker; while grep -L '^State:.T' /proc/$worker/task/*/status | grep -q .; do sleep 0.1; done`)
-	expect("frozen", "its worker is frozen\n", false)
+	expect("frozen", "its worker is frozen\n", true, false)
 	if _, r := h.Apply(task); r.Err() != nil {
 		t.Fatal(r.Err())
 	}
-	expect("repaired", "", true)
+	expect("repaired", "", true, true)
 }
 
 func TestYields(t *testing.T) {

@@ -3,6 +3,7 @@ package liveness
 import (
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -16,6 +17,8 @@ type Watched struct {
 	// then end by making pacemaker start what has died. Otherwise the systemd unit runs
 	// it, and gets a watchdog: systemd and pacemaker only see that the process exists.
 	Agent bool
+
+	NoWatchdog bool // remove the watchdog; only a run then repairs the unit's haproxy
 }
 
 const (
@@ -44,12 +47,16 @@ func (w Watched) On(h *recipes.Host) error {
 	if err != nil {
 		return err
 	}
+	if w.NoWatchdog {
+		h.Do(helper.Absent{What: watchdog, Services: []string{watchdog}})
+	}
 	if w.Agent {
 		h.Do(answering{Examine: function, PIDFile: pidPath, Replace: kill})
 		return w.Proxy.On(h)
 	}
 	h.Do(answering{Examine: function, PIDFile: pidPath, Replace: restartUnit})
-	if err := w.Proxy.On(h); err != nil {
+	err = w.Proxy.On(h)
+	if err != nil || w.NoWatchdog {
 		return err
 	}
 	body, err := files.Render(watchdog, struct{ Examine, Restart sh.Script }{function, restartUnit})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -36,6 +37,15 @@ func (w Watchdog) On(h *recipes.Host) error {
 	h.DoThen(file.Content{Path: programPath, Body: header + string(program), Mode: 0o755, Owner: "root:root"}, restart)
 	h.DoThen(systemd.UnitFile{Name: Unit + ".service", Body: unit}, restart)
 	h.Do(systemd.Running(Unit))
+	return nil
+}
+
+// Unwatched is the role of a node without a [Watchdog].
+type Unwatched struct{}
+
+// On stops and removes the service.
+func (Unwatched) On(h *recipes.Host) error {
+	h.Do(helper.Absent{What: Unit, Services: []string{Unit}})
 	return nil
 }
 

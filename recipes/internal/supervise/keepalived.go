@@ -1,13 +1,15 @@
-// Package supervise keeps the VIPs of a vrrp cluster off a node that cannot serve them:
-// one whose keepalived has died or hangs, or that reaches no backend.
+// Package supervise restarts a keepalived that has died or hangs, and lowers the priority
+// of a node that reaches no backend. Neither takes the VIPs from the last node that serves.
 package supervise
 
 import (
 	_ "embed"
 	"net/netip"
 	"path"
+	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -32,13 +34,22 @@ func program(path, body string) file.Content {
 	return file.Content{Path: path, Body: body, Mode: 0o755, Owner: "root:root"}
 }
 
-// Keepalived is the role of a router that systemd restarts if it dies or hangs. None of
+// Keepalived is the role of a router that is restarted if it dies or hangs. None of
 // it needs a restart to take effect.
 type Keepalived struct {
 	Router recipes.Role // installs keepalived, which tracks [HeartbeatPath] and [BackendsPath]
-	VIPs   []netip.Addr
+	VIPs   []netip.Addr // the main one first
 
+	Interface  string // carries the advertisements
 	ScriptUser string // who runs those programs
+}
+
+func (k Keepalived) addresses() string {
+	var all []string
+	for _, vip := range k.VIPs {
+		all = append(all, vip.String())
+	}
+	return strings.Join(all, " ")
 }
 
 // On resumes a frozen keepalived first, because it could not reload.
@@ -52,50 +63,64 @@ func (k Keepalived) On(h *recipes.Host) error {
 		program(BackendsPath, backendsCheck),
 	)
 	err := k.Router.On(h)
-	h.Do(dropIn(k.settings()))
+	h.Do(systemd.DropIn{Unit: "keepalived.service", Name: "10-hrun", Body: k.settings()})
 	return err
 }
 
-func dropIn(body string) systemd.DropIn {
-	return systemd.DropIn{Unit: "keepalived.service", Name: "10-hrun", Body: body, Absent: body == ""}
-}
-
-// settings has NotifyAccess only so that the heartbeat can disarm systemd's watchdog after an
-// upgrade. The packaged KillMode may leave a frozen VRRP process behind. While the routers may
-// ignore each other, one that restarts waits until a peer has taken the VIPs.
+// settings leaves a keepalived that has crashed to the watchdog, with its VIPs. In any
+// other case, systemd deletes them, and restarts it unless someone has stopped it.
+//
+// NotifyAccess only lets the heartbeat disarm systemd's watchdog after an upgrade. The
+// packaged KillMode may leave a frozen VRRP process behind. While the routers may ignore
+// each other, one that restarts waits until a peer has taken the VIPs.
 func (k Keepalived) settings() string {
-	text := `# Written by hrun; changes are lost.
+	const crashed = "echo died >" + heartbeatsPath
+	ended := "rm -f " + heartbeatsPath + "; for vip in " + k.addresses() + "; do ip address flush to $$vip; done"
+	return `# Written by hrun; changes are lost.
 [Unit]
 StartLimitIntervalSec=0
 
 [Service]
 Restart=always
+RestartPreventExitStatus=SIGKILL SIGSEGV SIGBUS SIGABRT SIGILL SIGFPE
 RestartSec=2
 NotifyAccess=all
 KillMode=mixed
 TimeoutStopSec=7
-ExecStartPre=/bin/sh -c '[ ! -s ` + liveness.ContestedPath + ` ] || sleep 12'
+ExecStartPre=/bin/sh -c 'rm -f ` + heartbeatsPath + `; [ ! -s ` + liveness.ContestedPath + ` ] || sleep 12'
+ExecStopPost=-/bin/sh -c 'case $$SERVICE_RESULT in signal | core-dump | oom-kill) ` + crashed + ` ;; *) ` + ended + ` ;; esac'
 `
-	for _, vip := range k.VIPs {
-		text += "ExecStopPost=-ip address flush to " + vip.String() + "\n"
-	}
-	return text + "ExecStopPost=-rm -f " + heartbeatsPath + "\n"
 }
 
-// Removed is the role of a node that has left the cluster. Stop keepalived first.
-type Removed struct{}
-
-// On removes everything that [Keepalived] and [Backends] install.
-func (Removed) On(h *recipes.Host) error {
-	for _, unit := range []string{watchdogUnit, backendsUnit} {
-		h.Do(systemd.Off(unit), systemd.UnitFile{Name: unit, Absent: true})
-	}
-	h.Do(dropIn(""))
-	for _, path := range []string{watchdogPath, watcherPath, reachPath, BackendsPath, HeartbeatPath} {
-		h.Do(file.Absent{Path: path})
-	}
-	return nil
+// Unsupervised is the role of a router without the services of [Keepalived] and [Backends].
+// They go first, because the watchdog would miss the heartbeats after the reload. Once
+// keepalived has reloaded or stopped, run [NoScripts].
+type Unsupervised struct {
+	Router recipes.Role // installs keepalived; nil on a node that leaves the cluster
 }
+
+// On removes the services and the drop-in.
+func (u Unsupervised) On(h *recipes.Host) error {
+	h.Do(helper.Absent{
+		What:     watchdogName + " or " + backendsName,
+		Services: []string{watchdogName, backendsName},
+		Files:    []string{reachPath, "/etc/systemd/system/keepalived.service.d/10-hrun.conf"},
+	})
+	if u.Router == nil {
+		return nil
+	}
+	h.Do(responsive{})
+	return u.Router.On(h)
+}
+
+// NoScripts returns the task that removes the programs that a supervised keepalived tracks.
+func NoScripts() tasks.Task {
+	return helper.Absent{What: "scripts for the supervision", Files: []string{BackendsPath, HeartbeatPath}}
+}
+
+// Armed succeeds if an earlier version of the heartbeat feeds systemd's watchdog, which
+// kills keepalived once that ends. The current version disarms it.
+const Armed sh.Script = "{ [ -e " + HeartbeatPath + " ] && grep -q WATCHDOG=1 " + HeartbeatPath + "; }"
 
 // Frozen defines a function that succeeds if a signal has stopped one of the processes of
 // keepalived.service. It starts no process.

@@ -3,11 +3,13 @@ package supervise
 import (
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -57,26 +59,76 @@ func TestBackendsCheck(t *testing.T) {
 }
 
 func TestWatchdog(t *testing.T) {
-	for name, c := range map[string]struct{ each, want string }{ // what happens in round $n, and the rounds of the kills
+	const (
+		hangs = `[ $n -gt 5 ] || echo $n >"$file"`
+		dies  = `[ $n != 5 ] || echo died >"$file"`
+	)
+	for name, c := range map[string]struct{ each, want string }{ // what happens in round $n, and what the watchdog does when
 		"healthy":          {`[ $((n % 2)) = 0 ] || echo $n >"$file"`, ""},
 		"slow":             {`[ $((n % 14)) = 0 ] || return 0; echo $n >"$file"`, ""},
 		"no heartbeat yet": {":", ""},
-		"hung":             {`[ $n -gt 5 ] || echo $n >"$file"`, "20\n"},
 		"stopped":          {`case $n in 1) echo 1 >"$file" ;; 5) rm "$file" ;; esac`, ""},
 		"on a full tmpfs":  {`if [ $n -le 5 ]; then echo $n; fi >"$file"`, ""},
-		"systemd is busy":  {`busy=16; [ $n != 1 ] || echo 1 >"$file"`, "16\n17\n"},
-		"hung, then again": {`case $n in 1 | 20) echo 1 >"$file" ;; esac`, "16\n35\n"},
+
+		"a backup hangs":      {hangs, "20 kill, 21 flush, 21 start, "},
+		"a backup dies":       {dies, "5 flush, 5 start, "},
+		"the master hangs":    {"held=yes heard=true; " + hangs, "20 kill, 21 flush, 21 start, "},
+		"the last node hangs": {"held=yes heard=false; " + hangs, ""},
+		"the last node dies":  {"held=yes heard=false; " + dies, ""},
+		"a peer returns":      {`held=yes heard="[ $n -ge 30 ]"; ` + dies, "30 flush, 30 start, "},
+		"started meanwhile":   {`held=yes heard="rm $file"; ` + dies, ""},
 	} {
 		h := taskstest.NewHost(t, "dash", nil)
-		fakes := `n=0
-sleep() { [ $((n += 1)) -le 40 ] || exit 0; ` + c.each + `; }
+		fakes := `n=0 held=
+sleep() { [ $((n += 1)) -le 40 ] || exit 0; ` + c.each + `; :; }
 install() { : >"$file"; }
-systemctl() { echo $n >&2; [ $n != "${busy-}" ]; }
+cat() { :; }
+perl() { $heard; }
+ip() { if [ $2 = flush ]; then printf '%s flush, ' $n >&2; else printf %s "$held"; fi; }
+systemctl() { printf '%s %s, ' $n $1 >&2; if [ $1 = kill ]; then echo died >"$file"; else rm "$file"; fi; }
 `
-		r := h.Run(sh.Subshell(sh.Script(fakes) + sh.Cmd("set", "--", h.Root+"/heartbeats", "nobody") + "\n" + sh.Script(watchdog)))
+		r := h.Run(sh.Subshell(sh.Script(fakes) + sh.Cmd("set", "--", h.Root+"/heartbeats", "nobody", "eth0", "192.0.2.9") + "\n" + sh.Script(watchdog)))
 		if r.Stderr != c.want {
-			t.Errorf("%s: killed in rounds %q, want %q", name, r.Stderr, c.want)
+			t.Errorf("%s: did %q, want %q", name, r.Stderr, c.want)
 		}
+	}
+}
+
+// The node listens to a real neighbor, which advertises one address or another.
+func TestWatchdogHearsAdvertisements(t *testing.T) {
+	_, listener, _ := strings.Cut(watchdog, "shift 3\n")
+	listener, _, _ = strings.Cut(listener, "\n}\n")
+	listener = strings.Replace(listener, `"$(cat "/sys/class/net/$nic/ifindex")"`, `"$(ip -o link show eno1 | cut -d: -f1)"`, 1) + "\n}\n"
+	const advertise = `use Socket ":all"; my ($to, $vip) = @ARGV; my $family = $vip =~ /:/ ? AF_INET6 : AF_INET;
+my (undef, $peer) = getaddrinfo $to, "", {socktype => SOCK_RAW};
+socket my $vrrp, $family, SOCK_RAW, 112 or die $!;
+setsockopt $vrrp, SOL_SOCKET, 25, "eno1"; # SO_BINDTODEVICE
+while (1) { send $vrrp, "\0" x 8 . inet_pton($family, $vip), 0, $peer->{addr}; select undef, undef, undef, 0.1 }`
+	for name, c := range map[string]struct {
+		to, vip, advertised string
+	}{
+		"multicast":   {"224.0.0.18", "192.0.2.9", "192.0.2.9"},
+		"unicast":     {"192.0.2.1", "192.0.2.9", "192.0.2.9"},
+		"IPv6":        {"ff02::12%eno1", "2001:db8::9", "2001:db8::9"},
+		"another VIP": {"224.0.0.18", "192.0.2.9", "192.0.2.8"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, nodes := segmenttest.New(t, 2)
+			enter := nodes[1].Enter()
+			peer := exec.CommandContext(t.Context(), enter[0], append(enter[1:], "perl", "-e", advertise, c.to, c.advertised)...)
+			if err := peer.Start(); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = peer.Wait() }) // it is killed
+			tries, want := "1", ""
+			if c.vip == c.advertised {
+				tries, want = "$(seq 20)", "heard\n"
+			}
+			if got := nodes[0].Run(listener + "for _ in " + tries + "; do if advertised " + c.vip + "; then echo heard; break; fi; done"); got != want {
+				t.Errorf("printed %q, want %q", got, want)
+			}
+		})
 	}
 }
 

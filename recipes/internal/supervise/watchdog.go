@@ -21,16 +21,16 @@ const Beating sh.Script = "[ -s " + heartbeatsPath + " ]"
 //go:embed vrrp-watchdog
 var watchdog string
 
-// watch installs and starts the service that kills a hung keepalived.
+// watch installs and starts the service that restarts a keepalived that has died or hangs.
 func (k Keepalived) watch(h *recipes.Host) {
 	restart := h.Handler("restart "+watchdogName, systemd.Restart(watchdogName))
 	h.DoThen(program(watchdogPath, watchdog), restart)
 	h.DoThen(systemd.UnitFile{Name: watchdogUnit, Body: `[Unit]
-Description=Restart keepalived if it hangs
+Description=Restart keepalived if it dies or hangs
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=` + watchdogPath + " " + heartbeatsPath + " " + k.ScriptUser + `
+ExecStart=` + watchdogPath + " " + heartbeatsPath + " " + k.ScriptUser + " " + k.Interface + " " + k.addresses() + `
 RuntimeDirectory=` + watchdogName + `
 RuntimeDirectoryPreserve=restart
 Restart=always

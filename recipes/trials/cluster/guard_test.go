@@ -19,7 +19,8 @@ const (
 	loseKey, restoreKey = "mv /etc/corosync/authkey /root/", "mv /root/authkey /etc/corosync/"
 )
 
-// A node whose daemons fail keeps the VIP exactly as long as no other node takes it.
+// A node whose daemons fail keeps the VIP until it has rejoined, and for good if no
+// other node has taken it.
 func TestSoakGuard(t *testing.T) {
 	c := &cluster{Lab: labtest.Prepare(t, "../../../examples/hapx.yaml")}
 	c.Apply(t, all()...)
@@ -28,7 +29,7 @@ func TestSoakGuard(t *testing.T) {
 		{"peer comes back", c.peerComesBack},
 		{"peer in standby", c.peerInStandby},
 		{"unsaved maintenance mode", c.unsavedMaintenance},
-		{"past maintenance window", c.pastWindow},
+		{"frozen daemon", c.frozenDaemon},
 		{"last node needs quorum", c.lastNodeNeedsQuorum},
 	} {
 		c.Eventually(t, first, "crm_mon -1 | grep -F 'Online: [ "+first+" "+second+" ]' && crm_resource --wait")
@@ -45,38 +46,21 @@ func TestSoakGuard(t *testing.T) {
 // every request until the new daemons have settled.
 func (c *cluster) servesThrough(t *testing.T, fault string) {
 	t.Helper()
-	before := strings.Fields(c.On(t, c.active, "pidof -s pacemakerd; pidof -s haproxy"))
+	before := strings.Fields(c.On(t, c.active, "pidof -s corosync; pidof -s haproxy"))
 	lost := c.lost(t, func() {
 		c.On(t, c.active, fault)
-		c.Eventually(t, c.active, "! kill -0 "+before[0]+" && pidof pacemaker-controld")
-		c.Eventually(t, c.active, "[ ! -e /run/hrun-guard.unmanaged ] && crm_resource --wait && corosync-cmapctl -g runtime.config.totem.token")
+		c.Eventually(t, c.active, "! kill -0 "+before[0]+" && pidof corosync")
+		c.Eventually(t, c.active, `crmadmin --status "$(crm_node --name)" | grep -e S_IDLE -e S_NOT_DC`)
+		c.Eventually(t, c.active, "crm_resource --wait && corosync-cmapctl -g runtime.config.totem.token")
 	})
 	if _, err := c.Try(t, c.active, "kill -0 "+before[1]); lost > 0 || err != nil || c.holders() != c.active {
 		t.Fatalf("%s: %d requests were lost, %q has the VIP, and the old haproxy: %v", fault, lost, c.holders(), err)
 	}
 }
 
-// handsOver waits until only the passive node has the VIP, while the other's daemons stay down.
-func (c *cluster) handsOver(t *testing.T) {
-	t.Helper()
-	var both time.Duration
-	for start, last := time.Now(), time.Now(); c.holders() != c.passive; time.Sleep(20 * time.Millisecond) {
-		if strings.Contains(c.holders(), " ") {
-			both += time.Since(last)
-		}
-		if last = time.Now(); both > 30*time.Second || time.Since(start) > 2*time.Minute {
-			t.Fatalf("the VIP is on %q, and was on both nodes for %v", c.holders(), both)
-		}
-	}
-	t.Logf("two holders for %v", both)
-	c.Eventually(t, c.active, "! pidof haproxy")
-	c.Eventually(t, arbiter, "curl -fs -m 2 -u admin:admin http://"+vip+":32700/")
-	c.On(t, c.active, restoreKey)
-}
-
 func (c *cluster) lastNode(t *testing.T) {
 	c.On(t, c.passive, stopCluster)
-	for _, fault := range []string{killCorosync, "pkill -STOP -x corosync", "pkill -STOP pacemaker-fence"} {
+	for _, fault := range []string{killCorosync, "pkill -STOP -x corosync"} {
 		c.servesThrough(t, fault)
 	}
 	c.On(t, c.passive, startCluster)
@@ -91,7 +75,15 @@ func (c *cluster) peerComesBack(t *testing.T) {
 		t.Errorf("%d requests were lost", lost)
 	}
 	c.On(t, c.passive, startCluster)
-	c.handsOver(t)
+	c.Eventually(t, c.passive, "ip -o address show to "+vip+" | grep .")
+	if out, _, code := c.Run(t, "apply", "hapx/verify"); code != 2 || !strings.Contains(out, "two nodes hold the VIP") {
+		t.Errorf("verify exits %d, and does not report two holders:\n%s", code, out)
+	}
+	c.On(t, c.active, restoreKey)
+	labtest.Await(t, 2*time.Minute, "one node has the VIP", func() (string, bool) {
+		holders := c.holders()
+		return holders, holders == first || holders == second
+	})
 }
 
 func (c *cluster) peerInStandby(t *testing.T) {
@@ -107,15 +99,17 @@ func (c *cluster) unsavedMaintenance(t *testing.T) {
 	c.On(t, c.active, "umount -l"+cib+" && crm_attribute --name maintenance-mode --delete")
 }
 
-func (c *cluster) pastWindow(t *testing.T) {
-	c.On(t, c.active, `cibadmin --create --scope crm_config --xml-text '<cluster_property_set id="window" score="1">
-<rule id="window-rule" score="INFINITY"><date_expression id="window-end" operation="lt" end="2024-01-01"/></rule>
-<nvpair id="window-on" name="maintenance-mode" value="true"/></cluster_property_set>'`)
-	c.lost(t, func() {
-		c.On(t, c.active, loseKey+" && "+killCorosync)
-		c.handsOver(t)
+// pacemakerd replaces the daemon, and nothing else is restarted.
+func (c *cluster) frozenDaemon(t *testing.T) {
+	const others = "pidof corosync pacemakerd haproxy"
+	before := c.On(t, c.active, others)
+	lost := c.lost(t, func() {
+		frozen := c.On(t, c.active, "pidof pacemaker-attrd && pkill -STOP -x pacemaker-attrd")
+		c.Eventually(t, c.active, "pidof pacemaker-attrd && ! kill -0 "+frozen)
 	})
-	c.On(t, c.passive, `cibadmin --delete --xml-text '<cluster_property_set id="window"/>'`)
+	if now := c.On(t, c.active, others); lost > 0 || now != before {
+		t.Errorf("%d requests were lost, and the processes %q have become %q", lost, before, now)
+	}
 }
 
 func (c *cluster) lastNodeNeedsQuorum(t *testing.T) {

@@ -3,14 +3,15 @@
 package faults_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 )
 
 // releaseLimit is how long a node may keep a VIP that another has taken over, once a
-// daemon has failed.
-const releaseLimit = 30 * time.Second
+// daemon has failed. It has to rejoin first.
+const releaseLimit = time.Minute
 
 // daemon is a program that must come back by itself.
 type daemon struct {
@@ -18,17 +19,18 @@ type daemon struct {
 	pattern string // matches the names of all its processes
 	unit    string // empty for haproxy, which may come back on another node
 	in      func(layout) bool
+	stays   bool // frozen, until a run resumes it: that does not affect clients
 }
 
 // daemonFaults kills and freezes each daemon.
 func daemonFaults() (all []fault) {
 	hapx := func(l layout) bool { return l.recipe == "hapx" }
 	for _, d := range []daemon{
-		{"haproxy", "^haproxy$", "", nil},
-		{"corosync", "^corosync$", "corosync", hapx},
-		{"pacemaker", "^pacemaker", "pacemaker", hapx},
-		{"qdevice", "^corosync-qdevic", "corosync-qdevice", func(l layout) bool { return l.arbiter }},
-		{"keepalived", "^keepalived$", "keepalived", func(l layout) bool { return l.recipe == "vrrp" }},
+		{"haproxy", "^haproxy$", "", nil, false},
+		{"corosync", "^corosync$", "corosync", hapx, false},
+		{"pacemaker", "^pacemaker", "pacemaker", hapx, true},
+		{"qdevice", "^corosync-qdevic", "corosync-qdevice", func(l layout) bool { return l.arbiter }, true},
+		{"keepalived", "^keepalived$", "keepalived", func(l layout) bool { return l.recipe == "vrrp" }, false},
 	} {
 		all = append(all,
 			fault{name: "killed_" + d.name, inject: d.signal(true), in: d.in, daemon: &d},
@@ -57,7 +59,7 @@ func (d daemon) signal(kill bool) func(*testing.T, *cluster, string) func() {
 // a node with a dead cluster daemon goes on serving.
 func (p *play) expectRecovery() (await func()) {
 	d := p.fault.daemon
-	if d == nil || d.unit == "" {
+	if d == nil || d.unit == "" || d.stays && strings.HasPrefix(p.fault.name, "frozen_") {
 		return func() {}
 	}
 	runs := "systemctl is-active --quiet " + d.unit + " && pgrep -r D,R,S '" + d.pattern + "'"
@@ -72,7 +74,9 @@ func (p *play) expectRecovery() (await func()) {
 			return err == nil
 		})
 		p.note("%s is back: %v", d.name, back)
-		if !back {
+		// A keepalived that holds the VIPs is left alone until another router advertises.
+		alone := d.name == "keepalived" && slices.Contains(p.holders()[p.observer.before[0]], p.broken) && !p.twice()
+		if !back && !alone {
 			p.fail("a daemon does not come back by itself")
 		}
 	}

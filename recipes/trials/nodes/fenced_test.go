@@ -135,7 +135,7 @@ func (f fenced) deadLinkWins(t *testing.T) {
 	f.ip(t, "busybox", "route add "+f.Host(t, active).Address.Addr().String()+" via 10.78.0.2")
 	f.hear(active)
 	f.ip(t, active, "link set "+nic+" down")
-	f.Eventually(t, active, "crm_mon -1 | grep OFFLINE && ! "+holds)
+	f.Eventually(t, active, "crm_mon -1 | grep OFFLINE && crm_mon -1A | grep ': down'")
 	f.saw(t, active+" fences "+passive)
 	out, _, code := f.Run(t, "apply", "hapx/verify")
 	if want := "the service is down: the interface of a VIP is down on " + active + ", and " + passive + " is unreachable"; code == 0 || !strings.Contains(firstFinding.FindString(out), want) {

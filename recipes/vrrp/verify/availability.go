@@ -36,7 +36,7 @@ func (r Recipe) fitnessSource() sh.Script {
 	return `shown=$(` + sh.Cmd("ip", "-o", "addr", "show", "to", r.VIP.Addr().String()) + `) || exit
 if [ -n "$shown" ]; then
 	echo holds
-	[ ! -x ` + liveness.CheckPath + ` ] || ` + liveness.CheckPath + ` || echo 'no proxy'
+	` + liveness.Serves + ` || echo 'no proxy'
 fi
 ` + supervise.State + `
 echo "backends $backends"

@@ -22,13 +22,11 @@ func (r Recipe) machine(routers []keepalived.Named) recipes.Role {
 				h.Do(link.Up{Host: h.Name, NICs: n.Interfaces()})
 			}
 		}
-		h.Do(
-			health.Space{Most: r.Verify.Full},
-			health.Router{Look: Fit(r.Router.Name), Host: h.Name},
-			r.watched(),
-			health.Accepted(configuration),
-			Answers(proxy.Socket),
-		)
+		h.Do(health.Space{Most: r.Verify.Full}, health.Router{Look: Fit(r.Router.Name), Host: h.Name})
+		if !r.NoSupervision {
+			h.Do(r.watched())
+		}
+		h.Do(health.Accepted(configuration), Answers(proxy.Socket))
 		h.Do(health.ServersOf(proxy, r.Verify.Backends)...)
 		if r.Gateway.IsValid() {
 			h.Do(vrrp.AnswersUser(r.Gateway, r.Router.WithDefaults().ScriptUser))
