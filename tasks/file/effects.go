@@ -39,7 +39,7 @@ func (x Text) Effects(rewrite func(old string) (string, error)) tasks.Effects {
 }
 
 func (x Text) effects(plan func(got string) (tasks.Change, error)) tasks.Effects {
-	change := func(f effect.File, s effect.State) error { return edited(f, s, plan) }
+	change := func(f effect.File, s effect.State) error { return x.edited(f, s, plan) }
 	return model{view{path: x.Path, follows: effect.Regular, more: printText}, change}.effects()
 }
 
@@ -64,7 +64,7 @@ func (d Directory) Effects(got string) tasks.Effects {
 
 // Effects implements [tasks.Declarer].
 func (t Tree) Effects(got string) tasks.Effects {
-	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: t.printEmpty}
+	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: treePrinter{t, got}.print}
 	if !t.Purge {
 		for _, e := range t.Entries {
 			for name := e.Name; name != "." && name != "/"; name = path.Dir(name) {

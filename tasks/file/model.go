@@ -37,6 +37,7 @@ func (m model) effects() tasks.Effects {
 const (
 	setUID       = 0o4000
 	setGID       = 0o2000
+	sticky       = 0o1000
 	groupExecute = 0o010
 )
 
@@ -79,6 +80,9 @@ func (b body) change(f effect.File, s effect.State) error {
 		if old.SHA256 == b.source.digest() {
 			return s.Set(f.Path, attributes(bits(b.mode), b.owner))
 		}
+		if err := b.backUp(f, s); err != nil {
+			return err
+		}
 	}
 	if text, known := b.source.text(); known {
 		return write(f, effect.Text(text), bits(b.mode), b.owner, s)
@@ -90,7 +94,7 @@ func (b body) change(f effect.File, s effect.State) error {
 }
 
 // edited makes the change that plan, the Plan of a task that is built on [Text], makes of f.
-func edited(f effect.File, s effect.State, plan func(got string) (tasks.Change, error)) error {
+func (x Text) edited(f effect.File, s effect.State, plan func(got string) (tasks.Change, error)) error {
 	got, err := view{path: f.Path, more: printText}.print("", s)
 	if err != nil {
 		return err
@@ -103,6 +107,9 @@ func edited(f effect.File, s effect.State, plan func(got string) (tasks.Change, 
 		return nil
 	case f.Type == effect.Absent:
 		f.Mode = 0o644
+	}
+	if err := (body{mode: fs.FileMode(f.Mode).Perm(), backup: x.Backup}).backUp(f, s); err != nil {
+		return err
 	}
 	return write(f, effect.Text(c.Steps[0].Want), f.Mode, "", s)
 }

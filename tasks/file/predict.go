@@ -238,17 +238,3 @@ func (a Attributes) printOwners(f effect.File, s effect.State) (string, error) {
 	}
 	return lines.String(), nil
 }
-
-// printEmpty returns what [Tree.Probe] prints about a directory, if that is empty.
-func (t Tree) printEmpty(f effect.File, s effect.State) (string, error) {
-	fullness, err := printFullness(f, s)
-	switch {
-	case err != nil || fullness == "":
-		return "", err
-	case fullness != "empty\n":
-		return "", effect.ErrUnpredictable
-	case t.Purge:
-		return "names\n", nil
-	}
-	return "", nil
-}

@@ -78,6 +78,26 @@ func TestFileTasksArePlannedFromEachOther(t *testing.T) {
 				file.Tree{Path: d + "/empty", Entries: entries, Purge: true},
 			}
 		}, "planned planned planned planned planned"},
+		{"a tree after changes inside it", "mkdir -m 755 a a/sub; echo old >a/f; echo same >a/sub/g; echo x >a/other; ln -s a via", func(d string) inTurn {
+			entries := []file.Entry{{Name: "f", Body: "new\n"}, {Name: "sub/g", Body: "same\n"}, {Name: "l", Mode: fs.ModeSymlink, Target: "f"}}
+			return inTurn{
+				file.Content{Path: d + "/a/f", Body: "between\n"},
+				file.Tree{Path: d + "/a", Entries: entries},
+				file.Tree{Path: d + "/via", Entries: entries},
+				file.Tree{Path: d + "/via", Entries: entries, Purge: true},
+				file.Tree{Path: d + "/a", Entries: entries, Purge: true},
+			}
+		}, "planned planned ok planned ok"},
+		{"a purge finds backups", "mkdir -m 755 a; echo old >a/f", func(d string) inTurn {
+			tree := func(body string) file.Tree {
+				return file.Tree{Path: d + "/a", Entries: []file.Entry{{Name: "f", Body: body}}, Purge: true}
+			}
+			return inTurn{
+				file.Content{Path: d + "/a/f", Body: "a\n", Backup: true}, tree("a\n"),
+				file.Line{Path: d + "/a/f", Line: "b", Backup: true}, tree("a\nb\n"),
+				file.Content{Path: d + "/a/f", Body: "c\n", DatedBackup: true}, tree("c\n"),
+			}
+		}, "planned planned planned planned planned waiting"},
 		{"purged", "mkdir -m 755 a a/old; touch a/old/f", func(d string) inTurn {
 			return inTurn{file.Tree{Path: d + "/a", Purge: true}, file.Absent{Path: d + "/a/old/f"}, file.Absent{Path: d + "/a"}}
 		}, "planned ok planned"},

@@ -109,7 +109,7 @@ func (it *item) supposeBranch() {
 func (it *item) settleBlock() {
 	it.reported = true
 	changes := slices.DeleteFunc(leaves(it.body), func(step *item) bool { return !step.differs || step.silent() })
-	if i := slices.IndexFunc(changes, func(step *item) bool { return !step.exact || step.unknown }); i >= 0 {
+	if i := slices.IndexFunc(changes, func(step *item) bool { return !step.foreseenExactly() || step.unknown }); i >= 0 {
 		postponeRescue(it.rescue, waitError{why: "it runs only after a failure at or after", step: changes[i].step.Title})
 	} else if len(changes) > 0 {
 		allowRescue(it.rescue)
@@ -121,6 +121,14 @@ func (it *item) settleBlock() {
 		}
 		failing = failing || step.unknown && !step.step.IgnoreFailure
 	}
+}
+
+// foreseenExactly reports whether the forecast has the whole result of the item's change, on whichever host.
+func (it *item) foreseenExactly() bool {
+	if it.away != nil && it.away.remote != nil {
+		return it.away.remote.exact
+	}
+	return it.exact
 }
 
 func postponeRescue(rescue []*item, why error) {

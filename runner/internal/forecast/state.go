@@ -94,9 +94,6 @@ func (v *View) Symlink(name, target string, a effect.Attributes) error {
 	return v.create(name, node{File: effect.File{Type: effect.Link, Target: target, Size: int64(len(target))}}, a)
 }
 
-// madeUpDevice starts the inode of a file that a planned change creates.
-const madeUpDevice = "0:"
-
 func (v *View) create(name string, n node, a effect.Attributes) error {
 	if v.doubting {
 		return nil
@@ -120,7 +117,7 @@ func (v *View) create(name string, n node, a effect.Attributes) error {
 	if err := v.give(&n.File, a); err != nil || at.is(n) {
 		return err
 	}
-	n.Path, n.Links, n.Inode, n.cause = at.Path, 1, madeUpDevice+strconv.FormatInt(v.machine.serial.Add(1), 10), v.title
+	n.Path, n.Links, n.Inode, n.cause = at.Path, 1, effect.MadeUpDevice+strconv.FormatInt(v.machine.serial.Add(1), 10), v.title
 	put(&v.own.nodes, n.Inode, n)
 	v.replace(at, n.Inode)
 	return nil

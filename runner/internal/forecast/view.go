@@ -88,7 +88,7 @@ func (v *View) causeByHardLink(dir string) string {
 	causes := map[string]string{} // by inode
 	for _, l := range []*layer{&v.machine.shared, &v.own} {
 		for key, n := range l.nodes {
-			if key == n.Inode && !strings.HasPrefix(key, madeUpDevice) { // see [View.child]
+			if key == n.Inode && !strings.HasPrefix(key, effect.MadeUpDevice) { // see [View.child]
 				causes[key] = n.cause
 			}
 		}

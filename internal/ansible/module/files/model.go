@@ -2,7 +2,6 @@ package files
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"strconv"
 
@@ -78,7 +77,7 @@ func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
 		if old.UID != 0 || old.GID != 0 {
 			kept.Mode = fileattr.AfterChown(old)
 		}
-		if err := s.Write(fmt.Sprintf("%s.%s~", old.At, old.Inode), effect.Content{Size: old.Size}, kept); err != nil {
+		if err := s.Write(effect.BackupOf(old.At, old.Inode), effect.Content{Size: old.Size}, kept); err != nil {
 			return err
 		}
 	}
