@@ -137,14 +137,28 @@ func WithoutOutput(e *report.Event) {
 	if !IsFailure(*e) {
 		e.Command = nil
 	}
+	leaveOut(e, "-vv", func(v report.Value) bool { return v.Private })
+}
+
+// WithoutValues removes the texts that the condition of a skipped task has read, since a guard often
+// tests a secret. Switches, numbers and empty values stay.
+func WithoutValues(e *report.Event) {
+	leaveOut(e, "-v", func(v report.Value) bool {
+		hasString, hasKey := strings.Contains(strings.ReplaceAll(v.Text, `""`, ""), `"`), strings.Contains(v.Text, ": ")
+		return hasString || hasKey
+	})
+}
+
+// leaveOut replaces some values of a skipped task's condition by the name of the flag that keeps them.
+func leaveOut(e *report.Event, flag string, omits func(report.Value) bool) {
 	c := e.Condition
-	if e.Kind != report.Skip || c == nil || !slices.ContainsFunc(c.Values, func(v report.Value) bool { return v.Private }) {
+	if e.Kind != report.Skip || c == nil || !slices.ContainsFunc(c.Values, omits) {
 		return
 	}
 	e.Condition = &report.Condition{Keyword: c.Keyword, Text: c.Text, Values: slices.Clone(c.Values)}
 	for i, v := range c.Values {
-		if v.Private {
-			e.Condition.Values[i] = report.Value{Name: v.Name, Text: "(left out without -vv)"}
+		if omits(v) {
+			e.Condition.Values[i] = report.Value{Name: v.Name, Text: "(left out without " + flag + ")"}
 		}
 	}
 }

@@ -32,6 +32,7 @@ type Request struct {
 	Page bool // --report
 	Full bool // HRUN_HISTORY=full
 
+	Verbose bool // -v
 	Printed bool // -vv
 
 	Secrets *secret.Set // values of -e whose names suggest a secret; may be nil
@@ -41,6 +42,7 @@ type Request struct {
 type Policy struct {
 	Diffs   bool        // the content of files; otherwise a summary, such as "content +2 -1"
 	Output  bool        // of exec; otherwise only the last lines of a command that failed
+	Values  bool        // the texts that the condition of a skipped task has read
 	Printed bool        // the commands of tasks that have not failed, and their output
 	Secrets *secret.Set // to mask besides those that the run has masked; may be nil
 
@@ -53,15 +55,15 @@ type Policy struct {
 func (o Outlet) Policy(r Request) Policy {
 	switch o {
 	case Terminal:
-		return Policy{Diffs: r.Diff, Output: true, Printed: r.Printed, Verbatim: true}
+		return Policy{Diffs: r.Diff, Output: true, Values: r.Verbose, Printed: r.Printed, Verbatim: true}
 	case Callback: // each task has its own keyword diff
 		return Policy{Diffs: true, Output: true, Verbatim: true}
 	case JSON, JUnit:
-		return Policy{Diffs: r.Diff, Output: true, Printed: r.Printed, Secrets: r.Secrets}
+		return Policy{Diffs: r.Diff, Output: true, Values: r.Verbose, Printed: r.Printed, Secrets: r.Secrets}
 	case Plan, Page:
-		return Policy{Diffs: true, Output: true, Printed: r.Printed, Secrets: r.Secrets}
+		return Policy{Diffs: true, Output: true, Values: r.Verbose, Printed: r.Printed, Secrets: r.Secrets}
 	}
-	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Printed: r.Printed || r.Full, Secrets: r.Secrets}
+	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Values: r.Verbose || r.Full, Printed: r.Printed || r.Full, Secrets: r.Secrets}
 }
 
 // Text returns the content of a file or the output of a program without secrets.

@@ -20,7 +20,7 @@ func (f *Flags) Hiding(out Reporter, o outlet.Outlet, diff bool) Reporter {
 
 // Policy returns what an outlet shows of the run that is being recorded.
 func (f *Flags) Policy(o outlet.Outlet, diff bool) outlet.Policy {
-	return o.Policy(outlet.Request{Diff: diff, Printed: f.Printed(), Secrets: f.secrets})
+	return o.Policy(outlet.Request{Diff: diff, Verbose: f.verbose > 0, Printed: f.Printed(), Secrets: f.secrets})
 }
 
 // hidingAdHoc is like Hiding. It leaves facts and the output of commands alone, since they are
@@ -59,6 +59,9 @@ func (h hiding) Report(e report.Event) {
 	}
 	if asked := h.policy.Verbatim && e.Kind == report.Skip; !h.policy.Printed && !asked { // a terminal shows those only with -v
 		describe.WithoutOutput(&e)
+	}
+	if !h.policy.Values {
+		describe.WithoutValues(&e)
 	}
 	if describe.Censor(&e, h.policy.Code); h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
 		e.Command.Line = redact.Code(e.Command.Line)

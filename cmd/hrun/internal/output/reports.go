@@ -43,7 +43,8 @@ func (f *Flags) Reports() bool { return f.JUnit() || f.report != "" }
 // Record starts to record a run, with the reports that the flags ask for. Call it before
 // opening a reporter.
 func (f *Flags) Record(ctx context.Context, in *invocation.Invocation, o recording.Options) (*recording.Recording, error) {
-	o.Page, o.JUnit, o.Printed = f.Page(), f.JUnit(), f.Printed()
+	o.Page, o.JUnit = f.Page(), f.JUnit()
+	o.Verbose, o.Printed = f.verbose > 0, f.Printed()
 	r, err := recording.Begin(ctx, in, o)
 	if err == nil {
 		f.secrets = r.Secrets

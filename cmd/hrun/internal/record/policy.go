@@ -97,6 +97,9 @@ func (p Policy) withoutOutput(e Entry) Entry {
 	if !p.Printed {
 		describe.WithoutOutput(&e.Event)
 	}
+	if !p.Values {
+		describe.WithoutValues(&e.Event)
+	}
 	if e.Kind == Exec && !p.Output && !e.Failed() && len(e.Stdout)+len(e.Stderr) > 0 {
 		e.Withheld, e.Stdout, e.Stderr = true, "", ""
 	}

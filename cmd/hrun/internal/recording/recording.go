@@ -32,6 +32,7 @@ type Options struct {
 	Inventory   []string
 	Extra       []string // the arguments of -e
 	Check, Diff bool
+	Verbose     bool // -v
 	Printed     bool // -vv
 
 	// IsSecret, if set, reports whether the keys lead to a variable whose type is a secret.
@@ -76,7 +77,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	if !recorded && o.Page == "" && !o.JUnit {
 		return r, nil
 	}
-	asked := outlet.Request{Diff: o.Diff, Page: o.Page != "", Full: store.Full, Printed: o.Printed, Secrets: secrets}
+	asked := outlet.Request{Diff: o.Diff, Page: o.Page != "", Full: store.Full, Verbose: o.Verbose, Printed: o.Printed, Secrets: secrets}
 	dir, _ := os.Getwd() // it may be gone
 	r.head = record.Head{
 		Format: record.Format, Hrun: gotool.Version(), Started: time.Now(), User: in.Actor(), Dir: dir, Command: command, Inventory: inventory, Check: o.Check,
