@@ -141,7 +141,7 @@ func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sou
 	}
 	digests, known := map[string]string{}, j.Secrets()
 	for name, sum := range in.All {
-		if key.ID() != "" || !strings.HasPrefix(name, pin.Variable) || !secret.IsName(name) {
+		if key.ID() != "" || !strings.HasPrefix(name, pin.Variable) || !secret.IsCoreName(name) {
 			shown := Mask(name, known...)
 			for digests[shown] != "" { // they differ only in a secret
 				shown += "'"

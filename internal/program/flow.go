@@ -98,7 +98,10 @@ type Status interface {
 	Shared() bool
 	Elsewhere(host string) bool
 
+	// Mask hides the secrets that are certain, so its result may go into a digest or to a later task.
+	// Shown also hides the inferred ones, which differ between a check and a run.
 	Mask(text string) string
+	Shown(text string) string
 }
 
 // Driver is the engine, as the flow of one host sees it. Unless a method says otherwise,
@@ -165,6 +168,7 @@ type Driver interface {
 
 	Warn(warning string)
 	Conceal(secret string)
+	Infer(line string) // like Conceal, for a secret that only Shown and the events hide
 }
 
 // Batch is the hosts that work on a stage together.

@@ -1,7 +1,6 @@
 package redact
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -27,17 +26,13 @@ func words(name string) string {
 	return strings.ToLower(strings.NewReplacer("-", "_", ".", "_").Replace(wordStart().ReplaceAllString(name, "${1}_$2")))
 }
 
-// IsName is like [secret.IsName], and also knows the names of options and of some settings. It is
-// false for settings about secrets, such as password_encryption or token-ttl.
-func IsName(name string) bool {
-	plain := strings.ToLower(strings.NewReplacer("-", "_", ".", "_").Replace(name))
-	suggests := secret.IsName(plain) || strings.HasSuffix(plain, "_pw") || strings.HasSuffix(plain, "_pwd") || strings.HasSuffix(plain, "access_key") ||
-		slices.Contains([]string{"requirepass", "masterauth", "privatekey", "presharedkey", "psk"}, plain)
-	return suggests && !IsSetting(name)
-}
+// IsName is like [secret.IsName], but false for settings about secrets, such as password_encryption or token-ttl.
+func IsName(name string) bool { return secret.IsName(name) && !IsSetting(name) }
 
 // IsSetting reports whether a name only mentions a secret, and stands for something else.
-func IsSetting(name string) bool { return settingWord().MatchString(words(name)) }
+func IsSetting(name string) bool {
+	return name == "update_password" || name == "getent_passwd" || settingWord().MatchString(words(name))
+}
 
 // isSecret is like [IsName], and also considers the value. A small number may be a password, but is
 // no token, as in corosync's "token: 3000".

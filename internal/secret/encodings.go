@@ -58,6 +58,21 @@ func forms(secret string) []string {
 	return out
 }
 
+// inferredForms is like [forms] for an inferred secret. There may be very many, and their pieces may be
+// ordinary text, so each is included only whole: verbatim, in base64 and in hexadecimal.
+func inferredForms(line string) []string {
+	if len(line) < shortest {
+		return nil
+	}
+	out := []string{line, string([]rune(line))}
+	if len(line) <= thorough {
+		out = append(out, hex.EncodeToString([]byte(line)))
+		out = append(out, encoded(line, base64.RawStdEncoding)...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
 // lines splits a multiline value. It omits PEM boundaries (RFC 7468), which are not
 // secret.
 func lines(value string) []string {

@@ -14,10 +14,10 @@ const former = "(another secret)"
 // Sides masks both sides of a diff. A replaced secret is unknown to the run but may
 // still be in use, so Sides finds it by position: it is the part of the old text that
 // corresponds to a secret in the new text.
-func (s *Set) Sides(was, want string) (shownWas, shownWant string) {
-	shownWas, shownWant = s.Text(was), s.Text(want)
+func (m Masker) Sides(was, want string) (shownWas, shownWant string) {
+	shownWas, shownWant = m.Text(was), m.Text(want)
 	if shownWant != want && was != "" && was != "absent" { // a secret is wanted, and one may have been there
-		shownWas = withoutFormer(s.Text(s.replaced(was, want)), shownWant)
+		shownWas = withoutFormer(m.Text(m.replaced(was, want)), shownWant)
 	}
 	if was != "" && was != want {
 		shownWas = withoutRemoved(shownWas, shownWant)
@@ -29,15 +29,15 @@ func (s *Set) Sides(was, want string) (shownWas, shownWant string) {
 }
 
 // replaced masks the known secrets in was that want no longer contains.
-func (s *Set) replaced(was, want string) string {
+func (m Masker) replaced(was, want string) string {
+	s := m.set
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var gone []string
-	for _, secret := range s.values {
-		if secret = strings.TrimSpace(secret); len(secret) >= shortest && strings.Contains(was, secret) && !strings.Contains(want, secret) {
-			gone = append(gone, secret)
-		}
+	gone := s.certain.trimmed.Within(was)
+	if m.inferred {
+		gone = append(gone, s.inferred.trimmed.Within(was)...)
 	}
+	gone = slices.DeleteFunc(gone, func(secret string) bool { return strings.Contains(want, secret) })
 	slices.SortFunc(gone, func(a, b string) int { return len(b) - len(a) }) // one may begin another
 	for _, secret := range gone {
 		was = strings.ReplaceAll(was, secret, former)

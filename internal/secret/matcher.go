@@ -46,6 +46,17 @@ func (old *matcher) with(forms []string) *matcher {
 	return m
 }
 
+// union returns a matcher that finds the forms of both. It cannot be extended.
+func (m *matcher) union(other *matcher) *matcher {
+	both := &matcher{runs: slices.Concat(m.runs, other.runs)}
+	for first := range both.starts {
+		for i := range both.starts[first] {
+			both.starts[first][i] = m.starts[first][i] | other.starts[first][i]
+		}
+	}
+	return both
+}
+
 // replace masks the leftmost matches, and of those the longest: one secret may be a
 // prefix of another. Masking twice changes nothing, even if a secret is "secret".
 func (m *matcher) replace(text string) string {

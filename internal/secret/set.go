@@ -3,6 +3,7 @@ package secret
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -13,13 +14,50 @@ type Set struct {
 	// outlives this one, as a job outlives its runs. Set it before the first use.
 	Outer *Set
 
-	mu      sync.Mutex
+	mu       sync.Mutex
+	certain  group
+	inferred group     // see [Set.Infer]
+	both     *matcher  // nil until it is needed, and after either group has grown
+	lists    []*func() // each adds what is new in a list that the set follows
+	blind    atomic.Bool
+}
+
+// group is the secrets of one kind.
+type group struct {
 	values  []string
 	has     map[string]bool
-	matcher *matcher  // nil until the first use
-	matched int       // how many of the values it finds
-	lists   []*func() // each adds what is new in a list that the set follows
-	blind   atomic.Bool
+	trimmed Index    // for [Masker.replaced]
+	matcher *matcher // nil until the first use
+	matched int      // how many of the values it finds
+}
+
+// add reports whether a secret was new.
+func (g *group) add(secrets []string) (grown bool) {
+	if g.has == nil {
+		g.has = map[string]bool{}
+	}
+	for _, secret := range secrets {
+		if secret != "" && !g.has[secret] {
+			g.has[secret] = true
+			g.values = append(g.values, secret)
+			g.trimmed.Add(strings.TrimSpace(secret))
+			grown = true
+		}
+	}
+	return grown
+}
+
+// current returns a matcher for all values, given the forms of one.
+func (g *group) current(formsOf func(string) []string) *matcher {
+	if g.matcher == nil {
+		g.matcher = &matcher{}
+	}
+	var added []string
+	for _, secret := range g.values[g.matched:] {
+		added = append(added, formsOf(secret)...)
+	}
+	g.matcher, g.matched = g.matcher.with(added), len(g.values)
+	return g.matcher
 }
 
 // Add adds secrets. It skips empty ones.
@@ -29,13 +67,22 @@ func (s *Set) Add(secrets ...string) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.has == nil {
-		s.has = map[string]bool{}
+	if s.certain.add(secrets) {
+		s.both = nil
 	}
-	for _, secret := range secrets {
-		if secret != "" && !s.has[secret] {
-			s.has[secret], s.values = true, append(s.values, secret)
-		}
+}
+
+// Infer adds lines that are only taken for secrets, because of a variable's name or no_log; see
+// [Evidence.Secrets]. Which of them a run knows depends on its mode and on timing. So they are masked in
+// what is shown, but [Set.Certain] and [Set.All] leave them out.
+func (s *Set) Infer(lines ...string) {
+	if s.Outer != nil {
+		s.Outer.Infer(lines...)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.inferred.add(lines) {
+		s.both = nil
 	}
 }
 
@@ -100,7 +147,7 @@ func (s *Set) All() []string {
 	s.Refresh()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clip(s.values)
+	return slices.Clip(s.certain.values)
 }
 
 // HideAll makes [Set.Text] hide everything from now on, because some secrets are not known.
@@ -108,27 +155,45 @@ func (s *Set) HideAll() { s.blind.Store(true) }
 
 // Text returns the text without the secrets: whole, line by line, escaped, and in the
 // usual encodings.
-func (s *Set) Text(text string) string {
+func (s *Set) Text(text string) string { return Masker{s, true}.Text(text) }
+
+// Sides masks both sides of a diff; see [Masker.Sides].
+func (s *Set) Sides(was, want string) (shownWas, shownWant string) {
+	return Masker{s, true}.Sides(was, want)
+}
+
+// Certain returns a masker that ignores the inferred secrets. It is for text that goes into a digest, or that
+// a later task may read.
+func (s *Set) Certain() Masker { return Masker{set: s} }
+
+// Masker masks the secrets of a set.
+type Masker struct {
+	set      *Set
+	inferred bool // those count too
+}
+
+// Text is like [Set.Text].
+func (m Masker) Text(text string) string {
 	if text == "" {
 		return ""
 	}
-	s.Refresh()
-	if s.blind.Load() {
+	m.set.Refresh()
+	if m.set.blind.Load() {
 		return Placeholder
 	}
-	return s.current().replace(text)
+	return m.matcher().replace(text)
 }
 
-func (s *Set) current() *matcher {
+func (m Masker) matcher() *matcher {
+	s := m.set
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.matcher == nil {
-		s.matcher = &matcher{}
+	certain := s.certain.current(forms)
+	if !m.inferred || len(s.inferred.values) == 0 {
+		return certain
 	}
-	var added []string
-	for _, secret := range s.values[s.matched:] {
-		added = append(added, forms(secret)...)
+	if s.both == nil { // in one pass, since a secret may contain one of the other group
+		s.both = certain.union(s.inferred.current(inferredForms))
 	}
-	s.matcher, s.matched = s.matcher.with(added), len(s.values)
-	return s.matcher
+	return s.both
 }

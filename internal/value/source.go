@@ -40,7 +40,7 @@ func (n Node) nearSource() string {
 // IsSealed reports whether a variable is secret because its file is encrypted. Connection
 // settings are not, since they appear throughout the output.
 func (n Node) IsSealed(name string) bool {
-	return n.Place.Sealed && (!IsConnectionVariable(name) || secret.IsName(name))
+	return n.Place.Sealed && (!IsConnectionVariable(name) || secret.IsCoreName(name))
 }
 
 // IsConnectionVariable reports whether a variable has the prefix of a connection variable.

@@ -172,9 +172,26 @@ func (s Step) shown(now Step) bool {
 	return s.Field == now.Field && (s.leavesOut(now) || shows(now.Was, s.Was) && shows(now.Want, s.Want))
 }
 
+// agree reports whether two texts can be the same one, given that each may mask other parts of it. A
+// run masks more than its check, which has no results, and more than earlier versions of hrun.
+func agree(a, b string) bool {
+	x, y := visibleParts(a), visibleParts(b)
+	if len(x) == 1 || len(y) == 1 {
+		return shows(a, b) || shows(b, a)
+	}
+	endX, endY := x[len(x)-1], y[len(y)-1]
+	beginAlike := strings.HasPrefix(x[0], y[0]) || strings.HasPrefix(y[0], x[0])
+	return beginAlike && (strings.HasSuffix(endX, endY) || strings.HasSuffix(endY, endX))
+}
+
+// visibleParts splits a text at its placeholders.
+func visibleParts(masked string) []string {
+	return strings.Split(strings.ReplaceAll(masked, "(another secret)", sh.Masked), sh.Masked)
+}
+
 // shows tells whether masking secrets in the text gives the masked one.
 func shows(masked, text string) bool {
-	parts := strings.Split(strings.ReplaceAll(masked, "(another secret)", sh.Masked), sh.Masked)
+	parts := visibleParts(masked)
 	last := len(parts) - 1
 	if last == 0 {
 		return text == masked

@@ -223,8 +223,12 @@ func TestCompareWithFewerSecretsMasked(t *testing.T) {
 			t.Errorf("%q is the same as %q: %v", c.now, c.was, same)
 		}
 		then.Digest = now.Digest
-		if same := then.same(now); same != (c.was == c.now) {
+		if same := then.same(now); same != c.same { // a run masks more than a digest leaves out
 			t.Errorf("with a digest %q is the same as %q: %v", c.now, c.was, same)
+		}
+		then.Digest = "another"
+		if then.same(now) {
+			t.Errorf("with another digest %q is the same as %q", c.now, c.was)
 		}
 	}
 }

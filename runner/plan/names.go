@@ -1,22 +1,27 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// names finds the tasks of a plan by names that the file has masked in part. What is masked differs
-// between versions of hrun.
+// names finds the tasks of a plan by names that are masked in part. What is masked differs
+// between a file, a check and a run, and between versions of hrun.
 type names struct {
 	listed map[key]bool
-	masked map[key][]Task // by host and stage
+	masked map[key][]Task         // by host and stage
+	byID   map[[3]string][]string // by host, stage and ID
 }
 
 func namesOf(tasks []Task) names {
-	n := names{map[key]bool{}, map[key][]Task{}}
+	n := names{map[key]bool{}, map[key][]Task{}, map[[3]string][]string{}}
 	for _, t := range tasks {
 		n.listed[t.key()] = true
+		if at := [3]string{t.Host, t.Stage, t.ID}; t.ID != "" {
+			n.byID[at] = append(n.byID[at], t.Task)
+		}
 		if stage := (key{host: t.Host, stage: t.Stage}); strings.Contains(t.Task, sh.Masked) {
 			n.masked[stage] = append(n.masked[stage], t)
 		}
@@ -24,17 +29,29 @@ func namesOf(tasks []Task) names {
 	return n
 }
 
+// namesAgree is [agree] for the names of tasks. A long label is cut after it has been masked, so its
+// end depends on what is masked.
+func namesAgree(a, b string) bool {
+	uncut := strings.NewReplacer("…)", sh.Masked+")")
+	return strings.Contains(a+b, sh.Masked) && agree(uncut.Replace(a), uncut.Replace(b))
+}
+
 // of returns the name under which the plan has a task, or else the task's own.
 func (n names) of(now Task) string {
-	name := now.Task
+	there := n.byID[[3]string{now.Host, now.Stage, now.ID}]
+	if slices.Contains(there, now.Task) {
+		return now.Task
+	}
+	if i := slices.IndexFunc(there, func(name string) bool { return namesAgree(name, now.Task) }); i >= 0 {
+		return there[i]
+	}
+	if n.listed[now.key()] {
+		return now.Task
+	}
 	for _, t := range n.masked[key{host: now.Host, stage: now.Stage}] {
-		switch {
-		case !shows(t.Task, now.Task):
-		case t.ID == now.ID && t.ID != "":
+		if shows(t.Task, now.Task) {
 			return t.Task
-		case name == now.Task && !n.listed[now.key()]:
-			name = t.Task
 		}
 	}
-	return name
+	return now.Task
 }

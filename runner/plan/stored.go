@@ -35,7 +35,7 @@ func (s Step) leavesOut(now Step) bool {
 // covers reports whether a step of a plan can be the one found now, given that either may hide a part.
 func (s Step) covers(now Step) bool {
 	withheld := now.Was == outlet.NotShown && now.Want == outlet.Changed
-	return shows(s.Field, now.Field) && (withheld || s.leavesOut(now) || shows(s.Was, now.Was) && shows(s.Want, now.Want))
+	return agree(s.Field, now.Field) && (withheld || s.leavesOut(now) || agree(s.Was, now.Was) && agree(s.Want, now.Want))
 }
 
 // stored returns the plan as a file has it.

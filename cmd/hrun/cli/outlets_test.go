@@ -59,7 +59,7 @@ func newProject(t *testing.T) project {
 	p.write("site.yml", fmt.Sprintf(outletPlaybook, vault("{list: [{deep: NEVER-2}], pin: 90817263}"), vault("key=NEVER-3")))
 	p.write("hosts.yaml", "all: {hosts: {web: {ansible_connection: local, hrun_state: "+strconv.Quote(p.dir+"/state")+"}}}")
 	p.write("password", "vault password")
-	p.write("extra.yml", "db_password: GUESSED-2")
+	p.write("extra.yml", "db_password: NEVER-7")
 	p.write("tree/leaf", "PLAIN-2")
 	p.write("out/short", "old")
 	p.write("out/terse", "old")
@@ -160,7 +160,7 @@ func TestOutlets(t *testing.T) {
 				text = p.read(c.file)
 			}
 			for marker, want := range map[string]bool{
-				"copy": true, "PLAIN-1": c.plain, "PLAIN-2": c.plain, "PLAIN-3": c.plain, "GUESSED-1": c.guessed, "GUESSED-2": c.guessed,
+				"copy": true, "PLAIN-1": c.plain, "PLAIN-2": c.plain, "PLAIN-3": c.plain, "GUESSED-1": c.guessed,
 				"NEVER": false, "90817263": false,
 			} {
 				if strings.Contains(text, marker) != want {

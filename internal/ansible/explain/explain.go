@@ -34,6 +34,7 @@ type Question struct {
 	LegacyValues   bool
 
 	Conceal func(secret string) // gets what must be masked in the answer
+	Infer   func(line string)   // the same for what a run only takes for a secret
 }
 
 // Answer has a result for each way in which the subject gets a value, in the order of the run.
@@ -112,7 +113,7 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	run := interp.New(interp.Options{
 		Context: ctx, Inventory: q.Inventory, Localhost: local,
 		RolesPath: settings.RolesPath, CollectionsPath: settings.CollectionsPath, Settings: settings,
-		LegacyValues: q.LegacyValues || settings.LegacyValues, Conceal: q.Conceal, Warn: func(string) {}, // a run has the warnings
+		LegacyValues: q.LegacyValues || settings.LegacyValues, Conceal: q.Conceal, Infer: q.Infer, Warn: func(string) {}, // a run has the warnings
 	})
 	filter := program.Filter{Tags: slices.Concat(settings.Tags, q.Tags), SkipTags: slices.Concat(settings.SkipTags, q.SkipTags)}
 	filter.Selects = func(tags []string) bool { return program.Selects(filter.Tags, filter.SkipTags, tags) }
@@ -124,6 +125,9 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	plays, err := run.Playbook(q.Playbook)
 	if err == nil {
 		err = in.analysis.Walk(plays, in.visit)
+	}
+	for _, v := range in.pool.variables { // a later role may have declared it with no_log
+		v.secret = v.secret || in.analysis.IsSecretName(v.root)
 	}
 	in.answer.Gaps, in.answer.names = in.analysis.Gaps, in.analysis.Names(q.Host)
 	return in, err

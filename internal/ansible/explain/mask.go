@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -37,7 +38,7 @@ func (m Mask) node(n value.Node, hidden bool) value.Node {
 		n.Items[i] = m.node(item, hidden)
 	}
 	for i, e := range n.Pairs {
-		n.Pairs[i].Key, n.Pairs[i].Value = m(e.Key), m.node(e.Value, hidden || secret.IsName(e.Key))
+		n.Pairs[i].Key, n.Pairs[i].Value = m(e.Key), m.node(e.Value, hidden || redact.IsName(e.Key))
 	}
 	return n
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -216,12 +216,12 @@ func (t *tracer) file(view *vars.View, name, path string, options map[string]any
 }
 
 func (t *tracer) variable(view *vars.View, r reference) *Variable {
-	v := &Variable{Name: r.String(), root: r.name, secret: secret.IsName(r.name)}
+	v := &Variable{Name: r.String(), root: r.name, secret: redact.IsName(r.name)}
 	if host := view.Foreign(); host != "" {
 		v.Name = reference{vars.HostVars, slices.Concat([]any{host, r.name}, r.path)}.String()
 	}
 	for _, key := range r.path {
-		v.secret = v.secret || secret.IsName(fmt.Sprint(key))
+		v.secret = v.secret || redact.IsName(fmt.Sprint(key))
 	}
 	at := visit{view, v.Name}
 	if done, started := t.done[at]; done != nil {

@@ -301,11 +301,13 @@ func (s *Analysis) task(t *project.Task, outer, at site) (err error) {
 	switch a := s.run.actions[t.Module]; {
 	case t.Module == "meta":
 		err = s.meta(t, at)
+	case t.Module == "validate_argument_spec":
+		analyzeOptions(s.call(w, t, at, at.anyItem(), s.assumed(at)))
 	case a.includes:
 		err = s.include(t, outer, at)
 	case a.addsHosts:
 		s.regroup(t, at)
-	case a.defines || s.gathersFacts(t):
+	case a.defines || s.run.gathersFacts(t):
 		s.define(t, at)
 	}
 	if t.Register != nil {

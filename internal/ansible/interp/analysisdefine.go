@@ -64,8 +64,8 @@ func (s *Analysis) register(names []string, cause string, place value.Place, at 
 	}
 }
 
-func (s *Analysis) gathersFacts(t *project.Task) bool {
-	m := s.run.modules[t.Module]
+func (r *Run) gathersFacts(t *project.Task) bool {
+	m := r.modules[t.Module]
 	return len(m.Facts) > 0 || m.Run == nil && strings.HasSuffix(t.Module, "_facts")
 }
 
@@ -184,8 +184,13 @@ func (c *call) perform(given *jinja.Dict) error {
 	}
 	a := c.run.actions[c.task.Module]
 	args, err := a.bind(a.Module, given)
-	if err == nil {
-		_, err = a.run(c, args, given)
+	if err != nil {
+		return err
+	}
+	result, err := a.run(c, args, given)
+	if c.scope.keywords.NoLog != nil && c.hidden() {
+		fields, _ := jinja.FromGo(result).(*jinja.Dict)
+		inferResult(c, fields, true, searchedParts(c))
 	}
 	return err
 }

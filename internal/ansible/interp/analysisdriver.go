@@ -29,4 +29,5 @@ func (bystander) AlteredLocally(effects.Resource) string { return "" }
 func (bystander) Reviewed() bool                         { return false }
 func (bystander) Shared() bool                           { return false }
 func (bystander) Elsewhere(string) bool                  { return false }
+func (bystander) Shown(text string) string               { return text }
 func (bystander) Mask(text string) string                { return text }

@@ -17,6 +17,7 @@ import (
 func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Require("argument_spec")
 	spec, given := args.Dict("argument_spec"), &jinja.Dict{}
+	suspectOptions(c.run.vars, spec)
 	for name := range spec.All {
 		v, defined, err := c.view.Var(fmt.Sprint(name))
 		if err != nil {
@@ -26,7 +27,9 @@ func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result
 			given.Set(name, v)
 		}
 	}
-	faults := checkOptions(spec, withLocals(given, args.Dict("provided_arguments")), "")
+	given = withLocals(given, args.Dict("provided_arguments"))
+	inferOptions(c.run.vars, spec, given)
+	faults := checkOptions(spec, given, "")
 	result := module.Result{"validate_args_context": orElse(args.Value("validate_args_context"), &jinja.Dict{})}
 	if len(faults) == 0 {
 		result["msg"] = "The arg spec validation passed"

@@ -204,7 +204,7 @@ func (c *call) withoutSecrets(name string, v any) any {
 		}
 		return all
 	}
-	if _, isFlag := module.Bool(v); isFlag || !secret.IsName(name) || name == "update_password" {
+	if _, isFlag := module.Bool(v); isFlag || !secret.IsCoreName(name) || name == "update_password" {
 		return v
 	}
 	switch v.(type) {

@@ -29,8 +29,7 @@ type call struct {
 	index  int
 	locals *jinja.Dict
 
-	withheldItem bool // it may come from a task with no_log
-	outputItem   bool // it may come from a program or a file
+	itemMarks vars.Marks // of all items of the loop
 
 	early error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
@@ -101,7 +100,7 @@ func (c *call) title() string {
 		item = k.value(c.task.Loop.Label)
 	}
 	label, _ := show(item)
-	if runes := []rune(c.driver.Mask(label)); len(runes) > maxLabel { // masked first, so that no part of a secret shows
+	if runes := []rune(c.driver.Shown(label)); len(runes) > maxLabel { // masked first, so that no part of a secret shows
 		label = string(runes[:maxLabel]) + "…"
 	}
 	c.name += " (item=" + label + ")"

@@ -89,7 +89,7 @@ func (c *call) forYAML(v any, depth int) any {
 		return v
 	case int64, float64, jinja.BigInt:
 		text, _ := jinja.String(v)
-		if masked := c.driver.Mask(text); masked != text {
+		if masked := c.driver.Shown(text); masked != text {
 			return masked
 		}
 		return pyyaml.Digits(text)
@@ -108,7 +108,7 @@ func (c *call) forYAML(v any, depth int) any {
 		return list
 	}
 	text, _ := jinja.String(v)
-	return c.driver.Mask(text)
+	return c.driver.Shown(text)
 }
 
 func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {

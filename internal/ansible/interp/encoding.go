@@ -78,8 +78,12 @@ func (e *encoder) texts(all []string) *encoder {
 // every worker.
 func (e *encoder) traced(text string) *encoder {
 	o := e.vars.Origin(text)
-	if e.text(text).flags(false, o.Authored, o.Ciphertext != "").texts(o.Secrets); o.Ciphertext != "" {
+	e.text(text).flags(false, o.Authored, o.Ciphertext != "", len(o.Inferred) > 0).texts(o.Secrets)
+	if o.Ciphertext != "" {
 		e.text(o.Ciphertext)
+	}
+	if len(o.Inferred) > 0 {
+		e.texts(o.Inferred)
 	}
 	return e
 }
@@ -266,10 +270,13 @@ func (d *decoder) texts() (all []string) {
 
 func (d *decoder) traced() string {
 	text, o := d.text(), vars.Origin{}
-	var retired, encrypted bool // older journals may have the first set
-	d.flags(&retired, &o.Authored, &encrypted)
+	var retired, encrypted, inferred bool // older journals may have the first set
+	d.flags(&retired, &o.Authored, &encrypted, &inferred)
 	if o.Secrets = d.texts(); encrypted {
 		o.Ciphertext = d.text()
+	}
+	if inferred {
+		o.Inferred = d.texts()
 	}
 	return d.vars.Adopt(text, o)
 }

@@ -36,6 +36,7 @@ func (*pacer) Report(program.Verdict) error { return nil }
 func (p *pacer) Wait(position []int) error  { p.pause(position); return nil }
 
 func (*pacer) Skip(program.Verdict)                                     {}
+func (*pacer) Shown(text string) string                                 { return text }
 func (*pacer) Mask(text string) string                                  { return text }
 func (*pacer) Claim(string, func(program.Record) bool) []program.Record { return nil }
 func (*pacer) Mark(bool, ...program.Record) error                       { return nil }

@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What is in this file only explains a result. It has no effects, and nothing depends on it.
+// What is in this file only explains a result. It has no effect on a host, or on the course of a play.
 
 // decision is the conditions that have failed a call, with the view that has evaluated them.
 type decision struct {
@@ -40,8 +40,9 @@ func (c *call) condition(d decision) *program.Condition {
 	if len(texts) > 1 {
 		text = "(" + strings.Join(texts, ") and (") + ")"
 	}
-	values := d.view.Values(c.driver.Mask, c.readsOutput(d.view), d.conditions...)
-	if c.readsWithheld(d.view) {
+	marks := c.marks(d.view)
+	values := d.view.Values(c.driver.Shown, marks, d.conditions...)
+	if marks.Has(vars.Withheld) {
 		for i := range values {
 			values[i].Text = withheld
 		}
@@ -52,9 +53,8 @@ func (c *call) condition(d decision) *program.Condition {
 // withheld stands for what may be made of the result of a task with no_log.
 const withheld = "(hidden by no_log)"
 
-func (c *call) readsWithheld(view *vars.View) bool { return c.withheldItem || view.ReadsWithheld() }
-
-func (c *call) readsOutput(view *vars.View) bool { return c.outputItem || view.ReadsOutput() }
+// marks returns those of the call's item, and of what one of its views has read.
+func (c *call) marks(view *vars.View) vars.Marks { return c.itemMarks | view.Marks() }
 
 // reportSkip reports a call that does not apply: because of a false condition, or else for a reason.
 func (c *call) reportSkip(because *value.Node, reason string) {
@@ -67,16 +67,16 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 		layers.Ahead, layers.Record, layers.Repeat, layers.Reads = true, nil, nil, nil
 		shown.view = c.run.vars.View(c.host, c.state, layers)
 	}
-	if c.withheldItem {
+	if c.itemMarks.Has(vars.Withheld) {
 		shown.item = nil
-		c.withhold(nil)
-	} else if c.outputItem && c.task.Loop.Label == nil { // the titles would add up to all of the output
+		markDefined(c, nil, vars.Withheld)
+	} else if c.itemMarks.Has(vars.Output) && c.task.Loop.Label == nil { // the titles would add up to all of the output
 		shown.item = nil
 	}
 	v := program.Verdict{ID: c.id, Title: shown.title(), Handler: c.scope.handler, Place: c.task.Place.String(), Message: reason}
 	if shown.hidden() {
 		v.Message = "the reason is hidden, because the task has no_log"
-		c.withhold(nil)
+		markDefined(c, nil, vars.Withheld)
 	} else if because != nil {
 		if v.Condition = c.condition(decision{"when", []value.Node{*because}, c.view}); v.Condition == nil {
 			v.Message = "a condition is false"
@@ -104,22 +104,22 @@ func dictAt(result *jinja.Dict, key string) *jinja.Dict {
 }
 
 func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed error) {
-	if v.Hidden || c.readsWithheld(c.view) {
-		c.withhold(result)
+	marks := c.marks(c.view)
+	defined := marks&^vars.Output | inferResult(c, result, v.Hidden, searchedParts(c))
+	if v.Hidden {
+		defined |= vars.Withheld
 	}
-	if c.task.Module == "set_fact" || c.commandLine != "" {
-		c.view.NotePasswords()
-	}
-	if c.task.Module == "set_fact" && c.readsOutput(c.view) {
+	markDefined(c, result, defined)
+	if c.task.Module == "set_fact" && marks.Has(vars.Output) {
 		for name := range dictAt(result, "ansible_facts").All {
-			c.run.vars.NoteOutput(fmt.Sprint(name))
+			c.run.vars.Mark(fmt.Sprint(name), vars.Output)
 		}
 	}
 	if v.Hidden {
 		return
 	}
 	v.YAML, v.Path = c.asYAML(c.printed.name, c.printed.value), c.path
-	command := program.Command{Line: c.run.vars.WithoutPasswords(c.commandLine), Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
+	command := program.Command{Line: c.commandLine, Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")
 	if status, ok := rc.(int64); ok {
 		command.Status = int(status)
@@ -127,8 +127,10 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	switch {
 	case c.task.Place.Sealed:
 		command.Line = ""
-	case c.readsWithheld(c.view) && command.Line != "":
+	case marks.Has(vars.Withheld) && command.Line != "":
 		command.Line = withheld
+	case marks.Has(vars.Password):
+		command.Line = c.run.vars.WithoutPasswords(c.driver.Shown(command.Line))
 	}
 	if command.Line+command.Stdout+command.Stderr != "" && c.task.Module != "debug" {
 		v.Command = &command
@@ -142,32 +144,10 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	}
 }
 
-// withhold keeps the variables that the call defines out of the explanations of later tasks. The
-// result may be nil.
-func (c *call) withhold(result *jinja.Dict) {
-	c.withholdResult(c.task)
-	if c.failed {
-		c.run.vars.Withhold("ansible_failed_result")
-	}
-	for _, name := range c.defined {
-		c.run.vars.Withhold(name)
-	}
-	for name := range dictAt(result, "ansible_facts").All {
-		c.run.vars.Withhold(fmt.Sprint(name))
-		if c.run.actions[c.task.Module].run == nil || c.cacheable {
-			c.run.vars.Withhold("ansible_facts")
-			c.run.vars.Withhold("ansible_" + fmt.Sprint(name))
-		}
-	}
-}
-
+// withholdResult marks what a task with no_log registers.
 func (w *walker) withholdResult(t *project.Task) {
-	if t.Register == nil {
-		return
-	}
-	w.run.vars.Withhold(t.Register.Text)
-	for _, projection := range t.Register.Pairs {
-		w.run.vars.Withhold(projection.Key)
+	for _, name := range registerNames(t) {
+		w.run.vars.Mark(name, vars.Withheld)
 	}
 }
 

@@ -33,6 +33,7 @@ func (idle) Mark(bool, ...program.Record) error                       { return n
 func (idle) Login(inventory.Host)                                     {}
 func (idle) Publish([]byte)                                           {}
 func (idle) Warn(string)                                              {}
+func (idle) Infer(string)                                             {}
 func (idle) Conceal(string)                                           {}
 
 func (idle) Record(string, bool, func() []byte) ([]byte, bool, error) {

@@ -71,6 +71,7 @@ func (c *call) include(included *project.Included, public bool) error {
 		sc = sc.enter(c.task.Apply)
 	}
 	sc.params, sc.locals = extendBy(sc.params, c.task.Vars), withLocals(sc.locals, c.locals)
+	sc.localMarks = c.scope.localMarks
 	if sc.includes++; sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
 	}

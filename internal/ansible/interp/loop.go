@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // loop is the loop of a task on one host.
@@ -17,6 +18,8 @@ type loop struct {
 	items          []any
 	name, index    string // of its variables
 	extended, full bool   // ansible_loop is defined; it has allitems
+
+	marks map[string]vars.Marks // see [scope.localMarks]
 }
 
 // loop calls the task's module once, or once for each item. Invalid is the error of a keyword.
@@ -40,12 +43,8 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if c.early = cmp.Or(c.early, k.err); c.early != nil {
 		return c.refuse(l.name, l.index, "ansible_loop")
 	}
-	if l.template.withheldItem = c.view.ReadsWithheld(); l.template.withheldItem && c.includes(t) {
-		w.run.vars.Withhold(l.name) // the included tasks see it
-	}
-	if l.template.outputItem = c.view.ReadsOutput(); l.template.outputItem && c.includes(t) {
-		w.run.vars.NoteOutput(l.name)
-	}
+	l.template.itemMarks = c.view.Marks() | w.run.vars.InferBelow(l.name, l.items, secret.NoEvidence, vars.Whole)
+	l.marks = withMarks(sc.localMarks, l.template.itemMarks, l.name, "ansible_loop")
 	if len(l.items) == 0 {
 		w.mode().reportSkip(&c, "the loop has no items")
 	}
@@ -108,11 +107,14 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		}
 		return a.conclude(t, sc, o)
 	})()
+	var lastSet *call // of set_fact, whose items are searched for secrets only in part
+	var lastResult *jinja.Dict
 	for ; i < len(l.items); i++ {
 		c := l.template
 		c.walker, c.index, c.id, c.locals = w, i, fmt.Sprintf("%s[%d]", c.id, i), l.locals(i)
 		c.scope = new(*sc)
 		c.scope.progress = progress{loops: true, done: slices.Clip(results)}
+		c.scope.localMarks = l.marks
 		c.item = &l.items[i]
 		c.newView()
 		c.chooseDelegate()
@@ -129,6 +131,9 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		o := c.execute()
 		if o.fatal != nil {
 			return o
+		}
+		if d, complete := o.result.(*jinja.Dict); complete && t.Module == "set_fact" && !o.skipped {
+			lastSet, lastResult = &c, d
 		}
 		result := l.label(o.result, i)
 		c.observeItem(o, result)
@@ -151,6 +156,9 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			}
 			invalid = cmp.Or(invalid, k.err)
 		}
+	}
+	if lastSet != nil && w.ahead == nil {
+		inferResult(lastSet, lastResult, lastSet.hidden(), vars.Whole)
 	}
 	all.result = all.summary(slices.Clip(results), failed)
 	notifier.finish(w, all, failed)

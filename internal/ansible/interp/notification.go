@@ -149,7 +149,7 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 		v, err := instanceValue(view, h, name)
 		text, _ := jinja.String(v)
 		_, isSwitch := value.ParseBool(text)
-		if err == nil && v != nil && !isSwitch && !secret.IsName(name) && !w.isSecret(text) && (!view.Extra(name) || !hasNoLog(h)) {
+		if err == nil && v != nil && !isSwitch && !secret.IsCoreName(name) && !w.isSecret(text) && (!view.Extra(name) || !hasNoLog(h)) {
 			digests[name] = memento.Digest(v)
 		}
 	}

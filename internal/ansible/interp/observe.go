@@ -93,7 +93,7 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 	if w.isGoInclude(t) { // the playbook has no such task, so it shows only if it is skipped; a failure has its event
 		o := w.loop(t, outer, sc, invalid)
 		if o.skipped {
-			watcher.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Mask(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
+			watcher.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Shown(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
 			watcher.Result(w.host, c.withOutcome(c.manner(), o, o.result))
 		}
 		return o
@@ -104,7 +104,7 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 		title = t.Action + " : " + k.title(t.Target().Text, t.Place)
 	}
 	watcher.Start(observe.Task{
-		Host: w.host, ID: sc.id(), Title: w.driver.Mask(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
+		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
 	})
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate() // only once, because its template may be random
@@ -119,7 +119,7 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 func (c *call) manner() observe.Result {
 	k := keywords{view: c.view}
 	r := observe.Result{
-		Hidden: c.hidden(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Mask(c.scope.delegate),
+		Hidden: c.hidden(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
 		Speaks: c.run.actions[c.task.Module].speaks,
 	}
 	for _, args := range c.task.Args {
@@ -128,7 +128,7 @@ func (c *call) manner() observe.Result {
 		}
 		for _, param := range []string{"path", "dest"} {
 			if path, ok := args.Get(param); ok && r.Diff && !r.Hidden {
-				r.Path = c.driver.Mask(k.text(&path))
+				r.Path = c.driver.Shown(k.text(&path))
 			}
 		}
 	}
@@ -157,7 +157,7 @@ func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) o
 			known = withLocals(&jinja.Dict{}, known)
 			known.Delete("results")
 		}
-		r.Values = observe.Values(known, c.driver.Mask)
+		r.Values = observe.Values(known, c.driver.Shown)
 	}
 	return r
 }
@@ -185,7 +185,7 @@ func (c *call) observedLabel() string {
 	if err != nil {
 		label = err.Error()
 	}
-	return c.driver.Mask(label)
+	return c.driver.Shown(label)
 }
 
 func (c *call) observeRetry(left int) {
@@ -197,7 +197,7 @@ func (c *call) observeRetry(left int) {
 // observeInclude reports the name of a role, or the path of a file.
 func (c *call) observeInclude(name string) {
 	if watcher := c.watcher(); watcher != nil {
-		i := observe.Include{Name: c.driver.Mask(name)}
+		i := observe.Include{Name: c.driver.Shown(name)}
 		if c.item != nil {
 			i.Label = new(c.observedLabel())
 		}

@@ -264,8 +264,8 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 // walk gives work a walker for the driver's host.
 func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) error) error {
 	w := &walker{Play: p, ctx: ctx, driver: d, others: local{}, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), public: p.tree.Public}
+	p.run.drive(d)
 	p.run.with(w.host, func(h *hostState) {
-		p.run.driver = d
 		w.started = p.run.options.StartAt == "" || p.run.startedIn != 0 && p.run.startedIn < p.number
 	})
 	w.source = p.run.source() // before any include is read

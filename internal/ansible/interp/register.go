@@ -20,7 +20,7 @@ func (w *walker) register(t *project.Task, sc *scope, locals *jinja.Dict, result
 // registered returns the effects of [walker.register].
 func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, result jinja.Mapping) (effects []effect) {
 	set := func(name string, v any) {
-		w.run.vars.NoteOutput(name)
+		w.run.vars.Mark(name, vars.Output)
 		effects = append(effects, func(s vars.State) vars.State { return s.WithSet(name, v) })
 	}
 	switch cause := sc.unreached(); {

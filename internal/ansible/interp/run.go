@@ -69,6 +69,8 @@ type Options struct {
 
 	// These serve until the first host starts, and the engine takes over.
 	Warn, Conceal func(string)
+
+	Infer func(string) // gets the inferred secrets in place of the engine; may be nil
 }
 
 // Run is what the plays of one run share. It is safe for concurrent use.
@@ -111,6 +113,7 @@ type Run struct {
 
 	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
 	driver    program.Driver
+	inferred  []string  // until there is a driver
 	memory    *sync.Map // see [Run.resume]
 	hosts     map[string]*hostState
 	stepping  bool
@@ -146,7 +149,7 @@ func New(o Options) *Run {
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
-		Acted: r.expire, Verifier: r.clientFiles,
+		Infer: r.infer, Acted: r.expire, Verifier: r.clientFiles,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
 	r.concealCallerSecrets()

@@ -18,10 +18,11 @@ type scope struct {
 	position []int // orders the tasks of all hosts
 	keywords project.Keywords
 
-	vars, params []value.Node    // of blocks and tasks; of roles and includes
-	roles        []*project.Role // that it is in, outermost first
-	locals       *jinja.Dict     // such as the item of an include's loop
-	single       *Single         // the task of a Go recipe that it is in; may be nil
+	vars, params []value.Node          // of blocks and tasks; of roles and includes
+	roles        []*project.Role       // that it is in, outermost first
+	locals       *jinja.Dict           // such as the item of an include's loop
+	localMarks   map[string]vars.Marks // of those, and of the variables of its own loop
+	single       *Single               // the task of a Go recipe that it is in; may be nil
 
 	delegate string        // of a call, once that is evaluated
 	guessed  []value.Place // check mode: the waiting includes that it is in
@@ -194,7 +195,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
-	l.NoLog = sc.keywords.NoLog
+	l.NoLog, l.LocalMarks = sc.keywords.NoLog, sc.localMarks
 	w.mode().equip(w, sc, &l)
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

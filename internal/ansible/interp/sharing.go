@@ -36,6 +36,7 @@ const (
 	sentCommit               // of the additions of a call
 	sentValue                // only to the next worker of the queue; see [walker.recorded]
 	sentLeaving              // see [batch.leave]
+	sentMarks                // of variables; see [markDefined]
 )
 
 var _ program.Sharing = (*Play)(nil)
@@ -43,9 +44,7 @@ var _ program.Sharing = (*Play)(nil)
 // Receive repeats what a host of another worker has done.
 func (p *Play) Receive(d program.Driver, message []byte) error {
 	r := p.run
-	r.mu.Lock()
-	r.driver = cmp.Or(r.driver, d)
-	r.mu.Unlock()
+	r.drive(cmp.Or(r.engine(), d))
 	w := &walker{Play: p, driver: d, host: d.Host(), batch: p.batchOf(d)}
 	kind, m := r.open(message)
 	repeat := w.read(kind, m)
@@ -66,6 +65,13 @@ func (w *walker) read(kind int, m *decoder) func() {
 	case sentVariables:
 		host, effects := m.text(), m.effects()
 		return func() { r.affectAll([]string{host}, effects) }
+	case sentMarks:
+		names, marks := m.texts(), vars.Marks(m.number())
+		return func() {
+			for _, name := range names {
+				r.vars.Mark(name, marks)
+			}
+		}
 	case sentFailure:
 		return func() { local{}.fail(w) }
 	case sentLeaving:

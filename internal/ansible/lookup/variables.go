@@ -17,7 +17,7 @@ func env(c Context, term string, o *options) ([]any, error) {
 	if fallback := o.given["default"]; !set && fallback != nil {
 		return []any{fallback}, unusable(fallback)
 	}
-	if secret.IsName(name) {
+	if secret.IsCoreName(name) {
 		c.Conceal(text)
 	}
 	return []any{text}, nil

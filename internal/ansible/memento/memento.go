@@ -37,7 +37,7 @@ type Keeper struct {
 }
 
 // Keep returns the memento of a variable, which can be marshaled as JSON.
-func (k Keeper) Keep(name string, v any) any { return k.keep(v, secret.IsName(name), 0) }
+func (k Keeper) Keep(name string, v any) any { return k.keep(v, secret.IsCoreName(name), 0) }
 
 func (k Keeper) keep(v any, hidden bool, depth int) any {
 	if depth > maxDepth {
@@ -83,7 +83,7 @@ func (k Keeper) mapping(m jinja.Mapping, hidden bool, depth int) any {
 		switch {
 		case isResult && (name == "failed" || name == "skipped") && v != true:
 		case isResult && (name == "changed" || name == "failed" || name == "skipped"), k.Reads(name):
-			kept[name] = k.keep(v, hidden || secret.IsName(name), depth+1)
+			kept[name] = k.keep(v, hidden || secret.IsCoreName(name), depth+1)
 		}
 	}
 	if len(kept) > 0 || len(keys) == 0 {
@@ -117,7 +117,7 @@ func withoutSecrets(v any, depth int) (_ any, had bool) {
 		all := &jinja.Dict{}
 		keys, _ := m.Keys()
 		for _, key := range keys {
-			if name, _ := key.(string); secret.IsName(name) {
+			if name, _ := key.(string); secret.IsCoreName(name) {
 				had = true
 				continue
 			}

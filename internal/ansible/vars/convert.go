@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // scalar returns the value of a node that is not a collection.
 func (v *View) scalar(n value.Node, of naming) (any, error) {
 	got, err := v.anyScalar(n, of)
-	if s := v.run.analysis; s != nil && s.watched != nil && of.isNamedSecret() {
+	if s := v.run.analysis; s != nil && s.watched != nil && of.evidence == secret.Named {
 		v.Conceal(got)
 	}
 	return got, err

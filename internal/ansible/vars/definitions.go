@@ -145,7 +145,7 @@ func (v *View) Foreign() string {
 // Conceal masks the texts in a value, and whatever filters make of them from now on.
 func (v *View) Conceal(got any) {
 	eachScalar(got, 0, func(text string, isText bool) {
-		if _, isSwitch := value.ParseBool(text); isText && !isSwitch || len(text) >= longSecret {
+		if mayBePassword(text, isText) {
 			v.run.secrets.add(text)
 		}
 	})

@@ -73,6 +73,7 @@ func (e Edit) Change() (func(State) State, error) {
 // Origin is what a run remembers about a text, since a final value does not say where it is from.
 type Origin struct {
 	Secrets    []string // in it
+	Inferred   []string // the same for what is only taken for secrets
 	Ciphertext string   // if it is a !vault value
 	Authored   bool     // it may become an expression
 }
@@ -80,13 +81,16 @@ type Origin struct {
 // Origin returns what the run knows of a text.
 func (r *Run) Origin(text string) Origin {
 	_, authored := r.authored.get(text)
-	return Origin{Secrets: r.secrets.within(text), Ciphertext: r.vaulted.Ciphertext(text), Authored: authored}
+	return Origin{Secrets: r.secrets.within(text), Inferred: r.inferred.within(text), Ciphertext: r.vaulted.Ciphertext(text), Authored: authored}
 }
 
 // Adopt records what another process knows of a text, and returns the string to use for it.
 func (r *Run) Adopt(text string, o Origin) string {
 	for _, secret := range o.Secrets {
 		r.secrets.add(secret)
+	}
+	for _, line := range o.Inferred {
+		r.inferred.add(line)
 	}
 	if o.Authored {
 		r.authored.add(text, true)

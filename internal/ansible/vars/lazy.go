@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -20,14 +19,11 @@ type naming struct {
 	key   string // the path within it, for messages
 	final bool   // it has no templates, whatever it looks like
 	clear bool   // its !vault values are plain text; see [View.inClear]
+
+	evidence secret.Evidence // that it is a secret
 }
 
 func (n naming) secret() bool { return secret.IsName(n.name + n.key) }
-
-// isNamedSecret reports whether the variable, or a key on the way to the node, is named like a secret.
-func (n naming) isNamedSecret() bool {
-	return slices.ContainsFunc(strings.Split(n.name+n.key, "."), secret.IsName)
-}
 
 // memo holds the values of a view's variables, or of a mapping's keys.
 type memo struct {
@@ -122,7 +118,7 @@ func (v *View) lazy(n value.Node, of naming) (any, error) {
 	if _, encrypted := n.Ciphertext(); encrypted || n.Kind < value.List {
 		return undefinedOr(v.scalar(n, of))
 	}
-	if c := v.run.constant(n); c != nil {
+	if c := v.run.constant(n, of.evidence); c != nil {
 		return c, nil
 	}
 	if n.Kind == value.Mapping {
@@ -200,7 +196,12 @@ func (m *mapping) Get(key any) (any, error) {
 	}
 	of := m.of
 	of.key += "." + m.pairs[i].Key
-	return m.view.remember(&m.memo, i, of.name+of.key, func() (any, error) { return m.view.lazy(m.pairs[i].Value, of) })
+	return m.view.remember(&m.memo, i, of.name+of.key, func() (any, error) {
+		of.evidence = m.view.run.evidenceBelow(of.evidence, m.pairs[i].Key)
+		got, err := m.view.lazy(m.pairs[i].Value, of)
+		m.view.noteValue(got, of.evidence)
+		return got, err
+	})
 }
 
 // merged applies hash_behaviour = merge.
@@ -236,12 +237,14 @@ type identity struct {
 	item  *value.Node
 	entry *value.Entry
 	size  int
+
+	evidence secret.Evidence // with which it has been searched
 }
 
 // constant returns the value of a collection that is the same for every task and host, or nil.
 // Sharing it keeps a loop over a large variable from converting that for each item.
-func (r *Run) constant(n value.Node) any {
-	id := identity{size: len(n.Items) + len(n.Pairs)}
+func (r *Run) constant(n value.Node, e secret.Evidence) any {
+	id := identity{size: len(n.Items) + len(n.Pairs), evidence: e}
 	switch {
 	case id.size < 8 || n.Place.File == "":
 		return nil
@@ -253,6 +256,7 @@ func (r *Run) constant(n value.Node) any {
 	c, ok := r.constants.get(id)
 	if !ok {
 		c, _ = constant(n)
+		r.Infer(c, e, Whole)
 		r.constants.set(id, c)
 	}
 	return c

@@ -148,7 +148,7 @@ func (v *View) settings() (set value.Layer, faults []fault) {
 		}
 		n := Written(got)
 		n.Place = d.node.Place
-		if secret.IsName(name) {
+		if secret.IsCoreName(name) {
 			v.run.secrets.add(n.Text)
 		}
 		set.Set(name, n)

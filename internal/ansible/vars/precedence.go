@@ -99,7 +99,7 @@ func (v *View) evaluate(name string, d declaration) (got any, err error) {
 		got, err = known(d.final)
 	} else {
 		// A program may have its strings from anyone.
-		got, err = v.lazy(d.node, naming{name: name, final: d.listed && d.node.Place.File == ""})
+		got, err = v.lazy(d.node, naming{name: name, final: d.listed && d.node.Place.File == "", evidence: v.run.evidenceOf(name)})
 	}
 	for _, weaker := range d.weaker {
 		if _, ok := got.(jinja.Mapping); !ok || err != nil {

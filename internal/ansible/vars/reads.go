@@ -37,6 +37,7 @@ func (s *surroundings) Find(kind, name string) (string, error) {
 
 // noteLookup notes the answers that do not follow from the files that a lookup has found.
 func (v *View) noteLookup(q request, found []any) {
+	v.noteEnvironment(q, found)
 	reads := v.root.scope.Reads
 	if reads == nil || v.login {
 		return
@@ -44,7 +45,7 @@ func (v *View) noteLookup(q request, found []any) {
 	switch q.plugin[strings.LastIndexByte(q.plugin, '.')+1:] {
 	case "env":
 		for i, term := range q.terms {
-			if name := fmt.Sprint(term); len(found) == len(q.terms) && !secret.IsName(name) {
+			if name := fmt.Sprint(term); len(found) == len(q.terms) && !secret.IsCoreName(name) {
 				reads.Env(name, fmt.Sprint(found[i]))
 			}
 		}

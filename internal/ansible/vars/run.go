@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
@@ -53,6 +54,7 @@ type Options struct {
 
 	Warn    func(string) // gets each warning once
 	Conceal func(string) // gets each secret before it is used
+	Infer   func(string) // the same for what is only taken for one; may be nil
 }
 
 // Run is what all hosts of a run share. It is safe for concurrent use.
@@ -68,16 +70,17 @@ type Run struct {
 	vaulted    jinja.Vaulted
 	gaps       gaps
 	cache      factCache
-	analysis   *Analysis  // nil in a real run
-	passwords  secret.Set // see [View.NotePasswords]
+	analysis   *Analysis // nil in a real run
+	inferred   inferred
+	hosts      hostNames
 
 	states    table[string, State]
 	warned    table[string, bool]
-	decrypted table[string, bool] // the text of each !vault value that has been read
-	withheld  table[string, bool] // see [Run.Withhold]
-	outputs   table[string, bool] // see [Run.NoteOutput]
-	private   table[string, bool] // see [Run.suggestsSecret]
-	authored  table[string, bool] // texts in loops and arguments that hold nothing from a host
+	decrypted table[string, bool]            // the text of each !vault value that has been read
+	marks     table[string, *atomic.Uint32]  // see [Run.Mark]
+	suspects  table[string, secret.Evidence] // see [Run.Suspect]
+	private   table[string, bool]            // see [Run.suggestsSecret]
+	authored  table[string, bool]            // texts in loops and arguments that hold nothing from a host
 	templates table[templateKey, parsed]
 	constants table[identity, any] // nil for a collection that needs evaluation
 	printed   table[keeper, map[any]bool]
@@ -93,6 +96,7 @@ func New(o Options) *Run {
 	r.options.Context = cmp.Or(o.Context, r.resolver.Context())
 	r.configFile, r.config = r.roster.Config()
 	r.secrets.conceal, r.cache.stored = o.Conceal, map[string]*tree[any]{}
+	r.inferred.tell, r.inferred.public = o.Infer, r.isHostOrGroup
 	r.python = sync.OnceValue(func() string {
 		path, _ := exec.LookPath("python3")
 		return cmp.Or(path, "/usr/bin/python3")
@@ -167,8 +171,11 @@ func (r *Run) Publish(host string, s State) { r.states.set(host, s) }
 // Continue takes over what the tasks of another run have set, for the hosts that have nothing yet.
 func (r *Run) Continue(earlier *Run) {
 	r.states.addAll(&earlier.states)
-	r.withheld.addAll(&earlier.withheld)
-	r.outputs.addAll(&earlier.outputs)
+	r.marks.addAll(&earlier.marks)
+	r.suspects.addAll(&earlier.suspects)
+	for _, line := range earlier.inferred.all() {
+		r.inferred.add(line)
+	}
 }
 
 // Forget drops what tasks have set.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -16,11 +17,10 @@ type secrets struct {
 
 	mu   sync.RWMutex
 	has  map[string]bool
-	long []string
+	long secret.Index
 }
 
-// longSecret is the length from which a secret in a longer text is not a coincidence.
-const longSecret = 6
+const longSecret = secret.Distinct
 
 func (s *secrets) add(text string) {
 	s.mu.RLock()
@@ -38,7 +38,7 @@ func (s *secrets) add(text string) {
 		s.has = map[string]bool{}
 	}
 	if s.has[text] = true; len(text) >= longSecret {
-		s.long = append(s.long, text)
+		s.long.Add(text)
 	}
 }
 
@@ -126,16 +126,11 @@ func (v *View) hidden() bool {
 }
 
 // within returns the secrets in a text.
-func (s *secrets) within(text string) (found []string) {
+func (s *secrets) within(text string) []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.has[text] {
 		return []string{text}
 	}
-	for _, secret := range s.long {
-		if strings.Contains(text, secret) {
-			found = append(found, secret)
-		}
-	}
-	return found
+	return s.long.Within(text)
 }

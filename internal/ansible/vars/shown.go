@@ -37,40 +37,14 @@ func (v *View) noting(n value.Node) (any, error) {
 	return got, err
 }
 
-// Withhold keeps a variable out of all explanations, because a task with no_log has defined it.
-func (r *Run) Withhold(name string) { r.withheld.set(name, true) }
-
-// NoteOutput says that a variable may hold the output of a program or the content of a file.
-func (r *Run) NoteOutput(name string) {
-	if _, noted := r.outputs.get(name); !noted {
-		r.outputs.set(name, true)
-	}
-}
-
-func (v *View) noteOrigin(name string) {
-	if _, withheld := v.run.withheld.get(name); withheld {
-		v.task.withheld = true
-	}
-	if _, output := v.run.outputs.get(name); output || name == "ansible_failed_result" {
-		v.task.output = true
-	}
-}
-
-// ReadsOutput reports whether the view has read such a variable, or has looked something up outside the playbook.
-func (v *View) ReadsOutput() bool { return v.task.output }
-
-// ReadsWithheld reports whether the view has read a withheld variable. Any of its values may then be made of that.
-func (v *View) ReadsWithheld() bool { return v.task.withheld }
-
 // maxShown is how many characters of a value are shown.
 const maxShown = 200
 
 var namePart = lazyregexp.New(`[\w-]+`)
 
-// Values returns the variables that the view has read for the conditions, each once. See
-// [View.ReadsWithheld] before showing them. If they may be made of output, those with text are private.
-func (v *View) Values(mask func(string) string, output bool, conditions ...value.Node) (all []program.Value) {
-	v.NotePasswords()
+// Values returns the variables that the view has read for the conditions, each once. The marks are
+// those of the task. With [Output], the values with text are private; with [Withheld], none may be shown.
+func (v *View) Values(mask func(string) string, marks Marks, conditions ...value.Node) (all []program.Value) {
 	for _, d := range v.decided {
 		if !slices.ContainsFunc(conditions, func(n value.Node) bool { return n.Place == d.at && n.Text == d.text }) {
 			continue
@@ -79,22 +53,12 @@ func (v *View) Values(mask func(string) string, output bool, conditions ...value
 			if slices.ContainsFunc(all, func(known program.Value) bool { return known.Name == r.Name }) {
 				continue
 			}
-			s := renderer{run: v.run, mask: mask}
+			s := renderer{run: v.run, mask: mask, marks: marks}
 			s.value(r.Value, r.Name, false)
-			all = append(all, program.Value{Name: r.Name, Text: shorten(s.String()), Private: output && s.hasText})
+			all = append(all, program.Value{Name: r.Name, Text: shorten(s.String()), Private: marks.Has(Output) && s.hasText})
 		}
 	}
 	return all
-}
-
-// suggestsSecret reports whether some part of a name such as db.password does.
-func (r *Run) suggestsSecret(name string) bool {
-	is, known := r.private.get(name)
-	if !known {
-		is = slices.ContainsFunc(namePart().FindAllString(name, -1), redact.IsName)
-		r.private.set(name, is)
-	}
-	return is
 }
 
 func shorten(text string) string {
@@ -110,8 +74,9 @@ func shorten(text string) string {
 // that is quoted or cut short.
 type renderer struct {
 	strings.Builder
-	run  *Run
-	mask func(string) string
+	run   *Run
+	mask  func(string) string
+	marks Marks
 
 	hasText bool // it has written a string or a key
 }
@@ -188,7 +153,10 @@ func (s *renderer) hide(text string, private bool) string {
 	if text != "" && (private || s.run.HoldsSecret(text)) {
 		return secret.Placeholder
 	}
-	text = s.run.WithoutPasswords(s.mask(text))
+	text = s.mask(text)
+	if s.marks.Has(Password) {
+		text = s.run.WithoutPasswords(text)
+	}
 	if len(text) > 64*maxShown { // the rest is not shown
 		text = text[:64*maxShown]
 	}

@@ -61,7 +61,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 			return v.plugin(at, name, isTest, builtin)
 		},
 		Printed:  v.isPrinted,
-		Derived:  v.run.secrets.derive,
+		Derived:  v.run.derive,
 		Absent:   func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
 		Conceal:  v.run.secrets.add,
 		Contains: v.membership(),

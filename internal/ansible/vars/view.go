@@ -22,6 +22,8 @@ type Scope struct {
 	Locals *jinja.Dict   // final values above all others, such as item; may be nil
 	Magic  jinja.Mapping // the same, computed on demand; may be nil
 
+	LocalMarks map[string]Marks // by the names of Locals; may be nil
+
 	Delegate string // has the connection variables that the host lacks; may be empty
 
 	NoLog *value.Node // the keyword; may be nil
@@ -105,8 +107,8 @@ type evaluation struct {
 	printed map[printout]bool
 
 	readings *[]jinja.Reading // of the condition that is being evaluated; may be nil
-	withheld bool             // see [View.ReadsWithheld]
-	output   bool             // see [View.ReadsOutput]
+	marks    Marks            // see [View.Marks]
+	output   bool             // it has looked something up outside the playbook
 
 	at      *value.Place // of the template that is running; may be nil
 	read    provenance
@@ -276,6 +278,7 @@ func (v *View) variable(name string) (any, error) {
 	}
 	if got, ok := v.scope.Locals.Lookup(name); ok {
 		v.read.locals = true
+		v.noteLocal(name, got)
 		return known(got)
 	}
 	got, err := v.remember(&v.memo, name, name, func() (any, error) {
@@ -288,7 +291,9 @@ func (v *View) variable(name string) (any, error) {
 		if !ok {
 			return jinja.Undefined{}, nil
 		}
-		return v.evaluate(name, d)
+		got, err := v.evaluate(name, d)
+		v.noteValue(got, v.run.evidenceOf(name))
+		return got, err
 	})
 	if err != nil || !isMissing(got) {
 		return got, err

@@ -23,7 +23,7 @@ func (r *Rendering) lookup(plugin, term string) (value string, err error) {
 		if value, set = os.LookupEnv(term); !set {
 			return "", fs.ErrNotExist
 		}
-		hidden = secret.IsName(term) || secret.IsName(r.name)
+		hidden = secret.IsCoreName(term) || secret.IsCoreName(r.name)
 	case plugin == "file":
 		value, err = from.LookUpFile(term)
 		hidden = filepath.Ext(term) != ".pub"

@@ -31,7 +31,7 @@ func (r *Rendering) MarkPublic(text string) { r.public[text] = true }
 
 // observe records that the template has read a scalar.
 func (r *Rendering) observe(name string, n value.Node) {
-	if n.Kind > value.Boolean && (n.Secret || n.IsSealed(name) || secret.IsName(name)) {
+	if n.Kind > value.Boolean && (n.Secret || n.IsSealed(name) || secret.IsCoreName(name)) {
 		r.secret = true
 	} else {
 		r.public[n.Text] = true
@@ -94,7 +94,7 @@ func (r *Rendering) node(val any) (value.Node, error) {
 	case sourceMapping:
 		return v.node, r.charge(v.node)
 	case nodeMapping:
-		if secret.IsName(v.name) { // its new name may not be
+		if secret.IsCoreName(v.name) { // its new name may not be
 			return r.mapping(v)
 		}
 		return v.node, r.charge(v.node) // with its lines, and nothing decrypted yet

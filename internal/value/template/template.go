@@ -118,7 +118,7 @@ func (e *evaluation) render(scope Scope, name string, template value.Node) (valu
 	}
 	r := &Rendering{evaluation: e, name: name, at: template.Place, secret: template.IsSealed(name)}
 	r.public = map[string]bool{"key": true, "value": true} // from dict2items
-	if !r.secret && !secret.IsName(name) {
+	if !r.secret && !secret.IsCoreName(name) {
 		for _, quoted := range stringLiteral().FindAllString(template.Text, -1) {
 			r.public[quoted[1:len(quoted)-1]] = true
 		}
@@ -137,7 +137,7 @@ func (e *evaluation) render(scope Scope, name string, template value.Node) (valu
 	switch whole := strings.HasPrefix(template.Text, "{{") && strings.HasSuffix(strings.TrimSpace(template.Text), "}}"); {
 	case err == nil:
 		return result, nil
-	case !whole && (secret.IsName(name) || template.Place.Sealed): // it may be a password with braces
+	case !whole && (secret.IsCoreName(name) || template.Place.Sealed): // it may be a password with braces
 		return template, errSecretTemplate
 	}
 	return template, err

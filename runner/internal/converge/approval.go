@@ -48,7 +48,7 @@ func (p plan) digest() string {
 	if p.item.step.Hidden || p.item.step.Bridged {
 		return p.item.step.Source
 	}
-	m := &p.item.host.events.Mask
+	m := p.item.host.events.Mask.Certain()
 	var texts []string
 	for _, s := range p.change.Steps {
 		if want, ok := terse.Want(s.Field, s.Was, s.Want); ok {

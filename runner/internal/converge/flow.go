@@ -102,7 +102,9 @@ func (d *driver) Forks() int                { return d.host.fleet.cfg.Forks }
 func (d *driver) Check() bool               { return d.host.fleet.cfg.Check }
 func (d *driver) Pending() bool             { return d.host.pending }
 func (d *driver) Filter() program.Filter    { return d.flow.step.Flow.Filter }
-func (d *driver) Mask(text string) string   { return d.host.events.Mask.Text(text) }
+func (d *driver) Mask(text string) string   { return d.host.events.Mask.Certain().Text(text) }
+func (d *driver) Shown(text string) string  { return d.host.events.Mask.Text(text) }
+func (d *driver) Infer(line string)         { d.host.fleet.infer(line) }
 func (d *driver) Stop()                     { d.host.fleet.halted.Store(true) }
 func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }
 func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }

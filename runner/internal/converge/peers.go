@@ -40,6 +40,7 @@ type peers struct {
 	job, round int      // so far
 	caughtUp   bool     // with the earlier workers of the queue
 	concealed  sync.Map // the secrets that the others have been told of
+	inferred   sync.Map // the same for those of [Fleet.infer]
 
 	mu        sync.Mutex
 	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
@@ -209,7 +210,23 @@ func (f *Fleet) conceal(secrets ...sh.Secret) {
 	}
 }
 
+// infer is like conceal for an inferred secret.
+func (f *Fleet) infer(line string) {
+	f.cfg.Events.Mask.Infer(line)
+	if f.peers == nil {
+		return
+	}
+	_, known := f.peers.inferred.LoadOrStore(line, true)
+	if !known {
+		f.peers.Log.Infer(line)
+	}
+}
+
 func (p *peers) maskSecrets() {
+	for _, line := range p.Log.Inferred() {
+		p.inferred.Store(line, true)
+		p.fleet.cfg.Events.Mask.Infer(line)
+	}
 	for _, secret := range p.Log.Secrets() {
 		p.fleet.cfg.Events.Mask.Add(sh.NewSecret(secret))
 	}

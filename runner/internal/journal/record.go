@@ -192,7 +192,7 @@ type Ending struct {
 	Aborted bool // it could not go on in step with the other workers
 }
 
-// shared is a record for all workers. One of its pointers or Secret is set.
+// shared is a record for all workers. One of its pointers or texts is set.
 type shared struct {
 	Round    int
 	Status   *Status
@@ -200,6 +200,7 @@ type shared struct {
 	Question *Question
 	Reply    *Reply
 	Secret   string // to mask from now on
+	Inferred string // the same, but only in what is shown
 }
 
 // event is a [report.Event] whose error is data.

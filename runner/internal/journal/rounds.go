@@ -14,6 +14,7 @@ type rounds struct {
 	begun    bool             // a worker of this queue has arrived
 	asked    int
 	secrets  []string
+	inferred []string
 	news     chan struct{} // closed, and replaced, with each page
 }
 
@@ -45,6 +46,8 @@ func (rs *rounds) add(queue string, own bool, records []shared, ends bool) {
 		switch {
 		case s.Secret != "":
 			rs.secrets = append(rs.secrets, s.Secret)
+		case s.Inferred != "":
+			rs.inferred = append(rs.inferred, s.Inferred)
 		case s.Reply != nil:
 			rs.replies[s.Reply.ID] = *s.Reply
 		case own && s.Status != nil:
@@ -177,6 +180,18 @@ func (l *Log) Conceal(secret string) {
 	if secret != "" {
 		l.share(shared{Secret: secret}, false)
 	}
+}
+
+// Infer is like Conceal for an inferred secret, which must not be empty.
+func (l *Log) Infer(line string) { l.share(shared{Inferred: line}, false) }
+
+// Inferred returns what other and earlier workers have inferred since the last call.
+func (l *Log) Inferred() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	lines := l.rounds.inferred
+	l.rounds.inferred = nil
+	return lines
 }
 
 // Secrets returns what other and earlier workers have concealed since the last call.

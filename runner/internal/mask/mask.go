@@ -35,7 +35,10 @@ func (m *Mask) Error(err error) error { return fault.Masked(err, m) }
 
 // Event masks every text of the event.
 func (m *Mask) Event(e *report.Event) {
-	for _, s := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning, &e.Source, &e.Place, &e.Role} {
+	for _, s := range []*string{&e.Stage, &e.Source, &e.Place, &e.Role} { // they identify a task, and hold no data
+		*s = m.Certain().Text(*s)
+	}
+	for _, s := range []*string{&e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning} {
 		*s = m.Text(*s)
 	}
 	if l := e.Leftover; l != nil {

@@ -160,9 +160,10 @@ func (c comparison) approves(t plan.Task) bool {
 	return c.approve(e) == nil
 }
 
-// hasName reports whether the name of a plan's task, of which the file masks a part, can be that of another.
+// hasName reports whether the name of a plan's task can be that of another, given that either may be masked in part.
 func hasName(then, now plan.Task) bool {
-	return same(plan.Task{Task: then.Task}, plan.Task{Task: now.Task})
+	const id = "1" // only the names of one step are matched in both directions
+	return same(plan.Task{Task: then.Task, ID: id}, plan.Task{Task: now.Task, ID: id})
 }
 
 // pair returns the tasks of the plan in order, each with what it is now, followed by the new
@@ -187,7 +188,7 @@ func pair(then, now []plan.Task) []plan.Difference {
 		}
 		for i, t := range then {
 			pairs[i].Then = &then[i]
-			if pairs[i].Now != nil || by.mask && !strings.Contains(t.Task, sh.Masked) {
+			if pairs[i].Now != nil || by.mask && !by.id && !strings.Contains(t.Task, sh.Masked) {
 				continue
 			}
 			found := free[key(t)]

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // place identifies a task. With an empty title or ID, it stands for any.
@@ -43,6 +44,9 @@ func (t *Tracker) Report(e report.Event) {
 	} else {
 		// A title may show a value that the check lacked, and a handler may run in another pass.
 		t.reached[place{e.Host, e.Stage, "", e.ID}] = true
+		if strings.Contains(e.Task, sh.Masked) { // a run masks more than its check
+			t.reached[place{e.Host, e.Stage, "", taskOf(e.ID)}] = true
+		}
 		if e.Type != report.TypeTask {
 			t.reached[place{e.Host, e.Stage, e.Task, ""}] = true
 		}
@@ -79,7 +83,8 @@ func (t *Tracker) Missed() (explained, unexplained []plan.Task) {
 
 func (t *Tracker) hasResult(at place) bool {
 	return t.reached[at] || t.reached[place{at.host, at.stage, at.title, taskOf(at.id)}] ||
-		t.reached[place{at.host, at.stage, "", at.id}] || t.reached[place{at.host, at.stage, at.title, ""}]
+		t.reached[place{at.host, at.stage, "", at.id}] || t.reached[place{at.host, at.stage, "", taskOf(at.id)}] ||
+		t.reached[place{at.host, at.stage, at.title, ""}]
 }
 
 // taskOf returns the ID of the task that a step belongs to. A step that is in sync has no event of its own.

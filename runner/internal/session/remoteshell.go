@@ -33,7 +33,7 @@ func (s *shell) runPaired(ctx context.Context, task Probe, kind wire.Kind, scrip
 	}
 	began := time.Now()
 	w, err := runLocally(limited, script, remoteShell{s.conn, s.cfg.DialTimeout})
-	w.Kind, w.Task, w.Took, w.Stderr = kind, task.ID, time.Since(began), s.cfg.Events.Mask.Text(w.Stderr)
+	w.Kind, w.Task, w.Took, w.Stderr = kind, task.ID, time.Since(began), s.cfg.Events.Mask.Certain().Text(w.Stderr)
 	var b Batch
 	r := b.result(w)
 	switch {

@@ -60,7 +60,7 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 	s.broken = errAbandoned // stays if each panics
 	s.broken = s.wire.Do(program, func(r wire.Result) {
 		if w.finished() && !b.outdated {
-			r.Stderr = s.cfg.Events.Mask.Text(r.Stderr) // before messages quote single lines
+			r.Stderr = s.cfg.Events.Mask.Certain().Text(r.Stderr) // before messages quote single lines
 			each(b.result(r))
 		}
 	})

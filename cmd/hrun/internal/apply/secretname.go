@@ -43,7 +43,7 @@ func maskByName(ctx context.Context, in *invocation.Invocation, recipes, extra [
 // password_authentication=no, is not.
 func (n *secretNames) has(keys []string, text string) bool {
 	_, isSwitch := value.ParseBool(text)
-	return !isSwitch && (n.ansible.Load() || !slices.Contains(n.typed, keys[0])) && slices.ContainsFunc(keys, secret.IsName)
+	return !isSwitch && (n.ansible.Load() || !slices.Contains(n.typed, keys[0])) && slices.ContainsFunc(keys, secret.IsCoreName)
 }
 
 func (n *secretNames) values(extra []string) (found []string) {

@@ -79,6 +79,7 @@ func printExplanation(ctx context.Context, in *invocation.Invocation, f *explain
 	}
 	var found secret.Set
 	q.Conceal = func(text string) { found.Add(text) }
+	q.Infer = func(line string) { found.Infer(line) }
 	answer, err := explain.Ask(ctx, q)
 	mask := func(text string) string { return found.Text(text) }
 	found.Add(secret.Convert(in.Known(), sh.Secret.Reveal)...)
@@ -92,10 +93,13 @@ func printExplanation(ctx context.Context, in *invocation.Invocation, f *explain
 	for _, gap := range answer.Gaps {
 		in.Warn(mask(gap))
 	}
-	if cmderr.Is[*explain.QuestionError](err) {
-		return &cmderr.UsageError{Err: err}
+	switch {
+	case err == nil:
+		return nil
+	case cmderr.Is[*explain.QuestionError](err):
+		return &cmderr.UsageError{Err: found.MaskError(err)}
 	}
-	return err
+	return found.MaskError(err)
 }
 
 // refusePipes keeps the lookup pipe from running in the connection variables of an inventory.

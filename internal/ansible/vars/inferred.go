@@ -1,0 +1,290 @@
+package vars
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// A plain value is taken for a secret if its variable has a name such as db_password, or if it comes from a
+// task or an option with no_log. From then on its text is masked, under whatever name it appears.
+
+// inferred holds those secrets, and what filters have made of them.
+type inferred struct {
+	tell   func(line string)      // may be nil
+	public func(text string) bool // it is never a secret
+
+	judged table[judgement, bool]
+
+	// passwords has the values with a secret's name, including those that are too common to be masked everywhere.
+	passwords secret.Set
+
+	mu    sync.RWMutex
+	lines secret.Index
+}
+
+type judgement struct {
+	text     string
+	evidence secret.Evidence
+}
+
+// judge adds the parts of a text that are secrets, given the evidence.
+func (s *inferred) judge(text string, e secret.Evidence) {
+	if _, done := s.judged.get(judgement{text, e}); done || len(text) < secret.Distinct {
+		return
+	}
+	for _, line := range e.Secrets(text) {
+		if !s.public(line) {
+			s.add(line)
+		}
+	}
+	s.judged.set(judgement{text, e}, true) // last, since others skip what it has
+}
+
+func (s *inferred) add(line string) {
+	if s.tell != nil {
+		s.tell(line)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lines.Add(line)
+}
+
+func (s *inferred) within(text string) []string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.lines.Within(text)
+}
+
+func (s *inferred) all() []string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.lines.All()
+}
+
+// derive is like [secrets.derive]. It judges each line of the result by itself.
+func (s *inferred) derive(from string, args []any, result any) {
+	found := s.within(from)
+	if len(found) == 0 {
+		return
+	}
+	public := sync.OnceValue(func() map[string]bool { return wordsBesides(from, found) })
+	isNew := func(word string) bool { return !public()[word] }
+	given := map[string]bool{}
+	eachScalar(args, 0, func(text string, _ bool) { given[text] = true })
+	eachScalar(result, 0, func(text string, isText bool) {
+		if given[text] || !isText && !strings.Contains(from, text) {
+			return
+		}
+		for _, line := range secret.Unlogged.Secrets(text) {
+			if len(s.within(line)) == 0 && slices.ContainsFunc(words(line), isNew) && !s.public(line) {
+				s.add(line)
+			}
+		}
+	})
+}
+
+// wordsBesides returns the words that a text has outside its secrets.
+func wordsBesides(text string, secrets []string) map[string]bool {
+	slices.SortStableFunc(secrets, func(a, b string) int { return len(b) - len(a) }) // one may begin another
+	var replacements []string
+	for _, line := range secrets {
+		replacements = append(replacements, line, " ")
+	}
+	has := map[string]bool{}
+	for _, word := range words(strings.NewReplacer(replacements...).Replace(text)) {
+		has[word] = true
+	}
+	return has
+}
+
+func words(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// derive follows both kinds of secrets through a filter or a method.
+func (r *Run) derive(from string, args []any, result any) {
+	r.secrets.derive(from, args, result)
+	r.inferred.derive(from, args, result)
+}
+
+// hostNames is the set of the inventory's hosts.
+type hostNames struct {
+	mu  sync.Mutex
+	has map[any]bool
+}
+
+// isHostOrGroup reports whether a text is the name of one.
+func (r *Run) isHostOrGroup(text string) bool {
+	if _, isGroup := r.roster.Members(text); isGroup {
+		return true
+	}
+	all, _ := r.roster.Members("all")
+	r.hosts.mu.Lock()
+	defer r.hosts.mu.Unlock()
+	if len(r.hosts.has) != len(all) { // a task has added some
+		r.hosts.has = make(map[any]bool, len(all))
+		for _, name := range all {
+			r.hosts.has[name] = true
+		}
+	}
+	return r.hosts.has[text]
+}
+
+// suggestsSecret reports whether some part of a name such as db.password does.
+func (r *Run) suggestsSecret(name string) bool {
+	is, known := r.private.get(name)
+	if !known {
+		is = slices.ContainsFunc(namePart().FindAllString(name, -1), redact.IsName)
+		r.private.set(name, is)
+	}
+	return is
+}
+
+// Suspect has the values of a variable taken for secrets whenever they are read, on any host.
+func (r *Run) Suspect(name string, e secret.Evidence) {
+	if earlier, _ := r.suspects.get(name); e > earlier {
+		r.suspects.set(name, e)
+	}
+}
+
+// IsSecretName reports whether a run hides all of a variable: by its name, or as an option with no_log.
+func (r *Run) IsSecretName(name string) bool { return r.evidenceOf(name) == secret.Named }
+
+func (r *Run) evidenceOf(variable string) secret.Evidence {
+	e, _ := r.suspects.get(variable)
+	if e == secret.Named {
+		return e
+	}
+	return r.evidenceBelow(e, variable)
+}
+
+// evidenceBelow returns the evidence for the value of a key, given that for its mapping.
+func (r *Run) evidenceBelow(e secret.Evidence, key any) secret.Evidence {
+	name, isText := key.(string)
+	switch {
+	case !isText:
+		return e
+	case r.suggestsSecret(name):
+		return secret.Named
+	}
+	return e.Below(name)
+}
+
+// WithoutPasswords masks the values with a secret's name that any task has read, even common words. It is
+// for a task that has the mark [Password].
+func (r *Run) WithoutPasswords(text string) string { return r.inferred.passwords.Text(text) }
+
+// How many parts of a value are searched for secrets.
+const (
+	Whole  = math.MaxInt
+	Sample = 200 // for what happens on each read or item, so that a loop over a long list stays fast
+)
+
+// Infer searches a final value for secrets: all that the evidence covers, and whatever is below a key that is
+// named like one. It evaluates nothing, and returns the marks of the value.
+func (r *Run) Infer(got any, e secret.Evidence, parts int) Marks {
+	s := search{run: r, left: parts}
+	s.value(got, e, 0)
+	return s.marks
+}
+
+// InferBelow is like [Run.Infer] for the value of a key or a variable. The evidence is that for what holds it.
+func (r *Run) InferBelow(key string, got any, e secret.Evidence, parts int) Marks {
+	return r.Infer(got, r.evidenceBelow(e, key), parts)
+}
+
+// search is the state of one [Run.Infer].
+type search struct {
+	run   *Run
+	left  int
+	marks Marks
+}
+
+// value goes backwards, since a loop that builds a value adds to its end. A lazy mapping searches
+// each of its values when that is read.
+func (s *search) value(got any, e secret.Evidence, depth int) {
+	s.left--
+	if depth > value.MaxDepth {
+		return
+	}
+	switch got := got.(type) {
+	case *jinja.Dict:
+		if got == nil {
+			return
+		}
+		keys, _ := got.Keys()
+		outer := e
+		if e > secret.Incidental && isResult(got) {
+			outer = secret.Incidental
+		}
+		for i := len(keys) - 1; i >= 0 && s.left > 0; i-- {
+			below := s.run.evidenceBelow(outer, keys[i])
+			if below > outer { // the data of a result is as secret as its variable
+				below = max(below, e)
+			}
+			s.value(got.Values()[i], below, depth+1)
+		}
+	case []any:
+		for i := len(got) - 1; i >= 0 && s.left > 0; i-- {
+			s.value(got[i], e, depth+1)
+		}
+	case jinja.Tuple:
+		s.value([]any(got), e, depth)
+	default:
+		if e != secret.NoEvidence {
+			eachScalar(got, 0, func(text string, isText bool) { s.scalar(text, isText, e) })
+		}
+	}
+}
+
+// isResult reports whether a mapping is the result of a task, most of whose fields are ordinary.
+func isResult(d *jinja.Dict) bool {
+	changed, _ := d.Lookup("changed")
+	_, is := changed.(bool)
+	return is
+}
+
+func (s *search) scalar(text string, isText bool, e secret.Evidence) {
+	s.run.inferred.judge(text, e)
+	if e == secret.Named && mayBePassword(text, isText) {
+		s.run.inferred.passwords.Infer(text)
+		s.marks |= Password
+	}
+}
+
+// mayBePassword is false for switches and small numbers.
+func mayBePassword(text string, isText bool) bool {
+	_, isSwitch := value.ParseBool(text)
+	return isText && !isSwitch && text != "" || len(text) >= longSecret
+}
+
+// noteValue searches what the view has just read.
+func (v *View) noteValue(got any, e secret.Evidence) {
+	v.task.marks |= v.run.Infer(got, e, Sample)
+}
+
+// noteLocal is [View.noteOrigin] and [View.noteValue] for a local variable. A loop has searched its items.
+func (v *View) noteLocal(name string, got any) {
+	v.task.marks |= v.scope.LocalMarks[name]
+	if v.run.suggestsSecret(name) {
+		v.noteValue(got, secret.Named)
+	}
+}
+
+// noteEnvironment is [View.noteValue] for the environment variables that a lookup has read.
+func (v *View) noteEnvironment(q request, found []any) {
+	if q.plugin[strings.LastIndexByte(q.plugin, '.')+1:] != "env" || len(found) != len(q.terms) {
+		return
+	}
+	for i, name := range q.terms {
+		v.noteValue(found[i], v.run.evidenceBelow(secret.NoEvidence, name))
+	}
+}

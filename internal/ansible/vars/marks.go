@@ -1,0 +1,48 @@
+package vars
+
+import "sync/atomic"
+
+// Marks say where a value may come from. They go by the names of variables, so they also cover values that
+// are too short to be masked. They only decide what a command and the values of a condition show.
+type Marks uint32
+
+// The marks. Journals store these numbers.
+const (
+	Withheld Marks = 1 << iota // a task or an option with no_log
+	Output                     // a program or a file
+	Password                   // a variable or a key that is named like a secret
+)
+
+// Has reports whether a mark is set.
+func (m Marks) Has(mark Marks) bool { return m&mark != 0 }
+
+// Mark adds marks to the variables of a name, on all hosts.
+func (r *Run) Mark(name string, marks Marks) {
+	if r.marksOf(name)&marks != marks {
+		r.marks.add(name, &atomic.Uint32{})
+		all, _ := r.marks.get(name)
+		all.Or(uint32(marks))
+	}
+}
+
+func (r *Run) marksOf(name string) Marks {
+	if all, ok := r.marks.get(name); ok {
+		return Marks(all.Load())
+	}
+	return 0
+}
+
+// Marks returns those of all that the view has read. Any of its values may be made of that.
+func (v *View) Marks() Marks {
+	if v.task.output {
+		return v.task.marks | Output
+	}
+	return v.task.marks
+}
+
+func (v *View) noteOrigin(name string) {
+	v.task.marks |= v.run.marksOf(name)
+	if name == "ansible_failed_result" {
+		v.task.marks |= Output
+	}
+}
