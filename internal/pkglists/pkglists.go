@@ -20,26 +20,6 @@ const (
 // New is the Found of a change that such a check has planned from the output of [WithNew].
 const New = "judged by new package lists, which a run would download"
 
-// WithNew returns a script that runs a probe while apt reads an updated copy of its lists. Exports are
-// those of the probe, and may name a proxy. It fails on other systems, if APT_CONFIG is taken, and unless all
-// sources answer. The hooks of an update would write outside the copy.
-func WithNew(exports, probe sh.Script) sh.Script {
-	return exports + `[ -z "${APT_CONFIG-}" ] && [ -s /var/lib/dpkg/status ] && hrun_lists=$(mktemp -d /var/tmp/hrun-lists.XXXXXX || mktemp -d) || exit
-trap 'rm -rf "$hrun_lists"' EXIT
-trap 'exit 1' HUP INT TERM
-chmod 755 "$hrun_lists" && mkdir -p "$hrun_lists/apt/partial" || exit
-for hrun_list in /var/lib/apt/lists/*Release* /var/lib/apt/lists/*_Packages*; do
-	[ ! -f "$hrun_list" ] || cp -p "$hrun_list" "$hrun_lists/apt" || exit
-done
-printf 'Dir::State::lists "%s/apt";\nDir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n' "$hrun_lists" >"$hrun_lists/use" &&
-printf '#clear APT::Update;\nAPT::Update::Error-Mode "any";\nAcquire::Languages "none";\n' >"$hrun_lists/update" || exit
-export APT_CONFIG="$hrun_lists/use"
-case $(apt-config dump Dir::State::lists) in *"$hrun_lists"*) ;; *) exit 1 ;; esac
-hrun_said=$(LC_ALL=C apt-get -q -c "$hrun_lists/update" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= update 2>&1) || exit
-case $hrun_said in *'W: Failed to fetch'*) exit 1 ;; esac
-` + sh.Subshell(probe)
-}
-
 // AskDNF returns a dnf query that runs in a mount namespace where all writes go to
 // memory, because dnf writes logs, locks and caches even for queries. It
 // fetches nothing. If a repository has no cached list yet, it prints "lists

@@ -190,6 +190,47 @@ exec /usr/bin/apt-get "$@"`)
 	}
 }
 
+func TestOldPackageListsAreRenewedOnlyIfNoHookMatters(t *testing.T) {
+	s := newPackagedSystem(t)
+	s.apply(s.play(`
+tasks:
+- apt: {name: other}
+- shell: touch -d '1 day ago' /var/lib/apt/lists`))
+	site := s.play("\ntasks: [apt: {update_cache: true, upgrade: dist}]")
+	for hook, want := range map[string]report.Drift{
+		`APT::Update::Post-Invoke-Success {"touch /var/lib/apt/periodic/update-success-stamp 2>/dev/null || true";};`: report.InSync,
+
+		`APT::Update::Pre-Invoke {"touch /opt/hooked";};`:                  report.DriftUnknown,
+		`apt::update::post-invoke {"touch /opt/hooked";};`:                 report.DriftUnknown,
+		`Binary::apt-get::APT::Update::Pre-Invoke {"touch /opt/hooked";};`: report.DriftUnknown,
+	} {
+		debiantest.Write(t, s.host, "etc/apt/apt.conf.d/hook", hook+"\n")
+		if got := s.check(site).Drift(); got != want {
+			t.Errorf("with %s, the check finds %s, want %s: %s", hook, got, want, s.verdicts())
+		}
+	}
+	if _, err := os.Stat(filepath.Join(s.host.Root, "opt/hooked")); err == nil {
+		t.Error("a check has run a hook")
+	}
+}
+
+// The source announces an index that it lacks, so an update fails if it asks for that.
+func TestOldPackageListsAreRenewedWithoutOtherIndexes(t *testing.T) {
+	s := newPackagedSystem(t)
+	s.apply(s.play("\ntasks: [apt: {name: other}]"))
+	debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: "2"})
+	s.apply(s.play(`
+tasks:
+- shell: |
+    sed -i 's/^Types: deb/& deb-src/' /etc/apt/sources.list.d/toy.sources
+    sed -n 's/Packages$/Sources/p' /repo/Release >/tmp/line && cat /tmp/line >>/repo/Release
+    touch -d '1 day ago' /var/lib/apt/lists`))
+	if got := s.check(s.play("\ntasks: [apt: {update_cache: true, upgrade: dist}]")).Drift(); got != report.Drifted {
+		t.Errorf("the check finds %s, want the upgrade: %s", got, s.verdicts())
+	}
+	s.apply(s.play("\ntasks: [shell: '! apt-get update']"))
+}
+
 func TestOldPackageListsDoNotFailACheck(t *testing.T) {
 	s := newPackagedSystem(t)
 	debiantest.Publish(t, s.host, debiantest.Package{Name: "newcomer", Version: "1"})

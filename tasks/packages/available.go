@@ -81,17 +81,14 @@ fi
 }
 
 // aptOffered defines the functions "cached" and "fresh", which print the packages of
-// $missing that the host's lists, or new lists in $lists, offer. The hooks of an
-// update would write outside $lists.
+// $missing that the host's lists, or new lists in $lists, offer.
 var aptOffered = `spare=
 cached() {
 	policy=$(TMPDIR=/dev/shm ` + sh.Cmd("apt-cache", readOnly...) + ` "$@" policy -- $missing) &&
 	printf '%s\n' "$policy" | awk '/^[^ ]/ { name = $1; sub(/:.*/, "", name) } /^  Candidate: [^(]/ { print name }'
 }
 fresh() {
-	chmod 755 "$lists" && mkdir -p "$lists/apt/partial" &&
-	printf '#clear APT::Update;\nAPT::Update::Error-Mode "any";\nAcquire::Languages "none";\n' >"$lists/conf" &&
-	` + sh.Cmd("apt-get", readOnly...) + ` -q -c "$lists/conf" -o "Dir::State::lists=$lists/apt" update >&2 &&
+	` + pkglists.UpdateCopy(`"$lists"`) + ` &&
 	cached -o "Dir::State::lists=$lists/apt"
 }`
 
