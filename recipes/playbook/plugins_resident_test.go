@@ -172,6 +172,7 @@ tasks:
       unclosed = open(os.environ["dir"] + "/log", "a")
       threading.Thread(target=lambda: (time.sleep(0.1), unclosed.write("thread "))).start()
       atexit.register(unclosed.write, "atexit ")
+- py: {code: "type(module).kept = open(os.environ['dir'] + '/kept', 'w'); module.kept.write('flushed')"}
 - {py: {code: "r['text'] = 'x' * len(module.params['password'] * 3)", password: "{{ 'y' * 100000 }}"}, register: large, no_log: true}
 - {py: {code: "print('out'), os.write(2, b'e' * 100000), sys.exit(3)"}, register: exits, ignore_errors: true}
 - {py: {code: "1 / 0"}, register: raises, ignore_errors: true}
@@ -189,6 +190,7 @@ tasks:
     - killed.rc == 137
     - again.respawned and checked.checks and checked.resident == large.resident and polled.late and job.late`))
 	l.expect(l.read("a/log"), "thread atexit")
+	l.expect(l.read("a/kept"), "flushed")
 }
 
 func daemonsOutliveTheResident(l *lab) {

@@ -230,7 +230,19 @@ class Resident:
         return bool(self.imported)
 
     def spare(self):
-        """Keeps Python from taking apart the modules that a fork has inherited, which would copy all pages."""
+        """Keeps Python from taking apart the modules that a fork has inherited, which would copy all pages.
+
+        That would also have closed the files that those modules refer to, so they are flushed here.
+        """
+        import gc
+        import io
+
+        for created in gc.get_objects():  # lacks the inherited objects, which are frozen
+            if issubclass(type(created), (io.TextIOWrapper, io.BufferedWriter, io.BufferedRandom)):
+                try:
+                    created.flush()
+                except (OSError, ValueError):  # such as a closed file
+                    pass
         for name in self.loaded:
             if name not in ("__main__", "builtins", "sys"):
                 sys.modules.pop(name, None)
