@@ -35,13 +35,20 @@ const listModules sh.Script = `loaded_modules="
 $(cat /proc/modules 2>/dev/null)" || :`
 
 // Probe asks modprobe(8) about aliases and built-in modules: it has nothing to do for them.
-// What an install command of modprobe.d(5) does cannot be known.
+// Nor has it for the alias of a blacklisted module, but then it names no file either. What an
+// install command of modprobe.d(5) does cannot be known, unless it is true(1).
 func (l loaded) Probe() sh.Script {
 	return listModules + "\n" + l.look() + ` && exit
 command -v modprobe >/dev/null || { echo nomodprobe; exit; }
 todo=$(` + sh.Cmd("modprobe", "-n", "-v", l.Name) + ` 2>/dev/null) || { echo missing; exit; }
 case ${todo##*"
-"} in '' | builtin*) echo loaded ;; install*) echo replaced ;; *) echo unloaded ;; esac`
+"} in
+'') if [ -n "$(` + sh.Cmd("modprobe", "--show-depends", l.Name) + ` 2>/dev/null || echo unsupported)" ]; then echo loaded; else echo disabled; fi ;;
+builtin*) echo loaded ;;
+install*)
+	case $(printf '%s\n' "${todo##*install }" | tr -d ' ') in true | /bin/true | /usr/bin/true) echo disabled ;; *) echo replaced ;; esac ;;
+*) echo unloaded ;;
+esac`
 }
 
 func (l loaded) Question() tasks.Question {
@@ -53,6 +60,8 @@ func (l loaded) Plan(got string) (c tasks.Change, err error) {
 	case l.Absent && now == "loaded":
 		c.Differ("module", now, "not loaded", login.Start+sh.Cmd("modprobe", "-r", l.Name))
 	case l.Absent || now == "loaded":
+	case now == "disabled":
+		c.Warning = "modprobe.d disables the module " + l.Name + ", so it is not loaded"
 	case now == "nomodprobe":
 		err = fmt.Errorf("the host has no modprobe(8) to load %s: install kmod", l.Name)
 	case now == "missing":

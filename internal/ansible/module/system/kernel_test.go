@@ -48,6 +48,11 @@ func converge(t *testing.T, h *scratchtest.Host, task tasks.Task) {
 func TestModprobe(t *testing.T) {
 	h := scratchtest.New(t, "dash", Modules(), map[string]string{"modprobe": `case $* in
 *nosuch) exit 1 ;;
+'-r blacklisted') exit 1 ;;
+*blacklisted) ;;
+'-n -v replaced') echo 'install /bin/true ' ;;
+'-n -v scripted') echo 'install /bin/true && /opt/load ' ;;
+--show-depends*) echo insmod /lib/fake.ko ;;
 '-n -v '*) [ -e "$HOME/loaded" ] || echo insmod /lib/fake.ko ;;
 '-r '*) rm "$HOME/loaded" ;;
 *) echo "$#: $*" >"$HOME/loaded" ;;
@@ -59,6 +64,11 @@ esac`})
 	h.Expect("modprobe", scratchtest.Args{"name": "hrun-fake", "state": "absent"}, module.Result{"changed": true})
 	h.Expect("modprobe", scratchtest.Args{"name": "nosuch", "state": "absent"}, module.Result{"changed": false})
 	h.Expect("modprobe", scratchtest.Args{"name": "nosuch"}, module.Result{"failed": true})
+	for _, name := range []string{"blacklisted", "replaced"} {
+		h.Expect("modprobe", scratchtest.Args{"name": name, "state": "absent"}, module.Result{"changed": false})
+		h.Expect("modprobe", scratchtest.Args{"name": name}, module.Result{"changed": false})
+	}
+	h.Expect("modprobe", scratchtest.Args{"name": "scripted"}, module.Result{"changed": true})
 }
 
 func TestModuleAtBoot(t *testing.T) {
