@@ -69,7 +69,14 @@ func (e Entry) String() string { return e.task().String() }
 func (e Entry) Probe() sh.Script { return e.task().Probe() }
 
 // Plan returns an error if a user's crontab is wanted, and the host lacks the user or crontab(1).
-func (e Entry) Plan(got string) (tasks.Change, error) { return e.task().Plan(got) }
+// It warns if cron may ignore File because of its name.
+func (e Entry) Plan(got string) (tasks.Change, error) {
+	change, err := e.task().Plan(got)
+	if e.File != "" && !e.Absent {
+		change.Warning = cmp.Or(change.Warning, crontabs.NameWarning(e.File))
+	}
+	return change, err
+}
 
 // Effects implements [tasks.Declarer].
 func (e Entry) Effects(got string) tasks.Effects { return e.task().Effects(got) }

@@ -2,17 +2,13 @@ package system
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/crontabs"
 	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
-
-var cronFileName = lazyregexp.New(`^[A-Za-z0-9_-]+$`)
 
 func cron(c *module.Call) (module.Result, error) {
 	entry, file := readCronEntry(c), c.String("cron_file")
@@ -23,8 +19,8 @@ func cron(c *module.Call) (module.Result, error) {
 		if path.Clean(t.File) == "/etc/crontab" {
 			c.Invalid("cron_file must not be /etc/crontab, which belongs to the system; name a file in /etc/cron.d")
 		}
-		if !cronFileName().MatchString(path.Base(file)) {
-			c.Warn(fmt.Sprintf("cron may ignore a file named %q; use only letters, digits, _ and - in the name", path.Base(file)))
+		if text := crontabs.NameWarning(file); text != "" {
+			c.Warn(text)
 		}
 	}
 	o, err := c.Do(t)
