@@ -40,13 +40,18 @@ func (b Boolean) Validate() error {
 func (b Boolean) String() string { return "SELinux boolean " + b.Name }
 
 // Probe prints "unknown", or the lines "now VALUE" and "boot VALUE", without the last
-// if no value is recorded.
+// if no value is recorded. It follows booleans.subs_dist to a renamed boolean, as setsebool(8) does.
 func (b Boolean) Probe() sh.Script {
-	return start + "b=" + sh.Word("/sys/fs/selinux/booleans/"+b.Name) + `
+	return start + "name=" + sh.Word(b.Name) + `
+renamed=/etc/selinux/$type/booleans.subs_dist
+if [ -e "$renamed" ]; then
+	name=$(awk -v "name=$name" '$1 == name && NF > 1 { name = $2; exit } END { print name }' "$renamed") || exit
+fi
+b=/sys/fs/selinux/booleans/$name
 [ -e "$b" ] || { echo unknown; exit 0; }
 now=$(cat "$b") || exit
 echo "now ${now%% *}"
-` + store + `if [ -e booleans.local ]; then ` + sh.Cmd("sed", "-n", "s/^"+b.Name+"=/boot /p", "booleans.local") + ` || exit; fi
+` + store + `if [ -e booleans.local ]; then sed -n "s/^$name=/boot /p" booleans.local || exit; fi
 ` + need("setsebool")
 }
 

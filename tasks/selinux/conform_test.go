@@ -36,7 +36,15 @@ func TestConform(t *testing.T) {
 	t.Run("without tools", func(t *testing.T) { withoutTools(t, h) })
 	t.Run("restorecon fails", func(t *testing.T) { restoreconFails(t, h) })
 	t.Run("module", func(t *testing.T) { moduleLife(t, h) })
+	t.Run("renamed boolean", func(t *testing.T) { renamedBoolean(t, h) })
 	t.Run("in a container", func(t *testing.T) { inContainer(t, h) })
+}
+
+func renamedBoolean(t *testing.T, h *taskstest.Host) {
+	must(t, h.Run("echo 'allow_toys toys_play' >/etc/selinux/toys/booleans.subs_dist && /usr/sbin/setsebool -N -P allow_toys on").Err())
+	if got := h.Run(Boolean{Name: "allow_toys"}.Probe()).Stdout; got != "enabled\nnow 0\nboot 1\n" {
+		t.Errorf("the probe printed %q, want the values of toys_play", got)
+	}
 }
 
 func moduleLife(t *testing.T, h *taskstest.Host) {
