@@ -4,6 +4,8 @@ import (
 	"encoding/csv"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"slices"
 	"strings"
@@ -123,6 +125,20 @@ func TestReloadKeepsStatesButNotSettings(t *testing.T) {
 	if got := l.states(); !strings.Contains(got, "drained UP 1, light UP 10") {
 		t.Errorf("a start took over an old state: %s", got)
 	}
+}
+
+func TestReloadKeepsADrainingServer(t *testing.T) {
+	t.Parallel()
+	draining := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(draining.Close)
+	p := Proxy{Bind: unused(t), Servers: []Server{{Name: "main", Address: unused(t), Options: "no-check"}}}
+	server := " " + draining.Listener.Addr().String() + " check inter 100 fall "
+	p.Extra.Sections = "backend b\n option httpchk\n timeout check 1m\n http-check disable-on-404\n server one" + server + "1\n server three" + server + "3"
+	const want = "main no 1, one NOLB 1, three NOLB 1"
+	l := start(t, p)
+	eventually(t, want, l.states)
+	l.reloadFully(p)
+	eventually(t, want, l.states)
 }
 
 func TestReloadEnablesAnUncheckedServer(t *testing.T) {
