@@ -24,14 +24,20 @@ func (s Service) VirtualIPs() []VirtualIP {
 
 // addExtra adds the additional VIPs. They follow the proxy without an order
 // constraint, which would restart it whenever one is added.
+//
+// They share the main VIP's grace period by starting after it. Delays of their own would add up
+// on a busy node, where pacemaker runs one action at a time.
 func (s Service) addExtra(c *cib.Configuration) error {
 	for _, v := range s.VirtualIPs()[1:] {
-		p, err := s.delayed(v)
+		p, err := v.Primitive()
 		if err != nil {
 			return err
 		}
 		c.Primitives = append(c.Primitives, p)
 		c.Colocations = append(c.Colocations, cib.Colocation{ID: v.ID + "-with-proxy", Score: "INFINITY", Resource: v.ID, With: s.Proxy.ID})
+		if s.grace() > 0 {
+			c.Orders = append(c.Orders, cib.Order{ID: v.ID + "-after-main", Kind: cib.Optional, First: s.Address.ID, Then: v.ID})
+		}
 	}
 	return nil
 }

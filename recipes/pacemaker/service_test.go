@@ -3,11 +3,14 @@ package pacemaker_test
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
+	"github.com/hrun-dev/hrun/recipes/vip"
+	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
 func ExampleService() {
@@ -74,6 +77,26 @@ func TestGrace(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: a node waits for %v, want %v", name, got, c.want)
 		}
+	}
+}
+
+func TestVIPsShareOneGracePeriod(t *testing.T) {
+	s := pacemaker.Service{
+		Majority: true,
+		Address:  pacemaker.VirtualIP{Address: netip.MustParsePrefix("192.168.4.20/27")},
+		Extra:    []vip.Address{{VIP: netip.MustParsePrefix("192.168.4.18/27")}},
+	}
+	c, err := s.Configuration()
+	if err != nil {
+		t.Fatal(err)
+	}
+	main, extra := c.Primitives[0], c.Primitives[2]
+	if slices.ContainsFunc(extra.Operations, func(o cib.Operation) bool { return o.Delay > 0 }) {
+		t.Errorf("%s has a delay of its own: %+v", extra.ID, extra.Operations)
+	}
+	want := cib.Order{ID: extra.ID + "-after-main", Kind: cib.Optional, First: main.ID, Then: extra.ID}
+	if !slices.Contains(c.Orders, want) {
+		t.Errorf("the orders are %+v, want %+v among them", c.Orders, want)
 	}
 }
 
