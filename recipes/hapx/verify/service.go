@@ -14,7 +14,7 @@ func (r Recipe) service(p *recipes.Play, nodes []inventory.Host) error {
 	}
 	var clients []recipes.Role
 	for _, v := range r.VIPs() {
-		clients = append(clients, health.Client{VIP: v.VIP.Addr(), Proxy: r.Proxy, Nodes: nodes})
+		clients = append(clients, health.Client{VIP: v.VIP.Addr(), Proxy: r.Proxy, Nodes: nodes, Firewall: r.Firewall})
 	}
 	p.Stage("service", []inventory.Host{prober}, clients...)
 	return nil

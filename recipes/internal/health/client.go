@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
@@ -25,6 +27,8 @@ type Client struct {
 	VIP   netip.Addr
 	Proxy haproxy.Proxy
 	Nodes []inventory.Host // asked for the cause if a request fails; may be empty
+
+	Firewall firewall.Parameters // of the nodes; it may keep the client from the stats page
 }
 
 // patience is the timeout of one request.
@@ -46,12 +50,31 @@ func (c Client) On(h *recipes.Host) error {
 		h.Do(admitted{VIP: c.VIP, Ports: ports}.of(c.Nodes))
 	}
 	if port, ok := Served(c.VIP, p.Stats.Bind); ok && !p.NoStats {
-		h.Do(expect.That{Condition: condition.HTTP{
+		h.Do(c.statsPage(h.Host, expect.That{Condition: condition.HTTP{
 			URL:  "http://" + netip.AddrPortFrom(c.VIP, port).String() + p.Stats.Path,
 			User: p.Stats.User, Password: p.Stats.Password, WellKnown: p.Stats.WellKnown(), Within: patience,
-		}})
+		}}))
 	}
 	return nil
+}
+
+// statsPage returns the check of that page, unless the firewall is known to keep the client out.
+func (c Client) statsPage(client inventory.Host, page expect.That) tasks.Task {
+	if len(c.Firewall.Clients) == 0 { // so whoever reaches the service reaches the page
+		return page
+	}
+	address := client.Address.Addr()
+	if !address.IsValid() {
+		return request{page, "the firewall admits only firewall.admins to the stats page: add " + client.Name + " there, or set verify.from to such a host"}
+	}
+	admitted := slices.Clone(c.Firewall.Admins)
+	for _, node := range c.Nodes {
+		admitted = append(admitted, node.Address)
+	}
+	if slices.ContainsFunc(admitted, func(network netip.Prefix) bool { return network.Contains(address) }) {
+		return page
+	}
+	return Verdict{Name: page.String(), Found: "not checked, because " + client.Name + " is not in firewall.admins"}
 }
 
 // explained blames the client for a failed request only if a node has the VIP on a

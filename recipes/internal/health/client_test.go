@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -38,6 +40,24 @@ func TestClient(t *testing.T) {
 	}
 	if want := "expect that http://[2001:db8::20]:32700/ answers 200 to admin\n"; err != nil || recipestest.Outline(h) != want {
 		t.Errorf("%v, %s", err, recipestest.Outline(h))
+	}
+}
+
+func TestClientAsksForTheStatsPageOnlyIfItIsAdmitted(t *testing.T) {
+	networks := func(network string) []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix(network)} }
+	c := health.Client{
+		VIP:      netip.MustParseAddr("192.0.2.20"),
+		Nodes:    []inventory.Host{{Name: "a", Address: netip.MustParsePrefix("192.0.2.21/24")}},
+		Firewall: firewall.Parameters{Clients: networks("0.0.0.0/0"), Admins: networks("198.51.100.0/24")},
+	}
+	for address, asks := range map[string]bool{"192.0.2.9/24": true, "198.51.100.9/24": true, "203.0.113.9/24": false} {
+		h := recipes.Host{Host: inventory.Host{Name: "client", Address: netip.MustParsePrefix(address)}}
+		if err := c.On(&h); err != nil {
+			t.Fatal(err)
+		}
+		if probe := h.Work[len(h.Work)-1].Task.Probe(); (probe != "") != asks {
+			t.Errorf("%s: the probe is %q, want a request: %t", address, probe, asks)
+		}
 	}
 }
 

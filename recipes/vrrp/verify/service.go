@@ -13,7 +13,7 @@ import (
 func (r Recipe) service(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		for _, a := range r.VIPs() {
-			if err := (health.Client{VIP: a.VIP.Addr(), Proxy: r.Proxy, Nodes: nodes}).On(h); err != nil {
+			if err := (health.Client{VIP: a.VIP.Addr(), Proxy: r.Proxy, Nodes: nodes, Firewall: r.Firewall}).On(h); err != nil {
 				return err
 			}
 		}
