@@ -1,8 +1,6 @@
 package hapx
 
 import (
-	"net/netip"
-	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -19,7 +17,7 @@ func (r Recipe) sole(all []inventory.Host, member corosync.Member) manager.Sole 
 	return manager.Sole{
 		Manager: manager.Pacemaker, Instance: r.Instance, Group: r.GroupName(), Nodes: all, VIPs: r.VIPs(),
 		Trials: func(h inventory.Host) []manager.Trial {
-			return slices.Concat([]manager.Trial{manager.ProxyTrial(r.proxy())}, corosyncTrials(h, member.WithDefaults()), r.pacemakerTrials())
+			return append([]manager.Trial{manager.ProxyTrial(r.proxy()), corosyncTrial(h, member.WithDefaults())}, r.pacemakerTrials()...)
 		},
 	}
 }
@@ -35,41 +33,16 @@ func (r Recipe) successor(nodes, removed []inventory.Host, member corosync.Membe
 	}
 }
 
-// corosyncTrials tries the configuration, and what corosync's own check leaves out.
-func corosyncTrials(h inventory.Host, m corosync.Member) []manager.Trial {
+// corosyncTrial runs corosync's check on its configuration.
+func corosyncTrial(h inventory.Host, m corosync.Member) manager.Trial {
 	const dir, main = "/etc/corosync", "corosync.conf"
-	sockets := []string{"--", netip.AddrPortFrom(h.Address.Addr(), uint16(m.Port)).String()}
-	for _, l := range m.Links {
-		sockets = append(sockets, netip.AddrPortFrom(l.Addresses[h.Name], uint16(l.Port)).String())
-	}
-	logs := path.Dir(path.Dir(m.LogFile)) // the role creates the directory itself
 	m.LogFile = dir + "/trial.log"
 	text, _ := m.Text(h.Name) // the role reports the error
-	return []manager.Trial{{
+	return manager.Trial{
 		Subject: "corosync's configuration", Needs: []string{"corosync"},
 		Script: manager.Staged(dir, main, map[string]string{main: text, "authkey": m.Key.Reveal()}, verify.Corosync()),
-	}, {
-		Subject: "corosync's log", Remedy: "create the directory, or correct corosync.log_file",
-		Script: "[ -d " + sh.Word(logs) + " ] || { " + sh.Cmd("echo", "there is no directory "+logs) + "; exit 1; }",
-	}, {
-		Subject: "corosync's links", Remedy: "correct corosync.port or corosync.links, or stop the other program",
-		Script: sh.Cmd("set", sockets...) + "\n" + bindable,
-	}}
+	}
 }
-
-// bindable fails unless corosync could open the UDP sockets in $@.
-const bindable sh.Script = `for socket; do
-	address=${socket%:*} port=${socket##*:}
-	address=${address#\[}
-	[ -n "$(ip -o address show to "${address%\]}")" ] || { echo "$socket is not an address of this node"; exit 1; }
-	ss -Hlunp | while read -r _ _ _ at _ user; do
-		case $user in *'"corosync"'*) continue ;; esac
-		case $at in "$socket" | "0.0.0.0:$port" | "*:$port" | "[::]:$port") ;; *) continue ;; esac
-		user=${user#*\"}
-		echo "UDP port $port is in use by ${user%%\"*}"
-		exit 1
-	done || exit
-done`
 
 // emptyCluster is the configuration that a new cluster starts with, as cibadmin prints it.
 const emptyCluster = `<configuration>

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/manager"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // sole is the role that refuses the nodes of a hapx cluster.
@@ -18,7 +17,7 @@ func (r Recipe) sole(all []inventory.Host, routers []keepalived.Named) manager.S
 		Manager: manager.Keepalived, Instance: r.Instance, Group: r.GroupName(), Nodes: all, VIPs: r.VIPs(),
 		Trials: func(h inventory.Host) []manager.Trial {
 			own := routers[slices.IndexFunc(routers, func(n keepalived.Named) bool { return n.Host == h.Name })]
-			return append(r.routerTrials(own), manager.ProxyTrial(r.Proxy))
+			return []manager.Trial{r.routerTrial(own), manager.ProxyTrial(r.Proxy)}
 		},
 	}
 }
@@ -34,26 +33,19 @@ func (r Recipe) successor(sole manager.Sole, nodes []inventory.Host, routers []k
 	}
 }
 
-// routerTrials tries the configuration. It also looks for the user's scripts, which takes
-// no keepalived and so works in check mode.
-func (r Recipe) routerTrials(n keepalived.Named) []manager.Trial {
-	var packaged []string
-	user := r.Router.WithDefaults().ScriptUser
-	present := sh.Cmd("id", "--", user) + " >/dev/null 2>&1 || { " + sh.Cmd("echo", "there is no user "+user) + "; exit 1; }\n"
+// routerTrial runs keepalived's check, once the packages of its scripts are installed.
+func (r Recipe) routerTrial(n keepalived.Named) manager.Trial {
 	scripts := slices.Clone(r.Router.Scripts)
 	if r.Gateway.IsValid() {
 		scripts = append(scripts, keepalived.Reaches(r.Gateway))
 	}
+	var packaged []string
 	for _, s := range scripts {
-		if program, _, _ := strings.Cut(s.Command, " "); s.Package != "" {
+		if s.Package != "" {
+			program, _, _ := strings.Cut(s.Command, " ")
 			packaged = append(packaged, program)
-		} else {
-			present += "[ -x " + sh.Word(program) + " ] || { " + sh.Cmd("echo", "there is no program "+program) + "; exit 1; }\n"
 		}
 	}
 	text, _ := n.Text(n.Host) // the task that writes the file reports an error
-	return []manager.Trial{
-		{Subject: "keepalived's scripts", Script: present, Remedy: "correct router.scripts or router.script_user; if a package has the program, name it in the script's package"},
-		manager.KeepalivedTrial(text, packaged...),
-	}
+	return manager.KeepalivedTrial(text, packaged...)
 }

@@ -82,7 +82,7 @@ const otherResources = `$1 == "<primitive" && !/ class="stonith"| type="haproxy"
 
 // stop ends the helpers first, because they may start a daemon again.
 func (r Retirement) stop(h *recipes.Host) error {
-	h.Do(sweep{Name: string(r.Manager) + " is stopped", Stops: r.Manager, List: r.survey() + sh.Lines(
+	h.Do(sweep{Name: string(r.Manager) + " is stopped", Stops: r.Manager, Removed: has(r.Removed, h.Name), List: r.survey() + sh.Lines(
 		each("running", r.Manager.footprint().helpers()),
 		when("ours", each("running", []string{string(r.Manager)})),
 	)})
@@ -93,7 +93,7 @@ func (r Retirement) retire(h *recipes.Host) error {
 	own, shared := r.Manager.footprint(), sharedFootprint()
 	daemons := append([]string{string(r.Manager)}, own.daemons...)
 	proxied := "found"
-	if slices.ContainsFunc(r.Removed, func(n inventory.Host) bool { return n.Name == h.Name }) {
+	if has(r.Removed, h.Name) {
 		proxied = "ours"
 	}
 	h.Do(

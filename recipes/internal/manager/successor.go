@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/nftables"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
-	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // Successor is a cluster that a run builds after a [Retirement].
@@ -29,21 +28,29 @@ type Successor struct {
 	Prepare []recipes.Role
 }
 
-// Precede puts all that can be tried while the old cluster serves before the stage that
-// stops it, if the play has one. Call it last in Build; the recipe's own stages start at from.
+// Precede turns the play into a [move], if it has a stage that stops another cluster. All that
+// can be done while that cluster serves comes before the stop. Call it last in Build; the recipe's own stages start at from.
 //
 // The trials run twice: first with the programs that the nodes have, so that check mode
 // shows their errors, and again once all are installed.
 func (s Successor) Precede(p *recipes.Play, from int) {
 	stop, holders := -1, slices.Clone(s.Nodes)
+	moving := move{Nodes: slices.Clone(s.Members), Backup: backup{New: s.Manager, NewVIPs: s.VIPs}}
 	s.retiring = map[Manager][]string{}
 	for i, stage := range slices.Backward(p.Stages[:from]) {
 		for _, h := range stage.Hosts {
-			if m := stops(h); m != "" {
-				stop, s.retiring[m] = i, append(s.retiring[m], h.Name)
-				if !has(holders, h.Name) {
-					holders = append(holders, h.Host)
-				}
+			stopping, found := stops(h)
+			if !found {
+				continue
+			}
+			stop = i
+			moving.Backup.Old = stopping.Stops
+			s.retiring[stopping.Stops] = append(s.retiring[stopping.Stops], h.Name)
+			if !has(holders, h.Name) {
+				holders = append(holders, h.Host)
+			}
+			if !stopping.Removed && !has(moving.Nodes, h.Name) {
+				moving.Nodes = append(moving.Nodes, h.Host)
 			}
 		}
 	}
@@ -72,21 +79,27 @@ func (s Successor) Precede(p *recipes.Play, from int) {
 	for _, stage := range slices.Concat(looks, changes) {
 		stage.MaxFail, stage.Unreachable = recipes.Hosts(0), recipes.FailUnreachable()
 	}
-	p.Stages = slices.Concat(p.Stages[:stop], looks, changes, rest)
+	for _, stage := range rest {
+		if !stage.MaxFail.IsSet() {
+			stage.MaxFail = recipes.Hosts(0) // any failure ends the move, so the outage need not last longer
+		}
+	}
+	resume, begin, commit := moving.resume(p), moving.begin(p), moving.commit(p)
+	p.Stages = slices.Concat(p.Stages[:stop], []*recipes.Stage{resume}, looks, changes, []*recipes.Stage{begin}, rest, commit)
 }
 
 func has(hosts []inventory.Host, name string) bool {
 	return slices.ContainsFunc(hosts, func(h inventory.Host) bool { return h.Name == name })
 }
 
-// stops returns the manager that the work stops for good, or "".
-func stops(h *recipes.Host) Manager {
+// stops returns the task that stops a manager for good, if the work has one.
+func stops(h *recipes.Host) (task sweep, found bool) {
 	for _, w := range h.Work {
 		if s, is := w.Task.(sweep); is && s.Stops != "" {
-			return s.Stops
+			return s, true
 		}
 	}
-	return ""
+	return sweep{}, false
 }
 
 // tasksOf returns a host's tasks of one type.
@@ -136,7 +149,7 @@ func (s Successor) trials(own []*recipes.Stage, installed bool) recipes.Role {
 		if !slices.Contains(s.retiring[s.Manager], h.Name) {
 			r.Unless = s.Manager.ours() + " && ! " + s.Manager.rival().ours()
 		}
-		r.Trials = slices.Concat(s.Trials(h.Host), s.firewall(tasksOf[nftables.Table](h.Name, own)), []Trial{unmasked(tasksOf[systemd.Unit](h.Name, own))})
+		r.Trials = slices.Concat(s.Trials(h.Host), s.firewall(tasksOf[nftables.Table](h.Name, own)))
 		h.Do(r)
 		return nil
 	})
@@ -157,29 +170,5 @@ func (s Successor) firewall(tables []nftables.Table) (all []Trial) {
 			Remedy:  "copy the parameter firewall to the new recipe, or set firewall.enabled to false there",
 		})
 	}
-	if required := s.Firewall.Firewalld; required != nil && *required {
-		all = append(all, Trial{
-			Subject: subject, Script: "systemctl is-active --quiet firewalld || { echo 'firewalld is not running'; exit 1; }",
-			Remedy: "start firewalld, or remove firewalld: true from the parameter firewall",
-		})
-	}
 	return all
-}
-
-// unmasked tries the units that must run. Installing a Debian package lifts the mask that
-// removing it has set.
-func unmasked(units []systemd.Unit) Trial {
-	args := []string{"--"}
-	for _, u := range units {
-		if u.State == systemd.Started {
-			args = append(args, u.Name)
-		}
-	}
-	return Trial{Subject: "starting the daemons", Remedy: "unmask the unit with systemctl unmask", Script: sh.Cmd("set", args...) + `
-status=0
-for unit; do
-	[ "$(systemctl show --value -p LoadState "$unit")" = masked ] || continue
-	[ -e "/var/lib/systemd/deb-systemd-helper-masked/$unit.service" ] || { echo "$unit is masked"; status=1; }
-done
-exit $status`}
 }

@@ -49,6 +49,18 @@ func TestAllPackagesPrecedeTheStop(t *testing.T) {
 	}
 }
 
+func TestBackupLastsUntilTheNewClusterServes(t *testing.T) {
+	for name, both := range moves() {
+		var names []string
+		for _, s := range recipestest.Build(t, recipestest.Inventory(t, hosts), both...).Stages {
+			names = append(names, s.Name)
+		}
+		if names[slices.Index(names, "stop")-1] != "backup" || names[len(names)-1] != "end of the move" {
+			t.Errorf("%s: the stages are %q, want the backup before the stop, and its end last", name, names)
+		}
+	}
+}
+
 func TestFailedTrialKeepsTheOldCluster(t *testing.T) {
 	for name, both := range moves() {
 		for printed, want := range map[string]string{

@@ -16,6 +16,8 @@ type sweep struct {
 	List sh.Script // read-only; see listing
 
 	Stops Manager // if this is where its service ends; see [Successor.Precede]
+
+	Removed bool // with Stops: the node has left the cluster, so a move need not restore it
 }
 
 var _ tasks.Sampler = sweep{}

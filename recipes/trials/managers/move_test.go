@@ -18,15 +18,12 @@ type mistake struct {
 	do, undo  string // on node2
 }
 
-const listen = `systemd-run --collect --unit=squatter --socket-property=`
-
 func sharedMistakes() []mistake {
 	return []mistake{
 		{want: "'bogus'", proxy: `extra: {defaults: "timeout bogus 1s"}`},
 		{want: "/etc/ssl/lost.pem", proxy: `extra: {sections: "listen tls\n  bind *:8443 ssl crt /etc/ssl/lost.pem"}`},
 		{want: "no-such-package", parameter: "packages: [no-such-package]"},
 		{want: ":22 is in use", proxy: `extra: {sections: "listen ssh\n  bind *:22"}`},
-		{want: "firewalld is not running", parameter: "firewall: {firewalld: true}"},
 		{want: "firewall would stay on", do: "touch /etc/hrun-firewall.nft", undo: "rm /etc/hrun-firewall.nft"},
 	}
 }
@@ -38,10 +35,7 @@ func TestSoakMove(t *testing.T) {
 
 	c.move(t, "vrrp", "hapx", "corosync pacemaker corosync-qdevice",
 		mistake{want: "fence-agents", parameter: "pacemaker: {fencing: [{id: pdu, agent: fence_bogus}]}"},
-		mistake{want: "UDP port 5405 is in use", do: listen + "ListenDatagram=0.0.0.0:5405 true", undo: "systemctl stop squatter.socket"},
-		mistake{want: "no directory /srv/lost", parameter: "corosync: {log_file: /srv/lost/logs/corosync.log}"},
 		mistake{want: "no fencing device", parameter: "pacemaker: {stonith: true}"},
-		mistake{want: "corosync is masked", do: "systemctl mask corosync", undo: "systemctl unmask corosync"},
 	)
 	c.stray(t)
 	for _, node := range nodes() {
@@ -53,8 +47,6 @@ func TestSoakMove(t *testing.T) {
 			want: "keepalived's configuration would fail", parameter: "router: {scripts: [{name: mine, command: /opt/check}]}",
 			do: "install -m 777 /bin/true /opt/check", undo: "rm /opt/check",
 		},
-		mistake{want: "no program /opt/lost", parameter: "router: {scripts: [{name: mine, command: /opt/lost}]}"},
-		mistake{want: "no user lost", parameter: "router: {script_user: lost}"},
 	)
 }
 

@@ -26,6 +26,8 @@ type Scheduler struct {
 	lockedBy string   // the host whose lock the run did not get, if that stopped it
 	counted  sync.Map // the hosts whose failure some stage has counted
 	ruined   []string // stages that failed on all their hosts without stopping the run, until a warning says so
+
+	transaction transaction
 }
 
 // Run runs the stages in order. It may be called again for the later ones, whose hosts
@@ -60,11 +62,17 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	}
 	s.Fleet.Barrier()
 	s.warnOfRuined(st)
+	if !s.stopped && !s.Fleet.Check() && ctx.Err() == nil {
+		s.transaction.enter(st)
+	}
 	st.run(ctx)
 	if st.spec.ReadOnly() {
 		s.stopping = s.stopping || st.stopped()
 	} else {
 		s.stopped = st.stopped()
+	}
+	if s.stopped || ctx.Err() != nil {
+		s.transaction.rollBack(ctx)
 	}
 }
 
