@@ -52,6 +52,8 @@ const LastScript = "trap 'exit 143' USR1\n"
 // of its running script, with SIGTERM, and after ten seconds with SIGKILL. Those that have started a
 // session of their own are spared. It does nothing unless the shell is in that process group.
 //
+// What the script starts in order to clean up gets no SIGTERM, as long as its parent lives.
+//
 // With the third argument, it first waits for the package managers that are altering the system, which
 // needs [LastScript]. One that only downloads has none of those files open.
 //
@@ -117,7 +119,9 @@ const Stop = `stop_script() (
     grep -qsx -e dpkg -e rpm /proc/$1/comm || grep -qs "(dpkg) . $1 " /proc/[0-9]*/stat ||
       ls -l /proc/$1/fd | grep -q -e '/apt/term\.log$' -e '/\.rpm\.lock$' -e '/pacman/db\.lck$' -e '/apk/db/lock$'
   }
-  nap() { sleep 0.1 || { sleep 1; naps=$((naps + 9)); }; naps=$((naps + 1)); }
+  nap() {
+    if [ $tenths -lt 10 ] && sleep 0.1; then tenths=$((tenths + 1)); else sleep 1; tenths=$((tenths + 10)); fi
+  }
 
   if read -r line </proc/self/stat; then
     set -- "${3-}" ${line##*") "}
@@ -141,16 +145,16 @@ const Stop = `stop_script() (
       kill -USR1 $shell
       trap '' PIPE
       echo ` + Installing + `
-      for each in $busy; do while grep -qs ') [^Z] ' /proc/$each/stat; do nap; done; done
+      for each in $busy; do while grep -qs ') [^Z] ' /proc/$each/stat; do tenths=0; nap; done; done
       echo ` + Installed + `
       collect
     fi
   fi
-  naps=0 orphans=$own
-  while running $own && [ $naps -lt 110 ]; do
-    if [ $naps -lt 100 ]; then [ -z "$orphans" ] || kill -TERM $orphans; else kill -KILL $own; fi
-    [ $naps = 0 ] && naps=1 || nap
-    collect
+  kill -TERM $own
+  tenths=0
+  while collect; running $own && [ $tenths -lt 120 ]; do
+    if [ $tenths -ge 100 ]; then kill -KILL $own; elif [ -n "$orphans" ]; then kill -TERM $orphans; fi
+    nap
   done
 )
 `

@@ -1,7 +1,7 @@
 """Runs a module on a host, and leaves a Python there that forks for the next ones.
 
 That resident has imported only what every module starts with, and never runs a module itself.
-It is in the process group of hrun's shell, and ends with that shell. It has no socket and no
+It ends with hrun's shell, and its forks join that shell's process group. It has no socket and no
 file: a script opens its pipes through /proc, which the kernel allows only to the same user.
 resident.go has that script.
 
@@ -15,6 +15,7 @@ import binascii
 import os
 
 PROOF, REQUEST, REPLY = 100, 101, 102  # the descriptors that a script opens
+RLIMIT_LOCKS = 10  # the module resource has no name for it
 LAUNCH = "(lambda s: eval(compile(s, '<hrun>', 'exec'), {'SOURCE': s, 'ARGUMENTS': %r}))(%r)\n"
 
 # What a payload imports before it has read its arguments. Only the first is in all releases.
@@ -185,7 +186,7 @@ class Resident:
         self.watched = {}  # versions, by path
         self.tried = []  # see Tried
         self.loaded = {}  # all modules, by name
-        self.shared = self.shell = self.unused = None
+        self.shared = self.shell = self.shell_id = self.group = self.unused = None
         self.cycle = self  # so it is never freed, once it is frozen
 
     def load(self, digest):
@@ -280,6 +281,7 @@ class Resident:
         try:
             shell = int(self.proof.split()[-1])
             self.shell = os.pidfd_open(shell)
+            self.shell_id, self.group = shell, os.getpgrp()
             move(os.memfd_create("proof"), PROOF)
             write(PROOF, self.proof.encode() + b"\n")
             self.open_request()
@@ -296,6 +298,7 @@ class Resident:
                 os.close(announce)
                 return
             try:
+                os.setpgid(pid, pid)  # or the shell would take it for a daemon that a task has left
                 for descriptor in (PROOF, REQUEST, REPLY):  # a security policy may forbid it
                     os.close(os.open("/proc/%d/fd/%d" % (pid, descriptor), os.O_RDWR))
                 os.write(announce, ("hrun-python started %d %d\n" % (shell, pid)).encode())
@@ -387,6 +390,7 @@ class Resident:
         if pid == 0:
             move(its_out, 1)
             move(its_err, 2)
+            self.join_script()
             for descriptor in (out, err, PROOF, REQUEST, REPLY, self.unused, self.shell):
                 os.close(descriptor)
             return True
@@ -409,6 +413,15 @@ class Resident:
         status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
         write(REPLY, b"\0" + b"".join(errors) + ("\n%d" % (status if status >= 0 else 128 - status)).encode())
         return False
+
+    def join_script(self):
+        """Makes a fork one of the processes of the running script, so that it is stopped with it; see package procgroup."""
+        os.setpgid(0, self.group)
+        limits = [line.split()[3:5] for pid in (self.shell_id, "self") for line in read("/proc/%s/limits" % pid).splitlines() if line.startswith("Max file locks")]
+        if limits[0] != limits[-1]:
+            import resource
+
+            resource.setrlimit(RLIMIT_LOCKS, [-1 if limit == "unlimited" else int(limit) for limit in limits[0]])
 
     def become_module(self):
         import _imp
