@@ -54,6 +54,8 @@ const LastScript = "trap 'exit 143' USR1\n"
 //
 // What the script starts in order to clean up gets no SIGTERM, as long as its parent lives.
 //
+// On a busy host, the clock ends the wait before the count of naps does.
+//
 // With the third argument, it first waits for the package managers that are altering the system, which
 // needs [LastScript]. One that only downloads has none of those files open.
 //
@@ -151,10 +153,16 @@ const Stop = `stop_script() (
     fi
   fi
   kill -TERM $own
-  tenths=0
-  while collect; running $own && [ $tenths -lt 120 ]; do
-    if [ $tenths -ge 100 ]; then kill -KILL $own; elif [ -n "$orphans" ]; then kill -TERM $orphans; fi
+  tenths=0 began=$(date +%s)
+  case $began in "" | *[!0-9]*) began=0 ;; esac
+  while collect; running $own && [ $tenths -lt 100 ] && ! [ "$(date +%s)" -gt $((began + 10)) ]; do
+    [ -z "$orphans" ] || kill -TERM $orphans
     nap
+  done
+  for round in 1 2 3; do
+    running $own || break
+    kill -KILL $own
+    collect
   done
 )
 `

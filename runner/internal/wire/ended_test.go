@@ -95,7 +95,7 @@ func (hearing) Close() error                  { return nil }
 
 // nonceOf returns the nonce of a program.
 func nonceOf(program string) string {
-	nonce, _, _ := strings.Cut(strings.TrimPrefix(program, "_N="), "\n")
+	nonce, _, _ := strings.Cut(strings.TrimPrefix(program, wire.Pristine+"_N="), "\n")
 	return nonce
 }
 

@@ -10,9 +10,9 @@ const Pristine = `hrun_functions=
 case ${BASH_VERSION-} in ?*)
   { set +aefkmuvxCP +o pipefail; } 2>/dev/null
   unset -f declare
-  hrun_functions=$(declare -pf)
-  case $hrun_functions in ?*) unset -f $(declare -F) ;; esac
+  hrun_functions=$(declare -fx)
+  case $hrun_functions in ?*) unset -f $(declare -Fx) ;; esac
   export -n SHELLOPTS BASHOPTS
-  shopt -u cdable_vars dotglob extglob failglob lastpipe nocaseglob nocasematch nullglob 2>/dev/null
+  shopt -u cdable_vars dotglob extglob failglob lastpipe nocaseglob nocasematch nullglob xpg_echo 2>/dev/null
 esac
 `
