@@ -22,7 +22,3 @@ func Needs(programs ...string) (s sh.Script) {
 	}
 	return s
 }
-
-// MaxOverlapping is the length of the longest script that may overlap. A longer one may need an
-// upload, which removes the unused uploads of other shells.
-const MaxOverlapping = 256 << 10

@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -308,4 +309,20 @@ func TestEditsAtDifferentDelegatesRunAtTheSameTime(t *testing.T) {
   delegate_to: "{{ 'lb' if inventory_hostname == 'web00' else 'localhost' }}"
   timeout: 100`)))
 	l.expect(l.read("web00/conf")+l.read("web01/conf"), "xx")
+}
+
+// A module of this size is uploaded, and each shell's first upload removes those of killed runs.
+func TestLargeDelegatedModulesKeepEachOthersUploads(t *testing.T) {
+	l, _ := newCrowd(t, 4)
+	l.rendezvous()
+	body, err := os.ReadFile(filepath.Join(l.dir, "library/shell_api"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.write("library/shell_api", string(body)+"\n#"+strings.Repeat("x", 1<<20))
+	l.write("lb/state/upload-LEFT", "stale")
+	l.apply(l.plays(l.onWeb("\n- {shell_api: {}, delegate_to: lb, timeout: 100}")))
+	if left, _ := filepath.Glob(filepath.Join(l.dir, "lb/state/upload-*")); left != nil {
+		t.Errorf("%q are left", left)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -55,6 +56,13 @@ mkdir -p "$0"; mount -n -c --bind . "$0"; echo ready; read -r line`, l.dir)
 	return d
 }
 
+// useShell makes a program the host's sh.
+func (d smallDisk) useShell(name string) {
+	d.sh(fmt.Sprintf(`mkdir %[1]s/bin && ln -s "$(command -v %[2]s)" %[1]s/bin/sh`, d.dir, name))
+	prefix := slices.Concat(d.enter, []string{"env", "PATH=" + d.dir + "/bin:" + os.Getenv("PATH")})
+	d.options.Dialers = transport.ByKind{inventory.Local: local.Prefix(func(inventory.Host) []string { return prefix })}
+}
+
 func (d smallDisk) sh(script string) string {
 	d.Helper()
 	out, err := exec.Command(d.enter[0], append(d.enter[1:], "sh", "-c", script)...).CombinedOutput()
@@ -80,6 +88,7 @@ func TestUnwritableStateLosesNoHandler(t *testing.T) {
 	for name, fault := range diskFaults {
 		t.Run(name, func(t *testing.T) {
 			d := newSmallDisk(t)
+			d.useShell(map[string]string{"full": "busybox", "no inodes": "bash", "read-only": "dash"}[name])
 			idle := "\ntasks: [{command: 'true'}]" + noteHandler
 			d.sh(fault.cause)
 			d.write("a/broken", "")

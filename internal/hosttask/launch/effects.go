@@ -6,7 +6,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/footprint"
-	"github.com/hrun-dev/hrun/internal/hosttask"
 )
 
 // Declared is what a process is known to touch. Saved plans do not include it.
@@ -64,7 +63,7 @@ func (p process) Overlaps() ([]effect.Claim, bool) {
 		}
 		claims = append(claims, effect.Claim{Resource: guarded})
 	}
-	return claims, !p.Job && len(p.Script) <= hosttask.MaxOverlapping
+	return claims, !p.Job
 }
 
 // guarded returns what a pattern of creates or removes depends on.

@@ -222,7 +222,16 @@ func (h *Host) observeVisit(ctx context.Context, items []*item, began time.Time)
 	s := h.session.Status()
 	alive := h.responsive() && (s.Answered.After(began) || s.Latest && h.fleet.peers == nil)
 	for _, it := range items {
-		if it.held != nil && it.task.Probe() == "" && alive {
+		if it.held == nil || it.task.Probe() != "" {
+			continue
+		}
+		if !alive && h.seen.primed { // unlike a probe, an empty batch starts no process
+			if _, err := h.run(ctx); err != nil {
+				return err
+			}
+			alive = true
+		}
+		if alive {
 			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id}, h.seen.now())
 		}
 	}

@@ -117,7 +117,7 @@ func (g *guest) store(ctx context.Context, of account, body io.Reader) (path str
 				return err
 			}
 		}
-		path, err = g.uploads.store(ctx, g.conn, body)
+		path, err = g.uploads.store(ctx, g.conn, g.manager.id, body)
 		return err
 	})
 	return path, err

@@ -10,7 +10,6 @@ import (
 func (s *Session) Lanes() func() *Session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.uploads.swept = true // the uploads of lanes are in use
 	host, conn, lock := s.host, s.conn, lockState{want: s.lock.want, id: s.lock.id}
 	return func() *Session { return s.manager.lane(host, conn, lock) }
 }
@@ -22,6 +21,6 @@ func (m *Manager) lane(host inventory.Host, conn transport.Conn, lock lockState)
 	return s
 }
 
-// KeepUploads is for a new session that works beside others of the same host. It does not remove
-// their uploads, which it could not tell from those of a killed run.
-func (s *Session) KeepUploads() { s.uploads.noSFTP, s.uploads.swept = true, true }
+// KeepUploads is for a new session that works beside others of the same host. It does without
+// SFTP, which would take their uploads for those of a killed run, and remove them.
+func (s *Session) KeepUploads() { s.uploads.noSFTP = true }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -42,8 +43,9 @@ const longestArrival = 10 * time.Minute
 var errUntaken = errors.New("the shell exited before it received the file")
 
 // pipe uploads without SFTP: a second shell copies its input to a file in the state
-// directory. The first upload also removes files that killed runs have left there.
-func (u *uploader) pipe(ctx context.Context, conn transport.Conn, body io.Reader) (path string, err error) {
+// directory. The first upload also removes files that killed runs have left there. Their
+// names tell them from those of this run, which its other shells may still need.
+func (u *uploader) pipe(ctx context.Context, conn transport.Conn, run string, body io.Reader) (path string, err error) {
 	var arrived func()
 	if await := arrival(conn); await != nil {
 		arrived = func() { await(longestArrival) }
@@ -70,11 +72,14 @@ func (u *uploader) pipe(ctx context.Context, conn transport.Conn, body io.Reader
 		_, _ = io.CopyN(&stderr, shell.Stderr, maxStderr)
 		_, _ = io.Copy(io.Discard, shell.Stderr)
 	}()
+	sum := sha256.Sum256([]byte(run))
+	prefix := fmt.Sprintf("upload-%x-", sum[:6])
 	sweep := sh.Script("")
 	if !u.swept {
-		u.swept, sweep = true, `rm -f "$hrun_state"/upload-*`
+		u.swept = true
+		sweep = `for f in "$hrun_state"/upload-*; do case ${f##*/} in ` + sh.Script(prefix) + `*) ;; *) rm -f "$f" ;; esac; done`
 	}
-	name, mark := "upload-"+rand.Text(), rand.Text()+" "
+	name, mark := prefix+rand.Text(), rand.Text()+" "
 	out := bufio.NewReader(shell.Stdout)
 	_, err = fmt.Fprintf(shell.Stdin, receiver, u.options.StateDirectory(), sweep, name, mark)
 	if err == nil {

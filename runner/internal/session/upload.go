@@ -79,7 +79,7 @@ func (s *Session) upload(ctx context.Context, login *program.Login, what string,
 	if g := s.guestFor(login); g != nil {
 		path, err = g.store(ctx, s.account, body)
 	} else {
-		path, err = s.uploads.store(ctx, s.conn, body)
+		path, err = s.uploads.store(ctx, s.conn, s.manager.id, body)
 	}
 	if err != nil {
 		return "", &fault.UploadError{What: what, Err: err}
@@ -103,13 +103,13 @@ func newUploader(c inventory.Connection, stall time.Duration) uploader {
 }
 
 // store writes body to a new file that only the shell's user and root can read.
-func (u *uploader) store(ctx context.Context, conn transport.Conn, body io.Reader) (path string, err error) {
+func (u *uploader) store(ctx context.Context, conn transport.Conn, run string, body io.Reader) (path string, err error) {
 	if !u.noSFTP {
 		path, err = conn.Upload(ctx, body)
 		u.noSFTP = errors.Is(err, transport.ErrNoSFTP)
 	}
 	if u.noSFTP {
-		path, err = u.pipe(ctx, conn, body)
+		path, err = u.pipe(ctx, conn, run, body)
 	}
 	if err == nil {
 		u.unused = append(u.unused, path)

@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
@@ -190,7 +189,7 @@ func (e exchange) Outbound() bool { return e.ReadOnly }
 
 // Overlaps implements [module.Overlapping]. What a server does may satisfy creates or removes.
 func (e exchange) Overlaps() ([]effect.Claim, bool) {
-	return nil, e.Into.Path+e.Creates+e.Removes == "" && len(e.script()) <= hosttask.MaxOverlapping
+	return nil, e.Into.Path+e.Creates+e.Removes == ""
 }
 
 func (e exchange) Probe() sh.Script {
