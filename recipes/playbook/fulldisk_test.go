@@ -94,6 +94,10 @@ func TestUnwritableStateLosesNoHandler(t *testing.T) {
 			d.write("a/broken", "")
 			d.fails("note", d.play("\ntasks: [{shell: '"+fault.repair+"', notify: note}]"+noteHandler))
 			d.expectWarning("kept in /run/.hrun")
+			d.check(d.play(idle))
+			if !strings.Contains(d.results(), "note=") {
+				t.Errorf("a check misses the pending handler: %s", d.results())
+			}
 
 			d.fails("note", d.play(idle))
 			d.expect(d.sh("ls -A /run | grep hrun; ls /mnt/state/owed | wc -l"), "1")

@@ -32,9 +32,6 @@ type Batch struct {
 	// Watch means that this or a later batch has steps with a [program.Login].
 	Watch bool
 
-	// Overlaps means that the caller keeps conflicting work away, so the batch does not wait for its [machine].
-	Overlaps bool
-
 	// These may be nil. They get the ID of a task, and must not call the session.
 	Applying func(id int)              // its apply script has started
 	Printed  func(id int, line string) // by its apply script; called from other goroutines

@@ -22,7 +22,7 @@ type lockState struct {
 	id      string   // see [Status.LockID]
 	evict   string   // a dead run whose shells the next shell kills
 	evicted []string // each run is tried once
-	spare   bool     // see [wire.Session.Spare]
+	spare   bool     // see [wire.Options.Spare]
 
 	unrecorded bool // the last batch that was to record pending handlers could not; see [recordFilter]
 }
@@ -41,6 +41,7 @@ func (s *Session) shellOptions() wire.Options {
 	}
 	o.Owner, o.Run, o.Scope, o.LockWait = s.manager.owner, s.manager.id, l.want.Scope, l.want.Wait
 	o.Within = s.manager.within
+	o.Spare = l.spare
 	if l.evict != "" {
 		o.Ends, l.evict = wire.Shells{Run: l.evict}, ""
 	} else if s.past.group > 0 { // the host may not have noticed that its connection broke

@@ -80,7 +80,6 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			b.Watch = true
 		}
 		began := false
-		s.shell.wire.Spare = s.lock.spare
 		records := recordFilter{batch: &b, each: each, retry: !s.lock.unrecorded}
 		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; records.take(r) })
 		s.warnOfShortage()

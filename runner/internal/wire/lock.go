@@ -17,7 +17,7 @@ const (
 	lockHeld    = 1
 	lockMissing = 2 // standard error: a program that the work needs
 	lockRefused = 3 // standard error: why
-	lockNoRoom  = 4 // see [Session.Spare]
+	lockNoRoom  = 4 // see [Options.Spare]
 	lockSpare   = 5 // taken, in the spare directory; standard error: why
 	lockNowhere = 6 // nothing can be written; standard error: why
 )
@@ -230,7 +230,11 @@ func lockProgram(o Options) string {
 	if len(o.Within) > 0 {
 		within = "\t" + strings.Join(o.Within, "\t") + "\t"
 	}
-	return findSpare + "\n" + fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), onDisk)
+	try := onDisk
+	if o.Spare {
+		try = onDiskOrSpare
+	}
+	return fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try)
 }
 
 // RunOf returns the run that a shell belongs to, from the text of a lock that it holds, or "".
@@ -271,7 +275,7 @@ func (s *Session) locked(status int, stdout, stderr string) error {
 		s.shortage = &Shortage{Reason: reasonIn(stderr)}
 		return nil
 	case lockNoRoom:
-		if !s.Spare {
+		if !s.options.Spare {
 			return ErrNeedsSpare
 		}
 	}

@@ -129,9 +129,7 @@ func TestLockThatCannotBeTaken(t *testing.T) {
 			if err := os.WriteFile(file, nil, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			s := open(t, wire.Options{State: file, Owner: "me"})
-			s.Spare = true
-			err := take(s)
+			err := take(open(t, wire.Options{State: file, Owner: "me", Spare: true}))
 			var no *wire.NoLockError
 			if !errors.As(err, &no) || no.Missing != "" || !strings.Contains(err.Error(), file) {
 				t.Errorf("%T: %v", err, err)
@@ -142,9 +140,7 @@ func TestLockThatCannotBeTaken(t *testing.T) {
 			if err := os.Mkdir(filepath.Join(dir, "lock"), 0o700); err != nil {
 				t.Fatal(err)
 			}
-			s := open(t, wire.Options{State: dir, Owner: "me"})
-			s.Spare = true
-			err := take(s)
+			err := take(open(t, wire.Options{State: dir, Owner: "me", Spare: true}))
 			var no *wire.NoLockError
 			if !errors.As(err, &no) || no.Missing != "" || !strings.Contains(err.Error(), "lock") {
 				t.Errorf("%T: %v", err, err)

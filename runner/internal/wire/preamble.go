@@ -31,6 +31,10 @@ type Options struct {
 	// Ends lists abandoned shells that still hold the lock. They and their running scripts are
 	// killed before the lock is taken.
 	Ends Shells
+
+	// Spare lets the lock fall back on a spare directory if the state directory is full or read-only.
+	// Without it, the shell ends with [ErrNeedsSpare] then.
+	Spare bool
 }
 
 // preamble defines the functions that batches use. It must not read standard input.
@@ -93,11 +97,11 @@ const marking = `_m() { printf '\n%s %s\n' "$_N" "$1"; printf '\n%s %s\n' "$_N" 
 func (o Options) StateDirectory() sh.Script {
 	switch {
 	case o.State != "":
-		return "hrun_state=" + sh.Word(o.State)
+		return "hrun_state=" + sh.Word(o.State) + findSpare
 	case o.Guest:
-		return "hrun_state=\n" + as.DefaultState + guestState
+		return "hrun_state=\n" + as.DefaultState + guestState + findSpare
 	}
-	return "hrun_state=\n" + as.DefaultState + homeless
+	return "hrun_state=\n" + as.DefaultState + homeless + findSpare
 }
 
 // homeless gives a private directory to a user who cannot write to HOME, such as nobody. A directory
@@ -109,7 +113,7 @@ fi`
 
 // privateState uses a directory outside the home. It is created before it is tested, since another
 // user could put one there in between.
-const privateState = `  for _s in /var/tmp /tmp; do
+const privateState = `  for _s in /var/tmp /tmp /dev/shm; do
     _s=$_s/hrun-state-$(id -u)
     mkdir -m 700 "$_s" 2>/dev/null
     if [ -d "$_s" ] && [ ! -L "$_s" ] && [ -O "$_s" ]; then hrun_state=$_s; break; fi

@@ -36,10 +36,6 @@ type Session struct {
 
 	Patience Patience // if set before the first batch
 
-	// Spare, if set before the first batch, lets the lock fall back on a spare directory if the state
-	// directory is full or read-only. Without it, the shell ends with [ErrNeedsSpare] then.
-	Spare bool
-
 	shell    *transport.Shell
 	activity activity
 	nonce    string
@@ -105,9 +101,6 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	s.once.Do(s.listen)
 	if s.Trips == 0 {
 		program = s.options.program(s.nonce, time.Now()) + program
-		if s.Spare {
-			program = strings.Replace(program, onDisk, onDiskOrSpare, 1)
-		}
 	}
 	if s.options.Guest {
 		program += guestEnd

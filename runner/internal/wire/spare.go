@@ -10,7 +10,7 @@ import (
 // to all other entries. As long as it exists, all shells use it, including those of other runs. The
 // first that has it to itself and finds the disk writable moves its contents back.
 
-// ErrNeedsSpare says that a shell has run nothing, and that one with [Session.Spare] can take over.
+// ErrNeedsSpare says that a shell has run nothing, and that one with [Options.Spare] can take over.
 var ErrNeedsSpare = errors.New("the state directory cannot be used")
 
 // Shortage says that a shell does not use the state directory.
