@@ -25,16 +25,11 @@ func newRoster(inv *Inventory, local Host) *liveRoster {
 	r.inv, r.hosts, r.others, r.members, r.fixed = inv, map[string]*Host{}, map[string]*Host{}, map[string][]any{}, map[string]int{}
 	r.settled = map[string]bool{}
 	order := inv.env.order.tree
-	r.index = Inventory{env: inv.env, hook: inv.hook, byName: maps.Clone(inv.byName), tree: groupTree{
-		names: slices.Clone(order.names), hosts: map[string][]string{}, children: map[string][]string{},
-	}}
+	r.index = Inventory{env: inv.env, hook: inv.hook, byName: maps.Clone(inv.byName)}
 	r.layers = &draft{env: inv.env, groups: map[string]*draftGroup{}}
+	r.copyGroups(order, inv.env.origin.groups)
 	for _, name := range order.names {
-		r.index.tree.hosts[name], r.index.tree.children[name] = slices.Clone(order.hosts[name]), slices.Clone(order.children[name])
 		r.fixed[name] = len(order.hosts[name])
-		g := *cmp.Or(inv.env.origin.groups[name], &draftGroup{priority: 1})
-		g.parents, g.children = slices.Clip(g.parents), slices.Clip(g.children)
-		r.layers.groups[name] = &g
 	}
 	for i := range inv.hosts {
 		r.hosts[inv.hosts[i].Name] = &inv.hosts[i]
@@ -64,6 +59,30 @@ type rosterState struct {
 	settled map[string]bool  // see settle
 	members map[string][]any // a cache
 	fixed   map[string]int   // how many hosts of a group keep their position; see Group
+}
+
+func (r *liveRoster) Snapshot() roster.Roster[Host] {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	c := &liveRoster{env: r.env, local: r.local}
+	c.rosterState = rosterState{
+		inv: r.inv, layers: &draft{env: r.layers.env, groups: map[string]*draftGroup{}}, names: slices.Clone(r.names),
+		hosts: maps.Clone(r.hosts), others: maps.Clone(r.others), settled: maps.Clone(r.settled), members: maps.Clone(r.members), fixed: maps.Clone(r.fixed),
+	}
+	c.index = Inventory{env: r.index.env, hook: r.index.hook, byName: maps.Clone(r.index.byName)}
+	c.copyGroups(r.index.tree, r.layers.groups)
+	return c
+}
+
+// copyGroups gives the roster groups that it may change.
+func (r *liveRoster) copyGroups(t groupTree, groups map[string]*draftGroup) {
+	r.index.tree = groupTree{names: slices.Clone(t.names), hosts: map[string][]string{}, children: map[string][]string{}}
+	for _, name := range t.names {
+		r.index.tree.hosts[name], r.index.tree.children[name] = slices.Clone(t.hosts[name]), slices.Clone(t.children[name])
+		g := *cmp.Or(groups[name], &draftGroup{priority: 1})
+		g.parents, g.children = slices.Clip(g.parents), slices.Clip(g.children)
+		r.layers.groups[name] = &g
+	}
 }
 
 func (r *liveRoster) Resolver() *source.Resolver { return &r.env.Resolver }

@@ -41,6 +41,9 @@ type Roster[H any] interface {
 	// Group adds a host to a group, and that group to its parents.
 	Group(host, group string, parents []string) (changed bool, err error)
 
+	// Snapshot returns a copy that later calls of Add, Group and Reload leave alone.
+	Snapshot() Roster[H]
+
 	// Reload reads the inventory's sources again, if it has any, and repeats the calls of Add
 	// and Group. A host that is gone keeps its variables, but is no longer listed.
 	Reload() error

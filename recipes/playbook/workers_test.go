@@ -49,6 +49,14 @@ func TestPlaybooksMeanTheSameOnWorkers(t *testing.T) {
   - {fail: , run_once: true}`,
 			files: map[string]string{"once.yml": `- {set_fact: {inside: "{{ inventory_hostname }}"}, run_once: true}`},
 			want:  []string{"a2: led by b1 {'leader': 'b1'}=ok, absent b2=ok, delegated True=ok, fail=failed"}},
+		"the state before a task": {site: `
+- hosts: all
+  tasks:
+  - {set_fact: {first: true}, when: "hostvars.values() | selectattr('first', 'defined') | length == 0"}
+  - {set_fact: {lost: true}, failed_when: true, ignore_errors: true, register: result}
+  - {group_by: {key: "g{{ item }}"}, loop: [1, 2], when: "'g1' not in groups"}
+  - say: saw {{ first }} {{ hostvars.b1.lost is defined }} {{ hostvars.b1.result.failed }} {{ groups.g2 | length }}`,
+			want: []string{"saw True False True 4=ok"}},
 		"play hosts": {site: `
 - hosts: all
   tasks:

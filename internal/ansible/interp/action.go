@@ -79,7 +79,7 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		if err := c.checkName(key); err != nil {
 			return nil, err
 		}
-		if text, ok := v.(string); ok && (c.run.options.LegacyValues || c.writtenAsPair(name)) {
+		if text, ok := v.(string); ok && c.run.options.LegacyValues {
 			switch strings.ToLower(text) {
 			case "yes", "true":
 				v = true
@@ -107,17 +107,6 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		return s
 	})
 	return module.Result{"ansible_facts": facts}, nil
-}
-
-// writtenAsPair reports whether an argument is a constant in the form key=value, which has no
-// other way to say true or false.
-func (c *call) writtenAsPair(name string) bool {
-	for _, args := range c.task.Args {
-		if n, ok := args.Get(name); ok {
-			return c.task.KeyValue && !n.IsTemplate()
-		}
-	}
-	return false
 }
 
 func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {

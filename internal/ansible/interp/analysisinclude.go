@@ -125,10 +125,10 @@ func (s *Analysis) allowFor(r *project.Role) {
 // enter goes through the tasks that a call has included.
 func (s *Analysis) enter(c *call, at site) error {
 	w := s.w
-	public, handlers := w.public, w.handlers
+	public, included, handlers := w.public, w.included, w.handlers
 	if at.others {
 		w.handlers = slices.Clone(handlers)
-		defer func() { w.public, w.handlers = public, handlers }()
+		defer func() { w.public, w.included, w.handlers = public, included, handlers }()
 	}
 	w.divert = func(tasks []*project.Task, sc *scope) error {
 		if len(tasks) == 0 || at.others && s.followed[tasks[0]] {

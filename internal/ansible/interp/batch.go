@@ -27,6 +27,8 @@ type batch struct {
 	shared   map[string]*shared
 	failures map[string]error // see [batch.firstFailure]
 
+	moments moments
+
 	deciding  sync.Mutex
 	decisions map[string]bool
 

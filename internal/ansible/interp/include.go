@@ -76,11 +76,12 @@ func (c *call) include(included *project.Included, public bool) error {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
 	}
 	c.then = func(w *walker) error {
-		if public {
-			for _, r := range included.Public {
-				if !slices.Contains(w.public, r) {
-					w.public = extend(w.public, r)
-				}
+		for _, r := range included.Public {
+			if !slices.Contains(w.included, r) {
+				w.included = extend(w.included, r)
+			}
+			if public && !slices.Contains(w.public, r) {
+				w.public = extend(w.public, r)
 			}
 		}
 		handlers := *sc

@@ -27,9 +27,10 @@ type target struct {
 
 // login returns how a host is reached in a scope.
 func (w *walker) login(name string, sc *scope, k *keywords, layers vars.Scope) (vars.Login, error) {
+	k = &keywords{view: k.view.WithoutLoginKeywords(), err: k.err}
 	own, there := &sc.keywords, k
 	if name != w.host {
-		there = &keywords{view: w.run.vars.View(name, w.run.vars.State(name), layers)}
+		there = &keywords{view: w.run.vars.View(name, w.run.vars.State(name), layers).WithoutLoginKeywords()}
 	}
 	written := vars.LoginKeywords{
 		Connection: k.text(own.Connection), Port: int(k.number(own.Port, 0)),

@@ -32,6 +32,7 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	} else if t.Loop == nil {
 		return c.refuse()
 	}
+	c.view = c.view.WithoutLoginKeywords()
 	k := keywords{view: c.view}
 	l := &loop{
 		template: c, name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),

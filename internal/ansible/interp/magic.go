@@ -5,14 +5,24 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// magic has the variables that describe the play and the role. It implements [jinja.Mapping].
+// magic has the variables that describe the play and the role. It implements [vars.Task].
 type magic struct {
 	walker *walker
 	scope  *scope
 	locals *jinja.Dict
+}
+
+var _ vars.Task = magic{}
+
+func (m magic) Moment() *vars.Moment { return m.walker.moment }
+
+func (m magic) LoginKeywords() (remoteUser, connection *value.Node) {
+	return m.scope.keywords.RemoteUser, m.scope.keywords.Connection
 }
 
 func (m magic) Keys() (keys []any, err error) {
@@ -63,7 +73,7 @@ func (m magic) get(name string) (any, bool) {
 	case "ansible_dependent_role_names":
 		return distinct(roleList(w.roles(true), fullName)), true
 	case "ansible_role_names":
-		return distinct(roleList(w.public, fullName)), true
+		return distinct(roleList(w.allRoles(), fullName)), true
 	}
 	if v, ok := m.ofRole(name); ok {
 		return v, true
@@ -129,10 +139,17 @@ func (m magic) ofRun(name string) (any, bool) {
 	return nil, false
 }
 
-// roles returns the public roles that are, or are not, dependencies of others.
+// allRoles returns the roles of the play, and those that the host has included so far.
+func (w *walker) allRoles() []*project.Role {
+	static := slices.DeleteFunc(slices.Clone(w.public), func(r *project.Role) bool { return slices.Contains(w.included, r) })
+	return append(static, w.included...)
+}
+
+// roles returns the roles that are, or are not, dependencies of others.
 func (w *walker) roles(dependent bool) []*project.Role {
-	return slices.DeleteFunc(slices.Clone(w.public), func(r *project.Role) bool {
-		return dependent != slices.ContainsFunc(w.public, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
+	all := w.allRoles()
+	return slices.DeleteFunc(slices.Clone(all), func(r *project.Role) bool {
+		return dependent != slices.ContainsFunc(all, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -16,6 +17,11 @@ type others interface {
 	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
 	set(w *walker, host string, e effect)       // changes the variables of any host
 	useShell(w *walker, shell inventory.Host) error
+
+	// begin returns the state before the task at a position, or nil for the present one. revert
+	// takes back definitions of that task.
+	begin(w *walker, t *project.Task, position []int) *vars.Moment
+	revert(w *walker, undo effect)
 
 	// arrive registers the host for a task that runs once; with nil, it runs the task alone.
 	// The leader then gives effects to the hosts that have not arrived.
@@ -63,10 +69,14 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 }
 
 func (local) set(w *walker, host string, e effect) {
-	if state := w.run.affect(host, e); host == w.host {
+	w.run.vars.KeepState(w.moment, host)
+	state := w.run.affect(host, e)
+	if host == w.host {
 		w.state = state
 	}
 }
+
+func (l local) revert(w *walker, undo effect) { l.set(w, w.host, undo) }
 
 func (local) useShell(w *walker, shell inventory.Host) error {
 	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
@@ -138,6 +148,10 @@ func (unseen) set(w *walker, host string, e effect) {
 		w.state = e(w.state)
 	}
 }
+
+func (unseen) revert(w *walker, undo effect) { w.state = undo(w.state) }
+
+func (unseen) begin(*walker, *project.Task, []int) *vars.Moment { return nil }
 
 // useShell ends the lookahead at another shell, since its probes would run as the wrong user.
 func (unseen) useShell(w *walker, shell inventory.Host) (err error) {

@@ -53,6 +53,12 @@ func (p *published) set(w *walker, host string, e effect) {
 	}
 }
 
+// revert withdraws the edits of the task, which are sent only after it. Its result is registered again.
+func (p *published) revert(w *walker, undo effect) {
+	p.local.revert(w, undo)
+	p.edits = nil
+}
+
 func (p *published) arrive(w *walker, key string) *shared {
 	once := p.local.arrive(w, key)
 	w.publish(w.run.message(sentArrival).text(key))

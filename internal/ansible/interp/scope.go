@@ -190,7 +190,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 	if w.in != nil {
 		return w.run.vars.ViewOf(w.in.frame.host, w.state, w.layers(sc, locals))
 	}
-	return w.run.vars.View(w.host, w.state, w.layers(sc, locals))
+	return w.run.vars.ViewAt(w.moment, w.host, w.state, w.layers(sc, locals))
 }
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {

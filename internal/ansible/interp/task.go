@@ -65,12 +65,17 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		w.meet()
 		defer w.expect(func(a *walker) error { a.meet(); return nil })()
 	}
+	position := w.placeOf(sc)
+	if atOnce > 0 { // later hosts see what the earlier ones have done
+		position = extend(position, w.batch.rank[w.host]/atOnce)
+	}
+	w.moment = w.others.begin(w, t, position)
 	var o *outcome
 	switch {
 	case once == nil:
-		o = w.observedLoop(t, outer, sc, k.err)
+		o = w.perform(t, outer, sc, k.err)
 	case once.leader == w.host:
-		o = w.observedLoop(t, outer, sc, k.err)
+		o = w.perform(t, outer, sc, k.err)
 		once.outcome, once.role = o, sc.role()
 		w.share(once, t, sc)
 	default:
@@ -184,6 +189,7 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	k := keywords{}
 	if o.fatal != nil {
+		w.moment = nil
 		if !errors.As(o.fatal, new(*program.Unreachable)) {
 			return o.fatal
 		}
@@ -199,6 +205,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 		w.noteWork(t, sc)
 	}
 	w.register(t, sc, nil, o.result)
+	w.moment = nil
 	w.noteOutcome(t, sc, o)
 	if err := w.mode().finish(w, t, sc, o); err != nil {
 		return err

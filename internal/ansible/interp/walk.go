@@ -31,6 +31,8 @@ type walker struct {
 	handlers       []handler
 	results        *stepResult // of the steps of Go roles, the latest first
 	assignments    *assignment
+	included       []*project.Role // by include_role, public or not
+	moment         *vars.Moment    // before the current task; may be nil
 
 	started  bool  // it has reached Options.StartAt
 	at       []int // the position of its latest wait

@@ -180,6 +180,37 @@ func fingerprint(l value.Layer) string {
 	return all.String()
 }
 
+// WithoutLoginKeywords returns a view in which remote_user and connection do not stand in for their
+// variables. Ansible evaluates those keywords, and the items of a loop, before they do.
+func (v *View) WithoutLoginKeywords() *View {
+	remoteUser, connection := v.loginKeywords()
+	if remoteUser == nil && connection == nil {
+		return v
+	}
+	c := v.fresh()
+	c.scope.Magic = withoutLogin{v.scope.Magic.(Task)}
+	return c
+}
+
+type withoutLogin struct{ Task }
+
+func (withoutLogin) LoginKeywords() (remoteUser, connection *value.Node) { return nil, nil }
+
+func (v *View) loginKeywords() (remoteUser, connection *value.Node) {
+	if t, ok := v.scope.Magic.(Task); ok {
+		return t.LoginKeywords()
+	}
+	return nil, nil
+}
+
+// keyword returns the text of a login keyword, or "" for nil.
+func (v *View) keyword(n *value.Node) (string, error) {
+	if n == nil {
+		return "", nil
+	}
+	return v.WithoutLoginKeywords().Text(*n)
+}
+
 // connectionVariable returns a setting that is not declared under this name. As in Ansible, the
 // task's own host has its settings under all their names.
 func (v *View) connectionVariable(name string) (any, error) {
@@ -209,10 +240,14 @@ func (v *View) connectionVariable(name string) (any, error) {
 	case "ansible_host":
 		return cmp.Or(c.Address, v.host.Name), nil
 	case "ansible_connection":
-		return cmp.Or(v.keywords.Connection, string(c.Kind), "ssh"), nil
+		_, keyword := v.loginKeywords()
+		written, err := v.keyword(keyword)
+		return cmp.Or(written, v.keywords.Connection, string(c.Kind), "ssh"), err
 	case "ansible_user":
-		if user := cmp.Or(v.keywords.RemoteUser, c.User); user != "" {
-			return user, nil
+		keyword, _ := v.loginKeywords()
+		written, err := v.keyword(keyword)
+		if user := cmp.Or(written, v.keywords.RemoteUser, c.User); user != "" || err != nil {
+			return user, err
 		}
 	case "ansible_port":
 		if port := cmp.Or(v.keywords.Port, c.Port); port != 0 {

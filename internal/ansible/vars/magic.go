@@ -10,8 +10,16 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
+
+// Task is a [Scope.Magic] that also describes the task that is running.
+type Task interface {
+	jinja.Mapping
+	Moment() *Moment                                     // may be nil
+	LoginKeywords() (remoteUser, connection *value.Node) // may be nil
+}
 
 // magic returns a variable that Ansible itself defines, or the zero [jinja.Undefined].
 func (v *View) magic(name string) (any, error) {
@@ -38,7 +46,7 @@ func (v *View) magic(name string) (any, error) {
 	case HostVars:
 		return hostVars{v.evaluation}, nil
 	case "groups":
-		return groups{v.run.roster}, v.sameGroups()
+		return groups{v.roster()}, v.sameGroups()
 	case "ansible_version":
 		return version(v.run.release()), nil
 	case "ansible_playbook_python":
@@ -110,7 +118,7 @@ func (e *evaluation) sameGroups() error {
 }
 
 func (v *View) listed() bool {
-	_, listed := v.run.roster.Host(v.host.Name)
+	_, listed := v.roster().Host(v.host.Name)
 	return listed
 }
 
@@ -162,11 +170,11 @@ const HostVars = "hostvars"
 // hostVars is that variable.
 type hostVars struct{ of *evaluation }
 
-func (h hostVars) Keys() ([]any, error) { return h.of.run.roster.Names(), h.of.sameGroups() }
+func (h hostVars) Keys() ([]any, error) { return h.of.roster().Names(), h.of.sameGroups() }
 
 func (h hostVars) Get(key any) (any, error) {
 	name, _ := key.(string)
-	host, listed := h.of.run.roster.Host(name)
+	host, listed := h.of.roster().Host(name)
 	if !listed && !roster.IsLocal(name) {
 		return jinja.Undefined{}, h.of.sameGroups()
 	}
@@ -188,7 +196,7 @@ func (e *evaluation) other(host *inventory.Host) *View {
 	}
 	v := &View{evaluation: e, host: host, state: e.root.state, scope: Scope{Search: e.root.scope.Search}, foreign: true}
 	if host.Name != e.root.host.Name {
-		v.state = e.run.State(host.Name)
+		v.state = e.run.StateAt(e.moment(), host.Name)
 	}
 	if e.others == nil {
 		e.others = map[string]*View{}

@@ -57,3 +57,44 @@ func (t *tree[V]) names(to []string) []string {
 	}
 	return t.right.names(append(t.left.names(to), t.name))
 }
+
+// reverted returns a tree in which a name is as in another, or missing like there.
+func (t *tree[V]) reverted(to *tree[V], name string) *tree[V] {
+	if v, ok := to.get(name); ok {
+		return t.with(name, v)
+	}
+	return t.without(name)
+}
+
+func (t *tree[V]) without(name string) *tree[V] {
+	if t == nil {
+		return nil
+	}
+	c := *t
+	switch {
+	case name == c.name:
+		return c.left.join(c.right)
+	case name < c.name:
+		c.left = c.left.without(name)
+	default:
+		c.right = c.right.without(name)
+	}
+	return &c
+}
+
+// join returns a tree that also has the names of another, all of which are greater.
+func (t *tree[V]) join(greater *tree[V]) *tree[V] {
+	switch {
+	case t == nil:
+		return greater
+	case greater == nil:
+		return t
+	case t.priority > greater.priority:
+		c := *t
+		c.right = c.right.join(greater)
+		return &c
+	}
+	c := *greater
+	c.left = t.join(c.left)
+	return &c
+}

@@ -23,5 +23,6 @@
     - {name: a bare range, debug: {msg: "<{{ item }}>"}, loop: "{{ range(2) }}"}
     - {name: no output is an empty text, assert: {that: silent | length == 0}}
     - {name: omit in an item, debug: {msg: "{{ item.msg }}"}, loop: [{msg: "{{ omit }}"}]}
-    - {name: the word yes, set_fact: flag=yes}
-    - {name: is a boolean, assert: {that: [flag is sameas true, not 'maybe' | bool]}}
+    - {name: the words yes and no, set_fact: flag=yes other=no}
+    - {name: yes is true, assert: {that: [flag, not 'maybe' | bool]}}
+    - {name: no is false, fail: {}, when: other}
