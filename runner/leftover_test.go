@@ -46,6 +46,10 @@ func TestPendingHandlerThatTheRunDoesNotHave(t *testing.T) {
 			t.Errorf("check %v: %q\nwant %q", check, got, want)
 		}
 	}
+	_, sum, err := l.run(true, l.stage("s", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) }))
+	if err != nil || sum.Drift() != report.DriftUnknown || sum.Hosts["c"].Unchecked != 0 {
+		t.Errorf("%v: the check finds %+v", err, sum)
+	}
 	rec, sum, err := l.run(false, stage(map[string]string{"a": "restart app", "b": "reload", "c": "reload"}))
 	if got := rec.warnings(); err != nil || len(got) != 1 || !strings.Contains(got[0], "rolling update cluster") || sum.Hosts["c"].Trips != 1 {
 		t.Errorf("%v, %d trips: %q", err, sum.Hosts["c"].Trips, got)

@@ -61,6 +61,10 @@ type Options struct {
 	FactTimeout time.Duration // for one fact; 0 means 30 s
 	TaskTimeout time.Duration // for one script; 0 means an hour for tasks and no limit for Exec; negative means no limit
 
+	// StrictCheck makes [Result.Drift] unknown if any task is not checked. By default, a task that can
+	// never report a change, such as an assertion or a read-only command, does not count.
+	StrictCheck bool
+
 	// AllowDestroy consents to stages that destroy data; see [recipes.Stage.Confirm].
 	AllowDestroy bool
 

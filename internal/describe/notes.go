@@ -71,7 +71,7 @@ func (n *Notes) Remarks(s *report.Summary) (all []string) {
 func inconclusive(s *report.Summary) bool {
 	waiting := false
 	for _, c := range s.Hosts {
-		waiting = waiting || c.Waiting+c.Unchecked > 0
+		waiting = waiting || c.Waiting > 0 || c.Unchecked > c.Harmless
 	}
 	return waiting && s.Drift() == report.DriftUnknown
 }

@@ -51,7 +51,7 @@ func VerdictOf(s *report.Summary) Verdict {
 	add(all.Changed, "change", "made")
 	add(all.Planned, "change", "planned")
 	add(all.Waiting, "task", "waiting")
-	if inconclusive(s) && all.Waiting == 0 {
+	if s.Drift() == report.InSync || inconclusive(s) && all.Waiting == 0 {
 		add(all.Unchecked, "task", "not checked")
 	}
 	add(all.Rescued, "failure", "rescued")

@@ -278,9 +278,11 @@ type Verdict struct {
 	Place       string // of the task that has failed, as FILE:LINE; may be empty
 
 	// Unchecked is why a check has not looked at a task that is not planned and does not wait.
-	// Skipped says that the check has left the task out altogether.
+	// Skipped says that the check has left the task out altogether, and Harmless that it can never
+	// report a change.
 	Unchecked string
 	Skipped   bool
+	Harmless  bool
 
 	// Source identifies the text that the flow runs. It is the digest of a step that waits or
 	// is hidden, so that a saved plan does not approve what was edited since.

@@ -214,6 +214,25 @@ func TestPendingHandlerThatIsSkippedStaysPending(t *testing.T) {
 	}
 }
 
+func TestHostIsNotInSyncWhileAHandlerIsPending(t *testing.T) {
+	for name, later := range map[string]string{
+		"renamed":   `{name: reload, listen: restart, command: "true"}`,
+		"uncounted": `{name: restart, when: not paused, command: "true", changed_when: false}`,
+		"ruled out": `{name: restart, when: paused, command: "true"}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			tasks := "\nvars: {paused: false}\ntasks: [" + writeConf + ", " + gate + "]\nhandlers: "
+			l.fails("gate", l.play(tasks+`[{name: restart, when: not paused, command: "true"}]`))
+			l.write("a/fixed", "")
+			site := l.play(tasks + "[" + later + "]")
+			l.expect(string(l.check(site).Drift()), string(report.DriftUnknown))
+			l.must(os.RemoveAll(filepath.Join(l.dir, "a/state/owed")))
+			l.expect(string(l.check(site).Drift()), string(report.InSync))
+		})
+	}
+}
+
 func TestPendingValuesSurviveTheDeathOfTheShell(t *testing.T) {
 	l := newLab(t, "a")
 	site := l.play(`

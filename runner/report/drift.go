@@ -5,9 +5,9 @@ type Drift string
 
 // The findings of a check.
 const (
-	InSync       Drift = "in_sync" // every task was checked, and none would change anything
+	InSync       Drift = "in_sync" // every task that can report a change was checked, and none would
 	Drifted      Drift = "drifted" // a change is planned
-	DriftUnknown Drift = "unknown" // none is planned, but a task is waiting or has failed, or a task or a host was not checked
+	DriftUnknown Drift = "unknown" // none is planned, but a task is waiting or has failed, a handler is pending, or such a task or a host was not checked
 )
 
 // Drift returns the finding of a check, and "" for any other run.
@@ -20,7 +20,7 @@ func (s Summary) Drift() Drift {
 		if c.Planned > 0 {
 			return Drifted
 		}
-		unknown = unknown || c.Waiting+c.Unchecked+c.Failed > 0 || c.Unreachable
+		unknown = unknown || c.Waiting+c.Failed > 0 || c.Unchecked > c.Harmless || c.Unreachable
 	}
 	if unknown {
 		return DriftUnknown

@@ -77,6 +77,10 @@ type Event struct {
 	// it, such as a command that was not run. Found says why.
 	Unchecked bool
 
+	// Harmless is set for an Unchecked task that can never report a change, such as an assertion. It has
+	// no bearing on [Summary.Drift]. A strict check never sets it.
+	Harmless bool
+
 	// Leftover is set in Task events of a handler, or of a task with IfChanged, that runs only because an
 	// earlier run has left it pending.
 	Leftover *Leftover
@@ -178,6 +182,7 @@ type Counts struct {
 	Rescued int  // failed tasks that the recipe has handled; Failed does not include them
 
 	Unchecked int // the tasks among OK and Skipped that a check has not looked at
+	Harmless  int // the tasks among Unchecked that can never report a change; 0 in a strict check
 
 	Inapplicable int // the tasks with a [Skip] event; Skipped does not include them
 

@@ -102,6 +102,7 @@ type task struct {
 	Provisional bool `json:"provisional,omitempty"`
 	Ran         bool `json:"ran,omitempty"`
 	Unchecked   bool `json:"unchecked,omitempty"`
+	Harmless    bool `json:"harmless,omitempty"`
 
 	Cause     string     `json:"cause,omitempty"`
 	Command   *command   `json:"command,omitempty"`
@@ -172,7 +173,7 @@ func newTask(e Event) task {
 	t := task{
 		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Source: f.Source, Result: e.Result, Found: f.Found, Digest: e.Digest,
 		Error: f.Message, Stdout: f.Stdout, Stderr: f.Stderr, Hint: f.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
-		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked, Harmless: e.Harmless,
 		Cause: cause(f), Command: (*command)(f.Command), Condition: newCondition(f.Condition), Quote: (*quote)(f.Quote), YAML: e.YAML,
 	}
 	t.Place, t.Role, t.Leftover = e.Place, e.Role, e.Leftover
@@ -261,6 +262,7 @@ type counts struct {
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
 	Unchecked   int  `json:"unchecked,omitempty"`
+	Harmless    int  `json:"harmless,omitempty"`
 
 	Inapplicable int `json:"inapplicable,omitempty"`
 

@@ -72,7 +72,7 @@ func (w *walker) isRepeatable(name string, list *assignment) bool {
 	if a == nil {
 		return false
 	}
-	if a.registers(name) && !w.run.onlyReads(a.task) {
+	if a.registers(name) && !w.run.neverChanges(a.task) {
 		return false
 	}
 	if a.task.Loop != nil || a.earlier.find(name) != nil {
@@ -97,12 +97,4 @@ func (w *walker) isRepeatable(name string, list *assignment) bool {
 		}
 	}
 	return true
-}
-
-// onlyReads reports whether a task can never report a change.
-func (r *Run) onlyReads(t *project.Task) bool {
-	if len(t.ChangedWhen) > 0 {
-		return isFalse(t.ChangedWhen)
-	}
-	return r.modules[t.Module].Reports
 }

@@ -258,7 +258,7 @@ func (w *walker) noteWork(t *project.Task, sc *scope) {
 }
 
 // settleCarryover keeps a carryover pending, with a warning, unless it is done.
-func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
+func (w *walker) settleCarryover(i int, left *carryover, at *scope, ran bool) {
 	why := "its condition is false in this run, so it stays pending"
 	switch {
 	case left.lacks == errNoInstance:
@@ -273,6 +273,12 @@ func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
 	}
 	w.handlers[i].stranded = extend(w.handlers[i].stranded, left.earlierRun)
 	w.warnOfCarryover(left, why)
+	if w.check != nil {
+		sc := left.scope.enter(&left.task.Keywords)
+		sc.carryover = left
+		c := call{walker: w, task: left.task, scope: sc, view: w.quietly(sc, left.values), id: at.id()}
+		c.reportUnchecked("an earlier run has left it pending, and this one cannot run it", false)
+	}
 }
 
 func (w *walker) warnOfCarryover(left *carryover, why string) {

@@ -283,7 +283,7 @@ func (w *walker) runHandler(i int, at *scope) error {
 				return err
 			}
 		}
-		w.settleCarryover(i, left, w.executed > executed)
+		w.settleCarryover(i, left, place, w.executed > executed)
 	}
 	executed := w.executed
 	if today {
@@ -293,7 +293,7 @@ func (w *walker) runHandler(i int, at *scope) error {
 	}
 	for _, left := range covered {
 		left.worked = true // as far as this run's values ask for
-		w.settleCarryover(i, left, w.executed > executed)
+		w.settleCarryover(i, left, at, w.executed > executed)
 	}
 	return w.clearRecords(i, h.notifications)
 }

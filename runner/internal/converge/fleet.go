@@ -73,6 +73,8 @@ type Config struct {
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool
 
+	StrictCheck bool // no task counts as [report.Event.Harmless]
+
 	Peers *Peers // nil unless the run is distributed
 
 	// Sequential does all work in the caller's goroutine, even that of hosts

@@ -42,8 +42,8 @@ func parseLeftover(output string) leftover {
 }
 
 // WarnOfLeftovers names the pending handlers that this run does not declare. They may
-// belong to another recipe, but if they were renamed, nothing will ever run them. Call
-// it after all stages.
+// belong to another recipe, but if they were renamed, nothing will ever run them. A check
+// also reports them as not checked. Call it after all stages.
 func (f *Fleet) WarnOfLeftovers() {
 	type file struct {
 		dir  directory
@@ -66,6 +66,9 @@ func (f *Fleet) WarnOfLeftovers() {
 				path := h.leftover.path + "/" + name
 				hosts[path] = append(hosts[path], h.Name)
 				become[path] = become[path] || h.inventory.Connection.Become.Enabled
+				if m, ok := program.MarkerOf(name); ok && f.cfg.Check {
+					reportLeftover(h, m)
+				}
 			}
 		}
 	}
@@ -76,4 +79,18 @@ func (f *Fleet) WarnOfLeftovers() {
 				f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)))
 		}
 	}
+}
+
+// reportLeftover keeps a check from finding a host in sync while work is pending there.
+func reportLeftover(h *Host, m program.Marker) {
+	e := report.Event{
+		Kind: report.Task, Type: report.TypeHandler, Host: h.Name, Task: m.String(), Result: report.Skipped,
+		Unchecked: true, Found: "not checked: an earlier run has left it pending, and it is not part of this one",
+	}
+	if m.IsUpdate() {
+		e.Type = report.TypeRollingUpdate
+	}
+	h.Outcome.counts.Unchecked++
+	h.Outcome.count(e.Result)
+	h.events.Emit(e)
 }

@@ -94,6 +94,10 @@ func (d *driver) Report(v program.Verdict) error {
 			last.Result = report.Skipped
 		}
 		h.Outcome.counts.Unchecked++
+		last.Harmless = v.Harmless && !h.fleet.cfg.StrictCheck
+		if last.Harmless {
+			h.Outcome.counts.Harmless++
+		}
 	}
 	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
 	if !v.Hidden {

@@ -45,7 +45,7 @@ type Engine struct {
 	Audience fault.Audience
 	Timing   session.Timing
 
-	NoLookahead, DriftOnly bool // see [converge.Config]
+	NoLookahead, DriftOnly, StrictCheck bool // see [converge.Config]
 
 	// Patient waits for callbacks that block, even after the run is canceled.
 	Patient bool

@@ -76,7 +76,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 			cells = append(cells, r.styles.quiet.Render(string(result)+"=0"))
 		}
 	}
-	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked, Inapplicable: c.Inapplicable}
+	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked, Harmless: c.Harmless, Inapplicable: c.Inapplicable}
 	add(report.OK, c.OK, false)
 	add(report.Changed, c.Changed, inSync && !check)
 	add(report.Planned, c.Planned, inSync && check)

@@ -88,7 +88,7 @@ arguments may use templates and variables. "hrun doc" lists the modules.
 		case cmd.ArgsLenAtDash() != 1 || len(args) < 2:
 			return cmderr.Usagef("usage: hrun exec PATTERN -i INVENTORY -- COMMAND..., or -m MODULE instead of the command")
 		}
-		for _, name := range []string{"check", "check-commands", "diff", "exit-code", "detailed-exit-code", "lock-wait"} {
+		for _, name := range []string{"check", "check-commands", "diff", "exit-code", "detailed-exit-code", "strict-check", "lock-wait"} {
 			if given(name) {
 				return cmderr.Usagef("--%s is only for a module (-m); a command after -- always runs", name)
 			}

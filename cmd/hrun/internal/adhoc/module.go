@@ -51,6 +51,7 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 		return err
 	}
 	o.Limit, o.LockWait, o.TaskTimeout = f.limit, f.lockWait, cmp.Or(f.taskTimeout, -1)
+	o.StrictCheck = f.exitCode.Strict
 	out := &results{in: in, module: project.ShortName(f.module), json: f.output.JSON()}
 	ctx = observe.With(interp.WithCaller(ctx, interp.Caller{Play: &play}), out)
 	book := playbook.Playbook{Files: []string{f.module}, Diff: f.diff, Verbosity: f.output.Verbosity(), CheckCommands: f.checkCommands}
@@ -110,6 +111,8 @@ func (f *execFlags) play(pattern string) (value.Node, error) {
 		return value.Node{}, cmderr.Usagef("-m takes the name of one module, and -a its arguments; \"hrun doc\" lists the modules")
 	case f.exitCode.Given() != "" && !f.check:
 		return value.Node{}, cmderr.Usagef("%s requires --check", f.exitCode.Given())
+	case f.exitCode.Strict && !f.check:
+		return value.Node{}, cmderr.Usagef("--strict-check requires --check")
 	case f.checkCommands && !f.check:
 		return value.Node{}, cmderr.Usagef("--check-commands requires --check")
 	case f.lockWait < 0:

@@ -139,6 +139,8 @@ func (f *applyFlags) validate() error {
 		return cmderr.Usagef("--syntax-check cannot be combined with a list or with --output json")
 	case f.exitCode.Given() != "" && !f.check:
 		return cmderr.Usagef("%s requires --check; use --assert-idempotent to test a run that makes changes", f.exitCode.Given())
+	case f.exitCode.Strict && !f.check:
+		return cmderr.Usagef("--strict-check requires --check")
 	case f.checkCommands && !f.check && !f.assertIdempotent:
 		return cmderr.Usagef("--check-commands requires --check or --assert-idempotent")
 	case f.output.JSON() && (f.listHosts || f.listTasks):

@@ -50,6 +50,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
 	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, confirm(in, w.out)
+	o.StrictCheck = f.exitCode.Strict
 	o.BeyondPlan = beyondPlan(in, f, w.out)
 	o = in.Config.Adjust(o)
 	all, err := w.decode(ctx, in, f, names, o.Limit)

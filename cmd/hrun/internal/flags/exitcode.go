@@ -12,13 +12,18 @@ import (
 )
 
 // ExitCode is the flags that turn the findings of a check into an exit code.
-type ExitCode struct{ plain, detailed bool }
+type ExitCode struct {
+	plain, detailed bool
+
+	Strict bool // for [runner.Options.StrictCheck]
+}
 
 // Register adds the flags. When starts their help, such as "with --check, ".
 func (f *ExitCode) Register(cmd *cobra.Command, when string) {
 	fs := cmd.Flags()
 	fs.BoolVar(&f.plain, "exit-code", false, when+"exit 3 if changes are pending")
 	fs.BoolVar(&f.detailed, "detailed-exit-code", false, when+"exit 3 if changes are planned, and 6 if the check could not tell")
+	fs.BoolVar(&f.Strict, "strict-check", false, when+"never report hosts as in sync while a task is not checked, even one that cannot report a change")
 }
 
 // Given returns the flag that is in effect, or "".
@@ -36,7 +41,8 @@ func (f ExitCode) Given() string {
 func (f ExitCode) Err(result runner.Result) error {
 	if f.detailed && result.Drift() == report.DriftUnknown {
 		unchecked := slices.DeleteFunc(slices.Sorted(maps.Keys(result.Hosts)), func(name string) bool {
-			return result.Hosts[name].Waiting+result.Hosts[name].Unchecked == 0 && !result.Hosts[name].Unreachable
+			h := result.Hosts[name]
+			return h.Waiting == 0 && h.Unchecked == h.Harmless && !h.Unreachable
 		})
 		if len(unchecked) > 0 {
 			return &cmderr.PendingError{Hosts: unchecked, Unknown: true}

@@ -99,6 +99,8 @@ func newCase(e record.Entry) testCase {
 		c.Failure = problem
 	case e.Result == report.Planned:
 		c.pending = problem
+	case e.Harmless:
+		c.Skipped = problem
 	case e.Result == report.Waiting, e.Unchecked:
 		c.Skipped, c.pending = problem, problem
 	case e.Result == report.Skipped:

@@ -73,6 +73,7 @@ type event struct {
 	Provisional bool          `json:"provisional,omitempty"`
 	Ran         bool          `json:"ran,omitempty"`
 	Unchecked   bool          `json:"unchecked,omitempty"`
+	Harmless    bool          `json:"harmless,omitempty"`
 	Locked      bool          `json:"locked,omitempty"`
 	Warning     string        `json:"warning,omitempty"`
 	WarningName string        `json:"warning_name,omitempty"`
@@ -174,6 +175,7 @@ type counts struct {
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
 	Unchecked   int  `json:"unchecked,omitempty"`
+	Harmless    int  `json:"harmless,omitempty"`
 
 	Inapplicable int `json:"inapplicable,omitempty"`
 
@@ -198,7 +200,7 @@ func store(e Entry) event {
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
 		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
-		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked, Harmless: e.Harmless,
 		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML,
 	}
 	if c := e.Condition; c != nil {
@@ -222,7 +224,7 @@ func (s event) load() Entry {
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
 		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
-		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
+		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked, Harmless: s.Harmless,
 		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML,
 	}}
 	if c := s.Condition; c != nil {

@@ -1,0 +1,58 @@
+package interp
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// A task that a check has not looked at may hide drift, unless it can never report a change.
+
+// neverChanges reports whether a task can never report a change. Tasks that it includes do not count.
+func (r *Run) neverChanges(t *project.Task) bool {
+	if len(t.ChangedWhen) > 0 {
+		return isFalse(t.ChangedWhen)
+	}
+	m, a := r.modules[t.Module], r.actions[t.Module]
+	switch {
+	case t.Code != nil:
+		return false
+	case a.run != nil:
+		return !a.addsHosts
+	case m.Run == nil: // Ansible's guidelines reserve these names for modules that only read
+		return strings.HasSuffix(t.Module, "_info") || strings.HasSuffix(t.Module, "_facts")
+	case t.Module == "uri":
+		fromTemplate := slices.ContainsFunc(t.Args, func(args value.Node) bool { return args.Kind == value.Text })
+		return !fromTemplate && !hasKey(t.Args, "dest")
+	}
+	return m.Reports || m.Waits || t.Module == "ping"
+}
+
+// isHarmless reports whether no change can come of the call, or of the tasks that it includes. Its failure
+// may start a rescue, and a pending handler is work in itself.
+func (c *call) isHarmless() bool {
+	if c.scope.rescuable || c.scope.carryover != nil {
+		return false
+	}
+	return c.run.areHarmless(c.withIncluded())
+}
+
+func (r *Run) areHarmless(tasks []foundTask) bool {
+	return !slices.ContainsFunc(tasks, func(found foundTask) bool {
+		return found.opaque || found.task.Block == nil && !r.neverChanges(found.task)
+	})
+}
+
+// withIncluded returns the call's task, and those that it includes as far as they can be read. Handlers are
+// left out, since only a change runs them.
+func (c *call) withIncluded() (all []foundTask) {
+	v := &visitor{play: c.Play, loader: c.run.quietLoader(nil), visit: func(found foundTask) {
+		if found.scope.handler == c.scope.handler {
+			all = append(all, found)
+		}
+	}}
+	v.tasks([]*project.Task{c.task}, c.outer, true)
+	return all
+}
