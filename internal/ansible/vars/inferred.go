@@ -253,6 +253,9 @@ func isResult(d *jinja.Dict) bool {
 }
 
 func (s *search) scalar(text string, isText bool, e secret.Evidence) {
+	if s.run.secrets.is(text) { // it is masked already
+		return
+	}
 	s.run.inferred.judge(text, e)
 	if e == secret.Named && mayBePassword(text, isText) {
 		s.run.inferred.passwords.Infer(text)

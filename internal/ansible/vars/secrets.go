@@ -22,11 +22,14 @@ type secrets struct {
 
 const longSecret = secret.Distinct
 
-func (s *secrets) add(text string) {
+func (s *secrets) is(text string) bool {
 	s.mu.RLock()
-	has := s.has[text]
-	s.mu.RUnlock()
-	if has || text == "" {
+	defer s.mu.RUnlock()
+	return s.has[text]
+}
+
+func (s *secrets) add(text string) {
+	if s.is(text) || text == "" {
 		return
 	}
 	if s.conceal != nil { // first, since others skip what the set has
