@@ -1,13 +1,11 @@
 package systemtest
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +15,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 // Listing describes files so that two runs of the same work have the same description.
@@ -48,9 +48,12 @@ func (l Listing) Of(t testing.TB, dirs ...string) string {
 			status := info.Sys().(*syscall.Stat_t)
 			times := l.times(path) // before the file is read
 			content, err := l.content(path, info.Mode())
-			entry := fmt.Sprintf("%s %v %s:%s%s%s%s\n", strings.TrimPrefix(path, l.Root), info.Mode(),
+			entry := fmt.Sprintf("%s %v %s:%s%s%s%s\n", l.name(path), info.Mode(),
 				users.of(status.Uid), groups.of(status.Gid), acls(path), times, content)
-			entries = append(entries, l.neutral(entry))
+			entries = append(entries, entry)
+			if info.IsDir() && isRepository(path) {
+				return filepath.SkipDir
+			}
 			return err
 		}))
 	}
@@ -58,10 +61,24 @@ func (l Listing) Of(t testing.TB, dirs ...string) string {
 	return strings.Join(entries, "")
 }
 
-// neutral also replaces the process ID and the time in the names of backups.
-func (l Listing) neutral(text string) string {
-	backup := regexp.MustCompile(`\.\d+\.\d{4}-\d\d-\d\d@\d\d:\d\d:\d\d~`)
-	return backup.ReplaceAllString(strings.ReplaceAll(text, l.Scratch, "/SCRATCH"), ".BACKUP~")
+// Parts of names and texts that differ from run to run.
+var (
+	backupSuffix = lazyregexp.New(`\.\d+\.\d{4}-\d\d-\d\d@\d\d:\d\d:\d\d~`)
+	randomName   = lazyregexp.New(`[0-9a-f]{8}`)
+	timestamp    = lazyregexp.New(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}|^\d+:\d+\n$`) // or a process with its start time
+	keyOrHash    = lazyregexp.New(`(?s)-----BEGIN .*|[A-Za-z0-9+/]{27,}`)
+)
+
+func (l Listing) name(path string) string {
+	path = strings.ReplaceAll(strings.TrimPrefix(path, l.Root), l.Scratch, "/SCRATCH")
+	return randomName().ReplaceAllString(backupSuffix().ReplaceAllString(path, ".BACKUP~"), "RANDOM")
+}
+
+// isRepository reports whether git owns a directory, whose files then depend on its version and the clock.
+func isRepository(dir string) bool {
+	_, head := os.Stat(dir + "/HEAD")
+	_, objects := os.Stat(dir + "/objects")
+	return head == nil && objects == nil
 }
 
 // accounts are names by ID.
@@ -122,19 +139,19 @@ func (l Listing) times(path string) (text string) {
 	return text
 }
 
-// content returns a link's target, a short text, or else a digest.
+// content returns a link's target, a short text, or else a digest. Archives hold times, and so have none.
 func (l Listing) content(path string, mode fs.FileMode) (string, error) {
 	if mode&fs.ModeSymlink != 0 {
 		target, err := os.Readlink(path)
-		return " -> " + target, err
+		return " -> " + l.name(target), err
 	}
-	if !mode.IsRegular() {
+	if !mode.IsRegular() || slices.Contains([]string{".tar", ".tgz", ".gz", ".zip"}, filepath.Ext(path)) {
 		return "", nil
 	}
 	body, err := os.ReadFile(path)
-	if len(body) > 4096 || !utf8.Valid(body) {
-		body = bytes.ReplaceAll(body, []byte(l.Scratch), nil)
-		return fmt.Sprintf(" %.8x", sha256.Sum256(body)), err
+	text := strings.ReplaceAll(string(body), l.Scratch, "/SCRATCH")
+	if len(text) > 4096 || !utf8.ValidString(text) {
+		return fmt.Sprintf(" %.8x", sha256.Sum256([]byte(text))), err
 	}
-	return " " + strconv.Quote(string(body)), err
+	return " " + strconv.Quote(keyOrHash().ReplaceAllString(timestamp().ReplaceAllString(text, "TIME"), "KEY")), err
 }

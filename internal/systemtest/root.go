@@ -34,7 +34,12 @@ mv "$image/new" "$image/root" && printf '%s\n' "$tools" >"$image/tools"`
 }
 
 // utilities are the packages that tests of files and accounts need, besides the essential ones.
-const utilities = "acl,bzip2,curl,iproute2,openssh-client,openssl,passwd,procps,sudo,unzip,xz-utils,zip,zstd"
+const utilities = "acl,bzip2,curl,file,git,iproute2,openssh-client,openssl,passwd,procps,python3,sudo,unzip,xz-utils,zip,zstd"
+
+// addForky adds the sources of Debian 14. The uutils of Debian 13 is much older than that of Ubuntu 26.04.
+// The newer one needs the C library of its release.
+const addForky = `cd "$1/etc/apt" && sources=$(find . -name '*.list' -exec sed -n 's/ trixie / forky /p' {} +) &&
+echo "$sources" >sources.list.d/forky.list`
 
 // preferRust replaces the programs that Ubuntu 26.04 replaces. It too keeps GNU's cp, mv and rm.
 const preferRust = `cd "$1" && for path in $(grep bin/ var/lib/dpkg/info/coreutils.list); do
@@ -51,15 +56,15 @@ chroot . /usr/bin/busybox --install -s /usr/bin`
 // Root returns the system's root file system, which it builds if necessary. Tests must not change it.
 func (s System) Root(t testing.TB) string {
 	t.Helper()
+	name := "tools-" + string(s)
 	trixie := image.Release{Distribution: "debian", Suite: "trixie"}
 	switch s {
 	case Debian13:
-		return Build(t, string(s), trixie, utilities)
+		return Build(t, name, trixie, utilities)
 	case Uutils:
-		forky := image.Release{Distribution: "debian", Suite: "forky"}
-		return Build(t, string(s), forky, utilities+",rust-coreutils,sudo-rs", "--customize-hook="+preferRust)
+		return Build(t, name, trixie, utilities+",libc-bin/forky,rust-coreutils/forky,sudo-rs/forky", "--setup-hook="+addForky, "--customize-hook="+preferRust)
 	case BusyBox:
-		return Build(t, string(s), trixie, "busybox", "--variant=extract", "--extract-hook="+onlyApplets)
+		return Build(t, name, trixie, "busybox", "--variant=extract", "--extract-hook="+onlyApplets)
 	case Reference, Bash:
 		return "/"
 	}

@@ -21,7 +21,7 @@ const (
 	// Debian13 has newer versions of GNU's tools.
 	Debian13 System = "debian13"
 
-	// Uutils is Debian 14 with uutils and sudo-rs, as near to Ubuntu 26.04 as Debian's packages allow.
+	// Uutils is Debian 13 with the uutils and sudo-rs of Debian 14, as near to Ubuntu 26.04 as Debian's packages allow.
 	Uutils System = "uutils"
 
 	// BusyBox has no other program.
@@ -54,6 +54,7 @@ func (s System) Login() []string {
 // Its /home, /opt, /root and /srv start empty.
 type Machine struct {
 	Enter []string // the command that runs its arguments there, in /
+	Visit []string // is like Enter, but keeps this machine's network, and so reaches the servers of a test
 	Root  string   // where this process finds the machine's /
 }
 
@@ -100,7 +101,11 @@ func (s System) Start(t testing.TB) Machine {
 		_ = cmd.Wait()
 	})
 	pid := strconv.Itoa(cmd.Process.Pid)
-	return Machine{Enter: []string{"nsenter", "-t", pid, "-m", "-n", "-u", "--"}, Root: "/proc/" + pid + "/root"}
+	return Machine{
+		Enter: []string{"nsenter", "-t", pid, "-m", "-u", "-n", "--"},
+		Visit: []string{"nsenter", "-t", pid, "-m", "-u", "--"},
+		Root:  "/proc/" + pid + "/root",
+	}
 }
 
 func must(t testing.TB, err error) {

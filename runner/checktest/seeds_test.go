@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/systemtest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -39,6 +40,9 @@ type language struct {
 
 // test tries each seed in a subtest.
 func (f family) test(t *testing.T) {
+	if systemtest.Chosen() != "" { // its part has other tests, too
+		f.seeds = min(f.seeds, 100)
+	}
 	first, last := seedsUpTo(t, f.seeds)
 	total := tally{broken: map[property]int{}}
 	t.Cleanup(func() { total.report(t, f.seeds) })

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -83,7 +84,7 @@ func zipped(t testing.TB, members ...member) []byte {
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
 	for _, m := range members {
-		h := &zip.FileHeader{Name: m.name}
+		h := &zip.FileHeader{Name: m.name, Modified: time.Date(2020, 1, 2, 3, 4, 6, 0, time.UTC)}
 		h.SetMode(m.mode)
 		f, err := w.CreateHeader(h)
 		if err != nil {

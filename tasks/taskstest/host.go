@@ -55,7 +55,7 @@ func NewHost(t testing.TB, kind string, commands map[string]string) *Host {
 			t.Fatalf("unknown kind of host %q", kind)
 		}
 		h.Shell.Argv = []string{"sh"}
-		h.Shell.enter = systemtest.System(kind).Start(t).Enter
+		h.Shell.enter = systemtest.System(kind).Start(t).Visit
 	}
 	h.stand(commands)
 	return h

@@ -27,8 +27,8 @@ func Compare(t *testing.T, system systemtest.System, cases []Case) {
 // leaves replays the case on a system, and describes the files afterwards.
 func (c Case) leaves(t *testing.T, system systemtest.System) string {
 	t.Helper()
-	m := system.Start(t)
 	began := time.Now()
+	m := system.Start(t)
 	w := newWorkspace(t, c, machine{enter: m.Enter, login: system.Login()})
 	w.replay(t)
 	return systemtest.Listing{Root: m.Root, Scratch: w.root, Began: began}.Of(t, w.path("work"), "/home", "/opt", "/srv")

@@ -66,7 +66,7 @@
       shell: >-
         cd {{ dir }}/. && find . -mindepth 1 ! -name '*~' | LC_ALL=C sort | while IFS= read -r n; do
         printf '%s %s %s ' "$n" "$(stat -c '%A %u:%g' "$n")" "$(readlink "$n")";
-        if [ -f "$n" ] && [ ! -L "$n" ]; then stat --printf '%h ' "$n"; cat "$n" | od -An -c | tr -d ' \n'; fi; echo; done
+        if [ -f "$n" ] && [ ! -L "$n" ]; then printf '%s ' "$(stat -c %h "$n")"; cat "$n" | od -An -c | tr -d ' \n'; fi; echo; done
       register: tree
       changed_when: false
     - name: what is there, listed

@@ -99,7 +99,7 @@
       shell: >-
         cd {{ dir }}/got && find . -mindepth 1 ! -name '*~' | LC_ALL=C sort | while IFS= read -r n; do
         printf '%s %s %s ' "$n" "$(stat -c '%A %u:%g' "$n")" "$(readlink "$n")";
-        if [ -f "$n" ] && [ ! -L "$n" ]; then stat --printf '%h ' "$n"; head -c 60 "$n" | od -An -c | tr -d ' \n'; fi; echo; done
+        if [ -f "$n" ] && [ ! -L "$n" ]; then printf '%s ' "$(stat -c %h "$n")"; head -c 60 "$n" | od -An -c | tr -d ' \n'; fi; echo; done
       register: tree
       changed_when: false
     - name: what is there, listed
