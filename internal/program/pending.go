@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -57,7 +58,7 @@ done; [ -n "$hrun_written" ]`)
 			files += ` "$hrun_state"/owed/` + sh.Script(name)
 		}
 	}
-	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, "sync"+files+` "$hrun_state"/owed`)
+	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, stage.Sync+files+` "$hrun_state"/owed`)
 	return sh.Lines(
 		define+`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
 		`set --`,

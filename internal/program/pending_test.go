@@ -13,7 +13,7 @@ func TestARecordIsOnlyWrittenIfItDiffers(t *testing.T) {
 	const (
 		start = `hrun_state=$ROOT/state file=$ROOT/state/owed/to-reload
 mv() { echo written; command mv "$@"; }
-sync() { [ "$1" != "$file" ] || echo synced; }
+sync() { [ "$2" != "$file" ] || echo synced; }
 `
 		show = ` && sed '1s/.* //; s/.*"task":"\(.*\)".*/\1/' "$file"`
 	)

@@ -4,6 +4,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/internal/checksum"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -75,8 +76,8 @@ func (f File) inherits() sh.Script {
 // the old file is kept and the candidate is removed.
 func (f File) Script() sh.Script {
 	steps := []sh.Script{
-		f.create(), f.Fill, f.dropDefaultACL(), f.inherit(), f.Check, f.chown(), f.chmod(), f.label(), f.Adjust,
-		f.verify(), `sync "./$n"`, f.Last, f.unlink(),
+		f.noteDefaultACL(), f.create(), f.Fill, f.dropDefaultACL(), f.inherit(), f.Check, f.chown(), f.chmod(), f.label(), f.Adjust,
+		f.verify(), syncCandidate, f.Last, f.unlink(),
 	}
 	var remember sh.Script
 	if f.Mode == "" {
@@ -104,24 +105,6 @@ else
 	mv -fT "./$n" "../$n"
 fi; } &&
 ` + syncParent
-
-// syncParent syncs the directory above. That takes the right to read it, so a user who may only write
-// there syncs the whole file system.
-const syncParent sh.Script = `if [ -r .. ]; then sync ..; else sync -f .; fi`
-
-// HasDefaultACL succeeds in a staging directory that has inherited a default ACL.
-const HasDefaultACL sh.Script = `case $(ls -ld .) in ??????????+*) ;; *) false ;; esac`
-
-// dropDefaultACL copies the permissions of a file without an ACL, which needs no setfacl(1).
-func (f File) dropDefaultACL() sh.Script {
-	if !f.NoDefaultACL {
-		return ""
-	}
-	return `if ! { ` + f.inherits() + `; } && ` + HasDefaultACL + `; then
-	home=${SUDO_USER:+${hrun_login-}}
-	[ "$(stat -c %d .)" != "$(stat -Lc %d "${home:-$HOME}" 2>/dev/null)" ] || cp --attributes-only --preserve=mode /dev/null "./$n"
-fi`
-}
 
 // inherit copies the old file's attributes to the candidate. That must be filled first: the mode
 // may forbid writing, and a write clears capabilities and set-id bits. If cp(1) cannot copy
@@ -265,8 +248,16 @@ case $rc in 126|127) echo 'not verified: the verifier cannot be run yet' ;; *) e
 )`
 }
 
-// Text returns the [File.Fill] for a text.
-func Text(text string) sh.Script { return sh.Feed([]byte(text), `cat >"./$n"`) }
+// Text returns the [File.Fill] for a text. The shell writes it without starting a process. If that
+// fails, cat(1) tries again, because it says why.
+func Text(text string) sh.Script {
+	const write = `cat >"./$n"`
+	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
+		return sh.Feed([]byte(text), write)
+	}
+	return `{ hrun_text=` + sh.Word(text) + `
+printf %s "$hrun_text" 2>/dev/null >"./$n" || printf %s "$hrun_text" | ` + write + `; }`
+}
 
 // Uploaded is the [File.Fill] for the upload of a step.
 const Uploaded sh.Script = `cat "$hrun_upload" >"./$n"`

@@ -24,7 +24,7 @@ func beside(start, undo sh.Script, steps ...sh.Script) sh.Script {
 		undo += "; "
 	}
 	return `(
-` + start + `trap '` + undo + `rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"; ` + Forget + `' EXIT
+` + start + `trap '` + undo + `rmdir "../$t" 2>/dev/null || { rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"; }; ` + Forget + `' EXIT
 ` + sh.Lines(steps...) + `
 )`
 }
@@ -72,6 +72,12 @@ func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 		Relabel(`"../$n"`),
 		syncParent,
 	)...)
+}
+
+// HasEntries returns a test for whether the directory that a shell word names has any. It starts no
+// program, and so can confirm an empty listing.
+func HasEntries(dir sh.Script) sh.Script {
+	return `(set +f; for e in ` + dir + `/* ` + dir + `/.[!.]* ` + dir + `/..?*; do [ ! -e "$e" ] && [ ! -L "$e" ] || exit 0; done; exit 1)`
 }
 
 // Unmounted returns a script that exits 1 if anything is mounted under p. On

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
@@ -182,8 +183,8 @@ func prefixed(prefix, text string) (all []string) {
 func list(entries []string) sh.Script {
 	const staged = liveness.ContestedPath + ".new"
 	return sh.Cmd("printf", append([]string{`%s\n`}, entries...)...) + " >" + staged + " && " +
-		sh.Cmd("chmod", "644", staged) + " && " + sh.Cmd("sync", staged) + " && " +
-		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + sh.Cmd("sync", path.Dir(staged))
+		sh.Cmd("chmod", "644", staged) + " && " + stage.Sync + " " + sh.Word(staged) + " && " +
+		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + stage.Sync + " " + sh.Word(path.Dir(staged))
 }
 
 // Sample simulates a new node.

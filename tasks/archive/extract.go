@@ -112,9 +112,11 @@ l=$(find . -name '*
 *') || exit
 [ -z "$l" ] || refuse 'names with newlines' "$l"
 [ ! -e ./` + stamp + ` ] && [ ! -L ./` + stamp + ` ] || refuse 'a reserved name' ./` + stamp + `
-l=$(find . ! -type d -exec stat -c '%h %i' {} + | sort | uniq -c | awk '$1 != $2') || exit
+l=$(find . ! -type d -exec stat -c '%h %i' {} +) || exit
+[ -z "$l" ] || l=$(printf '%s\n' "$l" | sort | uniq -c | awk '$1 != $2') || exit
 [ -z "$l" ] || refuse 'hard links to outside files (link count and inode)' "$l"
-l=$(find . -type l -exec sh -c 'for l; do t=$(readlink "$l") && printf "%s\n%s\n" "$l" "$t" || exit; done' sh {} + | awk '
+l=$(find . -type l -exec sh -c 'for l; do t=$(readlink "$l") && printf "%s\n%s\n" "$l" "$t" || exit; done' sh {} + && echo end) || exit
+l=$(printf %s "${l%end}" | awk '
 NR % 2 { name = $0; next }
 {
 	depth = split(name, at, "/") - 2

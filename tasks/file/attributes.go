@@ -112,6 +112,9 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 // strangers summarizes the files with a different owner, or returns Owner if
 // there are none. It also returns their owners, as UID:GID.
 func (a Attributes) strangers(counts string) (summary string, ids []string, err error) {
+	if strings.TrimSpace(counts) == "" {
+		return "", nil, fmt.Errorf("find lists nothing in %s, not even the directory", a.Path)
+	}
 	var others []string
 	for line := range strings.Lines(counts) {
 		count, rest := text.Cut(strings.TrimSpace(line))

@@ -30,13 +30,14 @@ func (r replacement) keep() sh.Script {
 	if r.secret {
 		copied = `cp "../$n" "./$n~" && chmod 600 "./$n~"`
 	}
+	copied = `{ ! ` + stage.GetsDefaultACL(`"./$n~"`) + ` || ` + stage.DropACL(`"./$n~"`) + `; } && ` + copied
 	return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then
 	i=1
 	while [ -e "../$n.~$i~" ] || [ -L "../$n.~$i~" ]; do
 		if [ -f "../$n.~$i~" ] && [ ! -L "../$n.~$i~" ] && cmp -s "../$n" "../$n.~$i~"; then i=; break; fi
 		i=$((i + 1))
 	done
-	[ -z "$i" ] || { ` + copied + ` && sync "./$n~" && ln "./$n~" "../$n.~$i~" && rm -f "./$n~"; }
+	[ -z "$i" ] || { ` + copied + ` && ` + stage.Sync + ` "./$n~" && ln "./$n~" "../$n.~$i~" && rm -f "./$n~"; }
 fi`
 }
 

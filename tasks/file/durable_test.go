@@ -80,7 +80,7 @@ func TestSynchronizedInOrder(t *testing.T) {
 		if _, r := h.Apply(file.Content{Path: h.Root + "/f", Body: "new"}); r.Err() != nil {
 			t.Fatal(r.Err())
 		}
-		if log, err := os.ReadFile(h.Root + "/log"); err != nil || string(log) != "sync ./f old\nsync .. new\n" {
+		if log, err := os.ReadFile(h.Root + "/log"); err != nil || string(log) != "sync -d ./f old\nsync -d .. new\n" {
 			t.Errorf("%s: %q, %v", kind, log, err)
 		}
 	}

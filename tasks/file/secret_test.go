@@ -33,10 +33,10 @@ func TestSecretConforms(t *testing.T) {
 }
 
 // The candidate of a secret must not be readable by others at any time, even
-// where the file that it replaces is. A cat that looks about while it is asked
-// to write the candidate sees the mode.
+// where the file that it replaces is. sha256sum is the first program to run
+// once the candidate is written, and sees the mode that it was created with.
 func TestSecretIsNeverReadableByOthers(t *testing.T) {
-	spy := map[string]string{"cat": `stat -c %a . "./$(ls)" >&2; exec /bin/cat "$@"`}
+	spy := map[string]string{"sha256sum": `case $PWD in */.hrun.*) stat -c %a . "./$(ls)" >&2 ;; esac; exec /usr/bin/sha256sum "$@"`}
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, spy)
 		write("key", "old", 0o644)(t, h.Root)

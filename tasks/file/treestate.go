@@ -67,6 +67,9 @@ func readTree(tree string, root state) (treeState, error) {
 		case word == "no" && len(f) >= 2:
 			return t, &KindError{Path: path.Join(tree, strings.TrimPrefix(detail, f[0]+" ")), Is: "not a directory; remove it first"}
 		case word == "names":
+			if after == "" && len(t.entries) > 0 {
+				return t, fmt.Errorf("find lists nothing in %s, although it has entries", tree)
+			}
 			t.names, err = readNames(after)
 			return t, err
 		case word == "target" && len(f) >= 2:

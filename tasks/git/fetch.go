@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/link"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -15,8 +16,9 @@ import (
 func (c Checkout) clone(ref, commit string) sh.Script {
 	owner, own := sh.Script(""), sh.Script("")
 	if c.User != "" {
-		owner = sh.Cmd("chown", c.User+":") + ` "./$n" && chmod 711 .`
-		own = link.In(c.Path, sh.Cmd("chown", c.User+":", "."))
+		chown := "chown " + hosttask.LoginOwner(c.User)
+		owner = chown + ` "./$n" && chmod 711 .`
+		own = link.In(c.Path, chown+" .")
 	}
 	return "fill() " + c.as(`umask 022
 cd "$work" && g init -q . || exit

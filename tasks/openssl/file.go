@@ -52,7 +52,7 @@ const (
 func section(name, path string, command sh.Script) sh.Script {
 	p := sh.Word(path)
 	return sh.Cmd("echo", "== "+name) + " && if [ -s " + p + " ]; then " + sh.Group(command) + " 2>/dev/null || if cat " + p + ` >/dev/null 2>&1; then echo invalid; else echo unreadable; fi
-else case $(LC_ALL=C stat -L -c '' ` + p + ` 2>&1) in ''|*': No such file or directory'|*': Not a directory') echo absent ;; *) echo unreadable ;; esac; fi`
+else case $(LC_ALL=C stat -L -c '' ` + p + ` 2>&1) in ''|*': No such file or directory'*|*': Not a directory'*) echo absent ;; *) echo unreadable ;; esac; fi`
 }
 
 // checkReadable returns an error if the section of a file says that it could not be read.

@@ -24,10 +24,12 @@ type Below struct {
 // walk returns the script that runs find(1) with an expression on everything below $p, and
 // with Follow also on what its links lead to. Loops of links make find fail, so the second
 // walk is judged only by its effect. The outer find must not see the braces of the inner one.
+//
+// The expression must not be in parentheses, where BusyBox never runs "-exec ... {} +".
 func (d Below) walk(expression func(followed bool) sh.Script) sh.Script {
-	through := `find -L "$@" ! -type l \( ` + expression(true) + ` \) 2>/dev/null; :`
+	through := `find -L "$@" -type l -o ` + expression(true) + ` 2>/dev/null; :`
 	return sh.Lines(
-		`find "$p" -mindepth 1 \( `+expression(false)+` \)`,
+		`find "$p" -mindepth 1 `+expression(false),
 		hosttask.If(d.Follow, `find "$p" -type l -exec sh -c `+sh.Word(strings.ReplaceAll(string(through), "{}", `{""}`))+" sh {} +"),
 	)
 }
@@ -36,7 +38,7 @@ func (d Below) walk(expression func(followed bool) sh.Script) sh.Script {
 const NoFind = "\nno find\n"
 
 // List prints each combination of attributes that occurs below the directory once, so its
-// output does not grow with the tree.
+// output does not grow with the tree. The changes use the same walk, so the shell confirms an empty listing.
 func (d Below) List(l hostfile.Look) sh.Script {
 	format := hostfile.Ownership
 	if l.Modified {
@@ -49,9 +51,10 @@ func (d Below) List(l hostfile.Look) sh.Script {
 case $s in 'is 4'*) ;; *) exit 0 ;; esac
 ` + hosttask.If(d.Follow, hostfile.VetBelow) + `export format=` + sh.Word(format) + "\n" + hosttask.If(l.Context, `if `+stage.SELinux+`; then format="$format
 context %C"; fi
-`) + "echo\n{ " + d.walk(func(followed bool) sh.Script {
+`) + "echo\nlisted=$({ " + d.walk(func(followed bool) sh.Script {
 		return "-exec stat " + hosttask.If(followed, "-L ") + `-c "$format" {} +`
-	}) + " || echo failed; } | sort -u"
+	}) + ` || echo failed; } | sort -u) || exit
+if [ -n "$listed" ]; then printf '%s\n' "$listed"; elif ` + stage.HasEntries(`"$p"`) + `; then echo failed; fi`
 }
 
 // Plan plans the changes inside the directory from the output of List.

@@ -35,6 +35,12 @@ var (
 	variable = lazyregexp.New(`\$(\w+|\{\w+\})`)
 )
 
+// printenv prints an exported variable, or fails. Some builds of BusyBox lack printenv(1).
+func printenv(name string) sh.Script {
+	const program = `BEGIN { if (!(ARGV[1] in ENVIRON)) exit 1; print ENVIRON[ARGV[1]] }`
+	return "{ " + sh.Cmd("printenv", name) + " || " + sh.Cmd("awk", program, name) + "; } 2>/dev/null"
+}
+
 // Word returns the expanded path as a shell word, for the right side of an assignment.
 // Unknown users and variables stay as they are. printenv(1) does not see a script's own
 // variables.
@@ -46,7 +52,7 @@ func (p Path) Word() sh.Script {
 	}
 	for at := variable().FindStringIndex(rest); at != nil; at = variable().FindStringIndex(rest) {
 		ref := rest[at[0]:at[1]]
-		word += sh.Word(rest[:at[0]]) + `"$(` + sh.Cmd("printenv", strings.Trim(ref, "${}")) + " || " + sh.Cmd("printf", "%s", ref) + `)"`
+		word += sh.Word(rest[:at[0]]) + `"$(` + printenv(strings.Trim(ref, "${}")) + " || " + sh.Cmd("printf", "%s", ref) + `)"`
 		rest = rest[at[1]:]
 	}
 	if rest != "" || word == "" {

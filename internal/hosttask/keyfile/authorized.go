@@ -163,14 +163,14 @@ func (a authorization) Plan(got string) (c tasks.Change, err error) {
 
 // enter changes to the file's directory, where the user can no longer swap it for a link.
 func (a authorization) enter(at string) sh.Script {
-	return "owner=" + sh.Word(a.User+":") + " d=" + sh.Word(path.Dir(at)) + " n=" + sh.Word("./"+path.Base(at)) + `
+	return "owner=" + hosttask.LoginOwner(a.User) + " d=" + sh.Word(path.Dir(at)) + " n=" + sh.Word("./"+path.Base(at)) + `
 cd -P "$d" || exit
 [ "$PWD" = "$d" ] || { printf '%s has become a link\n' "$d" >&2; exit 1; }
 `
 }
 
 const (
-	give    sh.Script = `chown -h "$owner" "$n" 2>/dev/null || [ "$(id -u)" != 0 ] || [ "$(stat -c %U: "$n")" = "$owner" ] || { echo "cannot give $d/$n to $owner" >&2; exit 1; }` + "\n"
+	give    sh.Script = `chown -h "$owner" "$n" 2>/dev/null || [ "$(id -u)" != 0 ] || [ "$(stat -c %U: "$n")" = "${owner%:*}:" ] || { echo "cannot give $d/$n to $owner" >&2; exit 1; }` + "\n"
 	relabel sh.Script = `if ` + stage.SELinux + `; then restorecon . "$n"; fi`
 )
 

@@ -67,6 +67,6 @@ trap 'rm -f key key.pub; [ -e "$public" ] && [ ! -e "$key" ] || rmdir "$stage"' 
 trap 'exit 143' HUP TERM
 ` + keygen + ` >/dev/null || exit
 [ -z "$owner" ] || chown "$owner" key key.pub || exit
-` + sh.Lines(g.Prepare, `sync key key.pub`, `mv -fT key.pub "$public"`, `mv -fT key "$key"`) + ` || exit
+` + sh.Lines(g.Prepare, stage.Sync+` key key.pub`, `mv -fT key.pub "$public"`, `mv -fT key "$key"`) + ` || exit
 if ` + stage.SELinux + `; then restorecon "${key%/*}" "$key" "$public"; fi`)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
@@ -66,7 +67,7 @@ fi
 ` + h.parents(dir) + ` && stage=$(mktemp -d "${home%/*}/.hrun.XXXXXX") || exit
 trap 'rm -rf "$stage"' 0
 if [ -d "$skeleton" ]; then cp -a "$skeleton/." "$stage/home"; else mkdir "$stage/home"; fi &&
-chown -hR ` + sh.Word(user+":") + ` "$stage/home" &&
+chown -hR ` + hosttask.LoginOwner(user) + ` "$stage/home" &&
 chmod "$(printf %o $((0${mode:-777 & ~0$mask})))" "$stage/home" &&
 mv -T "$stage/home" "$home" || exit
 ` + stage.Relabel(`"$home"`)

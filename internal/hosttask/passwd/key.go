@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
 	"github.com/hrun-dev/hrun/tasks"
@@ -50,7 +51,7 @@ func (k Key) plan(c *tasks.Change, a account, now state) (again bool, err error)
 	}
 	// A home that has just been created or moved may bring a key along.
 	step.Do = `home=$(` + sh.Cmd("getent", "passwd", a.Name) + `) || exit
-home=${home%:*}; home=${home##*:} owner=` + sh.Word(a.Name+":") + "\n" + k.locate()
+home=${home%:*}; home=${home##*:} owner=` + hosttask.LoginOwner(a.Name) + "\n" + k.locate()
 	if !k.Force {
 		step.Do += "if " + keyfile.HasKey + "; then exit 0; fi\n"
 	}

@@ -22,7 +22,7 @@ func (a account) startMove(from, to string) sh.Script {
 case $new/ in "${old%/}"/*) printf 'cannot move %s into itself\n' "$old" >&2; exit 12 ;; esac
 if [ ! -d "$old" ]; then printf '%s is not a directory\n' "$old" >&2; exit 12; fi
 if [ -e "$new" ]; then printf 'directory %s exists: remove it, or leave out move_home\n' "$new" >&2; exit 12; fi
-mkdir -p "${record%/*}" && printf '1\n%s\n%s\n' "$old" "$new" >"$record~" && sync "$record~" && mv "$record~" "$record" || exit
+mkdir -p "${record%/*}" && printf '1\n%s\n%s\n' "$old" "$new" >"$record~" && ` + stage.Sync + ` "$record~" && mv "$record~" "$record" || exit
 ` + a.usermod("-d", to) + ` || { status=$?; rm "$record"; exit $status; }
 ` + a.finishMove()
 }

@@ -3,6 +3,7 @@ package rollback
 import (
 	"path"
 
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -56,7 +57,7 @@ func (s store) link(to string) sh.Script {
 for name in ` + config + ` certificates files; do
 	[ ! -e "$name" ] || cp -al "$name" .partial || exit
 done
-rm -rf ` + sh.Word(to) + ` && mv .partial ` + sh.Word(to) + ` && sync .`)
+rm -rf ` + sh.Word(to) + ` && mv .partial ` + sh.Word(to) + ` && ` + stage.Sync + ` .`)
 }
 
 // restore is safe to repeat. It removes the files that are new. It prefers the newer
@@ -72,7 +73,7 @@ for name; do
 	if [ ! -e "$from/$name" ] && [ ! -L "$from/$name" ]; then rm -f "$name" || exit; continue; fi
 	[ "$name" -ef "$from/$name" ] || { rm -rf .partial && cp -al "$from/$name" .partial && mv -f .partial "$name"; } || exit
 done
-sync .`)
+` + stage.Sync + ` .`)
 }
 
 // checksum prints a digest of the files as they are now.

@@ -29,7 +29,7 @@ func Script(files []File) sh.Script {
 	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
 	prepare := sh.Lines(
 		"[ -r .. ]", "kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
-		command("sync", staged(files)), "kinds", compare(files), statuses(files),
+		command(stage.Sync, staged(files)), "kinds", compare(files), statuses(files),
 	)
 	return `trap '` + decline + `' EXIT
 case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
@@ -37,11 +37,11 @@ case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
 trap 'exit 141' PIPE
 ` + defineKinds(files) + `
 ` + prepare + ` || exit
-trap 's=$?; ` + empty + `sync .. || s=1; rmdir "../$t"; ` + stage.Forget + `; exit $s' EXIT
+trap 's=$?; ` + empty + stage.Sync + ` .. || s=1; rmdir "../$t"; ` + stage.Forget + `; exit $s' EXIT
 umask 022
 ` + files[0].Announce + `
 ` + sh.Group(program.MarkPending(files[0].Notify, renames, unchanged)) + ` || exit
-sync .. || exit
+` + stage.Sync + ` .. || exit
 trap - EXIT
 rmdir "../$t" || exit
 ` + stage.Forget
@@ -94,10 +94,11 @@ func defineKinds(files []File) sh.Script {
 
 // withoutDefaultACL fails if the directory has a default ACL that a file must not simply inherit.
 func withoutDefaultACL(files []File) sh.Script {
-	if !slices.ContainsFunc(files, func(f File) bool { return f.NoDefaultACL }) {
+	i := slices.IndexFunc(files, func(f File) bool { return f.NoDefaultACL || f.inherits() })
+	if i < 0 {
 		return ""
 	}
-	return "! " + stage.HasDefaultACL
+	return "! " + stage.GetsDefaultACL(sh.Word("./"+files[i].name()))
 }
 
 // label sets the SELinux labels.

@@ -5,9 +5,11 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -65,6 +67,11 @@ const uptime = "_uptime() { _s=0; read -r _s _d </proc/uptime; _s=${_s%.*}; } 2>
 // idle reports whether the link only guards the links after it.
 func (l Link) idle() bool { return l.Script == "" && l.Staged == "" && l.Write == nil }
 
+// maySync reports whether the link's change may use [stage.Sync].
+func (l Link) maySync() bool {
+	return l.Write != nil || l.Staged != "" || strings.Contains(string(l.Script), string(stage.Sync))
+}
+
 // Unchanged returns a condition for use in the apply script. It succeeds if the probe's
 // output has not changed since planning.
 func (l Link) Unchanged() sh.Script { return sh.Script(fmt.Sprintf(`_g "$_P%d" %s`, l.Task, l.Guard)) }
@@ -96,6 +103,9 @@ func Staged(apply sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + 
 // ends, because writing the next mark may kill the shell if the reader is gone.
 func (b *Batch) Chain(links []Link, later ...Probe) {
 	c := chain{Batch: b, links: links, failed: len(links) + len(later)}
+	if slices.ContainsFunc(links, Link.maySync) {
+		b.define(stage.ChooseSync)
+	}
 	if slices.ContainsFunc(links, func(l Link) bool { return l.Early }) {
 		fmt.Fprintf(&b.b, "%s_uptime; _until=$((_s + %d))\n", uptime, earlySeconds)
 	}

@@ -42,7 +42,7 @@ func pamd(c *module.Call) (module.Result, error) {
 	file := hostfile.Join(cmp.Or(c.String("path"), "/etc/pam.d"), c.String("name"))
 	o, err := c.Do(textfile.Edit{
 		Path: file, Editor: e, Required: true, Backup: c.Bool("backup", false),
-		Then: `now=$(date +%Y-%m-%dT%H:%M:%S.%6N) && sed -i "2s/\$/ - $now/" "$p"`, Besides: effect.Tree.Of(file),
+		Then: stampHeading, Besides: effect.Tree.Of(file),
 	})
 	if err != nil {
 		return nil, err
@@ -155,3 +155,8 @@ func assign(arguments []string, prefix, argument string) []string {
 	}
 	return append(arguments, argument)
 }
+
+// stampHeading appends the time, in microseconds, to the second line of "$p". BusyBox may not know %N.
+const stampHeading = `now=$(date +%Y-%m-%dT%H:%M:%S.%N) &&
+case ${now#*.} in '' | *[!0-9]*) now=${now%.*}.000000 ;; *) now=${now%???} ;; esac &&
+sed -i "2s/\$/ - $now/" "$p"`
