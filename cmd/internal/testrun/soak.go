@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -85,6 +86,12 @@ func selectorsOf(p parts.Part) (selectors []selector, flags []string) {
 	return selectors, flags
 }
 
+// names reports whether the selector's test, which may be a pattern of [path.Match], is this one.
+func (sel selector) names(d declaration) bool {
+	matches, _ := path.Match(sel.test, d.name)
+	return matches
+}
+
 // precision says how closely a selector names the whole of a test. It is 0 if it does not.
 func (sel selector) precision(d declaration) int {
 	const exact = 1 << 20
@@ -93,7 +100,7 @@ func (sel selector) precision(d declaration) int {
 		return 1 + len(sel.dir)
 	case sel.dir == d.pkg && sel.test == "":
 		return exact
-	case sel.dir == d.pkg && sel.test == d.name:
+	case sel.dir == d.pkg && sel.names(d):
 		return exact + 1
 	}
 	return 0

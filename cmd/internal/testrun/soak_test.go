@@ -19,7 +19,7 @@ below 1 a/...
 two 1 f:TestSoakFaults/two
 first 1 f:TestSoakHints -seeds=1
 second 1 f:TestSoakHints -seeds=2
-again 1 HRUN_SYSTEM=bash a/c ab
+again 1 HRUN_SYSTEM=bash a/c ab:*D
 rest 1 ...`)
 	if err != nil {
 		t.Fatal(err)
