@@ -3,6 +3,8 @@ package wire
 import (
 	"errors"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/stage"
 )
 
 // If the state directory is full or read-only, a shell uses a spare directory in its place, so that a
@@ -105,9 +107,9 @@ _restore() (
   for f in * owed/to-*; do
     case $f in lock | lock[-.]* | upload-* | owed) continue ;; esac
     [ -e "$f" ] && [ ! -L "$f" ] || continue
-    cp -Rp "$f" "$_disk/${f%"${f##*/}"}" && sync "$_disk/$f" || exit
+    cp -Rp "$f" "$_disk/${f%"${f##*/}"}" && ` + string(stage.Sync) + ` "$_disk/$f" || exit
   done
-  sync "$_disk/owed" "$_disk"
+  ` + string(stage.Sync) + ` "$_disk/owed" "$_disk"
   for f in .copied/to-*; do [ -e "owed/${f#*/}" ] || rm -f "$_disk/owed/${f#*/}"; done
   rm -rf "$_spare"
 ) >/dev/null 2>&1
