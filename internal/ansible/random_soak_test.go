@@ -82,7 +82,7 @@ func (f family) draw(m module.Module, random *rand.Rand) map[string]any {
 				values, listed = f.samples[p.Name]
 			}
 			switch {
-			case listed || p.NoEffect || p.OnlyFalse:
+			case listed || p.NoEffect || p.OnlyEmpty || p.Fallback:
 			case p.Choices != nil:
 				values = jinja.FromGo(p.Choices).([]any)
 			case p.Type == module.Boolean:

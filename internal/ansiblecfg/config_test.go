@@ -51,7 +51,7 @@ func TestPlaybookSettingsDoNotConcernRecipes(t *testing.T) {
 	}
 }
 
-func TestOnlyValuesThatDifferAreRefused(t *testing.T) {
+func TestOnlyValuesThatDifferAreLacking(t *testing.T) {
 	t.Chdir(t.TempDir())
 	read := func(text, waived string) Playbook {
 		if err := os.WriteFile(configName, []byte(text), 0o600); err != nil {
@@ -77,17 +77,17 @@ func TestOnlyValuesThatDifferAreRefused(t *testing.T) {
 		{"[defaults]\ntransport = paramiko\n[paramiko_connection]", "remote_user", "", "ann"},
 	} {
 		setting := c.before + "\n" + c.key + " = "
-		if err := read(setting+c.same, "").Err; err != nil {
-			t.Errorf("%s = %s: %v", c.key, c.same, err)
+		if found := read(setting+c.same, "").Lacking; found != nil {
+			t.Errorf("%s = %s: %v", c.key, c.same, found)
 		}
-		if err := read(setting+c.other, "other").Err; err == nil || !strings.Contains(err.Error(), c.key+" is not supported") {
-			t.Errorf("%s = %s: %v", c.key, c.other, err)
+		if p := read(setting+c.other, "other"); p.Err != nil || len(p.Lacking) != 1 || p.Lacking[0].key != c.key {
+			t.Errorf("%s = %s: %v, %v", c.key, c.other, p.Lacking, p.Err)
 		}
-		if err := read(setting+c.other, "other, "+c.key).Err; err != nil {
-			t.Errorf("%s is refused although it is to be ignored: %v", c.key, err)
+		if found := read(setting+c.other, "other, "+c.key).Lacking; found != nil {
+			t.Errorf("%s is lacking although it is to be ignored: %v", c.key, found)
 		}
 	}
-	if p := read("[defaults]\nallow_unsafe_lookups = yes\n[paramiko_connection]\nremote_user = ann", ""); p.Err != nil || p.LegacyErr == nil {
-		t.Errorf("the errors are %v and, with legacy values, %v", p.Err, p.LegacyErr)
+	if found := read("[defaults]\nallow_unsafe_lookups = yes\n[paramiko_connection]\nremote_user = ann", "").Lacking; len(found) != 1 || !found[0].Effect.Legacy() {
+		t.Errorf("the lacking settings are %v", found)
 	}
 }

@@ -1,7 +1,6 @@
 package ansiblecfg
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,19 +16,8 @@ type ignoredSetting struct {
 
 	instead string                  // what hrun does, or what to use
 	matters func(n value.Node) bool // nil if every value does
-	refusal refusal
+	effect  Effect
 }
-
-// refusal says which playbooks do not start with a setting, because they would do something else
-// than in Ansible. Otherwise, and for Go recipes, there is a warning.
-type refusal int
-
-const (
-	never refusal = iota // only the output differs, or hrun fails where the setting would count
-	always
-	withLegacy   // only Ansible 2.18 and earlier go by it
-	withParamiko // if that is the transport
-)
 
 // NoVarsPlugins is the warning about vars plugins.
 const NoVarsPlugins = "hrun runs no vars plugins, and reads only group_vars and host_vars"
@@ -47,53 +35,53 @@ func ignoredSettings() []ignoredSetting {
 		return func(n value.Node) bool { return IgnoredVariables[variable].Matters(n.Text) }
 	}
 	return []ignoredSetting{
-		{"defaults", "su", "SU", "set become_method = su under [privilege_escalation]", is(true), never},
-		{"ssh_connection", "ssh_executable", "SSH_EXECUTABLE", onlySSH, like("ansible_ssh_executable"), always},
-		{"ssh_connection", "pkcs11_provider", "PKCS11_PROVIDER", useAgent, nil, never},
-		{"", "private_key", "PRIVATE_KEY", "set the variable ansible_private_key", nil, never},
-		{"", "private_key_passphrase", "PRIVATE_KEY_PASSPHRASE", "set the variable ansible_private_key_passphrase", nil, never},
-		{paramiko, "remote_user", "PARAMIKO_REMOTE_USER", moveIt, nil, withParamiko},
-		{paramiko, "remote_port", "REMOTE_PARAMIKO_PORT", moveIt, nil, withParamiko},
-		{paramiko, "private_key_file", "PARAMIKO_PRIVATE_KEY_FILE", moveIt, nil, never},
-		{paramiko, "host_key_checking", "PARAMIKO_HOST_KEY_CHECKING", moveIt, nil, never},
-		{paramiko, "proxy_command", "PARAMIKO_PROXY_COMMAND", useProxyCommand, nil, withParamiko},
-		{"defaults", "playbook_dir", "PLAYBOOK_DIR", varsDirs, nil, never},
-		{"defaults", "playbook_vars_root", "PLAYBOOK_VARS_ROOT", varsDirs, otherThan("top"), always},
-		{"defaults", "run_vars_plugins", "RUN_VARS_PLUGINS", varsDirs, otherThan("demand"), always},
-		{"vars_host_group_vars", "stage", "VARS_PLUGIN_STAGE", varsDirs, otherThan("all"), always},
+		{"defaults", "su", "SU", "set become_method = su under [privilege_escalation]", is(true), none},
+		{"ssh_connection", "ssh_executable", "SSH_EXECUTABLE", onlySSH, like("ansible_ssh_executable"), OnSSH},
+		{"ssh_connection", "pkcs11_provider", "PKCS11_PROVIDER", useAgent, nil, none},
+		{"", "private_key", "PRIVATE_KEY", "set the variable ansible_private_key", nil, none},
+		{"", "private_key_passphrase", "PRIVATE_KEY_PASSPHRASE", "set the variable ansible_private_key_passphrase", nil, none},
+		{paramiko, "remote_user", "PARAMIKO_REMOTE_USER", moveIt, nil, onParamiko},
+		{paramiko, "remote_port", "REMOTE_PARAMIKO_PORT", moveIt, nil, onParamiko},
+		{paramiko, "private_key_file", "PARAMIKO_PRIVATE_KEY_FILE", moveIt, nil, none},
+		{paramiko, "host_key_checking", "PARAMIKO_HOST_KEY_CHECKING", moveIt, nil, none},
+		{paramiko, "proxy_command", "PARAMIKO_PROXY_COMMAND", useProxyCommand, nil, onParamiko},
+		{"defaults", "playbook_dir", "PLAYBOOK_DIR", varsDirs, nil, none},
+		{"defaults", "playbook_vars_root", "PLAYBOOK_VARS_ROOT", varsDirs, otherThan("top"), OnVarsRoot},
+		{"defaults", "run_vars_plugins", "RUN_VARS_PLUGINS", varsDirs, otherThan("demand"), OnVarsStage},
+		{"vars_host_group_vars", "stage", "VARS_PLUGIN_STAGE", varsDirs, otherThan("all", "task"), OnVarsStage},
 		{"defaults", "precedence", "PRECEDENCE", "hrun has a fixed order of variables", func(n value.Node) bool {
 			return !slices.Equal(configList(n.Text), configList(order))
-		}, always},
-		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", NoVarsPlugins, otherSet("host_group_vars"), always},
+		}, OnGroupOrder},
+		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", NoVarsPlugins, otherSet("host_group_vars"), OnVarsPlugins},
 		{"defaults", "vars_plugins", "VARS_PLUGINS", NoVarsPlugins, func(n value.Node) bool {
 			dirs, _ := configPaths(":")(n)
 			return slices.ContainsFunc(dirs, HasPlugins)
-		}, always},
-		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml"), always},
-		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml"), always},
-		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false), withLegacy},
-		{"defaults", "allow_unsafe_lookups", "", "the result of a lookup is never a template", is(true), withLegacy},
-		{"defaults", "null_representation", "NULL_REPRESENTATION", "templates treat null as Ansible does by default", nil, withLegacy},
-		{"jinja2", "dont_type_filters", "STRING_TYPE_FILTERS", "templates convert text as Ansible does by default", otherSet("json", "ppretty", "string", "to_json", "to_nice_json", "to_nice_yaml", "to_yaml"), withLegacy},
+		}, OnVarsPlugins},
+		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml"), OnVarsFiles},
+		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml"), OnInventoryFiles},
+		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false), none},
+		{"defaults", "allow_unsafe_lookups", "", "the result of a lookup is never a template", is(true), OnLookupResults},
+		{"defaults", "null_representation", "NULL_REPRESENTATION", "templates treat null as Ansible does by default", nil, OnNull},
+		{"jinja2", "dont_type_filters", "STRING_TYPE_FILTERS", "templates convert text as Ansible does by default", otherSet("json", "ppretty", "string", "to_json", "to_nice_json", "to_nice_yaml", "to_yaml"), OnTextFilters},
 	}
 }
 
 // ignoredByPlaybooks do not concern Go recipes.
 func ignoredByPlaybooks() []ignoredSetting {
 	return []ignoredSetting{
-		{"defaults", "fact_caching", "CACHE_PLUGIN", "only jsonfile keeps facts between runs", otherThan("memory", "jsonfile"), always},
-		{"defaults", "invalid_task_attribute_failed", "INVALID_TASK_ATTRIBUTE_FAILED", "an unknown keyword is an error", is(false), never},
-		{"defaults", "jinja2_extensions", "JINJA2_EXTENSIONS", "hrun loads no extensions of Jinja", nil, never},
-		{"defaults", "allow_embedded_templates", "ALLOW_EMBEDDED_TEMPLATES", "hrun evaluates such templates", is(false), always},
-		{"defaults", "executable", "EXECUTABLE", "name only the program, without arguments", hasArguments, always},
-		{"defaults", "plugin_filters_cfg", "", "hrun runs the modules that the file rejects", nil, always},
-		{"defaults", "poll_interval", "POLL_INTERVAL", "give each task that must not be waited for poll: 0", func(n value.Node) bool { return n.Text == "0" }, always},
-		{"defaults", "python_module_rlimit_nofile", "PYTHON_MODULE_RLIMIT_NOFILE", "tasks have the limits of their login", otherThan("0"), always},
-		{"defaults", "vault_encrypt_salt", "VAULT_ENCRYPT_SALT", "pass the salt to the filter vault", nil, always},
-		{"defaults", "enable_task_debugger", "ENABLE_TASK_DEBUGGER", "hrun has no debugger", is(true), never},
-		{"selinux", "special_context_filesystems", "SELINUX_SPECIAL_FS", "hrun has no list of such file systems", otherSet("9p", "fuse", "nfs", "ramfs", "vboxsf", "vfat"), never},
-		{"sudo_become_plugin", "chdir", "SUDO_CHDIR", useChdir, nil, always},
-		{"diff", "always", "DIFF_ALWAYS", "use --diff", is(true), never},
+		{"defaults", "fact_caching", "CACHE_PLUGIN", "only jsonfile keeps facts between runs", otherThan("memory", "jsonfile"), OnCachedFacts},
+		{"defaults", "invalid_task_attribute_failed", "INVALID_TASK_ATTRIBUTE_FAILED", "an unknown keyword is an error", is(false), none},
+		{"defaults", "jinja2_extensions", "JINJA2_EXTENSIONS", "hrun loads no extensions of Jinja", nil, none},
+		{"defaults", "allow_embedded_templates", "ALLOW_EMBEDDED_TEMPLATES", "hrun evaluates such templates", is(false), OnEmbedded},
+		{"defaults", "executable", "EXECUTABLE", "name only the program, without arguments", hasArguments, OnPrograms},
+		{"defaults", "plugin_filters_cfg", "", "hrun runs the modules that the file rejects", nil, OnModules},
+		{"defaults", "poll_interval", "POLL_INTERVAL", "give each task that must not be waited for poll: 0", func(n value.Node) bool { return n.Text == "0" }, OnPolling},
+		{"defaults", "python_module_rlimit_nofile", "PYTHON_MODULE_RLIMIT_NOFILE", "tasks have the limits of their login", otherThan("0"), OnPrograms},
+		{"defaults", "vault_encrypt_salt", "VAULT_ENCRYPT_SALT", "pass the salt to the filter vault", nil, OnVaultFilter},
+		{"defaults", "enable_task_debugger", "ENABLE_TASK_DEBUGGER", "hrun has no debugger", is(true), none},
+		{"selinux", "special_context_filesystems", "SELINUX_SPECIAL_FS", "hrun has no list of such file systems", otherSet("9p", "fuse", "nfs", "ramfs", "vboxsf", "vfat"), none},
+		{"sudo_become_plugin", "chdir", "SUDO_CHDIR", useChdir, nil, OnSudo},
+		{"diff", "always", "DIFF_ALWAYS", "use --diff", is(true), none},
 	}
 }
 
@@ -130,25 +118,6 @@ func (r Reader) warnOfIgnored(written map[configKey]value.Node, settings []ignor
 	for _, u := range settings {
 		if n, key, ok := u.find(written, r.Getenv); ok {
 			r.warn(warning.IgnoredSetting, n.Place, "%s has no effect: %s", key, u.instead)
-		}
-	}
-}
-
-// refuseIgnored keeps playbooks from starting with a setting that would change what they do.
-func (r Reader) refuseIgnored(c *Config, written map[configKey]value.Node) {
-	p := &c.Defaults.Playbook
-	transport, _ := c.Defaults.Connection.Get("ansible_connection")
-	for _, u := range slices.Concat(ignoredSettings(), ignoredByPlaybooks()) {
-		n, key, ok := u.find(written, r.Getenv)
-		if !ok || slices.Contains(p.waived, key) {
-			continue
-		}
-		err := n.Place.Errorf("%s is not supported: %s; to run without it, set HRUN_IGNORE_SETTINGS=%s", key, u.instead, key)
-		switch {
-		case u.refusal == always, u.refusal == withParamiko && strings.Contains(transport.Text, "paramiko"):
-			p.Err = errors.Join(p.Err, err)
-		case u.refusal == withLegacy:
-			p.LegacyErr = errors.Join(p.LegacyErr, err)
 		}
 	}
 }

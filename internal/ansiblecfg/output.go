@@ -49,9 +49,9 @@ func ignoredInOutput() []ignoredSetting {
 	return []ignoredSetting{
 		{"defaults", "stdout_callback", "STDOUT_CALLBACK", "hrun has default, json and yaml", func(n value.Node) bool {
 			return !slices.Contains([]string{"default", "json", "yaml"}, callbackName(n))
-		}, never},
-		{"defaults", "retry_files_enabled", "RETRY_FILES_ENABLED", "run the playbook again, or use --limit", is(true), never},
-		{"defaults", "display_args_to_stdout", "DISPLAY_ARGS_TO_STDOUT", "hrun does not print a task's arguments", is(true), never},
+		}, none},
+		{"defaults", "retry_files_enabled", "RETRY_FILES_ENABLED", "run the playbook again, or use --limit", is(true), none},
+		{"defaults", "display_args_to_stdout", "DISPLAY_ARGS_TO_STDOUT", "hrun does not print a task's arguments", is(true), none},
 	}
 }
 

@@ -34,9 +34,9 @@ type Playbook struct {
 	PatternsMustMatch          bool                // a part of a play's hosts that names nothing is an error
 	Variables                  map[string]string   // what modules use if a variable such as ansible_async_dir is not set
 
-	Warnings  []string // about settings that have no effect
-	Err       error    // about settings that are invalid or cannot be honored
-	LegacyErr error    // the same, if templates have the values of Ansible 2.18
+	Warnings []string  // about settings that have no effect
+	Lacking  []Lacking // those of them that stop a playbook where they matter
+	Err      error     // about settings that are invalid
 
 	waived []string // settings that are ignored, and not refused
 }
@@ -168,7 +168,7 @@ func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
 	if p.FactCache.Enabled && p.FactCache.Dir == "" {
 		p.Err = errors.Join(p.Err, errors.New("fact_caching = jsonfile needs a directory in fact_caching_connection"))
 	}
-	r.refuseIgnored(c, written)
+	p.Lacking = r.findLacking(c, written)
 	r.Warn = func(warning string) { p.Warnings = append(p.Warnings, warning) }
 	r.warnOfIgnored(written, ignoredByPlaybooks())
 	r.readCallbacks(p, written)
@@ -202,7 +202,7 @@ func configStrict(warn string) func(value.Node) (bool, error) {
 	}
 }
 
-// configProgram leaves out a program with arguments, which is refused.
+// configProgram leaves out a program with arguments, which hrun lacks.
 func configProgram(n value.Node) (string, error) {
 	if hasArguments(n) {
 		return "", nil

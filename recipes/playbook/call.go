@@ -79,7 +79,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		own, err := sc.Rank(scope.Fields(values...))
 		return b.call(s, own), err
 	}
-	all := program.PerBuild(p.Context(), p, func() *calls { return &calls{Playbook{Diff: true}.start(p), map[string]*interp.Play{}} })
+	all := program.PerBuild(p.Context(), p, func() *calls { return &calls{Playbook{Diff: true}.start(p, nil), map[string]*interp.Play{}} })
 	stand := all.standIn(s, given)
 	key := fmt.Sprint(stand.Key, s.Place, s.Become, s.Late)
 	if s.Facts != nil {

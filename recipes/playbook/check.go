@@ -69,6 +69,11 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 	return flow
 }
 
+// hostsOf returns the hosts of a play that the run selects.
+func (f *preflight) hostsOf(play *interp.Play) []inventory.Host {
+	return f.hosts[f.plays[slices.Index(f.running, play)]]
+}
+
 // faults returns what is certain to fail, and warns of what may.
 func (f *preflight) faults(p *recipes.Play, startAt string) error {
 	_, simulated := program.Simulated(p.Context())

@@ -2,76 +2,92 @@ package playbook_test
 
 import (
 	"fmt"
-	"slices"
+	"os"
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/internal/program"
 )
 
-func TestReadingWhatOnlyAnsibleHasWarns(t *testing.T) {
-	l := newLab(t, "web")
-	play := `
-vars: {ansible_python_interpreter: "{{ dir }}/broken"}
-tasks:
-  - copy: {dest: "{{ dir }}/broken", content: "#!/bin/sh\n", mode: "0755"}
-  - setup: {gather_subset: min}
-  - {wait_for: {path: "{{ dir }}/log"}, register: waited}
-  - {wait_for: {path: "{{ dir }}/log"}, register: looped, loop: [1]}
-  - {command: "false", register: failure, ignore_errors: true}
-  - set_fact: {copied: "{{ waited }}", other: {changed: false}}`
-	warns := map[string]bool{
-		"ansible_python is defined":                          true,
-		"ansible_python_version | default('')":               true,
-		"ansible_facts.python is defined":                    true,
-		"ansible_facts['python_version'] is defined":         true,
-		"ansible_facts.get('python')":                        true,
-		"'python' in ansible_facts":                          true,
-		"hostvars.web.ansible_python is defined":             true,
-		"hostvars.web.ansible_facts.python is defined":       true,
-		"lookup('vars', 'ansible_python', default='')":       true,
-		"environment | default('')":                          true,
-		"ansible_timeout is defined":                         true,
-		"waited.uid is defined":                              true,
-		"waited.get('uid')":                                  true,
-		"'uid' in waited":                                    true,
-		"copied['mode'] | default('')":                       true,
-		"hostvars.web.waited.uid is defined":                 true,
-		"looped.results | selectattr('uid', 'defined')":      true,
-		"looped.results | map(attribute='size', default='')": true,
-		"failure.exception is defined":                       true,
+func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
+	const legacy = "\n[hrun]\nlegacy_values = yes"
+	const reversed = "groups_plugins_play, groups_plugins_inventory, all_plugins_play, all_plugins_inventory, groups_inventory, all_inventory"
+	for _, c := range []struct {
+		key, value    string
+		unaffected    string // a task
+		affected      string
+		file, content string // that the affected run has too
+		early         bool   // it is refused before the first task
+	}{
+		{key: "fact_caching", value: "yaml", unaffected: `debug: {msg: "{{ ansible_limit | default(other | default(1)) }}"}`, affected: `debug: {msg: "{{ ansible_hostname | default(1) }}"}`},
+		{key: "fact_caching", value: "redis", unaffected: "setup: {gather_subset: min}\n- debug: {var: ansible_facts.eth9 is defined}", affected: `debug: {var: "'hostname' in ansible_facts"}`},
+		{key: "fact_caching", value: "pickle", unaffected: "set_fact: {seen: 1, cacheable: true}\n- debug: {var: seen}", affected: `{set_fact: {seen: 1, cacheable: true}, when: seen is undefined}`},
+		{key: "precedence", value: reversed, unaffected: "debug: {var: same}", affected: "debug: {var: disputed}", early: true},
+		{key: "vars_plugins_enabled", value: "host_group_vars,acme.vault", unaffected: "{debug: {var: own}, vars: {own: 1}}", affected: "debug: {var: token is defined}"},
+		{key: "vars_plugins_enabled", value: "acme.vault", unaffected: "debug: {var: inventory_hostname}", affected: "debug: {var: same}"},
+		{key: "yaml_valid_extensions", value: ".yml, .yaml, .json, .vars", unaffected: "debug: {var: same}", affected: "debug: {var: same}", file: "host_vars/a.vars", content: "same: 2", early: true},
+		{key: "playbook_vars_root", value: "all", unaffected: "import_role: {name: r}", affected: "import_role: {name: r}", file: "roles/r/group_vars/all.yml", content: "same: 2", early: true},
+		{key: "executable", value: "/bin/sh -l", unaffected: `{shell: "true", when: false}`, affected: `{shell: "true", when: true}`},
+		{key: "python_module_rlimit_nofile", value: "100", unaffected: "ping:", affected: `command: "true"`, early: true},
+		{key: "poll_interval", value: "0", unaffected: `{command: "true", async: 60, poll: 1}`, affected: `{command: "true", async: 60}`, early: true},
+		{key: "plugin_filters_cfg", value: "rejected.yml", unaffected: "ping:", affected: "ping:", file: "rejected.yml", content: "module_rejectlist: [ping]", early: true},
+		{key: "vault_encrypt_salt", value: "pepper", unaffected: `debug: {var: "'a' | vault('b', salt='c')"}`, affected: `debug: {var: "'a' | vault('b')"}`, early: true},
+		{key: "allow_embedded_templates", value: "no", unaffected: `{ping: , when: "same == 1"}`, affected: `{ping: , when: "'1' == '{{ same }}'"}`, early: true},
+		{key: "null_representation", value: "nil" + legacy, unaffected: `debug: {msg: "{{ 1 }}"}`, affected: `{debug: {msg: "{{ nothing }}"}, vars: {nothing: null}}`},
+		{key: "allow_unsafe_lookups", value: "yes" + legacy, unaffected: `debug: {msg: "{{ lookup('file', 'hosts') }}"}`, affected: `debug: {msg: "{{ lookup('file', 'site.yml') }}"}`},
+		{key: "ssh_executable", value: "tsh", unaffected: "ping:", affected: "{ping: , vars: {ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}}"},
+	} {
+		t.Run(c.key+"="+c.value, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("group_vars/all.yml", "{same: 1, disputed: all}")
+			l.write("group_vars/ungrouped.yml", "{same: 1, disputed: group}")
+			l.write("roles/r/tasks/main.yml", "- debug: {var: same}")
+			section := "[defaults]\n"
+			if c.key == "ssh_executable" {
+				section = "[ssh_connection]\n"
+			}
+			config := section + c.key + " = " + c.value
+			const first = "\ntasks:\n- copy: {dest: \"{{ playbook_dir }}/made\", content: a}\n- "
 
-		"ansible_facts.system_capabilities":   false,
-		"ansible_facts.nosuch is defined":     false,
-		"role_uuid is defined":                false,
-		"hostvars.web.environment is defined": false,
-		"waited.nosuch is defined":            false,
-		"waited.exception is defined":         false,
-		"other.uid is defined":                false,
-	}
-	places := map[string]string{}
-	for expression := range warns {
-		play += fmt.Sprintf("\n  - debug: {msg: \"{{ %s }}\"}", expression)
-		places[expression] = fmt.Sprintf("site.yml:%d:", 2+strings.Count(play, "\n"))
-	}
-	l.apply(l.play(play))
-	for expression, want := range warns {
-		got := slices.ContainsFunc(l.events, func(e report.Event) bool {
-			return e.WarningName == "missing-value" && strings.Contains(e.Warning, places[expression])
+			l.useConfig(config)
+			l.apply(l.play(first + c.unaffected))
+			l.expect(l.read("made"), "a")
+
+			l.must(os.Remove(l.dir + "/made"))
+			if c.file != "" {
+				l.write(c.file, c.content)
+			}
+			l.useConfig(config)
+			book := l.play(first + c.affected)
+			l.fails("ansible.cfg:2: "+c.key+" is not supported", book)
+			if started := l.read("made") != ""; started == c.early {
+				t.Errorf("the first task has run: %t", started)
+			}
+			_, err := l.client().Prepare(program.WithListing(l.Context()), book)
+			l.must(err)
 		})
-		if got != want {
-			t.Errorf("%s warns: %t, want %t", expression, got, want)
-		}
 	}
 }
 
-func TestPrivateKeyHasFingerprints(t *testing.T) {
-	l := newLab(t, "web")
-	l.apply(l.play(`
-tasks:
-  - {openssl_privatekey: {path: "{{ dir }}/key", type: Ed25519}, register: made, loop: [new, existing]}
-  - {shell: "openssl pkey -in {{ dir }}/key -pubout -outform DER | openssl dgst -sha3-256 -c", register: digest}
-  - assert:
-      that: [item.fingerprint.sha3_256 == digest.stdout.split() | last, item.fingerprint | length == 14]
-    loop: "{{ made.results }}"`))
+func TestUnsafeWritesMatterOnlyIfTheRenameFails(t *testing.T) {
+	l := newSerialLab(t, "a")
+	book := l.play(`
+environment: {PATH: "{{ playbook_dir }}/bin:/usr/bin:/bin"}
+tasks: [{copy: {dest: "{{ dir }}/made", content: "{{ lookup('env', 'WORD') }}", unsafe_writes: true}}]`)
+	t.Setenv("WORD", "first")
+	result := l.apply(book)
+	l.expect(l.read("a/made")+l.bridged(), "first")
+	if !strings.Contains(fmt.Sprint(result.Warnings), "unsafe_writes of copy has no effect") {
+		t.Errorf("the warnings are %q", result.Warnings)
+	}
+
+	l.fake("mv", `echo "mv: cannot move: Device or resource busy" >&2; exit 1`)
+	l.write("group_vars/all.yml", "ansible_python_interpreter: /usr/bin/python3\n")
+	l.load()
+	t.Setenv("WORD", "second")
+	l.apply(book)
+	l.expect(l.read("a/made"), "second")
+	if l.bridged() == "" {
+		t.Error("Ansible's module has not taken over")
+	}
 }

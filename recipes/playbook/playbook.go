@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -60,7 +61,7 @@ func (b Playbook) Build(p *recipes.Play) error {
 		return errors.New("no playbook is named")
 	}
 	b.Diff = b.Diff || program.ForPlan(p.Context())
-	run := b.start(p)
+	run := b.start(p, b.guard(p))
 	var trees []*project.Play
 	var faults error
 	for _, file := range b.Files {
@@ -88,10 +89,23 @@ func (b Playbook) Build(p *recipes.Play) error {
 			s.MaxFail = recipes.Percent(100) // the play has Ansible's rule
 		}
 	}
-	return checks.report(p, b.StartAt)
+	if err := checks.report(p, b.StartAt); err != nil {
+		return err
+	}
+	return run.CheckSettings(checks.hostsOf)
 }
 
-func (b Playbook) start(p *recipes.Play) *interp.Run {
+// guard returns what stops the run where a setting that hrun lacks would matter. A listing needs none.
+func (b Playbook) guard(p *recipes.Play) *lacking.Guard {
+	if program.Listing(p.Context()) {
+		return nil
+	}
+	_, config := roster.Unwrap(p.Inventory.Roster(inventory.Host{})).Config()
+	return lacking.New(config.Playbook.Lacking, b.LegacyValues || config.Playbook.LegacyValues)
+}
+
+// start returns a run without plays. Without a guard, it only warns of the settings that hrun lacks.
+func (b Playbook) start(p *recipes.Play, guard *lacking.Guard) *interp.Run {
 	_, config := roster.Unwrap(p.Inventory.Roster(inventory.Host{})).Config()
 	settings := config.Playbook
 	for _, warning := range settings.Warnings {
@@ -99,9 +113,6 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 	}
 	if settings.Err != nil {
 		p.AddError(settings.Err)
-	}
-	if settings.LegacyErr != nil && (b.LegacyValues || settings.LegacyValues) {
-		p.AddError(settings.LegacyErr)
 	}
 	if len(b.RolesPath) == 0 {
 		b.RolesPath = settings.RolesPath
@@ -113,7 +124,7 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 		settings.Keywords = slices.DeleteFunc(slices.Clone(settings.Keywords), func(e value.Entry) bool { return e.Key == "force_handlers" })
 	}
 	return interp.New(interp.Options{
-		Context: p.Context(), Inventory: p.Inventory, Localhost: localhost(p.Inventory),
+		Context: guard.In(p.Context()), Inventory: p.Inventory, Localhost: localhost(p.Inventory),
 		RolesPath: b.RolesPath, CollectionsPath: b.CollectionsPath, Settings: settings, FlushCache: b.FlushCache,
 		GoRoles: goRoles(p), StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,

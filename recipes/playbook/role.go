@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -37,9 +38,10 @@ func (r Role) In(p *recipes.Play) recipes.Role {
 }
 
 func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
-	run := Playbook{
+	book := Playbook{
 		RolesPath: r.RolesPath, CollectionsPath: r.CollectionsPath, LegacyValues: r.LegacyValues, CheckCommands: r.CheckCommands,
-	}.start(p)
+	}
+	run := book.start(p, book.guard(p))
 	tree := &project.Play{Dir: cmp.Or(r.Dir, ".")}
 	run.Bridge().Add(tree.Dir, true)
 	if tree.Name = r.Name; r.Become {
@@ -62,6 +64,9 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 		return nil, err
 	}
 	if err := run.MissingGoRoles(tree); err != nil {
+		return nil, err
+	}
+	if err := run.CheckSettings(func(*interp.Play) []inventory.Host { return nil }); err != nil {
 		return nil, err
 	}
 	w := work{play.Role(params)}

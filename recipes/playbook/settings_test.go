@@ -19,19 +19,11 @@ func (l *lab) useConfig(text string) {
 	}
 }
 
-func TestRefusedSettingsStopARunBeforeItStarts(t *testing.T) {
-	for setting, want := range map[string]string{
-		"fact_caching = redis":                                   "ansible.cfg:2: fact_caching is not supported",
-		"duplicate_dict_key = error":                             `duplicate key "a", and duplicate_dict_key is error`,
-		"null_representation = nil\n[hrun]\nlegacy_values = yes": "null_representation is not supported",
-	} {
-		t.Run(want, func(t *testing.T) {
-			l := newLab(t, "a")
-			l.useConfig("[defaults]\n" + setting)
-			l.fails(want, l.play("\nvars: {a: 1, a: 2}\ntasks: [{"+echo("ran")+"}]"))
-			l.expect(l.read("a/log"), "")
-		})
-	}
+func TestDuplicateKeysCanStopARun(t *testing.T) {
+	l := newLab(t, "a")
+	l.useConfig("[defaults]\nduplicate_dict_key = error")
+	l.fails(`duplicate key "a", and duplicate_dict_key is error`, l.play("\nvars: {a: 1, a: 2}\ntasks: [{"+echo("ran")+"}]"))
+	l.expect(l.read("a/log"), "")
 }
 
 func TestHomeAndAsyncDirSettings(t *testing.T) {

@@ -122,7 +122,7 @@ type interpreter struct {
 func interpreterOf(p *recipes.Play) *interpreter {
 	return program.PerBuild(p.Context(), p.Inventory, func() *interpreter {
 		dirs := roster.Unwrap(p.Inventory.Roster(inventory.Host{})).Resolver().PlayDirs()
-		in := &interpreter{run: Playbook{Diff: true}.start(p), dir: dirs[0]}
+		in := &interpreter{run: Playbook{Diff: true}.start(p, nil), dir: dirs[0]}
 		for _, dir := range dirs {
 			in.run.Bridge().Add(dir, true)
 		}

@@ -278,9 +278,10 @@ func (r *Run) isControlNode(name string) bool {
 func (w *walker) onWorker() bool { return w.driver != nil && (w.run.worker || w.driver.Shared()) }
 
 // refusal is [Play.Distributable] for a call that the run has reached.
+// It also refuses one that needs a setting that hrun lacks.
 func (c *call) refusal() error {
-	if !c.onWorker() {
-		return nil
+	if err := checkSettings(c); err != nil || !c.onWorker() {
+		return err
 	}
 	s := distribution{several: c.driver.Shared(), spans: c.batch.spans}
 	err := c.Play.refusal(c.task, c.scope, s)

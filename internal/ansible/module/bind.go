@@ -89,13 +89,14 @@ func (a *Args) fault(p Param) error {
 	items := []any{a.Value(p.Name)}
 	switch p.Type {
 	case Boolean:
-		if trial.Bool(p.Name, false) && p.OnlyFalse {
-			trial.Unsupported("hrun does not implement %s=true", p.Name)
-		}
+		trial.Bool(p.Name, false)
 	case Integer:
 		trial.Int(p.Name, 0)
 	case List:
 		items = trial.List(p.Name)
+		if p.OnlyEmpty && len(items) > 0 {
+			trial.Unsupported("hrun does not implement %s", p.Name)
+		}
 		for _, item := range items {
 			one := &Args{module: a.module, values: map[string]any{p.Name: item}}
 			trial.err = cmp.Or(trial.err, one.fault(Param{Name: p.Name, Type: p.Items, Keys: p.Keys}))

@@ -31,8 +31,12 @@ type Param struct {
 	Secret   bool // its value is masked
 	NoEffect bool // it is accepted with a warning, and changes nothing
 
-	// OnlyFalse marks a boolean that goes to the bridge if it is true.
-	OnlyFalse bool
+	// OnlyEmpty marks a list that goes to the bridge if it has items.
+	OnlyEmpty bool
+
+	// Fallback marks a boolean that matters only once the usual way to write a file has failed. If it
+	// is true, the call then goes to the bridge.
+	Fallback bool
 
 	// Full marks a path on the host that the module gets expanded and absolute, since it hands it
 	// to a program that starts elsewhere. Other paths are completed by the scripts that use them.

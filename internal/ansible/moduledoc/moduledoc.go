@@ -115,8 +115,10 @@ func (d Doc) describe(p module.Param) string {
 	switch {
 	case p.NoEffect:
 		values = "has no effect in hrun"
-	case p.OnlyFalse:
-		values = "false; with ansible-core also true"
+	case p.OnlyEmpty:
+		values = "empty; with ansible-core any list"
+	case p.Fallback:
+		values = "boolean; writing in place needs ansible-core"
 	case d.entry.Params[p.Name] != "":
 		values = d.entry.Params[p.Name]
 	case p.Choices != nil && p.Type == module.List:

@@ -122,7 +122,7 @@ func TestParams(t *testing.T) {
 		"user password":      "string; masked",
 		"uri timeout":        "integer; default 30",
 		"copy backup":        "boolean; default false",
-		"copy unsafe_writes": "false; with ansible-core also true; default false",
+		"copy unsafe_writes": "boolean; writing in place needs ansible-core; default false",
 		"user login_class":   "has no effect in hrun",
 		"debug verbosity":    "integer; default 0",
 	} {

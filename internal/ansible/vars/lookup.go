@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -114,6 +115,9 @@ func (s *surroundings) answer(q request) ([]any, error) {
 		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
 	}
 	s.noteLookup(q, found)
+	if refused := lacking.Of(s.Context()).Lookup(q.plugin, found); refused != nil && lookup.Outside(q.plugin) {
+		return nil, jinja.Fatal{Err: refused}
+	}
 	return found, cmp.Or(s.err, err)
 }
 

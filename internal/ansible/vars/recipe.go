@@ -225,8 +225,12 @@ func (v *View) withFacts(s State) (State, error) {
 }
 
 // gatheredVariable returns a fact by the name of its variable, if facts are gathered on demand.
+// Otherwise the variable is undefined, which is an error if Ansible might have it from elsewhere.
 func (v *View) gatheredVariable(name string) (any, error) {
-	if v.root.scope.Gather == nil || v.host.Name == "" || !strings.HasPrefix(name, factPrefix) || slices.Contains(v.run.settings, name) {
+	if v.root.scope.Gather == nil {
+		return jinja.Undefined{}, v.refuseUndefined(name)
+	}
+	if v.host.Name == "" || !strings.HasPrefix(name, factPrefix) || slices.Contains(v.run.settings, name) {
 		return jinja.Undefined{}, nil
 	}
 	s, err := v.withFacts(v.state)

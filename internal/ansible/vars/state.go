@@ -201,6 +201,9 @@ func (f facts) Keys() ([]any, error) {
 	if s.unknown != "" {
 		return nil, jinja.Unknown{Cause: s.unknown}
 	}
+	if err := f.view.refuseMissingFact(s, ""); err != nil && s.lacking == "" {
+		return nil, err
+	}
 	names := s.facts.names(nil)
 	for i, name := range names {
 		names[i] = factKey(name)
@@ -221,6 +224,9 @@ func (f facts) Get(key any) (_ any, err error) {
 	}
 	if f.lacking != "" {
 		return nil, jinja.Unknown{Cause: f.lacking}
+	}
+	if err := f.view.refuseMissingFact(f.State, wanted); err != nil && f.unknown == "" {
+		return nil, err
 	}
 	f.view.noteMissing(wanted, true)
 	f.view.noteMissing(factPrefix+wanted, true)

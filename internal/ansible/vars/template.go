@@ -89,6 +89,9 @@ func (v *View) template(n value.Node) (any, error) {
 		return nil, err
 	}
 	got, err := v.execute(n.Place, func(env jinja.Environment) (any, error) { return env.Value(t) })
+	if got == nil && err == nil {
+		err = v.refuseNull()
+	}
 	if v.legacy && !v.run.config.Native {
 		got = v.inClear(got)
 	}

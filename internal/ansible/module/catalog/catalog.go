@@ -25,7 +25,7 @@ import (
 // Modules returns the modules that work on hosts. The interpreter has those that only
 // direct a play, such as set_fact.
 func Modules() []module.Module {
-	return filecall.Completing(slices.Concat(
+	return filecall.FallingBack(filecall.Completing(slices.Concat(
 		accounts.Modules(),
 		commands.Modules(),
 		databases.Modules(),
@@ -40,5 +40,5 @@ func Modules() []module.Module {
 		settings.Modules(),
 		sshkeys.Modules(),
 		system.Modules(),
-	))
+	)))
 }

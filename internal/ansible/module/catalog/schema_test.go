@@ -24,7 +24,7 @@ func TestEveryParameterIsRead(t *testing.T) {
 	for _, m := range ownModules() {
 		words := strings.Fields(strings.Join(texts(s.used(m.Names[0])...), " ") + composed)
 		for _, p := range m.Params {
-			if !p.NoEffect && !p.OnlyFalse && !slices.Contains(words, p.Name) && p.Name != module.FreeForm && p.Name != module.Background {
+			if !p.NoEffect && !p.OnlyEmpty && !p.Fallback && !slices.Contains(words, p.Name) && p.Name != module.FreeForm && p.Name != module.Background {
 				t.Errorf("%s never reads %s", m.Names[0], p.Name)
 			}
 		}

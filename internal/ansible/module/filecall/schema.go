@@ -5,7 +5,7 @@ import "github.com/hrun-dev/hrun/internal/ansible/module"
 // Params adds the common parameters to those of a module that replaces files. A file that is a mount
 // point is written in place even without unsafe_writes.
 func Params(own []module.Param) []module.Param {
-	return append(own, common(module.Param{Name: "unsafe_writes", Type: module.Boolean, Default: false, OnlyFalse: true})...)
+	return append(own, common(module.Param{Name: "unsafe_writes", Type: module.Boolean, Default: false, Fallback: true})...)
 }
 
 // PathParams is like [Params] for a module that writes no content.

@@ -23,6 +23,8 @@ func dnfModule() module.Module {
 			{Name: "allowerasing", Type: module.Boolean, Default: false},
 			{Name: "enablerepo", Type: module.List},
 			{Name: "disablerepo", Type: module.List},
+			{Name: "enable_plugin", Type: module.List, OnlyEmpty: true},
+			{Name: "disable_plugin", Type: module.List, OnlyEmpty: true},
 			{Name: "exclude", Type: module.List},
 			{Name: "disable_excludes"},
 			{Name: "disable_gpg_check", Type: module.Boolean, Default: false},
