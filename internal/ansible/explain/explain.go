@@ -129,12 +129,15 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	for _, v := range in.pool.variables { // a later role may have declared it with no_log
 		v.secret = v.secret || in.analysis.IsSecretName(v.root)
 	}
+	if err == nil && in.pool.budget.exceeded() {
+		err = errTooLarge
+	}
 	in.answer.Gaps, in.answer.names = in.analysis.Gaps, in.analysis.Names(q.Host)
 	return in, err
 }
 
 func (in *inquiry) visit(stop interp.Stop) {
-	if in.titles = append(in.titles, stop.Title); !in.selects(stop) {
+	if in.titles = append(in.titles, stop.Title); !in.selects(stop) || in.pool.budget.exceeded() {
 		return
 	}
 	in.selected++

@@ -18,8 +18,9 @@ import (
 
 // What the text shows unless it is verbose.
 const (
-	maxTasks = 3
-	maxValue = 160 // characters of a value other than the subject's
+	maxTasks    = 3
+	maxRepeated = 10  // definitions that an earlier result has shown
+	maxValue    = 160 // characters of a value other than the subject's
 )
 
 // printer writes an answer for people.
@@ -29,13 +30,14 @@ type printer struct {
 	verbose bool
 	names   []string
 	seen    map[*Variable]bool
+	listed  map[listing]bool
 	failing bool // the current result is undefined
 }
 
 // WriteText writes the answer for people. Unless it is verbose, long values and lists of tasks
 // are cut short.
 func (a *Answer) WriteText(w io.Writer, mask Mask, verbose bool) error {
-	p := printer{out: bufio.NewWriter(w), mask: mask, verbose: verbose, names: a.names, seen: map[*Variable]bool{}}
+	p := printer{out: bufio.NewWriter(w), mask: mask, verbose: verbose, names: a.names, seen: map[*Variable]bool{}, listed: map[listing]bool{}}
 	groups := a.byValue(verbose)
 	for i, alike := range groups {
 		if i > 0 {
@@ -171,9 +173,36 @@ func (p *printer) nearest(name string) string {
 	return ""
 }
 
-func (p *printer) definitions(v *Variable, depth int) {
-	doubted := false
+// listing identifies a line about a definition.
+type listing struct {
+	name, level string
+	place       value.Place
+	counts      bool
+}
+
+// toList returns how many definitions to print. It leaves out a long rest that has been printed before,
+// since many tasks that set one variable would each repeat all earlier ones.
+func (p *printer) toList(v *Variable) int {
+	count := 0
 	for i, d := range v.Definitions {
+		if key := (listing{v.Name, d.Level, d.Place, d.Counts}); !p.listed[key] {
+			p.listed[key] = true
+			count = i + 1
+		}
+	}
+	if p.verbose || len(v.Definitions)-count <= maxRepeated {
+		return len(v.Definitions)
+	}
+	return max(count, 2)
+}
+
+func (p *printer) definitions(v *Variable, depth int) {
+	doubted, count := false, p.toList(v)
+	for i, d := range v.Definitions {
+		if i == count {
+			p.line(depth, fmt.Sprintf("and %d more, as above", len(v.Definitions)-count))
+			break
+		}
 		verb := "overrides"
 		switch {
 		case !d.Counts:

@@ -92,10 +92,13 @@ type pool struct {
 	variables map[digest]*Variable
 	constants map[string]*Variable // by [Variable.constantKey]
 	templates map[string]*reading  // by their text
+
+	earlier map[visit]*Variable // what set_fact tasks have read, which is the same for all later tasks
+	budget  *budget
 }
 
 func newPool() pool {
-	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*reading{}}
+	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*reading{}, map[visit]*Variable{}, &budget{}}
 }
 
 // constantKey identifies a variable whose value is written out in a file, which may be a large table.
@@ -223,30 +226,46 @@ func (t *tracer) variable(view *vars.View, r reference) *Variable {
 	for _, key := range r.path {
 		v.secret = v.secret || redact.IsName(fmt.Sprint(key))
 	}
-	at := visit{view, v.Name}
-	if done, started := t.done[at]; done != nil {
+	at, explained := visit{view, v.Name}, t.done
+	if len(t.open) > 0 {
+		explained = t.pool.earlier
+	}
+	if done, started := explained[at]; done != nil {
 		return done
 	} else if started {
 		_, _, _ = view.Var(r.name) // so that the errors of the cycle start here
 		v.Status, v.Reason = Failed, "it refers to itself"
 		return t.pool.intern(v)
 	}
-	t.done[at] = nil
+	explained[at] = nil
 	for _, d := range view.Definitions(r.name) {
 		t.definition(v, view, r, d)
 	}
+	t.pool.budget.parts += len(v.Definitions)
+	explained[at] = t.evaluate(v, view, r)
+	return explained[at]
+}
+
+// evaluate gives a variable its value, and returns the equal one of the pool.
+func (t *tracer) evaluate(v *Variable, view *vars.View, r reference) *Variable {
 	key := v.constantKey()
-	if t.done[at] = t.pool.constants[key]; t.done[at] != nil {
-		return t.done[at]
+	if constant := t.pool.constants[key]; constant != nil {
+		return constant
+	}
+	if t.pool.budget.exceeded() { // there will be no answer
+		return v
 	}
 	got, err := view.Expression(value.Node{Kind: value.Text, Text: r.String()})
-	if v.set(got, err); v.secret {
+	v.set(got, err)
+	if v.secret {
 		view.Conceal(got)
 	}
-	if t.done[at] = t.pool.intern(v); key != "" {
-		t.pool.constants[key] = t.done[at]
+	t.pool.budget.addValue(v.Value)
+	v = t.pool.intern(v)
+	if key != "" {
+		t.pool.constants[key] = v
 	}
-	return t.done[at]
+	return v
 }
 
 // definition adds a definition and, if it counts, the variables that it uses.

@@ -31,7 +31,8 @@ type Analysis struct {
 	host   string
 	filter program.Filter
 	visit  func(Stop)
-	tasks  int
+
+	tasks, includes int // that it has followed
 
 	log     []broadcast
 	applied map[string]int // how much of the log is in the state of each host
@@ -219,7 +220,16 @@ func (s *Analysis) list(tasks []*project.Task, at site) error {
 	return nil
 }
 
+// maxFollowed limits an analysis, since includes can multiply, and cost more than other tasks.
+const maxFollowed = 20_000
+
 func (s *Analysis) node(t *project.Task, outer site) error {
+	if s.run.actions[t.Module].includes {
+		s.includes++
+	}
+	if s.includes > maxFollowed {
+		return t.Place.Errorf("the playbook exceeds the limit of %d includes that can be followed", maxFollowed)
+	}
 	if s.tasks++; s.tasks > project.MaxTasks {
 		return t.Place.Errorf("the playbook has more than %d tasks, with its includes", project.MaxTasks)
 	}

@@ -74,6 +74,7 @@ type review struct {
 	modules map[string]module.Module
 	play    *project.Play
 	parsed  map[source]*jinja.Uses // nil for an invalid source
+	lines   map[string][]string    // of files, by path
 
 	// Of the tasks so far:
 	unlisted bool     // they may have defined variables whose names are not known
@@ -101,7 +102,7 @@ func (m *mistake) add(at value.Place) {
 
 func newReview(r Reviewer) *review {
 	k := &review{
-		Reviewer: r, definitions: newDefinitions(), modules: map[string]module.Module{}, parsed: map[source]*jinja.Uses{},
+		Reviewer: r, definitions: newDefinitions(), modules: map[string]module.Module{}, parsed: map[source]*jinja.Uses{}, lines: map[string][]string{},
 		undefined: map[string]*undefined{}, followed: map[followed]bool{},
 	}
 	for _, m := range r.Modules {
@@ -265,10 +266,10 @@ func slipFor(name string, candidates []string) string {
 		bound = 2
 	}
 	for _, c := range candidates {
-		if len(c) < 3 || len(name) < 3 || len(c) > len(name)+bound || len(name) > len(c)+bound || letters(c) == letters(name) {
+		if len(c) < 3 || len(name) < 3 || len(c) > len(name)+bound || len(name) > len(c)+bound {
 			continue
 		}
-		if d := spelling.Distance(name, c); d <= bound {
+		if d := spelling.Within(name, c, bound); d <= bound && letters(c) != letters(name) {
 			best, bound = c, d-1
 		}
 	}

@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -311,4 +312,22 @@ app_spare: 1
 - debug: msg={{ [app_timeout, app_max_age, app_address, app_workers, app_group, app_groups, app_limit] }}
 - debug: msg={{ lookup('vars', 'app_limits') }}
 `)
+}
+
+func TestUndefinedNamesTakeMemoryInProportion(t *testing.T) {
+	allocated := func(count int) uint64 {
+		var variables, tasks string
+		for i := range count {
+			variables += fmt.Sprintf("    defined_%d: 1\n", i)
+			tasks += fmt.Sprintf("    - debug: {msg: '{{ missing_%[1]d }}'} # warns missing_%[1]d\n", i)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		expectWarnings(t, "-- site.yml --\n- hosts: all\n  vars:\n"+variables+"  tasks:\n"+tasks)
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if few, many := allocated(100), allocated(1000); many > 16*few {
+		t.Errorf("%d bytes, and %d for ten times the names", few, many)
+	}
 }

@@ -141,18 +141,21 @@ func (k *review) text(s site, n value.Node, condition bool) {
 		return
 	}
 	if u := k.uses(sourceOf(n, condition)); u != nil {
-		k.evaluate(s, u, func(use jinja.Use) value.Place { return lineOf(use.Name, n) })
+		k.evaluate(s, u, func(use jinja.Use) value.Place { return k.lineOf(use.Name, n) })
 	}
 }
 
 // lineOf returns the line of a scalar that has a word. Folding has removed some of its line breaks.
-func lineOf(word string, n value.Node) value.Place {
+func (k *review) lineOf(word string, n value.Node) value.Place {
 	at := n.Place
 	if at.Line == 0 {
 		return at
 	}
-	content, _ := input.File(context.Background(), at.File, project.MaxFileSize) // or else the scalar's first line will do
-	lines, has := strings.Split(string(content), "\n"), regexp.MustCompile(`(^|\W)`+regexp.QuoteMeta(word)+`(\W|$)`)
+	if k.lines[at.File] == nil {
+		content, _ := input.File(context.Background(), at.File, project.MaxFileSize) // or else the scalar's first line will do
+		k.lines[at.File] = strings.Split(string(content), "\n")
+	}
+	lines, has := k.lines[at.File], regexp.MustCompile(`(^|\W)`+regexp.QuoteMeta(word)+`(\W|$)`)
 	for i, length := at.Line-1, 0; i < len(lines) && length <= len(n.Text); i++ {
 		if has.MatchString(lines[i]) {
 			at.Line = i + 1
@@ -293,33 +296,48 @@ func (k *review) reportUndefined() {
 			known = append(known, name)
 		}
 	}
-	for name, u := range k.undefined {
-		candidates := slices.Concat(u.locals, known)
-		slip := slipFor(name, candidates)
-		if rest, isOwn := strings.CutPrefix(name, factPrefix); isOwn {
-			var own []string
-			for _, c := range known {
-				if c, ok := strings.CutPrefix(c, factPrefix); ok {
-					own = append(own, c)
-				}
-			}
-			if slip = slipFor(rest, own); slip != "" && !slices.Contains(k.Roster.Settings(), name) {
-				slip = factPrefix + slip
-			} else {
-				slip = ""
-			}
+	var own []string
+	for _, c := range known {
+		if c, ok := strings.CutPrefix(c, factPrefix); ok {
+			own = append(own, c)
 		}
-		switch {
+	}
+	suggestions := 0
+	for _, name := range sortedKeys(k.undefined) {
+		switch u := k.undefined[name]; {
 		case u.reason != "" && u.sure:
 			u.problem = u.reason
 		case u.reason != "":
 		case !u.sure && k.unlisted && k.texts[name]: // set_fact may turn keys into variables
 		case u.sure:
-			u.problem = "nothing defines the variable " + name + spelling.Suggestion(spelling.Nearest(name, candidates))
-		case slip != "" && !k.optional[name] && (len(u.places) == 1 || !k.read[slip]):
-			u.problem = "nothing defines the variable " + name + spelling.Suggestion(slip)
+			u.problem = "nothing defines the variable " + name
+			if suggestions < maxSuggestions {
+				suggestions++
+				u.problem += spelling.Suggestion(spelling.Nearest(name, slices.Concat(u.locals, known)))
+			}
+		case !k.optional[name]:
+			if slip := k.slip(name, u.locals, known, own); slip != "" && (len(u.places) == 1 || !k.read[slip]) {
+				u.problem = "nothing defines the variable " + name + spelling.Suggestion(slip)
+			}
 		}
 	}
+}
+
+// maxSuggestions limits the names that are compared with all others, although they are reported anyway.
+const maxSuggestions = 100
+
+// slip returns the variable that an undefined name is a slip for, or "". Own has those of the known
+// names that start like a fact, without that prefix.
+func (k *review) slip(name string, locals, known, own []string) string {
+	rest, isOwn := strings.CutPrefix(name, factPrefix)
+	if !isOwn {
+		nearest := slipFor(name, known)
+		return slipFor(name, append(slices.Clip(locals), nearest))
+	}
+	if slip := slipFor(rest, own); slip != "" && !slices.Contains(k.Roster.Settings(), name) {
+		return factPrefix + slip
+	}
+	return ""
 }
 
 // template examines the source of the template module.

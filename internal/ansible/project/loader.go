@@ -222,6 +222,7 @@ func (l *Loader) once(key request, vars []value.Node, read func(*load, *result))
 		return r
 	}
 	ld := l.begin()
+	ld.again = func(other *load) { read(other, &result{}) }
 	r = &result{}
 	if read(ld, r); len(ld.errs) > 0 {
 		r = &result{err: errors.Join(ld.errs...)}
@@ -249,6 +250,9 @@ type load struct {
 	size     int      // counts toward MaxTasks
 	expanded bool
 	stopped  bool // by a limit
+
+	again func(*load)   // repeats the call; may be nil
+	sizes map[sized]int // of the task files so far, in a load that only counts; otherwise nil
 }
 
 func (l *Loader) begin() *load { return &load{Loader: l, sources: newSources()} }
@@ -267,11 +271,33 @@ func (ld *load) fail(at value.Place, format string, args ...any) {
 
 // count adds one to the size of the tree, and reports whether to go on.
 func (ld *load) count(at value.Place) bool {
-	if ld.size++; ld.size > MaxTasks {
+	ld.size++
+	if ld.size == countAhead && ld.tooLarge() {
+		ld.size = MaxTasks + 1
+	}
+	if ld.size > MaxTasks {
 		ld.fail(at, "with its imports and roles, the playbook exceeds the limit of %d tasks", MaxTasks)
 		ld.stopped = true
 	}
 	return !ld.stopped
+}
+
+// countAhead is the size at which a load finds out whether it will exceed [MaxTasks].
+const countAhead = 5000
+
+// sized is a task file, and the directory of the role in which it finds its imports.
+type sized struct{ path, role string }
+
+// tooLarge counts the whole tree, but expands each task file only once. Imports that multiply would
+// otherwise take many seconds to reach the limit.
+func (ld *load) tooLarge() bool {
+	if ld.again == nil {
+		return false
+	}
+	counting := ld.begin()
+	counting.sizes = map[sized]int{}
+	ld.again(counting)
+	return counting.size > MaxTasks && !counting.expanded // a name with a variable may differ each time
 }
 
 // enter reports whether a file or a dependency may be expanded. If so, call leave afterward.

@@ -16,6 +16,17 @@ func (ld *load) taskFile(path string, at value.Place, s scope) []*Task {
 		return nil
 	}
 	defer ld.leave()
+	if ld.sizes != nil {
+		key, before := sized{path: path}, ld.size
+		if s.role != nil {
+			key.role = s.role.Dir
+		}
+		if size, counted := ld.sizes[key]; counted {
+			ld.size += size
+			return nil
+		}
+		defer func() { ld.sizes[key] = ld.size - before }()
+	}
 	return ld.tasks("a file of tasks", ld.read(path), s)
 }
 

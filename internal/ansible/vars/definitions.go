@@ -21,12 +21,13 @@ const ExtraVars = "extra vars"
 // Definitions returns those of a variable, the strongest first. The view must be of an [Analysis].
 func (v *View) Definitions(name string) (all []Definition) {
 	v.run.analysis.noteRead(v, name)
-	counts := true
+	counts, byPlace := true, map[value.Place][]int{}
 	add := func(d Definition, merges bool) {
 		// A role's variables are in the scope twice, and a loop assigns for each item.
-		if slices.ContainsFunc(all, func(o Definition) bool { return o.repeats(d) }) {
+		if slices.ContainsFunc(byPlace[d.Place], func(i int) bool { return all[i].repeats(d) }) {
 			return
 		}
+		byPlace[d.Place] = append(byPlace[d.Place], len(all))
 		d.Counts = counts
 		all, counts = append(all, d), counts && (len(d.Doubts) > 0 || merges)
 	}
@@ -162,7 +163,7 @@ func (v *View) ParseFile(path string, options map[string]any) *syntax.Tree {
 
 // IsEncrypted reports whether a file is encrypted with ansible-vault.
 func (v *View) IsEncrypted(path string) bool {
-	_, decrypted, _ := v.run.Read(path) // [View.Render] reports the error
+	_, decrypted, _ := v.run.readTemplate(path) // [View.Render] reports the error
 	return decrypted
 }
 

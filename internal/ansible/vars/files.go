@@ -22,15 +22,26 @@ import (
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
-// maxFile limits the files that are read into memory, in bytes.
-const maxFile = 1 << 30
+// The limits of the files that are read into memory, in bytes.
+const (
+	maxFile     = 1 << 30
+	maxTemplate = 64 << 20 // as for its result
+)
 
 // Read returns a file of the control node, and whether it was encrypted with ansible-vault.
 func (r *Run) Read(path string) (content []byte, decrypted bool, err error) {
+	return r.read(path, maxFile)
+}
+
+func (r *Run) readTemplate(path string) (content []byte, decrypted bool, err error) {
+	return r.read(path, maxTemplate)
+}
+
+func (r *Run) read(path string, limit int) (content []byte, decrypted bool, err error) {
 	if r.resolver.Confined {
 		return nil, false, fmt.Errorf("%s: %w", path, source.ErrConfined)
 	}
-	content, err = input.File(r.options.Context, path, maxFile)
+	content, err = input.File(r.options.Context, path, limit)
 	if err != nil || !bytes.HasPrefix(content, []byte(value.VaultHeader)) {
 		return content, false, err
 	}

@@ -42,7 +42,7 @@ func (v *View) parseFile(path string, options map[string]any) (*jinja.Template, 
 	if err != nil {
 		return nil, err
 	}
-	content, _, err := v.run.Read(path)
+	content, _, err := v.run.readTemplate(path)
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (v *View) loader(dir string) func(string) (source, file string, err error) 
 			return "", "", err
 		}
 		v.read.data = true
-		content, _, err := v.run.Read(path)
+		content, _, err := v.run.readTemplate(path)
 		return string(content), path, err
 	}
 }

@@ -221,7 +221,11 @@ func (u *unit) notified(c context, names []value.Node) (string, error) {
 
 // mayRenderTo reports whether a name has templates, and can come to some text.
 func mayRenderTo(name, text string) bool {
-	first, last := strings.Index(name, "{"), strings.LastIndex(name, "}")
+	first := strings.IndexByte(name, '{')
+	if first < 0 {
+		return false
+	}
+	last := strings.LastIndex(name, "}")
 	return textOf(name).IsTemplate() && strings.HasPrefix(text, strings.TrimSpace(name[:first])) && strings.HasSuffix(text, strings.TrimSpace(name[max(first, last)+1:]))
 }
 

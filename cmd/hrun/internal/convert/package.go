@@ -45,7 +45,8 @@ type pkg struct {
 	errs    []error
 
 	// What does not change from pass to pass.
-	made         map[*project.Task]value.Node // the YAML of tasks, also of those that are in no file
+	made         map[*project.Task]value.Node    // the YAML of tasks, also of those that are in no file
+	taskLines    map[string]map[int][]value.Node // by file; see [tasksByLine]
 	matched      map[*regexp.Regexp][]string
 	listed       map[string][]string
 	included     map[*project.Task][]string
@@ -62,6 +63,7 @@ func newPackage(dir string, o Options) *pkg {
 		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
 		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
 		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*value.Node]bool{},
+		taskLines: map[string]map[int][]value.Node{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
 	for _, m := range catalog.Modules() {

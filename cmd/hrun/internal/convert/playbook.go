@@ -29,7 +29,7 @@ func Playbook(file string, o Options) (*Package, error) {
 	p.assetOf = func(file string) bool {
 		top, _, nested := strings.Cut(file, "/")
 		return nested && (p.keep[top] || slices.Contains(strings.Fields("files templates library module_utils"), top) || strings.HasSuffix(top, "_plugins")) ||
-			slices.Contains(mentioned, file) || slices.ContainsFunc(roles, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
+			slices.Contains(mentioned, file) || slices.ContainsFunc(roles, func(dir string) bool { return isBelow(file, dir) })
 	}
 	var stages []string
 	for _, play := range plays {
@@ -62,6 +62,11 @@ func Playbook(file string, o Options) (*Package, error) {
 	}
 	p.preamble = "// Recipe has a stage for each play.\ntype Recipe struct{}\n\n// Build adds the stages.\nfunc (Recipe) Build(p *recipes.Play) error {\n" + strings.Join(stages, "\n") + "return nil\n}\n"
 	return p.finish("recipe", filepath.Base(file), test("Recipe", "Recipe{}", "", groups, p.units...))
+}
+
+func isBelow(file, dir string) bool {
+	rest, ok := strings.CutPrefix(file, dir)
+	return ok && strings.HasPrefix(rest, "/")
 }
 
 // playUnit returns the unit of a play, whose handlers run after each of its sections.
@@ -193,12 +198,18 @@ func (u *unit) mentioned() (files []string) {
 	for _, f := range u.functions {
 		code += f.body
 	}
+	words := map[string]bool{}
 	for _, word := range strings.FieldsFunc(code, func(r rune) bool { return strings.ContainsRune(" \t\n\"'`=,{}[]", r) }) {
-		word = path.Clean(strings.TrimPrefix(word, "/"))
-		for _, file := range u.files(".") {
-			if (file == word || strings.Contains(code, word+"/") && strings.HasPrefix(file, word+"/") && word != "roles" && word != ".") && path.Ext(file) != ".go" && file[0] != '.' {
-				files = append(files, file)
-			}
+		words[path.Clean(strings.TrimPrefix(word, "/"))] = true
+	}
+	usedAsDir := map[string]bool{}
+	for _, file := range u.files(".") {
+		named := words[file]
+		for dir := path.Dir(file); dir != "." && dir != "roles" && !named; dir = path.Dir(dir) {
+			named = words[dir] && cached(usedAsDir, dir, func() bool { return strings.Contains(code, dir+"/") })
+		}
+		if named && path.Ext(file) != ".go" && file[0] != '.' {
+			files = append(files, file)
 		}
 	}
 	return files

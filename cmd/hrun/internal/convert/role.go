@@ -69,16 +69,29 @@ func (p *pkg) written(t *project.Task) (value.Node, error) {
 	if n, ok := p.made[t]; ok {
 		return n, nil
 	}
-	root, err := p.loader.File(t.Place.File)
-	if err != nil {
-		return root, err
+	if p.taskLines[t.Place.File] == nil {
+		root, err := p.loader.File(t.Place.File)
+		if err != nil {
+			return root, err
+		}
+		p.taskLines[t.Place.File] = tasksByLine(root)
 	}
-	var found []value.Node
+	found := p.taskLines[t.Place.File][t.Place.Line]
+	if len(found) != 1 {
+		return value.Node{}, t.Place.Errorf("several tasks start on this line; put each on its own")
+	}
+	p.made[t] = found[0]
+	return found[0], nil
+}
+
+// tasksByLine returns the different tasks that start on each line of a file.
+func tasksByLine(root value.Node) map[int][]value.Node {
+	found := map[int][]value.Node{}
 	var search func(list value.Node)
 	search = func(list value.Node) {
 		for _, n := range list.Items {
-			if n.Place.Line == t.Place.Line && !slices.ContainsFunc(found, n.Same) {
-				found = append(found, n)
+			if line := n.Place.Line; !slices.ContainsFunc(found[line], n.Same) {
+				found[line] = append(found[line], n)
 			}
 			for key := range strings.FieldsSeq("block rescue always pre_tasks tasks post_tasks handlers") {
 				inner, _ := n.Get(key)
@@ -86,9 +99,6 @@ func (p *pkg) written(t *project.Task) (value.Node, error) {
 			}
 		}
 	}
-	if search(root); len(found) != 1 {
-		return root, t.Place.Errorf("several tasks start on this line; put each on its own")
-	}
-	p.made[t] = found[0]
-	return found[0], nil
+	search(root)
+	return found
 }

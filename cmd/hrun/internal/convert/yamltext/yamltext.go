@@ -76,20 +76,20 @@ func quoted(text string) string {
 	if strings.ContainsAny(text, `"\`) && !strings.ContainsFunc(text, func(r rune) bool { return !isPrintable(r) }) {
 		return "'" + strings.ReplaceAll(text, "'", "''") + "'"
 	}
-	out := `"`
+	out := []byte(`"`)
 	for _, r := range text {
 		switch i := strings.IndexRune("\"\\\n\t", r); {
 		case i >= 0:
-			out += `\` + `"\nt`[i:i+1]
+			out = append(out, '\\', `"\nt`[i])
 		case isPrintable(r):
-			out += string(r)
+			out = append(out, string(r)...)
 		case r > 0xffff:
-			out += fmt.Sprintf(`\U%08x`, r)
+			out = fmt.Appendf(out, `\U%08x`, r)
 		default:
-			out += fmt.Sprintf(`\u%04x`, r)
+			out = fmt.Appendf(out, `\u%04x`, r)
 		}
 	}
-	return out + `"`
+	return string(out) + `"`
 }
 
 // Block returns a value in as many lines as it needs to be readable, without a final newline.
