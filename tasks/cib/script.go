@@ -17,9 +17,9 @@ const (
 )
 
 // probe fails if cibadmin does, except for status 102 (CRM_EX_DISCONNECT),
-// which means that no cluster is running.
+// which means that no cluster is running. cibadmin would wait forever for a frozen daemon.
 const probe sh.Script = `command -v cibadmin >/dev/null || { echo '` + notInstalled + `'; exit 0; }
-live=$(cibadmin --query --scope configuration)
+live=$(timeout 30 cibadmin --query --scope configuration)
 case $? in
 0) printf '%s\n' "$live" ;;
 102) echo '` + noCluster + `' ;;

@@ -37,9 +37,8 @@ LC_ALL=C ` + sh.Cmd("perl", "-e", program, config) + ` "$haproxy_pid" "$@"
 }`, nil
 }
 
-// restartUnit yields to a stop that is under way. The unit's stop timeout bounds it,
-// and a frozen worker that is resumed does not have to wait for that.
-const restartUnit sh.Script = `{ systemctl thaw haproxy; systemctl kill --signal=CONT haproxy; } 2>/dev/null; systemctl --job-mode=fail try-restart haproxy`
+// restartUnit yields to a stop that is under way. The unit's stop timeout bounds it.
+const restartUnit sh.Script = `systemctl thaw haproxy 2>/dev/null; systemctl --job-mode=fail try-restart haproxy`
 
 // answering ensures that haproxy, if it runs, does not hang.
 type answering struct {

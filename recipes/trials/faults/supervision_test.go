@@ -144,7 +144,9 @@ func (c *cluster) suffer(t *testing.T, m mishap) damage {
 			t.Fatalf("%s has fenced a node: %s", node, log)
 		}
 	}
-	c.On(t, s.active, "! crm_mon -1 2>/dev/null | grep standby || crm_standby --delete --node "+s.passive)
+	if m.before != nil && c.recipe == "hapx" { // that may have set a standby
+		c.On(t, s.active, "! timeout 20 crm_mon -1 2>/dev/null | grep standby || crm_standby --delete --node "+s.passive)
+	}
 	c.applied = inventory
 	return cost
 }

@@ -1,5 +1,5 @@
 command -v cibadmin >/dev/null || { echo 'pacemaker is not installed'; exit 0; }
-live=$(cibadmin --query --scope configuration)
+live=$(timeout 30 cibadmin --query --scope configuration)
 case $? in
 0) printf '%s\n' "$live" ;;
 102) echo 'no cluster' ;;
