@@ -63,10 +63,11 @@ func (l Listing) Of(t testing.TB, dirs ...string) string {
 
 // Parts of names and texts that differ from run to run.
 var (
-	backupSuffix = lazyregexp.New(`\.\d+\.\d{4}-\d\d-\d\d@\d\d:\d\d:\d\d~`)
-	randomName   = lazyregexp.New(`[0-9a-f]{8}`)
-	timestamp    = lazyregexp.New(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}|^\d+:\d+\n$`) // or a process with its start time
-	keyOrHash    = lazyregexp.New(`(?s)-----BEGIN .*|[A-Za-z0-9+/]{27,}`)
+	backupSuffix  = lazyregexp.New(`\.\d+\.\d{4}-\d\d-\d\d@\d\d:\d\d:\d\d~`)
+	randomName    = lazyregexp.New(`[0-9a-f]{8}`)
+	timestamp     = lazyregexp.New(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}`)
+	portOrProcess = lazyregexp.New(`^(\d{5}|\d+:\d+)\n$`) // the latter with its start time
+	keyOrHash     = lazyregexp.New(`(?s)-----BEGIN .*|[A-Za-z0-9+/]{27,}`)
 )
 
 func (l Listing) name(path string) string {
@@ -153,5 +154,8 @@ func (l Listing) content(path string, mode fs.FileMode) (string, error) {
 	if len(text) > 4096 || !utf8.ValidString(text) {
 		return fmt.Sprintf(" %.8x", sha256.Sum256([]byte(text))), err
 	}
-	return " " + strconv.Quote(keyOrHash().ReplaceAllString(timestamp().ReplaceAllString(text, "TIME"), "KEY")), err
+	text = timestamp().ReplaceAllString(text, "TIME")
+	text = portOrProcess().ReplaceAllString(text, "NUMBER")
+	text = keyOrHash().ReplaceAllString(text, "KEY")
+	return " " + strconv.Quote(text), err
 }
