@@ -18,7 +18,7 @@ func beyond(system systemtest.System) []string {
 		return []string{"commands/locale"} // its wc -m ignores the locale
 	case systemtest.BusyBox:
 		return []string{
-			"commands/locale", "commands/shell_executable", // locales, bash
+			"commands/locale", "commands/shell_executable", "language/settings_tasks", // locales, bash
 			"facts/gathering", "files/read", "files/archives", // os-release, file, zip
 			"files/setid", "system/known_hosts", "system/openssh_keypair", // ssh-keygen
 			"system/accounts", "system/authorized_key", // useradd

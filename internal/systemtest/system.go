@@ -42,9 +42,11 @@ func (s System) Login() []string {
 	if s != Bash {
 		return nil
 	}
+	// A playbook's own commands get the functions, as with Ansible. Only hrun's shell has this variable.
+	const disturb = `[ -z "${hrun_login+set}" ] || echo 'an exported function'`
 	variables := []string{"SHELLOPTS=noclobber:physical", "BASHOPTS=dotglob:nullglob:nocasematch:xpg_echo", "CDPATH=/usr"}
 	for _, name := range []string{"cd", "ls", "grep", "mv", "rm"} {
-		variables = append(variables, "BASH_FUNC_"+name+"%%=() { echo 'function "+name+"'; command "+name+` "$@"; }`)
+		variables = append(variables, "BASH_FUNC_"+name+"%%=() { "+disturb+"; command "+name+` "$@"; }`)
 	}
 	return variables
 }
