@@ -167,7 +167,7 @@ func (s *surroundings) Hosts(pattern string) ([]string, error) {
 	if err := cmp.Or(s.sameGroups(), s.run.analysis.sameGroups()); err != nil {
 		return nil, err
 	}
-	hosts, _, err := s.run.roster.Match(pattern)
+	hosts, _, err := s.roster().Match(pattern)
 	return hosts, err
 }
 
