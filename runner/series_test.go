@@ -32,7 +32,6 @@ func (l *lab) hooked(shell string, hook sh.Script) runner.Options {
 	for _, name := range strings.Fields("cp chown chmod sync mv") {
 		prelude += sh.Script(fmt.Sprintf("%[1]s() { hook %[1]s \"$@\" && command %[1]s \"$@\"; }\n", name))
 	}
-	prelude += "unset BASH_VERSION\n" // or else hrun removes the functions
 	host := &faketransport.Host{Run: func(program io.Reader, stdout, stderr io.Writer) int {
 		cmd := exec.Command(shell)
 		cmd.Args[0], cmd.SysProcAttr = "sh", &syscall.SysProcAttr{Setsid: true}

@@ -27,8 +27,7 @@ func visit(t *testing.T, id, owner string, script sh.Script) {
 		t.Error(err)
 		return
 	}
-	// A shell that is known to be bash would drop the function.
-	_, _ = fmt.Fprintf(shell.Stdin, "HOME=/nonexistent; unset BASH_VERSION; id() { echo %s; }\n", id) // an error shows below
+	_, _ = fmt.Fprintf(shell.Stdin, "HOME=/nonexistent; id() { echo %s; }\n", id) // an error shows below
 	s := wire.New(shell, wire.Options{Guest: true, Owner: owner, LockWait: time.Minute})
 	defer s.Finish(time.Minute)
 	var b wire.Batch

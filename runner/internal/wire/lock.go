@@ -195,7 +195,7 @@ _lock() {
   printf '%%s\n' "${_id:--}" "$hrun_state"
   return $_rc
 }
-_m "start lock"; _lock; _rc=$?; _m "end lock $_rc"; case $_rc in [1-4]) exit 1 ;; esac
+_m "start lock"; _lock; _rc=$?; _m "end lock $_rc"; case $_rc in 0 | 5 | 6) ;; *) exit 1 ;; esac
 `
 
 // onDisk defines _try, which makes one attempt at the lock in the state directory. Any write can be

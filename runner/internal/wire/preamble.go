@@ -97,11 +97,11 @@ const marking = `_m() { printf '\n%s %s\n' "$_N" "$1"; printf '\n%s %s\n' "$_N" 
 func (o Options) StateDirectory() sh.Script {
 	switch {
 	case o.State != "":
-		return "hrun_state=" + sh.Word(o.State) + findSpare
+		return ownDirectory + "hrun_state=" + sh.Word(o.State) + findSpare
 	case o.Guest:
-		return "hrun_state=\n" + as.DefaultState + guestState + findSpare
+		return ownDirectory + "hrun_state=\n" + as.DefaultState + guestState + findSpare
 	}
-	return "hrun_state=\n" + as.DefaultState + homeless + findSpare
+	return ownDirectory + "hrun_state=\n" + as.DefaultState + homeless + findSpare
 }
 
 // homeless gives a private directory to a user who cannot write to HOME, such as nobody. A directory
@@ -116,7 +116,7 @@ fi`
 const privateState = `  for _s in /var/tmp /tmp /dev/shm; do
     _s=$_s/hrun-state-$(id -u)
     mkdir -m 700 "$_s" 2>/dev/null
-    if [ -d "$_s" ] && [ ! -L "$_s" ] && [ -O "$_s" ]; then hrun_state=$_s; break; fi
+    if _own "$_s"; then hrun_state=$_s; break; fi
   done`
 
 // program is written at the given time.

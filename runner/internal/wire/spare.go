@@ -31,16 +31,26 @@ func reasonIn(stderr string) string {
 
 const spareParents = "/run /tmp /dev/shm"
 
+// ownDirectory defines _own, which succeeds for a directory that only the user can write to. It is for
+// those in sticky directories, such as /tmp. Between two tests of the shell, another user could swap a
+// directory for a link to one of ours, so the type and the owner have to come from one call of ls.
+const ownDirectory = `_own() {
+  [ -d "$1" ] && [ -O "$1" ] || return
+  set -- $(LC_ALL=C ls -ldn "$1")
+  case ${1-} in d????-??-*) [ "$3" = "$(id -u)" ] ;; *) return 1 ;; esac
+}
+`
+
 // findSpare sets _disk to the state directory, and hrun_state to the spare one if that is in use. It
 // defines _spared, which succeeds if there is a spare directory, and sets _spare to it. The name is hidden,
-// since a play that frees space may remove /tmp/*.
+// since a play that frees space may remove /tmp/*. It needs [ownDirectory].
 const findSpare = `
 _disk=$hrun_state _s=$hrun_state/ _sparename=.hrun
 while [ -n "$_s" ]; do _sparename=$_sparename+${_s%%/*} _s=${_s#*/}; done
 _spared() {
   for _spare in ` + spareParents + `; do
     _spare=$_spare/$_sparename
-    if [ -d "$_spare" ] && [ ! -L "$_spare" ] && [ -O "$_spare" ]; then return 0; fi
+    if _own "$_spare"; then return 0; fi
   done
   return 1
 }
@@ -55,8 +65,10 @@ if _spared && [ -d "$_spare/.copied" ]; then hrun_state=$_spare; fi`
 // A run that started before the disk was full holds the lock there, so _guard heeds that. It also shares
 // that lock on descriptor 3, unless a guest needs this, to keep out versions that know no spare directory.
 //
-// The directory .copied has the name of each pending handler that was copied. One that is missing from the
-// spare directory has run since. A recent upload may still be needed under its name, so it delays _restore.
+// The directory .copied has the name of each pending handler that was copied, and .linked that of each link.
+// One that is missing from the spare directory has been removed since, so _restore removes it from the disk too.
+// It deletes those lists first, or half a spare directory would cost the disk its pending handlers. A recent
+// upload may still be needed under its name, so it delays _restore.
 const onDiskOrSpare = `_writable() {
   mkdir -p "$_disk" && _open || return
   echo | tee "$_disk/.room.$$" >/dev/null; _s=$?
@@ -73,7 +85,7 @@ _mistaken() {
 _create() {
   for _new in ` + spareParents + `; do
     _new=$_new/$_sparename
-    if mkdir "$_new"; then _room "$_new" || rmdir "$_new"; fi
+    if mkdir -m 700 "$_new"; then _room "$_new" || rmdir "$_new"; fi
     ! _spared || return 0
   done
   return 1
@@ -87,10 +99,11 @@ _guard() {
   flock -s -n 3 3<&3 2>/dev/null
 }
 _import() (
-  mkdir -p "$_spare/owed" || exit
+  mkdir -p "$_spare/owed" "$_spare/.linked" || exit
   for f in "$_disk"/*; do
     case ${f##*/} in lock | lock[-.]* | upload-* | owed) continue ;; esac
-    [ -d "$_spare/.copied" ] || [ ! -e "$f" ] || ln -sn "$f" "$_spare/${f##*/}"
+    [ ! -d "$_spare/.copied" ] && [ -e "$f" ] || continue
+    ln -sn "$f" "$_spare/${f##*/}" && true >"$_spare/.linked/${f##*/}"
   done
   mkdir -p "$_spare/.copied" || exit
   for f in "$_disk"/owed/to-*; do
@@ -111,7 +124,8 @@ _restore() (
   done
   ` + string(stage.Sync) + ` "$_disk/owed" "$_disk"
   for f in .copied/to-*; do [ -e "owed/${f#*/}" ] || rm -f "$_disk/owed/${f#*/}"; done
-  rm -rf "$_spare"
+  for f in .linked/*; do [ -e "${f#*/}" ] || rm -f "$_disk/${f#*/}"; done
+  rm -rf .copied .linked && rm -rf "$_spare"
 ) >/dev/null 2>&1
 _inspare() {
   hrun_state=$_spare
