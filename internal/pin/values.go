@@ -16,6 +16,8 @@ type Values struct {
 	mu   sync.Mutex
 	mode mode
 	all  map[string][]byte
+
+	withdrawn map[string]bool
 }
 
 type mode int
@@ -38,6 +40,7 @@ func (v *Values) Rest() { v.set(idle, nil) }
 func (v *Values) set(m mode, all map[string][]byte) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	v.withdrawn = map[string]bool{}
 	if v.mode = m; all != nil {
 		v.all = all
 	}
@@ -70,6 +73,21 @@ func (v *Values) Get(key string, compute func() []byte) (value []byte, repeated 
 		v.all[key] = value
 	}
 	return value, false
+}
+
+// Withdraw says that the plan has nothing definite that a task has made of its values. Checks still repeat
+// them, so that they can be compared, but the run has no use for them. The values must be active.
+func (v *Values) Withdraw(task string) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.withdrawn[task] = true
+}
+
+// IsWithdrawn reports whether Withdraw was called for a task since recording or replaying has begun.
+func (v *Values) IsWithdrawn(task string) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.withdrawn[task]
 }
 
 // Recorded returns the values by their keys, or only those of the clock.

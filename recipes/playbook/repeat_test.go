@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -85,6 +86,102 @@ tasks:
 				t.Errorf("the error is %v", err)
 			}
 		})
+	}
+}
+
+const gatherTime = `setup: {gather_subset: ["!all", "!min", date_time]}`
+
+// A deadline passes between the plan and its run. The guard waits for a command, so only the run decides it.
+func TestGuardsGetThePresentThroughVariables(t *testing.T) {
+	const (
+		clock = `now(utc=true, fmt='%FT%T.%fZ')`
+		fact  = `ansible_facts.date_time.iso8601_micro`
+	)
+	for name, c := range map[string]struct{ before, guard string }{
+		"fact":             {"", `assert: {that: "` + fact + ` <= until.stdout"}`},
+		"variable":         {"", `assert: {that: time <= until.stdout}, vars: {time: "{{ ` + fact + ` }}"}`},
+		"clock variable":   {"", `assert: {that: time <= until.stdout}, vars: {time: "{{ ` + clock + ` }}"}`},
+		"set_fact":         {`set_fact: {time: "{{ ` + fact + ` }}"}, `, `assert: {that: time <= until.stdout}`},
+		"clock set_fact":   {`set_fact: {time: "{{ ` + clock + ` }}"}, set_fact: {copied: "{{ time }}"}, `, `fail: {}, when: copied > until.stdout`},
+		"hostvars":         {`set_fact: {time: "{{ ` + clock + ` }}"}, `, `assert: {that: hostvars.a.time <= until.stdout}`},
+		"failed_when":      {`set_fact: {time: "{{ ` + fact + ` }}"}, `, `command: "true", failed_when: time > until.stdout`},
+		"also for content": {`set_fact: {time: "{{ ` + fact + ` }}"}, copy: {content: "{{ time }}", dest: "{{ dir }}/time"}, `, `assert: {that: time <= until.stdout}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			book := l.play("\ntasks: [" + gatherTime + ", " + c.before + `{command: "cat {{ dir }}/until", register: until}, {name: guard, ` + c.guard + `}, ` + echo("removed") + "]")
+			made := l.pinned(book)
+			l.write("a/until", time.Now().UTC().Format("2006-01-02T15:04:05.000000Z"))
+			err := l.applyPlan(made, book)
+			if err == nil || !strings.Contains(err.Error(), "guard") || l.read("a/log") != "" {
+				t.Errorf("the error is %v, and the log %q", err, l.read("a/log"))
+			}
+			l.write("a/until", "9999")
+			l.must(l.applyPlan(l.pinned(book), book))
+			l.expect(l.read("a/log"), "removed")
+		})
+	}
+}
+
+func TestConditionsRecognizeWhatThePlanHasNamed(t *testing.T) {
+	for name, condition := range map[string]string{
+		"other": "item.path != release", "older": "item.path < release", "parts": "(item.path | basename) != 'app-' ~ stamp",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("a/releases/app-1", "")
+			book := l.play(`
+tasks:
+  - ` + gatherTime + `
+  - set_fact: {stamp: "{{ ansible_date_time.iso8601_basic }}"}
+  - set_fact: {release: "{{ dir }}/releases/app-{{ stamp }}"}
+  - {name: release, copy: {content: "{{ stamp }}", dest: "{{ dir }}/releases/app-{{ stamp }}", mode: "0644"}}
+  - {shell: "ls -d {{ dir }}/releases/*", register: found}
+  - {assert: {that: release in found.stdout_lines}}
+  - {find: {paths: "{{ dir }}/releases"}, register: found, when: found.rc == 0}
+  - {file: {path: "{{ item.path }}", state: absent}, loop: "{{ found.files }}", when: "` + condition + `"}`)
+			made := l.pinned(book)
+			l.must(l.applyPlan(made, book))
+			left, err := os.ReadDir(l.dir + "/a/releases")
+			l.must(err)
+			if len(left) != 1 || left[0].Name() != "app-"+shows(made, "a", "release") {
+				t.Errorf("the releases are %v", left)
+			}
+		})
+	}
+}
+
+func TestPlanRepeatsNoTimeThatItHasNotShown(t *testing.T) {
+	const write = `copy: {dest: "{{ dir }}/time", mode: "0644", content: "{{ %s }}"}`
+	for name, tasks := range map[string]string{
+		"facts after a command": `command: "true", ` + gatherTime + ", " + fmt.Sprintf(write, "ansible_date_time.iso8601_micro"),
+		"waiting task":          `{command: "true", register: out}, ` + fmt.Sprintf(write, "now(utc=true, fmt='%FT%T.%fZ') ~ out.stdout"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			book := l.play("\ntasks: [" + tasks + "]")
+			made := l.pinned(book)
+			planned := time.Now().UTC().Format("2006-01-02T15:04:05.000000Z")
+			l.must(l.applyPlan(made, book))
+			if written := l.read("a/time"); written < planned {
+				t.Errorf("the run has written %s, although the plan was complete at %s", written, planned)
+			}
+		})
+	}
+}
+
+func TestPlanRepeatsNoTimeOfAnotherZone(t *testing.T) {
+	l := newLab(t, "a")
+	book := l.play(`
+tasks:
+  - {` + gatherTime + `, environment: {TZ: "{{ lookup('pipe', 'cat ' ~ dir ~ '/zone') }}"}}
+  - copy: {dest: "{{ dir }}/offset", mode: "0644", content: "{{ ansible_date_time.tz_offset }}"}`)
+	l.write("a/zone", "UTC0")
+	made := l.pinned(book)
+	l.write("a/zone", "JST-9")
+	err := l.applyPlan(made, book)
+	if !errors.As(err, new(*plan.StaleError)) || l.read("a/offset") != "" {
+		t.Errorf("the error is %v, and the offset %q", err, l.read("a/offset"))
 	}
 }
 

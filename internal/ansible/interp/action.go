@@ -79,16 +79,8 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		if err := c.checkName(key); err != nil {
 			return nil, err
 		}
-		if text, ok := v.(string); ok && c.run.options.LegacyValues {
-			switch strings.ToLower(text) {
-			case "yes", "true":
-				v = true
-			case "no", "false":
-				v = false
-			}
-		}
 		if name != "cacheable" {
-			facts.Set(name, v)
+			facts.Set(name, c.factValue(v))
 			empty = false
 		}
 	}
@@ -97,6 +89,7 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 	}
 	cacheable := args.Bool("cacheable", false)
 	c.cacheable = cacheable
+	present := c.presentFacts(facts)
 	c.define(func(s vars.State) vars.State {
 		if cacheable {
 			s = s.WithFacts(facts)
@@ -106,7 +99,21 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		}
 		return s
 	})
+	c.definePresent(present)
 	return module.Result{"ansible_facts": facts}, nil
+}
+
+// factValue returns what set_fact makes of an argument.
+func (c *call) factValue(v any) any {
+	if text, ok := v.(string); ok && c.run.options.LegacyValues {
+		switch strings.ToLower(text) {
+		case "yes", "true":
+			return true
+		case "no", "false":
+			return false
+		}
+	}
+	return v
 }
 
 func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {

@@ -41,9 +41,6 @@ func (ck *check) equip(w *walker, sc *scope, l *vars.Scope) {
 	if w.run.book.IsOpen() {
 		l.Reads = &w.run.reads
 	}
-	if l.Repeat != nil {
-		l.CurrentFacts = w.currentFacts()
-	}
 }
 
 func (*check) skip(c *call, because *value.Node) {
@@ -86,6 +83,7 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	o.fatal = c.record(o)
 	v.Title, v.Site, v.Waits, v.Changed = c.title(), c.site(), why, c.changes
 	v.Opaque = c.suppose()
+	c.withdrawUnshown()
 	c.traceReads()
 	if !c.scope.unreported {
 		o.err = c.driver.Report(v)

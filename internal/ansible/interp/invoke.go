@@ -16,6 +16,7 @@ import (
 
 // invoke runs the module once. The result is never nil.
 func (c *call) invoke() (*jinja.Dict, error) {
+	c.noteArguments()
 	raw, err := c.dispatch()
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
 		err = c.mayBeFixed()
@@ -57,8 +58,9 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	}
 	found, _ := result.Lookup("ansible_facts")
 	if facts, ok := found.(*jinja.Dict); ok && err == nil && (c.run.actions[c.task.Module].run == nil || c.bridged != nil) {
-		c.repeatDateTime(facts)
+		present := c.repeatDateTime(facts)
 		c.define(func(s vars.State) vars.State { return s.WithFacts(facts) })
+		c.definePresent(present)
 	}
 	return result, err
 }

@@ -6,6 +6,7 @@ import (
 	mathrand "math/rand/v2"
 	"path/filepath"
 
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -21,7 +22,11 @@ func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, erro
 	}
 	var counts map[string]int
 	return func(name string, at value.Place, compute func() (any, error)) (v any, failed error) {
-		key := fmt.Sprintf("%s, %s, %s %s %t %d, %s:%d", name, w.identity(), w.host, sc.id(), sc.progress.loops, len(sc.progress.done), filepath.Base(at.File), at.Line)
+		user := w.valueUser(sc)
+		if w.check == nil && w.run.book.Values().IsWithdrawn(user) {
+			return compute()
+		}
+		key := fmt.Sprintf("%s, %s, %s:%d", name, user, filepath.Base(at.File), at.Line)
 		if counts == nil {
 			counts = map[string]int{}
 		}
@@ -43,33 +48,112 @@ func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, erro
 	}
 }
 
+// valueUser identifies a call in the keys of a plan's values.
+func (w *walker) valueUser(sc *scope) string {
+	return fmt.Sprintf("%s, %s %s %t %d", w.identity(), w.host, sc.id(), sc.progress.loops, len(sc.progress.done))
+}
+
+// withdraw keeps the values that the call has in a plan's check out of the plan's run.
+func (c *call) withdraw() {
+	if values := c.run.book.Values(); values.Active() {
+		values.Withdraw(c.valueUser(c.scope))
+	}
+}
+
+// withdrawUnshown follows a waiting call. A plan has nothing of it, unless that is a step, the digest of a
+// bridged module, or a title with values.
+func (c *call) withdrawUnshown() {
+	shown := c.changes || c.planned || c.bridged != nil || c.task.Loop != nil || jinja.IsTemplate(c.task.Name)
+	if !shown {
+		c.withdraw()
+	}
+}
+
 // identity tells the play from the others of its job, such as one role with other parameters.
 func (p *Play) identity() string {
 	return fmt.Sprintf("%d %d %.16s", p.run.options.FirstStage, p.number, fingerprint(value.Node{Kind: value.List, Items: p.params}))
 }
 
-// repeatDateTime gives facts that were just gathered the time of the plan.
-func (c *call) repeatDateTime(facts *jinja.Dict) {
+// repeatDateTime gives facts that were just gathered the time of the plan, and returns the effect that they
+// would have had, or nil. If an earlier change may alter them, as one of the time zone does, only checks
+// repeat them. What the plan shows of them is provisional.
+func (c *call) repeatDateTime(facts *jinja.Dict) (present effect) {
 	repeat := c.layers(c.scope, c.locals).Repeat
+	if repeat == nil {
+		return nil
+	}
+	if c.assumes() {
+		c.withdraw()
+	}
+	gathered := &jinja.Dict{}
 	for _, name := range []string{"date_time", "ansible_date_time"} {
 		now, has := facts.Lookup(name)
-		if !has || repeat == nil {
+		if !has {
 			continue
 		}
-		if then, err := repeat(pin.Clock+" of the host", c.task.Place, func() (any, error) { return now, nil }); err == nil {
+		then, err := repeat(pin.Clock+" of the host", c.task.Place, func() (any, error) { return now, nil })
+		if err == nil && jinja.Equal(zoneOf(then), zoneOf(now)) {
 			facts.Set(name, then)
 		}
-		if c.scope.delegate == "" {
-			c.run.with(c.host, func(s *hostState) { s.clock = jinja.DictOf(name, now) })
+		gathered.Set(name, now)
+		c.run.vars.NotePresent("date_time")
+		c.run.vars.NotePresent("ansible_date_time")
+		present = func(s vars.State) vars.State { return s.WithFacts(gathered) }
+	}
+	return present
+}
+
+// zoneOf returns the time zone in the fact date_time. A plan's time is of no use in another one.
+func zoneOf(dateTime any) []any {
+	m, ok := dateTime.(jinja.Mapping)
+	if !ok {
+		return nil
+	}
+	name, _ := m.Get("tz")
+	offset, _ := m.Get("tz_offset")
+	return []any{name, offset}
+}
+
+// presentFacts returns the effect that set_fact would have without the time of a plan, or nil if that is the same.
+func (c *call) presentFacts(facts *jinja.Dict) effect {
+	var present *jinja.Dict
+	for _, args := range c.task.Args {
+		for _, e := range args.Pairs {
+			if _, set := facts.Lookup(e.Key); !set {
+				continue
+			}
+			if v, differs := c.view.PresentValue(e.Key, e.Value); differs {
+				present = withLocals(present, jinja.DictOf(e.Key, c.factValue(v)))
+			}
 		}
+	}
+	if present == nil {
+		return nil
+	}
+	return func(s vars.State) vars.State {
+		for name, v := range present.All {
+			s = s.WithSet(name.(string), v)
+		}
+		return s
 	}
 }
 
-// currentFacts returns [vars.Scope.CurrentFacts]. Only a check has them: a plan is out of date if a condition
-// has turned with the time, but the tasks of its run must agree on one date_time.
-func (w *walker) currentFacts() (facts *jinja.Dict) {
-	w.run.with(w.host, func(s *hostState) { facts = s.clock })
-	return facts
+// definePresent gives conditions the values of an effect, which may be nil.
+func (c *call) definePresent(present effect) {
+	if present != nil {
+		c.define(func(s vars.State) vars.State { return s.WithPresent(present) })
+	}
+}
+
+// noteArguments precedes a module, which may name things after the time of a plan.
+func (c *call) noteArguments() {
+	if c.ahead != nil || c.run.actions[c.task.Module].run != nil {
+		return
+	}
+	c.view.NoteArguments(c.task.Args...)
+	if c.task.Loop != nil {
+		c.view.NoteArguments(c.task.Loop.Items)
+	}
 }
 
 // shuffle puts the play's hosts in a random order, which a plan repeats.

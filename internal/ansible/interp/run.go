@@ -34,7 +34,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -125,7 +124,6 @@ type Run struct {
 type hostState struct {
 	failed bool
 	hidden map[string]bool      // the variables that tasks with no_log have set
-	clock  *jinja.Dict          // the fact date_time as it really is, if a plan has replaced it
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see login.go
 

@@ -197,6 +197,9 @@ func (e *evaluation) other(host *inventory.Host) *View {
 	v := &View{evaluation: e, host: host, state: e.root.state, scope: Scope{Search: e.root.scope.Search}, foreign: true}
 	if host.Name != e.root.host.Name {
 		v.state = e.run.StateAt(e.moment(), host.Name)
+		if vary := e.root.scope.vary; vary != nil {
+			v.state = vary(v.state)
+		}
 	}
 	if e.others == nil {
 		e.others = map[string]*View{}

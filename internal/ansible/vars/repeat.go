@@ -56,25 +56,4 @@ func (v *View) repeatedLookup(q request) ([]any, error) {
 	return parts[0].([]any), nil
 }
 
-var (
-	makesPasswords = lazyregexp.New(`random_string|pwgen|openssl`)
-	readsClock     = lazyregexp.New(`\bnow\s*\(|\bstrftime\b|['"]date[ '"]`)
-)
-
-// present returns the view for a condition. One that names the time may guard a maintenance window, or
-// end a wait, so it does not get the time of a plan.
-func (v *View) present(condition string) *View {
-	clock := v.scope.Repeat != nil && readsClock().MatchString(condition)
-	facts := v.scope.CurrentFacts != nil && strings.Contains(condition, "date_time")
-	if !clock && !facts {
-		return v
-	}
-	now := v.fresh()
-	if clock {
-		now.scope.Repeat = nil
-	}
-	if facts {
-		now.state = now.state.WithFacts(v.scope.CurrentFacts)
-	}
-	return now
-}
+var makesPasswords = lazyregexp.New(`random_string|pwgen|openssl`)

@@ -82,6 +82,7 @@ type Run struct {
 	private   table[string, bool]            // see [Run.suggestsSecret]
 	authored  table[string, bool]            // texts in loops and arguments that hold nothing from a host
 	templates table[templateKey, parsed]
+	planTime  planTime
 	constants table[identity, any] // nil for a collection that needs evaluation
 	printed   table[keeper, map[any]bool]
 	files     table[string, document]

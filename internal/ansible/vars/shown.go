@@ -25,7 +25,7 @@ type decision struct {
 
 // noting evaluates a condition, and keeps what it reads.
 func (v *View) noting(n value.Node) (any, error) {
-	in := v.present(n.Text)
+	in, _ := v.present(n, true)
 	if v.quiet {
 		return in.expression(n)
 	}

@@ -19,6 +19,8 @@ type State struct {
 	lacking  string // what alone has the other facts
 	connects bool   // included or set may have a connection variable
 
+	variants variants
+
 	analyzed *ledger // nil outside an [Analysis]
 
 	edits *[]Edit // if not nil, changes are only listed here; see [Record]
@@ -40,6 +42,10 @@ func (s State) WithFacts(facts *jinja.Dict) State {
 			s.facts = s.facts.with(name, v)
 		}
 	}
+	s.variants = s.variants.withoutFacts(func(name string) bool {
+		_, replaced := facts.Lookup(name)
+		return replaced
+	})
 	return s
 }
 
@@ -48,6 +54,7 @@ func (s State) WithoutFacts() State {
 	if s.edits != nil {
 		return s.record(Edit{Kind: EditWithoutFacts})
 	}
+	s.variants = s.variants.withoutFacts(func(string) bool { return true })
 	if s.facts = nil; s.analyzed != nil {
 		return s.WithUnknownFacts("")
 	}
@@ -90,6 +97,7 @@ func (s State) WithSet(name string, v any) State {
 		return s.record(Edit{Kind: EditSet, Name: name, Value: v})
 	}
 	s.set, s.connects = s.set.with(name, v), s.connects || value.IsConnectionVariable(name)
+	s.variants = s.variants.withoutSet(name)
 	if s.analyzed != nil {
 		s.analyzed = s.analyzed.withSet(name, v)
 	}

@@ -63,8 +63,7 @@ type Scope struct {
 	// differ on each evaluation, with the place of their template. It may be nil.
 	Repeat func(name string, at value.Place, compute func() (any, error)) (any, error)
 
-	// CurrentFacts replaces repeated facts in conditions that name the time. It may be nil.
-	CurrentFacts *jinja.Dict
+	vary func(State) State // see [View.varied]; may be nil
 
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
