@@ -73,8 +73,8 @@ type Event struct {
 	// task has changed_when: false.
 	Ran bool
 
-	// Unchecked is set in check mode for a task that is OK or Skipped although nothing has looked at
-	// it, such as a command that was not run. Found says why.
+	// Unchecked is set in check mode for a task that is OK, Skipped or Rescued although that says
+	// nothing about a run, such as a command that was not run. Found says why.
 	Unchecked bool
 
 	// Harmless is set for an Unchecked task that can never report a change, such as an assertion. It has
@@ -181,7 +181,7 @@ type Counts struct {
 	Locked  bool // it is Unreachable because another run holds its lock
 	Rescued int  // failed tasks that the recipe has handled; Failed does not include them
 
-	Unchecked int // the tasks among OK and Skipped that a check has not looked at
+	Unchecked int // the tasks among OK, Skipped and Rescued that a check has not looked at
 	Harmless  int // the tasks among Unchecked that can never report a change; 0 in a strict check
 
 	Inapplicable int // the tasks with a [Skip] event; Skipped does not include them

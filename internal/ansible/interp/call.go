@@ -62,6 +62,7 @@ type try struct {
 	failedStep bool // a step has failed, which may have withdrawn that record
 
 	plannedSteps []*program.Step
+	otherwise    string // check mode: why a run may do something else; see checkmode.go
 
 	message  string
 	warnings []any
@@ -114,7 +115,7 @@ func (c *call) execute() *outcome {
 	if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
 	} else if k.err == nil && c.run.options.ForPlan {
-		k.err = c.differsInRun(holds)
+		k.err = c.awaitConditions(holds)
 	}
 	if !holds && k.err == nil {
 		c.mode().skip(c, because)

@@ -21,6 +21,8 @@ type check struct {
 
 	trail []trace // the calls in the blocks that it is in
 	doubt error   // why the play may have ended for the host
+
+	forgotten []effect // see [call.forgetInRun]
 }
 
 // mayEnd makes the rest of the play wait.
@@ -126,7 +128,8 @@ func (c *call) mayInclude(o *outcome) {
 	guess := *c
 	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
 	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)
-	if _, err := guess.dispatch(); err != nil {
+	_, err := guess.dispatch()
+	if err != nil || c.comparesModes() && c.argumentsDiffer() {
 		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
 		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
 		c.foreseeHandlers()

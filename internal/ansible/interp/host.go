@@ -313,7 +313,11 @@ func (h *host) Read(path string) ([]byte, bool, error) {
 }
 
 func (h *host) Render(path string, options map[string]any) (string, error) {
-	return h.call.view.Render(path, options)
+	text, err := h.call.view.Render(path, options)
+	if err != nil {
+		return "", err
+	}
+	return text, h.call.compareRendering(path, options)
 }
 
 func (h *host) Warn(warning string) { h.call.warn(warning) }

@@ -17,7 +17,14 @@ import (
 // invoke runs the module once. The result is never nil.
 func (c *call) invoke() (*jinja.Dict, error) {
 	c.noteArguments()
+	if err := c.awaitRun(); err != nil {
+		return jinja.DictOf("changed", false), err
+	}
+	before := c.state
 	raw, err := c.dispatch()
+	if !isUnknown(err) {
+		c.compareWithRun(before)
+	}
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
 		err = c.mayBeFixed()
 	}

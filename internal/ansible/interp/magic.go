@@ -115,6 +115,7 @@ func (m magic) ofRun(name string) (any, bool) {
 	}
 	switch name {
 	case "ansible_check_mode":
+		w.run.readsMode.Store(true)
 		return w.driver.Check(), true
 	case "ansible_limit":
 		return w.driver.Limit(), w.driver.Limit() != ""

@@ -354,6 +354,7 @@ func (w *walker) readVarsFiles(sc *scope) (err error) {
 	for _, entry := range w.tree.VarsFiles {
 		err = cmp.Or(err, w.readVarsFile(sc, entry))
 	}
+	w.compareVarsFiles(sc)
 	return err
 }
 

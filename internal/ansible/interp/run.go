@@ -74,6 +74,8 @@ type Options struct {
 
 // Run is what the plays of one run share. It is safe for concurrent use.
 type Run struct {
+	readsMode atomic.Bool // a template has read ansible_check_mode
+
 	Loader *project.Loader
 
 	options Options

@@ -1,7 +1,6 @@
 package interp
 
 import (
-	"errors"
 	"path"
 	"slices"
 	"strings"
@@ -74,37 +73,6 @@ func (w *walker) quietly(sc *scope, locals *jinja.Dict) *vars.View {
 }
 
 func (c *call) quietView() *vars.View { return c.quietly(c.scope, c.locals) }
-
-// differsInRun returns why a check cannot go by the call's conditions, if ansible_check_mode decides
-// them. Holds is their result in the check.
-func (c *call) differsInRun(holds bool) error {
-	const name = "ansible_check_mode"
-	conditions := c.scope.keywords.When
-	if len(conditions) == 0 || !c.driver.Check() {
-		return nil
-	}
-	evaluate := func(mode any) (bool, error) {
-		other := *c
-		other.locals = withLocals(c.locals, jinja.DictOf(name, mode))
-		k := keywords{view: other.quietView()}
-		holds, because := k.all(conditions)
-		if mode == false && isUnknown(k.err) {
-			other.ruledOut(because, &k)
-		}
-		return holds, k.err
-	}
-	// A lookup with effects may end the evaluation before it gets to the variable.
-	_, err := evaluate(jinja.Unknown{Cause: name})
-	unknown, stopped := errors.AsType[jinja.Unknown](err)
-	named := slices.ContainsFunc(conditions, func(n value.Node) bool { return strings.Contains(n.Text, name) })
-	if !stopped || unknown.Cause != name && !named {
-		return nil
-	}
-	if inRun, err := evaluate(false); err == nil && inRun == holds {
-		return nil
-	}
-	return &program.Waiting{Why: errors.New("its condition depends on " + name)}
-}
 
 // supposeBridged takes a module that hrun does not know for a command that names its arguments.
 func (c *call) supposeBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {

@@ -19,6 +19,7 @@ import (
 type outcome struct {
 	result  jinja.Mapping // what register stores
 	effects []effect      // on the variables of the host; they have been applied
+	inRun   []effect      // check mode: see [call.forgetInRun]
 
 	changed, skipped bool
 	secret           bool  // an action plugin has asked for no_log
@@ -34,6 +35,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	sc := outer.enter(&t.Keywords)
 	k := keywords{view: w.variables(sc, nil)}
 	if !w.selects(t, sc, &k) && k.err == nil {
+		w.compareTags(t, outer, sc)
 		return nil
 	}
 	if len(sc.keywords.Notify) > 0 && !sc.handler {
@@ -73,9 +75,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	var o *outcome
 	switch {
 	case once == nil:
-		o = w.perform(t, outer, sc, k.err)
+		o = w.performAndCompare(t, outer, sc, k.err)
 	case once.leader == w.host:
-		o = w.perform(t, outer, sc, k.err)
+		o = w.performAndCompare(t, outer, sc, k.err)
 		once.outcome, once.role = o, sc.role()
 		w.share(once, t, sc)
 	default:
@@ -162,7 +164,7 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 		return &outcome{fatal: err}
 	}
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
-	o := &outcome{result: led.result, skipped: led.skipped}
+	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
 	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
 		o.then = led.then
 	}
@@ -205,6 +207,9 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 		w.noteWork(t, sc)
 	}
 	w.register(t, sc, nil, o.result)
+	for _, e := range o.inRun {
+		w.affect(e)
+	}
 	w.moment = nil
 	w.noteOutcome(t, sc, o)
 	if err := w.mode().finish(w, t, sc, o); err != nil {

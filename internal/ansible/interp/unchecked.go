@@ -1,21 +1,30 @@
 package interp
 
-import "github.com/hrun-dev/hrun/internal/program"
+import (
+	"cmp"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
 
 // A check says that a host is in sync only if it has looked at every task that can report a change.
 
 // reportLeftOut reports a call whose conditions are false, if they may hold in a run. Only a check that
 // is not for a plan skips such a task, as Ansible does.
 func (c *call) reportLeftOut() (reported bool) {
-	onlyPrints := c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
-	if onlyPrints {
+	why := c.differsInRun(false)
+	if why == nil {
 		return false
 	}
-	why := c.differsInRun(false)
-	if why != nil {
-		c.reportUnchecked(why.Error(), c.isHarmless())
+	c.forgetInRun(c.withIncluded())
+	if c.onlyPrints() {
+		return false
 	}
-	return why != nil
+	c.reportUnchecked(why.Error(), c.isHarmless())
+	return true
+}
+
+func (c *call) onlyPrints() bool {
+	return c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
 }
 
 // reportUnchecked reports work that the check leaves out.
@@ -28,9 +37,13 @@ func (c *call) reportUnchecked(why string, harmless bool) {
 
 // unchecked returns why a check cannot vouch for the call, or "". It matters if the call does not count as a change.
 func (c *call) unchecked() (why string, harmless bool) {
-	switch m := c.run.modules[c.task.Module]; {
+	m := c.run.modules[c.task.Module]
+	differs := cmp.Or(c.otherwise, c.verdictDiffers())
+	switch {
 	case c.check != nil && c.scope.carryover != nil:
 		return "an earlier run has left it pending", false
+	case differs != "" && (!c.run.neverChanges(c.task) || c.failed && c.scope.rescuable):
+		return differs, false
 	case c.planned && (m.Command || m.Asks):
 		return "only a run tells whether it succeeds", true
 	}

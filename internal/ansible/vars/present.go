@@ -82,7 +82,7 @@ func (v *View) present(n value.Node, condition bool) (*View, timeUse) {
 		if recognizes {
 			return s
 		}
-		return s.variants.present.over(s)
+		return s.variants.present.over(s, nil)
 	})
 	now.scope.Repeat = nil
 	return now, use

@@ -58,19 +58,25 @@ func (v *variant) withoutFacts(match func(name string) bool) *variant {
 	return &next
 }
 
-// over returns a state with the variant's values.
-func (v *variant) over(s State) State {
+// over returns a state with the variant's values, or with a stand-in for each of them unless that is nil.
+func (v *variant) over(s State, standIn any) State {
 	if v == nil {
 		return s
 	}
+	valueOf := func(other *any) any {
+		if standIn != nil {
+			return standIn
+		}
+		return *other
+	}
 	for _, name := range v.set.names(nil) {
 		if other, _ := v.set.get(name); other != nil {
-			s.set = s.set.with(name, *other)
+			s.set = s.set.with(name, valueOf(other))
 		}
 	}
 	for _, name := range v.facts.names(nil) {
 		if other, _ := v.facts.get(name); other != nil {
-			s.facts = s.facts.with(name, *other)
+			s.facts = s.facts.with(name, valueOf(other))
 		}
 	}
 	if v.replaced != "" {
@@ -85,19 +91,24 @@ func (v *variant) over(s State) State {
 // variants are those that a state has.
 type variants struct {
 	present *variant // see [State.WithPresent]
+	inRun   *variant // see [State.WithInRun]
 }
 
 func (vs variants) withoutSet(name string) variants {
-	return variants{present: vs.present.withoutSet(name)}
+	return variants{present: vs.present.withoutSet(name), inRun: vs.inRun.withoutSet(name)}
 }
 
 func (vs variants) withoutFacts(match func(name string) bool) variants {
-	return variants{present: vs.present.withoutFacts(match)}
+	return variants{present: vs.present.withoutFacts(match), inRun: vs.inRun.withoutFacts(match)}
 }
 
 // varied returns a fresh view in which a function replaces the state of each host.
 func (v *View) varied(vary func(State) State) *View {
 	other := v.fresh()
-	other.state, other.scope.vary = vary(other.state), vary
+	other.state = vary(other.state)
+	other.scope.vary = vary
+	if earlier := v.scope.vary; earlier != nil {
+		other.scope.vary = func(s State) State { return vary(earlier(s)) }
+	}
 	return other
 }

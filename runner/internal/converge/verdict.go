@@ -86,10 +86,13 @@ func (d *driver) Report(v program.Verdict) error {
 			last.Digest = v.Bridged.Digest
 		}
 	}
-	if v.Unchecked != "" && last.Result == report.OK {
+	// A failure that the play handles tells no more about drift than a task that was left out.
+	unchecked := v.Unchecked != "" && (last.Result == report.OK || last.Result == report.Rescued && !v.Harmless)
+	if unchecked {
 		last.Found = "not checked: " + v.Unchecked
 	}
-	if last.Unchecked = last.Result == report.OK && (v.Unchecked != "" || last.Found == pkglists.Unknown); last.Unchecked {
+	last.Unchecked = unchecked || last.Result == report.OK && last.Found == pkglists.Unknown
+	if last.Unchecked {
 		if v.Skipped {
 			last.Result = report.Skipped
 		}

@@ -1,0 +1,311 @@
+package interp
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// With ansible_check_mode, a playbook can do one thing in a check and another in a run. A check follows
+// the playbook, as Ansible does, and also evaluates each task as a run would. If the two differ, the task is
+// not checked, or waiting if the check is for a plan. What it defines is then unknown to that second evaluation.
+
+// dependsOnMode reports whether the error of an evaluation with [vars.UnknownMode] may be due to that. A lookup
+// with effects may end the evaluation before it gets to the variable, so its text counts too.
+func dependsOnMode(err error, text string) bool {
+	unknown, stopped := errors.AsType[jinja.Unknown](err)
+	return stopped && (unknown.Cause == vars.CheckMode || strings.Contains(text, vars.CheckMode))
+}
+
+// differs reports whether ansible_check_mode may give an evaluation another result in a run. Text is its source.
+func (c *call) differs(text string, evaluate func(*vars.View) (any, error)) bool {
+	_, err := evaluate(c.quietView().InUnknownMode(false))
+	if !dependsOnMode(err, text) {
+		return false
+	}
+	inCheck, checkErr := evaluate(c.quietView())
+	inRun, runErr := evaluate(c.quietView().InRun())
+	return checkErr != nil || runErr != nil || !jinja.Equal(inCheck, inRun)
+}
+
+// valuesDiffer is [call.differs] for nodes, or any part of them.
+func (c *call) valuesDiffer(nodes ...value.Node) bool {
+	return slices.ContainsFunc(nodes, func(n value.Node) bool {
+		if n.IsTemplate() {
+			return c.differs(n.Text, func(v *vars.View) (any, error) { return v.Value(n) })
+		}
+		return c.valuesDiffer(n.Items...) || slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return c.valuesDiffer(e.Value) })
+	})
+}
+
+// conditionsDiffer is [call.differs] for conditions. Holds is their result in the check.
+func (c *call) conditionsDiffer(conditions []value.Node, holds bool) bool {
+	if len(conditions) == 0 || !readMode(c.quietView().InUnknownMode(false), conditions) {
+		return false
+	}
+	inRun, known := holdIn(c.quietView().InRun(), conditions)
+	return !known || inRun != holds
+}
+
+// readMode reports whether conditions get to a [vars.UnknownMode] before one of them is false.
+func readMode(view *vars.View, conditions []value.Node) bool {
+	for _, n := range conditions {
+		met, err := view.Condition(n)
+		if dependsOnMode(err, n.Text) {
+			return true
+		}
+		if err == nil && !met {
+			break
+		}
+	}
+	return false
+}
+
+// holdIn evaluates conditions, of which a false one decides even after one that has no result.
+func holdIn(view *vars.View, conditions []value.Node) (holds, known bool) {
+	known = true
+	for _, n := range conditions {
+		met, err := view.Condition(n)
+		if err == nil && !met {
+			return false, true
+		}
+		known = known && err == nil
+	}
+	return known, known
+}
+
+// differsInRun returns why a check cannot go by the call's conditions, or nil. Holds is their result in the check.
+func (c *call) differsInRun(holds bool) error {
+	if !c.driver.Check() || !c.conditionsDiffer(c.scope.keywords.When, holds) {
+		return nil
+	}
+	return &program.Waiting{Why: errors.New("its condition depends on " + vars.CheckMode)}
+}
+
+// awaitConditions returns why a plan cannot go by the call's conditions, or nil. A plan need not have a task
+// that only reads or defines variables. It has one that names ansible_check_mode, as earlier plans do.
+func (c *call) awaitConditions(holds bool) error {
+	why := c.differsInRun(holds)
+	if why == nil || c.check == nil {
+		return why
+	}
+	needsNoApproval := c.run.actions[c.task.Module].run != nil && !c.directs() || c.run.modules[c.task.Module].Reports
+	if !needsNoApproval || !c.isHarmless() || readMode(c.quietView().InUnknownMode(true), c.scope.keywords.When) {
+		return why
+	}
+	c.forgetInRun(c.withIncluded())
+	return nil
+}
+
+// argumentsDiffer reports whether the call would do other work in a run, or do it elsewhere.
+func (c *call) argumentsDiffer() bool {
+	k := &c.scope.keywords
+	nodes := slices.Concat(c.task.Args, k.ModuleDefaults, k.Environment, []value.Node{{Place: c.task.Place, Kind: value.Text, Text: c.task.Action}})
+	return c.valuesDiffer(extendBy(extendBy(extendBy(nodes, k.DelegateTo), k.Become), k.BecomeUser)...)
+}
+
+const argumentsDepend = "its arguments depend on " + vars.CheckMode
+
+// comparesModes reports whether the walker is in a check in which some template has read ansible_check_mode.
+func (w *walker) comparesModes() bool { return w.check != nil && w.run.readsMode.Load() }
+
+// awaitRun returns why a plan cannot have the call, or nil.
+func (c *call) awaitRun() error {
+	if c.check == nil || !c.run.options.ForPlan || !c.argumentsDiffer() || c.isHarmless() {
+		return nil
+	}
+	return &program.Waiting{Why: errors.New(argumentsDepend)}
+}
+
+// compareWithRun follows a call whose module has run in a check. Before has the variables that it started with.
+func (c *call) compareWithRun(before vars.State) {
+	if !c.comparesModes() {
+		return
+	}
+	w, start := *c.walker, *c
+	w.state, start.walker = before, &w
+	condition := start.differsInRun(true)
+	if condition == nil && start.setInRun() {
+		return
+	}
+	switch {
+	case start.argumentsDiffer(), c.unrun && start.valuesDiffer(extendBy(nil, c.scope.keywords.CheckMode)...):
+		c.otherwise = argumentsDepend
+	case condition != nil:
+		c.otherwise = condition.Error()
+	}
+	if c.otherwise == "" {
+		return
+	}
+	affected := c.withIncluded()
+	if c.task.Module == "meta" && strings.HasPrefix(metaAction(c.task), "end_") {
+		c.otherwise = "the rest of the play depends on " + vars.CheckMode
+		affected = c.restOfPlay()
+	}
+	start.forgetInRun(affected)
+	if c.directs() || c.unrun { // it has no result of its own
+		harmless := c.run.areHarmless(affected) && !c.scope.rescuable && c.otherwise != argumentsDepend
+		c.reportUnchecked(c.otherwise, harmless)
+	}
+}
+
+// setInRun notes which values a set_fact has in a run. It reports false if the call is not that simple.
+func (c *call) setInRun() bool {
+	if c.task.Module != "set_fact" || c.task.Loop != nil || c.task.Register != nil || len(c.task.Args) != 1 {
+		return false
+	}
+	args := c.task.Args[0]
+	if args.Kind != value.Mapping || slices.ContainsFunc(args.Pairs, func(e value.Entry) bool { return jinja.IsTemplate(e.Key) }) {
+		return false
+	}
+	for _, e := range args.Pairs {
+		if !c.valuesDiffer(e.Value) {
+			continue
+		}
+		v, err := c.quietView().InRun().Value(e.Value)
+		if err != nil {
+			v = vars.UnknownMode()
+		}
+		v = c.factValue(v)
+		c.check.forgotten = append(c.check.forgotten, inRun(func(s vars.State) vars.State { return s.WithSet(e.Key, v) }))
+	}
+	return true
+}
+
+// restOfPlay returns the tasks after the call's, without handlers. If that is not clear, it has an opaque one.
+func (c *call) restOfPlay() (rest []foundTask) {
+	reached := false
+	c.forEachTask(c.run.quietLoader(nil), func(found foundTask) {
+		if reached && !found.scope.handler {
+			rest = append(rest, found)
+		}
+		reached = reached || found.task.Place == c.task.Place
+	})
+	if !reached || c.scope.handler || c.scope.locals != nil { // a loop around it may come back to earlier tasks
+		rest = append(rest, foundTask{task: c.task, scope: c.scope, opaque: true})
+	}
+	return rest
+}
+
+// compareRendering follows the rendering of a template file. It returns why a plan cannot have the result, or nil.
+func (c *call) compareRendering(path string, options map[string]any) error {
+	render := func(v *vars.View) (any, error) { return v.Render(path, options) }
+	if !c.comparesModes() || !c.differs("", render) {
+		return nil
+	}
+	c.otherwise = "its template depends on " + vars.CheckMode
+	if c.run.options.ForPlan {
+		return &program.Waiting{Why: errors.New(c.otherwise)}
+	}
+	return nil
+}
+
+// verdictDiffers returns why a run may judge the call's result otherwise, or "".
+func (c *call) verdictDiffers() string {
+	if !c.comparesModes() {
+		return ""
+	}
+	if changed, known := holdIn(c.quietView(), c.task.ChangedWhen); known && c.conditionsDiffer(c.task.ChangedWhen, changed) {
+		return "changed_when depends on " + vars.CheckMode
+	}
+	if c.failed && c.valuesDiffer(extendBy(nil, c.scope.keywords.IgnoreErrors)...) {
+		return "ignore_errors depends on " + vars.CheckMode
+	}
+	return ""
+}
+
+// performAndCompare is [walker.perform]. A check also compares the task's loop with that of a run.
+func (w *walker) performAndCompare(t *project.Task, outer, sc *scope, invalid error) *outcome {
+	if w.check == nil {
+		return w.perform(t, outer, sc, invalid)
+	}
+	start := &call{walker: new(*w), task: t, outer: outer, scope: sc, id: sc.id()}
+	if invalid == nil && w.run.options.ForPlan && start.loopDiffers() && !start.isHarmless() {
+		invalid = vars.UnknownMode()
+	}
+	o := w.perform(t, outer, sc, invalid)
+	if invalid == nil && o.fatal == nil && w.comparesModes() && start.loopDiffers() {
+		start.view = start.quietView()
+		start.forgetInRun(start.withIncluded())
+		start.reportUnchecked("its loop depends on "+vars.CheckMode, start.isHarmless())
+	}
+	o.inRun, w.check.forgotten = w.check.forgotten, nil
+	return o
+}
+
+// loopDiffers reports whether a run may call the task for other items.
+func (c *call) loopDiffers() bool {
+	if c.task.Loop == nil || !c.valuesDiffer(c.task.Loop.Items) && !c.mayBreakOtherwise() {
+		return false
+	}
+	holds, known := holdIn(c.quietView().InRun(), c.scope.keywords.When)
+	return holds || !known
+}
+
+func (c *call) mayBreakOtherwise() bool {
+	read := map[string]bool{}
+	for _, n := range c.task.Loop.BreakWhen {
+		c.quietView().Mention(read, n, true)
+	}
+	return read[vars.CheckMode]
+}
+
+// compareTags follows a task that the tags of a check leave out.
+func (w *walker) compareTags(t *project.Task, outer, sc *scope) {
+	if !w.comparesModes() {
+		return
+	}
+	c := &call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), view: w.quietly(sc, nil)}
+	if c.valuesDiffer(sc.keywords.Tags...) {
+		c.reportUnchecked("its tags depend on "+vars.CheckMode, c.isHarmless())
+	}
+}
+
+// compareVarsFiles follows the reading of the play's vars_files.
+func (w *walker) compareVarsFiles(sc *scope) {
+	c := &call{walker: w, scope: sc}
+	if w.comparesModes() && c.valuesDiffer(w.tree.VarsFiles...) {
+		w.affect(inRun(func(s vars.State) vars.State { return s.WithUnknownFile(vars.CheckMode) }))
+	}
+}
+
+// forgetInRun notes that a run may get other variables from tasks than the check does. That takes effect
+// when the current task has ended, and has set its own.
+func (c *call) forgetInRun(tasks []foundTask) {
+	for _, found := range tasks {
+		t, other := found.task, *c
+		if t != c.task {
+			other = call{walker: c.walker, task: t, outer: found.scope, scope: found.scope, view: c.quietly(found.scope, nil)}
+		}
+		regathers := t.Module == "setup" && c.state.Gathered()
+		if forget := other.forgetting(vars.UnknownMode()); forget != nil && !regathers {
+			c.check.forgotten = append(c.check.forgotten, inRun(forget))
+		}
+		if t.Register != nil {
+			c.check.forgotten = append(c.check.forgotten, inRun(forgetRegistered(*t.Register)))
+		}
+	}
+}
+
+func forgetRegistered(register value.Node) effect {
+	return func(s vars.State) vars.State {
+		if register.Kind != value.Mapping {
+			return s.WithSet(register.Text, vars.UnknownMode())
+		}
+		for _, e := range register.Pairs {
+			s = s.WithSet(e.Key, vars.UnknownMode())
+		}
+		return s
+	}
+}
+
+// inRun returns an effect that only a run would have.
+func inRun(e effect) effect {
+	return func(s vars.State) vars.State { return s.WithInRun(e) }
+}
