@@ -26,8 +26,12 @@ func words(name string) string {
 	return strings.ToLower(strings.NewReplacer("-", "_", ".", "_").Replace(wordStart().ReplaceAllString(name, "${1}_$2")))
 }
 
-// IsName is like [secret.IsName], but false for settings about secrets, such as password_encryption or token-ttl.
-func IsName(name string) bool { return secret.IsName(name) && !IsSetting(name) }
+// IsName is like [secret.IsName], but false for settings about secrets, such as password_encryption or token-ttl,
+// and for options that name a file, such as password-file.
+func IsName(name string) bool {
+	plain := strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), ".", "_")
+	return secret.IsName(plain) && !IsSetting(name)
+}
 
 // IsSetting reports whether a name only mentions a secret, and stands for something else.
 func IsSetting(name string) bool {

@@ -9,8 +9,11 @@ import (
 const Placeholder = "(secret)"
 
 // IsName reports whether the name of a variable, a key or an option suggests a secret. It errs on the side
-// of masking, but excludes names of files.
+// of masking, but excludes names of files. It is true wherever [IsCoreName] is, which [InnerName] relies on.
 func IsName(name string) bool {
+	if IsCoreName(name) {
+		return true
+	}
 	name = strings.ToLower(name)
 	name = strings.ReplaceAll(strings.ReplaceAll(name, "-", "_"), ".", "_")
 	return IsCoreName(name) || hasSuffix(name, "_pw", "_pwd", "access_key") ||

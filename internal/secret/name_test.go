@@ -13,3 +13,11 @@ func TestIsName(t *testing.T) {
 		}
 	}
 }
+
+func TestPasswordIsSecretBelowAnyName(t *testing.T) {
+	for _, outer := range []string{"db", "db_pw", "secrets", "secrets_dir", "secrets-dir", "token.file"} {
+		if name := InnerName(outer, "password"); !IsName(name) {
+			t.Errorf("%s.password goes by the name %s, which is not masked", outer, name)
+		}
+	}
+}
