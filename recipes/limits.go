@@ -9,7 +9,7 @@ import (
 // set them. A zero field uses the run's default.
 type Limits struct {
 	// Timeout limits each execution of the task's probe or apply script. On
-	// timeout, hrun kills the script's process group on the host, and the attempt
+	// timeout, hrun kills the script's processes on the host, and the attempt
 	// fails.
 	Timeout time.Duration
 

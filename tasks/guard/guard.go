@@ -87,7 +87,7 @@ done
 func (g Guard) Look() sh.Script { return directory(g.Dir, g.Name) + state }
 
 // start launches the program without the caller's file descriptors and outside
-// its process group, which the runner may kill.
+// its session, so that stopping a script does not end the guard.
 const start sh.Script = `export hrun_state
 setsid sh "$dir/program" "$dir" $watched </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 `

@@ -35,7 +35,8 @@ runs() {
 `
 
 // finish defines a function that kills the process group of the shell
-// PID:START, as the runner does, so that it cannot interfere with the rollback.
+// PID:START, so that it cannot interfere with the rollback. Unlike the runner, it
+// does not spare the daemons that earlier scripts have left in that group.
 const finish sh.Script = procgroup.Signal + `finish() {
 	alive "$1" && read -r stat <"/proc/${1%:*}/stat" || return
 	set -- ${stat##*") "}
