@@ -11,18 +11,18 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// A move that fails or is killed after the old cluster has stopped brings that cluster back.
+// A move that fails, is killed or loses a node to a reboot after the old cluster has stopped brings that cluster back.
 func TestSoakRollback(t *testing.T) {
 	c := cluster{labtest.Start(t, "testdata/lab.yaml",
 		"suite: bookworm", "suite: bookworm\n      packages: [nftables]",
 		"    vrrp:\n", "    vrrp:\n      firewall: {enabled: true}\n", "    hapx:\n", "    hapx:\n      firewall: {enabled: true}\n")}
 	c.Apply(t, "busybox", "vrrp")
 	c.rollsBack(t, "vrrp", "hapx", mistake{proxy: "max_connections: 1000000"})
-	c.killed(t, "vrrp", "hapx")
+	c.interrupted(t, "vrrp", "hapx", func(*exec.Cmd) { _, _ = c.Try(t, "node2", "systemctl reboot") }) // it may end the connection
 	c.finishes(t, "vrrp", "hapx")
 
 	c.rollsBack(t, "hapx", "vrrp", mistake{parameter: "router: {scripts: [{name: mine, command: /usr/bin/test -w /etc/passwd}]}"})
-	c.killed(t, "hapx", "vrrp")
+	c.interrupted(t, "hapx", "vrrp", func(run *exec.Cmd) { _ = run.Process.Kill() })
 	c.finishes(t, "hapx", "vrrp")
 }
 
@@ -39,13 +39,11 @@ func (c cluster) rollsBack(t *testing.T, from, to string, m mistake) {
 	c.restored(t, from)
 }
 
-// killed kills hrun while it sets the new cluster up.
-func (c cluster) killed(t *testing.T, from, to string) {
+// interrupted calls end while hrun sets the new cluster up.
+func (c cluster) interrupted(t *testing.T, from, to string, end func(run *exec.Cmd)) {
 	t.Helper()
-	c.Interrupt(t,
-		func(e labtest.Event) bool { return e.Result == "changed" && e.Task == "file /etc/haproxy/haproxy.cfg" },
-		func(run *exec.Cmd) { _ = run.Process.Kill() },
-		from+"/retire", to, "--yes")
+	configured := func(e labtest.Event) bool { return e.Result == "changed" && e.Task == "file /etc/haproxy/haproxy.cfg" }
+	c.Interrupt(t, configured, end, from+"/retire", to, "--yes")
 	c.restored(t, from)
 }
 
@@ -58,7 +56,7 @@ func (c cluster) restored(t *testing.T, recipe string) {
 	c.works(t, recipe)
 }
 
-// finishes repeats the move after one that was killed.
+// finishes repeats the move after one that was interrupted.
 func (c cluster) finishes(t *testing.T, from, to string) {
 	t.Helper()
 	events, code := c.Events(t, from+"/retire", to, "--yes")
