@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
@@ -124,11 +125,15 @@ func (c contested) Plan(got string) (change tasks.Change, err error) {
 	is, vips := parseStanding(got), slices.Sorted(maps.Keys(c.Ports))
 	kept := slices.DeleteFunc(slices.Clone(vips), func(vip string) bool { return !slices.Contains(is.vips, vip) })
 	joins := len(kept) == 0 && !strings.Contains(got, "> # Written by hrun")
+	differences := is.differences(parseConfig(c.Config.Reveal()))
+	if !c.Over && slices.Contains(differences, "unicast setting") {
+		change.Warning = warning.ServiceInterruption.Label("keepalived gives the VIPs up when unicast is switched, so nobody holds them for about three advertisement intervals")
+	}
 	var want []string
 	switch {
 	case joins:
 		want = c.entries(vips, nil)
-	case len(is.differences(parseConfig(c.Config.Reveal()))) > 0:
+	case len(differences) > 0:
 		want = c.entries(kept, prefixed("bind ", got))
 	}
 	switch {

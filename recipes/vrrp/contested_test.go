@@ -56,6 +56,16 @@ func TestContestedVIPs(t *testing.T) {
 	}
 }
 
+func TestSwitchingUnicastWarnsOfTheOutage(t *testing.T) {
+	got := cluster{vrrp.Recipe{}, 2}.printed(t, "lb1", "")
+	for warns, r := range map[bool]vrrp.Recipe{true: {Unicast: true}, false: {Auth: sh.NewSecret("second")}} {
+		change, err := cluster{r, 2}.task(t, "the VIPs stay in place while shared settings change").Plan(got)
+		if err != nil || (change.Warning != "") != warns {
+			t.Errorf("got the warning %q and %v, want a warning: %t", change.Warning, err, warns)
+		}
+	}
+}
+
 // haproxy.cfg already has the new port when the run is resumed.
 func TestOldPortStaysListed(t *testing.T) {
 	got := cluster{n: 2}.printed(t, "lb1", "") + "bind *:8443\nlisted\ncontested 192.168.1.100 6443\ncontested 192.168.1.100 8443\n"
