@@ -25,6 +25,36 @@ type committing struct{ cell }
 
 func (committing) Commits() {}
 
+// shellKiller ends the host's shell at its first probe after the transaction has opened.
+type shellKiller struct{ cell }
+
+func (k shellKiller) Probe() sh.Script {
+	return "if [ -e " + sh.Word(k.Needs) + " ] && mkdir " + sh.Word(k.Path+".killed") + " 2>/dev/null; then kill -s KILL $$; fi\n" + k.cell.Probe()
+}
+
+func TestTransactionDoesNotGoOnInANewShell(t *testing.T) {
+	t.Parallel()
+	for _, opens := range []bool{true, false} {
+		l := newLab(t, "a")
+		first := cell{Path: l.path("a", "open"), Want: "1"}
+		open := l.stage("open", func(h *recipes.Host) {
+			if opens {
+				h.Do(opening{first})
+			} else {
+				h.Do(first)
+			}
+		})
+		work := l.stage("work", func(h *recipes.Host) {
+			h.Do(shellKiller{cell{Path: l.path("a", "work"), Want: "1", Needs: first.Path}})
+		})
+		work.MaxFail = recipes.Hosts(0)
+		rec, _, err := l.run(false, open, work)
+		if (err != nil) != opens || slices.Contains(rec.warnings(), "a undone;") != opens {
+			t.Errorf("got %v and the warnings %q, want a failure and a rollback: %t", err, rec.warnings(), opens)
+		}
+	}
+}
+
 func TestTransactionRollsBackOnAllHostsUntilItsCommit(t *testing.T) {
 	t.Parallel()
 	for failing, want := range map[string][]string{"before": nil, "within": {"a undone;b undone;"}, "after": nil, "": nil} {

@@ -134,6 +134,7 @@ func (*memorySession) Status() session.Status                                   
 func (*memorySession) SetLock(session.Lock)                                       {}
 func (*memorySession) Redirect(inventory.Host)                                    {}
 func (*memorySession) Recover()                                                   {}
+func (*memorySession) Pin(bool)                                                   {}
 func (*memorySession) Release()                                                   {}
 func (*memorySession) Close()                                                     {}
 

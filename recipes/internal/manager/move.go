@@ -53,7 +53,7 @@ func (m move) begin(p *recipes.Play) *recipes.Stage {
 		Guard: guard.Guard{Name: moveGuard, Undo: restoreBackup, Within: 30 * time.Minute},
 		Do:    ": >" + backupDir + "/armed && systemctl enable " + restoreUnit + " >&2 && sync -f " + backupDir,
 	}
-	return m.stage(p, "backup", m.Backup, armed{arm, m.Backup.Old, m.Backup.New})
+	return m.stage(p, "backup", m.Backup, armed{arm})
 }
 
 // commit adds the last two stages. They are separate, so that no node discards its backup
@@ -71,10 +71,7 @@ func (m move) commit(p *recipes.Play) []*recipes.Stage {
 }
 
 // armed is the task that makes the rollback due if the run ends.
-type armed struct {
-	guard.Guarded
-	Old, New Manager
-}
+type armed struct{ guard.Guarded }
 
 var _ program.Transaction = armed{}
 
@@ -83,31 +80,14 @@ func (armed) Interrupted() string {
 	return warning.MoveRolledBack.Label("the move was interrupted, so each node now restores the old cluster by itself; check that with the old recipe's verify")
 }
 
-// movedAgain ends the answer of a node that runs the new manager although it has restored its backup. That
-// happens if it loses its connection: it restores itself, and the run reconnects and goes on with the move.
-const movedAgain = "moved-again"
-
-// rollback returns the script that restores a node. If there was a backup, it prints [restoredNote].
-func (t armed) rollback() sh.Script {
-	script := restoreBackup + " || exit\n[ -e " + restoredNote + " ] || exit 0\ncat " + restoredNote + " && rm " + restoredNote + " || exit\n"
-	if t.New != t.Old {
-		script += "! " + sh.Cmd("systemctl", "is-active", "--quiet", string(t.New)) + " || echo " + movedAgain
-	}
-	return script
-}
-
 // Rollback restores the backups, and waits about two minutes for the old cluster's VIPs.
-func (t armed) Rollback(run func(sh.Script) []program.Answer) string {
+func (armed) Rollback(run func(sh.Script) []program.Answer) string {
 	var recipe string
 	var wanted, troubles []string
-	for _, a := range run(t.rollback()) {
-		words := strings.Fields(a.Printed)
-		switch {
-		case a.Err != nil:
+	for _, a := range run(restoreBackup + " || exit\n[ ! -e " + restoredNote + " ] || { cat " + restoredNote + " && rm " + restoredNote + "; }") {
+		if a.Err != nil {
 			troubles = append(troubles, fmt.Sprintf("%s has not confirmed its rollback (%v), see journalctl -u %s there", a.Host, a.Err, restoreUnit))
-		case slices.Contains(words, movedAgain):
-			troubles = append(troubles, fmt.Sprintf("%s still runs %s, so two nodes may hold a VIP: repeat the move at once", a.Host, t.New))
-		case len(words) > 0:
+		} else if words := strings.Fields(a.Printed); len(words) > 0 {
 			recipe = words[0]
 			wanted = append(wanted, words[1:]...)
 		}

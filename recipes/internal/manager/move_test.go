@@ -19,10 +19,9 @@ func TestRollbackSaysWhatServes(t *testing.T) {
 		{[]program.Answer{holder, standby}, "192.0.2.1\n192.0.2.9\n", "the vrrp cluster has been restored, and holds 192.0.2.9 again"},
 		{[]program.Answer{holder, standby}, "192.0.2.90\n", "but no node holds 192.0.2.9 yet; apply vrrp/verify"},
 		{[]program.Answer{holder, lost}, "192.0.2.9\n", "b has not confirmed its rollback (no route)"},
-		{[]program.Answer{holder, {Host: "b", Printed: "vrrp\nmoved-again\n"}}, "192.0.2.9\n", "b still runs pacemaker, so two nodes may hold a VIP"},
 		{[]program.Answer{{Host: "a"}}, "", ""},
 	} {
-		got := armed{Old: Keepalived, New: Pacemaker}.Rollback(func(script sh.Script) []program.Answer {
+		got := armed{}.Rollback(func(script sh.Script) []program.Answer {
 			if strings.Contains(string(script), restoreUnit) {
 				return c.restored
 			}

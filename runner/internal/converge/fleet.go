@@ -45,6 +45,7 @@ type Session interface {
 	Redirect(inventory.Host)
 	RunAs(context.Context, inventory.Host, session.Script) error
 	Recover()
+	Pin(pinned bool)
 	Release()
 	Close()
 }

@@ -115,6 +115,9 @@ func (h *Host) run(ctx context.Context, scripts ...session.Script) (results []se
 	return results, err
 }
 
+// PinShell makes the host fail if its shell ends, instead of opening another; see [session.Session.Pin].
+func (h *Host) PinShell(pinned bool) { h.session.Pin(pinned) }
+
 // Exec connects and runs one command. It is not retried and reports no result.
 func (h *Host) Exec(ctx context.Context, command sh.Script) (session.Result, error) {
 	if err := ctx.Err(); err != nil {

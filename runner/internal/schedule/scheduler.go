@@ -71,9 +71,7 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	} else {
 		s.stopped = st.stopped()
 	}
-	if s.stopped || ctx.Err() != nil {
-		s.transaction.rollBack(ctx)
-	}
+	s.transaction.leave(ctx, s.stopped)
 }
 
 // Err returns why the run has stopped, unless a host's failure is the cause.

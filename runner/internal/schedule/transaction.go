@@ -13,8 +13,9 @@ import (
 // transaction follows a [program.Transaction] from its stage to that of its commit. The zero
 // value has none open.
 type transaction struct {
-	task  program.Transaction
-	stage *stage
+	task       program.Transaction
+	stage      *stage
+	committing bool // the stage of the commit has started
 }
 
 // enter is called before a stage that will run.
@@ -23,21 +24,36 @@ func (t *transaction) enter(st *stage) {
 		for _, w := range h.Work {
 			switch task := w.Task.(type) {
 			case program.Transaction:
-				*t = transaction{task, st}
+				*t = transaction{task: task, stage: st}
 			case program.Commit:
-				*t = transaction{}
+				t.committing = t.task != nil
 			}
 		}
 	}
 }
 
-// rollBack ends the open transaction, if there is one, and reports the result.
-func (t *transaction) rollBack(ctx context.Context) {
+// leave is called after every stage. While the transaction is open, its hosts must keep their
+// shells, since a host rolls back when its shell ends.
+func (t *transaction) leave(ctx context.Context, stopped bool) {
 	if t.task == nil {
 		return
 	}
-	task, st := t.task, t.stage
+	failed := stopped || ctx.Err() != nil
+	staysOpen := !failed && !t.committing
+	for _, h := range t.stage.hosts {
+		h.PinShell(staysOpen)
+	}
+	if staysOpen {
+		return
+	}
+	if !t.committing {
+		t.stage.rollBack(ctx, t.task)
+	}
 	*t = transaction{}
+}
+
+// rollBack waits for the rollback of the stage's hosts, and reports the result.
+func (st *stage) rollBack(ctx context.Context, task program.Transaction) {
 	var outcome string
 	if ctx.Err() == nil {
 		outcome = task.Rollback(func(script sh.Script) []program.Answer { return st.exec(ctx, script) })

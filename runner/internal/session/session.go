@@ -24,6 +24,8 @@ type Session struct {
 	account
 	lock lockState
 	kept []*Session // the login's other accounts; see [Session.Redirect]
+
+	pinned bool // see [Session.Pin]
 }
 
 // account is what a session has as one user.
@@ -102,7 +104,20 @@ func (s *Session) Connect(ctx context.Context, attempts int) error {
 	return nil
 }
 
+var errPinned = errors.New("its shell has ended, so it rolls back the run's work by itself")
+
+// Pin forbids replacing the open shell, or allows it again. It is for work that the host
+// undoes when that shell ends: the run must not go on as if the work were still there.
+func (s *Session) Pin(pinned bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.pinned = pinned
+}
+
 func (s *Session) connect(ctx context.Context, attempts int) error {
+	if s.pinned {
+		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errPinned}
+	}
 	if s.past.stalled != nil {
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: s.past.stalled}
 	}
