@@ -45,6 +45,7 @@ type peers struct {
 	mu        sync.Mutex
 	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
 	delegates map[*Host]bool             // that have worked for other hosts in this round
+	restored  map[int][]*item            // by round; see [peers.supposeIn]
 }
 
 func newPeers(f *Fleet, p Peers) *peers {
@@ -81,12 +82,16 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
 	f.machines.fresh, f.machines.ofRound = false, doubts{}
 	own := p.catchUp(due, earlier, note)
+	restored := p.supposeRestored()
 	listening.Go(func() {
 		arrivals, err = p.Log.Listen(p.Context, p.round,
 			func(s *journal.Status) { theirs = append(theirs, s); note(s) },
 			func(q journal.Question) { listening.Go(func() { p.reply(q) }) })
 	})
 	work(own)
+	if restored { // work commits nothing if earlier workers have done all of it
+		f.machines.commit()
+	}
 	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
 	if last := f.machines.last; f.machines.fresh {
 		mine.PlannedTask, mine.PlannedHost = f.cfg.Events.Mask.Text(last.title), last.host

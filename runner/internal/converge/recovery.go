@@ -183,8 +183,31 @@ func (it *item) restore() {
 	}
 	if it.differs {
 		h.markers.add(it)
-		it.suppose(v.Changed)
+		h.fleet.peers.supposeIn(v.Round, it)
 	}
+}
+
+// supposeIn adds a restored change to the forecast once the run has reached the round that planned it.
+// Items are created before their stage runs, when no host may see the change yet.
+func (p *peers) supposeIn(round int, it *item) {
+	if round <= p.round {
+		it.suppose(it.result.Changed)
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	set(&p.restored, round, append(p.restored[round], it))
+}
+
+// supposeRestored adds the changes that earlier workers have planned in the current round to the
+// forecasts of their hosts, and reports whether there are any. No host may be at work.
+func (p *peers) supposeRestored() bool {
+	items := p.restored[p.round]
+	delete(p.restored, p.round)
+	for _, it := range items {
+		it.suppose(it.result.Changed)
+	}
+	return len(items) > 0
 }
 
 // intended reports whether an earlier worker may have started the item's change. If so, the
@@ -273,7 +296,7 @@ func (h *Host) progress() journal.Progress {
 		r := it.result
 		h.settleIntent(it.journalKey())
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
-			Key: it.journalKey(), Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
+			Key: it.journalKey(), Round: p.round, Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
 			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr, Cut: r.Cut,
 		})
 	}

@@ -135,6 +135,7 @@ type Progress struct {
 // Verdict is how a step of a recipe has turned out.
 type Verdict struct {
 	Key                         Key
+	Round                       int // in which the step ended; 0 in older journals
 	Differs, Unknown, Rescuable bool
 	Changed, Skipped            bool
 	Status                      int
