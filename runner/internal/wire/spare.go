@@ -8,9 +8,9 @@ import (
 )
 
 // If the state directory is full or read-only, a shell uses a spare directory in its place, so that a
-// play can repair the disk. The spare one has its own lock, copies of the pending handlers, and links
-// to all other entries. As long as it exists, all shells use it, including those of other runs. The
-// first that has it to itself and finds the disk writable moves its contents back.
+// play can repair the disk. The spare one has its own lock, copies of the pending handlers and of other
+// small records, and links to the rest. As long as it exists, all shells use it, including those of other
+// runs. The first that has it to itself and finds the disk writable moves its contents back.
 
 // ErrNeedsSpare says that a shell has run nothing, and that one with [Options.Spare] can take over.
 var ErrNeedsSpare = errors.New("the state directory cannot be used")
@@ -65,11 +65,19 @@ if _spared && [ -d "$_spare/.copied" ]; then hrun_state=$_spare; fi`
 // A run that started before the disk was full holds the lock there, so _guard heeds that. It also shares
 // that lock on descriptor 3, unless a guest needs this, to keep out versions that know no spare directory.
 //
-// The directory .copied has the name of each pending handler that was copied, and .linked that of each link.
-// One that is missing from the spare directory has been removed since, so _restore removes it from the disk too.
-// It deletes those lists first, or half a spare directory would cost the disk its pending handlers. A recent
-// upload may still be needed under its name, so it delays _restore.
-const onDiskOrSpare = `_writable() {
+// A copy gets its name only once it is complete. Tasks write to their records, so _record selects those
+// for copying: a small file, or a small directory of files. What a guard uses in the background stays a link.
+//
+// The directory .copied has the name of each pending handler that was copied, and exists only once all are.
+// .linked has that of each other entry, in a file with the checksums of a copy. _restore skips such a copy
+// if it is unchanged. What is missing from the spare directory has been removed since, so _restore removes
+// it from the disk too. It deletes those lists first, or half a spare directory would cost the disk its
+// pending handlers. A recent upload may still be needed under its name, so it delays _restore.
+//
+// The lock on the disk identifies the machine. If there was none, .nolock says that the spare one does
+// so for as long as it exists.
+const onDiskOrSpare = `case $_disk in /*) ;; *) _disk=$PWD/$_disk ;; esac
+_writable() {
   mkdir -p "$_disk" && _open || return
   echo | tee "$_disk/.room.$$" >/dev/null; _s=$?
   rm -f "$_disk/.room.$$"
@@ -98,19 +106,36 @@ _guard() {
   exec 3<"$_in"
   flock -s -n 3 3<&3 2>/dev/null
 }
+_sums() { find "./$1" -type f -exec sha256sum {} + | sort; }
+_record() {
+  case $1 in run | *.log) return 1 ;; esac
+  [ ! -L "$1" ] && { [ -f "$1" ] || [ -d "$1" ]; } || return
+  for _s in "$1"/*; do [ -f "$_s" ] || [ ! -e "$_s" ] || return; done
+  set -- $(du -sk "./$1")
+  [ "${1:-unknown}" -le 256 ]
+}
+_duplicate() {
+  _part=$_spare/.partial.$$
+  rm -rf "$_part"
+  cp -Rp "./$1" "$_part" && { [ -e "$_spare/$1" ] || mv -fT "$_part" "$_spare/$1"; }
+  rm -rf "$_part"
+  [ -e "$_spare/$1" ]
+}
 _import() (
   mkdir -p "$_spare/owed" "$_spare/.linked" || exit
-  for f in "$_disk"/*; do
-    case ${f##*/} in lock | lock[-.]* | upload-* | owed) continue ;; esac
-    [ ! -d "$_spare/.copied" ] && [ -e "$f" ] || continue
-    ln -sn "$f" "$_spare/${f##*/}" && true >"$_spare/.linked/${f##*/}"
+  cd "$_disk" || { mkdir -p "$_spare/.copied"; exit; }
+  for f in owed/to-*; do
+    [ -f "$f" ] && [ ! -e "$_spare/.copied/${f#*/}" ] || continue
+    _duplicate "$f" || exit
+  done
+  for f in *; do
+    case $f in lock | lock[-.]* | upload-* | owed) continue ;; esac
+    [ ! -d "$_spare/.copied" ] && [ -e "$f" ] && [ ! -e "$_spare/.linked/$f" ] || continue
+    _record "$f" && _duplicate "$f" || [ -e "$_spare/$f" ] || ln -sn "$_disk/$f" "$_spare/$f" || continue
+    { [ -L "$_spare/$f" ] || _sums "$f"; } >"$_spare/.linked/$f"
   done
   mkdir -p "$_spare/.copied" || exit
-  for f in "$_disk"/owed/to-*; do
-    [ -f "$f" ] && [ ! -e "$_spare/.copied/${f##*/}" ] || continue
-    cp -p "$f" "$_spare/owed/" || [ -e "$_spare/owed/${f##*/}" ] || exit
-    true >"$_spare/.copied/${f##*/}"
-  done
+  for f in owed/to-*; do [ ! -e "$_spare/$f" ] || true >"$_spare/.copied/${f#*/}" || exit; done
 ) 2>/dev/null
 _restore() (
   cd "$_spare" && exec 9<>lock || exit
@@ -120,16 +145,27 @@ _restore() (
   for f in * owed/to-*; do
     case $f in lock | lock[-.]* | upload-* | owed) continue ;; esac
     [ -e "$f" ] && [ ! -L "$f" ] || continue
+    [ ! -e ".linked/$f" ] || [ "$(_sums "$f")" != "$(cat ".linked/$f")" ] || continue
     cp -Rp "$f" "$_disk/${f%"${f##*/}"}" && ` + string(stage.Sync) + ` "$_disk/$f" || exit
   done
   ` + string(stage.Sync) + ` "$_disk/owed" "$_disk"
   for f in .copied/to-*; do [ -e "owed/${f#*/}" ] || rm -f "$_disk/owed/${f#*/}"; done
-  for f in .linked/*; do [ -e "${f#*/}" ] || rm -f "$_disk/${f#*/}"; done
+  for f in .linked/*; do
+    [ -e "${f#*/}" ] || rm -f "$_disk/${f#*/}"
+    while read -r _s _name; do [ -e "$_name" ] || rm -f "$_disk/$_name"; done <"$f"
+  done
   rm -rf .copied .linked && rm -rf "$_spare"
 ) >/dev/null 2>&1
 _inspare() {
   hrun_state=$_spare
   _open && _take && { _import || return 4; }
+} 2>/dev/null
+_identity() {
+  if [ -n "$_spare" ]; then
+    [ -e "$_disk/lock" ] || true >"$_spare/.nolock"
+    if [ -e "$_spare/.nolock" ] && stat -c %d:%i "$_spare/lock"; then return; fi
+  fi
+  stat -c %d:%i "$_disk/lock" || stat -c %d:%i "$_lock"
 } 2>/dev/null
 _release() { exec 4>&- 5>&- 9>&-; [ -n "${_pinned-}" ] || exec 3<&-; }
 _try() {
@@ -149,7 +185,7 @@ _try() {
   _spared || _create || _spare=
   _guard && [ -n "$_spare" ] && _inspare
   _got=$?
-  _id=$(stat -c %d:%i "$_disk/lock" 2>/dev/null || stat -c %d:%i "$_lock" 2>/dev/null)
+  _id=$(_identity)
   case $_got in
     0) printf '%s\n' "$_why" >&2; return 5 ;;
     1) [ -z "$_spare" ] || { _release; return 1; } ;;
