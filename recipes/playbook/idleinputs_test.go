@@ -28,6 +28,9 @@ var flowsOfInputs = []struct {
 	{"hostvars", `tasks: [{set_fact: {id: "JOB"}}, {command: "echo {{ hostvars['a'][late.stdout] }}"}]`, true},
 	{"template", `tasks: [{set_fact: {id: "JOB"}}, {template: {src: id.j2, dest: "{{ dir }}/id"}}]`, true},
 	{"rescue", `vars: {id: "JOB"}` + "\n" + `tasks: [{debug: {var: id}}, {block: [{command: "true"}], rescue: [{command: "echo {{ id }}"}]}]`, true},
+	{"role parameter", `vars: {id: "JOB"}` + "\n" + `roles: [{role: app, debug: "{{ id }}"}]`, true},
+	{"condition of a role", `vars: {id: "JOB"}` + "\n" + `roles: [{role: app, debug: true, when: id != late.stdout}]`, true},
+	{"merge_variables", `vars: {app__id: "JOB"}` + "\n" + `tasks: [{debug: {var: app__id}}, {command: "echo {{ late.stdout or lookup('community.general.merge_variables', '__id$') }}"}]`, true},
 	{"pipe", `vars: {id: "JOB"}` + "\n" + `tasks: [{debug: {msg: "{{ lookup('pipe', 'true ' ~ id) }}"}}]`, true},
 }
 
@@ -50,6 +53,7 @@ func TestPlanPinsOnlyInputsThatCanReachAChange(t *testing.T) {
 				if flow.name == "template" {
 					l.write("templates/id.j2", "{{ late.stdout }} {{ id }}")
 				}
+				l.write("roles/app/tasks/main.yml", `[{command: "echo {{ late.stdout }} {{ debug }}"}]`)
 				book := l.play("\npre_tasks: [{command: echo dir, register: late}]\n" + strings.ReplaceAll(flow.play, "JOB", input.template))
 				input.set(l, "1")
 				made := l.pinned(book)

@@ -143,7 +143,8 @@ func (g *Graph) read(text string) {
 		g.release(w)
 	}
 	for _, match := range lookupCall().FindAllStringSubmatch(text, -1) {
-		if match[2] == "" || strings.HasSuffix(match[1], "fileglob") {
+		takesPattern := strings.HasSuffix(match[1], "fileglob") || strings.HasSuffix(match[1], "merge_variables")
+		if match[2] == "" || takesPattern {
 			g.computes(match[1])
 		}
 	}
@@ -161,6 +162,8 @@ func (g *Graph) computes(plugin string) {
 		g.releaseAll()
 	case plugin == "env" || strings.HasSuffix(plugin, ".env"):
 		g.anyEnv = true
+	case strings.HasSuffix(plugin, "merge_variables"):
+		g.releaseAll()
 	case lookup.Outside(plugin):
 		g.anyFile = true
 	}

@@ -26,7 +26,19 @@ func (g *Graph) Tasks(list value.Node) {
 	}
 	for _, n := range list.Items {
 		if n.Kind == value.Mapping {
-			g.task(n)
+			call, isQuiet := g.quietCall(n)
+			g.task(n, call, isQuiet)
+		} else {
+			g.Node(n)
+		}
+	}
+}
+
+// roles adds the roles of a play. A key such as debug is a parameter there, and not an action.
+func (g *Graph) roles(list value.Node) {
+	for _, n := range list.Items {
+		if n.Kind == value.Mapping {
+			g.task(n, quiet{}, false)
 		} else {
 			g.Node(n)
 		}
@@ -34,13 +46,14 @@ func (g *Graph) Tasks(list value.Node) {
 }
 
 // task adds a task, or what is written like one: a play, a block, a role or a prompt.
-func (g *Graph) task(task value.Node) {
-	call, isQuiet := g.quietCall(task)
+func (g *Graph) task(task value.Node, call quiet, isQuiet bool) {
 	for _, e := range task.Pairs {
 		switch {
 		case e.Key == "vars":
 			g.Variables(e.Value)
-		case slices.Contains([]string{"pre_tasks", "roles", "tasks", "post_tasks", "handlers", "block", "rescue", "always", "vars_prompt"}, e.Key):
+		case e.Key == "roles" && e.Value.Kind == value.List:
+			g.roles(e.Value)
+		case slices.Contains([]string{"pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always", "vars_prompt"}, e.Key):
 			g.Tasks(e.Value)
 		case (e.Key == "name" || e.Key == "register") && e.Value.Kind == value.Text && !e.Value.IsTemplate():
 			g.name(e.Value.Text)
