@@ -123,9 +123,37 @@ func TestGuardsGetThePresentThroughVariables(t *testing.T) {
 	}
 }
 
+// The plan's time names a file, and the deadline is the item of a loop.
+func TestGuardsInALoopGetThePresent(t *testing.T) {
+	for name, condition := range map[string]string{
+		"sum":       "item.deadline | float + grace > stamp | float",
+		"file time": "item.mtime | float > stamp | float",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			book := l.play(`
+vars: {grace: 0}
+tasks:
+  - set_fact: {stamp: "{{ now().timestamp() }}"}
+  - copy: {content: x, dest: "{{ dir }}/app-{{ stamp }}", mode: "0644"}
+  - {command: "cat {{ dir }}/until", register: until}
+  - name: guard
+    assert: {that: "` + condition + `"}
+    loop: [{deadline: "{{ until.stdout }}", mtime: "{{ until.stdout }}"}]`)
+			made := l.pinned(book)
+			l.write("a/until", fmt.Sprintf("%f", float64(time.Now().UnixMicro())/1e6))
+			err := l.applyPlan(made, book)
+			if err == nil || !strings.Contains(err.Error(), "the assertion is false") {
+				t.Errorf("the error is %v", err)
+			}
+		})
+	}
+}
+
 func TestConditionsRecognizeWhatThePlanHasNamed(t *testing.T) {
 	for name, condition := range map[string]string{
 		"other": "item.path != release", "older": "item.path < release", "parts": "(item.path | basename) != 'app-' ~ stamp",
+		"negative index": "item.path.split('/')[-1] != 'app-' ~ stamp",
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")

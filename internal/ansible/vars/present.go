@@ -59,7 +59,7 @@ func (v *View) PresentValue(name string, n value.Node) (any, bool) {
 	if err != nil {
 		return nil, false
 	}
-	v.run.planTime.note(name, use.subtracts || use.orders)
+	v.run.planTime.note(name, use.measures || use.orders)
 	return got, true
 }
 
@@ -90,19 +90,23 @@ func (v *View) present(n value.Node, condition bool) (*View, timeUse) {
 
 // timeUse says what an expression may do with the time, also through the variables that it names.
 type timeUse struct {
-	clock, kept       bool // it reads the clock; a variable that has a present value
-	item, result      bool // it reads the item of a loop; something else that a task has set
-	subtracts, orders bool
+	clock, kept      bool // it reads the clock; a variable that has a present value
+	item, result     bool // it reads the item of a loop; something else that a task has set
+	measures, orders bool
 }
 
 // recognizes reports whether the expression looks for a time among what tasks have found, and does not
 // measure an age. So "item.path != release_dir" must spare the directory that the plan has created.
-func (u timeUse) recognizes() bool { return !u.subtracts && (u.item || u.result && !u.orders) }
+func (u timeUse) recognizes() bool { return !u.measures && (u.item || u.result && !u.orders) }
 
 var (
 	readsClock = lazyregexp.New(`\bnow\s*\(|\bstrftime\b|['"]date[ '"]`)
 	codeParts  = lazyregexp.New(`(?s)\{[{%]-?(.*?)-?[%}]\}`)
 	ordering   = lazyregexp.New(`[<>]|\b(lt|le|gt|ge|lessthan|greaterthan|version)\b`)
+
+	// measuring finds a subtraction, the addition of a duration, or the time of a file.
+	measuring     = lazyregexp.New(`-|\+[\s(]*\d\d|\b(\d{2,}|int|float)[\s)]*\+|\b[acm]time\b`)
+	constantIndex = lazyregexp.New(`\[[-\d:\s]*\]`) // its minus is no subtraction
 )
 
 func (v *View) timeUse(n value.Node, condition bool) (use timeUse) {
@@ -117,13 +121,13 @@ func (v *View) timeUse(n value.Node, condition bool) (use timeUse) {
 		_, local := v.scope.Locals.Lookup(name)
 		_, set := v.state.Set(name)
 		use.kept = use.kept || kept
-		use.subtracts = use.subtracts || measures
+		use.measures = use.measures || measures
 		use.item = use.item || local
 		use.result = use.result || set && !kept
 	}
 	operators := quotedText().ReplaceAllString(code, "")
 	use.clock = readsClock().MatchString(code)
-	use.subtracts = use.subtracts || strings.Contains(operators, "-")
+	use.measures = use.measures || measuring().MatchString(constantIndex().ReplaceAllString(operators, "[]"))
 	use.orders = ordering().MatchString(operators)
 	return use
 }
