@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
 )
 
 func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
@@ -67,6 +68,15 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 			l.must(err)
 		})
 	}
+}
+
+func TestALackingSettingStopsARoleInARecipe(t *testing.T) {
+	l := newLab(t, "a")
+	web := l.role()
+	l.write("group_vars/all.yml", "word: all")
+	l.write("group_vars/ungrouped.yml", "word: group")
+	l.useConfig("[defaults]\nprecedence = groups_plugins_play, groups_plugins_inventory, all_plugins_play, all_plugins_inventory")
+	l.fails("it matters for the variable word", recipe(func(p *recipes.Play) error { return p.On("all", web.In(p)) }))
 }
 
 func TestUnsafeWritesMatterOnlyIfTheRenameFails(t *testing.T) {

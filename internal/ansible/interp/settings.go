@@ -45,7 +45,8 @@ func (r *Run) CheckSettings(hostsOf func(*Play) []inventory.Host) error {
 			m.text(text)
 		}
 	}
-	if m.words[vars.HostVars] || m.words["delegate_to"] {
+	recipeChoosesHosts := slices.ContainsFunc(r.plays, func(p *Play) bool { return p.tree.Hosts == nil })
+	if recipeChoosesHosts || m.words[vars.HostVars] || m.words["delegate_to"] {
 		for _, h := range r.options.Inventory.Hosts() {
 			inv.Hosts = append(inv.Hosts, h.Name)
 		}
