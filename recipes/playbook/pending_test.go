@@ -233,6 +233,23 @@ func TestHostIsNotInSyncWhileAHandlerIsPending(t *testing.T) {
 	}
 }
 
+func TestHostIsNotInSyncIfThePlayEndsBeforeAPendingHandler(t *testing.T) {
+	for _, end := range []string{"end_host", "end_play"} {
+		t.Run(end, func(t *testing.T) {
+			l := newLab(t, "a")
+			handlers := "\nhandlers: [{name: restart, " + echo("ran") + "}]"
+			whole := l.play("\ntasks: [" + writeConf + ", " + gate + "]" + handlers)
+			l.fails("gate", whole)
+			cut := l.play("\ntasks: [" + writeConf + ", meta: " + end + "]" + handlers)
+			l.expect(string(l.check(cut).Drift()), string(report.DriftUnknown))
+			warnings := fmt.Sprint(l.apply(cut).Warnings)
+			if !strings.Contains(warnings, "stays pending") || l.records() == "" {
+				t.Errorf("the warnings are %s, and the records %q", warnings, l.records())
+			}
+		})
+	}
+}
+
 func TestPendingValuesSurviveTheDeathOfTheShell(t *testing.T) {
 	l := newLab(t, "a")
 	site := l.play(`

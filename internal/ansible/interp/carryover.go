@@ -272,6 +272,21 @@ func (w *walker) settleCarryover(i int, left *carryover, at *scope, ran bool) {
 		return
 	}
 	w.handlers[i].stranded = extend(w.handlers[i].stranded, left.earlierRun)
+	reportPending(w, left, at, why)
+}
+
+// reportUnreached follows a play that has ended early, before the handlers whose records it has claimed.
+func reportUnreached(w *walker) {
+	for i, h := range w.handlers {
+		if h.due() && len(h.earlier) > 0 {
+			at := w.scope().below(len(sectionNames)*2+2, i+1)
+			reportPending(w, w.recall(h, h.earlier[0]), at, "the play has ended before its handlers, so it stays pending")
+		}
+	}
+}
+
+// reportPending warns of a carryover that is not done, and keeps a check from finding the host in sync.
+func reportPending(w *walker, left *carryover, at *scope, why string) {
 	w.warnOfCarryover(left, why)
 	if w.check != nil {
 		sc := left.scope.enter(&left.task.Keywords)

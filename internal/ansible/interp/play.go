@@ -280,6 +280,7 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 	}
 	err := work(w)
 	if err == errEndHost {
+		reportUnreached(w)
 		err = nil
 	}
 	if w.started && p.run.options.StartAt != "" {
