@@ -194,6 +194,9 @@ func (p plan) verdict(r report.Result) verdict {
 			output = seen
 		}
 	}
+	if v.differs {
+		v.before = p.from
+	}
 	if output != nil && (r != report.Changed || output.Err == nil) {
 		v.result.Status, v.result.Stdout, v.result.Stderr = output.Status, launch.Printed(output.Stdout), launch.Printed(output.Stderr)
 		v.result.Cut = output.Cut

@@ -83,6 +83,7 @@ type verdict struct {
 	unknown   bool // check mode: its result depends on a change that is only planned
 	rescuable bool // if it has failed: the recipe may go on
 	result    program.Result
+	before    string // if it differs: the output of the probe that it was planned from
 }
 
 // add gives the host more steps.

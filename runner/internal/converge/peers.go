@@ -45,7 +45,7 @@ type peers struct {
 	mu        sync.Mutex
 	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
 	delegates map[*Host]bool             // that have worked for other hosts in this round
-	restored  map[int][]*item            // by round; see [peers.supposeIn]
+	restored  map[int]map[*Host][]*item  // by round; see [peers.restoreIn]
 }
 
 func newPeers(f *Fleet, p Peers) *peers {
@@ -82,7 +82,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
 	f.machines.fresh, f.machines.ofRound = false, doubts{}
 	own := p.catchUp(due, earlier, note)
-	restored := p.supposeRestored()
+	restored := p.restoreForecasts()
 	listening.Go(func() {
 		arrivals, err = p.Log.Listen(p.Context, p.round,
 			func(s *journal.Status) { theirs = append(theirs, s); note(s) },

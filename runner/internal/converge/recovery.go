@@ -183,31 +183,49 @@ func (it *item) restore() {
 	}
 	if it.differs {
 		h.markers.add(it)
-		h.fleet.peers.supposeIn(v.Round, it)
+		h.fleet.peers.restoreIn(v.Round, it)
 	}
 }
 
-// supposeIn adds a restored change to the forecast once the run has reached the round that planned it.
+// restoreIn adds a restored change to the forecast once the run has reached the round that planned it.
 // Items are created before their stage runs, when no host may see the change yet.
-func (p *peers) supposeIn(round int, it *item) {
+func (p *peers) restoreIn(round int, it *item) {
 	if round <= p.round {
 		it.suppose(it.result.Changed)
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	set(&p.restored, round, append(p.restored[round], it))
+	byHost := p.restored[round]
+	set(&byHost, it.host, append(byHost[it.host], it))
+	set(&p.restored, round, byHost)
 }
 
-// supposeRestored adds the changes that earlier workers have planned in the current round to the
+// restoreForecasts adds the changes that earlier workers have planned in the current round to the
 // forecasts of their hosts, and reports whether there are any. No host may be at work.
-func (p *peers) supposeRestored() bool {
-	items := p.restored[p.round]
+func (p *peers) restoreForecasts() bool {
+	lists := slices.Collect(maps.Values(p.restored[p.round]))
 	delete(p.restored, p.round)
+	p.fleet.parallel(Forks, len(lists), func(i int) { restoreForecast(p.Context, lists[i]) })
+	return len(lists) > 0
+}
+
+// restoreForecast adds the restored changes of one host to its forecast, which has to read the host's
+// files for that. If the host is out of reach, their results are unknown.
+func restoreForecast(ctx context.Context, items []*item) {
+	h := items[0].host
+	reached := !h.Failed() && h.Outcome.absent == nil && h.conn.connect(ctx, redials) == nil
 	for _, it := range items {
-		it.suppose(it.result.Changed)
+		if !reached || !it.local() || it.marker() != nil {
+			it.suppose(it.result.Changed)
+			continue
+		}
+		v := h.mirror.past.Verdicts[it.journalKey()]
+		// The recorded output must not pass for an observation of the item itself.
+		again := &item{step: it.step, scope: it.scope, task: it.task, host: h, owner: it.owner, seen: &session.Result{Stdout: v.Before}}
+		again.foreseeAgain(ctx, program.Outcome{Planned: v.Changed, Exact: v.Exact, Before: v.Before})
+		it.exact = again.exact
 	}
-	return len(items) > 0
 }
 
 // intended reports whether an earlier worker may have started the item's change. If so, the
@@ -298,6 +316,7 @@ func (h *Host) progress() journal.Progress {
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
 			Key: it.journalKey(), Round: p.round, Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
 			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr, Cut: r.Cut,
+			Before: it.before, Exact: it.exact && r.Changed,
 		})
 	}
 	m.unsaved = nil

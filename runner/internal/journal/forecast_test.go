@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -33,6 +34,27 @@ func TestACheckKnowsAsMuchAfterATakeover(t *testing.T) {
 		if !takeOver(t, scenario{setup: edits}, true, func(_ string, page int) bool { return page == last }) {
 			t.Errorf("no worker has died before page %d", last)
 		}
+	}
+}
+
+// directories is a recipe whose second stage is planned from the result of the first.
+func directories(l *lab) setup {
+	return stages(func(p *recipes.Play) {
+		p.Stage("one", l.hosts, role(func(h *recipes.Host) { h.Do(file.Directory{Path: l.path(h.Name, "etc")}) }))
+		p.Stage("two", l.hosts, role(func(h *recipes.Host) {
+			h.Do(file.Directory{Path: l.path(h.Name, "etc", "app")}, file.Directory{Path: l.path(h.Name, "etc")})
+		}))
+	})
+}
+
+func TestTheCheckOfARecipeKnowsAsMuchAfterATakeover(t *testing.T) {
+	t.Parallel()
+	n := 0
+	for !t.Failed() && takeOver(t, scenario{setup: directories}, true, func(queue string, page int) bool { return queue == "b" && page == n }) {
+		n++
+	}
+	if n == 0 {
+		t.Error("no worker has died")
 	}
 }
 

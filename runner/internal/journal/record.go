@@ -142,6 +142,10 @@ type Verdict struct {
 	Stdout, Stderr              string
 	Cut                         bool
 	Err                         *fault.Portable
+
+	// Only if it differs:
+	Before string // the output of the probe that it was planned from
+	Exact  bool   // the forecast had the whole result of its change
 }
 
 // Intent is a change that is about to be sent to a host.
