@@ -41,7 +41,7 @@ func dailyWalks() []walk {
 	return []walk{
 		{
 			name:   "site",
-			before: []string{"../README.md#install", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
+			before: []string{"../README.md#install", "../README.md#a-first-run", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
 			pages:  []string{"running.md", "ci.md", "history.md", "ansible.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md", "secrets.md", "porting.md"},
 		},
 		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
