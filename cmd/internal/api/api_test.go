@@ -23,6 +23,33 @@ func TestListIsCurrent(t *testing.T) {
 	if c.changes != nil {
 		t.Errorf("%s is out of date; run: go tool mage docs\n%s", listFile, strings.Join(c.changes, "\n"))
 	}
+	stored, err := readStoredNames("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if lost := stored.without(c.stored); lost != nil {
+		t.Errorf("saved plans would be out of date; keep these names, as %s explains:\n%s", storedFile, strings.Join(lost, "\n"))
+	}
+	if added := c.stored.without(stored); added != nil {
+		t.Errorf("%s is out of date; run: go tool mage docs\n%s", storedFile, strings.Join(added, "\n"))
+	}
+}
+
+func TestRenamingWhatAPlanHoldsIsRefused(t *testing.T) {
+	for renamed, want := range map[string]string{"symlink": "tasks.symlink", "user": "tasks.owner.user", "port": "tasks.port", "cache": "", "unrelated": ""} {
+		root := extract(t, "stored", "")
+		if err := run(root, "write"); err != nil {
+			t.Fatal(err)
+		}
+		code := strings.ReplaceAll(read(t, root, "tasks/tasks.go"), renamed, "other")
+		if err := os.WriteFile(filepath.Join(root, "tasks/tasks.go"), []byte(code), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		err := run(root, "write")
+		if (err == nil) != (want == "") || err != nil && !strings.HasSuffix(err.Error(), "\n"+want) {
+			t.Errorf("renaming %s: got %v, want a refusal that names %q", renamed, err, want)
+		}
+	}
 }
 
 // extract returns a module with the files of an archive in testdata, and the given list.

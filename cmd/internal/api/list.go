@@ -41,6 +41,8 @@ type comparison struct {
 	lines   map[string]marks // by name and signature; includes the broken promises
 	changes []string         // that rewriting the list settles
 	broken  []string         // promised lines that the code no longer has
+
+	stored storedNames // of the code
 }
 
 func compareList(root string) (*comparison, error) {
@@ -53,7 +55,9 @@ func compareList(root string) (*comparison, error) {
 		return nil, err
 	}
 	names := newTypeNames(m)
-	return compare(parseList(string(text), names), listExports(m, names)), nil
+	c := compare(parseList(string(text), names), listExports(m, names))
+	c.stored = findStoredNames(m)
+	return c, nil
 }
 
 // parseList returns the lines of a list, with today's names for the types in signatures.

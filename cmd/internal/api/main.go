@@ -1,6 +1,6 @@
 // Command api guards the module's exported API. Run it in the module's root:
 //
-//	api write       updates api.txt, the list of all exports
+//	api write       updates api.txt, the list of all exports, and stored.txt, the names in saved plans
 //	api promise     also marks every line as promised, for a release
 //	api deprecated  lists the uses of deprecated names, and fails if there are any
 package main
@@ -33,7 +33,7 @@ func run(root, command string) error {
 		if err := os.WriteFile(filepath.Join(root, listFile), []byte(c.text(command == "promise")), 0o644); err != nil {
 			return err
 		}
-		return errorOf(c.broken)
+		return errors.Join(errorOf(c.broken), writeStoredNames(root, c.stored))
 	case "deprecated":
 		uses, err := deprecatedUses(root)
 		if err != nil {
