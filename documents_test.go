@@ -46,7 +46,8 @@ func TestTheListOfTasksIsTrue(t *testing.T) {
 			exists[name(m)] = true
 		}
 		for _, m := range plan.FindAllStringSubmatch(code, -1) {
-			if tasks++; !strings.Contains(string(list), name(m)) {
+			tasks++
+			if !strings.Contains(string(list), name(m)) {
 				t.Errorf("docs/tasks.md lacks %s", name(m))
 			}
 		}

@@ -79,8 +79,8 @@ func Docs() error {
 	return sh.RunWithV(settings(), "go", "run", "./cmd/internal/api", "write")
 }
 
-// Lint runs gofmt, vet and staticcheck, and looks for uses of deprecated names. It also
-// vets the command for macOS.
+// Lint runs gofmt, vet and staticcheck, and looks for uses of deprecated names and for effects
+// in the headers of if and switch. It also vets the command for macOS.
 func Lint() error {
 	unformatted, err := sh.Output("gofmt", "-l", ".")
 	if err != nil {
@@ -88,6 +88,9 @@ func Lint() error {
 	}
 	if unformatted != "" {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
+	}
+	if err := sh.RunWithV(settings(), "go", "run", "./cmd/internal/style"); err != nil {
+		return err
 	}
 	modules, env := []string{".", temporal}, settings()
 	env["GOFLAGS"] = testFlags() + " -trimpath"

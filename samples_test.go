@@ -89,7 +89,8 @@ func TestEveryStepLiteralHasAnOp(t *testing.T) {
 			if !ok || !hasKey(literal, "Field") || !hasKey(literal, "Do") {
 				continue
 			}
-			if steps++; !added[node] && !hasKey(literal, "Op") {
+			steps++
+			if !added[node] && !hasKey(literal, "Op") {
 				t.Errorf("%s: the step has no Op", positions.Position(literal.Pos()))
 			}
 		}

@@ -48,7 +48,8 @@ func ansible(t *testing.T, dirs []string) []map[string]hostRead {
 	ansibletest.Ask(t, "testdata/readinventories.py", dirs, &answers)
 	all := make([]map[string]hostRead, len(answers))
 	for i, a := range answers {
-		if all[i] = a.Hosts; a.Error != "" {
+		all[i] = a.Hosts
+		if a.Error != "" {
 			t.Errorf("Ansible cannot read %s: %s", dirs[i], a.Error)
 		}
 	}

@@ -37,7 +37,8 @@ func (r *variableReader) become(into *Become) {
 	r.boolean(&into.Enabled, becomeEnabled...)
 	if v, ok := r.find("ansible_become_method"); ok {
 		var method string
-		switch r.text(&method, v.name); shortName(method) {
+		r.text(&method, v.name)
+		switch shortName(method) {
 		case "sudo":
 			into.Method = ""
 		case "su", "doas":

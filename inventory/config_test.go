@@ -65,7 +65,8 @@ func configured(t *testing.T, config, variable string) (inv *Inventory, warnings
 	from := Sources{Warn: func(w string) { warnings = append(warnings, w) }}
 	name, value, _ := strings.Cut(variable, "=")
 	var err error
-	if from.Config, err = from.ReadConfig("ansible.cfg", func(asked string) string { return map[string]string{name: value}[asked] }); err != nil {
+	from.Config, err = from.ReadConfig("ansible.cfg", func(asked string) string { return map[string]string{name: value}[asked] })
+	if err != nil {
 		t.Fatal(err)
 	}
 	if inv, err = from.Load("hosts"); err != nil {

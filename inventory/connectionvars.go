@@ -69,7 +69,8 @@ func decodeWords(n value.Node, into *[]string) error {
 	}
 	*into = nil
 	for _, word := range strings.Split(n.Text, ",") {
-		if word = strings.TrimSpace(word); word != "" {
+		word = strings.TrimSpace(word)
+		if word != "" {
 			*into = append(*into, word)
 		}
 	}

@@ -41,7 +41,8 @@ func (inv *Inventory) Listing(pattern string) (l *Listing, err error) {
 	if pattern == all {
 		return l, nil
 	}
-	if l.hosts, err = inv.Match(pattern); err != nil {
+	l.hosts, err = inv.Match(pattern)
+	if err != nil {
 		return nil, err
 	}
 	if slices.Contains(whole.names, pattern) {

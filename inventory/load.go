@@ -74,7 +74,8 @@ func (d *draft) readSource(path string) (base string, err error) {
 func (d *draft) readNames(literal string) {
 	for _, name := range strings.Split(literal, ",") {
 		at := value.Place{File: literal}
-		switch name = strings.TrimSpace(name); {
+		name = strings.TrimSpace(name)
+		switch {
 		case strings.Contains(name, " "):
 			d.fault(at.Errorf("%q is not a host name; separate names with commas", name))
 		case name != "":
@@ -120,7 +121,8 @@ func (d *draft) readFile(path, base string, named bool) error {
 	if err != nil {
 		return err
 	}
-	if d.sources = append(d.sources, path); isScript(path, data) {
+	d.sources = append(d.sources, path)
+	if isScript(path, data) {
 		d.usePlugin("script", path)
 		return d.readScript(path, at)
 	}

@@ -43,7 +43,8 @@ func newAnsibleOrder(inv *Inventory) *ansibleOrder {
 		t.children[l.parent], hasParent[l.child] = append(t.children[l.parent], l.child), true
 	}
 	for _, name := range t.names[2:] {
-		if t.hosts[name] = inv.tree.hosts[name]; !hasParent[name] {
+		t.hosts[name] = inv.tree.hosts[name]
+		if !hasParent[name] {
 			t.children[all] = append(t.children[all], name)
 		}
 	}

@@ -49,7 +49,8 @@ class InventoryModule(BaseInventoryPlugin):
 			inRack = append(inRack, h.Name+h.Connection.Address)
 		}
 	}
-	if slices.Sort(inRack); len(inv.Hosts()) != 3 || !slices.Equal(inRack, []string{"node0", "web1192.0.2.1"}) {
+	slices.Sort(inRack)
+	if len(inv.Hosts()) != 3 || !slices.Equal(inRack, []string{"node0", "web1192.0.2.1"}) {
 		t.Errorf("of %d hosts, %v are in the rack", len(inv.Hosts()), inRack)
 	}
 

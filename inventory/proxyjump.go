@@ -39,7 +39,8 @@ func (inv *Inventory) asProxyJump(h Host) Host {
 func (v Vars) dropExtra(names []string) (dropped bool) {
 	for _, name := range names {
 		for v[name].node.Place.Extra {
-			if dropped = true; v[name].overridden == nil {
+			dropped = true
+			if v[name].overridden == nil {
 				delete(v, name)
 			} else {
 				v[name] = *v[name].overridden

@@ -76,7 +76,8 @@ func iniRanges(lines []string, at value.Place) iter.Seq2[string, value.Place] {
 	return func(yield func(string, value.Place) bool) {
 		inHosts := true
 		for i, line := range lines {
-			if line = strings.TrimSpace(line); !strings.Contains(line, "[") || line[0] == ';' {
+			line = strings.TrimSpace(line)
+			if !strings.Contains(line, "[") || line[0] == ';' {
 				continue
 			}
 			if section, ok := parseSection(line); ok {

@@ -199,7 +199,8 @@ func (r *liveRoster) connected(h Host) (plain, mapped Host, err error) {
 	for _, f := range r.inv.maps {
 		mapped = f(mapped)
 	}
-	if via = mapped.Connection.Via; len(via) > 0 {
+	via = mapped.Connection.Via
+	if len(via) > 0 {
 		first, _ := r.inv.Host(via[0])
 		mapped.Connection.Via = slices.Concat(first.Connection.Via, via)
 		mapped.unsupported = slices.Concat(mapped.unsupported, r.inv.unsupportedBastions(mapped.Connection.Via))
@@ -233,7 +234,8 @@ func (r *liveRoster) Connect(old *Host, set, fallback value.Layer) (_ Host, meth
 	}
 	reader := variableReader{host: &h, env: r.inv.env}
 	reader.text(&method, "ansible_become_method")
-	if method = shortName(method); !knownMethod(method) { // the caller judges it
+	method = shortName(method)
+	if !knownMethod(method) { // the caller judges it
 		h.Vars["ansible_become_method"] = newValue("ansible_become_method", verbatim("sudo"))
 	}
 

@@ -97,7 +97,8 @@ func (p *Play) fact(n Need) (printed string, known bool, err error) {
 	if unrevealed(string(n.Probe)) {
 		err = fmt.Errorf("fact %s: %w", n.Name, &UnrevealedError{Where: "its probe"})
 	}
-	if printed, known = p.known.Fact(n.Host.Name, n.Name); !known {
+	printed, known = p.known.Fact(n.Host.Name, n.Name)
+	if !known {
 		p.need(n)
 	}
 	return printed, known, err

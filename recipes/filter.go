@@ -97,7 +97,8 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 			updates[h.Rolling.Name] = true
 		}
 		for _, hd := range handlers {
-			if wanted[hd] = true; hd.Rolling != nil {
+			wanted[hd] = true
+			if hd.Rolling != nil {
 				updates[hd.Rolling.Name] = true
 			}
 		}

@@ -26,7 +26,8 @@ func (w Work) framed() *program.Call {
 // adoptCall records the frame and the tags of a task in YAML.
 func (h *Host) adoptCall(w Work) {
 	if call := w.framed(); call != nil {
-		if h.frame = call.Frame; !h.expanding {
+		h.frame = call.Frame
+		if !h.expanding {
 			h.play.declareTags(slices.Concat(call.Tags...))
 			h.play.moreTags = h.play.moreTags || call.MoreTags
 		}
@@ -44,7 +45,8 @@ func (h *Host) declaredHandlers() []program.Declared {
 // flow returns a flow with the run's filter. A call in a frame also gets the host's handlers.
 func (l *lowering) flow(flow program.Flow, w Work) *program.Flow {
 	if flow.Call != nil && flow.Call.Frame != nil {
-		if flow.Call = new(*flow.Call); l.handlers == nil { // After has added the frame
+		flow.Call = new(*flow.Call)
+		if l.handlers == nil { // After has added the frame
 			l.handlers = l.host.declaredHandlers()
 		}
 		flow.Call.Handlers = l.handlers

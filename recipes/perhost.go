@@ -113,7 +113,8 @@ func isUniform(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if seen[t] {
 		return false
 	}
-	if seen[t] = true; implementsUniform(t) {
+	seen[t] = true
+	if implementsUniform(t) {
 		return true
 	}
 	switch t.Kind() {

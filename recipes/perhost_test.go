@@ -34,7 +34,8 @@ func (s shop) Build(p *recipes.Play) error {
 	}
 	var seen []string
 	web := p.Stage("web", hosts, has(s.Name), recipes.RoleFunc(func(h *recipes.Host) error {
-		if seen = append(seen, h.Name); s.Fact {
+		seen = append(seen, h.Name)
+		if s.Fact {
 			h.Fact("colour", "true")
 		}
 		if s.Name == "only-"+h.Name || !strings.HasPrefix(s.Name, "only-") {

@@ -150,7 +150,8 @@ func (all builds) relevant(each []*built) ([]*built, error) {
 		needed := slices.ContainsFunc(b.Hosts, func(name string) bool { return all.wanted[name] && all.included[name] })
 		switch {
 		case b.err == nil:
-			if valid = append(valid, b); b.used {
+			valid = append(valid, b)
+			if b.used {
 				used = append(used, b)
 			} else if !b.Unset {
 				set = append(set, b)

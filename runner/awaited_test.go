@@ -48,7 +48,8 @@ func TestLossIsAwaitedWhereHostsAre(t *testing.T) {
 			t.Parallel()
 			m := newMachine(t)
 			st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow()) })
-			if st.Unreachable = recipes.AwaitUnreachable(c.wait); c.wait == 0 {
+			st.Unreachable = recipes.AwaitUnreachable(c.wait)
+			if c.wait == 0 {
 				st.Unreachable = recipes.FailUnreachable()
 			}
 			rec, err := m.on(st, once(probing, func() { m.boot("the-second", 20) }))
@@ -160,7 +161,8 @@ func TestLossOfTheWayIsNoReboot(t *testing.T) {
 				if !says("waiting")(e) {
 					return
 				}
-				switch waits++; {
+				waits++
+				switch {
 				case waits > 1:
 					then(m)
 				default:

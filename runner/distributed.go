@@ -23,7 +23,8 @@ func (j *Job) distribute(ctx context.Context, check bool, consented []string, ou
 	if err == nil {
 		run, err = remote.ClientOf(ctx).Start(ctx, req)
 	}
-	if j.warnOfNewCAs(); err != nil {
+	j.warnOfNewCAs()
+	if err != nil {
 		return Result{Check: check}, j.request.abort(err)
 	}
 	return follow(ctx, run, req, j.request.warnings, out)
@@ -31,7 +32,8 @@ func (j *Job) distribute(ctx context.Context, check bool, consented []string, ou
 
 // describe returns the request for the job's play, or why that cannot be distributed.
 func (j *Job) describe(check bool, consented []string) (req remote.Request, err error) {
-	if req.Queues, err = spread.Queues(j.play, j.Includes); err != nil {
+	req.Queues, err = spread.Queues(j.play, j.Includes)
+	if err != nil {
 		return req, err
 	}
 	if err := spread.Check(j.play, j.Includes, req.Queues); err != nil {
@@ -41,7 +43,8 @@ func (j *Job) describe(check bool, consented []string) (req remote.Request, err 
 	if err != nil {
 		return req, err
 	}
-	if req.Manifests, err = spread.Manifests(j.play); err != nil {
+	req.Manifests, err = spread.Manifests(j.play)
+	if err != nil {
 		return req, err
 	}
 	req.Data, err = journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}.Marshal()

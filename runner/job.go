@@ -254,7 +254,8 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 
 func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Play, err error) {
 	unused := j.preparedIn == ctx
-	if j.preparedIn = nil; unused && len(known) == 0 {
+	j.preparedIn = nil
+	if unused && len(known) == 0 {
 		return j.play, nil
 	}
 	defer func() {

@@ -71,7 +71,8 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Ta
 	} else {
 		j.request.warn(errNoPlanKey)
 	}
-	if found, stale.Differences = j.compare(made, found); stale.Differences != nil || stale.Inputs != nil {
+	found, stale.Differences = j.compare(made, found)
+	if stale.Differences != nil || stale.Inputs != nil {
 		return nil, newRunError(&stale)
 	}
 	return found, nil

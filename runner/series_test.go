@@ -288,7 +288,8 @@ func TestSeriesSeparatesHardLinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := l.report(t.Context(), l.hooked("dash", ":"), play)
-	if l.write("a", "three", "old\n"); err != nil || l.written() != 2 {
+	l.write("a", "three", "old\n")
+	if err != nil || l.written() != 2 {
 		t.Errorf("%d written, %v", l.written(), err)
 	}
 }

@@ -57,7 +57,8 @@ func TestStepOnAHostThatHasWorkOfItsOwn(t *testing.T) {
 					l.expectText(l.read(owner, "log"), "reload\n")
 				}
 				l.expectText(l.read("a", "own")+l.read("b", "own"), "1\n1\n")
-				if rec, sum = l.succeeds(false, build); changes(sum) != 0 {
+				rec, sum = l.succeeds(false, build)
+				if changes(sum) != 0 {
 					t.Errorf("second apply: %s", rec.results())
 				}
 			})

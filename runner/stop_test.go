@@ -132,7 +132,8 @@ func TestFreeHostIsStoppedWithTheStage(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "passive", "active")
 	st := pair(l, "1", func(name string, _ *action, r *recipes.Rolling) {
-		if r.Rank = "exit 3"; name == "active" {
+		r.Rank = "exit 3"
+		if name == "active" {
 			r.Rank = "echo free"
 		}
 	})

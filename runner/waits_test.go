@@ -279,7 +279,8 @@ func TestCanceledRunDoesNotFeedASlowReporter(t *testing.T) {
 			defer cancel()
 			var last report.Event
 			reporter := report.Func(func(e report.Event) {
-				if last = e; e.Kind == report.Warning {
+				last = e
+				if e.Kind == report.Warning {
 					t.Error(e.Warning)
 				}
 				time.Sleep(5 * time.Millisecond)

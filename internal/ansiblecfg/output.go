@@ -66,7 +66,8 @@ func (c *Output) options() []option {
 			return nil
 		}},
 		{"defaults", "callback_result_format", "CALLBACK_RESULT_FORMAT", func(n value.Node) error {
-			if c.YAML = c.YAML || n.Text == "yaml"; n.Text != "yaml" && n.Text != "json" {
+			c.YAML = c.YAML || n.Text == "yaml"
+			if n.Text != "yaml" && n.Text != "json" {
 				return fmt.Errorf("%q is neither json nor yaml", n.Text)
 			}
 			return nil

@@ -23,7 +23,8 @@ func configUnquote(s string) string {
 // configList splits a list at its commas, and drops quotes and empty items.
 func configList(s string) (items []string) {
 	for item := range strings.SplitSeq(s, ",") {
-		if item = strings.Trim(strings.TrimSpace(item), `'"`); item != "" {
+		item = strings.Trim(strings.TrimSpace(item), `'"`)
+		if item != "" {
 			items = append(items, item)
 		}
 	}
@@ -90,7 +91,8 @@ func configPath(n value.Node) (string, error) {
 func configPaths(separator string) func(value.Node) ([]string, error) {
 	return func(n value.Node) (paths []string, err error) {
 		for written := range strings.SplitSeq(n.Text, separator) {
-			if n.Text = strings.TrimSpace(written); n.Text == "" {
+			n.Text = strings.TrimSpace(written)
+			if n.Text == "" {
 				continue // not the whole directory, whose programs would be run
 			}
 			path, err := configPath(n)

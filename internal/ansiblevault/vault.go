@@ -43,7 +43,8 @@ func Decrypt(text string, passwords []string) (string, error) {
 		return "", ErrDamaged
 	}
 	for i, line := range lines {
-		if parts[i], err = hex.DecodeString(strings.TrimSpace(line)); err != nil {
+		parts[i], err = hex.DecodeString(strings.TrimSpace(line))
+		if err != nil {
 			return "", ErrDamaged
 		}
 	}

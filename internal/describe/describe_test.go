@@ -37,7 +37,8 @@ func TestStep(t *testing.T) {
 		if words := Changes(e); len(words) != 1 || words[0] != c.words || IsComplete(e, c.step) != c.complete {
 			t.Errorf("%+v: got %q, %t", c.step, words, IsComplete(e, c.step))
 		}
-		if e.Result = report.Failed; Changes(e) != nil {
+		e.Result = report.Failed
+		if Changes(e) != nil {
 			t.Errorf("%+v has failed: got %q", c.step, Changes(e))
 		}
 	}

@@ -37,7 +37,8 @@ func (n *Notes) addRun(e report.Event) {
 		n.runs = map[[4]string]int{}
 	}
 	task, own := [4]string{e.Stage, e.Task, e.Place}, [4]string{e.Stage, e.Task, e.Place, e.Host}
-	if n.runs[own]++; n.runs[own] > n.runs[task] {
+	n.runs[own]++
+	if n.runs[own] > n.runs[task] {
 		n.runs[task], n.ran = n.runs[own], append(n.ran, e.Title())
 	}
 }

@@ -148,7 +148,8 @@ func (p *Problem) Fields(s *Site, verbose bool) []Field {
 	all.add("source", false, Line(Source(f.Source)))
 	all.add("why", false, Line(Leftover(s.Event)))
 	evidence := Evidence(f, verbose)
-	if all = append(all, evidence...); s.Varies && evidence != nil {
+	all = append(all, evidence...)
+	if s.Varies && evidence != nil {
 		all.add("note", false, "that was on "+Line(s.Event.Host)+"; other hosts differ")
 	}
 	return all

@@ -63,7 +63,8 @@ func (s *stopwatch) add(key report.Timing, name string, e report.Event) {
 	}
 	at := onHost{longest, e.Host}
 	sum, known := s.sums[at]
-	if sum += e.Spent; known || len(s.sums) < maxTimed {
+	sum += e.Spent
+	if known || len(s.sums) < maxTimed {
 		s.sums[at] = sum
 	}
 	if sum > longest.Spent {

@@ -59,7 +59,8 @@ func (l Line) Edit(old string) (Result, error) {
 	case l.Before == "BOF" || l.After == "BOF":
 		anchor = 0
 	case anchor < 0:
-		if anchor = len(lines); old != "" && !strings.HasSuffix(old, "\r") {
+		anchor = len(lines)
+		if old != "" && !strings.HasSuffix(old, "\r") {
 			lines[anchor-1] = terminated(lines[anchor-1])
 		}
 	case l.After == "":
@@ -132,7 +133,8 @@ func (l Line) place(lines []string) (same, anchor int, err error) {
 			return 0, 0, err
 		}
 		if ok {
-			if anchor = i; l.First {
+			anchor = i
+			if l.First {
 				break
 			}
 		}

@@ -35,7 +35,8 @@ type status struct {
 // Take returns the stamp of a path. Call it before reading the file.
 func Take(path string) Stamp {
 	s := Stamp{path: path, status: statusOf(path)}
-	if s.recent = time.Since(time.Unix(s.status.changed.Unix())) < tick; s.recent {
+	s.recent = time.Since(time.Unix(s.status.changed.Unix())) < tick
+	if s.recent {
 		s.digest = s.content()
 	}
 	return s

@@ -22,14 +22,16 @@ func TestChangeWithinOneTick(t *testing.T) {
 	stamps := []Stamp{Take(file), Take(dir)}
 	for i := range stamps {
 		s := &stamps[i]
-		if s.recent, s.digest = true, s.content(); !s.Current() {
+		s.recent, s.digest = true, s.content()
+		if !s.Current() {
 			t.Errorf("%s has not changed yet", s.path)
 		}
 	}
 	must(t, os.WriteFile(file, []byte("new"), 0o644))
 	must(t, os.WriteFile(file+"2", nil, 0o644))
 	for _, s := range stamps {
-		if s.status = statusOf(s.path); s.Current() {
+		s.status = statusOf(s.path)
+		if s.Current() {
 			t.Errorf("the change of %s went unnoticed", s.path)
 		}
 	}

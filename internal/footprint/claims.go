@@ -41,7 +41,8 @@ func (f *finder) claim(program string, args, operands []string, depth int) bool 
 			if !isWriter(path.Base(arg)) {
 				continue
 			}
-			if f.call(args[i:], depth); program == "xargs" || program == "find" {
+			f.call(args[i:], depth)
+			if program == "xargs" || program == "find" {
 				f.write(effect.Path, anyFile)
 			}
 			return true

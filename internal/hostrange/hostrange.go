@@ -120,7 +120,8 @@ func parseRanges(name string) (spans []span, rest string, count int, err error) 
 	for rest, count = name, 1; strings.Contains(rest, "["); {
 		before, inside, _ := strings.Cut(rest, "[")
 		var closed bool
-		if inside, rest, closed = strings.Cut(inside, "]"); !closed {
+		inside, rest, closed = strings.Cut(inside, "]")
+		if !closed {
 			return nil, "", 0, fmt.Errorf("a bracket is not closed")
 		}
 		s, err := parseRange(inside)

@@ -93,7 +93,8 @@ func failed(ctx context.Context, cmd *exec.Cmd, err error, said string) error {
 		case <-time.After(grace):
 		}
 	}
-	if said = strings.TrimSpace(said); said != "" {
+	said = strings.TrimSpace(said)
+	if said != "" {
 		err = fmt.Errorf("%w\n%s", err, said)
 	}
 	return err

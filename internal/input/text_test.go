@@ -21,7 +21,8 @@ func TestValueKeepsBinaryData(t *testing.T) {
 		for _, start := range []string{"\xff\xfe", "\xfe\xff", "\ufeff", "\r\n"} {
 			key := make([]byte, 32)
 			_, _ = random.Read(key)
-			if copy(key, start); !bytes.Equal(Value(key), key) {
+			copy(key, start)
+			if !bytes.Equal(Value(key), key) {
 				t.Fatalf("%x became %x", key, Value(key))
 			}
 		}

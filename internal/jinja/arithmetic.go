@@ -174,7 +174,8 @@ func power(x, y float64) float64 {
 		square.Mul(square, square)
 	}
 	for root, i := precise(x), 0; fraction > 0 && i < bits; i++ {
-		if root.Sqrt(root); fraction >= 0.5 {
+		root.Sqrt(root)
+		if fraction >= 0.5 {
 			result.Mul(result, root)
 		}
 		_, fraction = math.Modf(2 * fraction)

@@ -108,7 +108,8 @@ func (t *table) live(key any) any {
 	if t.base == nil || !isMissing(v) {
 		return v
 	}
-	if v = box(get(t.base, key)); is[*list](v) || is[*table](v) || is[Tuple](v) {
+	v = box(get(t.base, key))
+	if is[*list](v) || is[*table](v) || is[Tuple](v) {
 		t.entries.set(key, v)
 	}
 	return v

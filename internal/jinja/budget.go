@@ -39,7 +39,8 @@ func (b *Budget) interrupted() error {
 // Spend accounts for one value with that many bytes of text. It returns an error once the
 // budget is used up.
 func (b *Budget) Spend(bytes int) error {
-	if b.spent += valueBytes + bytes; b.spent > maxBytes {
+	b.spent += valueBytes + bytes
+	if b.spent > maxBytes {
 		return errTooLarge
 	}
 	return b.interrupted()
@@ -60,7 +61,8 @@ func (b *Budget) output(bytes int) {
 
 // labor accounts for the work of the evaluator.
 func (b *Budget) labor(n int) {
-	if b.work += n; b.work > maxWork {
+	b.work += n
+	if b.work > maxWork {
 		check(errTooLong)
 	}
 	check(b.interrupted())
@@ -69,7 +71,8 @@ func (b *Budget) labor(n int) {
 // charge accounts for a value that was just made of existing ones, and returns it.
 func (b *Budget) charge(v any) any {
 	text, inner := contents(v)
-	if b.created += valueBytes*len(inner) + text; b.created > maxCreated || text > maxBytes {
+	b.created += valueBytes*len(inner) + text
+	if b.created > maxCreated || text > maxBytes {
 		check(errTooLarge)
 	}
 	if inner != nil {
@@ -92,7 +95,8 @@ type size struct{ bytes, values int }
 func (m *size) add(v any, depth int) {
 	text, inner := contents(v)
 	m.values++
-	if m.bytes += valueBytes + text; m.bytes > maxBytes {
+	m.bytes += valueBytes + text
+	if m.bytes > maxBytes {
 		check(errTooLarge)
 	}
 	if depth > maxNesting {

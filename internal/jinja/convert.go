@@ -49,7 +49,8 @@ func boolFilter(v any, c *call) any {
 		return nil
 	}
 	s, isText := textOf(defined(v))
-	switch s = strings.ToLower(s); {
+	s = strings.ToLower(s)
+	switch {
 	case slices.Contains([]string{"yes", "on", "1", "true"}, s), !isText && equal(v, true):
 		return true
 	case !slices.Contains([]string{"no", "off", "0", "false"}, s) && (isText || !equal(v, false)):
@@ -88,7 +89,8 @@ func toInt(v, fallback any) any {
 
 func toFloat(v, fallback any) any {
 	s, _ := textOf(v)
-	switch s = strings.TrimSpace(s); {
+	s = strings.TrimSpace(s)
+	switch {
 	case isNumber(v):
 		return float(v)
 	case decimalFloat().MatchString(s):
@@ -104,7 +106,8 @@ const maxPrecision = 1100
 
 func round(v any, precision int64, method string) any {
 	f := 0.0
-	if v = numeric(defined(v)); !isInteger(v) {
+	v = numeric(defined(v))
+	if !isInteger(v) {
 		f = float(v)
 	}
 	if precision < -maxPrecision || precision > maxPrecision {

@@ -162,7 +162,8 @@ func readJSON(d *json.Decoder) any {
 			all = append(all, readJSON(d))
 		}
 		_, err := d.Token()
-		if check(err); t == '{' {
+		check(err)
+		if t == '{' {
 			return DictOf(all...)
 		}
 		return all

@@ -112,7 +112,8 @@ func (d datetime) replace(c *call) any {
 	if c.keyword("tzinfo", true) == nil {
 		d.Time = pytime.Naive(d.Time.Time)
 	}
-	if d.Time.Time = time.Date(f[0], time.Month(f[1]), f[2], f[3], f[4], f[5], f[6]*1000, d.Location()); !slices.Equal(d.fields(), f) {
+	d.Time.Time = time.Date(f[0], time.Month(f[1]), f[2], f[3], f[4], f[5], f[6]*1000, d.Location())
+	if !slices.Equal(d.fields(), f) {
 		panic(failf("the date or the time is out of range"))
 	}
 	return d

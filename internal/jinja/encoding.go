@@ -189,7 +189,8 @@ func urlSplit(v any, c *call) any {
 		hostname = strings.ToLower(m[4] + m[5])
 	}
 	if m[6] != "" {
-		if port = integerOrText(m[6]); !is[int64](port) || port.(int64) > 65535 {
+		port = integerOrText(m[6])
+		if !is[int64](port) || port.(int64) > 65535 {
 			panic(failf("the port is not a number from 0 to 65535"))
 		}
 	}

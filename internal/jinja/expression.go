@@ -12,7 +12,8 @@ import (
 func (e *evaluation) eval(x syntax.Expr, s *scope) any {
 	e.enter()
 	v := e.compute(x, s)
-	if e.depth--; e.env.Readings != nil {
+	e.depth--
+	if e.env.Readings != nil {
 		e.noteReading(x, v, s)
 	}
 	return v
@@ -131,7 +132,8 @@ func (e *evaluation) item(of, key any, source string) any {
 	}
 	if isMissing(v) && is[string](key) && is[string](of) {
 		if other, ok := e.reread(nil, nil, of); ok {
-			if v = item(other, key); !isMissing(v) {
+			v = item(other, key)
+			if !isMissing(v) {
 				e.warnReread(of)
 				v = e.box(v)
 			}

@@ -102,14 +102,16 @@ func (l layout) convert(v any, flags string) string {
 	if l.align == ">" && strings.Contains(flags, "0") {
 		l.fill, l.align = "0", "="
 	}
-	if l.alternate = strings.Contains(flags, "#"); strings.Contains(flags, "+") {
+	l.alternate = strings.Contains(flags, "#")
+	if strings.Contains(flags, "+") {
 		l.sign = "+"
 	} else if strings.Contains(flags, " ") {
 		l.sign = " "
 	}
 	switch l.verb {
 	case "d", "i", "u":
-		if l.verb = "d"; is[float64](v) {
+		l.verb = "d"
+		if is[float64](v) {
 			v = wholePart(float(v))
 		}
 		fallthrough
@@ -175,7 +177,8 @@ func formatValue(v any, spec string) string {
 		panic(failf("the format specification is invalid"))
 	}
 	l := layout{fill: cmp.Or(m[1], m[5], " "), align: m[2], sign: strings.Trim(m[3], "-"), alternate: m[4] != "", grouping: m[7], precision: -1, verb: m[9]}
-	if l.width = parseInt("0"+m[6], 10); m[8] != "" {
+	l.width = parseInt("0"+m[6], 10)
+	if m[8] != "" {
 		l.precision = parseInt(m[8], 10)
 	}
 	if text, ok := defined(v).(string); ok && (l.verb == "" || l.verb == "s") && m[3]+m[4]+m[7] == "" && l.align != "=" {
@@ -284,7 +287,8 @@ func (l layout) number(negative bool, prefix, whole, rest string, group int) str
 	if negative {
 		l.sign = "-"
 	}
-	if prefix = l.sign + prefix; l.grouping != "" {
+	prefix = l.sign + prefix
+	if l.grouping != "" {
 		if room := l.width - int64(len(prefix)+len(rest)); l.fill == "0" && l.align == "=" {
 			whole = justify("rjust", whole, room-(room-1)/int64(group+1), "0")
 		}

@@ -97,7 +97,8 @@ func (e *evaluation) callGlobal(name global, c *call) any {
 	case "namespace":
 		return &namespace{*update(&Dict{}, c)}
 	}
-	switch e.unboxed(c); name {
+	e.unboxed(c)
+	switch name {
 	case "lookup", "query", "q":
 		return e.box(e.lookup(c, name != "lookup"))
 	case "range":

@@ -127,7 +127,8 @@ func TestSameAsAnsible(t *testing.T) {
 			t.Fatalf("%s never has a value", e.Template)
 		}
 	}
-	if t.Logf("%d cases: %d have the same value, %d fail only here", len(all), same, refused); refused > same/10 {
+	t.Logf("%d cases: %d have the same value, %d fail only here", len(all), same, refused)
+	if refused > same/10 {
 		t.Error("too many cases fail")
 	}
 }

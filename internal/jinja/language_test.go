@@ -257,7 +257,8 @@ func TestVariablesAreNeverModified(t *testing.T) {
 			}
 		})
 	}
-	if group.Wait(); state() != before {
+	group.Wait()
+	if state() != before {
 		t.Errorf("the variables are now %s", state())
 	}
 }

@@ -92,7 +92,8 @@ func count(start, stop, step int64) (all []any) {
 		if i == start {
 			reserve(truncate((float(stop)-float(start))/float(step)), valueBytes)
 		}
-		if all = append(all, i); i+step > i != (step > 0) { // the next one would wrap around
+		all = append(all, i)
+		if i+step > i != (step > 0) { // the next one would wrap around
 			break
 		}
 	}
@@ -161,7 +162,8 @@ func flatten(all []any, levels int64, skipNulls bool) (flat []any) {
 
 func positiveCount(v any) int {
 	n := as[int64](v)
-	if reserve(n, valueBytes); n < 1 {
+	reserve(n, valueBytes)
+	if n < 1 {
 		panic(failf("the count must be positive"))
 	}
 	return int(n)

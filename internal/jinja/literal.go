@@ -14,7 +14,8 @@ const (
 
 // Literal returns the list or mapping that text spells in Python or JSON, if it does.
 func Literal(text string) (v any, ok bool) {
-	if text = strings.TrimSpace(text); text == "" || text[0] != '[' && text[0] != '{' {
+	text = strings.TrimSpace(text)
+	if text == "" || text[0] != '[' && text[0] != '{' {
 		return nil, false
 	}
 	if try(func() { v = literalOrText(text, true) }) != nil || !is[[]any](v) && !is[Mapping](v) {

@@ -75,7 +75,8 @@ func (e *evaluation) placeBlock(n *syntax.Block, s *scope) {
 // runBlock outputs the first of a block's definitions.
 func (e *evaluation) runBlock(all []definition, outer *scope) {
 	s := outer.inner()
-	if s.set("super", e.blockFunction("super", all[1:], outer)); len(all) == 1 {
+	s.set("super", e.blockFunction("super", all[1:], outer))
+	if len(all) == 1 {
 		s.set("super", Undefined{Reason: "no parent template has the block " + all[0].Name})
 	}
 	e.within(all[0].template, func() { e.run(all[0].Body, s) })

@@ -73,7 +73,8 @@ func (e *evaluation) callMethod(m *method, c *call) any {
 	c.run("method "+m.name+" of "+describe(m.of), func() any {
 		given := *c
 		v = e.dispatch(m, c)
-		if given.derived(m.of, v); is[string](plain(m.of)) {
+		given.derived(m.of, v)
+		if is[string](plain(m.of)) {
 			v = e.env.Vaulted.unmarked(v)
 		}
 		return nil
@@ -221,13 +222,15 @@ func (e *evaluation) changeTable(name string, t *table, c *call) (result any) {
 		reserve(int64(len(d.keys)), 4*valueBytes)
 	case "setdefault":
 		key, fallback := c.required("key"), c.optional("default", nil)
-		if result = get(d, key); isMissing(result) {
+		result = get(d, key)
+		if isMissing(result) {
 			d.set(key, fallback)
 			return fallback
 		}
 	case "pop":
 		key, fallback := c.required("key"), c.optional("default", Undefined{})
-		switch result = get(d, key); {
+		result = get(d, key)
+		switch {
 		case !isMissing(result):
 			e.env.Budget.labor(len(d.keys))
 			d.remove(key)

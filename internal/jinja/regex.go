@@ -64,7 +64,8 @@ func regexReplace(v any, c *call) any {
 		c.env.Budget.labor(1)
 		return piece
 	}, str(v), int(most))
-	if check(err); exactly != 0 && int64(replaced) != exactly {
+	check(err)
+	if exactly != 0 && int64(replaced) != exactly {
 		panic(failf("it replaced %d matches, but mandatory_count is %d", replaced, exactly))
 	}
 	return text

@@ -9,7 +9,8 @@ func uniqueFilter(v any, c *call) any {
 	ignoreCase := peek.optional("case_sensitive", nil) == false
 	key := sortKey(c)
 	if slices.ContainsFunc(mapped(all, key), func(k any) bool { return is[[]any](k) || is[Mapping](k) }) {
-		if key = plain; ignoreCase {
+		key = plain
+		if ignoreCase {
 			panic(failf("lists and mappings are only compared exactly, and with case_sensitive=false it cannot fall back to that"))
 		}
 	}
@@ -28,8 +29,11 @@ func unique(all []any, key func(any) any, b *Budget) []any {
 	return filtered(all, func(item any) (first bool) {
 		if k := key(item); !isCollection(k) {
 			first, scalars[hashKey(k)] = !scalars[hashKey(k)], true
-		} else if first = !search(collections, k, b); first {
-			collections = append(collections, k)
+		} else {
+			first = !search(collections, k, b)
+			if first {
+				collections = append(collections, k)
+			}
 		}
 		return first
 	})

@@ -35,7 +35,8 @@ type evaluation struct {
 // enter goes one level deeper.
 func (e *evaluation) enter() {
 	e.env.Budget.work++
-	if e.depth++; e.depth > maxDepth {
+	e.depth++
+	if e.depth > maxDepth {
 		check(errRecursion)
 	}
 }
@@ -132,8 +133,11 @@ func (e *evaluation) loop(n *syntax.For, over any, s *scope, depth int64) *synta
 	over = e.collection(over)
 	if boxed, ok := over.(*list); ok {
 		l.source = boxed
-	} else if l.source = (&list{items: items(over), open: true}); n.Condition == nil {
-		l.kept, l.read = l.source.items, len(l.source.items)
+	} else {
+		l.source = (&list{items: items(over), open: true})
+		if n.Condition == nil {
+			l.kept, l.read = l.source.items, len(l.source.items)
+		}
 	}
 	turn := s.inner()
 	for ; l.has(l.index); l.index++ {
@@ -155,7 +159,8 @@ func (e *evaluation) loop(n *syntax.For, over any, s *scope, depth int64) *synta
 func (l *loop) has(index int) bool {
 	for len(l.kept) <= index && l.read < len(l.source.items) {
 		item := known(l.source.live()[l.read])
-		if l.read++; l.node.Condition == nil || l.accepts(item) {
+		l.read++
+		if l.node.Condition == nil || l.accepts(item) {
 			l.kept = append(l.kept, item)
 		}
 	}

@@ -64,7 +64,8 @@ func textMethod(name, s string, c *call) any {
 		}), "")
 	case "encode", "decode": // text stands for its own bytes
 		encoding := strings.ToLower(as[string](c.optional("encoding", "utf-8")))
-		if c.optional("errors", nil); encoding != "utf-8" && encoding != "utf8" && (encoding != "ascii" || !classify("isascii", s)) {
+		c.optional("errors", nil)
+		if encoding != "utf-8" && encoding != "utf8" && (encoding != "ascii" || !classify("isascii", s)) {
 			panic(failf("only UTF-8 is supported"))
 		}
 		return s

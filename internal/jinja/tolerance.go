@@ -175,7 +175,8 @@ func (e *evaluation) embedded(n *syntax.Constant, s *scope) (v any) {
 	if err != nil { // such as a format for docker
 		return source
 	}
-	if e.line = n.Line; !e.env.Legacy {
+	e.line = n.Line
+	if !e.env.Legacy {
 		e.warn("{{ }} inside a string is deprecated; join the parts with ~")
 	}
 	e.within(t, func() {

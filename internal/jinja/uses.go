@@ -208,7 +208,8 @@ func (u *finder) read(need Need, all ...syntax.Expr) {
 		case *syntax.Unary:
 			u.read(need, n.Operand)
 		case *syntax.Binary:
-			if u.read(need, n.Left); n.Operator == "and" || n.Operator == "or" {
+			u.read(need, n.Left)
+			if n.Operator == "and" || n.Operator == "or" {
 				u.read(maybe, n.Right)
 			} else {
 				u.read(need, n.Right)

@@ -96,7 +96,8 @@ func vaultFilter(v any, c *call) any {
 func unvaultFilter(v any, c *call) any {
 	text, password := as[string](v), as[string](c.required("secret"))
 	text = cmp.Or(c.env.Vaulted.Ciphertext(text), text)
-	if c.optional("vault_id", nil); !strings.HasPrefix(text, ansiblevault.Header) {
+	c.optional("vault_id", nil)
+	if !strings.HasPrefix(text, ansiblevault.Header) {
 		return text
 	}
 	decrypted := must(ansiblevault.Decrypt(text, []string{password}))

@@ -32,7 +32,8 @@ func (k Key) Armor() string {
 	for _, b := range k.Packets {
 		crc ^= uint32(b) << 16
 		for range 8 {
-			if crc <<= 1; crc&0x1000000 != 0 {
+			crc <<= 1
+			if crc&0x1000000 != 0 {
 				crc ^= 0x1864cfb
 			}
 		}
@@ -54,7 +55,8 @@ func dearmor(data []byte) (packets []byte, err error) {
 	for _, m := range block().FindAllSubmatch(data, -1) {
 		var text []byte
 		for line := range bytes.Lines(m[1]) {
-			if line = bytes.TrimSpace(line); !bytes.Contains(line, []byte(":")) && (len(line) != 5 || line[0] != '=') {
+			line = bytes.TrimSpace(line)
+			if !bytes.Contains(line, []byte(":")) && (len(line) != 5 || line[0] != '=') {
 				text = append(text, line...)
 			}
 		}

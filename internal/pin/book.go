@@ -60,7 +60,8 @@ func Enlist(ctx context.Context, s Source) *Book {
 func (b *Book) Open(built bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.open = true; !built {
+	b.open = true
+	if !built {
 		b.sources = nil
 	}
 }

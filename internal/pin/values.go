@@ -41,7 +41,8 @@ func (v *Values) set(m mode, all map[string][]byte) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.withdrawn = map[string]bool{}
-	if v.mode = m; all != nil {
+	v.mode = m
+	if all != nil {
 		v.all = all
 	}
 }

@@ -58,7 +58,8 @@ func inModulesAround(dir, source string) (files []string) {
 			case len(words) == 2 && words[0] == "module":
 				module, root = words[1], dir
 			case len(words) > 2 && words[len(words)-2] == "=>":
-				if module, root = words[0], words[len(words)-1]; !filepath.IsAbs(root) {
+				module, root = words[0], words[len(words)-1]
+				if !filepath.IsAbs(root) {
 					root = filepath.Join(dir, root)
 				}
 			}

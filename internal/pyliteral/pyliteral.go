@@ -48,7 +48,8 @@ var (
 func Parse(text string, json bool) (l Literal, end int, err error) {
 	p := parser{rest: text, json: json}
 	p.skip()
-	if l = p.tuple(""); l.Kind == Tuple && p.err == nil && p.tokens == 0 {
+	l = p.tuple("")
+	if l.Kind == Tuple && p.err == nil && p.tokens == 0 {
 		p.fail(ErrSyntax)
 	}
 	if p.err != nil {
@@ -133,7 +134,8 @@ func (p *parser) each(bracket string, item func()) (comma bool) {
 		if p.ends(bracket) {
 			break
 		}
-		if comma = p.take(","); !comma {
+		comma = p.take(",")
+		if !comma {
 			p.fail(ErrSyntax)
 		}
 	}

@@ -72,7 +72,8 @@ type piece struct {
 func (t Template) Expand(m *Match) string {
 	var out strings.Builder
 	for _, p := range t {
-		if out.WriteString(p.text); p.group >= 0 {
+		out.WriteString(p.text)
+		if p.group >= 0 {
 			out.WriteString(m.Group(p.group))
 		}
 	}
@@ -104,7 +105,8 @@ func (re *Regexp) Template(replacement string) (t Template, err error) {
 			p.group, size = i, len(name)+len("g<>")
 		case isDigit(c):
 			number, isOctal, length := numericEscape(rest)
-			if size = length; isOctal {
+			size = length
+			if isOctal {
 				p.text += string(rune(number))
 			} else {
 				p.group = number

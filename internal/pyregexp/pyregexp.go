@@ -200,10 +200,12 @@ func (re *Regexp) SubFunc(replace func(*Match) string, s string, count int) (res
 		}
 		start, end := m.Span(0)
 		out.WriteString(s[done:start])
-		if out.WriteString(replace(m)); out.Len() > maxResult {
+		out.WriteString(replace(m))
+		if out.Len() > maxResult {
 			return "", 0, errors.New("the result of the replacement is too large")
 		}
-		if done, replaced = end, replaced+1; replaced == count {
+		done, replaced = end, replaced+1
+		if replaced == count {
 			break
 		}
 	}
@@ -223,7 +225,8 @@ func (re *Regexp) Split(s string, count int) (pieces []string, err error) {
 		for i := range re.groups {
 			pieces = append(pieces, m.Group(i+1))
 		}
-		if done, cuts = end, cuts+1; cuts == count {
+		done, cuts = end, cuts+1
+		if cuts == count {
 			break
 		}
 	}

@@ -41,7 +41,8 @@ type translator struct {
 func invalid(why string) error { return fmt.Errorf("the regular expression is invalid: %s", why) }
 
 func (t *translator) fail(why string) {
-	if t.rest = ""; t.err == nil {
+	t.rest = ""
+	if t.err == nil {
 		t.err = invalid(why)
 	}
 }
@@ -66,7 +67,8 @@ func (t *translator) next() rune {
 
 func (t *translator) until(end string) string {
 	before, after, found := strings.Cut(t.rest, end)
-	if t.rest = after; !found {
+	t.rest = after
+	if !found {
 		t.fail("a " + end + " is missing")
 	}
 	return before
@@ -171,7 +173,8 @@ func (t *translator) group() {
 		}
 		opening = fmt.Sprintf("(?(%d)", number)
 	default:
-		if opening, flags = t.extension(); opening == "" {
+		opening, flags = t.extension()
+		if opening == "" {
 			return
 		}
 	}
@@ -222,7 +225,8 @@ func (t *translator) escape() {
 		t.out.WriteString(`\` + string(t.next()))
 	case t.rest != "" && isDigit(t.rest[0]):
 		number, isOctal, size := numericEscape(t.rest)
-		if t.rest = t.rest[size:]; isOctal {
+		t.rest = t.rest[size:]
+		if isOctal {
 			t.out.WriteString(literal(rune(number)))
 		} else {
 			t.reference(number)

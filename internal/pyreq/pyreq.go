@@ -120,7 +120,8 @@ func Read(listing string) Installed {
 		switch kind, rest, _ := strings.Cut(strings.TrimSpace(line), " "); kind {
 		case "has":
 			name, version, _ := strings.Cut(rest, " ")
-			if last = (&Package{Version: version}); all[normalize(name)] == nil {
+			last = (&Package{Version: version})
+			if all[normalize(name)] == nil {
 				all[normalize(name)] = last
 			}
 		case "needs":

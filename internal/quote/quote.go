@@ -107,7 +107,8 @@ func underNoLog(lines []string, at int) bool {
 			if strings.Contains(line, "no_log") {
 				return true
 			}
-			if margin = column; indentation(line) < column { // the keys above are those of another item
+			margin = column
+			if indentation(line) < column { // the keys above are those of another item
 				margin--
 			}
 		}
@@ -117,7 +118,8 @@ func underNoLog(lines []string, at int) bool {
 		if isBlank(line) {
 			continue
 		}
-		if margin = min(margin, indentation(line)); keyColumn(line) == margin && strings.Contains(line, "no_log") {
+		margin = min(margin, indentation(line))
+		if keyColumn(line) == margin && strings.Contains(line, "no_log") {
 			return true
 		}
 	}

@@ -174,12 +174,14 @@ func (s *span) next(line string) (secretAt int, ok bool) {
 func (s *span) nextOfKey(line string) (secretAt int, ok bool) {
 	switch begin := strings.Index(line, "-----BEGIN "); {
 	case s.key:
-		if s.key = !strings.Contains(line, "-----END "); s.key {
+		s.key = !strings.Contains(line, "-----END ")
+		if s.key {
 			return 0, true
 		}
 		return len(line), true
 	case begin >= 0 && strings.Contains(line[begin:], "PRIVATE KEY"):
-		if s.key = !strings.Contains(line, "-----END "); !s.key { // on one line, as in JSON
+		s.key = !strings.Contains(line, "-----END ")
+		if !s.key { // on one line, as in JSON
 			return begin, true
 		}
 		if _, rest, ok := strings.Cut(line[begin+len("-----BEGIN "):], "-----"); ok && strings.TrimSpace(rest) != "" { // cut short, as in a title
@@ -196,7 +198,8 @@ func lines(text string, from int, placeholder func(line string) string) string {
 	for line := range strings.Lines(text[:from]) {
 		open.next(strings.TrimRight(line, "\r\n"))
 	}
-	if text = text[from:]; open == (span{}) && !suspect(text) {
+	text = text[from:]
+	if open == (span{}) && !suspect(text) {
 		return text
 	}
 	var b strings.Builder
@@ -235,7 +238,8 @@ func hide(p *regexp.Regexp, line, placeholder string) string {
 		default:
 			b.WriteString(line[:at[v]] + placeholder)
 		}
-		if line = line[next:]; strings.HasPrefix(p.String(), "^") {
+		line = line[next:]
+		if strings.HasPrefix(p.String(), "^") {
 			break
 		}
 	}

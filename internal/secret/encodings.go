@@ -37,8 +37,10 @@ func forms(secret string) []string {
 			continue
 		}
 		seen[v] = true
-		if left -= len(v); left < 0 {
-			if out = append(out, v); len(v) >= 1<<10 {
+		left -= len(v)
+		if left < 0 {
+			out = append(out, v)
+			if len(v) >= 1<<10 {
 				out = append(out, hex.EncodeToString([]byte(v)), base64.RawStdEncoding.EncodeToString([]byte(v)))
 			}
 			continue

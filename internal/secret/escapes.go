@@ -41,7 +41,8 @@ func readings(text string, depth int) []reading {
 	all := readings(text, depth-1)
 	for _, lead := range all { // an outer encoder may have escaped the escape
 		for _, r := range escapes(lead, text, depth-1) {
-			if r.size += lead.size; r.char != "" && !slices.Contains(all, r) {
+			r.size += lead.size
+			if r.char != "" && !slices.Contains(all, r) {
 				all = append(all, r)
 			}
 		}

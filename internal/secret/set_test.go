@@ -48,7 +48,8 @@ func TestTheLongestSecretIsMaskedWhicheverCameFirst(t *testing.T) {
 		var s Set
 		s.Add("some other", "secrets that", "are already there", order[0])
 		s.Text("x")
-		if s.Add(order[1]); s.Text("hunter22") != Placeholder {
+		s.Add(order[1])
+		if s.Text("hunter22") != Placeholder {
 			t.Errorf("%q: got %s", order, s.Text("hunter22"))
 		}
 	}

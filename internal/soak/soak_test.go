@@ -29,7 +29,8 @@ func TestSample(t *testing.T) {
 	for soak, want := range map[string]int{"": 2, "1": 4} {
 		t.Setenv("HRUN_SOAK", soak)
 		got := Sample(t, 2, "a", "b", "c", "d")
-		if slices.Sort(got); len(slices.Compact(got)) != want {
+		slices.Sort(got)
+		if len(slices.Compact(got)) != want {
 			t.Errorf("HRUN_SOAK=%s: %q, want %d different cases", soak, got, want)
 		}
 		if got := Subset(t, 2, "a", "b", "c", "d"); !slices.IsSorted(got) || len(slices.Compact(got)) != want {

@@ -77,12 +77,14 @@ func (c *Options) apply(v Variable, name, val string) (err error) {
 	switch option := sshconfig.Key(name); option {
 	case "proxyjump":
 		c.drop("proxyjump", "proxycommand")
-		if c.Via, err = parseHops(val); err == nil && c.Via == nil {
+		c.Via, err = parseHops(val)
+		if err == nil && c.Via == nil {
 			c.pass(v, name, val)
 		}
 	case "proxycommand":
 		c.drop("proxyjump", "proxycommand")
-		if c.Via = jumpCommand(v, val); c.Via == nil {
+		c.Via = jumpCommand(v, val)
+		if c.Via == nil {
 			c.pass(v, name, val)
 		}
 	case "stricthostkeychecking":
@@ -101,7 +103,8 @@ func (c *Options) apply(v Variable, name, val string) (err error) {
 			c.pass(v, name, val)
 		}
 	case "identitiesonly":
-		if c.IdentitiesOnly, err = parseSwitch(option, val); !c.IdentitiesOnly {
+		c.IdentitiesOnly, err = parseSwitch(option, val)
+		if !c.IdentitiesOnly {
 			c.pass(v, name, val)
 		}
 	case "identityagent":
@@ -111,8 +114,11 @@ func (c *Options) apply(v Variable, name, val string) (err error) {
 		if strings.ContainsAny(val, "/$") { // a socket
 			c.ForwardAgent = true
 			c.pass(v, name, val)
-		} else if c.ForwardAgent, err = parseSwitch(option, val); !c.ForwardAgent {
-			c.pass(v, name, val)
+		} else {
+			c.ForwardAgent, err = parseSwitch(option, val)
+			if !c.ForwardAgent {
+				c.pass(v, name, val)
+			}
 		}
 	case "ciphers":
 		c.Algorithms.Ciphers = val

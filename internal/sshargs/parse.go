@@ -69,7 +69,8 @@ func longOption(letter, value string) (option, of string) {
 		"J": "ProxyJump", "i": "IdentityFile", "p": "Port", "l": "User", "c": "Ciphers", "m": "MACs", "S": "ControlPath", "P": "Tag", "e": "EscapeChar",
 		"b": "BindAddress", "B": "BindInterface", "L": "LocalForward", "R": "RemoteForward", "D": "DynamicForward", "I": "PKCS11Provider", "w": "Tunnel",
 	}
-	if option = long[letter]; option == "" {
+	option = long[letter]
+	if option == "" {
 		option = "-" + letter
 	}
 	return option, value

@@ -64,7 +64,8 @@ func TestAgainstOpenSSH(t *testing.T) {
 			accepted++
 		}
 	}
-	if t.Logf("%d configurations agree, and both refuse %d", accepted, refused); accepted < 60 {
+	t.Logf("%d configurations agree, and both refuse %d", accepted, refused)
+	if accepted < 60 {
 		t.Error("too few configurations")
 	}
 }
@@ -105,7 +106,8 @@ func describe(t *testing.T, file, command string, defaults map[string]string) (m
 	for _, o := range s.Options {
 		switch o.Key {
 		case "userknownhostsfile", "identityagent": // ssh -G expands only these
-			if o.Args, err = s.Paths(o.Key); err != nil {
+			o.Args, err = s.Paths(o.Key)
+			if err != nil {
 				return nil, err
 			}
 		case "connecttimeout", "serveraliveinterval":

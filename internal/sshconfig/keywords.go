@@ -15,7 +15,8 @@ const (
 
 // Key returns the current name of an option, in lower case.
 func Key(name string) string {
-	switch name = strings.ToLower(name); name {
+	name = strings.ToLower(name)
+	switch name {
 	case "challengeresponseauthentication", "skeyauthentication", "tisauthentication":
 		return "kbdinteractiveauthentication"
 	case "dsaauthentication":

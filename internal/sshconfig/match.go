@@ -30,7 +30,8 @@ func parseCriteria(o Option) ([]criterion, error) {
 		case "all", "canonical", "final":
 		case "command", "exec", "host", "localnetwork", "localuser", "originalhost", "sessiontype", "tagged", "user", "version":
 			if !joined {
-				if args = args[1:]; len(args) == 0 {
+				args = args[1:]
+				if len(args) == 0 {
 					return nil, o.Errorf("%s needs an argument", name)
 				}
 				argument = args[0]

@@ -42,7 +42,8 @@ func NewOption(name, value, source string) (Option, error) {
 		return o, nil
 	}
 	var err error
-	if o.Args, err = arguments(value); err != nil {
+	o.Args, err = arguments(value)
+	if err != nil {
 		return o, o.Errorf("%w", err)
 	}
 	return o, nil

@@ -115,7 +115,8 @@ func (r *jsonReader) readObject(n Node, depth int) (_ Node, err error) {
 	all := &r.scratch[depth]
 	for all.reset(); r.peek() != '}'; {
 		e := Entry{Place: r.at, Key: r.readString()}
-		if e.Value, err = r.read(depth + 1); err != nil {
+		e.Value, err = r.read(depth + 1)
+		if err != nil {
 			return Node{}, err
 		}
 		if e.Value.Kind == Null || e.Value.Kind >= List {

@@ -21,7 +21,8 @@ func (l *Layer) Set(name string, value Node) { *l = append(*l, Entry{Key: name, 
 
 // Merge applies Ansible's hash_behaviour = merge.
 func Merge(base, over Node) Node {
-	if base = base.Typed(); base.Kind != Mapping || over.Typed().Kind != Mapping {
+	base = base.Typed()
+	if base.Kind != Mapping || over.Typed().Kind != Mapping {
 		return over
 	}
 	over = over.Typed()
@@ -52,7 +53,8 @@ func (n Node) With(path []string, value Node) (Node, Obstacle) {
 	if n.Kind == Null {
 		n = Node{Place: value.Place, Kind: Mapping}
 	}
-	if n = n.Structured(); n.Kind != Mapping {
+	n = n.Structured()
+	if n.Kind != Mapping {
 		return Node{}, Obstacle{Kind: n.Kind, Place: n.Place}
 	}
 	inner, _ := n.Get(path[0])

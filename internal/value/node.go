@@ -169,7 +169,8 @@ func (n Node) HasTemplate() bool {
 func (n Node) Fingerprint(w io.Writer) { n.fingerprint(w, false) }
 
 func (n Node) fingerprint(w io.Writer, source bool) {
-	if source = source || n.IsSource(); source {
+	source = source || n.IsSource()
+	if source {
 		_, _ = fmt.Fprintf(w, "%q", n.Place.Base)
 	}
 	_, _ = fmt.Fprintf(w, "%d%q%d,%d;", n.Kind, n.Text, len(n.Items), len(n.Pairs))

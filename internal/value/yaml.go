@@ -155,7 +155,8 @@ func (r *yamlReader) read(n *yaml.Node, depth int) (Node, error) {
 	case yaml.AliasNode:
 		return r.read(n.Alias, depth)
 	case yaml.ScalarNode:
-		if result.Kind = kindOf(n); result.Kind != Null {
+		result.Kind = kindOf(n)
+		if result.Kind != Null {
 			result.Text, err = r.text(n.Value)
 		}
 		if result.Kind == Text && n.Style == 0 && strings.Contains(n.Value, ":") && yamlSexagesimal().MatchString(n.Value) {
@@ -171,7 +172,8 @@ func (r *yamlReader) read(n *yaml.Node, depth int) (Node, error) {
 		result.Kind = List
 		result.Items = make([]Node, len(n.Content))
 		for i, item := range n.Content {
-			if result.Items[i], err = r.read(item, depth+1); err != nil {
+			result.Items[i], err = r.read(item, depth+1)
+			if err != nil {
 				return Node{}, err
 			}
 		}

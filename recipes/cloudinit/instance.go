@@ -63,13 +63,16 @@ func (i Instance) seed() (s Seed, err error) {
 	if i.Name == "" {
 		return s, errors.New("the machine has no name")
 	}
-	if s.UserData, err = typedOr(i.Given.UserData, i.UserData.Text); err != nil {
+	s.UserData, err = typedOr(i.Given.UserData, i.UserData.Text)
+	if err != nil {
 		return s, fmt.Errorf("user-data: %w", err)
 	}
-	if s.NetworkConfig, err = typedOr(i.Given.NetworkConfig, i.Network.Text); err != nil {
+	s.NetworkConfig, err = typedOr(i.Given.NetworkConfig, i.Network.Text)
+	if err != nil {
 		return s, fmt.Errorf("network-config: %w", err)
 	}
-	if s.VendorData, err = i.vendorData(); err != nil {
+	s.VendorData, err = i.vendorData()
+	if err != nil {
 		return s, fmt.Errorf("vendor-data: %w", err)
 	}
 	if i.Given.MetaData.given() {
@@ -78,7 +81,8 @@ func (i Instance) seed() (s Seed, err error) {
 	if s, err = i.Given.filled(s, i); err != nil || s.MetaData != "" {
 		return s, err
 	}
-	if s.MetaData, err = i.metaData(""); err != nil {
+	s.MetaData, err = i.metaData("")
+	if err != nil {
 		return s, err
 	}
 	s.MetaData, err = i.metaData(i.Name + "-" + s.Digest())

@@ -92,7 +92,8 @@ func (f schemaFile) line(key string) int {
 	}
 	at := document.Content[0]
 	for _, word := range strings.Split(key, ".") {
-		if at = within(at, word); at == nil {
+		at = within(at, word)
+		if at == nil {
 			return 0
 		}
 	}

@@ -70,7 +70,8 @@ func (d desired) compare(a recipes.Answer) standing {
 		}
 	}
 	has, want := parse(body), parse(d.Body)
-	if s.configured = has.belongsTo(d.Cluster); !s.configured {
+	s.configured = has.belongsTo(d.Cluster)
+	if !s.configured {
 		return s
 	}
 	s.votes = !maps.Equal(has.matching(voteSettings()), want.matching(voteSettings()))

@@ -30,7 +30,8 @@ func parseMemory(printed string) (s Sizes, err error) {
 		}
 		delete(fields, name)
 		number, ok := strings.CutSuffix(strings.TrimSpace(rest), " kB")
-		if *size, err = strconv.ParseInt(number, 10, 64); err != nil || !ok {
+		*size, err = strconv.ParseInt(number, 10, 64)
+		if err != nil || !ok {
 			return Sizes{}, fmt.Errorf("unexpected line in /proc/meminfo: %q", strings.TrimSpace(line))
 		}
 		*size *= 1024

@@ -13,7 +13,8 @@ import (
 type directives []string
 
 func (d *directives) add(words ...string) {
-	if words = slices.DeleteFunc(words, func(w string) bool { return w == "" }); len(words) > 0 {
+	words = slices.DeleteFunc(words, func(w string) bool { return w == "" })
+	if len(words) > 0 {
 		*d = append(*d, strings.Join(words, " "))
 	}
 }

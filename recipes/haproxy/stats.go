@@ -35,7 +35,8 @@ func (p Proxy) WarnUnder(play *recipes.Play, parameter string) {
 	for _, name := range p.sharedNames() {
 		play.Warn("%s", warning.HAProxyDuplicateName.Labelf("a frontend and a backend are both called %s, so haproxy will not start after an upgrade to 3.3; rename one of them", name))
 	}
-	if p = p.WithDefaults(); !p.NoStats && p.Stats.WellKnown() {
+	p = p.WithDefaults()
+	if !p.NoStats && p.Stats.WellKnown() {
 		play.Warn("%s", warning.DefaultStatsPassword.Labelf("the stats page at %s uses the default password, over plain HTTP. Set %s.stats.password, or %[2]s.no_stats", p.Stats.Bind, parameter))
 	}
 }

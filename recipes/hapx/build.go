@@ -16,7 +16,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r.Pacemaker.Majority = r.majority(len(nodes))
@@ -25,7 +26,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	if r.AuthKey.IsZero() {
-		if r.AuthKey, err = r.authkey(p.Secrets); err != nil {
+		r.AuthKey, err = r.authkey(p.Secrets)
+		if err != nil {
 			return err
 		}
 	}

@@ -235,7 +235,8 @@ func upgradeInStandby(t *testing.T) {
 		t.Errorf("the service has moved to %s", now)
 	}
 	cluster.On(t, passive, transient+" --delete")
-	if es, code = upgrade(t); code != 0 || !slices.Equal(upgraded(es), []string{active}) {
+	es, code = upgrade(t)
+	if code != 0 || !slices.Equal(upgraded(es), []string{active}) {
 		t.Errorf("after the standby: exit %d, failed %q, upgraded %q", code, labtest.With(es, "failed"), upgraded(es))
 	}
 	clients.lostAtMost(30 * time.Second)

@@ -32,7 +32,8 @@ func TestAuditThatFindsNothingEndsNoChain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
 			a := l.apply(l.play("\ntasks: [" + c.tasks + ", " + last + "]")).Hosts["a"]
-			if l.expect(l.read("a/log"), c.log); a.Trips != 1+c.chains { // with the lock
+			l.expect(l.read("a/log"), c.log)
+			if a.Trips != 1+c.chains { // with the lock
 				t.Errorf("%d round trips, want %d", a.Trips, 1+c.chains)
 			}
 		})

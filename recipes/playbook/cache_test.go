@@ -27,7 +27,8 @@ func TestFactCache(t *testing.T) {
 	config := l.write("ansible.cfg", "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\nfact_caching_prefix = of_\n")
 	var sources inventory.Sources
 	var err error
-	if sources.Config, err = sources.ReadConfig(config, func(string) string { return "" }); err == nil {
+	sources.Config, err = sources.ReadConfig(config, func(string) string { return "" })
+	if err == nil {
 		l.inv, err = sources.Load(filepath.Join(l.dir, "hosts"))
 	}
 	if err != nil {

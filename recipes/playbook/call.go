@@ -125,7 +125,8 @@ func evaluate(sc *scope.Scope, s *interp.Invocation, args string, values []vars.
 	if err != nil {
 		return nil, err
 	}
-	if s.Args = ansible.Written(given).At(s.Place); project.ShortName(s.Action) == "template" && sc.Walk == nil {
+	s.Args = ansible.Written(given).At(s.Place)
+	if project.ShortName(s.Action) == "template" && sc.Walk == nil {
 		s.Vars = own
 		s.Facts, err = sc.Facts()
 	}

@@ -57,7 +57,8 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 		f.tags, f.opaque, flow.Tags = append(f.tags, outline.Tags...), f.opaque || outline.Opaque, outline.Tags
 		for _, t := range outline.Tasks {
 			_, bare, _ := strings.Cut(t.Name, " : ")
-			if f.names = append(f.names, t.Name, bare); t.Handler {
+			f.names = append(f.names, t.Name, bare)
+			if t.Handler {
 				t.Name, t.Tags = "handler "+t.Name, nil
 			}
 			if t.Opaque {

@@ -128,7 +128,8 @@ tasks:
 - {copy: {content: x, dest: "{{ dir }}/d/{{ item }}"}, loop: [x, y, z]}
 - {file: {path: "{{ dir }}/link", src: "{{ dir }}/d/z", state: link}}`))
 	for _, host := range []string{"a", "b"} {
-		if l.expect(l.read(host+"/link"), "x"); got.Hosts[host].Trips != 6 { // the lock, and one for each task
+		l.expect(l.read(host+"/link"), "x")
+		if got.Hosts[host].Trips != 6 { // the lock, and one for each task
 			t.Errorf("%s: %+v", host, got.Hosts[host].Counts)
 		}
 	}
@@ -226,7 +227,8 @@ func TestEditFollowsAChangeOfTheLogin(t *testing.T) {
 			l.apply(l.play("\ntasks:" + c.tasks + "\n- {copy: {content: x, dest: '{{ dir }}/{{ item }}'}, loop: [" + c.files + "]}"))
 			for file := range strings.SplitSeq(c.files, ", ") {
 				info, err := os.Stat(filepath.Join(l.dir, "a", file))
-				if l.must(err); info.Mode() != 0o600 {
+				l.must(err)
+				if info.Mode() != 0o600 {
 					t.Errorf("%s: %v", file, info.Mode())
 				}
 			}
@@ -321,7 +323,8 @@ func TestNoHostPassesATaskThatItCouldTellFrom(t *testing.T) {
 				l.options.MaxFail = recipes.Hosts(0)
 			}
 			_, _ = l.client().Apply(l.Context(), l.play(c.play+"\ntasks:"+c.tasks+put("last"))) // some of the plays fail
-			if l.expect(l.read("a/log"), c.want); !strings.Contains(l.results(), "=changed") {
+			l.expect(l.read("a/log"), c.want)
+			if !strings.Contains(l.results(), "=changed") {
 				t.Error("nothing has run")
 			}
 		})

@@ -145,7 +145,8 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 		b.play = p
 		b.stage = p.Stage(cmp.Or(a.Name, filepath.Base(b.role.Dir)), []inventory.Host{a.Host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Handler(flushes, program.PlaybookHandler{})
-			if b.ended = protect(func() error { return role.On(h) }); b.ended != nil {
+			b.ended = protect(func() error { return role.On(h) })
+			if b.ended != nil {
 				return b.ended
 			}
 			return b.finish(h)

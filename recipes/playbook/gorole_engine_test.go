@@ -220,7 +220,8 @@ func TestGoRolesWarnOfHandlersThatShareAName(t *testing.T) {
 			for _, e := range l.events {
 				warnings += e.Warning
 			}
-			if l.expect(l.read("a/log"), c.log); !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+			l.expect(l.read("a/log"), c.log)
+			if !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
 				t.Errorf("the warnings are %q", warnings)
 			}
 		})

@@ -65,7 +65,8 @@ func (g growing) check(t testing.TB, n int) (c cost) {
 		if e.Kind != report.Task {
 			return
 		}
-		if results++; results == n {
+		results++
+		if results == n {
 			runtime.GC()
 			runtime.ReadMemStats(&last)
 		}

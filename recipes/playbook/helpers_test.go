@@ -42,7 +42,8 @@ func newSerialLab(t *testing.T, hosts ...string) *lab {
 		l.write(host+"/log", "")
 		text += fmt.Sprintf("%s ansible_connection=local dir=%[2]s hrun_state=%[2]s/state\n", host, filepath.Join(l.dir, host))
 	}
-	if l.write("hosts", text); !slices.Contains(hosts, "localhost") { // otherwise all labs share its lock
+	l.write("hosts", text)
+	if !slices.Contains(hosts, "localhost") { // otherwise all labs share its lock
 		l.write("host_vars/localhost.yml", "hrun_state: "+strconv.Quote(filepath.Join(l.dir, "state")))
 	}
 	l.load()
@@ -52,7 +53,8 @@ func newSerialLab(t *testing.T, hosts ...string) *lab {
 func (l *lab) load() {
 	l.Helper()
 	var err error
-	if l.inv, err = inventory.Load(filepath.Join(l.dir, "hosts")); err != nil {
+	l.inv, err = inventory.Load(filepath.Join(l.dir, "hosts"))
+	if err != nil {
 		l.Fatal(err)
 	}
 }
@@ -85,7 +87,8 @@ func (l *lab) client() *runner.Client {
 	l.events = nil
 	options := l.options
 	options.Reporter = report.Func(func(e report.Event) {
-		if l.events = append(l.events, e); l.watch != nil {
+		l.events = append(l.events, e)
+		if l.watch != nil {
 			l.watch(e)
 		}
 	})

@@ -88,7 +88,8 @@ func (b *building) handler(h *recipes.Host, at source, values []vars.Struct) *re
 	action := yamlHandler{at.text}
 	b.written[action] = y
 	b.atEnd = append(b.atEnd, func() {
-		if y.Vars, err = at.rank(h, values); err != nil {
+		y.Vars, err = at.rank(h, values)
+		if err != nil {
 			addError(h, err)
 		}
 	})

@@ -166,7 +166,8 @@ func TestReplacedFilesAndBackupsKeepTheirAttributes(t *testing.T) {
 		for _, path := range found {
 			var s syscall.Stat_t
 			_, err := syscall.Getxattr(path, "user.note", nil)
-			if l.must(syscall.Stat(path, &s)); err != nil || s.Uid != 1 || s.Gid != 1 {
+			l.must(syscall.Stat(path, &s))
+			if err != nil || s.Uid != 1 || s.Gid != 1 {
 				t.Errorf("%s belongs to %d:%d; its extended attribute: %v", pattern, s.Uid, s.Gid, err)
 			}
 		}

@@ -18,7 +18,8 @@ import (
 func (l *lab) extra(all ...string) {
 	l.Helper()
 	var err error
-	if l.inv, err = (inventory.Sources{Extra: all}).Load(filepath.Join(l.dir, "hosts")); err != nil {
+	l.inv, err = (inventory.Sources{Extra: all}).Load(filepath.Join(l.dir, "hosts"))
+	if err != nil {
 		l.Fatal(err)
 	}
 }
@@ -77,7 +78,8 @@ func TestPendingHandlerOfAnInstanceWithAPassword(t *testing.T) {
 	l := newLab(t, "a")
 	sources := inventory.Sources{VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{"key"}, nil }}
 	var err error
-	if l.inv, err = sources.Load(filepath.Join(l.dir, "hosts")); err != nil {
+	l.inv, err = sources.Load(filepath.Join(l.dir, "hosts"))
+	if err != nil {
 		t.Fatal(err)
 	}
 	sealed, err := ansiblevault.Encrypt("swordfish", "key", []byte("salt"), "")
@@ -132,7 +134,8 @@ func TestPendingHandlerHasTheValuesOfItsRun(t *testing.T) {
 			l.fails("gate", site)
 			l.fails("gate", site)
 			l.write("a/fixed", "")
-			if l.check(site); name != "output" && strings.HasSuffix(l.results(), "=planned") != (c.want != "") {
+			l.check(site)
+			if name != "output" && strings.HasSuffix(l.results(), "=planned") != (c.want != "") {
 				t.Errorf("the check says %s", l.results())
 			}
 			l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
@@ -304,11 +307,13 @@ func TestPendingHandlerAndExtraVariables(t *testing.T) {
 				l.expect(l.read("a/log")+l.records()+warnings, c.want+"[]")
 				return
 			}
-			if l.expect(l.read("a/log"), ""); !strings.Contains(warnings, pending) {
+			l.expect(l.read("a/log"), "")
+			if !strings.Contains(warnings, pending) {
 				t.Errorf("the warnings are %s", warnings)
 			}
 			l.extra(c.first)
-			if l.apply(site); l.read("a/log") == "" || l.records() != "" {
+			l.apply(site)
+			if l.read("a/log") == "" || l.records() != "" {
 				t.Errorf("the first values have not completed it: %s", l.records())
 			}
 		})
@@ -362,7 +367,8 @@ vars: {given: "{{ lookup('file', 'word') }}"}`)
 		_, note, _ := strings.Cut(l.records(), "{")
 		notes = append(notes, note)
 	}
-	if l.expect(notes[0], notes[1]); notes[0] == "" || strings.Contains(notes[0], "visible") {
+	l.expect(notes[0], notes[1])
+	if notes[0] == "" || strings.Contains(notes[0], "visible") {
 		t.Errorf("the note is %q", notes[0])
 	}
 	if info, err := os.Stat(filepath.Join(l.dir, "a/state/owed/to-restart")); err != nil || info.Mode().Perm() != 0o600 {
@@ -384,7 +390,8 @@ tasks:
 			l := newLab(t, "a")
 			sources := inventory.Sources{VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{"key"}, nil }}
 			var err error
-			if l.inv, err = sources.Load(filepath.Join(l.dir, "hosts")); err != nil {
+			l.inv, err = sources.Load(filepath.Join(l.dir, "hosts"))
+			if err != nil {
 				t.Fatal(err)
 			}
 			l.write("roles/instance/tasks/main.yml", "["+writeConf+", "+gate+"]")
@@ -404,7 +411,8 @@ tasks:
 				_, note, _ := strings.Cut(rest, "{")
 				records = append(records, file+note)
 			}
-			if l.expect(records[0], records[1]); !strings.Contains(records[0], "longer") {
+			l.expect(records[0], records[1])
+			if !strings.Contains(records[0], "longer") {
 				t.Errorf("the record is %q", records[0])
 			}
 			l.write("a/fixed", "")
@@ -434,7 +442,8 @@ func TestRecordsWithoutNotes(t *testing.T) {
 			}
 			l.write("a/state/owed/"+c.file, content)
 			warnings := l.apply(l.play("\n" + c.play)).Warnings
-			if l.expect(l.read("a/log"), c.want); (c.want == "") != (len(warnings) == 1) || (c.want == "") != (l.records() != "") {
+			l.expect(l.read("a/log"), c.want)
+			if (c.want == "") != (len(warnings) == 1) || (c.want == "") != (l.records() != "") {
 				t.Errorf("warnings %q, records %q", warnings, l.records())
 			}
 			if name == "two uses" && !strings.Contains(fmt.Sprint(warnings), "does not say which use of the role") {

@@ -82,7 +82,8 @@ func (b Playbook) Build(p *recipes.Play) error {
 			return err
 		}
 		s := p.Stage(play.Name, hosts, work{checks.add(p, tree, hosts, play)})
-		if s.Serial, err = batches(play.Serial); err != nil {
+		s.Serial, err = batches(play.Serial)
+		if err != nil {
 			return tree.Serial.Place.Errorf("%w", err)
 		}
 		if s.Serial != nil {
@@ -120,7 +121,8 @@ func (b Playbook) start(p *recipes.Play, guard *lacking.Guard) *interp.Run {
 	if len(b.CollectionsPath) == 0 {
 		b.CollectionsPath = settings.CollectionsPath
 	}
-	if b.LegacyValues = b.LegacyValues || settings.LegacyValues; b.ForceHandlers {
+	b.LegacyValues = b.LegacyValues || settings.LegacyValues
+	if b.ForceHandlers {
 		settings.Keywords = slices.DeleteFunc(slices.Clone(settings.Keywords), func(e value.Entry) bool { return e.Key == "force_handlers" })
 	}
 	return interp.New(interp.Options{

@@ -230,7 +230,8 @@ func checksUseAResident(l *lab) {
 	l.withPython()
 	l.check(l.play("\ntasks: [{py: , loop: [1, 2, 3]}]"))
 	pids := strings.Fields(l.read("a/residents"))
-	if l.hasEnded(pids); len(pids) != 2 {
+	l.hasEnded(pids)
+	if len(pids) != 2 {
 		l.Errorf("the residents are %v", pids)
 	}
 }

@@ -70,7 +70,8 @@ func TestConfinedInventoryReachesNoPlugin(t *testing.T) {
 	l := newLab(t, "a")
 	l.withPlugins()
 	var err error
-	if l.inv, err = inventory.Parse("hosts", fmt.Appendf(nil, "a ansible_host=127.0.0.1 ansible_port=%d dir=%s/a\n", l.silentPort(), l.dir)); err != nil {
+	l.inv, err = inventory.Parse("hosts", fmt.Appendf(nil, "a ansible_host=127.0.0.1 ansible_port=%d dir=%s/a\n", l.silentPort(), l.dir))
+	if err != nil {
 		t.Fatal(err)
 	}
 	l.fails(source.ErrConfined.Error(), l.play("\ntasks: [stumble: ]"))

@@ -42,7 +42,8 @@ tasks:
 	keys := map[string]bool{}
 	for _, name := range []string{"a/one", "a/two", "b/one", "b/two"} {
 		key := l.read(name)
-		if keys[key] = true; len(key) != 24 || strings.Contains(l.read("the.plan"), key) {
+		keys[key] = true
+		if len(key) != 24 || strings.Contains(l.read("the.plan"), key) {
 			t.Errorf("%s has the key %q; the plan is %s", name, key, l.read("the.plan"))
 		}
 	}
@@ -56,7 +57,8 @@ tasks:
 	made, _, err = job.Plan(l.Context())
 	l.must(err)
 	_, err = job.Apply(l.Context())
-	if l.must(err); l.read("a/all") == shows(made, "a", "all") {
+	l.must(err)
+	if l.read("a/all") == shows(made, "a", "all") {
 		t.Error("a plain run has repeated the values")
 	}
 }
@@ -225,7 +227,8 @@ tasks: [copy: {content: "{{ lookup('password', '/dev/null') }}", dest: "{{ dir }
 	job, err := l.client().Prepare(l.Context(), book)
 	l.must(err)
 	made, _, err := job.Plan(l.Context())
-	if l.must(err); made.Pins.Values != "" {
+	l.must(err)
+	if made.Pins.Values != "" {
 		t.Errorf("the pins are %+v", made.Pins)
 	}
 	_, err = job.ApplyPlan(l.Context(), made)

@@ -36,7 +36,8 @@ func (f *fleet) restart(inTime bool, hosts ...string) (got, atStop string, err e
 	workers, recipe := 0, f.recipe
 	f.recipe = func(checkout string) recipes.Recipe {
 		if strings.HasSuffix(checkout, "/b") {
-			if workers++; workers == 2 {
+			workers++
+			if workers == 2 {
 				atStop = f.read("hosts.d/b1/log") + "; " + f.read("hosts.d/b2/log")
 				open()
 			}
@@ -46,7 +47,8 @@ func (f *fleet) restart(inTime bool, hosts ...string) (got, atStop string, err e
 	restarting.Go(func() {
 		for _, host := range hosts {
 			for f.read("hosts.d/"+host+"/made") == "" {
-				if time.Sleep(10 * time.Millisecond); grace.Err() != nil {
+				time.Sleep(10 * time.Millisecond)
+				if grace.Err() != nil {
 					return
 				}
 			}
@@ -60,7 +62,8 @@ func (f *fleet) restart(inTime bool, hosts ...string) (got, atStop string, err e
 	})
 	got, err = f.transcript(engine)
 	cancel()
-	if restarting.Wait(); workers != 2 {
+	restarting.Wait()
+	if workers != 2 {
 		f.Errorf("queue b has had %d workers:\n%s\n%v", workers, got, err)
 	}
 	return got, atStop, err

@@ -44,7 +44,8 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	run := book.start(p, book.guard(p))
 	tree := &project.Play{Dir: cmp.Or(r.Dir, ".")}
 	run.Bridge().Add(tree.Dir, true)
-	if tree.Name = r.Name; r.Become {
+	tree.Name = r.Name
+	if r.Become {
 		tree.Become = &value.Node{Kind: value.Boolean, Text: "true"}
 	}
 	included, err := run.Loader.Role(r.Name, project.RoleOptions{}, project.Origin{Play: tree})

@@ -46,7 +46,8 @@ func TestHandlerThatIsNotifiedAgainIsRecordedAgain(t *testing.T) {
 	tasks := tell + "\ntasks:" + put("x", "notify: tell") + "\n- meta: flush_handlers" + put("y", "notify: tell")
 	l.fails("later", l.play(tasks+"\n- {name: later, command: 'false'}"))
 	l.apply(l.play(tasks))
-	if l.expect(l.read("a/log"), "told told"); l.countRecords() != 0 {
+	l.expect(l.read("a/log"), "told told")
+	if l.countRecords() != 0 {
 		t.Error("the record is left")
 	}
 }
@@ -55,7 +56,8 @@ func TestRecordThatItsHandlerCouldNotRemoveIsRemovedNext(t *testing.T) {
 	l := newSeriesLab(t, "a")
 	l.program("a", "rm", `case $* in */owed/to-*) ! mkdir ~/once || exit 1 ;; esac; real "$@"`)
 	l.apply(l.play(tell + "\ntasks:" + put("x", "notify: tell")))
-	if l.expect(l.read("a/log"), "told"); l.countRecords() != 0 {
+	l.expect(l.read("a/log"), "told")
+	if l.countRecords() != 0 {
 		t.Error("the record is left")
 	}
 }

@@ -62,7 +62,8 @@ tasks:
 - {name: render, template: {src: %s, dest: "{{ dir }}/out"}}
 - {name: last, shell: "tee -a {{ dir }}/log <{{ dir }}/out; grep -q %s {{ dir }}/out"%s}`,
 				c.command, c.before, source, c.log[len(c.log)-3:], c.after))).Hosts["a"]
-			if l.expect(l.read("a/log"), c.log); c.trips != 0 && a.Trips != c.trips || a.OK+a.Changed != 4 {
+			l.expect(l.read("a/log"), c.log)
+			if c.trips != 0 && a.Trips != c.trips || a.OK+a.Changed != 4 {
 				t.Errorf("%+v: %s", a.Counts, l.results())
 			}
 		})

@@ -120,7 +120,8 @@ func TestPromptEndsObservations(t *testing.T) {
 			l := newLab(t, "a")
 			l.write("a/file", "right")
 			book := l.play(primed + "\n- " + restore)
-			if book.Step = step; !step {
+			book.Step = step
+			if !step {
 				book.Files = append(book.Files, l.write("next.yml",
 					`[{hosts: a, gather_facts: false, vars_prompt: [{name: x, prompt: restore}], tasks: [`+restore+`]}]`))
 			}

@@ -168,7 +168,8 @@ func (at source) parse(p *recipes.Play, l *project.Loader) (value.Node, error) {
 	// The lines are those of the Go file, and a block scalar at the end has its newline.
 	text := strings.Repeat("\n", at.line-1) + strings.TrimSuffix(decode.Unindented(at.text), "\n") + "\n"
 	n, err := value.ParseLenientYAML([]byte(text), place, func(text string) { p.Warn("%s", warning.DuplicateKey.Label(text)) })
-	if place.Line = at.line; err == nil && n.Kind != value.Mapping {
+	place.Line = at.line
+	if err == nil && n.Kind != value.Mapping {
 		err = place.Errorf("expected one task without a leading dash, not %s; for several, use a block", n.Kind)
 	}
 	return n, err

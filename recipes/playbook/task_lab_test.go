@@ -20,7 +20,8 @@ func TestSoakTasksBecomeOverSSH(t *testing.T) {
 		return onAll(func(h *recipes.Host) error {
 			h.Vars = maps.Clone(h.Vars)
 			delete(h.Vars, "ansible_become") // it would outrank the keyword
-			if h.Connection.Become.Enabled = false; gate == "become" {
+			h.Connection.Become.Enabled = false
+			if gate == "become" {
 				h.Become()
 			}
 			h.Handler("script", scripted{`echo "script $(id -un | grep -c root)" >>/tmp/log`})

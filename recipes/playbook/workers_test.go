@@ -158,7 +158,8 @@ func TestPlaybooksMeanTheSameOnWorkers(t *testing.T) {
 			}
 			f := newFleet(t, files)
 			f.check = c.check
-			if f.agree(&remotetest.Engine{}, c.want...); !c.commands && !t.Failed() {
+			f.agree(&remotetest.Engine{}, c.want...)
+			if !c.commands && !t.Failed() {
 				f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n%4 == map[string]int{"a": 1, "b": 3}[queue] }})
 			}
 		})

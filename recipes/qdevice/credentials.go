@@ -32,7 +32,8 @@ func (c Credentials) database(d database, commonName, purpose string) (database,
 		return d, fmt.Errorf("qdevice: %w", err)
 	}
 	d.Authority, d.Now, d.Least = c.Authority.own, now, now.Add(valid/3)
-	if d.Certificate, err = c.Authority.issue(commonName, key, issued.Add(-valid/24), issued.Add(valid)); err != nil {
+	d.Certificate, err = c.Authority.issue(commonName, key, issued.Add(-valid/24), issued.Add(valid))
+	if err != nil {
 		return d, fmt.Errorf("qdevice: %w", err)
 	}
 	d.Bundle, err = bundle(key, d.Certificate)

@@ -78,7 +78,8 @@ func BenchmarkHosts(b *testing.B) {
 		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
 			b.Fatal(err)
 		}
-		if peakKiB = float64(r.Maxrss); runtime.GOOS == "darwin" {
+		peakKiB = float64(r.Maxrss)
+		if runtime.GOOS == "darwin" {
 			peakKiB /= 1024
 		}
 		return time.Duration(r.Utime.Nano() + r.Stime.Nano()), peakKiB

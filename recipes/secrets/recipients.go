@@ -30,7 +30,8 @@ func (s *Store) Recipients() ([]string, error) {
 // parted splits the recipients file into recipients and comments.
 func parted(text []byte) (recipients, comments []string) {
 	for line := range strings.Lines(string(input.Text(text))) {
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case line == "":
 		case line[0] == '#':
 			comments = append(comments, line)
@@ -76,7 +77,8 @@ func (s *Store) parseRecipients(written []string) ([]age.Recipient, error) {
 		case strings.HasPrefix(w, "age1") && strings.Count(w, "1") > 1:
 			all[i], err = plugin.NewRecipient(w, s.Person.ui())
 		default:
-			if all[i], err = age.ParseX25519Recipient(w); err != nil {
+			all[i], err = age.ParseX25519Recipient(w)
+			if err != nil {
 				return nil, fmt.Errorf("recipient %q is neither an age recipient (age1…) nor an OpenSSH public key (ssh-ed25519 …, ssh-rsa …)", w)
 			}
 		}
@@ -177,7 +179,8 @@ func (s *Store) reencrypt(prepare func() error) error {
 	entries = slices.CompactFunc(entries, func(a, b Entry) bool { return a.Name == b.Name })
 	values := make([]sh.Secret, len(entries))
 	for i, e := range entries {
-		if values[i], err = s.read(e.Name); err != nil {
+		values[i], err = s.read(e.Name)
+		if err != nil {
 			return err
 		}
 	}

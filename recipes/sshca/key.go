@@ -21,7 +21,8 @@ var keyTypes = []string{
 func parseKeys(text string) (string, error) {
 	var keys strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(text, "\r", "\n")) {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		key, err := parseKey(line)

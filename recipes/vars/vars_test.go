@@ -168,7 +168,8 @@ func TestFactsAreGatheredOnDemand(t *testing.T) {
 				break
 			}
 			for _, n := range play.Needs() {
-				if rounds += n.Host.Name; n.All != (n.Host.Name != "a") {
+				rounds += n.Host.Name
+				if n.All != (n.Host.Name != "a") {
 					t.Errorf("%s: All is %t", n, n.All)
 				}
 				f.known.Add(n.Host.Name, n.Name, fmt.Sprintf(`{"hostname": %q}`, n.Host.Name))

@@ -28,7 +28,8 @@ func (p Parameters) access(play *recipes.Play, machines []inventory.Host, partic
 	a := access{hostKeys: map[string]sshca.KeyPair{}, authorities: map[string]string{}}
 	var err error
 	for _, m := range machines {
-		if a.hostKeys[m.Name], err = sshca.HostKey(play.Secrets, p.Lab, sshca.Renewed(m.Name, particular[m.Name].Keys)); err != nil {
+		a.hostKeys[m.Name], err = sshca.HostKey(play.Secrets, p.Lab, sshca.Renewed(m.Name, particular[m.Name].Keys))
+		if err != nil {
 			return a, fmt.Errorf("vm: %w", err)
 		}
 		name := m.Connection.Authority

@@ -68,7 +68,8 @@ func newBench(t *testing.T, edits ...string) *bench {
 func (b *bench) load(t *testing.T, file string) {
 	t.Helper()
 	var err error
-	if b.inventory, err = inventory.Load(file); err != nil {
+	b.inventory, err = inventory.Load(file)
+	if err != nil {
 		t.Fatal(err)
 	}
 }

@@ -58,7 +58,8 @@ done`
 func (l pairOf) says(t *testing.T, code int, want string, args ...string) string {
 	t.Helper()
 	out, errs, got := l.Run(t, args...)
-	if out += errs; got != code || !strings.Contains(out, want) {
+	out += errs
+	if got != code || !strings.Contains(out, want) {
 		t.Errorf("%s: exit %d, want %d and %q:\n%s", strings.Join(args, " "), got, code, want, out)
 	}
 	return out

@@ -56,7 +56,8 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 	highest, lowest := 0, 254
 	for i, n := range nodes {
 		var err error
-		if all[i], err = r.own(n, i); err != nil {
+		all[i], err = r.own(n, i)
+		if err != nil {
 			faults = multierror.Append(faults, err)
 		}
 		highest, lowest = max(highest, all[i].Priority), min(lowest, all[i].Priority)

@@ -133,7 +133,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r = r.Settled()
@@ -141,7 +142,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	if r.Auth.IsZero() && r.VIP.Addr().Is4() {
-		if r.Auth, err = r.password(p.Secrets); err != nil {
+		r.Auth, err = r.password(p.Secrets)
+		if err != nil {
 			return err
 		}
 	}

@@ -82,7 +82,8 @@ func rollout(d dice, root string) scenario {
 	))
 	a.task = func() step {
 		next := r.next
-		if r.next = nil; next != nil && d.percent(75) {
+		r.next = nil
+		if next != nil && d.percent(75) {
 			return next()
 		}
 		return pick(d, kinds...)()

@@ -27,7 +27,8 @@ func TestRefusalShowsTheLinesThatDiffer(t *testing.T) {
 		"the digest":     {content("", shared), content("", shared), "needed:  the same lines, but in other places or with other arguments, such as the path"},
 	} {
 		got := (&StaleError{Differences: []Difference{{c.then, c.now}}, Underway: true}).Error()
-		if got = strings.ReplaceAll(got, "\n", "|"); got != "not as planned|"+c.want {
+		got = strings.ReplaceAll(got, "\n", "|")
+		if got != "not as planned|"+c.want {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

@@ -22,7 +22,8 @@ func Outcome(e report.Event) string {
 	case *fault.DriftError:
 		why = "after applying it, " + err.Left.Steps[0].Field + " still differs"
 	case *fault.DifferentError:
-		if why = "it differs from the recipe"; err.Owed {
+		why = "it differs from the recipe"
+		if err.Owed {
 			why = "it is pending"
 		}
 	}

@@ -30,7 +30,8 @@ func check(t *testing.T, h *taskstest.Host, all []tasks.Task) []outcome {
 	var of []int // the tasks that they are of
 	for i, seen := range run(t, h, probes) {
 		o := &found[i]
-		if o.refusal = seen.Err(); o.refusal == nil {
+		o.refusal = seen.Err()
+		if o.refusal == nil {
 			o.change, o.refusal = all[i].Plan(seen.Stdout)
 		}
 		for _, s := range o.change.Steps {

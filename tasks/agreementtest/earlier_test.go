@@ -40,7 +40,8 @@ func TestEarlierTasksBringWhatIsMissing(t *testing.T) {
 	for _, all := range [][]tasks.Task{first, then} {
 		scripts := make([]sh.Script, len(all))
 		for i, o := range check(t, h, all) {
-			if scripts[i] = o.change.Script(); o.refusal != nil {
+			scripts[i] = o.change.Script()
+			if o.refusal != nil {
 				t.Errorf("%s: %v", all[i], o.refusal)
 			}
 		}

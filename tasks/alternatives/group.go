@@ -51,7 +51,8 @@ func parse(got, program string) (g group, err error) {
 		return line
 	}
 	first := next()
-	if g.exists = first == "exists"; !g.exists && first != "missing" {
+	g.exists = first == "exists"
+	if !g.exists && first != "missing" {
 		return g, fmt.Errorf("the probe printed %q, want exists or missing", first)
 	}
 	g.current, g.mode, g.link = next(), next(), next()
@@ -63,11 +64,13 @@ func parse(got, program string) (g group, err error) {
 		text := next() // Red Hat has "@family@" before the number, and a service after it
 		number, _, _ := strings.Cut(text[strings.LastIndexByte(text, '@')+1:], " ")
 		e := entry{link: g.link, followers: map[string]Follower{}}
-		if e.priority, err = strconv.Atoi(number); err != nil {
+		e.priority, err = strconv.Atoi(number)
+		if err != nil {
 			return g, fmt.Errorf("the database has %q as the priority of %s", text, path)
 		}
 		for _, f := range followers {
-			if f.Path = next(); f.Path != "" {
+			f.Path = next()
+			if f.Path != "" {
 				e.followers[f.Name] = f
 			}
 		}

@@ -109,7 +109,8 @@ func (s Source) text() string {
 	if s.Key != "" {
 		b.WriteString("Signed-By:\n")
 		for line := range strings.Lines(armoured(s.Key)) {
-			if line = strings.TrimSpace(line); line == "" {
+			line = strings.TrimSpace(line)
+			if line == "" {
 				line = "."
 			}
 			b.WriteString(" " + line + "\n")

@@ -50,7 +50,8 @@ func (Configuration) Probe() sh.Script { return probe }
 // [ErrNoCluster], or an error if the live configuration is malformed or uses a
 // declared ID for another type of object.
 func (c Configuration) Plan(got string) (tasks.Change, error) {
-	switch got = trim(got); got {
+	got = trim(got)
+	switch got {
 	case notInstalled:
 		return tasks.Change{}, ErrNotInstalled
 	case noCluster:

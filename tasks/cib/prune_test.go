@@ -17,7 +17,8 @@ func TestPruneKeepsDeclaredAndForeignObjects(t *testing.T) {
 	}
 	c := Configuration{Primitives: []Primitive{{ID: "x-kept"}}, Colocations: []Colocation{{ID: "x-kept-with"}}}
 	for prefix, want := range map[string][]string{"": nil, "x-": {"cli-prefer-x-old", "x-old", "x-old-with"}} {
-		if c.Prune = prefix; !slices.Equal(c.pruned(live), want) {
+		c.Prune = prefix
+		if !slices.Equal(c.pruned(live), want) {
 			t.Errorf("prefix %q removes %v, want %v", prefix, c.pruned(live), want)
 		}
 	}

@@ -122,7 +122,8 @@ func (e Exec) Plan(got string) (tasks.Change, error) {
 	}
 	c, err := e.process().Plan(got)
 	for i := range c.Steps {
-		if c.Steps[i].Do = e.surround(c.Steps[i].Do); e.Uncounted {
+		c.Steps[i].Do = e.surround(c.Steps[i].Do)
+		if e.Uncounted {
 			c.Found = uncounted.Note
 		}
 	}

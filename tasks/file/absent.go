@@ -70,7 +70,8 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {
 		return c, err
 	}
-	if c.Warning = unexpanded(a.Path); got == "missing\n" {
+	c.Warning = unexpanded(a.Path)
+	if got == "missing\n" {
 		return c, nil // no parent directory, so the path is absent too
 	}
 	was, err := parse(a.Path, got)

@@ -88,7 +88,8 @@ func (b body) plan(got string) (c tasks.Change, err error) {
 // replace plans the change from the current state.
 func (b body) replace(was state) (c tasks.Change, err error) {
 	probe := b.probe // of the task as it was written
-	if c.Warning = unexpanded(b.path); c.Warning == "" && !b.keepsMode {
+	c.Warning = unexpanded(b.path)
+	if c.Warning == "" && !b.keepsMode {
 		c.Warning = mode.Warning(b.path, b.mode)
 	}
 	b = b.over(was)

@@ -54,7 +54,8 @@ func (e editing) probe() sh.Script {
 	}
 	var ofLink sh.Script
 	if !e.noLink {
-		if first += followFile(); e.owner != "" {
+		first += followFile()
+		if e.owner != "" {
 			ofLink = printLinkOwner(e.path)
 		}
 	}
@@ -165,7 +166,8 @@ func (e editing) change(f effect.File, umask fs.FileMode, s effect.State) (err e
 	was := state{kind: "absent"}
 	if f.Type != effect.Absent {
 		was = stateOf(f)
-		if was.rest, err = printText(f, s); err != nil {
+		was.rest, err = printText(f, s)
+		if err != nil {
 			return err
 		}
 	}

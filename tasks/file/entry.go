@@ -55,7 +55,8 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 				e.Mode = 0o755
 			}
 		case fs.ModeSymlink:
-			if e.Target, err = fs.ReadLink(fsys, name); err != nil {
+			e.Target, err = fs.ReadLink(fsys, name)
+			if err != nil {
 				return err
 			}
 		case fs.ModeDir:

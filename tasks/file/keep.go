@@ -73,7 +73,8 @@ func (b body) under(umask, full fs.FileMode) body {
 // over returns the body with the mode that it keeps of what is there, and with its owner as chown(1)
 // takes it.
 func (b body) over(was state) body {
-	if b.owner = chownArg(b.owner); b.keepsMode && was.mode != "" {
+	b.owner = chownArg(b.owner)
+	if b.keepsMode && was.mode != "" {
 		b.mode = was.modeOnceOwned(b.owner)
 	}
 	return b
@@ -102,7 +103,8 @@ func chownArg(owner string) string {
 
 // completed returns an owner with the present IDs, if there are any, for the parts that stay.
 func (s state) completed(owner string) string {
-	if owner = chownArg(owner); owner == "" || s.ids == "" {
+	owner = chownArg(owner)
+	if owner == "" || s.ids == "" {
 		return owner
 	}
 	user, group, _ := strings.Cut(owner, ":")

@@ -101,7 +101,8 @@ func (p place) insert(lines []string, more ...string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if at = slices.IndexFunc(lines, func(line string) bool { return matches(before, line) }); at < 0 {
+		at = slices.IndexFunc(lines, func(line string) bool { return matches(before, line) })
+		if at < 0 {
 			return nil, fmt.Errorf("no line matches the Before pattern %q", p.before)
 		}
 	}

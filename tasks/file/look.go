@@ -133,7 +133,8 @@ func parse(p, got string) (state, error) {
 	kind, detail, _ := strings.Cut(head, " ")
 	s := state{at: at, kind: kind, detail: detail}
 	var user, group string
-	if user, group, s.rest = owner.Unknown(rest); user+group != "" {
+	user, group, s.rest = owner.Unknown(rest)
+	if user+group != "" {
 		s.nobody = &UnknownOwnerError{Path: p, User: user, Group: group}
 	}
 	switch kind {

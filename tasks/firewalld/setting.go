@@ -78,7 +78,8 @@ func (s Setting) String() string {
 // values returns the distinct values, each on one line, or one empty value.
 func (s Setting) values() (values []string) {
 	for _, v := range s.Values {
-		if v = strings.TrimSpace(strings.ReplaceAll(v, "\n", " ")); !slices.Contains(values, v) {
+		v = strings.TrimSpace(strings.ReplaceAll(v, "\n", " "))
+		if !slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}
@@ -163,7 +164,8 @@ func (s Setting) change(scope Scope, value string) sh.Script {
 
 // Sample simulates a running firewalld whose zone lacks the values.
 func (s Setting) Sample() (before, after string) {
-	if before = s.Scope.sample(strings.Repeat("no\n", len(s.values()))); s.Absent {
+	before = s.Scope.sample(strings.Repeat("no\n", len(s.values())))
+	if s.Absent {
 		return before, before
 	}
 	return before, s.Scope.sample(strings.Repeat("yes\n", len(s.values())))

@@ -86,7 +86,8 @@ func (z Zone) Plan(got string) (c tasks.Change, err error) {
 
 // Sample simulates a running firewalld without the zone.
 func (z Zone) Sample() (before, after string) {
-	if before = z.Scope.sample("Error: INVALID_ZONE: " + z.Name); z.Absent {
+	before = z.Scope.sample("Error: INVALID_ZONE: " + z.Name)
+	if z.Absent {
 		return before, before
 	}
 	return before, z.Scope.sample(z.Name + "\n  target: " + cmp.Or(z.Target, "default"))

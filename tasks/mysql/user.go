@@ -165,7 +165,8 @@ func (u User) Sample() (before, after string) {
 	}
 	plugin, stored := cmp.Or(u.Plugin, native), u.Hash.Reveal()
 	if !u.Password.IsZero() {
-		if stored = nativeHash(u.Password.Reveal()); plugin == cachingSHA2 {
+		stored = nativeHash(u.Password.Reveal())
+		if plugin == cachingSHA2 {
 			stored = sha2Hash(u.Password.Reveal(), strings.Repeat("s", saltSize), 5)
 		}
 	}

@@ -135,7 +135,8 @@ func lasting(listing string) string {
 		switch {
 		case !inside:
 			kept.WriteString(line)
-			if inside = len(words) == 3 && (words[0] == "set" || words[0] == "map") && words[2] == "{"; inside {
+			inside = len(words) == 3 && (words[0] == "set" || words[0] == "map") && words[2] == "{"
+			if inside {
 				fleeting, listed = false, false
 			}
 			continue

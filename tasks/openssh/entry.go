@@ -67,7 +67,8 @@ func (e entry) without(names []string) string {
 	left := slices.DeleteFunc(strings.Split(e.names, ","), func(n string) bool {
 		return slices.ContainsFunc(names, func(m string) bool { return strings.EqualFold(m, n) })
 	})
-	if e.names = strings.Join(left, ","); e.names == "" {
+	e.names = strings.Join(left, ",")
+	if e.names == "" {
 		return ""
 	}
 	return e.String()

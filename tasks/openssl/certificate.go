@@ -151,7 +151,8 @@ func (c Certificate) Plan(got string) (tasks.Change, error) {
 		if err != nil {
 			return change, err
 		}
-		if was, want = c.compare(found, key, sections); was == want {
+		was, want = c.compare(found, key, sections)
+		if was == want {
 			change.Found = "valid until " + found.Body.Validity.Until.Format(time.DateOnly)
 			return change, nil
 		}

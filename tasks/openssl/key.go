@@ -78,7 +78,8 @@ func (k PrivateKey) Plan(got string) (tasks.Change, error) {
 		if !ok && text != simulated {
 			return tasks.Change{}, invalidKey(k.Path)
 		}
-		if was = key.keyType(); !ok || k.Type == "" || k.Type == was {
+		was = key.keyType()
+		if !ok || k.Type == "" || k.Type == was {
 			return c, err
 		}
 	}

@@ -17,7 +17,8 @@ func (s Set) Merge(next tasks.Task) (tasks.Task, bool) {
 		return nil, false
 	}
 	both := s
-	if both.DNF, ok = s.DNF.merge(n.DNF); !ok {
+	both.DNF, ok = s.DNF.merge(n.DNF)
+	if !ok {
 		return nil, false
 	}
 	both.Purge = s.Purge || n.Purge

@@ -43,7 +43,8 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 	}
 	c.Steps = append(c.Steps, d.holds(m, held, s.Held)...)
 	if d.old && len(s.Latest) > 0 && len(d.want) == 1 && len(c.Steps) == 1 {
-		if c.Found = pkglists.Unknown; d.listed {
+		c.Found = pkglists.Unknown
+		if d.listed {
 			c.Found = pkglists.Old
 		}
 	}

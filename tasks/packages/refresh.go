@@ -67,12 +67,14 @@ func (r Refresh) Sample() (before, after string) { return r.choice().sample() }
 // Plan returns one step, unless the lists are younger than CacheAge.
 func (r Refresh) Plan(got string) (tasks.Change, error) {
 	m, c, err := r.choice().plan(got)
-	switch c.Output = ""; {
+	c.Output = ""
+	switch {
 	case c.Empty():
 	case r.Uncounted || m == DNF || m == Zypper:
 		c.Found = uncounted.Note
 	case m == APT:
-		if countIf(&c, `grep -q ' updated$'`); strings.HasSuffix(got, aptget.Current) {
+		countIf(&c, `grep -q ' updated$'`)
+		if strings.HasSuffix(got, aptget.Current) {
 			c.Found = uncounted.Note
 		}
 	case m == Pacman:

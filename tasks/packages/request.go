@@ -66,7 +66,8 @@ func (r Request) state() string {
 // split returns the items of a list whose entries may be lists with commas again.
 func split(list []string) (items []string) {
 	for item := range strings.SplitSeq(strings.Join(list, ","), ",") {
-		if item = strings.TrimSpace(item); item != "" {
+		item = strings.TrimSpace(item)
+		if item != "" {
 			items = append(items, item)
 		}
 	}

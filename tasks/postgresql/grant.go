@@ -71,7 +71,8 @@ func (g Grant) privileges(all []string) (names []string) {
 		return []string{member}
 	}
 	for _, p := range g.Privileges {
-		switch p = strings.ToUpper(p); p {
+		p = strings.ToUpper(p)
+		switch p {
 		case "ALL", "ALL PRIVILEGES":
 			names = append(names, all...)
 		case "TEMP":
@@ -230,7 +231,8 @@ func (g Grant) desired(has map[string]bool, all []string) map[string]bool {
 		maps.Copy(wants, has)
 	}
 	for _, p := range g.privileges(all) {
-		if wants[p] = *cmp.Or(g.GrantOption, new(has[p])); g.Absent {
+		wants[p] = *cmp.Or(g.GrantOption, new(has[p]))
+		if g.Absent {
 			delete(wants, p)
 		}
 	}

@@ -86,7 +86,8 @@ func (k RPMKey) Plan(got string) (tasks.Change, error) {
 
 // Sample simulates a host without trusted keys.
 func (k RPMKey) Sample() (before, after string) {
-	if before, after = k.task().Sample(); k.Fingerprint != "" {
+	before, after = k.task().Sample()
+	if k.Fingerprint != "" {
 		return sampled + before, sampled + after
 	}
 	return before, after

@@ -57,7 +57,8 @@ func TestTimerTextIsNotSyntax(t *testing.T) {
 	if _, r := h.Apply(service); r.Err() != nil {
 		t.Error(r.Err())
 	}
-	if timer.Description = "a\rDocumentation=man:x"; timer.Validate() == nil {
+	timer.Description = "a\rDocumentation=man:x"
+	if timer.Validate() == nil {
 		t.Error("Validate accepts a carriage return")
 	}
 }

@@ -12,7 +12,8 @@ func TestSyntaxFindsPatternsAfterCatchAll(t *testing.T) {
 		`case $1 in '*') ;; *"a") ;; *) ;; esac`: false,
 	} {
 		r := &recorder{TB: t}
-		if posix(r, "script", script); (r.said.Len() > 0) != wrong {
+		posix(r, "script", script)
+		if (r.said.Len() > 0) != wrong {
 			t.Errorf("%s: said %q", script, &r.said)
 		}
 	}

@@ -67,7 +67,8 @@ func (a Account) task() ported.Task {
 		t.UID = strconv.Itoa(a.UID)
 	}
 	for name := range strings.SplitSeq(groups, ",") {
-		if name = strings.TrimSpace(name); name != "" {
+		name = strings.TrimSpace(name)
+		if name != "" {
 			t.Groups = append(t.Groups, name)
 		}
 	}

@@ -197,7 +197,8 @@ func TestExitCodeOfARunThatEndsEarly(t *testing.T) {
 			builds := 0
 			f.build = func(*recipes.Play, recipes.Step) error {
 				if f.workers.Load() == 2 {
-					if builds++; builds == 2 { // it has joined the run by now
+					builds++
+					if builds == 2 { // it has joined the run by now
 						return errFault
 					}
 				}

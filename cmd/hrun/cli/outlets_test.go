@@ -152,7 +152,8 @@ func TestOutlets(t *testing.T) {
 			}
 			for command := range strings.SplitSeq(c.command, ";") {
 				var status int
-				if status, text = p.run(ctx, command); status != 0 {
+				status, text = p.run(ctx, command)
+				if status != 0 {
 					t.Fatalf("%s: exit code %d\n%s", command, status, text)
 				}
 			}

@@ -128,7 +128,8 @@ func TestExplainAgreesWithARun(t *testing.T) {
 			if !ok {
 				continue
 			}
-			if compared++; r.Value != want || len(r.Uses) != len(names) {
+			compared++
+			if r.Value != want || len(r.Uses) != len(names) {
 				t.Fatalf("%s: explain has %d variables, and\n%s\nbut the run prints\n%s", task.Name, len(r.Uses), r.Value, want)
 			}
 			for i, value := range strings.Split(want, ",") {

@@ -112,7 +112,8 @@ func (l *login) expect(text string) {
 // ends expects the exit status, and the terminal as it was.
 func (l *login) ends(status int) {
 	l.Helper()
-	if _ = l.cmd.Wait(); l.cmd.ProcessState.ExitCode() != status {
+	_ = l.cmd.Wait()
+	if l.cmd.ProcessState.ExitCode() != status {
 		l.Errorf("%v, want %d:\n%s", l.cmd.ProcessState, status, &l.seen)
 	}
 	if !reflect.DeepEqual(l.state(), l.before) {
@@ -188,7 +189,8 @@ func TestLoginOnATerminal(t *testing.T) {
 			const who = `[ -t 0 ] && echo "I am $(id -un)"`
 			l := startLogin(t, dir, append(args, "-t", who)...)
 			l.expect("I am nobody")
-			if l.ends(0); method == "su" { // it starts a login shell differently
+			l.ends(0)
+			if method == "su" { // it starts a login shell differently
 				l = startLogin(t, dir, args...)
 				l.expect("$ ")
 				l.press(who + "; exit\r")
@@ -205,7 +207,8 @@ func TestLoginOnATerminal(t *testing.T) {
 				l.press("right one\r")
 			}
 			l.expect(map[int]string{0: "done", 255: "cannot become app: the password is wrong"}[status])
-			if l.ends(status); strings.Contains(l.seen.String(), " one") || strings.Contains(l.seen.String(), "hrun-") {
+			l.ends(status)
+			if strings.Contains(l.seen.String(), " one") || strings.Contains(l.seen.String(), "hrun-") {
 				t.Errorf("the screen shows:\n%s", &l.seen)
 			}
 		})

@@ -38,7 +38,8 @@ trixie/user/labs        ~21  test -run=labs
 func main() {
 	ctx, stop := parts.UntilSignal()
 	err := run(ctx, strings.Join(os.Args[1:], ","))
-	if stop(); err != nil {
+	stop()
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}

@@ -85,7 +85,8 @@ func (s *system) environment(more ...string) []string {
 
 // make creates a minimal system with only Go and git, and sudo for one user.
 func (s *system) make() (err error) {
-	if s.root, err = os.MkdirTemp("/var/lib", "hrun-bare-"); err != nil {
+	s.root, err = os.MkdirTemp("/var/lib", "hrun-bare-")
+	if err != nil {
 		return err
 	}
 	if err := os.Chmod(s.root, 0o755); err != nil {

@@ -85,7 +85,8 @@ func run(ctx context.Context, pattern string, s settings) error {
 	if os.Geteuid() != 0 {
 		return errors.New("the benchmark needs root, to create its hosts")
 	}
-	if s.hrun, err = filepath.Abs(s.hrun); err != nil {
+	s.hrun, err = filepath.Abs(s.hrun)
+	if err != nil {
 		return err
 	}
 	var names []string

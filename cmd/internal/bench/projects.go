@@ -106,7 +106,8 @@ func delegation(t *trial) []table.Row {
 // expect ends the trial unless a file has that content.
 func (t *trial) expect(path, want string) {
 	got, err := os.ReadFile(path)
-	if must(err); string(got) != want {
+	must(err)
+	if string(got) != want {
 		must(fmt.Errorf("%s has %q, want %q", path, got, want))
 	}
 }

@@ -44,7 +44,8 @@ func Parse(table string) (all []Part, err error) {
 		default:
 			p := Part{Name: fields[0], Work: fields[2:]}
 			minutes, estimated := strings.CutPrefix(fields[1], "~")
-			if p.Minutes, err = strconv.Atoi(minutes); err != nil || p.Minutes < 1 || p.Minutes > int(Limit.Minutes()) {
+			p.Minutes, err = strconv.Atoi(minutes)
+			if err != nil || p.Minutes < 1 || p.Minutes > int(Limit.Minutes()) {
 				return nil, fmt.Errorf("part %s: the minutes must be between 1 and %.0f; split a longer part", p.Name, Limit.Minutes())
 			}
 			p.Estimated = estimated

@@ -25,7 +25,8 @@ func licenses(ctx context.Context, t tag, p program, modules []*debug.Module) ([
 	for _, m := range modules {
 		paths = append(paths, m.Path)
 	}
-	if slices.Sort(paths); len(paths) > 0 {
+	slices.Sort(paths)
+	if len(paths) > 0 {
 		listed, err := runIn(ctx, p.module, append(t.goFor(native, "list", "-m", "-f", "{{.Path}} {{.Dir}}"), slices.Compact(paths)...)...)
 		if err != nil {
 			return nil, err

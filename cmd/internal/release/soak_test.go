@@ -54,7 +54,8 @@ func TestSoakRelease(t *testing.T) {
 		t.Setenv("TZ", "Asia/Tokyo")
 		shell(t, "umask 077; unshare --uts sh -c 'hostname elsewhere && go run ./cmd/internal/release -platforms "+native+" v1.0.0'")
 		again := slices.Collect(strings.Lines(shell(t, "grep -v LICENSES "+r.sums()))) // other platforms may have more modules
-		if contains(t, sums, again...); len(again) != 6 {
+		contains(t, sums, again...)
+		if len(again) != 6 {
 			t.Errorf("rebuilt %q, want two binaries, their SBOMs and two packages", again)
 		}
 	})

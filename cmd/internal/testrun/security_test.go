@@ -25,7 +25,8 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n## ")
 	tests, claimed := securityClaims(), map[string]bool{}
 	for _, m := range regexp.MustCompile(`(?m)^- (.+)$`).FindAllStringSubmatch(section, -1) {
-		if claimed[m[1]] = true; tests[m[1]] == nil {
+		claimed[m[1]] = true
+		if tests[m[1]] == nil {
 			t.Errorf("security.txt names no test for %q", m[1])
 		}
 	}

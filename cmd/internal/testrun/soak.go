@@ -149,7 +149,8 @@ func (s *source) jobsOf(p parts.Part, all []parts.Part) (jobs []job, tests []dec
 				} else {
 					whole = false
 				}
-				if run = append(run, named...); len(named) > 0 {
+				run = append(run, named...)
+				if len(named) > 0 {
 					tests = append(tests, d)
 				}
 			}

@@ -103,7 +103,8 @@ func (s *suite) testLabs(ctx context.Context, common job) error {
 	var compiling sync.WaitGroup
 	compiling.Go(func() { s.compile(ctx, labs[0]) })
 	err := s.goTest(ctx, image) // all labs would wait for it, and it takes only one processor
-	if compiling.Wait(); err != nil {
+	compiling.Wait()
+	if err != nil {
 		return err
 	}
 	return s.together(ctx, labs...)

@@ -116,7 +116,8 @@ func (b *Bridge) borrow(ctx context.Context, from pool, p preparation) (*worker,
 	b.mu.Lock()
 	for idle := b.idle[from]; len(idle) > 0; idle = b.idle[from] {
 		w := idle[len(idle)-1]
-		if b.idle[from] = idle[:len(idle)-1]; w.owners == len(owners) && w.server.usable() {
+		b.idle[from] = idle[:len(idle)-1]
+		if w.owners == len(owners) && w.server.usable() {
 			b.mu.Unlock()
 			return w, nil
 		}

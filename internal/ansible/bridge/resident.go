@@ -51,7 +51,8 @@ func (f *fleet) of(t Target) *residents {
 		if f.hosts == nil {
 			f.hosts = map[[2]string]*residents{}
 		}
-		if f.hosts[key] = (&residents{key: rand.Text()}); t.Local {
+		f.hosts[key] = (&residents{key: rand.Text()})
+		if t.Local {
 			f.local++
 		}
 	}
@@ -103,7 +104,8 @@ func (r relay) module(p payload) (output, error) {
 			return o, err
 		}
 		r.residents.note(m[1], m[2], m[3], digest, carries)
-		switch o.stderr = strings.Replace(o.stderr, m[0], "", 1); m[1] {
+		o.stderr = strings.Replace(o.stderr, m[0], "", 1)
+		switch m[1] {
 		case "started":
 			return o, nil
 		case "runs":

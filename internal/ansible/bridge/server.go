@@ -86,7 +86,8 @@ func start(ctx context.Context, core *ansiblecore.Installation, config string, e
 	cmd.Env, cmd.Stdin, cmd.Stderr, cmd.ExtraFiles = env, bytes.NewReader(input), &s.stderr, []*os.File{theirs}
 	cmd.SysProcAttr, cmd.WaitDelay = ownSession(), 100*time.Millisecond // what a plugin has started may keep stderr open
 	err = cmd.Start()
-	if theirs.Close(); err != nil {
+	theirs.Close()
+	if err != nil {
 		control.Close()
 		return nil, fmt.Errorf("cannot start the Python of the ansible-core in %s: %w", core.Bin, err)
 	}
@@ -101,7 +102,8 @@ func start(ctx context.Context, core *ansiblecore.Installation, config string, e
 	var hello struct{ Scratch string }
 	line, err := bufio.NewReader(control).ReadBytes('\n')
 	if err != nil || json.Unmarshal(line, &hello) != nil {
-		if s.stop(); ctx.Err() != nil {
+		s.stop()
+		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		return nil, fmt.Errorf("the ansible-core in %s does not start%s", core.Bin, s.stderr.lastLine())

@@ -189,7 +189,8 @@ func judge(got any) (module.Result, error) {
 		result["skipped"] = isTrue(skipped)
 	}
 	result["changed"] = isTrue(result["changed"])
-	if result["failed"] = isTrue(result["failed"]); result["failed"] == false {
+	result["failed"] = isTrue(result["failed"])
+	if result["failed"] == false {
 		return result, nil
 	}
 	text := "the module has failed"

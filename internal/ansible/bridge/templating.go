@@ -26,7 +26,8 @@ func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any
 	request, codec := fields{"op": e.Kind, "name": e.Name}, b.codec
 	codec.lazy = new([]Lazy)
 	for part, v := range map[string]any{"subject": e.Subject, "positional": append([]any{}, e.Positional...), "named": cmp.Or(e.Named, &jinja.Dict{})} {
-		if request[part], err = codec.encode(v); err != nil {
+		request[part], err = codec.encode(v)
+		if err != nil {
 			return nil, err
 		}
 	}

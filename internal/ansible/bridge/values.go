@@ -64,7 +64,8 @@ func (c codec) toWire(v any) (_ any, err error) {
 	}
 	items = slices.Clone(items)
 	for i := range items {
-		if items[i], err = c.toWire(items[i]); err != nil {
+		items[i], err = c.toWire(items[i])
+		if err != nil {
 			return nil, err
 		}
 	}

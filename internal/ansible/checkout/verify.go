@@ -121,7 +121,8 @@ func (v *Verifier) lookUp(path string) (e entry, have, known bool) {
 		if !listed {
 			continue
 		}
-		switch e, have = l[filepath.Base(part)]; {
+		e, have = l[filepath.Base(part)]
+		switch {
 		case part == path:
 			return e, have, true
 		case !e.Dir:

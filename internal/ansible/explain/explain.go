@@ -137,7 +137,8 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 }
 
 func (in *inquiry) visit(stop interp.Stop) {
-	if in.titles = append(in.titles, stop.Title); !in.selects(stop) || in.pool.budget.exceeded() {
+	in.titles = append(in.titles, stop.Title)
+	if !in.selects(stop) || in.pool.budget.exceeded() {
 		return
 	}
 	in.selected++
@@ -159,7 +160,8 @@ func (in *inquiry) visitTemplate(stop interp.Stop) {
 		if file == "" {
 			return nil
 		}
-		if in.templates = append(in.templates, filepath.Base(file)); in.subject.isFile(file) {
+		in.templates = append(in.templates, filepath.Base(file))
+		if in.subject.isFile(file) {
 			in.watch.During(func() { v = newTracer(in.pool).file(item.View, in.subject.text, file, options) })
 		}
 		return v

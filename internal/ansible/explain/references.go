@@ -34,7 +34,8 @@ func (c code) evaluate(view *vars.View) (any, error) {
 
 // templatesIn returns the templates in a value.
 func templatesIn(n value.Node) (all []code) {
-	if n = n.Typed(); n.IsTemplate() {
+	n = n.Typed()
+	if n.IsTemplate() {
 		return []code{{Node: n}}
 	}
 	for _, item := range n.Items {

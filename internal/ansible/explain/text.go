@@ -255,7 +255,8 @@ func encode(plain any, indent string) string {
 	}
 	var line strings.Builder
 	for part := range strings.Lines(b.String()) {
-		if part = strings.TrimSpace(part); strings.HasSuffix(part, ",") {
+		part = strings.TrimSpace(part)
+		if strings.HasSuffix(part, ",") {
 			part += " "
 		}
 		line.WriteString(part)

@@ -152,7 +152,8 @@ func (p pool) intern(v *Variable) *Variable {
 		}
 	}
 	for _, used := range v.Uses {
-		if _, _ = fmt.Fprintf(rest, "%p", used); v.Status == Unknown {
+		_, _ = fmt.Fprintf(rest, "%p", used)
+		if v.Status == Unknown {
 			outcome.Write(used.outcome[:])
 		}
 	}
@@ -274,7 +275,8 @@ func (t *tracer) definition(v *Variable, view *vars.View, r reference, d vars.De
 	var templates []code
 	if d.Value != nil {
 		part, at, whole := r.within(*d.Value, d.Place)
-		if shown.Value = &part; at.File != "" {
+		shown.Value = &part
+		if at.File != "" {
 			shown.Place = at
 		}
 		if whole || part.Kind < value.List {

@@ -36,7 +36,8 @@ func (l *lookahead) end() { l.ended = true }
 
 func (l *lookahead) advance() error {
 	l.guessed = false
-	if l.visited++; l.visited > maxAhead || l.ended {
+	l.visited++
+	if l.visited > maxAhead || l.ended {
 		return program.ErrEnough
 	}
 	return nil

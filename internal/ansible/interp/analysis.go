@@ -122,7 +122,8 @@ func (s *Analysis) play(p *Play) error {
 	if s.member[s.host] {
 		s.w.host = s.host
 	}
-	if s.w.batch.lists(); p.Serial != nil {
+	s.w.batch.lists()
+	if p.Serial != nil {
 		s.w.batch.hostLists.batch = jinja.Unknown{Cause: "the batch"}
 	}
 	at = at.under(p.tree.When)
@@ -230,7 +231,8 @@ func (s *Analysis) node(t *project.Task, outer site) error {
 	if s.includes > maxFollowed {
 		return t.Place.Errorf("the playbook exceeds the limit of %d includes that can be followed", maxFollowed)
 	}
-	if s.tasks++; s.tasks > project.MaxTasks {
+	s.tasks++
+	if s.tasks > project.MaxTasks {
 		return t.Place.Errorf("the playbook has more than %d tasks, with its includes", project.MaxTasks)
 	}
 	if ctx := s.run.options.Context; ctx != nil && ctx.Err() != nil {
@@ -305,7 +307,8 @@ func (s *Analysis) task(t *project.Task, outer, at site) (err error) {
 		setter.Level = "include parameters"
 	}
 	s.Label(t.Vars, setter)
-	if at = s.looping(t, at); !at.others {
+	at = s.looping(t, at)
+	if !at.others {
 		s.arrive(t, at)
 	}
 	switch a := s.run.actions[t.Module]; {

@@ -114,7 +114,8 @@ func (s *Analysis) define(t *project.Task, at site) {
 		for c, doubts := range s.calls(s.as(host), t, at) {
 			for _, d := range s.definitions(c, true) {
 				o := setter
-				if o.Doubts, o.Written = doubts, d.written; d.doubt != nil {
+				o.Doubts, o.Written = doubts, d.written
+				if d.doubt != nil {
 					o.Doubts = extend(doubts, vars.Doubt{Guard: &d.doubt.Guard, Cause: d.doubt.cause})
 				}
 				if host != s.w.host && o.View != nil {
@@ -150,7 +151,8 @@ func (s *Analysis) definitions(c *call, exact bool) []definition {
 	c.others = found
 	k := keywords{view: c.view}
 	if k.bool(c.scope.keywords.DelegateFacts, false) {
-		if k.text(c.scope.keywords.DelegateTo); k.err != nil {
+		k.text(c.scope.keywords.DelegateTo)
+		if k.err != nil {
 			s.gap(t.Place, t.Module, k.err)
 			return nil
 		}
@@ -239,7 +241,8 @@ func (c *call) analyzeSetFact(exact bool) (written map[string]value.Entry, err e
 				err = cmp.Or(err, k.err)
 				continue
 			}
-			if written[name] = e; exact || name == "cacheable" {
+			written[name] = e
+			if exact || name == "cacheable" {
 				k.merge(given, part, nil)
 			} else {
 				given.Set(name, jinja.Unknown{Cause: theOtherHost})
@@ -268,7 +271,8 @@ func (s *Analysis) includeVars(c *call, found *collector, exact bool) error {
 	given.Delete(project.FreeForm)
 	for _, path := range files {
 		before := len(found.all)
-		if given.Set("file", path); c.perform(given) == nil && len(found.all) > before {
+		given.Set("file", path)
+		if c.perform(given) == nil && len(found.all) > before {
 			found.all[before].doubt = doubtful("the file is "+filepath.Base(path), c.task.Place, causeOf(err))
 		}
 	}

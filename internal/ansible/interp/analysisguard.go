@@ -119,7 +119,8 @@ func (s *Analysis) assumed(at site) (guards []*vars.Guard) {
 
 // looping returns the site with the loop of its task, if that has one.
 func (s *Analysis) looping(t *project.Task, at site) site {
-	if at.loop = nil; t.Loop == nil {
+	at.loop = nil
+	if t.Loop == nil {
 		return at
 	}
 	c := s.call(s.w, t, at, nil, s.assumed(at))
@@ -175,7 +176,8 @@ func (s *Analysis) items(w *walker, t *project.Task, at site) (all []*jinja.Dict
 	c := s.call(w, t, at, nil, s.assumed(at))
 	l := *at.loop
 	var err error
-	if l.items, err = itemsOf(t, c.view); err != nil {
+	l.items, err = itemsOf(t, c.view)
+	if err != nil {
 		return []*jinja.Dict{l.unknownItem(causeOf(err))}, doubtful("the loop has items", t.Loop.Items.Place, causeOf(err))
 	}
 	for i := range l.items {

@@ -46,7 +46,8 @@ func (s *Analysis) include(t *project.Task, outer, at site) error {
 		return nil
 	}
 	inner := outer.with(s.settle(own, nil, outer)...)
-	if inner.others = true; varies {
+	inner.others = true
+	if varies {
 		inner = inner.with(doubtful("that host includes it", t.Place, theOtherHost))
 	}
 	return s.follow(s.call(s.w, t, at, at.anyItem(), nil), inner, true)
@@ -101,7 +102,8 @@ func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 	}
 	given.Delete(project.FreeForm)
 	for _, path := range files {
-		if given.Set("file", path); c.perform(given) != nil { // it is not a list of tasks
+		given.Set("file", path)
+		if c.perform(given) != nil { // it is not a list of tasks
 			continue
 		}
 		inner := at

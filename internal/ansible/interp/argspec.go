@@ -58,7 +58,8 @@ func checkOptions(spec, given *jinja.Dict, prefix string) (faults []string) {
 			faults = append(faults, checkOption(rule, v, prefix+fmt.Sprint(name))...)
 		}
 	}
-	if slices.Sort(missing); missing != nil {
+	slices.Sort(missing)
+	if missing != nil {
 		faults = slices.Insert(faults, 0, "missing required arguments: "+strings.Join(missing, ", "))
 	}
 	for name := range given.All {

@@ -163,7 +163,8 @@ func (b *batch) arrive(arrival, host string) *shared {
 		s = &shared{key: key, leader: host, at: position, arrived: map[string]bool{}}
 		b.shared[key] = s
 	}
-	if s.arrived[host] = true; s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
+	s.arrived[host] = true
+	if s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
 		s.leader, s.at = host, position
 	}
 	return s

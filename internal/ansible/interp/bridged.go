@@ -89,7 +89,8 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	m := module.Module{Names: []string{name}, Params: []module.Param{{Name: module.Any}}}
 	h := &host{call: c}
 	h.args, _ = m.Bind(nil)
-	if c.unsure(); c.ahead != nil {
+	c.unsure()
+	if c.ahead != nil {
 		return nil, bridge.Expect(h)
 	}
 	if given == nil {
@@ -111,7 +112,8 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if c.ctx.Err() != nil {
 		return nil, fatalError{c.ctx.Err()}
 	}
-	if c.secret = bridge.TakeNoLog(result); c.secret {
+	c.secret = bridge.TakeNoLog(result)
+	if c.secret {
 		c.name = "" // it may show the item
 	}
 	c.changes = result["changed"] == true

@@ -222,9 +222,12 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 		changed, _ := k.all(c.task.ChangedWhen)
 		if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
 			result.Set("changed", unknown)
-		} else if result.Set("changed", changed); k.err != nil {
-			result.Set("changed_when_result", k.err.Error())
-			return k.err
+		} else {
+			result.Set("changed", changed)
+			if k.err != nil {
+				result.Set("changed_when_result", k.err.Error())
+				return k.err
+			}
 		}
 	}
 	if len(c.task.FailedWhen) == 0 {
@@ -234,7 +237,8 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	fails, _ := k.all(c.task.FailedWhen)
 	if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
 		c.unsure()
-		if result.Set("failed", unknown); c.planned {
+		result.Set("failed", unknown)
+		if c.planned {
 			return nil
 		}
 	}
@@ -243,7 +247,8 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 		return k.err
 	}
 	result.Set("failed", fails)
-	if result.Set("failed_when_result", fails); !fails {
+	result.Set("failed_when_result", fails)
+	if !fails {
 		return nil
 	}
 	c.decision = decision{"failed_when", c.task.FailedWhen, k.view}
@@ -259,7 +264,8 @@ func (c *call) done(result *jinja.Dict, failed error) (bool, error) {
 	if len(c.task.Until) > 0 {
 		k := c.after(result)
 		var because *value.Node
-		if done, because = k.all(c.task.Until); k.err != nil {
+		done, because = k.all(c.task.Until)
+		if k.err != nil {
 			return true, k.err
 		} else if !done {
 			c.decision = decision{"until", []value.Node{*because}, k.view}
@@ -312,17 +318,20 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	if err == nil && o.changed {
 		err = c.missing
 	}
-	if c.failed = err != nil; c.failed {
+	c.failed = err != nil
+	if c.failed {
 		ignored := k.bool(c.scope.keywords.IgnoreErrors, false)
 		v.Err, v.Rescued, v.Place = c.locate(cmp.Or(k.err, err)), ignored || c.scope.rescuable, c.task.Place.String()
 		if _, has := result.Lookup("msg"); !has {
 			result.Set("msg", err.Error())
 		}
-		if result.Set("failed", true); !ignored {
+		result.Set("failed", true)
+		if !ignored {
 			o.err = err
 		}
 	}
-	if o.result = c.known(result); c.then != nil && !c.failed {
+	o.result = c.known(result)
+	if c.then != nil && !c.failed {
 		o.then = append(o.then, c.then)
 	}
 	if skipped, _ := result.Lookup("skipped"); skipped == true {

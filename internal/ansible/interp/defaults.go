@@ -33,8 +33,11 @@ func (c *call) defaults(k *keywords, m module.Module) []value.Node {
 				if members, err = c.run.bridge.Group(group); err != nil {
 					k.err = cmp.Or(k.err, e.Place.Errorf("module_defaults: %w", err))
 				}
-			} else if name, into = identify(e.Key), &aliases; name == names[0] {
-				into = &own
+			} else {
+				name, into = identify(e.Key), &aliases
+				if name == names[0] {
+					into = &own
+				}
 			}
 			applies := slices.ContainsFunc(members, func(member string) bool { return slices.Contains(names, identify(member)) })
 			if applies && !slices.Contains(seen, name) {

@@ -229,7 +229,8 @@ func (s *scan) first(label, path string) bool {
 
 // add adds a file or all files in a directory, if that exists. It follows links.
 func (s *scan) add(label, path string) {
-	if path = paths.Abs(path); s.lookup != "" && s.read[path] != "password" {
+	path = paths.Abs(path)
+	if s.lookup != "" && s.read[path] != "password" {
 		s.read[path] = s.lookup
 	}
 	s.direct[path] = s.direct[path] || s.lookup == ""

@@ -47,7 +47,8 @@ func (p *Play) Distributable(queue func(inventory.Host) string, several bool) er
 	d.addsHosts = sync.OnceValue(func() bool { return p.run.mayAddHostsIn(p.number) })
 	for _, host := range hosts {
 		q := d.queue(host)
-		if d.queues = append(d.queues, q); q != d.queues[0] {
+		d.queues = append(d.queues, q)
+		if q != d.queues[0] {
 			d.spans = true
 		}
 	}
@@ -195,7 +196,8 @@ func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
 		names := []string{to.Text}
 		if to.HasTemplate() {
 			var known bool
-			if names, known = d.previewWalker(host).delegates(t, sc); !known && !d.several {
+			names, known = d.previewWalker(host).delegates(t, sc)
+			if !known && !d.several {
 				continue
 			} else if !known {
 				return to.Place.Errorf("the delegate of %s is not known before the run, and may be in another queue; "+
@@ -226,7 +228,8 @@ func (w *walker) delegates(t *project.Task, sc *scope) (names []string, known bo
 	l := &loop{name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar)}
 	certain := w.ahead.certain
 	items, err := itemsOf(t, k.view)
-	if l.items = items; err != nil || !w.ahead.certain { // the delegate need not depend on them
+	l.items = items
+	if err != nil || !w.ahead.certain { // the delegate need not depend on them
 		l.items, w.ahead.certain = []any{jinja.Unknown{}}, certain
 	}
 	for i := range l.items {

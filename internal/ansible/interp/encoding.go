@@ -220,7 +220,8 @@ func (r *Run) open(message []byte) (kind int, _ *decoder) {
 }
 
 func (d *decoder) fail(err error) {
-	if d.data = nil; d.err == nil {
+	d.data = nil
+	if d.err == nil {
 		d.err = err
 	}
 }
@@ -272,7 +273,8 @@ func (d *decoder) traced() string {
 	text, o := d.text(), vars.Origin{}
 	var retired, encrypted, inferred bool // older journals may have the first set
 	d.flags(&retired, &o.Authored, &encrypted, &inferred)
-	if o.Secrets = d.texts(); encrypted {
+	o.Secrets = d.texts()
+	if encrypted {
 		o.Ciphertext = d.text()
 	}
 	if inferred {

@@ -51,7 +51,8 @@ func TestMessageOfVersion1(t *testing.T) {
 	}
 	for n := range sample {
 		_, m := r.open(sample[:n])
-		if m.value(); m.err == nil {
+		m.value()
+		if m.err == nil {
 			t.Errorf("a message that is cut after %d bytes is accepted", n)
 		}
 	}

@@ -42,7 +42,8 @@ func (*pacer) Claim(string, func(program.Record) bool) []program.Record { return
 func (*pacer) Mark(bool, ...program.Record) error                       { return nil }
 
 func (p *pacer) Record(id string, _ bool, compute func() []byte) ([]byte, bool, error) {
-	if id = p.host + " " + id; !p.replay {
+	id = p.host + " " + id
+	if !p.replay {
 		p.values[id] = compute()
 	}
 	return p.values[id], p.replay, nil

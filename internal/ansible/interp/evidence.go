@@ -78,7 +78,8 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 		v.Message = "the reason is hidden, because the task has no_log"
 		markDefined(c, nil, vars.Withheld)
 	} else if because != nil {
-		if v.Condition = c.condition(decision{"when", []value.Node{*because}, c.view}); v.Condition == nil {
+		v.Condition = c.condition(decision{"when", []value.Node{*because}, c.view})
+		if v.Condition == nil {
 			v.Message = "a condition is false"
 		}
 	}

@@ -32,7 +32,8 @@ func (c *call) forgetting(unknown jinja.Unknown) effect {
 		for _, args := range c.task.Args {
 			for _, e := range args.Pairs {
 				key, err := c.view.Text(value.Node{Place: e.Place, Kind: value.Text, Text: e.Key})
-				if s = s.WithSet(cmp.Or(key, e.Key), unknown); err != nil {
+				s = s.WithSet(cmp.Or(key, e.Key), unknown)
+				if err != nil {
 					s = anything(s)
 				}
 			}

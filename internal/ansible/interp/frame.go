@@ -59,7 +59,8 @@ type seat struct {
 
 // Frame returns a new frame in the play of [Run.Recipe].
 func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
-	if p.Assign(host.Name); !program.Built(p.run.options.Context) {
+	p.Assign(host.Name)
+	if !program.Built(p.run.options.Context) {
 		p.recipe.hosts[stage] = append(p.recipe.hosts[stage], host.Name)
 	}
 	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[rendezvousKey]int{}}
@@ -68,7 +69,8 @@ func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
 // Task adds a task. Late means that hosts are already running.
 func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) {
 	s := &Single{Written: w, Vars: given, frame: f}
-	if f.play.run.vars.Mask(given); late {
+	f.play.run.vars.Mask(given)
+	if late {
 		s.after = f.last
 		return s, w.once
 	}
@@ -188,7 +190,8 @@ func (f *Frame) open(w *walker, sc *scope) error {
 		w.affect(func(s vars.State) vars.State { return s.WithFacts(f.Facts).WithSomeFacts(simulatedHost) })
 		return nil
 	}
-	if w.run.vars.CacheFacts(w.host); !w.gathers() {
+	w.run.vars.CacheFacts(w.host)
+	if !w.gathers() {
 		return nil
 	}
 	defer func() { w.executed = 0 }()

@@ -59,7 +59,8 @@ func (f *Frame) takeNotices(w *walker) {
 		if h.script != nil {
 			h.notifications, n.Now = notifications{}, n.Now || n.Earlier
 		}
-		if h.notified = h.notified || n.Now; n.Now && !h.has(h.marker) {
+		h.notified = h.notified || n.Now
+		if n.Now && !h.has(h.marker) {
 			h.own = append([]notification{{name: h.marker}}, h.own...)
 		}
 		if n.Maybe != "" {
@@ -105,7 +106,8 @@ func (w *walker) runScript(h handler, at *scope) error {
 	m := h.script.Marker
 	v := program.Verdict{ID: at.id(), Title: m.String(), Handler: true, Rescued: at.rescuable}
 	if !h.notified {
-		if v.Waits = h.maybe; w.in.simulates() {
+		v.Waits = h.maybe
+		if w.in.simulates() {
 			return nil
 		}
 		return w.driver.Report(v)

@@ -99,7 +99,8 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 	case t.Module == "set_fact":
 		for _, args := range t.Args {
 			for _, e := range args.Pairs {
-				if h.forget(e.Key); jinja.IsTemplate(e.Key) {
+				h.forget(e.Key)
+				if jinja.IsTemplate(e.Key) {
 					h.doubt()
 				}
 			}
@@ -143,7 +144,8 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		}
 		doubts = doubts || !sure
 	}
-	if h.forget(assigned...); doubts {
+	h.forget(assigned...)
+	if doubts {
 		h.doubt()
 	}
 }

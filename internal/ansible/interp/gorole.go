@@ -153,7 +153,8 @@ func (c *call) buildKnowing() (*GoWork, error) {
 			}
 			return work, nil
 		}
-		if a.Facts, err = c.gatherFor(work, a.Facts); err != nil {
+		a.Facts, err = c.gatherFor(work, a.Facts)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -240,7 +241,8 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		}
 		done := w.expect(assign)
 		err := run(w)
-		if done(); err == nil || err == errEndRole {
+		done()
+		if err == nil || err == errEndRole {
 			_ = assign(w) // which never fails
 		}
 		return err

@@ -129,9 +129,11 @@ func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 func (t *translator) delegate(task *project.Task, s *program.Step) {
 	name := s.On.Name
 	_, listed := t.run.options.Inventory.Host(name)
-	switch task.Become = nil; {
+	task.Become = nil
+	switch {
 	case s.On.Connection.Kind == inventory.Local:
-		if task.Become = new(vars.Written(false)); !listed {
+		task.Become = new(vars.Written(false))
+		if !listed {
 			name = t.run.options.Localhost.Name
 		}
 	case !listed:

@@ -24,7 +24,8 @@ func (y *GoYAML) HandlerName() string { return handlerName(y.Tasks[0]) }
 // written makes a block of a task that stands for YAML, so that this inherits the step's options.
 func (t *translator) written(task *project.Task, s *program.Step) *project.Task {
 	y := t.work.YAML(s)
-	if task.Block = (&project.Block{}); y == nil {
+	task.Block = (&project.Block{})
+	if y == nil {
 		t.refuse(s, "in a role that a playbook calls, use playbook.Task with import_role instead")
 		return task
 	}

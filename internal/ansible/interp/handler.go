@@ -74,7 +74,8 @@ func (p *Play) markerOf(t *project.Task, sc *scope) string {
 	if n := p.namesakes[name]; n > 0 && sc.role() == nil {
 		name += fmt.Sprintf(" (%d)", n+1)
 	}
-	if name = sc.qualified(name); len(name) > 64 {
+	name = sc.qualified(name)
+	if len(name) > 64 {
 		sum := sha256.Sum256([]byte(name))
 		name = fmt.Sprintf("%.16s %x", name, sum[:8])
 	}
@@ -114,7 +115,8 @@ func (c *call) notified(k *keywords) (all []int, missing error) {
 		own := keywords{view: k.view}
 		for _, name := range own.strings(&n) {
 			found, names := c.handlersFor(name)
-			if all = append(all, found...); len(found) == 0 {
+			all = append(all, found...)
+			if len(found) == 0 {
 				missing = n.Place.Errorf("no handler has the name or the topic %q%s", name, spelling.Suggestion(spelling.Nearest(name, names)))
 			}
 		}
@@ -139,7 +141,8 @@ func (w *walker) handlersFor(name string) (found []int, names []string) {
 			k := keywords{view: w.variables(h.scope.enter(&h.task.Keywords), nil)}
 			own = k.title(own, h.task.Place)
 		}
-		if names = append(names, own); own != "" && h.answers(name, own) && replaces(i, named) {
+		names = append(names, own)
+		if own != "" && h.answers(name, own) && replaces(i, named) {
 			named = i
 		}
 		for _, topic := range h.task.Listen { // never a template
@@ -251,13 +254,15 @@ func (w *walker) runHandler(i int, at *scope) error {
 	if !h.due() {
 		return nil
 	}
-	if w.handlers[i].notifications = (notifications{stranded: h.stranded}); h.script != nil {
+	w.handlers[i].notifications = (notifications{stranded: h.stranded})
+	if h.script != nil {
 		return w.runScript(h, at)
 	}
 	run := func(in, at *scope, left *carryover, values *jinja.Dict) error {
 		sc := *in
 		sc.position, sc.cleansUp, sc.rescuable, sc.inBlock = at.position, at.cleansUp, at.rescuable, at.inBlock
-		if sc.carryover, sc.locals = left, withLocals(sc.locals, values); left == nil && !h.notified {
+		sc.carryover, sc.locals = left, withLocals(sc.locals, values)
+		if left == nil && !h.notified {
 			sc.doubt = &program.Waiting{Why: h.maybe}
 		}
 		t := h.task

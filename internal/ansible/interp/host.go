@@ -131,7 +131,8 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 		if o, err = a.ahead.peek(s, a.ahead.confidence()); err == program.ErrEnough {
 			return o, fatalError{err}
 		}
-		if first = cmp.Or(first, err); a == h.call.walker {
+		first = cmp.Or(first, err)
+		if a == h.call.walker {
 			h.call.changes, h.call.planned = h.call.changes || o.Changed, h.call.planned || o.Planned
 			h.call.assumed = o.Assumed
 		}
@@ -234,13 +235,15 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			}
 		}
 		s := template
-		if s.Task, s.ID = wrap(t), c.id; c.steps > 0 {
+		s.Task, s.ID = wrap(t), c.id
+		if c.steps > 0 {
 			s.ID = fmt.Sprintf("%s[#%d]", c.id, c.steps)
 		}
 		if c.bridged != nil { // a saved plan approves all its scripts or none
 			s.ID, s.Bridged, s.Source = c.id, true, c.bridged.Digest
 		}
-		if s.Title = c.task.Action; c.sure() {
+		s.Title = c.task.Action
+		if c.sure() {
 			s.Title, s.Site = c.title(), new(c.site())
 		}
 		if similar, ok := t.(module.Similar); ok {
@@ -286,7 +289,8 @@ func (h *host) Reconnect(within time.Duration) error {
 
 func (h *host) Sleep(pause time.Duration) error {
 	c := h.call
-	if c.unsure(); pause <= 0 {
+	c.unsure()
+	if pause <= 0 {
 		return nil
 	}
 	_, err := c.sleep(pause, "waiting for "+pause.String())

@@ -15,7 +15,8 @@ import (
 const maxIncludes = 200
 
 func includeTasks(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
-	if args.Require("file"); args.Err() != nil {
+	args.Require("file")
+	if args.Err() != nil {
 		return nil, args.Err()
 	}
 	file := strings.TrimSpace(args.String("file"))
@@ -72,7 +73,8 @@ func (c *call) include(included *project.Included, public bool) error {
 	}
 	sc.params, sc.locals = extendBy(sc.params, c.task.Vars), withLocals(sc.locals, c.locals)
 	sc.localMarks = c.scope.localMarks
-	if sc.includes++; sc.includes > maxIncludes {
+	sc.includes++
+	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
 	}
 	c.then = func(w *walker) error {

@@ -111,7 +111,8 @@ func filesBelow(dir string, args *module.Args, level int) (files []string, err e
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
 			if depth <= 0 || level < depth {
 				found, err := filesBelow(path, args, level+1)
-				if files = append(files, found...); err != nil {
+				files = append(files, found...)
+				if err != nil {
 					return nil, err
 				}
 			}

@@ -110,7 +110,8 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 		return nil, invalidError{k.err}
 	}
-	if given = c.tolerateEmpty(m, given); m.Command {
+	given = c.tolerateEmpty(m, given)
+	if m.Command {
 		c.commandLine = commandLine(given)
 	}
 	args, err := a.bind(m, given)
@@ -141,7 +142,8 @@ func (c *call) dispatch() (module.Result, error) {
 	var result module.Result
 	h := &host{call: c, args: args, limit: module.JobLimit(limit, poll), readOnly: readOnly}
 	request := &module.Call{Host: h, Args: args, Name: name, ReadOnly: readOnly}
-	if h.request = request; c.ahead != nil {
+	h.request = request
+	if c.ahead != nil {
 		request.Expect = h.probeAhead
 	}
 	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)

@@ -31,7 +31,8 @@ func (k *keywords) value(n *value.Node) any {
 	if err == nil && v == (jinja.Omit{}) {
 		return k.value(fallback)
 	}
-	if k.err = cmp.Or(k.err, err); err != nil {
+	k.err = cmp.Or(k.err, err)
+	if err != nil {
 		return nil
 	}
 	return v
@@ -129,7 +130,8 @@ func (k *keywords) checkTimeout(n *value.Node) {
 func (k *keywords) all(conditions []value.Node) (bool, *value.Node) {
 	for i, c := range conditions {
 		holds, err := k.view.Condition(c)
-		if k.err = cmp.Or(k.err, err); err != nil || !holds {
+		k.err = cmp.Or(k.err, err)
+		if err != nil || !holds {
 			return false, &conditions[i]
 		}
 	}

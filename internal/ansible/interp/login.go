@@ -79,7 +79,8 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 	login.MayUseSu = mayBeRoot && b.Exe == "" && !slices.ContainsFunc(strings.Fields(b.Flags), func(flag string) bool {
 		return flag == "-" || strings.Trim(flag, "HSn") != "-"
 	})
-	if b.User = l.BecomeUser; setsHome {
+	b.User = l.BecomeUser
+	if setsHome {
 		b.Flags = "-H"
 	}
 	login.Become = b
@@ -176,7 +177,8 @@ func (c *call) locateTarget() (*target, error) {
 	}
 	var shell inventory.Host
 	c.run.with(l.Host.Name, func(h *hostState) { shell, to.login = shellOf(l, h.shell) })
-	if to.shell = shell.Connection; l.Host.Name != c.host {
+	to.shell = shell.Connection
+	if l.Host.Name != c.host {
 		to.on = &shell
 	} else if err := c.others.useShell(c.walker, shell); err != nil {
 		return nil, err

@@ -41,7 +41,8 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if c.early == nil {
 		l.items, c.early = itemsOf(t, c.view)
 	}
-	if c.early = cmp.Or(c.early, k.err); c.early != nil {
+	c.early = cmp.Or(c.early, k.err)
+	if c.early != nil {
 		return c.refuse(l.name, l.index, "ansible_loop")
 	}
 	l.template.itemMarks = c.view.Marks() | w.run.vars.InferBelow(l.name, l.items, secret.NoEvidence, vars.Whole)
@@ -60,7 +61,8 @@ func (c *call) refuse(names ...string) *outcome {
 	}
 	if c.check != nil && !isUnknown(c.early) {
 		k := keywords{view: c.view}
-		if k.all(c.scope.keywords.When); isUnknown(k.err) {
+		k.all(c.scope.keywords.When)
+		if isUnknown(k.err) {
 			c.early = k.err
 		}
 	}
@@ -173,7 +175,8 @@ func (c *call) checkLabel(result jinja.Mapping) {
 		return
 	}
 	k := keywords{view: c.variables(c.scope, c.locals)}
-	if k.value(c.task.Loop.Label); k.err != nil && !isUnknown(k.err) {
+	k.value(c.task.Loop.Label)
+	if k.err != nil && !isUnknown(k.err) {
 		c.warn("the label cannot be shown: " + k.err.Error())
 		d.Set("warnings", c.warnings)
 	}

@@ -22,7 +22,8 @@ func (p *Play) Manifest() ([]byte, error) {
 		if p.tree.Hosts == nil {
 			continue
 		}
-		if roots = append(roots, paths.Abs(p.tree.Dir)); filepath.IsLocal(p.tree.Playbook) { // workers run in the project's directory
+		roots = append(roots, paths.Abs(p.tree.Dir))
+		if filepath.IsLocal(p.tree.Playbook) { // workers run in the project's directory
 			roots = append(roots, paths.Abs("."))
 		}
 	}

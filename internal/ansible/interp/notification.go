@@ -193,7 +193,8 @@ func (c *call) notification(i int) notification {
 		if c.item != nil {
 			result = jinja.DictOf("changed", true, "results", extend(c.scope.progress.done, any(withLocals(result, c.locals))))
 		}
-		if assumed = jinja.DictOf(r.Text, result); c.hidden() {
+		assumed = jinja.DictOf(r.Text, result)
+		if c.hidden() {
 			c.hide(r.Text)
 		}
 	}
@@ -275,7 +276,8 @@ func (w *walker) updateRecords(t *project.Task, sc *scope, o *outcome) error {
 			continue
 		}
 		n := h.own[len(h.own)-1]
-		if w.noteValues(h, &n, nil); h.add(n) {
+		w.noteValues(h, &n, nil)
+		if h.add(n) {
 			stale = append(stale, h.record(n.name, n.line()))
 		}
 	}

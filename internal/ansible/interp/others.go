@@ -58,7 +58,8 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 		w.stopped = err
 		return err
 	}
-	if w.at = sc.position; w.in != nil && w.recipe != nil {
+	w.at = sc.position
+	if w.in != nil && w.recipe != nil {
 		w.batch.follow(w.recipe.hosts[w.in.frame.stage])
 	}
 	if ended, err := w.hasEnded(); ended || err != nil {
@@ -96,8 +97,11 @@ func (local) lead(w *walker, once *shared, effects []effect) {
 func (local) failTogether(w *walker, key string, sc *scope, o *outcome) {
 	if o.err != nil {
 		w.batch.firstFailure(key, o.err)
-	} else if o.fatal = w.wait(sc.below(0), true); o.fatal == nil {
-		o.err = w.batch.firstFailure(key, nil)
+	} else {
+		o.fatal = w.wait(sc.below(0), true)
+		if o.fatal == nil {
+			o.err = w.batch.firstFailure(key, nil)
+		}
 	}
 }
 

@@ -186,7 +186,8 @@ func (p *Play) match() ([]string, error) {
 	p.mu.Lock()
 	p.pattern, p.matched = pattern, names
 	p.mu.Unlock()
-	switch names = slices.Clone(names); order {
+	names = slices.Clone(names)
+	switch order {
 	case "", "inventory", "reverse_inventory":
 	case "sorted", "reverse_sorted":
 		slices.Sort(names)
@@ -334,7 +335,8 @@ func (w *walker) sections(sc *scope, i int) error {
 	for ; i < len(lists); i++ {
 		done := w.expect(flush)
 		err := w.list(lists[i], sc.below(2*i+1), 0)
-		if done(); err != nil {
+		done()
+		if err != nil {
 			return err
 		}
 		if err := flush(w); err != nil {
@@ -364,7 +366,8 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 	var found string
 	var missing error
 	for _, name := range k.strings(&entry) {
-		if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
+		found, missing = k.view.Find("vars", name)
+		if missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
 			break
 		}
 	}

@@ -73,7 +73,8 @@ func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
 	} else if !private {
 		p.run.reads.answers.Store([2]string{q.Name, cmp.Or(answer, fallback)}, true)
 	}
-	if answer = cmp.Or(answer, fallback); q.Encrypt == nil {
+	answer = cmp.Or(answer, fallback)
+	if q.Encrypt == nil {
 		return answer, k.err
 	}
 	locals := jinja.DictOf("answer", answer, "scheme", k.text(q.Encrypt), "salt", k.value(q.Salt), "size", k.value(q.SaltSize))

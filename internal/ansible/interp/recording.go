@@ -16,7 +16,8 @@ import (
 // recorded implements [vars.Scope.Record] for the task with that ID.
 func (w *walker) recorded(id, name string, optional bool, compute func() (any, error)) (v any, failed error) {
 	data, replayed, err := w.driver.Record(id+" "+name, optional, func() []byte {
-		if v, failed = compute(); failed != nil && w.ctx.Err() != nil { // it was only interrupted
+		v, failed = compute()
+		if failed != nil && w.ctx.Err() != nil { // it was only interrupted
 			return nil
 		}
 		return w.run.message(sentValue).answer(v, failed).data
@@ -29,7 +30,8 @@ func (w *walker) recorded(id, name string, optional bool, compute func() (any, e
 		return nil, vars.ErrNotRecorded
 	}
 	kind, m := w.run.open(data)
-	if v, failed = m.answer(); kind != sentValue {
+	v, failed = m.answer()
+	if kind != sentValue {
 		m.fail(errDamaged)
 	}
 	if m.err != nil {
@@ -49,7 +51,8 @@ func (e *recordedError) Unwrap() error { return e.cause }
 
 // answer writes a value, or else an error.
 func (e *encoder) answer(v any, err error) *encoder {
-	if e.flags(err != nil, errors.Is(err, fs.ErrNotExist)); err == nil {
+	e.flags(err != nil, errors.Is(err, fs.ErrNotExist))
+	if err == nil {
 		return e.value(v)
 	}
 	var cause any
@@ -63,11 +66,13 @@ func (e *encoder) answer(v any, err error) *encoder {
 
 func (d *decoder) answer() (any, error) {
 	var failed, missing bool
-	if d.flags(&failed, &missing); !failed {
+	d.flags(&failed, &missing)
+	if !failed {
 		return d.value(), nil
 	}
 	err := &recordedError{text: d.traced()}
-	if err.cause, _ = d.value().(error); err.cause == nil && missing {
+	err.cause, _ = d.value().(error)
+	if err.cause == nil && missing {
 		err.cause = fs.ErrNotExist
 	}
 	return nil, err

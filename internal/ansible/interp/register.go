@@ -94,7 +94,8 @@ func (sc *scope) having(result jinja.Mapping) *scope {
 func ofWholeLoop(result jinja.Mapping) (progress, *jinja.Dict) {
 	results, _ := result.Get("results")
 	p := progress{loops: true, whole: result}
-	if p.done, _ = results.([]any); len(p.done) == 0 {
+	p.done, _ = results.([]any)
+	if len(p.done) == 0 {
 		p.current = result
 		return p, nil
 	}

@@ -32,7 +32,8 @@ func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, erro
 		}
 		counts[key]++
 		data, repeated := w.run.book.Values().Get(fmt.Sprint(key, " ", counts[key]), func() []byte {
-			if v, failed = compute(); failed != nil {
+			v, failed = compute()
+			if failed != nil {
 				return nil
 			}
 			return w.run.message(sentValue).value(v).data
@@ -41,7 +42,8 @@ func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, erro
 			return v, failed
 		}
 		_, m := w.run.open(data)
-		if v = m.value(); m.err != nil {
+		v = m.value()
+		if m.err != nil {
 			return nil, fmt.Errorf("the plan has a value that this hrun cannot read: %w", m.err)
 		}
 		return v, nil

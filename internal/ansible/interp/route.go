@@ -19,7 +19,8 @@ func (h *host) Route() (r module.Route, err error) {
 		return r, fmt.Errorf("%s runs a program on the control node: %w", c.task.Module, source.ErrConfined)
 	}
 	k := &keywords{view: c.view}
-	if r.Delegate = k.text(c.scope.keywords.DelegateTo); r.Delegate != "" {
+	r.Delegate = k.text(c.scope.keywords.DelegateTo)
+	if r.Delegate != "" {
 		l, err := c.connection()
 		if err != nil {
 			return r, err
@@ -34,7 +35,8 @@ func (h *host) Route() (r module.Route, err error) {
 
 func (h *host) Reroute(own, become bool) {
 	c := h.call
-	if c.target, c.asLogin = nil, !become; own {
+	c.target, c.asLogin = nil, !become
+	if own {
 		sc := *c.scope
 		sc.delegate, sc.keywords.DelegateTo = "", nil
 		c.scope = &sc

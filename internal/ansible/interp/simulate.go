@@ -75,7 +75,8 @@ func (c *call) simulate(action string) (module.Result, error) {
 	stand.Reads = stand.Reads || isFalse(c.task.ChangedWhen) || undecided && output != "" || k.bool(c.scope.keywords.CheckMode, false)
 	if output == "" { // nothing to judge by
 		c.task = new(*c.task)
-		if c.task.FailedWhen, c.task.Until = constantOnly(c.task.FailedWhen), nil; undecided {
+		c.task.FailedWhen, c.task.Until = constantOnly(c.task.FailedWhen), nil
+		if undecided {
 			c.task.ChangedWhen = nil
 		}
 	}
@@ -145,7 +146,8 @@ func (s simulating) equip(w *walker, sc *scope, l *vars.Scope) {
 
 func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
 	o := c.unknownOutcome(jinja.DictOf("changed", c.changes))
-	if o.waits, o.changed, v.Changed = nil, c.changes, c.changes; c.steps > 0 {
+	o.waits, o.changed, v.Changed = nil, c.changes, c.changes
+	if c.steps > 0 {
 		o.fatal = c.record(o)
 		c.mode().report(c, v, o)
 	} else if !c.directs() {

@@ -72,7 +72,8 @@ func (w *walker) runSingle(s *Single, step *program.Step) error {
 // scopeOf returns the scope around a task or a handler.
 func (w *walker) scopeOf(s *Single) *scope {
 	sc := w.in.scope(w.Play)
-	if sc.single, sc.locals = s, s.Vars.Locals; s.Role != nil {
+	sc.single, sc.locals = s, s.Vars.Locals
+	if s.Role != nil {
 		sc.roles = []*project.Role{s.Role}
 	}
 	return sc

@@ -120,7 +120,8 @@ func (c *call) sketchArguments(m module.Module) (all, known *jinja.Dict) {
 		for _, e := range args.Pairs {
 			k := keywords{view: c.view}
 			k.merge(known, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
-			if all.Delete(e.Key); k.err != nil {
+			all.Delete(e.Key)
+			if k.err != nil {
 				all.Set(e.Key, sketch(c.view, e.Value))
 			}
 		}

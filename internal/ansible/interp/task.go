@@ -196,7 +196,8 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 			return o.fatal
 		}
 		w.register(t, sc, nil, jinja.DictOf("unreachable", true, "changed", false, "msg", o.fatal.Error())) // for other hosts to see
-		if k.view = w.variables(sc, nil); k.bool(sc.keywords.AnyErrorsFatal, false) {
+		k.view = w.variables(sc, nil)
+		if k.bool(sc.keywords.AnyErrorsFatal, false) {
 			w.driver.Stop()
 		}
 		return o.fatal
@@ -218,7 +219,8 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	for i, then := range o.then {
 		done := w.expect(func(a *walker) error { return a.conclude(t, sc, &outcome{then: o.then[i+1:]}) })
 		err := then(w)
-		if done(); err != nil {
+		done()
+		if err != nil {
 			return err
 		}
 	}
@@ -229,7 +231,8 @@ func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	k := keywords{view: w.variables(sc, nil)}
 	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.view)}
 	if !sc.rescuable {
-		if w.countFailure(f); k.bool(sc.keywords.AnyErrorsFatal, false) {
+		w.countFailure(f)
+		if k.bool(sc.keywords.AnyErrorsFatal, false) {
 			w.driver.Stop()
 		}
 	}

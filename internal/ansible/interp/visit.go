@@ -37,7 +37,8 @@ func (s *visitor) handlers(tasks []*project.Task, outer *scope, selected bool) {
 
 func (s *visitor) tasks(tasks []*project.Task, outer *scope, selected bool) {
 	for _, t := range tasks {
-		if s.visits++; s.visits > project.MaxTasks { // includes can multiply
+		s.visits++
+		if s.visits > project.MaxTasks { // includes can multiply
 			return
 		}
 		sc := outer.enterBlock(t)
@@ -83,7 +84,8 @@ func (s *visitor) include(v foundTask, outer *scope) {
 		included, _ = s.loader.Tasks(name.Text, from)
 	}
 	v.opaque = included == nil
-	if s.visit(v); v.opaque {
+	s.visit(v)
+	if v.opaque {
 		return
 	}
 	sc := outer.below()

@@ -100,7 +100,8 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 	before := w.executed
 	done := w.expect(func(a *walker) error { a.unsure(); return nil }) // it does not note that the role has run
 	err := w.list(t.Block.Tasks, sc, 0)
-	if done(); !again && w.executed > before {
+	done()
+	if !again && w.executed > before {
 		w.finished = extend(w.finished, t.Role.Key)
 	}
 	if err == errEndRole {

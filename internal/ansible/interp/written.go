@@ -105,7 +105,8 @@ func (p *Play) inspect(w *Written) {
 		t, k := found.task, &found.scope.keywords
 		w.includes = w.includes || p.includes(t)
 		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
-		if w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope)); k.RunOnce != nil && !isFalse([]value.Node{*k.RunOnce}) {
+		w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope))
+		if k.RunOnce != nil && !isFalse([]value.Node{*k.RunOnce}) {
 			w.once = cmp.Or(w.once, k.RunOnce.Place.Errorf("run_once cannot be used in a function of After, since hosts cannot tell which of them get there"))
 		}
 		if t.Block != nil || len(found.scope.guessed) > 0 { // an include decides for its tasks

@@ -93,7 +93,8 @@ func (k *review) expand(v Visit, n value.Node) (patterns []string, exact bool) {
 			}
 			return part
 		}))
-		if pattern = strings.TrimSpace(pattern); !slices.Contains(patterns, pattern) {
+		pattern = strings.TrimSpace(pattern)
+		if !slices.Contains(patterns, pattern) {
 			patterns, exact = append(patterns, pattern), exact && !strings.Contains(pattern, "*")
 		}
 	}
@@ -113,7 +114,8 @@ func (k *review) find(v Visit, kind, pattern string, more ...string) (files []st
 			if filepath.IsAbs(pattern) {
 				path = pattern
 			}
-			if path = paths.Abs(path); strings.Contains(pattern, "*") {
+			path = paths.Abs(path)
+			if strings.Contains(pattern, "*") {
 				files = append(files, glob(path, strings.HasPrefix(path, paths.Abs(filepath.Join(dir, kind))+"/"))...)
 			} else if _, err := os.Stat(path); err == nil && dir != "" {
 				return []string{path}
@@ -129,7 +131,8 @@ func glob(pattern string, deep bool) (files []string) {
 	start, _, _ := strings.Cut(pattern, "*")
 	root, seen := filepath.Dir(start+"x"), 0
 	_ = filepath.WalkDir(root+"/", func(path string, e fs.DirEntry, err error) error { // unreadable files are skipped
-		switch seen++; {
+		seen++
+		switch {
 		case err != nil || seen > maxCandidates:
 			return fs.SkipAll
 		case e.IsDir() && seen > 1 && (e.Name()[0] == '.' || !deep && strings.Count(path, "/") >= strings.Count(pattern, "/")):

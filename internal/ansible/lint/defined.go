@@ -257,7 +257,8 @@ func (k *review) scanCall(v Visit) {
 		n := argument(v, key)
 		for _, item := range append([]value.Node{n}, n.Items...) {
 			for name := range strings.SplitSeq(wildcards(item.Text), ",") {
-				if name = strings.TrimSpace(name); name != "*" || key != "name" && !strings.HasPrefix(key, "host") {
+				name = strings.TrimSpace(name)
+				if name != "*" || key != "name" && !strings.HasPrefix(key, "host") {
 					k.groups = append(k.groups, name, strings.NewReplacer(" ", "_", "-", "_").Replace(name))
 				}
 			}

@@ -142,7 +142,8 @@ func (k *check) play(p *project.Play) {
 			k.add(v.Place, v.Certain() && !k.written, "%s", strings.ReplaceAll(v.Err.Error(), "\n", "; "))
 		}
 		if r := v.Role; r != nil {
-			if k.values(false, r.Params); !k.dirs[r.Dir] {
+			k.values(false, r.Params)
+			if !k.dirs[r.Dir] {
 				k.dirs[r.Dir] = true
 				k.values(false, r.Defaults, r.Vars)
 			}

@@ -146,7 +146,8 @@ func (k *review) examine(p *project.Play) {
 	k.Walk(p, func(v Visit) {
 		h.visit(v)
 		s := site{Visit: v, sure: runs && (v.Reached || h.isDue(v))}
-		if k.task(s); v.Block == nil {
+		k.task(s)
+		if v.Block == nil {
 			k.after(v, local)
 		}
 		h.notify(v.Notify, s.inside())
@@ -220,7 +221,8 @@ func (h *handlers) visit(v Visit) {
 		names = append(names, topic.Text)
 	}
 	for _, name := range names {
-		if h.names = append(h.names, name); v.In != nil {
+		h.names = append(h.names, name)
+		if v.In != nil {
 			h.names = append(h.names, v.In.Name+" : "+name, v.In.Collection+"."+v.In.Name+" : "+name)
 		}
 	}

@@ -168,7 +168,8 @@ func (k *review) lineOf(word string, n value.Node) value.Place {
 }
 
 func (k *review) evaluate(s site, u *jinja.Uses, place func(jinja.Use) value.Place) {
-	if s.depth++; s.depth > value.MaxDepth {
+	s.depth++
+	if s.depth > value.MaxDepth {
 		return
 	}
 	s.locals, s.sure = slices.Concat(s.locals, u.Locals), s.sure && !u.Dynamic
@@ -265,7 +266,8 @@ func (k *review) variable(s site, use jinja.Use, place func(jinja.Use) value.Pla
 		}
 		k.undefined[name], k.mistakes = u, append(k.mistakes, u.mistake)
 	}
-	if u.add(place(use)); s.sure && (!k.unlisted || name == "item") {
+	u.add(place(use))
+	if s.sure && (!k.unlisted || name == "item") {
 		u.sure = true
 	}
 }

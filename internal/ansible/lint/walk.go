@@ -134,7 +134,8 @@ func (k *walk) unsettled(w project.Keywords) project.Keywords {
 
 func (k *walk) tasks(tasks []*project.Task, outer frame) {
 	for _, t := range tasks {
-		if k.visits++; k.visits > project.MaxTasks { // includes can multiply
+		k.visits++
+		if k.visits > project.MaxTasks { // includes can multiply
 			return
 		}
 		if w := k.unsettled(t.Keywords); len(w.When) < len(t.When) {
@@ -147,7 +148,8 @@ func (k *walk) tasks(tasks []*project.Task, outer frame) {
 		v := Visit{Task: t, In: f.role, AllTags: slices.Compact(slices.Sorted(slices.Values(f.tags))), Handler: f.handler}
 		v.Selected = f.selected && (f.handler || k.Selects == nil || k.Selects(v.AllTags))
 		v.Defaults, v.Hidden, v.conditional, v.delegated = f.defaults, f.hidden, f.conditional, f.delegated
-		if v.roles, v.loops, v.guessed = f.roles, f.loops, f.guessed; t.Loop != nil {
+		v.roles, v.loops, v.guessed = f.roles, f.loops, f.guessed
+		if t.Loop != nil {
 			v.loops = append(slices.Clip(v.loops), t.Loop)
 		}
 		v.Reached = f.certain && v.Selected && !k.mayEnd
@@ -158,7 +160,8 @@ func (k *walk) tasks(tasks []*project.Task, outer frame) {
 			k.include(v, outer)
 		case v.isGo():
 			v.Opaque = true
-			if k.visit(v); k.Go != nil {
+			k.visit(v)
+			if k.Go != nil {
 				f.certain, f.guessed = false, true
 				k.tasks(k.Go(k.play, v.In, v.Module == project.GoHandlers), f)
 			}
@@ -174,7 +177,8 @@ func (k *walk) block(v Visit, f frame) {
 		if k.ran[r.Key] && !f.handler {
 			return
 		}
-		if f.role, f.roles = r, append(slices.Clip(f.roles), r); r.Params != nil {
+		f.role, f.roles = r, append(slices.Clip(f.roles), r)
+		if r.Params != nil {
 			f.vars = append(slices.Clip(f.vars), *r.Params)
 		}
 		if r.Key != "" && v.Certain() {
@@ -197,7 +201,8 @@ func (k *walk) block(v Visit, f frame) {
 func (k *walk) include(v Visit, outer frame) {
 	f := outer.with(project.Keywords{Vars: v.Vars})
 	f.selected, f.certain, f.includes = v.Selected, v.Certain(), append(slices.Clip(f.includes), v.Place)
-	if f.loops = v.loops; v.Apply != nil {
+	f.loops = v.loops
+	if v.Apply != nil {
 		f = f.with(*v.Apply)
 	}
 	from := project.Origin{Play: k.play, Role: f.role, File: v.Place.File, Vars: f.vars, Handlers: f.handler}

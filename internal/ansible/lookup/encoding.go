@@ -29,8 +29,11 @@ func decode(content, encoding string) (string, error) {
 	case "utf16":
 		if rest, ok := strings.CutPrefix(content, "\xfe\xff"); ok {
 			text, valid = fromUTF16(rest, binary.BigEndian)
-		} else if rest, valid = strings.CutPrefix(content, "\xff\xfe"); valid {
-			text, valid = fromUTF16(rest, binary.LittleEndian)
+		} else {
+			rest, valid = strings.CutPrefix(content, "\xff\xfe")
+			if valid {
+				text, valid = fromUTF16(rest, binary.LittleEndian)
+			}
 		}
 	case "utf16le":
 		text, valid = fromUTF16(content, binary.LittleEndian)

@@ -228,7 +228,8 @@ func filetree(c Context, terms []any, o *options) ([]any, error) {
 		if err != nil {
 			return nil, ignoreAbsent(err)
 		}
-		if t.root, t.exclude = root, exclude; strings.HasSuffix(term, "/") {
+		t.root, t.exclude = root, exclude
+		if strings.HasSuffix(term, "/") {
 			t.root = pypath.Join(root, "")
 		}
 		return t.walk("")

@@ -44,7 +44,8 @@ func (o *options) parse(term string, names string) (key, unknown string) {
 		case !slices.Contains(strings.Fields(names), name):
 			unknown = cmp.Or(unknown, name)
 		default:
-			if known = append(known, at); rest != "" && (rest[0] == '"' || rest[0] == '\'') {
+			known = append(known, at)
+			if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
 				quoted = at[1] + 1 + strings.IndexByte(rest[1:], rest[0])
 			}
 		}

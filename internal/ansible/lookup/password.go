@@ -100,13 +100,15 @@ func alphabetOf(o *options) (alphabet string) {
 	}
 	if !isList {
 		text := o.text("chars", "")
-		if sets = listOf(strings.Split(text, ",")); strings.Contains(text, ",,") {
+		sets = listOf(strings.Split(text, ","))
+		if strings.Contains(text, ",,") {
 			alphabet = ","
 		}
 	}
 	for _, set := range sets {
 		text, err := asText(set)
-		if o.fail(err); alphabets[text] != "" {
+		o.fail(err)
+		if alphabets[text] != "" {
 			text = alphabets[text]
 		}
 		alphabet += text

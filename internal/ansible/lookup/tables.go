@@ -75,7 +75,8 @@ func rows(text string, delimiter rune) iter.Seq[[]string] {
 				m := field.FindStringSubmatch(text)
 				row, text, more = append(row, strings.ReplaceAll(m[1], `""`, `"`)+m[2]), text[len(m[0]):], m[3] != ""
 			}
-			if text = strings.TrimLeft(text, "\r\n"); !yield(row) {
+			text = strings.TrimLeft(text, "\r\n")
+			if !yield(row) {
 				return
 			}
 		}
@@ -117,7 +118,8 @@ func ini(c Context, term string, o *options) (found []any, err error) {
 	matched := o.flag("re", false)
 	for key, v := range s.values.All {
 		m, err := re.Match(key.(string))
-		if matched = matched || m != nil; m != nil && v != nil {
+		matched = matched || m != nil
+		if m != nil && v != nil {
 			v, err = s.expand(v.(string), 0)
 			found = append(found, taken(v.(string)))
 		}
@@ -172,7 +174,8 @@ func (s section) read(text, name string, allowBare bool) error {
 			return fmt.Errorf("line %d is not a key and its value in a section", i+1)
 		default:
 			var v any
-			if key = s.fold(trimmed); separator > 0 {
+			key = s.fold(trimmed)
+			if separator > 0 {
 				key, v = s.fold(strings.TrimSpace(trimmed[:separator])), strings.TrimSpace(trimmed[separator+1:])
 			}
 			if _, twice := current.Lookup(key); twice {
@@ -220,7 +223,8 @@ func (s section) expand(text string, depth int) (_ string, err error) {
 		default:
 			part, err = s.expand(v.(string), depth+1)
 		}
-		if size += 1 + len(part); size > maxExpansion {
+		size += 1 + len(part)
+		if size > maxExpansion {
 			err = errors.New("the references in a value make it too long")
 		}
 		return part

@@ -49,7 +49,8 @@ func fetch(c Context, address string, o *options) ([]any, error) {
 func optionsFromVariables(c Context, o *options) error {
 	for _, name := range strings.Fields("agent:http_agent unredir_headers:unredirected_headers force timeout follow_redirects ca_path unix_socket ciphers use_gssapi") {
 		suffix, option, _ := strings.Cut(name, ":")
-		if option = cmp.Or(option, suffix); o.given[option] != nil {
+		option = cmp.Or(option, suffix)
+		if o.given[option] != nil {
 			continue
 		}
 		v, found, err := c.Var("ansible_lookup_url_" + suffix)

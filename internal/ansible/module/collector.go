@@ -47,7 +47,8 @@ const maxCalls = 32
 var errCollected = errors.New("the tasks of the call are known")
 
 func (c *collector) add(ts []tasks.Task, local bool) (Outcome, error) {
-	if c.calls++; c.calls > maxCalls || c.args.Err() != nil {
+	c.calls++
+	if c.calls > maxCalls || c.args.Err() != nil {
 		return Outcome{}, errCollected
 	}
 	for _, t := range ts {

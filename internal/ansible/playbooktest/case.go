@@ -84,7 +84,8 @@ func readCase(path string) (Case, error) {
 			}
 		}
 	}
-	if c.old = c.old || c.legacy; c.current && c.old {
+	c.old = c.old || c.legacy
+	if c.current && c.old {
 		return c, errors.New("the option current excludes old and legacy")
 	}
 	c.Container = c.Container || c.alone || c.hardened || len(c.installed)+len(c.available) > 0

@@ -28,7 +28,8 @@ func fold(events []report.Event, want run, clean func(string) string) map[string
 		if at := strings.LastIndex(call, "["); isItem && at >= 0 {
 			call = call[:at]
 		}
-		if loop = e.Stage + "\n" + call; !isItem && !further || loop != loops[e.Host] {
+		loop = e.Stage + "\n" + call
+		if !isItem && !further || loop != loops[e.Host] {
 			hosts[e.Host] = append(hosts[e.Host], task{name: name, status: status})
 		}
 		loops[e.Host] = loop

@@ -76,7 +76,8 @@ func (w workspace) client(t testing.TB, events *[]report.Event) *runner.Client {
 			if e.Kind != report.Task {
 				return
 			}
-			if *events = append(*events, e); e.Err != nil {
+			*events = append(*events, e)
+			if e.Err != nil {
 				t.Logf("%s: %s: %s: %v %s", e.Host, e.Task, e.Result, e.Err, e.Stderr)
 			}
 		}),

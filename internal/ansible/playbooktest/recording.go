@@ -98,7 +98,8 @@ func (r recording) edit(f func(run int, t *task)) recording {
 		hosts := map[string][]task{}
 		for host, tasks := range old.hosts {
 			for _, task := range tasks {
-				if f(i, &task); task.status != skipped {
+				f(i, &task)
+				if task.status != skipped {
 					hosts[host] = append(hosts[host], task)
 				}
 			}

@@ -85,7 +85,8 @@ func (x *Index) layout(k Kind, collection string) (dir, routing string) {
 	if err != nil || core.Package == "" {
 		return "", ""
 	}
-	if dir = filepath.Join(core.Package, "plugins", string(k)); k == Module {
+	dir = filepath.Join(core.Package, "plugins", string(k))
+	if k == Module {
 		dir = filepath.Join(core.Package, "modules")
 	}
 	return dir, filepath.Join(core.Package, "config", "ansible_builtin_runtime.yml")
@@ -175,7 +176,8 @@ func (x *Index) locate(k Kind, name string, collections []string, redirects int)
 	collection, rest := split(name)
 	inTable := k == Filter || k == Test
 	if collection == "" || collection == legacy {
-		if file = x.Own(k, name); file != "" || inTable && x.Own(k, anyName) != "" {
+		file = x.Own(k, name)
+		if file != "" || inTable && x.Own(k, anyName) != "" {
 			return file, true, ""
 		}
 		collections = append(slices.Clip(collections), builtin)
@@ -193,7 +195,8 @@ func (x *Index) locate(k Kind, name string, collections []string, redirects int)
 		case inTable && (candidate != builtin || x.inCoreTable(k, dir, rest)):
 			return "", true, ""
 		case !inTable:
-			if file = fileIn(k, dir, rest); file != "" {
+			file = fileIn(k, dir, rest)
+			if file != "" {
 				return file, true, ""
 			}
 		}

@@ -36,7 +36,8 @@ func shortOf(name string) string {
 
 // owner returns the collection in which a module is looked for, and its name there.
 func (x *Index) owner(name string, collections []string) (collection, rest string) {
-	if collection, rest = split(name); collection != "" && collection != legacy {
+	collection, rest = split(name)
+	if collection != "" && collection != legacy {
 		return collection, rest
 	} else if collection == legacy {
 		collections = nil

@@ -74,7 +74,8 @@ func New(ctx context.Context, configured map[string][]string, collectionsPath []
 func (x *Index) Add(dir string, playbook bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if dir = paths.Abs(dir); playbook && !slices.Contains(x.playbooks, dir) {
+	dir = paths.Abs(dir)
+	if playbook && !slices.Contains(x.playbooks, dir) {
 		x.playbooks = append(x.playbooks, dir)
 	}
 	if !slices.Contains(x.owners, dir) {

@@ -25,8 +25,10 @@ func ShortName(action string) string {
 // call sets the module and the arguments of a task, and reports whether they are valid.
 func (ld *load) call(t *Task, action value.Entry, args value.Node) bool {
 	given := []value.Node{action.Value}
-	if t.Action = action.Key; action.Key == "action" || action.Key == "local_action" {
-		if t.Action, given = ld.splitAction(action); t.Action == "" {
+	t.Action = action.Key
+	if action.Key == "action" || action.Key == "local_action" {
+		t.Action, given = ld.splitAction(action)
+		if t.Action == "" {
 			return false
 		}
 	}
@@ -86,7 +88,8 @@ func (ld *load) addArgs(t *Task, n value.Node) bool {
 		ld.fail(value.Place{}, "%w", err)
 		return false
 	}
-	if t.KeyValue = true; n.Kind == value.Verbatim {
+	t.KeyValue = true
+	if n.Kind == value.Verbatim {
 		args = verbatim(args)
 	}
 	if rest := get(args, FreeForm); rest.IsTemplate() && strings.HasPrefix(rest.Text, "{") && !takesFreeForm(t.Module) {

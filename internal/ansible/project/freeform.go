@@ -48,7 +48,8 @@ func ParseFreeForm(module, text string, at value.Place) (value.Node, error) {
 			if len(rest) == 0 && len(args.Pairs) > 0 {
 				space = ""
 			} else if !lastKept && len(rest) > 0 { // as in Ansible, an option takes the end of its line with it
-				if space = strings.TrimLeft(space, "\n"); space == "" && rest[len(rest)-1] != '\n' {
+				space = strings.TrimLeft(space, "\n")
+				if space == "" && rest[len(rest)-1] != '\n' {
 					space = " "
 				}
 			}
@@ -134,7 +135,8 @@ func unescape(s string) string {
 	var b strings.Builder
 	for {
 		before, after, found := strings.Cut(s, `\`)
-		if b.WriteString(before); !found {
+		b.WriteString(before)
+		if !found {
 			return b.String()
 		}
 		s = after

@@ -79,7 +79,8 @@ func (l *Loader) GoRolesNear(playDirs []string) (dirs []string) {
 		}
 	}
 	for _, root := range collections {
-		if root = absolute(root, ""); filepath.Base(root) != collectionsDir {
+		root = absolute(root, "")
+		if filepath.Base(root) != collectionsDir {
 			root = filepath.Join(root, collectionsDir)
 		}
 		for _, namespace := range children(root) {

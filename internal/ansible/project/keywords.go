@@ -82,7 +82,8 @@ func (ld *load) list(what string, n value.Node) []value.Node {
 func (ld *load) common(k *Keywords, s *scope) fields {
 	return fields{
 		"name": func(e value.Entry) {
-			if k.Name = e.Value.Text; e.Value.Kind >= value.List {
+			k.Name = e.Value.Text
+			if e.Value.Kind >= value.List {
 				k.Name = fmt.Sprint(e.Value.Plain("", true))
 			}
 		},

@@ -194,7 +194,8 @@ func (l *Loader) include(key request, from Origin, read func(*load, scope) []*Ta
 			s.play = &Play{Dir: l.workingDir}
 		}
 		ld.topDir = s.play.topDir
-		if s.collections = s.play.collections; s.role != nil {
+		s.collections = s.play.collections
+		if s.role != nil {
 			s.collections = s.role.collections
 		}
 		s.into.Tasks = read(ld, s)
@@ -224,13 +225,15 @@ func (l *Loader) once(key request, vars []value.Node, read func(*load, *result))
 	ld := l.begin()
 	ld.again = func(other *load) { read(other, &result{}) }
 	r = &result{}
-	if read(ld, r); len(ld.errs) > 0 {
+	read(ld, r)
+	if len(ld.errs) > 0 {
 		r = &result{err: errors.Join(ld.errs...)}
 	}
 	if key.kind != "playbook" {
 		r.sources = ld.sources
 	}
-	if l.results[key], r.expanded = r, ld.expanded; r.expanded {
+	l.results[key], r.expanded = r, ld.expanded
+	if r.expanded {
 		l.results[withVars()] = r
 	}
 	return r
@@ -368,7 +371,8 @@ func (l *Loader) parse(path string) (value.Node, error) {
 	if err != nil {
 		return value.Node{}, err
 	}
-	if data = input.Text(data); strings.HasPrefix(string(data), value.VaultHeader) {
+	data = input.Text(data)
+	if strings.HasPrefix(string(data), value.VaultHeader) {
 		return value.Node{}, fmt.Errorf("%s: %w", name, value.ErrNoVaultPassword)
 	}
 	return value.ParseLenientYAML(data, value.Place{File: name, Base: filepath.Dir(path)}, func(text string) { l.warn(warning.DuplicateKey.Label(text)) })

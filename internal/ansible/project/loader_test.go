@@ -71,7 +71,8 @@ func (p *printer) keywords(k Keywords) {
 func (p *printer) tasks(indent string, tasks []*Task, from Origin) {
 	for _, t := range tasks {
 		from := from
-		switch fmt.Fprint(p, indent); {
+		fmt.Fprint(p, indent)
+		switch {
 		case t.Role != nil:
 			from.Role = t.Role
 			fmt.Fprintf(p, "role %s in %s", strings.TrimPrefix(t.Role.Collection+"."+t.Role.Name, "."), p.loader.Shown(t.Role.Dir))
@@ -84,7 +85,8 @@ func (p *printer) tasks(indent string, tasks []*Task, from Origin) {
 			fmt.Fprint(p, t.Module)
 			p.field("args", t.Args...)
 		}
-		if p.keywords(t.Keywords); t.Loop != nil {
+		p.keywords(t.Keywords)
+		if t.Loop != nil {
 			p.field("loop_"+t.Loop.Lookup, t.Loop.Items)
 		}
 		if t.Apply != nil {

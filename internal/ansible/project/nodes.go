@@ -45,7 +45,8 @@ func items(n value.Node) []value.Node {
 	if n.Kind == value.List {
 		all = slices.Clone(n.Items)
 	}
-	if all = slices.DeleteFunc(all, func(item value.Node) bool { return item.Kind == value.Null }); len(all) == 0 {
+	all = slices.DeleteFunc(all, func(item value.Node) bool { return item.Kind == value.Null })
+	if len(all) == 0 {
 		return nil
 	}
 	return slices.Clip(all)

@@ -114,7 +114,8 @@ func (ld *load) play(n value.Node, file string, outer Keywords) *Play {
 		return p
 	}
 	f.fill(mapping(n.Place, ld.o.Defaults...))
-	if ld.only("a play", n, f); len(items(get(n, "hosts"))) == 0 && has(n, "hosts") {
+	ld.only("a play", n, f)
+	if len(items(get(n, "hosts"))) == 0 && has(n, "hosts") {
 		ld.fail(n.Place, "hosts is empty")
 	}
 	p.inherit(outer)

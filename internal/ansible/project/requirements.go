@@ -32,7 +32,8 @@ func installListed(kind, name string, dirs []string) string {
 	for _, dir := range append(near, working) {
 		for _, sub := range []string{"", kind + "s"} {
 			for _, file := range []string{"requirements.yml", "requirements.yaml"} {
-				if file = filepath.Join(dir, sub, file); !slices.Contains(required(file, kind), name) {
+				file = filepath.Join(dir, sub, file)
+				if !slices.Contains(required(file, kind), name) {
 					continue
 				}
 				if relative, err := filepath.Rel(working, file); err == nil && filepath.IsLocal(relative) {

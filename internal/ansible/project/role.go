@@ -27,7 +27,8 @@ func (ld *load) roleEntry(n value.Node, dependency bool, s scope) *Task {
 	t, name := &Task{Keywords: Keywords{Place: n.Place}}, n
 	var u use
 	if n.Kind == value.Mapping {
-		if name = get(n, "role"); name.Kind == value.Null {
+		name = get(n, "role")
+		if name.Kind == value.Null {
 			name = get(n, "name")
 		}
 		if dependency && !has(n, "role") { // the form of requirements.yml
@@ -45,7 +46,8 @@ func (ld *load) roleEntry(n value.Node, dependency bool, s scope) *Task {
 	}
 	own, before := s, len(s.into.Public)
 	own.vars = appendSet(s.vars, u.params, t.Vars)
-	if u.name = ld.name("a role", name, own); u.name == "" || !ld.role(t, u, s) {
+	u.name = ld.name("a role", name, own)
+	if u.name == "" || !ld.role(t, u, s) {
 		return nil
 	}
 	for _, r := range s.into.Public[before:] {
@@ -76,12 +78,14 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 		return false
 	}
 	r.Dir = cmp.Or(ld.o.Replace[r.Dir], r.Dir)
-	if t.Role, t.Block = r, (&Block{}); r.Collection == "" {
+	t.Role, t.Block = r, (&Block{})
+	if r.Collection == "" {
 		ld.o.Entered(r.Dir, false)
 	}
 	meta := ld.roleMeta(r)
 	r.Params = u.params
-	if r.Go = IsGoRole(r.Dir); r.Go {
+	r.Go = IsGoRole(r.Dir)
+	if r.Go {
 		u.RoleOptions = ld.goOptions(r, u.RoleOptions, t.Place)
 	} else if ignored := ld.IgnoredGo(r.Dir); ignored != "" {
 		ld.warn(warning.IgnoredGoRole.Label(ignored))
@@ -100,7 +104,8 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	s = s.within(t)
 	public := len(s.into.Public)
 	t.Block.Tasks = ld.dependencies(r, meta, s)
-	if s.into.Public = append(s.into.Public, r); u.private {
+	s.into.Public = append(s.into.Public, r)
+	if u.private {
 		s.into.Public = s.into.Public[:public]
 	}
 	forHandlers := s

@@ -152,7 +152,8 @@ func (ld *load) collectionRoots(dir string) (roots []string) {
 		all = append(all, root)
 	}
 	for _, root := range slices.Concat(all, ld.o.CollectionsPath, pythonDirs()) {
-		if root = absolute(root, ""); filepath.Base(root) != collectionsDir {
+		root = absolute(root, "")
+		if filepath.Base(root) != collectionsDir {
 			root = filepath.Join(root, collectionsDir)
 		}
 		if !slices.Contains(roots, root) {
@@ -194,7 +195,8 @@ func (ld *load) findRole(name string, at value.Place, s scope) *Role {
 	}
 	dirs := append([]string{filepath.Join(s.play.Dir, "roles")}, ld.o.RolesPath...)
 	if s.role != nil {
-		if dirs = append(dirs, filepath.Dir(s.role.Dir)); s.role.Recipe {
+		dirs = append(dirs, filepath.Dir(s.role.Dir))
+		if s.role.Recipe {
 			dirs = slices.Insert(dirs, 0, filepath.Join(s.role.Dir, "roles"))
 		}
 		for original, standIn := range ld.o.Replace {

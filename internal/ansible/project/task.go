@@ -48,7 +48,8 @@ func (ld *load) block(n value.Node, s scope) *Task {
 	t := &Task{Keywords: Keywords{Place: n.Place}, Block: &Block{}}
 	f := ld.blockFields(&t.Keywords, &s)
 	f["block"], f["rescue"], f["always"] = elsewhere, elsewhere, elsewhere
-	if ld.only("a block", n, f); !has(n, "block") {
+	ld.only("a block", n, f)
+	if !has(n, "block") {
 		ld.fail(n.Place, "rescue and always need a block")
 	}
 	s = s.within(t)

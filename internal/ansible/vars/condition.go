@@ -100,7 +100,8 @@ func (v *View) expand(n value.Node) (string, error) {
 			joined, end = interpolated(text)
 			out.WriteString(joined)
 		case strings.HasPrefix(text, "{{"):
-			if end = closing(text); end < 0 {
+			end = closing(text)
+			if end < 0 {
 				end = len(text)
 			}
 			part, err := v.splice(n, text[:end])

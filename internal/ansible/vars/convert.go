@@ -201,7 +201,8 @@ func (v *View) finish(got any, how finishing) (any, error) {
 }
 
 func (f finishing) finish(v any) (any, error) {
-	if f.depth++; f.depth > value.MaxDepth {
+	f.depth++
+	if f.depth > value.MaxDepth {
 		return nil, value.ErrDepth
 	}
 	if err := f.budget.Spend(0); err != nil {
@@ -292,7 +293,8 @@ func (f finishing) finishDict(d *jinja.Dict) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d = d.WithValues(values); !dropped {
+	d = d.WithValues(values)
+	if !dropped {
 		return d, nil
 	}
 	kept := &jinja.Dict{}

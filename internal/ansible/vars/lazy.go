@@ -55,7 +55,8 @@ func (e *evaluation) remember(m *memo, key any, name string, compute func() (any
 	e.depth++
 	o.value, o.err = compute()
 	e.depth--
-	if o.done = true; o.err != nil && e.wary { // it is tried again if it is needed
+	o.done = true
+	if o.err != nil && e.wary { // it is tried again if it is needed
 		delete(m.outcomes, key)
 	}
 	if e.lent != lent && key != any("vars") && key != any("hostvars") {
@@ -127,7 +128,8 @@ func (v *View) lazy(n value.Node, of naming) (any, error) {
 	list := make([]any, len(n.Items))
 	for i, item := range n.Items {
 		var err error
-		if list[i], err = v.item(item, i, of); err != nil {
+		list[i], err = v.item(item, i, of)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -270,7 +272,8 @@ func constant(n value.Node) (_ any, ok bool) {
 	case value.List:
 		list := make([]any, len(n.Items))
 		for i, item := range n.Items {
-			if list[i], ok = constant(item); !ok {
+			list[i], ok = constant(item)
+			if !ok {
 				return nil, false
 			}
 		}

@@ -88,7 +88,8 @@ func (l ledger) sets(name string, yield func(declaration) bool) bool {
 	latest, _ := l.set.get(name)
 	for a := latest; a != nil; a = a.earlier {
 		d := a.declaration
-		if d.replaced = a != latest; !yield(d) {
+		d.replaced = a != latest
+		if !yield(d) {
 			return false
 		}
 	}
@@ -100,7 +101,8 @@ func (l ledger) includes(name string, yield func(declaration) bool) bool {
 	replaced := false
 	for a, _ := l.included.get(name); a != nil; a = a.earlier {
 		d := a.declaration
-		if d.replaced = replaced; !yield(d) {
+		d.replaced = replaced
+		if !yield(d) {
 			return false
 		}
 		replaced = replaced || d.node.Kind != value.Mapping

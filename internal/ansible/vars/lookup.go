@@ -29,7 +29,8 @@ func (v *View) Lookup(module, plugin string, terms []any) ([]any, error) {
 
 // query runs a lookup plugin for a template at some place.
 func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.Dict) ([]any, error) {
-	if v.read.data = true; lookup.Outside(plugin) {
+	v.read.data = true
+	if lookup.Outside(plugin) {
 		v.volatile()
 	}
 	finished, err := v.finish(terms, finishing{keepOmit: true, keepUndefined: true})
@@ -197,7 +198,8 @@ func (s *surroundings) VarNames(containing string) []string {
 
 func (s *surroundings) Render(path string, options map[string]any, vars *jinja.Dict) (any, error) {
 	all := map[string]any{}
-	if maps.Copy(all, options); vars != nil {
+	maps.Copy(all, options)
+	if vars != nil {
 		all["template_vars"] = vars
 	}
 	return s.evaluateFile(path, all)

@@ -20,7 +20,8 @@ func (f finishing) finishOnDemand(v any) (_ any, err error) {
 		if d, ok := item.(jinja.Deferred); ok {
 			read = d.Value
 		}
-		if list[i], err = f.part(read); err != nil {
+		list[i], err = f.part(read)
+		if err != nil {
 			return nil, err
 		}
 	}

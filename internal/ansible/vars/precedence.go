@@ -26,8 +26,11 @@ func (v *View) declared(name string) (d declaration, ok bool) {
 			continue
 		} else if ok {
 			d.weaker = append(d.weaker, next)
-		} else if d, ok = next, true; !v.run.config.Merge {
-			break
+		} else {
+			d, ok = next, true
+			if !v.run.config.Merge {
+				break
+			}
 		}
 	}
 	return d, ok

@@ -29,12 +29,14 @@ func newGrammar(source string, random *rand.Rand) grammar {
 	g := grammar{map[string][]string{}, map[string][]string{}, random}
 	kind := ""
 	for line := range strings.Lines(source) {
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case line == "" || line[0] == '#':
 		case strings.HasSuffix(line, ">:"):
 			kind = strings.TrimSuffix(line, ":")
 		default:
-			if g.all[kind] = append(g.all[kind], strings.Split(line, " ;; ")...); g.simple[kind] == nil {
+			g.all[kind] = append(g.all[kind], strings.Split(line, " ;; ")...)
+			if g.simple[kind] == nil {
 				g.simple[kind] = g.all[kind]
 			}
 		}

@@ -110,7 +110,8 @@ func (v *View) Final(name string, n value.Node) (value.Node, error) {
 }
 
 func (v *View) final(n value.Node, of naming) (value.Node, error) {
-	if n = n.Typed(); n.Kind < value.List && !isTemplate(n) {
+	n = n.Typed()
+	if n.Kind < value.List && !isTemplate(n) {
 		if n.Form == value.Sexagesimal {
 			return Written(sexagesimal(n.Text)).At(n.Place), nil
 		}
@@ -138,7 +139,8 @@ func (v *View) final(n value.Node, of naming) (value.Node, error) {
 	}
 	for _, e := range pairs {
 		var err error
-		if e.Value, err = v.final(e.Value, naming{name: of.name, key: of.key + "." + e.Key}); err != nil {
+		e.Value, err = v.final(e.Value, naming{name: of.name, key: of.key + "." + e.Key})
+		if err != nil {
 			return e.Value, err
 		} else if e.Value.Form != value.Omitted {
 			n.Pairs = append(n.Pairs, e)
@@ -158,7 +160,8 @@ func (v *View) RenderFS(fsys fs.FS, src string) (string, error) {
 	name, source, err := v.run.readFS(fsys, src, "templates", ".")
 	if errors.Is(err, fs.ErrNotExist) {
 		var missing error
-		if source, name, missing = v.loader("")(src); !errors.Is(missing, fs.ErrNotExist) {
+		source, name, missing = v.loader("")(src)
+		if !errors.Is(missing, fs.ErrNotExist) {
 			variables.path, err = name, missing
 		}
 	} else if err == nil {
@@ -198,14 +201,16 @@ func (v *View) RenderFS(fsys fs.FS, src string) (string, error) {
 // readFS returns the first file of that name in some directories, decrypted.
 func (r *Run) readFS(fsys fs.FS, name string, dirs ...string) (file, text string, err error) {
 	for _, dir := range dirs {
-		if file = path.Join(dir, name); !fs.ValidPath(file) || path.IsAbs(name) {
+		file = path.Join(dir, name)
+		if !fs.ValidPath(file) || path.IsAbs(name) {
 			continue
 		}
 		content, err := fs.ReadFile(fsys, file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if text = string(content); err == nil && bytes.HasPrefix(content, []byte(value.VaultHeader)) {
+		text = string(content)
+		if err == nil && bytes.HasPrefix(content, []byte(value.VaultHeader)) {
 			if text, err = r.resolver.Decrypt(text); err != nil {
 				err = fmt.Errorf("%s: %w", file, err)
 			}

@@ -81,7 +81,8 @@ func syntaxOf(path string, options map[string]any) (jinja.Syntax, error) {
 	for name, into := range map[string]*bool{"trim_blocks": &trim, "lstrip_blocks": &s.LstripBlocks} {
 		if given := options[name]; given != nil {
 			var ok bool
-			if *into, ok = value.ParseBool(fmt.Sprint(given)); !ok {
+			*into, ok = value.ParseBool(fmt.Sprint(given))
+			if !ok {
 				return s, fmt.Errorf("%s must be true or false", name)
 			}
 		}

@@ -40,7 +40,8 @@ func (s *secrets) add(text string) {
 	if s.has == nil {
 		s.has = map[string]bool{}
 	}
-	if s.has[text] = true; len(text) >= longSecret {
+	s.has[text] = true
+	if len(text) >= longSecret {
 		s.long.Add(text)
 	}
 }

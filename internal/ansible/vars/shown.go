@@ -117,7 +117,8 @@ func (s *renderer) value(v any, name string, private bool) {
 
 func (s *renderer) other(v any, private bool) {
 	if text, ok := asText(v); ok {
-		if text = s.hide(text, private); text != secret.Placeholder {
+		text = s.hide(text, private)
+		if text != secret.Placeholder {
 			s.hasText = s.hasText || text != ""
 			text = strconv.Quote(shorten(text))
 		}

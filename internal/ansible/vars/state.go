@@ -55,7 +55,8 @@ func (s State) WithoutFacts() State {
 		return s.record(Edit{Kind: EditWithoutFacts})
 	}
 	s.variants = s.variants.withoutFacts(func(string) bool { return true })
-	if s.facts = nil; s.analyzed != nil {
+	s.facts = nil
+	if s.analyzed != nil {
 		return s.WithUnknownFacts("")
 	}
 	return s
@@ -221,7 +222,8 @@ func (f facts) Keys() ([]any, error) {
 }
 
 func (f facts) Get(key any) (_ any, err error) {
-	if f.State, err = f.view.withFacts(f.State); err != nil {
+	f.State, err = f.view.withFacts(f.State)
+	if err != nil {
 		return nil, err
 	}
 	wanted, _ := key.(string)

@@ -35,13 +35,15 @@ func (t *tree[V]) with(name string, v V) *tree[V] {
 	case name == c.name:
 		c.value = v
 	case name < c.name:
-		if c.left = c.left.with(name, v); c.left.priority > c.priority {
+		c.left = c.left.with(name, v)
+		if c.left.priority > c.priority {
 			top := c.left
 			c.left, top.right = top.right, &c
 			return top
 		}
 	default:
-		if c.right = c.right.with(name, v); c.right.priority > c.priority {
+		c.right = c.right.with(name, v)
+		if c.right.priority > c.priority {
 			top := c.right
 			c.right, top.left = top.left, &c
 			return top

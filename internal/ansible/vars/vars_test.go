@@ -46,7 +46,8 @@ func start(t *testing.T, s setup) *world {
 	}
 	sources := inventory.Sources{Extra: s.extra, VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{"key"}, nil }}
 	config, err := sources.ReadConfig(map[bool]string{true: filepath.Join(w.dir, "ansible.cfg")}[s.files["ansible.cfg"] != ""], func(string) string { return "" })
-	if sources.Config = config; err == nil && s.options.Inventory == nil {
+	sources.Config = config
+	if err == nil && s.options.Inventory == nil {
 		s.options.Inventory, err = sources.Load(filepath.Join(w.dir, "hosts"))
 	}
 	if err != nil {

@@ -49,7 +49,8 @@ func (s *Analysis) noteListing() {
 
 // Key returns text that is equal for two views if all that has been watched gives the same in both.
 func (w *Watch) Key(v *View) string {
-	if w.count++; w.lists {
+	w.count++
+	if w.lists {
 		return fmt.Sprint(w.count)
 	}
 	var key strings.Builder

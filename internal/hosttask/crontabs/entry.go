@@ -84,7 +84,8 @@ func (e Entry) variable(lines []string) ([]string, error) {
 	}
 	at := 0
 	if other := e.After + e.Before; other != "" {
-		if at = slices.IndexFunc(lines, sets(other)); at < 0 {
+		at = slices.IndexFunc(lines, sets(other))
+		if at < 0 {
 			return nil, fmt.Errorf("the crontab has no variable named '%s'", other)
 		} else if e.After != "" {
 			at++
@@ -96,7 +97,8 @@ func (e Entry) variable(lines []string) ([]string, error) {
 // With returns the entry with its line. When is all that precedes a job's command.
 func (e Entry) With(when, job string) Entry {
 	job = strings.Trim(job, "\r\n")
-	if e.Line = when + " " + job; e.Variable {
+	e.Line = when + " " + job
+	if e.Variable {
 		e.Line = e.Name + `="` + job + `"`
 	}
 	return e

@@ -122,7 +122,8 @@ func (a answer) Effects(string) effect.Effects {
 
 // Normal returns the answer with its value as debconf stores it, and whether each part fits in a line of its input.
 func (a answer) Normal() (_ Answer, fits bool) {
-	if a.Value = strings.TrimSpace(a.Value); a.Type == "boolean" || a.Type == "seen" {
+	a.Value = strings.TrimSpace(a.Value)
+	if a.Type == "boolean" || a.Type == "seen" {
 		a.Value = strings.ToLower(a.Value)
 	}
 	return a, !strings.Contains(a.Value, "\n") && !strings.ContainsAny(a.Package+a.Question, " \t\n|")
@@ -132,7 +133,8 @@ func (a answer) Normal() (_ Answer, fits bool) {
 func Values(got string) map[string]any {
 	all := map[string]any{}
 	for question, is := range parseAnswers(got) {
-		if all[question] = is.value; strings.HasPrefix(is.value, digest) {
+		all[question] = is.value
+		if strings.HasPrefix(is.value, digest) {
 			all[question] = "(password omitted)"
 		}
 	}

@@ -35,7 +35,8 @@ func (t Tree) Plan(got string) (tasks.Change, error) {
 	}
 	c, settles := t.Top.Attributes.Plan(f)
 	steps, settled, err := t.below().Plan(f, rest)
-	if c.Steps = append(c.Steps, steps...); !settles || !settled {
+	c.Steps = append(c.Steps, steps...)
+	if !settles || !settled {
 		c = hostfile.Unverified(c, t.Probe())
 	}
 	return c, cmp.Or(err, t.Top.Unknown(f))

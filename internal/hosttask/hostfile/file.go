@@ -105,7 +105,8 @@ func Parse(got string) (f File, rest string, err error) {
 	}
 	line, rest, _ := strings.Cut(got, "\n")
 	var ok bool
-	if f.Path, ok = strings.CutPrefix(line, "path "); !ok {
+	f.Path, ok = strings.CutPrefix(line, "path ")
+	if !ok {
 		return bad(line)
 	}
 	for rest != "" && !strings.HasPrefix(rest, "path ") && !strings.HasPrefix(rest, "\n") {
@@ -113,10 +114,12 @@ func Parse(got string) (f File, rest string, err error) {
 		switch word, value, _ := strings.Cut(line, " "); word {
 		case "at", "to":
 			line, rest, _ = strings.Cut(rest, "\n")
-			if f.Final, ok = ParseStatus(line); !ok || !path.IsAbs(value) {
+			f.Final, ok = ParseStatus(line)
+			if !ok || !path.IsAbs(value) {
 				return bad(line)
 			}
-			if f.Final.At = path.Clean(value); word == "at" {
+			f.Final.At = path.Clean(value)
+			if word == "at" {
 				f.Status = f.Final
 			}
 		case "umask":

@@ -144,7 +144,8 @@ func (l Look) forecastOwners(was File, s effect.State) (ids map[string]string, c
 
 // forecastStatus finds f.Path, and what it leads to if the look follows links.
 func (l Look) forecastStatus(f *File, s effect.State) (final effect.File, err error) {
-	if final, f.Status, err = l.locate(f.Path, s); err != nil {
+	final, f.Status, err = l.locate(f.Path, s)
+	if err != nil {
 		return final, err
 	}
 	f.Final, f.Target = f.Status, final.Target
@@ -181,7 +182,8 @@ func (l Look) locate(name string, s effect.State) (effect.File, Status, error) {
 			break
 		}
 	}
-	if status.Orphan = status.Blocked || !l.Parents; status.Blocked {
+	status.Orphan = status.Blocked || !l.Parents
+	if status.Blocked {
 		status.At = name
 	}
 	return f, status, nil
@@ -223,7 +225,8 @@ func (l Look) forecastContent(f *File, final effect.File, was File, s effect.Sta
 	sum := ""
 	for _, name := range l.Sums {
 		sum = c.Sum(name)
-		if f.Sums[name] = sum; sum == "" {
+		f.Sums[name] = sum
+		if sum == "" {
 			return effect.ErrUnpredictable
 		}
 	}

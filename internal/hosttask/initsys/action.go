@@ -18,7 +18,8 @@ func (s service) Action() sh.Script {
 		script += "case $found in\n" + hosttask.If(s.State != "", "*cannot-control=*) ;;\n") + // which fails below
 			"*) " + boot.decision(bootAnswers()) + " || exit ;;\nesac\n"
 	}
-	if s.Enabled = ""; s.State != "" {
+	s.Enabled = ""
+	if s.State != "" {
 		script += s.decision(stateAnswers())
 	}
 	return script

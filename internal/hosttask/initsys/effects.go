@@ -43,7 +43,8 @@ func (s service) Effects(got string) effect.Effects {
 	files := s.definitions()
 	e := effect.Manages([]effect.Resource{s.resource(got)})
 	e.Reads = append(e.Reads, effect.Path.Of(files...)...)
-	if e = effect.WithModel(e, s); s.Masked != "" {
+	e = effect.WithModel(e, s)
+	if s.Masked != "" {
 		e.Alters = append(e.Alters, effect.Tree.Of(files[0])...)
 	}
 	return e

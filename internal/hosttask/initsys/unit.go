@@ -163,8 +163,11 @@ func (s service) planUnit(got string) (c tasks.Change, err error) {
 	case "indirect", "alias":
 		if also := strings.Fields(p["also"]); len(also) == 0 { // it may read the same once it is enabled
 			c.Always = s.Enabled == On
-		} else if now.enabled = ToggleOf(slices.Contains(also, "enabled")); s.Enabled == On {
-			now.enabled = ToggleOf(!slices.Contains(also, "disabled"))
+		} else {
+			now.enabled = ToggleOf(slices.Contains(also, "enabled"))
+			if s.Enabled == On {
+				now.enabled = ToggleOf(!slices.Contains(also, "disabled"))
+			}
 		}
 	}
 	// Without its bus, a user's systemctl finds no unit at all.

@@ -78,7 +78,8 @@ func (s Sysctl) Tasks() (all []tasks.Task) {
 	if before != nil {
 		all = append(all, *before)
 	}
-	if all = append(all, s.edit()); after != nil {
+	all = append(all, s.edit())
+	if after != nil {
 		all = append(all, *after)
 	}
 	return all

@@ -104,7 +104,8 @@ func (k List) Edit(old string) (string, error) {
 // keys returns the keys of Text. Of several lines with one key, the last counts.
 func (k List) keys() (keys []line, err error) {
 	for _, text := range textfile.Lines(k.Text) {
-		if text = strings.TrimSpace(text); text == "" || text[0] == '#' {
+		text = strings.TrimSpace(text)
+		if text == "" || text[0] == '#' {
 			continue
 		}
 		key := parseLine(text)

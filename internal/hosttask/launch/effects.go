@@ -29,7 +29,8 @@ func (p process) Effects(got string) effect.Effects {
 			continue
 		}
 		guarded := p.guarded(pattern)
-		if e.Reads = append(e.Reads, guarded); guarded.Kind == effect.Path {
+		e.Reads = append(e.Reads, guarded)
+		if guarded.Kind == effect.Path {
 			e.Alters = append(e.Alters, effect.Mentioned.Of(guarded.Name)...)
 		}
 	}
@@ -40,7 +41,8 @@ func (p process) Effects(got string) effect.Effects {
 		e.Alters = append(e.Alters, script.Alters...)
 		return e
 	}
-	if e.Alters = nil; found == Due {
+	e.Alters = nil
+	if found == Due {
 		e.Reads = append(e.Reads, script.Reads...)
 		e = effect.With(e, effect.TraitsOf(script)|effect.Script)
 	}

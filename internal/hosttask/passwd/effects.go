@@ -182,7 +182,8 @@ func (a account) Apply(got string, s effect.State) error {
 	case err != nil, now.exists && a.UID != "" && a.UID != now.uid:
 		return effect.ErrUnpredictable
 	case !now.exists:
-		if s.SetValue(user, effect.Created); a.ownGroup(now) {
+		s.SetValue(user, effect.Created)
+		if a.ownGroup(now) {
 			s.SetValue(effect.Resource{Kind: effect.Group, Name: a.Name}, effect.Created)
 		}
 	case len(c.Steps) == 1 && c.Steps[0].Field == "groups":

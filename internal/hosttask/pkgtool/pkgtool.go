@@ -72,7 +72,8 @@ func plan(got, program string, always bool, script func(arguments []string) sh.S
 	var d installer.Difference
 	var arguments []string
 	for _, f := range all {
-		if arguments = append(arguments, f.argument); f.want != "" {
+		arguments = append(arguments, f.argument)
+		if f.want != "" {
 			d.Add(f.name, f.was, f.want)
 		}
 	}

@@ -73,7 +73,8 @@ func (r zypperRequest) command() []string {
 	if r.State == Absent {
 		return words
 	}
-	if words = append(words, "--auto-agree-with-licenses"); !r.Recommends {
+	words = append(words, "--auto-agree-with-licenses")
+	if !r.Recommends {
 		words = append(words, "--no-recommends")
 	}
 	if slices.ContainsFunc(r.Names, func(name string) bool { return !isRPM(name) && zypperSpec().FindStringSubmatch(name)[3] != "" }) {

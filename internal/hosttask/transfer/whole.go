@@ -26,7 +26,8 @@ func (d *download) Expect(checksum string) (list string, err error) {
 	case strings.Contains(sum, "://"):
 		return sum, nil
 	default:
-		if d.Sum = strings.ToLower(nonWord().ReplaceAllString(sum, "")); !hexadecimal().MatchString(d.Sum) {
+		d.Sum = strings.ToLower(nonWord().ReplaceAllString(sum, ""))
+		if !hexadecimal().MatchString(d.Sum) {
 			return "", errors.New("the digest in checksum is not hexadecimal")
 		}
 	}

@@ -42,7 +42,8 @@ func ParseResponse(output string) (r Response, err error) {
 		}
 	}
 	r.URL = r.Fields["url"]
-	if r.Code, err = strconv.Atoi(r.Fields["code"]); err != nil {
+	r.Code, err = strconv.Atoi(r.Fields["code"])
+	if err != nil {
 		return r, fmt.Errorf("the server's response has no status: %s", strings.Join(r.errors, "; "))
 	}
 	return r, nil

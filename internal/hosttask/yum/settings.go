@@ -55,7 +55,8 @@ func (t transaction) options(five bool) sh.Script {
 		return installer.Words(all)
 	}
 	// The command would take its configuration from that root, but the module uses the host's.
-	if all = append(all, "--installroot="+t.Root); five {
+	all = append(all, "--installroot="+t.Root)
+	if five {
 		return installer.Words(append(all, "--use-host-config"))
 	}
 	set("reposdir", "/etc/yum.repos.d,/etc/yum/repos.d,/etc/distro.repos.d")

@@ -108,7 +108,8 @@ func (t transaction) Question() tasks.Question {
 		if !plainName().MatchString(spec) || t.State == Latest {
 			return tasks.Question{}
 		}
-		if patterns = append(patterns, stems(spec)...); t.State != Absent {
+		patterns = append(patterns, stems(spec)...)
+		if t.State != Absent {
 			complete = append(complete, named(spec))
 		} else {
 			complete = append(complete, sh.Group(named(spec)+" || "+unprovided(spec)))

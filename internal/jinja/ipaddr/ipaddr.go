@@ -30,7 +30,8 @@ func Parse(s string) (v Value, ok bool) {
 	text, length, hasLength := strings.Cut(s, "/")
 	addr, err := netip.ParseAddr(text)
 	n, isNumber := new(big.Int).SetString(text, 10)
-	if isNumber = isNumber && text[0] != '-' && text[0] != '+'; isNumber && hasLength && n.BitLen() <= 8 { // 10/8
+	isNumber = isNumber && text[0] != '-' && text[0] != '+'
+	if isNumber && hasLength && n.BitLen() <= 8 { // 10/8
 		addr, err = netip.ParseAddr(text + ".0.0.0")
 	} else if isNumber {
 		if addr, ok = fromNumber(n, 32); !ok {

@@ -95,7 +95,8 @@ func sum(all []any) any {
 	whole, total, exact := new(big.Int), 0.0, true
 	for _, v := range all {
 		i, ok := integer(v)
-		if total, exact = total+float(v), exact && ok; exact {
+		total, exact = total+float(v), exact && ok
+		if exact {
 			whole.Add(whole, i)
 		}
 	}
@@ -123,7 +124,8 @@ func join(separator string, all []any) string {
 	texts, size := make([]string, len(all)), 0
 	for i, v := range all {
 		texts[i] = as[string](v)
-		if size += len(separator) + len(texts[i]); size > 64<<20 {
+		size += len(separator) + len(texts[i])
+		if size > 64<<20 {
 			panic(fault("the result is too large"))
 		}
 	}
@@ -208,7 +210,8 @@ func encode(v any) any {
 	}
 	var out strings.Builder
 	e := json.NewEncoder(&out)
-	if e.SetEscapeHTML(false); e.Encode(v) != nil {
+	e.SetEscapeHTML(false)
+	if e.Encode(v) != nil {
 		panic(fault("to_string does not take the type " + typeOf(v)))
 	}
 	return strings.TrimSuffix(out.String(), "\n")

@@ -207,7 +207,8 @@ func (p *parser) object() expression {
 
 func (p *parser) infix(left expression) expression {
 	operator := p.peek(0)
-	switch p.at++; operator {
+	p.at++
+	switch operator {
 	case ".":
 		if p.take("*") {
 			return project(then(left, values), p.projected(member))
@@ -280,7 +281,8 @@ func (p *parser) bracket(left expression) expression {
 	if colons == 0 && bounds[0] == nil {
 		panic(p.invalid())
 	}
-	if p.expect("]"); colons == 0 {
+	p.expect("]")
+	if colons == 0 {
 		return then(left, index(*bounds[0]))
 	}
 	return project(then(left, slice(bounds)), p.projected(projection))

@@ -104,7 +104,8 @@ func slice(bounds [3]*int) expression {
 			panic(fault("the step of a slice is zero"))
 		}
 		ends := [2]int{0, n}
-		if step = max(-n-1, min(step, n+1)); step < 0 {
+		step = max(-n-1, min(step, n+1))
+		if step < 0 {
 			ends = [2]int{n - 1, -1}
 		}
 		low, high := min(ends[0], ends[1]), max(ends[0], ends[1])

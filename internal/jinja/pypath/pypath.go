@@ -73,11 +73,13 @@ func Real(p string) string {
 	for links := 0; len(rest) > 0; {
 		next := path.Join(resolved, rest[0])
 		target, err := os.Readlink(next)
-		if rest = rest[1:]; err != nil || links == 255 {
+		rest = rest[1:]
+		if err != nil || links == 255 {
 			resolved = next
 			continue
 		}
-		if links, rest = links+1, append(names(target), rest...); path.IsAbs(target) {
+		links, rest = links+1, append(names(target), rest...)
+		if path.IsAbs(target) {
 			resolved = "/"
 		}
 	}

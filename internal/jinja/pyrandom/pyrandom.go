@@ -41,7 +41,8 @@ func FromInteger(seed *big.Int) *Generator {
 	}
 	i := 1
 	advance := func() {
-		if i++; i == size {
+		i++
+		if i == size {
 			s[0], i = s[size-1], 1
 		}
 	}

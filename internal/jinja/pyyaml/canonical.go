@@ -11,7 +11,8 @@ func (w *writer) canonical(v any) {
 			entry(i)
 			w.write(",")
 		}
-		if w.margin = outer; count > 0 {
+		w.margin = outer
+		if count > 0 {
 			w.startLine()
 		}
 		w.write(right)

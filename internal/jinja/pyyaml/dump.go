@@ -194,7 +194,8 @@ func (w *writer) pair(p Pair) {
 		w.write(":")
 	} else if w.inFlow {
 		w.indicator("?", true)
-		if w.node(p.Key, asValue); w.column > w.Width {
+		w.node(p.Key, asValue)
+		if w.column > w.Width {
 			w.startLine()
 		}
 		w.indicator(":", true)

@@ -73,7 +73,8 @@ func (r *reader) fail(n *yaml.Node, why string) any {
 }
 
 func (r *reader) read(n *yaml.Node, depth int) any {
-	if r.values++; r.err != nil || r.values > maxValues || depth > 500 {
+	r.values++
+	if r.err != nil || r.values > maxValues || depth > 500 {
 		return r.fail(n, "the value is too large, or contains itself")
 	}
 	tagged := n.Style&yaml.TaggedStyle != 0
@@ -119,7 +120,8 @@ func (r *reader) mapping(n *yaml.Node, depth int) Map {
 		}
 		for _, source := range slices.Backward(sources) {
 			m, ok := source.(Map)
-			if merged = append(merged, m...); !ok {
+			merged = append(merged, m...)
+			if !ok {
 				r.fail(pair[0], "only mappings can be merged")
 			}
 		}

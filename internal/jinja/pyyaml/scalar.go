@@ -56,7 +56,8 @@ func (w *writer) scalar(v any, as role) {
 	s := spell(v)
 	style := w.style(s, isText, as)
 	if _, encrypted := v.(Vault); encrypted {
-		if w.indicator("!vault", true); w.inFlow || as == asSimpleKey || s == "" {
+		w.indicator("!vault", true)
+		if w.inFlow || as == asSimpleKey || s == "" {
 			style = `"`
 		} else {
 			style = "|"
@@ -91,7 +92,8 @@ func (w *writer) unescaped(text []rune, quote string, mayFold bool) {
 			if afterBreak {
 				w.startLine()
 			}
-			if w.write(string(c)); c == '\'' {
+			w.write(string(c))
+			if c == '\'' {
 				w.write(quote)
 			}
 		}
@@ -111,7 +113,8 @@ func (w *writer) doubleQuoted(text []rune, mayFold bool) {
 	for i, c := range text {
 		switch {
 		case c == ' ' && mayFold && w.column > w.Width && i > 0 && i < len(text)-1 && text[i-1] != ' ':
-			if w.startLine(); text[i+1] == ' ' {
+			w.startLine()
+			if text[i+1] == ' ' {
 				w.write(`\`)
 			}
 		case !w.needsEscape(c) && !isBreak(c) && c != '"' && c != '\\':
@@ -136,7 +139,8 @@ func (w *writer) block(s string, folded bool) {
 		w.write(strconv.Itoa(w.Indent))
 	}
 	final := len(text) - utf8.RuneCountInString(strings.TrimRight(s, breaks))
-	if w.openEnded = final > 1 || final == len(text); w.openEnded {
+	w.openEnded = final > 1 || final == len(text)
+	if w.openEnded {
 		w.write("+")
 	} else if final == 0 {
 		w.write("-")

@@ -26,7 +26,8 @@ func (p *parser) expression() Expr {
 	e := p.or()
 	for p.sees("if") {
 		c := &Conditional{Pos: p.next().Pos, Then: e}
-		if c.Condition = p.or(); p.take("else") {
+		c.Condition = p.or()
+		if p.take("else") {
 			c.Else = p.expression()
 		}
 		e = c
@@ -168,7 +169,8 @@ func (p *parser) path() Expr {
 func (p *parser) subscript(of Expr, at Pos, start *token) Expr {
 	s := &Slice{Pos: at, Of: of}
 	if !p.sees(":") {
-		if s.Bounds[0] = p.tuple(p.expression); p.take("]") {
+		s.Bounds[0] = p.tuple(p.expression)
+		if p.take("]") {
 			return &Item{at, of, s.Bounds[0], p.since(start)}
 		}
 	}
@@ -185,7 +187,8 @@ func (p *parser) call(function Expr) *Call {
 	c, before := &Call{Pos: p.peek().Pos, Function: function}, len(p.braces)
 	p.tree.Calls = append(p.tree.Calls, c)
 	var terms int
-	if c.Arguments, terms = p.arguments(); c.Lookup() {
+	c.Arguments, terms = p.arguments()
+	if c.Lookup() {
 		for _, term := range p.braces[before:terms] {
 			term.Embedded = true
 		}
@@ -197,7 +200,8 @@ func (p *parser) call(function Expr) *Call {
 // arguments parses an argument list, if there is one. It also returns the length of
 // p.braces after the positional ones.
 func (p *parser) arguments() (a Arguments, braces int) {
-	if braces = len(p.braces); !p.take("(") {
+	braces = len(p.braces)
+	if !p.take("(") {
 		return a, braces
 	}
 	p.each(")", func() {
@@ -263,7 +267,8 @@ func (p *parser) constant() Expr {
 		return c
 	}
 	text := strings.Join(parts, "")
-	if c.Value = text; strings.Contains(text, "{{") {
+	c.Value = text
+	if strings.Contains(text, "{{") {
 		p.braces = append(p.braces, c)
 	}
 	return c

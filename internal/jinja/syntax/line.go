@@ -45,7 +45,8 @@ func (l *lexer) endLine() bool {
 	rest := l.rest()
 	blanks := len(rest) - len(trimLeft(rest))
 	if blanks < len(rest) {
-		if blanks = strings.LastIndexByte(rest[:blanks], '\n') + 1; blanks == 0 {
+		blanks = strings.LastIndexByte(rest[:blanks], '\n') + 1
+		if blanks == 0 {
 			return false
 		}
 	}

@@ -83,7 +83,8 @@ func (p *parser) name() string {
 // each parses comma-separated items up to end.
 func (p *parser) each(end string, item func()) {
 	for !p.take(end) {
-		if item(); !p.take(",") {
+		item()
+		if !p.take(",") {
 			p.expect(end)
 			return
 		}
@@ -97,7 +98,8 @@ func (p *parser) since(start *token) string {
 }
 
 func (p *parser) enter() {
-	if p.depth++; p.depth > maxNesting {
+	p.depth++
+	if p.depth > maxNesting {
 		panic(refused(p.peek().Pos, "the template is nested too deeply"))
 	}
 }

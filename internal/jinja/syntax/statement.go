@@ -135,14 +135,16 @@ func (p *parser) branch(t token) Statement {
 func (p *parser) loop(t token) Statement {
 	f := &For{Pos: t.Pos, Target: p.tuple(p.target)}
 	p.expect("in")
-	if f.Items = p.tuple(p.or); p.take("if") {
+	f.Items = p.tuple(p.or)
+	if p.take("if") {
 		f.Condition = p.expression()
 	}
 	f.Recursive = p.take("recursive")
 	was := p.inLoop
 	p.inLoop = true
 	f.Body = p.nested(t, "else")
-	if p.inLoop = was; p.next().text == "else" {
+	p.inLoop = was
+	if p.next().text == "else" {
 		f.Else = p.enclosed(t)
 	}
 	return f
@@ -266,7 +268,8 @@ func (p *parser) imports(t token) Statement {
 		p.expect("import")
 		for i.Names == nil || p.take(",") && !p.sees("with", "without") {
 			name := p.name()
-			if i.Names = append(i.Names, name); p.take("as") {
+			i.Names = append(i.Names, name)
+			if p.take("as") {
 				name = p.name()
 			}
 			i.Aliases = append(i.Aliases, name)

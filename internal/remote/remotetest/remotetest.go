@@ -65,11 +65,13 @@ func (e *Engine) Start(req remote.Request) *Run {
 					worker.Decline = func() { w.dead.Store(true) }
 				}
 				err := e.Work(remote.WithWorker(ctx, worker), queue)
-				if stop(); w.dead.Load() {
+				stop()
+				if w.dead.Load() {
 					continue
 				}
 				last := remote.Page{Queue: queue, Last: true}
-				if dead = false; err != nil {
+				dead = false
+				if err != nil {
 					last.Failure = err.Error()
 				}
 				r.add(last)
@@ -103,7 +105,8 @@ func (r *Run) Pages() []remote.Page {
 func (r *Run) add(p remote.Page) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.pages = append(r.pages, p); p.Last {
+	r.pages = append(r.pages, p)
+	if p.Last {
 		r.open--
 	}
 	close(r.news)

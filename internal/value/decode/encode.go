@@ -34,7 +34,8 @@ func encode(v reflect.Value, like value.Node, depth int) (n value.Node, err erro
 	if IsYAML(v.Type()) {
 		return ParseYAML(v.String(), value.Place{File: "vars.YAML"})
 	}
-	if like = like.Typed(); spells(like, v) {
+	like = like.Typed()
+	if spells(like, v) {
 		if like.Kind == value.Text {
 			like.Kind = value.Verbatim
 		}
@@ -54,7 +55,8 @@ func encode(v reflect.Value, like value.Node, depth int) (n value.Node, err erro
 		text, err := x.MarshalText()
 		return value.Node{Kind: value.Verbatim, Text: string(text)}, err
 	}
-	switch like = like.Structured(); v.Kind() {
+	like = like.Structured()
+	switch v.Kind() {
 	case reflect.String:
 		return value.Node{Kind: value.Verbatim, Text: v.String(), Secret: like.IsSource()}, nil
 	case reflect.Slice, reflect.Array:

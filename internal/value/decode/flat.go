@@ -96,7 +96,8 @@ func hasSecret(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if seen[t] || isSecret(t) {
 		return isSecret(t)
 	}
-	switch seen[t] = true; t.Kind() {
+	seen[t] = true
+	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		return hasSecret(t.Elem(), seen)
 	case reflect.Struct:
@@ -157,7 +158,8 @@ func (open Opener) Open(n value.Node) (value.Node, error) { return open(n) }
 func (f FlatField) Decode(n value.Node, open Opener) []Fault {
 	d := decoder{variable: f.Name, resolver: open, flat: true}
 	target := field{f.Name, f.Name, IsRequired(f.Field), f.Value}
-	if f.Value.SetZero(); n.Typed().Kind == value.Null && target.required {
+	f.Value.SetZero()
+	if n.Typed().Kind == value.Null && target.required {
 		d.fault(n.Place, "", "", fmt.Errorf("%w, and must not be null", ErrRequired))
 	} else {
 		d.assign(target, n, n.Place, "")
@@ -171,7 +173,8 @@ func (f FlatField) Unset(others func() []string) []Fault {
 	d := decoder{variable: f.Name}
 	if IsRequired(f.Field) && f.Value.IsZero() {
 		hint := spelling.Suggestion(spelling.Nearest(f.Name, others()))
-		if hint = strings.Replace(hint, "did you mean", "is it misspelled as", 1); hint == "" {
+		hint = strings.Replace(hint, "did you mean", "is it misspelled as", 1)
+		if hint == "" {
 			hint = fmt.Sprintf("; set it in the inventory, or with -e %s=VALUE", f.Name)
 		}
 		d.fault(value.Place{}, "", "", fmt.Errorf("%w, but not set%s", ErrRequired, hint))

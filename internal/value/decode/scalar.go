@@ -28,7 +28,8 @@ func decodeScalar(n value.Node, into reflect.Value) error {
 		}
 		return nil
 	case *time.Duration:
-		if *target, err = time.ParseDuration(s); err != nil {
+		*target, err = time.ParseDuration(s)
+		if err != nil {
 			return fmt.Errorf("%q is not a duration, such as 20s or 1m30s", s)
 		}
 		return nil

@@ -72,7 +72,8 @@ func withSpaces(text string) string {
 // flowYAML writes a node on one line.
 func flowYAML(n value.Node) string {
 	var parts []string
-	switch n = n.Typed(); n.Kind {
+	n = n.Typed()
+	switch n.Kind {
 	case value.Null:
 		return "null"
 	case value.Boolean:

@@ -34,7 +34,8 @@ func (r *Resolver) LookUpFile(name string) (string, error) {
 				return "", err
 			}
 			data, err := input.File(r.Context(), path, input.Secret)
-			if data = input.Value(data); strings.HasPrefix(string(data), value.VaultHeader) {
+			data = input.Value(data)
+			if strings.HasPrefix(string(data), value.VaultHeader) {
 				return r.vaulted(string(data))
 			}
 			if !errors.Is(err, fs.ErrNotExist) {

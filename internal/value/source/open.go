@@ -98,7 +98,8 @@ func (r *Resolver) fromFile(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if value = input.Value(value); len(value) > 0 && bytes.IndexByte(value, '\n') == len(value)-1 { // a key in PEM needs its last newline
+	value = input.Value(value)
+	if len(value) > 0 && bytes.IndexByte(value, '\n') == len(value)-1 { // a key in PEM needs its last newline
 		value = bytes.TrimSuffix(value[:len(value)-1], []byte("\r"))
 	}
 	return string(value), nil

@@ -20,7 +20,8 @@ func (r *Rendering) lookup(plugin, term string) (value string, err error) {
 		return "", source.ErrConfined
 	case plugin == "env":
 		var set bool
-		if value, set = os.LookupEnv(term); !set {
+		value, set = os.LookupEnv(term)
+		if !set {
 			return "", fs.ErrNotExist
 		}
 		hidden = secret.IsCoreName(term) || secret.IsCoreName(r.name)

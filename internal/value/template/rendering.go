@@ -46,7 +46,8 @@ func (r *Rendering) Convert(name string, n value.Node) (_ any, err error) {
 	if err = errors.Join(err, r.budget.Spend(len(n.Text))); err != nil {
 		return nil, err
 	}
-	switch n = n.Typed(); {
+	n = n.Typed()
+	switch {
 	case n.IsSource():
 		return sourceMapping{nodeMapping{r, name, n}}, nil
 	case n.Kind == value.Mapping:
@@ -54,7 +55,8 @@ func (r *Rendering) Convert(name string, n value.Node) (_ any, err error) {
 	case n.Kind == value.List:
 		all := make([]any, len(n.Items))
 		for i, item := range n.Items {
-			if all[i], err = r.Convert(name, item); err != nil {
+			all[i], err = r.Convert(name, item)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -134,7 +136,8 @@ func (r *Rendering) mapping(m jinja.Mapping) (value.Node, error) {
 			return n, err
 		}
 		e := value.Entry{Place: r.at, Key: k.Text, KeyKind: k.Kind, SecretKey: k.Secret}
-		if e.Value, err = r.node(val); err != nil {
+		e.Value, err = r.node(val)
+		if err != nil {
 			return n, err
 		}
 		n.Pairs = append(n.Pairs, e)

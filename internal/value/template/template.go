@@ -92,17 +92,20 @@ func (e *evaluation) expand(scope Scope, name string, n value.Node) (_ value.Nod
 	if !n.HasTemplate() {
 		return n, nil
 	}
-	if n = n.Typed(); n.Kind == value.Text {
+	n = n.Typed()
+	if n.Kind == value.Text {
 		return e.render(scope, name, n)
 	}
 	n.Items, n.Pairs = slices.Clone(n.Items), slices.Clone(n.Pairs)
 	for i, item := range n.Items {
-		if n.Items[i], err = e.expand(scope, name, item); err != nil {
+		n.Items[i], err = e.expand(scope, name, item)
+		if err != nil {
 			return n.Items[i], err
 		}
 	}
 	for i, p := range n.Pairs {
-		if n.Pairs[i].Value, err = e.expand(scope, secret.InnerName(name, p.Key), p.Value); err != nil {
+		n.Pairs[i].Value, err = e.expand(scope, secret.InnerName(name, p.Key), p.Value)
+		if err != nil {
 			return n.Pairs[i].Value, err
 		}
 	}

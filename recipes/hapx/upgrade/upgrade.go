@@ -58,7 +58,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r.Upgrade.Outage = cmp.Or(r.Upgrade.Outage, hapx.Upgrade{}.WithDefaults().Outage+r.Grace(len(nodes)))
@@ -108,7 +109,8 @@ func (r Recipe) turns(inv *inventory.Inventory, nodes []inventory.Host) (t turns
 	for _, n := range nodes {
 		t.nodes = append(t.nodes, n.Name)
 	}
-	if t.client, err = health.Prober(inv, nodes, r.Upgrade.From); err != nil {
+	t.client, err = health.Prober(inv, nodes, r.Upgrade.From)
+	if err != nil {
 		return t, fmt.Errorf("upgrade: %w", err)
 	}
 	if slices.Contains(t.nodes, t.client.Name) {

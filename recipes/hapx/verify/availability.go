@@ -13,7 +13,8 @@ func (r Recipe) availability(p *recipes.Play) error {
 	if err != nil || len(nodes) == 0 {
 		return nil // the other stages report it
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return nil // likewise
 	}
 	r = r.WithDefaults()

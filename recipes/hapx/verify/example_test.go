@@ -35,7 +35,8 @@ func Example() {
 	}
 	described := true
 	for _, stage := range play.Stages {
-		if described = described && stage.Name != "machines"; described {
+		described = described && stage.Name != "machines"
+		if described {
 			continue // those of hapx
 		}
 		fmt.Printf("--- %s of %s, changes nothing: %v\n", stage.Name, stage.Hosts[0].Name, stage.ReadOnly())

@@ -56,7 +56,8 @@ func (r Recipe) details(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r = r.WithDefaults()

@@ -34,7 +34,8 @@ done`
 // compact drops the comments of a script that every run sends.
 func compact(script string) (short string) {
 	for line := range strings.Lines(script) {
-		if line = strings.TrimLeft(line, "\t\n"); !strings.HasPrefix(line, "#") {
+		line = strings.TrimLeft(line, "\t\n")
+		if !strings.HasPrefix(line, "#") {
 			short += line
 		}
 	}

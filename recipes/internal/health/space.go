@@ -39,7 +39,8 @@ func (s Space) withDefaults() Space {
 
 // Validate rejects an invalid percentage or directory.
 func (s Space) Validate() error {
-	if s = s.withDefaults(); s.Most < 1 || s.Most > 100 {
+	s = s.withDefaults()
+	if s.Most < 1 || s.Most > 100 {
 		return fmt.Errorf("%d percent, want 1 to 100", s.Most)
 	}
 	if slices.ContainsFunc(s.Directories, func(d string) bool { return !strings.HasPrefix(d, "/") }) {

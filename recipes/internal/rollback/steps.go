@@ -208,7 +208,8 @@ func (a accepted) Question() tasks.Question {
 
 // Plan quotes the last line, which has the agent's summary.
 func (accepted) Plan(got string) (c tasks.Change, err error) {
-	if got = strings.TrimSpace(got); got == "" {
+	got = strings.TrimSpace(got)
+	if got == "" {
 		return c, nil
 	}
 	why := strings.TrimPrefix(got[strings.LastIndexByte(got, '\n')+1:], "ocf-exit-reason:")

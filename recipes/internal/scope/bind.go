@@ -86,7 +86,8 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 		return faults
 	}
 	faults := bindAll()
-	if r.Secrets = s.conceal(fields); faults != nil && r.Secrets != nil {
+	r.Secrets = s.conceal(fields)
+	if faults != nil && r.Secrets != nil {
 		faults = bindAll() // now without quoting what a template has made of them
 	}
 	for _, b := range all {
@@ -143,7 +144,8 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 	}
 	n, found, err := view.Declaration(f.Name)
 	own := found && b.defined && reflect.DeepEqual(n, b.node)
-	if b.found = found; found && err == nil && !lazy {
+	b.found = found
+	if found && err == nil && !lazy {
 		b.value, err = view.Final(f.Name, n)
 	}
 	switch {

@@ -170,7 +170,8 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 	switch {
 	case f.Struct == nil:
 	case b != nil:
-		if b.addTo(r, f); !changed && !b.opened && (b.found || !f.Assigned()) {
+		b.addTo(r, f)
+		if !changed && !b.opened && (b.found || !f.Assigned()) {
 			return own, false, nil
 		}
 		like, own.set = b.value, changed || f.Assigned()
@@ -190,7 +191,8 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 		}
 		own.set = f.Assigned()
 	}
-	if own.node, err = decode.Encode(f.Value, like); err != nil {
+	own.node, err = decode.Encode(f.Value, like)
+	if err != nil {
 		err = fmt.Errorf("%s: %w", f.Name, err)
 	}
 	return own, true, err
@@ -199,7 +201,8 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 // evaluate returns a final value. It has templates only in a vars.YAML, which may read the variables so far.
 func (s *Scope) evaluate(r vars.Ranked, own ownValue) (_ any, err error) {
 	if own.node.HasTemplate() {
-		if own.node, err = s.View(r).Final(own.name, own.node); err != nil {
+		own.node, err = s.View(r).Final(own.name, own.node)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -107,7 +107,8 @@ func (s *Scope) From(file string, line int) {
 
 // View returns the host's variables and facts, with those of a role.
 func (s *Scope) View(r vars.Ranked) *vars.View {
-	if s.run.Mask(r); s.Walk != nil {
+	s.run.Mask(r)
+	if s.Walk != nil {
 		return s.Walk.View(r)
 	}
 	sc, magic := vars.Scope{Gather: s.gather, Search: s.dirs, Ahead: s.guessed}, jinja.DictOf("playbook_dir", paths.Abs(s.dirs[0]))
@@ -149,7 +150,8 @@ func (s *Scope) gather(of *inventory.Host) (vars.State, error) {
 	}
 	if !known {
 		// Going on with another host's facts lets a loop over hostvars ask for all at once.
-		if s.Incomplete = true; s.standIn != nil {
+		s.Incomplete = true
+		if s.standIn != nil {
 			return *s.standIn, nil
 		}
 		return vars.State{}, jinja.Unknown{Cause: "the facts of " + of.Name}

@@ -52,7 +52,8 @@ func (c *cluster) create(t *testing.T, s settings) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.slot, err = labtest.Reserve(); err != nil {
+	c.slot, err = labtest.Reserve()
+	if err != nil {
 		t.Fatal(err)
 	}
 	c.Lab = labtest.Existing(c.slot.Name, filepath.Join(dir, "lab.yaml"), c.slot.Port, c.binary)

@@ -25,7 +25,8 @@ func (p *play) restore(last run) string {
 		next := fresh(last)
 		if len(next) == 0 {
 			last = p.verify()
-			if next = fresh(last); len(next) == 0 {
+			next = fresh(last)
+			if len(next) == 0 {
 				break
 			}
 		}

@@ -329,8 +329,11 @@ func (p *play) steady(limit time.Duration, holds func() bool) bool {
 			if time.Since(began) > limit {
 				return false
 			}
-		} else if times++; times == 3 {
-			return true
+		} else {
+			times++
+			if times == 3 {
+				return true
+			}
 		}
 	}
 }

@@ -100,7 +100,8 @@ func (s site) undisturbed(t *testing.T, vips []string, args ...string) {
 func (s site) fails(t *testing.T, code int, want string, args ...string) {
 	t.Helper()
 	out, errs, got := s.Run(t, append([]string{"apply"}, args...)...)
-	if out += errs; got != code || !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+	out += errs
+	if got != code || !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 		t.Errorf("%v: exit %d, want %d and %q:\n%s", args, got, code, want, out)
 	}
 }

@@ -23,7 +23,8 @@ printf '%s\n' 'permit debian as root' 'permit debian as app' 'permit nopass debi
 		h, _ := containers.Inventory.Host("box")
 		h.Connection.Become, h.Connection.TrustNew = b, true
 		var err error
-		if s.inv, err = inventory.New(inventory.Host{Name: h.Name, Connection: h.Connection}); err != nil {
+		s.inv, err = inventory.New(inventory.Host{Name: h.Name, Connection: h.Connection})
+		if err != nil {
 			t.Fatal(err)
 		}
 		return s

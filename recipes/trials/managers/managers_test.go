@@ -117,7 +117,8 @@ func (c cluster) retire(t *testing.T, recipe string) {
 	}
 	for _, node := range nodes() {
 		for line := range strings.Lines(c.On(t, node, remains)) {
-			if line = strings.TrimSpace(line); !regexp.MustCompile(kept).MatchString(line) {
+			line = strings.TrimSpace(line)
+			if !regexp.MustCompile(kept).MatchString(line) {
 				t.Errorf("left on %s: %s", node, line)
 			}
 		}

@@ -66,7 +66,8 @@ func Describe(t testing.TB, example, name, port string, edits ...string) *Lab {
 	}
 	l := &Lab{Name: name, Dir: t.TempDir(), Port: port}
 	if os.Getenv("HRUN_KEEP_LAB") != "" {
-		if l.Dir, err = os.MkdirTemp("", "hrun-lab-"); err != nil {
+		l.Dir, err = os.MkdirTemp("", "hrun-lab-")
+		if err != nil {
 			t.Fatal(err)
 		}
 		t.Logf("the lab is left in %s", l.Dir)

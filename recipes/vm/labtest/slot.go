@@ -24,7 +24,8 @@ func Reserve() (*Slot, error) {
 	for number := firstPort; number <= lastPort; number++ {
 		port := strconv.Itoa(number)
 		slot := &Slot{Name: "t" + port, Port: port}
-		if slot.lock, err = net.ListenPacket("udp4", "127.0.0.1:"+port); err == nil {
+		slot.lock, err = net.ListenPacket("udp4", "127.0.0.1:"+port)
+		if err == nil {
 			return slot, nil
 		}
 	}

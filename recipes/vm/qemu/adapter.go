@@ -49,7 +49,8 @@ func adapters(l lab.Lab, m lab.Machine) ([]adapter, error) {
 		a := adapter{nic: parent(k.Network), mac: strings.ToLower(strings.ReplaceAll(k.MAC, "-", ":")), nat: k.Network.Kind == lab.NAT}
 		slot, found := strings.CutPrefix(a.nic, "enp0s")
 		var err error
-		if a.slot, err = strconv.Atoi(slot); !found || err != nil || a.slot < firstSlot || a.slot > lastSlot || strconv.Itoa(a.slot) != slot {
+		a.slot, err = strconv.Atoi(slot)
+		if !found || err != nil || a.slot < firstSlot || a.slot > lastSlot || strconv.Itoa(a.slot) != slot {
 			return nil, fmt.Errorf("nic %s: a virtual machine's interface must be one of enp0s%d to enp0s%d, or a VLAN on one", k.Network.NIC, firstSlot, lastSlot)
 		}
 		i := slices.IndexFunc(all, func(other adapter) bool { return other.nic == a.nic })

@@ -124,7 +124,8 @@ func difference(s tasks.Step) string {
 	only := func(a, b string) string {
 		var lines []string
 		for line := range strings.Lines(a) {
-			if line = strings.TrimSuffix(line, "\n"); !strings.Contains("\n"+b+"\n", "\n"+line+"\n") {
+			line = strings.TrimSuffix(line, "\n")
+			if !strings.Contains("\n"+b+"\n", "\n"+line+"\n") {
 				lines = append(lines, line)
 			}
 		}

@@ -32,7 +32,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r.Recipe = r.Settled()

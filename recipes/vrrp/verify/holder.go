@@ -45,7 +45,8 @@ func (r Recipe) holder(nodes []inventory.Host, routers []keepalived.Named) recip
 					continue
 				}
 				var err error
-				if m.view, err = parse(s.Text); err != nil {
+				m.view, err = parse(s.Text)
+				if err != nil {
 					p.faults.Add(n.Host+": "+err.Error(), "")
 					continue
 				}

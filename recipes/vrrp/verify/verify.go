@@ -52,7 +52,8 @@ func (r Recipe) Health(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+	r.Proxy, err = r.Proxy.Load(p.Inventory)
+	if err != nil {
 		return err
 	}
 	r.Recipe = r.Settled()

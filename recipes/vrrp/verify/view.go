@@ -113,7 +113,8 @@ func parse(text string) (v view, err error) {
 		case "hears":
 			from, priority, _ := strings.Cut(rest, " ")
 			a := advertisement{}
-			if a.from, err = netip.ParseAddr(from); err == nil {
+			a.from, err = netip.ParseAddr(from)
+			if err == nil {
 				a.priority, err = strconv.Atoi(priority)
 			}
 			if err != nil {

@@ -50,7 +50,8 @@ type conn struct {
 // Session starts a [oneoff.Session].
 func (c conn) Session(ctx context.Context, s oneoff.Session) (_ *transport.Shell, err error) {
 	if s.Terminal != nil { // the client needs one, and so does the container
-		if c.Conn, err = c.target.exec(c.host, "-i", "-t", "--env=TERM="+s.Terminal.Type).Dial(ctx, c.host); err != nil {
+		c.Conn, err = c.target.exec(c.host, "-i", "-t", "--env=TERM="+s.Terminal.Type).Dial(ctx, c.host)
+		if err != nil {
 			return nil, err
 		}
 	}

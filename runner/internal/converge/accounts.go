@@ -103,7 +103,8 @@ func hasAccount(all []inventory.Host, in inventory.Host) bool {
 // found takes note of the markers in the current account. Those of other accounts that no flow
 // has claimed yet can still be claimed.
 func (h *Host) found(l leftover) {
-	if h.leftover = l; h.probes != nil && !hasAccount(h.listed, h.inventory) {
+	h.leftover = l
+	if h.probes != nil && !hasAccount(h.listed, h.inventory) {
 		h.listed = append(h.listed, h.inventory)
 	}
 	for _, file := range l.files {
@@ -203,7 +204,8 @@ func (d *driver) runAs(in inventory.Host, script session.Script, purpose string)
 }
 
 func (d *driver) Mark(pending bool, records ...program.Record) error {
-	if d.noteMarks(pending, records); len(records) == 0 || d.Check() {
+	d.noteMarks(pending, records)
+	if len(records) == 0 || d.Check() {
 		return nil
 	}
 	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, records) })

@@ -99,14 +99,16 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
 		l.Early = it.early && timed
-		if l.Assumes = it.assumes; i+1 < len(plans) {
+		l.Assumes = it.assumes
+		if i+1 < len(plans) {
 			l.Reply = it.reply
 		}
 		l.Sequel = p.settlement()
 		if len(plans) > 1 || it.presumed {
 			l.Edit = it.edit
 		}
-		if l.Login, l.Notify = it.step.Login, it.notify; !p.mayCount() {
+		l.Login, l.Notify = it.step.Login, it.notify
+		if !p.mayCount() {
 			l.Notify = nil
 		} else if !p.change.Empty() {
 			l.Notify = it.markersToWrite()

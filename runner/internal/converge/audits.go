@@ -57,7 +57,8 @@ func (c *flowChain) assume(it *item) (o program.Outcome, ok bool) {
 	if c.audits == nil || c.assumed >= firstAssumed+c.audits.credit {
 		return o, false
 	}
-	if it.reply = c.audits.expected(it.step); it.reply == nil {
+	it.reply = c.audits.expected(it.step)
+	if it.reply == nil {
 		return o, false
 	}
 	c.assumed++
@@ -86,7 +87,8 @@ func (d *driver) pastAudits(p plan, ahead program.Lookahead, chain *flowChain, d
 	before, assumes := head, false
 	for i, it := range longer.items {
 		assumes = assumes || i == len(chain.items) || it.step.ID != chain.items[i].step.ID || before.reply != nil && before.reply.Status != 0
-		if it.assumes, before = assumes, it; !assumes {
+		it.assumes, before = assumes, it
+		if !assumes {
 			longer.items[i], chain.items[i].reply = chain.items[i], it.reply
 		}
 	}

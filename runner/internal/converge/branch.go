@@ -64,7 +64,8 @@ func (it *item) expand(r program.Result) *expansion {
 	in.dynamic, in.lazy = true, false
 	e.items, e.warnings = it.host.add(made.Steps, in), made.Warnings
 	for _, added := range descendants(e.items) {
-		if added.independent = it.independent; added.task != nil {
+		added.independent = it.independent
+		if added.task != nil {
 			mask.AddTask(added.task)
 		}
 	}

@@ -64,14 +64,17 @@ func (d *driver) run() error {
 	before := markerForecast{maps.Clone(h.markers.pending), maps.Clone(h.markers.maybe)}
 	result, known, err := it.call().Run(d.ctx, own, around)
 	result.Changed = d.result.Changed
-	if d.result = result; d.Check() {
+	d.result = result
+	if d.Check() {
 		*h.markers = before
 	}
 	d.adopt(notices, around.Notices)
 	switch {
 	case d.Check():
-		if it.result, it.unknown = result, it.unknown || !known && err == nil; result.Changed || it.unknown {
-			if h.markers.add(it); len(it.notify) > 0 {
+		it.result, it.unknown = result, it.unknown || !known && err == nil
+		if result.Changed || it.unknown {
+			h.markers.add(it)
+			if len(it.notify) > 0 {
 				h.markPending()
 			}
 		}
@@ -80,7 +83,8 @@ func (d *driver) run() error {
 	case it.frames():
 		return d.dropCopies()
 	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
-		if it.noteNotified(); replayed { // the journal may answer in the host's place, so its records are listed again
+		it.noteNotified()
+		if replayed { // the journal may answer in the host's place, so its records are listed again
 			h.doubtMarkers(it.notify)
 		}
 		return own.Mark(true, recordsOf(it.notify)...)
@@ -107,7 +111,8 @@ func (d *driver) later(yield func(*program.Step) bool) {
 				return
 			}
 		case it.local():
-			if d.beside = append(d.beside, it); !d.Check() && it.seen != nil && !it.plan().settled() { // its change outdates the rest
+			d.beside = append(d.beside, it)
+			if !d.Check() && it.seen != nil && !it.plan().settled() { // its change outdates the rest
 				return
 			}
 		case it.step.Kind != program.After: // it involves other hosts

@@ -42,7 +42,8 @@ func (c *chain) handle(r session.Result) {
 		c.verify(c.position[r.ID], r)
 	case c.failure == nil || c.then && c.ended: // a new observation, or a guard that timed out
 		it := h.items[r.ID]
-		if h.seen.record(it, r, h.seen.now()); it.early && !it.reported && !r.TimedOut() {
+		h.seen.record(it, r, h.seen.now())
+		if it.early && !it.reported && !r.TimedOut() {
 			h.seen.spend(it) // the chain may have ended because the shell's login is outdated
 		}
 	}
@@ -103,7 +104,8 @@ func (c *chain) verify(i int, r session.Result) {
 // fail records a failed try. The host cannot run Plan, so it may already have applied
 // later links; those keep their own results.
 func (c *chain) fail(i int, err error) {
-	if c.finish(i); c.failure == nil {
+	c.finish(i)
+	if c.failure == nil {
 		c.failure = &failedTry{plan: c.plans[i], started: true, err: err}
 	} else {
 		c.plans[i].item.lastErr = err

@@ -57,7 +57,8 @@ func (p plan) check(ctx context.Context) error {
 	default:
 		rejected := p
 		rejected.err, rejected.predicted = p.rejected, false // a validator may read anything
-		if rejected = rejected.excused(); !rejected.waiting() {
+		rejected = rejected.excused()
+		if !rejected.waiting() {
 			return p.fail(p.rejected)
 		}
 		p = rejected
@@ -79,7 +80,8 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 		return err
 	}
 	p.announce(ctx, result)
-	if p.report(result); p.counts() || result != report.Planned {
+	p.report(result)
+	if p.counts() || result != report.Planned {
 		it.host.markers.add(it)
 	}
 	return nil

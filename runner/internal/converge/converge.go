@@ -42,7 +42,8 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	for ; len(plans) > 0; plans = plans[1:] {
 		if h.fleet.cfg.Check && (!plans[0].item.forecast().Empty() || plans[0].restsOnOldLists()) {
 			var err error
-			if plans[0], err = plans[0].item.planOnline(ctx); err != nil {
+			plans[0], err = plans[0].item.planOnline(ctx)
+			if err != nil {
 				return err
 			}
 		}

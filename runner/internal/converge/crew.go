@@ -104,7 +104,8 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*membe
 			if failed != nil {
 				before := h.Outcome.Problems()
 				defer func() {
-					if k.failed = h.Outcome.Problems() > before; k.failed && k.recorded == nil {
+					k.failed = h.Outcome.Problems() > before
+					if k.failed && k.recorded == nil {
 						failed(h, h.Outcome.unreached)
 					}
 				}()
@@ -139,7 +140,8 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 					since = f.changes.Load()
 				}
 				due[i].host.seen.resume(since)
-				if due[i].run(); others != nil {
+				due[i].run()
+				if others != nil {
 					due[i].publish()
 				}
 			})

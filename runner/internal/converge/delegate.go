@@ -45,7 +45,8 @@ func (it *item) addRemote(d *Host) {
 	if !it.dynamic && !remote.lazy {
 		d.eager = true
 	}
-	if d.list(remote); it.held != nil {
+	d.list(remote)
+	if it.held != nil {
 		d.visits++
 		remote.revision = d.visits
 	}
@@ -99,7 +100,8 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 		if hasOwnShell(it.step) && d.refuses(to) {
 			to = asLogin(to)
 		}
-		if d.redirect(to); session.SameLogin(own.Connection, d.inventory.Connection) {
+		d.redirect(to)
+		if session.SameLogin(own.Connection, d.inventory.Connection) {
 			defer d.redirect(own) // both shells stay open
 		}
 		defer d.unlist(remote)
@@ -337,7 +339,8 @@ func (it *item) observeRemote(ctx context.Context) error {
 // unlist frees the ID of the step that the host has just done for a flow, since many hosts may
 // delegate to one. The next visit has another revision.
 func (h *Host) unlist(it *item) {
-	if it.held = nil; it.reported && it.id == len(h.items)-1 {
+	it.held = nil
+	if it.reported && it.id == len(h.items)-1 {
 		h.items = h.items[:it.id]
 	}
 }

@@ -39,7 +39,8 @@ func (p plan) event(r report.Result) report.Event {
 		Kind: report.Task, Stage: it.stage, Host: it.owner.Name, ID: it.step.ID, Type: it.eventType(), Task: it.step.Title,
 		Result: r, Found: p.change.Found, Err: p.err, Took: p.took,
 	}
-	if e.Bridged = it.step.Bridged; it.step.Hidden || e.Bridged {
+	e.Bridged = it.step.Bridged
+	if it.step.Hidden || e.Bridged {
 		if !onlyRefreshes(p.change) { // that reveals nothing, and decides whether the host is in sync
 			e.Found = ""
 		}
@@ -113,7 +114,8 @@ func (p plan) report(r report.Result) {
 		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
 	}
 	p.discount(&e)
-	if explain(h, &e); it.held != nil {
+	explain(h, &e)
+	if it.held != nil {
 		p.hold(e)
 		return
 	}
@@ -124,7 +126,8 @@ func (p plan) report(r report.Result) {
 		it.noteNotified()
 	}
 	e.Command = p.command(e)
-	if e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown; e.Unchecked {
+	e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown
+	if e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++
 	}
 	it.owner.Outcome.count(e.Result)

@@ -68,7 +68,8 @@ func (p plan) command(e report.Event) *report.Command {
 		c.Line = string(apply)
 	}
 	if script, ok := errors.AsType[*fault.ScriptError](e.Err); ok {
-		if c.Status = script.Status; script.What == "probe" {
+		c.Status = script.Status
+		if script.What == "probe" {
 			c.Line = string(probe)
 		}
 	} else if out := p.item.output; out != nil && out.Err == nil && e.Result == report.Changed {

@@ -34,7 +34,8 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 	err := h.conn.retry(ctx, func() error {
 		results, err := h.run(ctx, factScripts(h.fleet.cfg, needs)...)
 		for i, r := range results {
-			if inARow++; !r.TimedOut() {
+			inARow++
+			if !r.TimedOut() {
 				inARow = 0
 			}
 			if r.Err != nil {

@@ -38,7 +38,8 @@ type driver struct {
 }
 
 func (h *Host) addFlow(it *item) {
-	if h.pauses = true; h.probes == nil {
+	h.pauses = true
+	if h.probes == nil {
 		h.probes = map[probeKey][]int{}
 	}
 	if it.step.Name != "" {
@@ -80,7 +81,8 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 		err = it.fail(err)
 	}
 	it.reported, it.result, it.differs = true, d.result, h.pending
-	if it.unknown = it.unknown && (!it.result.Changed || it.call() != nil); it.result.Changed {
+	it.unknown = it.unknown && (!it.result.Changed || it.call() != nil)
+	if it.result.Changed {
 		it.noteNotified()
 	}
 	switch {
@@ -147,13 +149,15 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		if s.On != nil {
 			return d.delegate(it, ahead)
 		}
-		if h.hold(it); borrowed { // the later steps expect the other account
+		h.hold(it)
+		if borrowed { // the later steps expect the other account
 			ahead = nil
 		}
 		return d.converge(it, ahead)
 	})
 	finish()
-	if it.held = nil; it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
+	it.held = nil
+	if it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
 		err = nil // a later link of the chain has failed
 	} else if err == nil && it.reply != nil {
 		err = it.result.Err
@@ -222,7 +226,8 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 	work := func() error {
 		for proposed = nil; !it.reported && !d.inSyncBySimilar(it); {
 			it.presumed = first && d.presume(it)
-			if first = false; !it.presumed {
+			first = false
+			if !it.presumed {
 				if err := d.observe(it, ahead); err != nil {
 					return err
 				}
@@ -234,8 +239,11 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 			}
 			if o := d.propose(p, ahead); o != nil && it.presumed { // other hosts rely on an offer
 				continue
-			} else if proposed = o; o != nil {
-				break
+			} else {
+				proposed = o
+				if o != nil {
+					break
+				}
 			}
 			if !it.presumed {
 				if err := d.beforeChange(p); err != nil {
@@ -246,7 +254,8 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
 			enlisted = append(enlisted, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
-			if h.reviewSources(chain); len(d.Batch().Hosts) > 1 { // other hosts are changing, too
+			h.reviewSources(chain)
+			if len(d.Batch().Hosts) > 1 { // other hosts are changing, too
 				for _, scouted := range beyond {
 					h.seen.spend(scouted)
 				}
@@ -254,7 +263,8 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 			if it.presumed && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
 				h.notePending(h.inventory, it.notify)
 			}
-			if d.afterChain(chain.items); err != nil {
+			d.afterChain(chain.items)
+			if err != nil {
 				return err
 			}
 		}

@@ -47,10 +47,12 @@ type flowChain struct {
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
 	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome, writesSources: d.host.mayHaveSources()}
-	if p.item.edit, p.item.reply = nil, nil; !c.open {
+	p.item.edit, p.item.reply = nil, nil
+	if !c.open {
 		return c
 	}
-	if c.passes = d.granted.covers; s.Ordering().Free {
+	c.passes = d.granted.covers
+	if s.Ordering().Free {
 		c.passes = func(*program.Step, program.Edit) bool { return true }
 	}
 	if c.position == nil || !d.mayPass() {
@@ -86,7 +88,8 @@ func (c *flowChain) note(p plan) {
 	for _, s := range p.change.Steps {
 		c.bytes += len(s.Do)
 	}
-	if c.open = p.change.Always || ok && e.Status != ""; !ok {
+	c.open = p.change.Always || ok && e.Status != ""
+	if !ok {
 		return
 	}
 	p.item.edit = &e
@@ -148,7 +151,8 @@ func (d *driver) enlist(c *flowChain, due []*item) []*item {
 	h, verified := d.host, map[int]bool{}
 	for _, it := range c.items {
 		it.held, it.early = &held{}, true
-		if h.events.Mask.AddTask(it.task); it.edit == nil {
+		h.events.Mask.AddTask(it.task)
+		if it.edit == nil {
 			h.list(it)
 			continue
 		}
@@ -163,7 +167,8 @@ func (it *item) resume(old *item) {
 	if !old.early || old.step.ID != it.step.ID || old.result.Changed || old.result.Err != nil {
 		return
 	}
-	if it.declines = old.declines; old.started != nil {
+	it.declines = old.declines
+	if old.started != nil {
 		it.started = new(*old.started)
 		it.started.item = it
 	}

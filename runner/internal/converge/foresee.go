@@ -195,7 +195,8 @@ func (p plan) excused() plan {
 	if !p.predicted && (h.pending || !it.forecast().Empty()) { // a model's task fails only over what it reads
 		cause = it.owner.lastChange()
 	}
-	if cause = cmp.Or(cause, it.uncertainty(p.from)); cause != "" {
+	cause = cmp.Or(cause, it.uncertainty(p.from))
+	if cause != "" {
 		p.err = waitError{mayOverlap, cmp.Or(it.forecast().LikelyFix(), cause), p.err}
 	}
 	return p

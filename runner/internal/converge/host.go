@@ -85,7 +85,8 @@ func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 func (h *Host) counts() report.Counts {
 	c := h.Outcome.counts
 	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
-		if c.Trips = h.session.Status().Trips + h.lanes.trips(); h.recovered() {
+		c.Trips = h.session.Status().Trips + h.lanes.trips()
+		if h.recovered() {
 			c.Trips += m.trips
 		}
 	}

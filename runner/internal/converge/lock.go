@@ -102,7 +102,8 @@ func (l *Lock) Release() {
 // ReleaseAll gives up the locks that the run holds. No host may be at work.
 func (f *Fleet) ReleaseAll() {
 	f.Locally(All, slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
-		if h.Lock.Release(); h.mirror != nil {
+		h.Lock.Release()
+		if h.mirror != nil {
 			h.mirror.lock.Held = false
 		}
 	})

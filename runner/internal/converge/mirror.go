@@ -80,7 +80,8 @@ func (h *Host) status(delegate bool) journal.Status {
 	if o.absent != nil {
 		s.Outcome.AbsentUntil = o.absent.Stage
 	}
-	if s.Lock = h.Lock.current(); h.Lock.conflict != nil {
+	s.Lock = h.Lock.current()
+	if h.Lock.conflict != nil {
 		s.Lock.Conflict = log.Pack(h.Lock.conflict)
 	}
 	h.mirror.lock = s.Lock

@@ -21,7 +21,8 @@ func (it *item) trackMarkers(r report.Result) {
 	switch m := it.marker(); {
 	case h.probes == nil || h.fleet.cfg.Check:
 	case m != nil && (r == report.Changed || r == report.OK):
-		if h.forgetMarker(*m); r == report.Changed {
+		h.forgetMarker(*m)
+		if r == report.Changed {
 			set(&h.cleared, m.File(), true)
 		}
 	case it.held != nil: // the flow keeps track of its own
@@ -72,8 +73,11 @@ func (d *driver) learnMarkers(markers []program.Marker) error {
 			m, _ := program.MarkerOf(file)
 			if _, old := h.unclaimed[file]; !slices.Contains(files, file) {
 				h.forgetMarker(m)
-			} else if h.notePending(h.inventory, []program.Marker{m}); !old {
-				set(&h.notified, file, true)
+			} else {
+				h.notePending(h.inventory, []program.Marker{m})
+				if !old {
+					set(&h.notified, file, true)
+				}
 			}
 		}
 		clear(h.doubted)
@@ -97,7 +101,8 @@ func (d *driver) notices(own program.Driver) (all []program.Notice, failed error
 		for i, hd := range handlers {
 			markers[i] = hd.Marker
 		}
-		if failed = d.learnMarkers(markers); failed != nil {
+		failed = d.learnMarkers(markers)
+		if failed != nil {
 			return nil
 		}
 		for i, m := range markers {
@@ -140,13 +145,15 @@ func (d *driver) adopt(before, after []program.Notice) {
 		if n == before[i] {
 			continue
 		}
-		if set(&h.notified, m.File(), n.Now); !d.Check() {
+		set(&h.notified, m.File(), n.Now)
+		if !d.Check() {
 			continue
 		}
 		if n.Now || !n.Earlier {
 			set(&h.markers.pending, m.Name, n.Now)
 		}
-		if delete(h.markers.maybe, m.Name); n.Maybe != "" {
+		delete(h.markers.maybe, m.Name)
+		if n.Maybe != "" {
 			why, rest, _ := strings.Cut(n.Maybe, " ")
 			set(&h.markers.maybe, m.Name, error(waitError{why: why, step: rest}))
 		}

@@ -62,7 +62,8 @@ func (a *alterations) add(e program.Edit) {
 	was := former{kind: e.Was}
 	switch e.Was {
 	case effect.Regular:
-		if was.size = e.Size; e.Links > 1 && !slices.Contains(a.shared, was) {
+		was.size = e.Size
+		if e.Links > 1 && !slices.Contains(a.shared, was) {
 			a.shared = append(a.shared, was)
 		}
 	case effect.Absent:

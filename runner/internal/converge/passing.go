@@ -70,7 +70,8 @@ func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
 		set(&o.claims, s.ID, c)
 		return len(o.claims) < d.claims.size
 	}
-	if d.claims.next(); !add(p) {
+	d.claims.next()
+	if !add(p) {
 		return nil
 	}
 	_ = fault.Protect(func() error { // the step that panics will do so again
@@ -182,7 +183,8 @@ func (r *readings) extend(task []claim) bool {
 		read = append(read, c.sources...)
 	}
 	slices.Sort(read)
-	if read = slices.Compact(read); r.altered.concern(read) {
+	read = slices.Compact(read)
+	if r.altered.concern(read) {
 		return false
 	}
 	for name := range own.byName {

@@ -100,7 +100,8 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	mine.Slept = f.sleeps.Load() > sleeps
 	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
 	p.arrive(mine, earlier)
-	if listening.Wait(); err == nil && p.Context.Err() == nil {
+	listening.Wait()
+	if err == nil && p.Context.Err() == nil {
 		err = p.adopt(mine, arrivals, due, theirs)
 	}
 	if err != nil {

@@ -121,7 +121,8 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 		b.Probes[i].Ahead = i > 0
 	}
 	return h.session.Do(d.ctx, b, func(r session.Result) {
-		if h.seen.record(h.items[r.ID], r, now); r.ID != it.id {
+		h.seen.record(h.items[r.ID], r, now)
+		if r.ID != it.id {
 			h.seen.settleTimeout(h.items[r.ID], false)
 		}
 	})
@@ -174,7 +175,8 @@ func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flo
 	}
 	d.expect(it, func(changing bool, peek program.Peek) {
 		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
-			if chain.open = chain.open && how == program.Certain; chain.open {
+			chain.open = chain.open && how == program.Certain
+			if chain.open {
 				if o, err := peek(s, how); chain.open {
 					return o, err
 				}
@@ -222,7 +224,8 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 	}
 	_ = fault.Protect(func() error { // the step that panics will do so again
 		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return program.Outcome{}, program.ErrEnough
 			}
 			if s.Probing.Outbound {

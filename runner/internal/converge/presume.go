@@ -73,7 +73,8 @@ func (sc *scout) peek(s *program.Step, _ program.Confidence) (program.Outcome, e
 		holder, it.reported = it, true
 		h.enqueue(it)
 	}
-	if it.seen = holder.seen; it.seen != nil {
+	it.seen = holder.seen
+	if it.seen != nil {
 		if p := it.planTask(); p.err == nil || p.change.Expected != "" {
 			return program.Outcome{}, program.ErrEnough
 		}

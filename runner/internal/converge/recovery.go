@@ -50,7 +50,8 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 	}
 	for _, k := range due {
 		h, s, replays := k.host, worked[k.host.Name], replaying[k.host.Name] != nil
-		if h.mirror.result = nil; s != nil {
+		h.mirror.result = nil
+		if s != nil {
 			note(s)
 		}
 		if replays || s != nil || h.recovered() && h.mirror.past.Latest.Job == p.job {

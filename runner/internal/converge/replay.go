@@ -32,7 +32,8 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 	if h.recovered() && len(h.mirror.past.Calls) > 0 {
 		past := h.mirror.past
 		was := past.Calls[0]
-		if past.Calls = past.Calls[1:]; was.Method == method && was.Key == key && r.ctx.Err() == nil {
+		past.Calls = past.Calls[1:]
+		if was.Method == method && was.Key == key && r.ctx.Err() == nil {
 			h.pending = was.Pending
 			return was.Call, errorOf(was.Call)
 		}
@@ -54,7 +55,8 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 	case *program.Unreachable:
 		c.ErrKind, cause = "unreachable", e.Err
 	}
-	if c.Err = p.Log.Pack(cause); method == journal.CallDo {
+	c.Err = p.Log.Pack(cause)
+	if method == journal.CallDo {
 		h.settleIntent(key)
 	}
 	progress := h.progress()
@@ -169,7 +171,8 @@ func (r recorder) Wait(position []int) error {
 
 func (r recorder) Claim(handler string, belongs func(program.Record) bool) (claimed []program.Record) {
 	c, _ := r.call(journal.CallClaim, handler, func(c *journal.Call) (err error) { // the next call fails, too
-		if claimed = r.driver.Claim(handler, belongs); len(claimed) > 0 {
+		claimed = r.driver.Claim(handler, belongs)
+		if len(claimed) > 0 {
 			c.Changed = true
 			c.Value, err = json.Marshal(claimed)
 		}

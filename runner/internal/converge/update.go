@@ -149,7 +149,8 @@ func (u *Update) askRank(ctx context.Context) error {
 	case word == "free":
 		u.Idle = true
 	default:
-		if u.Rank, err = strconv.Atoi(word); err != nil {
+		u.Rank, err = strconv.Atoi(word)
+		if err != nil {
 			return u.part.first().fail(fmt.Errorf("rank printed %q: %w", word, errors.Unwrap(err)))
 		}
 	}

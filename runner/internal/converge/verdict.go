@@ -70,7 +70,8 @@ func (d *driver) Report(v program.Verdict) error {
 	last.Found, last.Tries = cmp.Or(v.Message, last.Found), max(v.Tries, last.Tries)
 	switch {
 	case v.Err != nil:
-		if last.Result, last.Err = report.Failed, v.Err; v.Rescued || d.flow.handled {
+		last.Result, last.Err = report.Failed, v.Err
+		if v.Rescued || d.flow.handled {
 			last.Result = report.Rescued
 		}
 		last.Source = v.Place
@@ -108,10 +109,12 @@ func (d *driver) Report(v program.Verdict) error {
 	}
 	for i, e := range events {
 		e.Playbook, e.Continued = true, i+1 < len(events) && events[i+1].Result == e.Result
-		if e.Place, e.Role, e.Unnamed, e.Spent = v.Site.Place, v.Site.Role, v.Site.Unnamed, 0; i == len(events)-1 {
+		e.Place, e.Role, e.Unnamed, e.Spent = v.Site.Place, v.Site.Role, v.Site.Unnamed, 0
+		if i == len(events)-1 {
 			e.Spent = d.clock.lap(h)
 		}
-		if e.Type = report.TypeTask; v.Handler {
+		e.Type = report.TypeTask
+		if v.Handler {
 			e.Type = report.TypeHandler
 		}
 		if v.Hidden {
@@ -172,7 +175,8 @@ func (d *driver) events(v program.Verdict) (events []report.Event) {
 		events = append(events, e)
 	}
 	if len(events) == 0 && v.Changed {
-		if one.Result = report.Changed; d.Check() {
+		one.Result = report.Changed
+		if d.Check() {
 			one.Result = report.Planned
 		}
 	}
@@ -191,7 +195,8 @@ func (d *driver) bridged(e report.Event, v program.Verdict) report.Event {
 		dry = dry || step.event.Bridged && !step.outcome.Change.Always
 	}
 	if d.Check() {
-		if e.Digest = v.Bridged.Digest; v.Waits == nil {
+		e.Digest = v.Bridged.Digest
+		if v.Waits == nil {
 			e.Found = "according to the module's own check"
 			if d.Pending() && !v.Changed {
 				e.Found += ", before the changes above"

@@ -30,7 +30,8 @@ func Texts(s *program.Step, task tasks.Task) (texts []string) {
 // The text is not whole if the task has secrets.
 func Lasting(s *program.Step) (text string, whole bool) {
 	work := workOf(s, s.Task)
-	if whole = !hasSecrets(work); whole {
+	whole = !hasSecrets(work)
+	if whole {
 		text = definition(work, true)
 	}
 	return text + " as " + s.User, whole

@@ -225,7 +225,8 @@ func (b *builder) missing(play *recipes.Play) error {
 			needs = append(needs, n)
 		}
 	}
-	if b.run.settle(waiting, (*converge.Host).PostponeFact); len(needs) == 0 {
+	b.run.settle(waiting, (*converge.Host).PostponeFact)
+	if len(needs) == 0 {
 		return nil
 	}
 	return &recipes.NeedsError{Needs: needs}

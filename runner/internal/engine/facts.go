@@ -39,7 +39,8 @@ func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Fa
 	r.fleet.Announce(names)
 	r.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
 		gathered := h.Gather(ctx, of[h], independent)
-		if answers.Set(h, maps.Clone(gathered[h.Name])); each != nil {
+		answers.Set(h, maps.Clone(gathered[h.Name]))
+		if each != nil {
 			r.results.Call(func() { each(h.Name, gathered) })
 		}
 	})

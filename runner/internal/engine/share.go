@@ -67,7 +67,8 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 		err, summary.Interrupted = nil, true
 	}
 	if aborted, ok := context.Cause(run).(*abortedError); ok {
-		if ending.Aborted = true; !fault.Is[*journal.LeftError](aborted.why) {
+		ending.Aborted = true
+		if !fault.Is[*journal.LeftError](aborted.why) {
 			err = errors.Join(aborted.why, err)
 		}
 	}

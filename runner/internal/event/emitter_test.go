@@ -21,7 +21,8 @@ func TestJoinedWarningsAreAcceptedOneByOne(t *testing.T) {
 	} {
 		var got warnings
 		em := Emitter{Reporter: &got, Accepted: func(_ string, name warning.Name) bool { return name == accepted }}
-		if em.WarnOf("web", joined); !slices.Equal(got, want) {
+		em.WarnOf("web", joined)
+		if !slices.Equal(got, want) {
 			t.Errorf("with %s accepted: got %q, want %q", accepted, got, want)
 		}
 	}

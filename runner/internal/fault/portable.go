@@ -99,7 +99,8 @@ func kinds() []kind {
 		kindOf("host-work", func(e *program.HostWorkError, c *coder) { c.name(&e.Host).text(&e.Stage).cause(&e.Err) }),
 		kindOf("placed", func(e *program.PlacedError, c *coder) {
 			place := e.Caller.String()
-			if c.name(&place).number(&e.Caller).cause(&e.Err); e.Caller.String() != place { // another executable
+			c.name(&place).number(&e.Caller).cause(&e.Err)
+			if e.Caller.String() != place { // another executable
 				e.Caller = 0
 			}
 		}),
@@ -112,7 +113,8 @@ func kinds() []kind {
 			if e.ErrorFormat != nil {
 				text = e.Error()
 			}
-			if c.text(&text).causes(&e.Errors); c.reading && text != "" {
+			c.text(&text).causes(&e.Errors)
+			if c.reading && text != "" {
 				e.ErrorFormat = func([]error) string { return text }
 			}
 		}),
@@ -217,8 +219,11 @@ func (c *coder) name(fields ...*string) *coder {
 	for _, f := range fields {
 		if !c.reading {
 			c.Fields = append(c.Fields, *f)
-		} else if *f = ""; len(c.Fields) > 0 {
-			*f, c.Fields = c.Fields[0], c.Fields[1:]
+		} else {
+			*f = ""
+			if len(c.Fields) > 0 {
+				*f, c.Fields = c.Fields[0], c.Fields[1:]
+			}
 		}
 	}
 	return c
@@ -239,7 +244,8 @@ func (c *coder) text(fields ...*string) *coder {
 func (c *coder) number(field any) *coder {
 	v := reflect.ValueOf(field).Elem()
 	digits := strconv.FormatInt(v.Int(), 10)
-	if c.name(&digits); c.reading {
+	c.name(&digits)
+	if c.reading {
 		n, _ := strconv.ParseInt(digits, 10, 64)
 		v.SetInt(n)
 	}
@@ -248,7 +254,8 @@ func (c *coder) number(field any) *coder {
 
 func (c *coder) flag(field *bool) *coder {
 	word := strconv.FormatBool(*field)
-	if c.name(&word); c.reading {
+	c.name(&word)
+	if c.reading {
 		*field = word == "true"
 	}
 	return c
@@ -256,7 +263,8 @@ func (c *coder) flag(field *bool) *coder {
 
 func list[T any](c *coder, field *[]T, element func(*T)) {
 	n := len(*field)
-	if c.number(&n); c.reading && n > 0 {
+	c.number(&n)
+	if c.reading && n > 0 {
 		*field = make([]T, min(n, len(c.Fields)))
 	}
 	for i := range *field {

@@ -213,7 +213,8 @@ func parseOwner(text string) *effect.File {
 		return nil
 	}
 	f := &effect.File{UID: uid, GID: gid}
-	if f.User, f.Group, _ = strings.Cut(fields[2], ":"); f.User == "" || f.User == "UNKNOWN" {
+	f.User, f.Group, _ = strings.Cut(fields[2], ":")
+	if f.User == "" || f.User == "UNKNOWN" {
 		f.User = fields[0]
 	}
 	if f.Group == "" || f.Group == "UNKNOWN" {

@@ -75,7 +75,8 @@ func (v *View) Packages() (map[string]string, error) {
 			}
 		}
 	}
-	if cause = cmp.Or(cause, causes[""]); cause != "" {
+	cause = cmp.Or(cause, causes[""])
+	if cause != "" {
 		return nil, &UnknownError{cause}
 	}
 	return causes, nil

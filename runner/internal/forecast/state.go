@@ -214,7 +214,8 @@ func (v *View) give(f *effect.File, a effect.Attributes) (err error) {
 	if f.Type != effect.Link || f.Mode == 0 {
 		f.Mode = a.Mode
 	}
-	if f.UID, f.User, err = v.owner(effect.User, a.Owner, f.UID, f.User); err != nil {
+	f.UID, f.User, err = v.owner(effect.User, a.Owner, f.UID, f.User)
+	if err != nil {
 		return err
 	}
 	f.GID, f.Group, err = v.owner(effect.Group, a.Group, f.GID, f.Group)

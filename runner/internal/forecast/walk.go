@@ -53,7 +53,8 @@ func (v *View) walkUntil(name string, follow bool, stop func(place) bool) (at pl
 			continue
 		}
 		at = v.child(dir, part, rest)
-		if at.via = via; at.doubt != nil {
+		at.via = via
+		if at.doubt != nil {
 			return at, rest, &UnknownError{at.doubt.cause}
 		} else if stop(at) {
 			return at, rest, nil
@@ -65,10 +66,12 @@ func (v *View) walkUntil(name string, follow bool, stop func(place) bool) (at pl
 			way = append(way, at)
 			continue
 		}
-		if links++; links > maxLinks {
+		links++
+		if links > maxLinks {
 			return at, rest, effect.ErrUnpredictable
 		}
-		if rest = at.Target + "/" + rest; path.IsAbs(at.Target) {
+		rest = at.Target + "/" + rest
+		if path.IsAbs(at.Target) {
 			way = way[:1]
 		}
 	}
@@ -88,7 +91,8 @@ func (v *View) child(dir place, name, rest string) place {
 	full := path.Join(dir.Path, name)
 	at := place{key: diskKey(full), replaced: dir.replaced, cleared: dir.cleared}
 	e, changed := v.own.entries[full]
-	if at.cleared = at.cleared || e.cleared; !changed && !dir.cleared {
+	at.cleared = at.cleared || e.cleared
+	if !changed && !dir.cleared {
 		e, changed = v.machine.shared.entries[full]
 	}
 	switch {
@@ -103,7 +107,8 @@ func (v *View) child(dir place, name, rest string) place {
 		at.key = ""
 	case dir.Type == effect.Directory:
 		at.File, at.hidden = v.disk.lstat(full, rest)
-		if at.origin = full; at.Type == effect.Regular && at.Links > 1 {
+		at.origin = full
+		if at.Type == effect.Regular && at.Links > 1 {
 			at.key = at.Inode
 		}
 	}

@@ -28,7 +28,8 @@ func AccountOf(h, listed inventory.Host) Account {
 		Host: h.Name, State: c.State, Scope: c.Scope, Become: c.Become,
 		Address: changed(was.Address, c.Address), User: changed(was.User, c.User), Port: changed(was.Port, c.Port),
 	}
-	if a.Become.Password = ""; c.Kind == inventory.Local {
+	a.Become.Password = ""
+	if c.Kind == inventory.Local {
 		a.Machine, _ = os.Hostname()
 	}
 	return a

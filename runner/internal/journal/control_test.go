@@ -34,7 +34,8 @@ func (l *lab) exists(names ...string) bool {
 func (l *lab) held() setup {
 	return stages(func(p *recipes.Play) {
 		p.Stage("s", l.hosts, role(func(h *recipes.Host) {
-			if l.configure(h, nil); h.Name == "b1" {
+			l.configure(h, nil)
+			if h.Name == "b1" {
 				h.Do(command.Run{Name: "hold", Script: sh.Lines(
 					"echo hold >>"+sh.Word(l.path("b1", "log")), "echo >"+sh.Word(l.path("started")),
 					"until [ -e "+sh.Word(l.path("go"))+" ]; do echo waiting; sleep 0.05; done", "echo >"+sh.Word(l.path("finished")),

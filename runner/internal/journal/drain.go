@@ -35,7 +35,8 @@ func (u *underWay) rest(host string) {
 	if u.byHost[host] == nil {
 		return
 	}
-	if delete(u.byHost, host); u.drained != nil && len(u.byHost) == 0 {
+	delete(u.byHost, host)
+	if u.drained != nil && len(u.byHost) == 0 {
 		close(u.drained)
 	}
 }
@@ -66,7 +67,8 @@ func (l *Log) Announce(ctx context.Context, p Progress, open, starting []Intent)
 func (l *Log) drain(grace context.Context) {
 	drained := make(chan struct{})
 	l.mu.Lock()
-	if l.underWay.drained = drained; len(l.underWay.byHost) == 0 {
+	l.underWay.drained = drained
+	if len(l.underWay.byHost) == 0 {
 		close(drained)
 	}
 	l.mu.Unlock()

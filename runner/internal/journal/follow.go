@@ -100,7 +100,8 @@ func (f *follower) read(next remote.Page) error {
 }
 
 func workerError(queue, failure string) error {
-	if failure = strings.TrimSpace(failure); failure == "" {
+	failure = strings.TrimSpace(failure)
+	if failure == "" {
 		failure = "it has left the run without a result"
 	}
 	return fmt.Errorf("the worker of queue %s: %s", queue, failure)
@@ -140,7 +141,8 @@ func (f *follower) finish(ctx context.Context, queues []string, check bool) (rep
 	if f.begun && !check && !sum.Interrupted && (left || successorFailed) {
 		err = errors.Join(err, remote.ErrIncomplete)
 	}
-	if sum.Failed = err != nil; len(sum.Hosts) > 0 {
+	sum.Failed = err != nil
+	if len(sum.Hosts) > 0 {
 		f.out.Report(report.Event{Kind: report.Done, Time: time.Now(), Summary: &sum})
 	}
 	return sum, err

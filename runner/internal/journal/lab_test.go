@@ -43,7 +43,8 @@ func newLab(t *testing.T) *lab {
 	}
 	l.write(text.String(), "hosts.ini")
 	var err error
-	if l.inv, err = inventory.Load(l.path("hosts.ini")); err != nil {
+	l.inv, err = inventory.Load(l.path("hosts.ini"))
+	if err != nil {
 		t.Fatal(err)
 	}
 	l.hosts = l.inv.Hosts()
@@ -72,7 +73,8 @@ func (l *lab) files() map[string]string {
 		paths, _ := filepath.Glob(l.path(pattern))
 		for _, path := range paths {
 			name := strings.TrimPrefix(path, l.dir)
-			if all[name] = strings.Join(l.words(name), " "); strings.Contains(name, "/owed/") {
+			all[name] = strings.Join(l.words(name), " ")
+			if strings.Contains(name, "/owed/") {
 				all[name] = "pending"
 			}
 		}

@@ -248,7 +248,8 @@ func (l *Log) Save(p Progress, urgent bool) {
 	defer l.mu.Unlock()
 	l.release(p.Host)
 	l.underWay.settle(p)
-	if l.open.progress = append(l.open.progress, p); urgent {
+	l.open.progress = append(l.open.progress, p)
+	if urgent {
 		l.hurry()
 	}
 }

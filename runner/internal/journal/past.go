@@ -102,7 +102,8 @@ func (h *HostPast) add(p Progress) {
 		}
 		h.Values[c.Key] = append(h.Values[c.Key], c.Value)
 	default:
-		if h.Calls = append(h.Calls, PastCall{*c, p.Job, p.Pending}); c.Method == CallDo {
+		h.Calls = append(h.Calls, PastCall{*c, p.Job, p.Pending})
+		if c.Method == CallDo {
 			delete(h.Intents, c.Key)
 		}
 	}

@@ -115,7 +115,8 @@ func (l *Log) Listen(ctx context.Context, round int, status func(*Status), quest
 				question(*s.Question)
 			}
 		}
-		if r.others = nil; len(r.arrivals) == l.others {
+		r.others = nil
+		if len(r.arrivals) == l.others {
 			arrivals = r.arrivals
 			delete(l.rounds.byNumber, round)
 			return true, nil
@@ -133,7 +134,8 @@ func (l *Log) Listen(ctx context.Context, round int, status func(*Status), quest
 func (l *Log) share(s shared, urgent bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.open.shared = append(l.open.shared, s); urgent && l.others > 0 {
+	l.open.shared = append(l.open.shared, s)
+	if urgent && l.others > 0 {
 		l.hurry()
 	}
 }
@@ -148,7 +150,8 @@ func (l *Log) Publish(round int, s Status, p *Progress) {
 	if p != nil {
 		l.open.progress = append(l.open.progress, *p)
 	}
-	if l.open.shared = append(l.open.shared, shared{Round: round, Status: &s}); s.Failed && l.others > 0 {
+	l.open.shared = append(l.open.shared, shared{Round: round, Status: &s})
+	if s.Failed && l.others > 0 {
 		l.hurry()
 	}
 }

@@ -180,7 +180,8 @@ func TestMaskOfALargeSecret(t *testing.T) {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	maskOf(secret).Text("x")
-	if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > 400<<20 {
+	runtime.ReadMemStats(&after)
+	if after.TotalAlloc-before.TotalAlloc > 400<<20 {
 		t.Errorf("it takes %d MiB", (after.TotalAlloc-before.TotalAlloc)>>20)
 	}
 }

@@ -78,7 +78,8 @@ func (st *stage) recruit() (joined bool) {
 			continue
 		}
 		h, parts := st.fleet.Host(in), st.segments[0].parts
-		if st.hosts = append(st.hosts, h); parts[h] == nil {
+		st.hosts = append(st.hosts, h)
+		if parts[h] == nil {
 			h.Lock.Cover(in.Connection.Scope)
 			parts[h], joined = h.Add(st.spec.Name, program.Part{Work: []*program.Step{st.late}}, false), true
 		}

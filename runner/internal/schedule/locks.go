@@ -106,7 +106,8 @@ func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d d
 			until = time.Now().Add(converge.LockGrace)
 		}
 		s.Fleet.InOrder([]*converge.Host{h}, func(h *converge.Host) {
-			if h.Lock.Await(ctx, d.first[h], until); h.Lock.Conflict() != nil && ctx.Err() == nil {
+			h.Lock.Await(ctx, d.first[h], until)
+			if h.Lock.Conflict() != nil && ctx.Err() == nil {
 				h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict())
 			}
 		}, nil)

@@ -45,7 +45,8 @@ func (st *stage) rank(ctx context.Context, seg segment, hosts []*converge.Host) 
 		if u == nil {
 			continue
 		}
-		if updates[h] = u.Of(seg.parts[h]); u.Idle {
+		updates[h] = u.Of(seg.parts[h])
+		if u.Idle {
 			idle = append(idle, h)
 		} else {
 			serving = append(serving, h)

@@ -92,7 +92,8 @@ func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)
 		if err == nil {
 			g.shell.wire.Finish(grace)
 		}
-		if g.closeShell(); err == nil {
+		g.closeShell()
+		if err == nil {
 			g.past.group = 0 // it has left nothing to kill
 		}
 		return err
@@ -113,7 +114,8 @@ func (g *guest) store(ctx context.Context, of account, body io.Reader) (path str
 		if g.conn == nil {
 			ctx, cancel := g.dialTime(ctx)
 			defer cancel()
-			if g.conn, err = g.logIn(ctx); err != nil {
+			g.conn, err = g.logIn(ctx)
+			if err != nil {
 				return err
 			}
 		}

@@ -47,7 +47,8 @@ func (s *Session) AwaitReboot(run context.Context, r Reboot) (rebooted bool, err
 			state.Outcome, state.Err = fault.NeverBack, err
 		}
 		r.Progress(fmt.Sprintf("rebooting for %s: %s", time.Since(began).Round(time.Second), rebootStatus(state)))
-		if _ = s.cfg.Timing.Sleep(ctx, RedialPause); ctx.Err() != nil {
+		_ = s.cfg.Timing.Sleep(ctx, RedialPause)
+		if ctx.Err() != nil {
 			return false, cmp.Or[error](run.Err(), state)
 		}
 	}

@@ -59,7 +59,8 @@ func runLocally(ctx context.Context, script sh.Script, remote remoteShell) (wire
 	defer func() { closeAll(append(reads[:], writes[:]...)...) }()
 	for i := range reads {
 		var err error
-		if reads[i], writes[i], err = os.Pipe(); err != nil {
+		reads[i], writes[i], err = os.Pipe()
+		if err != nil {
 			return wire.Result{}, err
 		}
 	}

@@ -26,7 +26,8 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 		return s.splitChain(b), true
 	}
 	empty := Batch{Watch: b.Watch, Slow: b.Slow}
-	if ordered = s.shell.wire.Trips == 0 && s.shell.lock.Take; ordered { // nothing is probed before the lock is taken
+	ordered = s.shell.wire.Trips == 0 && s.shell.lock.Take
+	if ordered { // nothing is probed before the lock is taken
 		shares = append(shares, share{Batch: empty})
 	}
 	for _, p := range b.Probes {
@@ -132,7 +133,8 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 		})
 	}
 	running.Wait()
-	if s.guests = view.guests; !sameConn(s.conn, view.conn) {
+	s.guests = view.guests
+	if !sameConn(s.conn, view.conn) {
 		s.closeGuests()
 	}
 	for _, r := range slices.Concat(results...) {

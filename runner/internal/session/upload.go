@@ -40,7 +40,8 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 			return fmt.Errorf("upload: %w", err)
 		}
 		defer func() { _ = src.file.Close() }()
-		if l.wire.Upload, err = s.upload(ctx, l.Login, u.Path, src); err != nil {
+		l.wire.Upload, err = s.upload(ctx, l.Login, u.Path, src)
+		if err != nil {
 			return err
 		}
 	}

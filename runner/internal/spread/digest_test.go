@@ -111,7 +111,8 @@ func TestDigestTellsWorkApart(t *testing.T) {
 		if earlier, ok := seen[sum]; ok {
 			t.Errorf("recipes %d and %d have the same digest", earlier, i)
 		}
-		if seen[sum] = i; digest(t, build(t, regions, r), nil) != sum {
+		seen[sum] = i
+		if digest(t, build(t, regions, r), nil) != sum {
 			t.Errorf("recipe %d has two digests", i)
 		}
 	}

@@ -60,7 +60,8 @@ func Queues(play *recipes.Play, selected func(host string) bool) ([]string, erro
 	if err := w.run(); err != nil {
 		return nil, err
 	}
-	if delete(queues, ""); len(queues) == 0 {
+	delete(queues, "")
+	if len(queues) == 0 {
 		return []string{remote.DefaultQueue}, nil
 	}
 	return slices.Sorted(maps.Keys(queues)), nil

@@ -208,8 +208,10 @@ func (w *walk) visitFlow(stage string, f *program.Flow) error {
 // visitHost sets the contact's queue.
 func (w *walk) visitHost(c *contact) (err error) {
 	var known bool
-	if c.queue, known = w.queues[c.host.Name]; !known {
-		if c.queue, err = Queue(*c.host); err != nil {
+	c.queue, known = w.queues[c.host.Name]
+	if !known {
+		c.queue, err = Queue(*c.host)
+		if err != nil {
 			return err
 		}
 		w.queues[c.host.Name] = c.queue

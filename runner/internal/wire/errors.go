@@ -53,7 +53,8 @@ func (e *EndedError) Error() string {
 	case e.Err != nil:
 		s = e.Err.Error()
 	}
-	if said = strings.TrimSpace(said); said != "" {
+	said = strings.TrimSpace(said)
+	if said != "" {
 		s += ": " + said
 	}
 	return s

@@ -84,7 +84,8 @@ func (f *frames) next() ([]byte, error) {
 		if long == nil && !full {
 			return chunk, err
 		}
-		if long = append(long, chunk...); !full || len(long) >= maxChunk {
+		long = append(long, chunk...)
+		if !full || len(long) >= maxChunk {
 			return long, err
 		}
 	}
@@ -92,7 +93,8 @@ func (f *frames) next() ([]byte, error) {
 
 // add leaves no hole: after the first chunk that has no room, none has.
 func (p *part) add(chunk []byte) {
-	if p.cut = p.cut || len(p.body)+len(chunk) > maxBody; !p.cut {
+	p.cut = p.cut || len(p.body)+len(chunk) > maxBody
+	if !p.cut {
 		p.body = append(p.body, chunk...)
 	}
 }

@@ -287,7 +287,8 @@ func heldBy(holders, lock string) *LockedError {
 	var owners []string
 	for line := range strings.Lines(holders) {
 		f := strings.Split(strings.TrimRight(line, "\n"), "\t")
-		if owners = append(owners, f[0]); len(f) < 3 {
+		owners = append(owners, f[0])
+		if len(f) < 3 {
 			continue
 		}
 		if group, err := strconv.Atoi(f[2]); err == nil {

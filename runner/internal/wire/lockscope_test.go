@@ -137,7 +137,8 @@ func TestLockIsJoinedWithoutReadingAllOfIt(t *testing.T) {
 		if _, err := fmt.Sscanf(said, "%d\nrchar: %d", &shell, &read); err != nil || read > len(text)/2 {
 			t.Errorf("the shell has read %d bytes, and the file has %d: %v", read, len(text), err)
 		}
-		if text, _ = os.ReadFile(file); wire.RunOf(string(text), shell) != "one" {
+		text, _ = os.ReadFile(file)
+		if wire.RunOf(string(text), shell) != "one" {
 			t.Error("the shell has not added its line")
 		}
 	})

@@ -77,7 +77,8 @@ func TestAliasesNameNothingToWatch(t *testing.T) {
 			outdated := false
 			b.Run(0, "echo >>"+sh.Word(filepath.Join(home, file)))
 			b.Recheck(func() { outdated = true })
-			if do(&b); outdated != (file == "settings") {
+			do(&b)
+			if outdated != (file == "settings") {
 				t.Errorf("after a change to %s, outdated is %t", file, outdated)
 			}
 		}
@@ -96,7 +97,8 @@ func TestWatchAfterABatchSeesTheChangesOfTheNext(t *testing.T) {
 			outdated := false
 			b.Run(0, "echo >>"+sh.Word(filepath.Join(home, file)))
 			b.Recheck(func() { outdated = true })
-			if do(&b); outdated != (file == ".profile") {
+			do(&b)
+			if outdated != (file == ".profile") {
 				t.Errorf("after a change to %s, outdated is %t", file, outdated)
 			}
 		}
@@ -120,7 +122,8 @@ func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 			outdated := false
 			b.Run(0, "echo "+sh.Word("staff:x:50:"+member)+" >>"+sh.Word(groups))
 			b.Recheck(func() { outdated = true })
-			if do(&b); outdated != (member == "ann") {
+			do(&b)
+			if outdated != (member == "ann") {
 				t.Errorf("once %s is in a group, outdated is %t", member, outdated)
 			}
 		}
@@ -151,7 +154,8 @@ shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000
 			outdated := false
 			b.Run(0, "echo "+sh.Word(c.text)+" >"+sh.Word(filepath.Join(home, c.file)))
 			b.Recheck(func() { outdated = true })
-			if do(&b); outdated != c.outdated {
+			do(&b)
+			if outdated != c.outdated {
 				t.Errorf("with %q in %s, outdated is %t", c.text, c.file, outdated)
 			}
 		}

@@ -45,7 +45,8 @@ func (r *Reporter) Exec(_ time.Time, e report.Exec) {
 		all.held, all.byKey[key], all.bytes = append(all.held, a), a, all.bytes+len(e.Stdout)+len(e.Stderr)
 	}
 	a.hosts = append(a.hosts, e.Host)
-	if all.count++; all.count >= len(r.options.Hosts) || all.bytes > mostHeld || r.options.Verbose || r.urgent || r.ended {
+	all.count++
+	if all.count >= len(r.options.Hosts) || all.bytes > mostHeld || r.options.Verbose || r.urgent || r.ended {
 		r.print(r.answered())
 	} else if all.timer == nil {
 		all.timer = time.AfterFunc(linger, func() {

@@ -43,7 +43,8 @@ func (r *Reporter) output(margin string, x describe.Excerpt) string {
 func (r *Reporter) announce(by time.Time) (text string) {
 	for len(r.unannounced) > 0 && !r.unannounced[0].since.After(by) {
 		p := r.unannounced[0]
-		if r.unannounced = r.unannounced[1:]; text == "" {
+		r.unannounced = r.unannounced[1:]
+		if text == "" {
 			text = r.flush()
 		}
 		hosts, _ := hostLabel(p.Hosts)

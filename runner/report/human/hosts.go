@@ -25,7 +25,8 @@ func hostColumn(o Options) (n int) {
 // them, and list has the names.
 func hostLabel(hosts []string) (label, list string) {
 	all := describe.Ranges(hosts)
-	if list = strings.Join(all, ", "); len(all) == 1 || width(list) <= widestHosts {
+	list = strings.Join(all, ", ")
+	if len(all) == 1 || width(list) <= widestHosts {
 		return list, ""
 	}
 	return fmt.Sprintf("%d hosts", len(hosts)), list

@@ -118,7 +118,8 @@ func (r *Reporter) Report(e report.Event) {
 	case e.Kind == report.Skip:
 		text += r.task(e)
 	case e.Kind == report.Host && e.Err != nil:
-		if r.record(e); !r.options.Whole {
+		r.record(e)
+		if !r.options.Whole {
 			text += r.task(hostRow(e))
 		}
 	case e.Kind == report.Warning:
@@ -194,7 +195,8 @@ func (r *Reporter) flush() string {
 
 // print adds text to the log and redraws the live area.
 func (r *Reporter) print(text string) {
-	if text = r.introduce() + text; text != "" {
+	text = r.introduce() + text
+	if text != "" {
 		r.begun, r.printed = true, time.Now()
 	}
 	r.screen.print(text, r.frame())

@@ -30,7 +30,8 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 		visible = append(visible, e.Stdout, e.Stderr)
 	}
 	for _, s := range e.Steps {
-		if visible = append(visible, s.Expect); r.options.Diff {
+		visible = append(visible, s.Expect)
+		if r.options.Diff {
 			visible = append(visible, s.Path, s.Field, s.Was, s.Want)
 		}
 	}
@@ -87,7 +88,8 @@ func (r *Reporter) explained(e report.Event) string {
 			b.WriteString(r.paragraph(indent, hanging, r.styles.quiet, line))
 		}
 	case e.Result == report.Rescued:
-		if b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose))); r.options.Verbose {
+		b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose)))
+		if r.options.Verbose {
 			fields = describe.Evidence(e.Failure(), true)
 		}
 	case r.options.Printed:

@@ -120,7 +120,8 @@ func wrap(text string, first, rest int) (all []string) {
 			n = i + 1
 		}
 		all = append(all, strings.TrimRight(text[:n], " "))
-		if text = strings.TrimLeft(text[n:], " "); text == "" {
+		text = strings.TrimLeft(text[n:], " ")
+		if text == "" {
 			return all
 		}
 	}
@@ -129,7 +130,8 @@ func wrap(text string, first, rest int) (all []string) {
 // fitting returns how many bytes of s fit into the columns: at least one character.
 func fitting(s string, columns int) int {
 	for i, c := range s {
-		if columns -= runeWidth(c); columns < 0 && i > 0 {
+		columns -= runeWidth(c)
+		if columns < 0 && i > 0 {
 			return i
 		}
 	}

@@ -37,7 +37,8 @@ func (d Dialer) dial(ctx context.Context, h inventory.Host, prefix []string) (tr
 	c := &conn{prefix: prefix, become: h.Connection.Become, uploads: transport.NewUploads(h), stall: d.stall, shells: map[*process]struct{}{}}
 	if prefix == nil && toolbox.Needed() {
 		var err error
-		if c.tools, err = toolbox.New(); err != nil {
+		c.tools, err = toolbox.New()
+		if err != nil {
 			return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: fmt.Errorf("setting up substitutes for Linux tools: %w", err)}
 		}
 	}

@@ -40,10 +40,12 @@ func (c *Config) configure(ctx context.Context, host inventory.Host) (hop, error
 		q.File = sshconfig.None
 	}
 	var err error
-	if q.Options, err = commandLine(given); err != nil {
+	q.Options, err = commandLine(given)
+	if err != nil {
 		return h, err
 	}
-	if h.settings, err = c.resolver.Resolve(ctx, q); err != nil {
+	h.settings, err = c.resolver.Resolve(ctx, q)
+	if err != nil {
 		return h, err
 	}
 	if !c.NoTimeouts {
@@ -53,7 +55,8 @@ func (c *Config) configure(ctx context.Context, host inventory.Host) (hop, error
 	if err := h.fillHostKeys(); err != nil {
 		return h, err
 	}
-	if h.proxyCommand, err = h.settings.ProxyCommand(); err != nil {
+	h.proxyCommand, err = h.settings.ProxyCommand()
+	if err != nil {
 		return h, err
 	}
 	if given.Agent == "" {
@@ -114,10 +117,12 @@ func (h *hop) fillLogin() {
 func (h *hop) fillHostKeys() (err error) {
 	c, s := &h.host.Connection, h.settings
 	c.HostKeyAlias = s.Get("hostkeyalias").Value()
-	if c.KnownHosts, err = h.knownHosts("userknownhostsfile", c.KnownHosts); err != nil {
+	c.KnownHosts, err = h.knownHosts("userknownhostsfile", c.KnownHosts)
+	if err != nil {
 		return err
 	}
-	if c.GlobalKnownHosts, err = h.knownHosts("globalknownhostsfile", c.GlobalKnownHosts); err != nil {
+	c.GlobalKnownHosts, err = h.knownHosts("globalknownhostsfile", c.GlobalKnownHosts)
+	if err != nil {
 		return err
 	}
 	switch policy := s.Get("stricthostkeychecking"); {

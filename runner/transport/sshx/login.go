@@ -59,29 +59,36 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 		bastion:      h.bastion,
 	}
 	var err error
-	if l.user, err = loginName(c); err != nil {
+	l.user, err = loginName(c)
+	if err != nil {
 		return nil, err
 	}
-	if l.keys, err = d.givenKeys(ctx, h.host); err != nil {
+	l.keys, err = d.givenKeys(ctx, h.host)
+	if err != nil {
 		return nil, err
 	}
 	l.ownKey = len(l.keys) > 0 || len(c.KeyFiles) > 0 || c.PrivateKey != "" || c.Authority != ""
 	if err := d.readKeys(h, l); err != nil {
 		return nil, err
 	}
-	if l.certificates, _, err = identity.Certificates(h.settings, d.now()); err != nil {
+	l.certificates, _, err = identity.Certificates(h.settings, d.now())
+	if err != nil {
 		return nil, err
 	}
-	if l.order, err = l.methodOrder(); err != nil {
+	l.order, err = l.methodOrder()
+	if err != nil {
 		return nil, err
 	}
-	if l.forwarded, err = d.forwardedAgent(h); err != nil {
+	l.forwarded, err = d.forwardedAgent(h)
+	if err != nil {
 		return nil, err
 	}
-	if l.authority, err = d.authority(c.Authority); err != nil {
+	l.authority, err = d.authority(c.Authority)
+	if err != nil {
 		return nil, err
 	}
-	if l.hostKeys, err = d.hostKeys(ctx, h); err != nil {
+	l.hostKeys, err = d.hostKeys(ctx, h)
+	if err != nil {
 		return nil, err
 	}
 	l.algorithms, err = algorithms.New(c.Algorithms, l.hostKeys.Algorithms())

@@ -71,7 +71,8 @@ func (d *Dialer) configure(ctx context.Context, hosts []inventory.Host, file str
 			c.SSHConfig = sshconfig.None
 		}
 		var err error
-		if route[i], err = d.config().configure(ctx, h); err != nil {
+		route[i], err = d.config().configure(ctx, h)
+		if err != nil {
 			return nil, err
 		}
 		via = append(via, h.Name)
@@ -146,7 +147,8 @@ func (d *Dialer) lookUp(names []string) ([]inventory.Host, error) {
 		var h inventory.Host
 		known := false
 		if d.Inventory != nil {
-			if h, known = d.Inventory(name); !known && strings.ContainsAny(name, "@:.") {
+			h, known = d.Inventory(name)
+			if !known && strings.ContainsAny(name, "@:.") {
 				h, known = inventory.ParseBastion(name)
 			}
 		}

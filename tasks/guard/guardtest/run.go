@@ -58,7 +58,8 @@ func Begin(t testing.TB, words ...string) *Run {
 		t.Fatal(err)
 	}
 	r.Cmd.Stderr = r.Cmd.Stdout
-	if r.stdin, err = r.Cmd.StdinPipe(); err != nil {
+	r.stdin, err = r.Cmd.StdinPipe()
+	if err != nil {
 		t.Fatal(err)
 	}
 	if err := r.Cmd.Start(); err != nil {

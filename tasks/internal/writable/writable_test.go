@@ -53,7 +53,8 @@ func TestNeedKeepsThePreview(t *testing.T) {
 		t.Errorf("exited with %d and %q", r.Status, r.Stderr)
 	}
 	c = tasks.Change{}
-	if writable.Need(&c, "/tmp/new"); !c.Empty() {
+	writable.Need(&c, "/tmp/new")
+	if !c.Empty() {
 		t.Errorf("%+v", c)
 	}
 }

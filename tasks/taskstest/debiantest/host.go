@@ -95,7 +95,8 @@ func Write(t testing.TB, h *taskstest.Host, name, body string) {
 	for start := time.Now(); ; time.Sleep(time.Millisecond) {
 		must(t, os.WriteFile(path, []byte(body), 0o644))
 		info, err := os.Stat(path)
-		if must(t, err); info.ModTime().After(start) || time.Since(start) > time.Second {
+		must(t, err)
+		if info.ModTime().After(start) || time.Since(start) > time.Second {
 			return
 		}
 	}

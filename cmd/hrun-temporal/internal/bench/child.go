@@ -69,7 +69,8 @@ func profiled(run func() int) int {
 func profilePeak(path string) {
 	live, peak := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, uint64(0)
 	for range time.Tick(time.Second) {
-		if metrics.Read(live); live[0].Value.Uint64() > peak {
+		metrics.Read(live)
+		if live[0].Value.Uint64() > peak {
 			peak = live[0].Value.Uint64()
 			var profile bytes.Buffer
 			_ = pprof.WriteHeapProfile(&profile) // a buffer does not fail

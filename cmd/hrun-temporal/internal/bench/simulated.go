@@ -35,7 +35,8 @@ func simulated(ctx context.Context, s settings, rows *[]table.Row) error {
 		}
 		for j, f := range figures {
 			r := table.Row{Name: fmt.Sprintf("Temporal, %s simulated hosts, %s", table.Grouped(hosts), f.name), Hrun: f.unit(f.value)}
-			if log.Printf("  %s: %s", f.name, r.Hrun); i > 0 {
+			log.Printf("  %s: %s", f.name, r.Hrun)
+			if i > 0 {
 				ratio, goal := f.value/before[j].value, slack*float64(hosts)/float64(s.simulated[i-1])
 				r.Other, r.Ratio = table.Grouped(s.simulated[i-1])+" hosts: "+f.unit(before[j].value), fmt.Sprintf("%.1f times", ratio)
 				if f.linear {

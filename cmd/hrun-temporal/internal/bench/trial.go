@@ -112,7 +112,8 @@ func (t *trial) start(label, name string, args ...string) *process {
 func (t *trial) worker(name, queue string) *process {
 	p := t.start("worker-"+queue, name, "worker", "--queue", queue)
 	for !strings.Contains(p.printed(), "serves queue") {
-		if must(t.ctx.Err()); time.Since(p.began) > time.Minute {
+		must(t.ctx.Err())
+		if time.Since(p.began) > time.Minute {
 			t.Fatalf("the worker has not started: %s", p.printed())
 		}
 		time.Sleep(20 * time.Millisecond)

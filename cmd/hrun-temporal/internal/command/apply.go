@@ -85,15 +85,19 @@ type starter struct {
 
 func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.Run, err error) {
 	if s.conn == nil {
-		if s.conn, err = s.dial(ctx); err != nil {
+		s.conn, err = s.dial(ctx)
+		if err != nil {
 			return nil, err
 		}
 	}
 	id := s.id
 	if remote.IsPreview(ctx) {
 		id += ".check"
-	} else if s.started++; s.started > 1 {
-		id += fmt.Sprint(".", s.started)
+	} else {
+		s.started++
+		if s.started > 1 {
+			id += fmt.Sprint(".", s.started)
+		}
 	}
 	run, err := runs.Start(ctx, s.conn, journal.Spec{
 		ID: id, Args: s.args, Request: request, Failover: s.failover, Limits: supervisor.DefaultLimits(),

@@ -90,7 +90,8 @@ func (f *fixture) connect(key *seal.Key) *node {
 	})
 	f.must(err)
 	f.Cleanup(func() {
-		if n.Close(); f.Failed() {
+		n.Close()
+		if f.Failed() {
 			f.Log(n.said())
 		}
 	})
@@ -113,7 +114,8 @@ func (n *node) dial(_ context.Context, address string) (net.Conn, error) {
 func (n *node) plug(in bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.unplugged = !in; n.unplugged {
+	n.unplugged = !in
+	if n.unplugged {
 		for _, socket := range n.sockets {
 			socket.Close()
 		}

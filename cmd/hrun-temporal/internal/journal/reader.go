@@ -210,7 +210,8 @@ func (r *Reader) signaled(id int64, e *history.WorkflowExecutionSignaledEventAtt
 	if continues {
 		data = append(q.data, data...)
 	}
-	if q.last, q.data = p, data; !p.More {
+	q.last, q.data = p, data
+	if !p.More {
 		r.pages, q.data = append(r.pages, remote.Page{Queue: p.Queue, Data: data}), nil
 	}
 	return nil

@@ -69,7 +69,8 @@ func (m *machine) feed(t *testing.T, stdin, engine string, args ...string) *proc
 		close(p.exited)
 	}()
 	t.Cleanup(func() {
-		if p.kill(); t.Failed() {
+		p.kill()
+		if t.Failed() {
 			t.Logf("in %s: %s %s\n%s%s", filepath.Base(m.dir), engine, strings.Join(args, " "), &p.stdout, &p.stderr)
 		}
 	})

@@ -29,7 +29,8 @@ func newNetwork(t *testing.T) *network {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 			return err
 		}
-		if n.namespace, err = os.Open(ownNetwork); err != nil {
+		n.namespace, err = os.Open(ownNetwork)
+		if err != nil {
 			return err
 		}
 		return exec.Command("ip", "link", "set", "lo", "up").Run()

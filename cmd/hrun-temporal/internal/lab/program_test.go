@@ -108,7 +108,8 @@ type slow struct{}
 
 func (slow) Build(p *recipes.Play) error {
 	return p.On("all", role(func(h *recipes.Host) {
-		if configure(h); strings.HasSuffix(h.Name, "1") {
+		configure(h)
+		if strings.HasSuffix(h.Name, "1") {
 			h.Do(always("slow"))
 		} else {
 			h.Do(once("slow"))

@@ -46,7 +46,8 @@ func (l *lab) testIsolation(t *testing.T) {
 		want, err := s.namespace.Stat()
 		check(t, err)
 		got, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", s.worker.cmd.Process.Pid))
-		if check(t, err); !os.SameFile(got, want) {
+		check(t, err)
+		if !os.SameFile(got, want) {
 			t.Errorf("the worker of %s is not in its network", s.queue)
 		}
 	}

@@ -39,7 +39,8 @@ func List(ctx context.Context, conn *connect.Conn, limit int) (list []Summary, e
 			}
 			list = append(list, s)
 		}
-		if request.NextPageToken = got.NextPageToken; len(list) == limit || len(got.NextPageToken) == 0 {
+		request.NextPageToken = got.NextPageToken
+		if len(list) == limit || len(got.NextPageToken) == 0 {
 			return list, nil
 		}
 	}

@@ -148,7 +148,8 @@ func (r *Run) Wait(ctx context.Context) error {
 func (r *Run) Close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.closed = true; r.assistant == nil {
+	r.closed = true
+	if r.assistant == nil {
 		return
 	}
 	// The workflow closes a moment after its journal, and may have no other worker.

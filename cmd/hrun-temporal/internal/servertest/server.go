@@ -116,7 +116,8 @@ func (s *Server) Restart() {
 	}
 	// Some versions cannot reach their own services if they listen on another address.
 	if s.Address != local {
-		if s.front, err = net.Listen("tcp", s.Address); err != nil {
+		s.front, err = net.Listen("tcp", s.Address)
+		if err != nil {
 			s.t.Fatal(err)
 		}
 		go forward(s.front, local)

@@ -150,7 +150,8 @@ func (q *Queue) settle(ctx workflow.Context, activity workflow.Future, failover 
 	case !q.begun() && errors.As(err, &refusal) && refusal.Type() == Refused:
 		q.giveUp(refusal.Message())
 	case !q.begun():
-		if q.Misses++; q.Misses == periods {
+		q.Misses++
+		if q.Misses == periods {
 			q.giveUp(fmt.Sprintf("no worker has taken queue %s within %s", q.Name, failover))
 		}
 	case errors.As(err, &refusal) && refusal.Type() == Gone:

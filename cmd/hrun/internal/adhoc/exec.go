@@ -185,7 +185,8 @@ func hostEvent(in *invocation.Invocation, res runner.ExecResult) report.Event {
 	var he *runner.HostError
 	if errors.As(res.Err, &he) {
 		e.Err = he.Err
-		if e.BecomeFailed = !he.Lost && cmderr.Is[*transport.BecomeError](he.Err); he.Lost {
+		e.BecomeFailed = !he.Lost && cmderr.Is[*transport.BecomeError](he.Err)
+		if he.Lost {
 			e.Result = report.Lost
 		}
 	}

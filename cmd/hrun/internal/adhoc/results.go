@@ -48,7 +48,8 @@ type moduleResult struct {
 func (r *results) Report(e report.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch e.Hint = r.in.WithName(e.Hint); e.Kind {
+	e.Hint = r.in.WithName(e.Hint)
+	switch e.Kind {
 	case report.Task:
 		r.held = append(r.held, e)
 		return
@@ -73,7 +74,8 @@ func (r *results) take(host string) (events []report.Event) {
 func (r *results) send(events []report.Event) {
 	for _, e := range events {
 		if !r.json {
-			if e.Stage = ""; e.Result == report.OK {
+			e.Stage = ""
+			if e.Result == report.OK {
 				e.Found = cmp.Or(e.Found, "no change") // or else it would only be counted
 			}
 		}

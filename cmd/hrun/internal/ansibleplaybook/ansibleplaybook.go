@@ -98,7 +98,8 @@ func configure(ctx context.Context, in *invocation.Invocation, line commandLine,
 		in.Warn(warning)
 	}
 	settings.Verbosity += len(line.given["verbose"])
-	if inventory.Files, err = existing(inventory.Files, settings, in.Warn); err != nil {
+	inventory.Files, err = existing(inventory.Files, settings, in.Warn)
+	if err != nil {
 		return settings, log, err
 	}
 	return settings, log, inventory.AskAsAnsible(ctx, in, connection, line.connects())

@@ -74,7 +74,8 @@ func TestCommandLinesOfClients(t *testing.T) {
 			p.write("inventory/hosts", "default ansible_connection=local text=set\n")
 			p.write("vars.json", `{"text": "set"}`)
 			p.write("password", "unused\n")
-			if p.expect(line, 0, "\nTASK [Write the file] ", "\nchanged: [default]\n", "changed=1 "); p.read("out") != "set\n" {
+			p.expect(line, 0, "\nTASK [Write the file] ", "\nchanged: [default]\n", "changed=1 ")
+			if p.read("out") != "set\n" {
 				t.Errorf("the file has %q", p.read("out"))
 			}
 			p.expect(line, 0, "\nok: [default]\n", "changed=0 ")
@@ -111,7 +112,8 @@ func TestInterruptEndsWithARecap(t *testing.T) {
 	p.must(cmd.Start())
 	recap := false
 	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		if recap = recap || strings.HasPrefix(lines.Text(), "PLAY RECAP"); strings.HasPrefix(lines.Text(), "TASK") {
+		recap = recap || strings.HasPrefix(lines.Text(), "PLAY RECAP")
+		if strings.HasPrefix(lines.Text(), "TASK") {
 			p.must(cmd.Process.Signal(syscall.SIGINT))
 		}
 	}

@@ -45,7 +45,8 @@ func newSerialProject(t *testing.T) project {
 func (p project) path(name string) string { return filepath.Join(p.dir, name) }
 
 func (p project) must(err error) {
-	if p.Helper(); err != nil {
+	p.Helper()
+	if err != nil {
 		p.Fatal(err)
 	}
 }

@@ -60,7 +60,8 @@ func (c commandLine) option(arg string, rest []string) ([]string, error) {
 	case o.value == "" && attached && (!short || arg[2] == '=' || arg[2] == '-'):
 		return nil, fmt.Errorf("argument %s: takes no value", name)
 	case o.value == "":
-		if c.given[o.name()] = append(c.given[o.name()], "true"); attached {
+		c.given[o.name()] = append(c.given[o.name()], "true")
+		if attached {
 			return c.option("-"+value, rest)
 		}
 		return rest, nil

@@ -80,7 +80,8 @@ func withoutInternals(v any) any {
 			return strings.HasPrefix(key, "_ansible_") || slices.Contains([]string{"invocation", "exception", "include_args"}, key)
 		})
 		for key, item := range v {
-			if withoutInternals(item); key == "id" || key == "start" || key == "end" {
+			withoutInternals(item)
+			if key == "id" || key == "start" || key == "end" {
 				v[key] = key
 			}
 		}

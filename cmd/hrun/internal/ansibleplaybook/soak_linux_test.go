@@ -61,7 +61,8 @@ scenario: {converge_sequence: [converge]}
 	play := p.read("client.yml")
 	p.write("molecule/default/converge.yml", play)
 	p.expect(molecule+"converge", 0, "changed: [instance]")
-	if p.expect(molecule+"idempotence", 0, "ok: [instance]"); p.read("molecule/default/out") != "none\n" {
+	p.expect(molecule+"idempotence", 0, "ok: [instance]")
+	if p.read("molecule/default/out") != "none\n" {
 		t.Error("the file was not written")
 	}
 	if _, err := os.Stat(p.path("state")); err != nil {
@@ -82,7 +83,8 @@ func TestSoakPacker(t *testing.T) {
   "provisioners": [{"type": "ansible", "playbook_file": "client.yml", "user": %[2]q, "use_proxy": %[4]t, "extra_arguments": ["-e", "text=packed"]}]
 }`, port, login, p.path("key"), proxy))
 			const build = "CHECKPOINT_DISABLE=1 packer build -color=false image.json"
-			if p.expect(build, 0, "changed: [default]"); p.read("out") != "packed\n" {
+			p.expect(build, 0, "changed: [default]")
+			if p.read("out") != "packed\n" {
 				t.Errorf("the file has %q", p.read("out"))
 			}
 			p.write("client.yml", "- {hosts: all, tasks: [{fail: {}}]}\n")

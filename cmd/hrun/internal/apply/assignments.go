@@ -30,7 +30,8 @@ func (w *work) assignments(in *invocation.Invocation, byName *secretNames, extra
 		if _, file := extravars.File(assignment); file {
 			continue
 		}
-		if sets[i], err = extravars.LeavesOf(assignment); err != nil {
+		sets[i], err = extravars.LeavesOf(assignment)
+		if err != nil {
 			return nil, nil, err
 		}
 		for path, value := range sets[i] {

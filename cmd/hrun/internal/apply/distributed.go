@@ -45,7 +45,8 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 // clientError returns nil after detaching. It adds the hints that the report has not shown,
 // because their errors belong to no host.
 func clientError(in *invocation.Invocation, err error) error {
-	if in.Detached = errors.Is(err, remote.ErrDetached); in.Detached {
+	in.Detached = errors.Is(err, remote.ErrDetached)
+	if in.Detached {
 		return nil
 	}
 	for _, e := range cmderr.Flatten(err) {
@@ -61,7 +62,8 @@ func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err 
 	out := newDisplay(in, f.check)
 	out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, human.Options{Diff: f.diff}) }
 	if f.output.Reports() {
-		if out.Also, err = f.output.Record(ctx, in, recording.Options{Check: f.check, Diff: f.diff}); err != nil {
+		out.Also, err = f.output.Record(ctx, in, recording.Options{Check: f.check, Diff: f.diff})
+		if err != nil {
 			return err
 		}
 	}

@@ -105,10 +105,12 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 	saved.Hrun, saved.Recipes = gotool.Version(), savedNames(in.Config.Catalog, names, f.inventory.Files)
 	saved.Limit, saved.Verbosity = limitOf(w, f.limit), f.output.Verbosity()
 	var failed error
-	if saved.Inventory, failed = absolute(f.inventory.Files); failed != nil {
+	saved.Inventory, failed = absolute(f.inventory.Files)
+	if failed != nil {
 		return failed
 	}
-	if saved.Extra, saved.Withheld, failed = w.assignments(in, byName, f.inventory.Extra); failed != nil {
+	saved.Extra, saved.Withheld, failed = w.assignments(in, byName, f.inventory.Extra)
+	if failed != nil {
 		return failed
 	}
 	f.inventory.SaveProject(&saved)

@@ -78,7 +78,8 @@ func (f *applyFlags) again() (args []string) {
 // share their facts.
 func (w *work) decode(ctx context.Context, in *invocation.Invocation, f *applyFlags, names []string, limit string) (all []recipes.Recipe, err error) {
 	c := in.Config.Catalog
-	if w.recipes, err = c.Decode(w.inv, w.names, limit); err != nil {
+	w.recipes, err = c.Decode(w.inv, w.names, limit)
+	if err != nil {
 		return nil, err
 	}
 	b := f.playbook
@@ -93,8 +94,11 @@ func (w *work) decode(ctx context.Context, in *invocation.Invocation, f *applyFl
 	for i, name := range names {
 		if !c.IsPlaybook(name) {
 			all, decoded = append(all, decoded[0]), decoded[1:]
-		} else if b.Files = append(b.Files, name); i+1 == len(names) || !c.IsPlaybook(names[i+1]) {
-			all, b.Files = append(all, recipes.Named{Name: strings.Join(b.Files, ", "), Recipe: b}), nil
+		} else {
+			b.Files = append(b.Files, name)
+			if i+1 == len(names) || !c.IsPlaybook(names[i+1]) {
+				all, b.Files = append(all, recipes.Named{Name: strings.Join(b.Files, ", "), Recipe: b}), nil
+			}
 		}
 	}
 	return all, nil

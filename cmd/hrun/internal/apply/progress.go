@@ -48,7 +48,8 @@ func (p *progress) before(out report.Reporter) report.Reporter {
 		if e.Kind == report.Task && e.Result != report.Skipped {
 			p.host(e.Host).note(e, report.Event{Task: p.policy.Title(e.Task, e.Playbook)}.Title())
 		}
-		if changed = changed || e.Result == report.Changed; changed && e.Err != nil && e.Hint == "" && e.Result != report.Rescued {
+		changed = changed || e.Result == report.Changed
+		if changed && e.Err != nil && e.Hint == "" && e.Result != report.Rescued {
 			e.Hint = "fix the cause, then plan again or apply without the plan"
 		}
 		out.Report(e)

@@ -65,7 +65,8 @@ type host struct {
 // New returns the callback that the options select.
 func New(o Options) *Run {
 	r := &Run{options: o, screen: &screen{Options: o}, hosts: map[string]*host{}, working: map[string]int{}, begun: map[string]bool{}}
-	if r.format = (&text{screen: r.screen}); o.JSON {
+	r.format = (&text{screen: r.screen})
+	if o.JSON {
 		r.format = &document{screen: r.screen}
 	}
 	return r
@@ -147,7 +148,8 @@ func (r *Run) Item(name string, got observe.Result) {
 func (r *Run) Result(name string, got observe.Result) {
 	r.at(name, func(h *host) {
 		h.open = false
-		if r.working[key(h.task)]--; r.working[key(h.task)] == 0 {
+		r.working[key(h.task)]--
+		if r.working[key(h.task)] == 0 {
 			delete(r.working, key(h.task))
 		}
 		if got.Values == nil && len(h.events) == 0 { // the host is lost, which an event will say, or the run is canceled

@@ -54,7 +54,8 @@ func (d *document) result(r result) {
 		return
 	}
 	values := r.document()
-	if values["action"] = r.task.Action; r.task.ID == "" || r.task.Place.File == "" {
+	values["action"] = r.task.Action
+	if r.task.ID == "" || r.task.Place.File == "" {
 		delete(values, "action")
 	}
 	maps.DeleteFunc(values, func(key string, v any) bool { return v == false && (key == "failed" || key == "skipped") })

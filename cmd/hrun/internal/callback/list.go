@@ -55,7 +55,8 @@ func listPlay(b *strings.Builder, n int, p observe.Play, s Selection, lists List
 		if !s.Selects(tags) {
 			return
 		}
-		if all = append(all, tags...); lists.Tasks {
+		all = append(all, tags...)
+		if lists.Tasks {
 			fmt.Fprintf(b, "      %s\tTAGS: [%s]\n", title, strings.Join(tags, ", "))
 		}
 	})

@@ -92,7 +92,8 @@ func (r result) failed() bool { return r.status >= ignored }
 
 // sumUp makes the result that of a loop with these items, if there are any.
 func (r *result) sumUp(items []result) {
-	if r.items = items; len(items) == 0 {
+	r.items = items
+	if len(items) == 0 {
 		return
 	}
 	r.status = skipped

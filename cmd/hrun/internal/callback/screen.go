@@ -32,7 +32,8 @@ type screen struct {
 
 // paint makes a text safe for a terminal, and colors each of its lines.
 func (s *screen) paint(c color, text string) string {
-	if text = human.Clean(text); !s.Color || c == plain {
+	text = human.Clean(text)
+	if !s.Color || c == plain {
 		return text
 	}
 	on, off := "\x1b["+string(c)+"m", "\x1b[0m"

@@ -39,7 +39,8 @@ func (s *stats) count(r result) {
 		c.ignored++
 		fallthrough
 	case ok, changed:
-		if c.ok += max(len(r.includes), 1); r.Values["changed"] == true {
+		c.ok += max(len(r.includes), 1)
+		if r.Values["changed"] == true {
 			c.changed++
 		}
 	case rescued:

@@ -56,7 +56,8 @@ func (t *text) head(task observe.Task) {
 	if id == t.shown {
 		return
 	}
-	if t.flush(); task.Handler {
+	t.flush()
+	if task.Handler {
 		kind = "RUNNING HANDLER"
 	}
 	t.shown = id
@@ -147,7 +148,8 @@ func (t *text) success(r result, item string) {
 	case changed:
 		word, c = "changed", yellow
 	case skipped:
-		if word, c = "skipping", cyan; item != "" {
+		word, c = "skipping", cyan
+		if item != "" {
 			item += " "
 		}
 	case waiting:
@@ -186,7 +188,8 @@ func (t *text) dump(r result) string {
 	}
 	if message, has := values["msg"]; r.task.Module == "debug" && !r.Hidden {
 		delete(values, "changed")
-		if delete(values, "skip_reason"); has {
+		delete(values, "skip_reason")
+		if has {
 			values = map[string]any{"msg": message}
 		}
 	}

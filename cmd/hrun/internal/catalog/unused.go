@@ -62,7 +62,8 @@ func settingsOf(r Recipe, inv *inventory.Inventory) settings {
 		if strings.Contains(a.Name, ".") {
 			continue
 		}
-		if s.flat = append(s.flat, a.Name); slices.ContainsFunc(inv.Hosts(), func(h inventory.Host) bool { _, set := h.Vars[a.Name]; return !set }) {
+		s.flat = append(s.flat, a.Name)
+		if slices.ContainsFunc(inv.Hosts(), func(h inventory.Host) bool { _, set := h.Vars[a.Name]; return !set }) {
 			s.unset = append(s.unset, a.Name)
 		}
 	}

@@ -45,7 +45,8 @@ func helpText(cmd *cobra.Command) string {
 	}
 	var text []string
 	for _, part := range parts {
-		if part = strings.TrimSpace(part); part != "" {
+		part = strings.TrimSpace(part)
+		if part != "" {
 			text = append(text, part)
 		}
 	}

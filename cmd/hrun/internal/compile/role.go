@@ -64,7 +64,8 @@ func inspectRole(dir string) (r role, err error) {
 // locate finds the role's module. Without one, it becomes the n-th implied module.
 func (r *role) locate(n int) {
 	root, text := moduleAround(r.dir)
-	if r.module = modulePath(text); r.module == "" || !strings.Contains(text, gotool.Hrun) {
+	r.module = modulePath(text)
+	if r.module == "" || !strings.Contains(text, gotool.Hrun) {
 		root, r.module, r.implied = r.dir, fmt.Sprint("hrun.invalid/role", n), true
 	}
 	within, _ := filepath.Rel(root, r.dir) // both are absolute
@@ -99,7 +100,8 @@ func (b *builder) findRoles(dirs []string) error {
 		if err != nil {
 			return err
 		}
-		if r.locate(i); b.home == "" && !r.implied {
+		r.locate(i)
+		if b.home == "" && !r.implied {
 			b.home = dir
 		}
 		b.roles = append(b.roles, r)

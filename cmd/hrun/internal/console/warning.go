@@ -44,7 +44,8 @@ func (c *Console) Accept(accepted func(warning.Name) bool) {
 	w := &c.warnings
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.released = true; accepted != nil {
+	w.released = true
+	if accepted != nil {
 		w.accepted = accepted
 	}
 	c.printWaiting()

@@ -27,7 +27,8 @@ func (u *unit) check(c context, args value.Layer) (statement, error) {
 			if err != nil {
 				return statement{}, err
 			}
-			if holds = expr.And(holds, v); v.Const != true {
+			holds = expr.And(holds, v)
+			if v.Const != true {
 				texts = append(texts, strings.Join(strings.Fields(n.Text), " "))
 			} else if !strings.HasSuffix(strings.TrimSpace(n.Text), " defined") {
 				u.differsOnce(n.Place, `Go's types replace the assertions of types, and also accept null, and "8" for 8`)

@@ -52,7 +52,8 @@ func (u *unit) assignable(c context, entries []value.Entry, included bool) (all 
 		if (included || !e.Value.HasTemplate()) && !slices.ContainsFunc(v.values, func(n value.Node) bool { return n.Place == e.Value.Place }) {
 			v.values = append(v.values, e.Value)
 		}
-		if v.Type.Add(e.Value); u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) {
+		v.Type.Add(e.Value)
+		if u.is(dynamic, e.Key) || u.taint.all || slices.Contains(u.exported, e.Key) {
 			err = consequence{fmt.Errorf("a task in YAML also sets or needs %s", e.Key)}
 		}
 		if included && u.setAsFact[e.Key] {

@@ -29,7 +29,8 @@ func story(p *convert.Package) string {
 		text += fmt.Sprintf("%s:%d: %s: %s\n", filepath.Base(n.Place.File), n.Place.Line, []string{"YAML", "Jinja", "differs"}[n.Kind], n.Text)
 	}
 	for _, f := range p.Files {
-		if text += "\n-- " + f.Name + " --\n"; filepath.Ext(f.Name) == ".go" {
+		text += "\n-- " + f.Name + " --\n"
+		if filepath.Ext(f.Name) == ".go" {
 			text += string(f.Data)
 		}
 	}

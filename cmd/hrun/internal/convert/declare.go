@@ -54,7 +54,8 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 	}
 	f.value.Name = v.field
 	if isTyped {
-		if typ = u.types.Go(v.Type, v.field); v.isSecret() {
+		typ = u.types.Go(v.Type, v.field)
+		if v.isSecret() {
 			typ = "sh.Secret"
 		}
 		if v.Pointer() {
@@ -75,7 +76,8 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 	case v.written.Kind >= value.List && len(v.written.Items)+len(v.written.Pairs) == 0:
 	default:
 		e, err := expr.Translator{Types: &u.types}.Node(withoutTemplates(*v.written), v.Type, v.field)
-		if f.value.Value = e; err != nil {
+		f.value.Value = e
+		if err != nil {
 			f.value.Value, byDefault = gocode.Expr{}, tagText(*v.written)
 		}
 	}
@@ -147,7 +149,8 @@ func (u *unit) declarations() string {
 	if u.origin.Role != nil {
 		code += fmt.Sprintf("\n// Defaults returns the role with its default values.\nfunc Defaults() Role {\nreturn %s\n}\n", gocode.Struct("Role", values...))
 	}
-	if lines, _ = u.fieldsOf(false); u.hasState() {
+	lines, _ = u.fieldsOf(false)
+	if u.hasState() {
 		fields := slices.Clone(u.fields)
 		slices.Sort(fields)
 		code += fmt.Sprintf("\n// %s is %s on one host.\ntype %[1]s struct {\n%[3]s\n\n%s\n%s\n}\n", u.stateName, subject, u.name, lines, strings.Join(slices.Compact(fields), "\n"))

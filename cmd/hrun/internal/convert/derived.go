@@ -71,7 +71,8 @@ func (u *unit) upToDate(c context, v *variable) error {
 		if err := u.available(name); err != nil {
 			return err
 		}
-		if u.freeze(c, name); u.find(name) != nil {
+		u.freeze(c, name)
+		if u.find(name) != nil {
 			u.find(name).Type.Expose()
 			u.observe(c, u.find(name))
 		}

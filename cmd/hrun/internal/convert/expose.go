@@ -27,7 +27,8 @@ func (u *unit) expose(c context, direct uses) (args []gocode.Expr, err error) {
 	if all.opaque {
 		all.names = append(all.names, u.registered...)
 	}
-	if u.log.jinja = append(u.log.jinja, all); all.searches {
+	u.log.jinja = append(u.log.jinja, all)
+	if all.searches {
 		u.log.keep = append(u.log.keep, "vars")
 	}
 	args = []gocode.Expr{gocode.Code("%s", u.self())}
@@ -122,8 +123,11 @@ func (u *unit) localValue(c context, l local) (e gocode.Expr, err error) {
 		}
 		if err == nil && !v.Type.Concrete() {
 			return runtimeError{l.name}
-		} else if e = v.Expr; err == nil {
-			v.Type.Expose()
+		} else {
+			e = v.Expr
+			if err == nil {
+				v.Type.Expose()
+			}
 		}
 		return err
 	})

@@ -30,19 +30,22 @@ func (u *unit) search(c context, t *project.Task, target value.Node, ch *choice)
 		return terms, dirs, true, nil
 	}
 	call, wantsList := target, false
-	if ch.looped = overItems && t.Loop.Lookup == ""; ch.looped {
+	ch.looped = overItems && t.Loop.Lookup == ""
+	if ch.looped {
 		call, wantsList = t.Loop.Items, true
 	}
 	m := firstOfList().FindStringSubmatch(compact(target.Text))
 	setter := (*project.Task)(nil)
 	if m != nil && t.Module == "include_vars" && t.Loop == nil {
-		if setter = u.onlySetter(t, m[1]); setter != nil {
+		setter = u.onlySetter(t, m[1])
+		if setter != nil {
 			call, _ = argumentsOf(setter).Get(m[1])
 			c, wantsList = context{}.withVars(setter.Keywords), m[2] != ""
 		}
 	}
 	var options *value.Node
-	if m = firstFoundCall().FindStringSubmatch(compact(call.Text)); m != nil && wantsList == (m[1] != "lookup" || strings.Contains(m[3], "wantlist")) {
+	m = firstFoundCall().FindStringSubmatch(compact(call.Text))
+	if m != nil && wantsList == (m[1] != "lookup" || strings.Contains(m[3], "wantlist")) {
 		if l, isLocal := c.local(m[2]); isLocal {
 			options = l.node
 		} else if v := u.find(m[2]); v != nil && v.fixed && !v.assigned {

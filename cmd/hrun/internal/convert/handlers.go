@@ -31,7 +31,8 @@ func (u *unit) addHandlers(handlers []*project.Task, outer []project.Keywords, w
 func (u *unit) mayFlush(c context) {
 	u.needHandlers(c)
 	for _, t := range u.handlers {
-		if u.setByInterpreter(c, t); t.Register != nil {
+		u.setByInterpreter(c, t)
+		if t.Register != nil {
 			u.hideResult(c, t.Register.Text)
 		}
 	}
@@ -70,7 +71,8 @@ func (u *unit) declareHandlers(outer context) (code string) {
 			}
 			return err
 		})
-		if c.yaml = true; err != nil {
+		c.yaml = true
+		if err != nil {
 			u.note(t.Place, StaysYAML, "handler %s: %v", titleOf(t), err)
 			known := u.known
 			u.known = u.previous.known // it reads the fields when the role has returned

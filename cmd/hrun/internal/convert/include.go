@@ -60,7 +60,8 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 	}
 	return u.repeated(c, loop, slices.Concat(c.when, t.When), func(c context) (statement, error) {
 		// The tasks inherit the conditions of the blocks around the include, but not its own.
-		if c.outer = with(c.outer, passed); t.Apply != nil {
+		c.outer = with(c.outer, passed)
+		if t.Apply != nil {
 			c.when, c.outer = with(c.when, t.Apply.When...), with(c.outer, *t.Apply)
 		}
 		if loop != nil {
@@ -119,7 +120,8 @@ func (u *unit) call(c context, file string, tasks []*project.Task) statement {
 	f := function{file: file, signature: "(" + strings.Join(parameters, ", ") + ")", body: body}
 	fails := u.returns > before
 	if fails {
-		if f.signature += " error"; !ends {
+		f.signature += " error"
+		if !ends {
 			f.body += "return nil\n"
 		}
 	}

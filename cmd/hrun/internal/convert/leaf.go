@@ -66,7 +66,8 @@ func (u *unit) leaf(c context, t *project.Task) (statement, error) {
 		}
 		if u.judges(t) {
 			verdict, err := u.verdict(c, r)
-			if s.body += verdict; err != nil { // the task registers its result again, as YAML
+			s.body += verdict
+			if err != nil { // the task registers its result again, as YAML
 				u.results, u.produced[c.task] = earlier, u.produced[c.task]-1
 				return s, err
 			}

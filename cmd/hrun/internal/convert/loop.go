@@ -111,7 +111,8 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 	}
 	known := u.known
 	s, err := write(c) // even without the items, since it tells their type
-	if u.known = known; err == nil && (problem != nil || !items.Type.Item.Concrete()) {
+	u.known = known
+	if err == nil && (problem != nil || !items.Type.Item.Concrete()) {
 		err = errors.New("the type of its items is not known")
 	}
 	if err != nil || s.body == "" {
@@ -169,7 +170,8 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 		if len(read.names) > 0 {
 			hint = strings.TrimPrefix(strings.TrimLeft(read.names[0], "_"), u.prefix)
 		}
-		if v.Expr, err = u.jinja(c, "vars.Eval["+u.types.Go(v.Type, hint)+"]", n, read); err != nil {
+		v.Expr, err = u.jinja(c, "vars.Eval["+u.types.Go(v.Type, hint)+"]", n, read)
+		if err != nil {
 			return expr.Value{}, err
 		}
 	}

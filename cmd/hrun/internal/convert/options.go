@@ -60,7 +60,8 @@ func (u *unit) options(c context, t *project.Task, s *source) (code string, err 
 	}
 	if t.Until != nil || t.Retries != nil {
 		option, err := retry(t, u.modules[t.Module].Command)
-		if code += option; err != nil || t.FailedWhen != nil {
+		code += option
+		if err != nil || t.FailedWhen != nil {
 			return "", noEquivalent("until")
 		}
 	}
@@ -83,7 +84,8 @@ func retry(t *project.Task, isCommand bool) (string, error) {
 	numbers := []int{3, 5} // Ansible's defaults
 	for i, n := range []*value.Node{t.Retries, t.Delay} {
 		if n != nil {
-			if numbers[i], ok = shape.IntOf(*n); !ok || numbers[i] < 1 {
+			numbers[i], ok = shape.IntOf(*n)
+			if !ok || numbers[i] < 1 {
 				return "", errors.ErrUnsupported
 			}
 		}

@@ -90,7 +90,8 @@ func (p *pkg) nameOf(key any, names ...string) string {
 }
 
 func (u *unit) methodName(key string, names ...string) string {
-	if key = u.name + " " + key; u.given[key] == "" {
+	key = u.name + " " + key
+	if u.given[key] == "" {
 		u.given[key] = u.names.Take(false, names...)
 	}
 	return u.given[key]
@@ -220,7 +221,8 @@ func (p *pkg) finish(kind, name, test string) (*Package, error) {
 		byPlace[t.Place] = isTyped && (before || !seen)
 	}
 	for _, isTyped := range byPlace {
-		if out.Tasks++; isTyped {
+		out.Tasks++
+		if isTyped {
 			out.Typed++
 		}
 	}

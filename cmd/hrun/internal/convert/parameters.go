@@ -144,7 +144,8 @@ func (u *unit) specify(option value.Entry) {
 	v := u.variable(option.Key)
 	v.specified, v.secret, v.Needed = true, isConstant(get("no_log"), true), isConstant(get("required"), true)
 	if k := kinds[get("type").Text]; k != shape.Unknown && (v.written == nil || v.Null || v.written.IsTemplate() || k == shape.List) {
-		if v.Type = shape.New(k); k == shape.List && get("elements").Text != "" && get("elements").Text != "list" {
+		v.Type = shape.New(k)
+		if k == shape.List && get("elements").Text != "" && get("elements").Text != "list" {
 			v.Type.Item.Kind = kinds[get("elements").Text]
 		}
 	}

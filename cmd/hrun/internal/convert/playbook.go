@@ -73,7 +73,8 @@ func isBelow(file, dir string) bool {
 func (p *pkg) playUnit(play *project.Play) *unit {
 	about := play.Name
 	if words := wordsOf(about); len(words) == 0 || len(words) > 3 || textOf(about).IsTemplate() {
-		if about = "play"; play.Hosts != nil && !play.Hosts.IsTemplate() {
+		about = "play"
+		if play.Hosts != nil && !play.Hosts.IsTemplate() {
 			about = play.Hosts.Text + " play"
 		}
 	}
@@ -234,7 +235,8 @@ func (u *unit) share(other *unit) {
 func (u *unit) stage(play *project.Play) string {
 	var patterns []string
 	for _, n := range itemsOf(*cmp.Or(play.Hosts, &value.Node{})) {
-		if patterns = append(patterns, n.Text); n.IsTemplate() {
+		patterns = append(patterns, n.Text)
+		if n.IsTemplate() {
 			u.fail(n.Place.Errorf("hosts cannot be converted if it is a template"))
 		}
 	}

@@ -146,7 +146,8 @@ func (r *result) key(key string) (expr.Value, bool) {
 		return v, true
 	case key == "failed":
 		v := expr.Of(gocode.Binary(gocode.Code("%s.Err", r.code), "!=", gocode.Code("nil")), shape.Bool)
-		if v.Uncertain = maySkip; r.neverFails {
+		v.Uncertain = maySkip
+		if r.neverFails {
 			v.Expr = gocode.Bool(false)
 		}
 		return v, true

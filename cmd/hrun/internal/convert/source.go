@@ -187,7 +187,8 @@ func (s *source) Pointer(name string, kind typed.Kind) (e gocode.Expr, err error
 	n, _ := s.args.Get(name)
 	err = s.attempt(func() error {
 		v, err := s.translator(s.c).Template(n.Text)
-		if e = v.Expr; err == nil && (v.Secret || v.Type.Mixed && kind != typed.Text || !v.Type.Want(typeOf(kind).Kind)) {
+		e = v.Expr
+		if err == nil && (v.Secret || v.Type.Mixed && kind != typed.Text || !v.Type.Want(typeOf(kind).Kind)) {
 			err = fmt.Errorf("in the argument %s, %s may have no value", name, v.Source)
 		}
 		return err

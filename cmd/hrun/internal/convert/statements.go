@@ -87,7 +87,8 @@ func (u *unit) span(c context, tasks []*project.Task, from, to int) (code string
 	for i := from; i < to && !ends; i++ {
 		c := c
 		if c.main {
-			if c.top = tasks[i]; u.decided[decision{is: needsHandler, task: c.top}] {
+			c.top = tasks[i]
+			if u.decided[decision{is: needsHandler, task: c.top}] {
 				all = append(all, statement{body: u.declareHandlers(c)})
 			}
 		}
@@ -235,7 +236,8 @@ func both(a, b expr.Known) expr.Known {
 func (u *unit) function(c context, parameters string, write func(context) (string, bool)) string {
 	known, returns := u.known, u.returns
 	body, ends := write(u.block(c))
-	if u.known, u.returns = known, returns; !ends {
+	u.known, u.returns = known, returns
+	if !ends {
 		body += "return nil\n"
 	}
 	return "func(h *recipes.Host" + parameters + ") error {\n" + body + "}"
@@ -264,7 +266,8 @@ func (u *unit) group(c context, t *project.Task) (statement, error) {
 		condition, err = u.conditions(c, when)
 		return err
 	})
-	if c.when, c.outer = nil, with(c.outer, t.Keywords); err != nil {
+	c.when, c.outer = nil, with(c.outer, t.Keywords)
+	if err != nil {
 		c.when, condition = when, expr.Value{}
 	} else if len(when) > 0 {
 		c.guards, c.unset = with(c.guards, t), with(c.unset, undefinedBy(when)...)
@@ -279,7 +282,8 @@ func (u *unit) group(c context, t *project.Task) (statement, error) {
 			return s, nil
 		}
 		part := func(method string, tasks []*project.Task) {
-			if c.try = true; len(tasks) > 0 || method == "h.Try" {
+			c.try = true
+			if len(tasks) > 0 || method == "h.Try" {
 				s.body += method + "(" + u.function(c, "", func(c context) (string, bool) { return u.list(c, tasks) }) + ")"
 			}
 		}

@@ -84,7 +84,8 @@ func firstFound(available []string, names ...string) string {
 	for i, head := range heads {
 		code += fmt.Sprintf("case %s:\n%s", head, bodies[i])
 	}
-	if u.known = after; !ch.optional && ch.names[len(ch.names)-1].IsTemplate() {
+	u.known = after
+	if !ch.optional && ch.names[len(ch.names)-1].IsTemplate() {
 		kind := map[string]string{"include_vars": "variables", "include_tasks": "tasks"}[c.task.Module]
 		otherwise += u.failure(gocode.Concat(gocode.String("there are no "+kind+" for "), names[len(names)-1]))
 	}

@@ -69,7 +69,8 @@ func (p *pkg) usesOf(n value.Node) (all uses) {
 // conditionUses returns what conditions read.
 func (p *pkg) conditionUses(conditions ...value.Node) (all uses) {
 	for _, n := range conditions {
-		if all.add(p.conditionUses(n.Items...)); n.IsTemplate() {
+		all.add(p.conditionUses(n.Items...))
+		if n.IsTemplate() {
 			all.add(p.usesIn(n.Text))
 			all.add(p.usesIn("{{ " + strings.NewReplacer("{{", "", "}}", "").Replace(n.Text) + " }}"))
 		} else if n.Kind == value.Text {
@@ -100,7 +101,8 @@ func (p *pkg) usesIn(text string) (all uses) {
 			v.Name = "ansible_" + v.Key
 		}
 		optional := v.Need == jinja.Optional || slices.Contains(found.Locals, v.Name)
-		if all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: optional}}); optional {
+		all.add(uses{names: []string{v.Name}, optional: map[string]bool{v.Name: optional}})
+		if optional {
 			all.tested = append(all.tested, v.Name)
 		} else if v.Name == "groups" && v.Key != "" {
 			all.groups = append(all.groups, v.Key)

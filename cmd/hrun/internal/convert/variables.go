@@ -47,14 +47,16 @@ func (u *unit) variable(name string) *variable {
 	if v == nil {
 		v = &variable{Slot: &shape.Slot{Name: name, Type: &shape.Type{}}}
 		if k := factKind(name); k != shape.Unknown {
-			if v.Type, v.fact, v.Given = shape.New(k), true, true; k == shape.List {
+			v.Type, v.fact, v.Given = shape.New(k), true, true
+			if k == shape.List {
 				v.Type.Item.Kind = shape.Text
 			}
 		}
 		if t := optionalFact(name); t != nil {
 			v.Type, v.fact, v.Tested = t, true, true
 		}
-		if u.variables, u.byName[name] = append(u.variables, v), v; u.previous != nil {
+		u.variables, u.byName[name] = append(u.variables, v), v
+		if u.previous != nil {
 			u.nameFields()
 		}
 	}
@@ -175,7 +177,8 @@ func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, erro
 		return expr.Value{}, err
 	}
 	v.Asked = v.written == nil && !v.fact && !v.assigned && !v.specified
-	if u.observe(c, v); v.Type.Kind == shape.Opaque {
+	u.observe(c, v)
+	if v.Type.Kind == shape.Opaque {
 		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
 	}
 	u.log.reads = append(u.log.reads, name)

@@ -17,7 +17,8 @@ func (u *unit) within(visit func(*project.Task), tasks ...*project.Task) {
 	var walk func([]*project.Task)
 	walk = func(tasks []*project.Task) {
 		for _, t := range tasks {
-			if visit(t); t.Block != nil && t.Role == nil {
+			visit(t)
+			if t.Block != nil && t.Role == nil {
 				walk(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always))
 			}
 			if t.Module != "include_tasks" {

@@ -175,7 +175,8 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 	}
 	notifies := func(names []value.Node) {
 		for _, n := range names {
-			if u.needHandlers(c); n.IsTemplate() {
+			u.needHandlers(c)
+			if n.IsTemplate() {
 				n.Text = ""
 			}
 			u.decide(decision{is: namedHandler, name: n.Text})
@@ -245,7 +246,8 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 		m := u.modules[t.Module]
 		switch {
 		case t.Role != nil || t.Module == "include_role":
-			if u.taint.foreign = true; u.wordsOfRole(t) == nil || slices.ContainsFunc(u.wordsOfRole(t), isFactsModule) {
+			u.taint.foreign = true
+			if u.wordsOfRole(t) == nil || slices.ContainsFunc(u.wordsOfRole(t), isFactsModule) {
 				u.taint.facts = append(u.taint.facts, "*")
 			}
 			for _, name := range u.exportedBy(t) {

@@ -50,7 +50,8 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 	if err := f.switchProgram(ctx, in, src); err != nil {
 		return err
 	}
-	if f.inventory.RecipeDirs = []string{"."}; src.dir == "" {
+	f.inventory.RecipeDirs = []string{"."}
+	if src.dir == "" {
 		f.inventory.RecipeDirs = in.Config.Catalog.SourceDirs([]string{asPath(f.dir)})
 		f.inventory.Playbooks = []string{src.name}
 	}
@@ -69,14 +70,16 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 	}
 	client := runner.New(inv, in.Config.Adjust(o))
 	for _, s := range sides { // both, before any host is contacted
-		if s.job, err = client.Preview(interp.WithCaller(ctx, s.caller), s.recipes...); err != nil {
+		s.job, err = client.Preview(interp.WithCaller(ctx, s.caller), s.recipes...)
+		if err != nil {
 			return in.SwitchForRoles(ctx, err)
 		}
 		in.Mask(s.job.Secrets)
 	}
 	var failed error
 	for _, s := range sides {
-		if failed = errors.Join(failed, s.run(ctx, in)); ctx.Err() != nil {
+		failed = errors.Join(failed, s.run(ctx, in))
+		if ctx.Err() != nil {
 			return failed
 		}
 	}

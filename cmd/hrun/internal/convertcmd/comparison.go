@@ -87,7 +87,8 @@ func (c comparison) report() (err error) {
 	for _, host := range hosts(c.sides) {
 		o := c.compare(host)
 		objects = append(objects, o)
-		if count[o.Result]++; c.flags.output.JSON() {
+		count[o.Result]++
+		if c.flags.output.JSON() {
 			err = cmp.Or(err, printJSON(c.in, o))
 		}
 	}
@@ -157,7 +158,8 @@ func (c comparison) text(objects []comparisonObject, count map[string]int) strin
 	compared, unmatched := 0, false
 	for _, o := range objects {
 		text := c.section(o)
-		if hosts[text] = append(hosts[text], o.Host); !slices.Contains(sections, text) {
+		hosts[text] = append(hosts[text], o.Host)
+		if !slices.Contains(sections, text) {
 			sections = append(sections, text)
 		}
 		compared, unmatched = compared+len(o.Same), unmatched || o.Unmatched > 0

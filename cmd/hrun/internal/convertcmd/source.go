@@ -38,7 +38,8 @@ func findSource(in *invocation.Invocation, settings ansiblecfg.Playbook, name st
 		s.name = paths.Abs(name)
 	}
 	var err error
-	if s.dir, err = s.loader.RoleDir(s.name); err == nil {
+	s.dir, err = s.loader.RoleDir(s.name)
+	if err == nil {
 		return s, nil
 	}
 	if in.Config.Catalog.IsPlaybook(name) { // of a collection

@@ -50,7 +50,8 @@ func write(ctx context.Context, dir string, files []convert.File, finish func() 
 	if err := w.mkdirAll(dir); err != nil {
 		return err
 	}
-	if w.scratch, err = os.MkdirTemp(dir, ".hrun-convert-"); err != nil {
+	w.scratch, err = os.MkdirTemp(dir, ".hrun-convert-")
+	if err != nil {
 		return err
 	}
 	w.undo = append(w.undo, func() error { return os.RemoveAll(w.scratch) })

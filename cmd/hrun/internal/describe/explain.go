@@ -74,7 +74,8 @@ func printExplanation(ctx context.Context, in *invocation.Invocation, f *explain
 	f.inventory.Playbooks, f.inventory.OnlyPlaybooks = []string{q.Playbook}, true
 	f.inventory.Watch.Program = refusePipes
 	var err error
-	if q.Inventory, err = f.inventory.Load(ctx, in); err != nil {
+	q.Inventory, err = f.inventory.Load(ctx, in)
+	if err != nil {
 		return err
 	}
 	var found secret.Set

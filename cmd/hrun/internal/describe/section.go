@@ -32,7 +32,8 @@ func section(r catalog.Recipe, all []parameter.Parameter, name string) ([]parame
 func suggest(all []parameter.Parameter, name string) string {
 	var names, elsewhere []string
 	for _, p := range all {
-		if names = append(names, plain(p.Name)); strings.HasSuffix(plain(p.Name), "."+name) {
+		names = append(names, plain(p.Name))
+		if strings.HasSuffix(plain(p.Name), "."+name) {
 			elsewhere = append(elsewhere, fmt.Sprintf("%q", plain(p.Name)))
 		}
 	}

@@ -62,7 +62,8 @@ type index struct {
 }
 
 func load() (all index, err error) {
-	if all.tasks, err = builtinTasks(); err == nil {
+	all.tasks, err = builtinTasks()
+	if err == nil {
 		all.modules, err = moduledoc.All()
 	}
 	return all, err

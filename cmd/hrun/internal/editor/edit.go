@@ -82,7 +82,8 @@ func Edit(in *invocation.Invocation, d Document) (saved bool, err error) {
 	if err = run(in, w.file(), signals, guard.follow); err == nil {
 		content, err = os.ReadFile(w.file())
 	}
-	if saved = err == nil && !slices.Equal(content, d.Content); saved {
+	saved = err == nil && !slices.Equal(content, d.Content)
+	if saved {
 		err = d.Save(content)
 	}
 	if err != nil {

@@ -39,7 +39,8 @@ func (k Keeper) keep(content []byte, suffix, spare string) (where string, err er
 		if failed != nil {
 			continue
 		}
-		if where, failed = store(content, suffix, dir); failed == nil {
+		where, failed = store(content, suffix, dir)
+		if failed == nil {
 			return where, nil
 		}
 		_ = os.RemoveAll(dir) // it is of no use
@@ -95,7 +96,8 @@ func (k Keeper) keepSecret(content []byte, suffix, dir string) (string, error) {
 	store, flag := secrets.New(k.Path, false), ""
 	if dir != "" {
 		recipients, err := store.Recipients()
-		if store, flag = secrets.New(secrets.Beside(dir), false), " -i "+sh.Quote(dir); err == nil && recipients != nil {
+		store, flag = secrets.New(secrets.Beside(dir), false), " -i "+sh.Quote(dir)
+		if err == nil && recipients != nil {
 			err = store.SetRecipients(recipients)
 		}
 		if err != nil {

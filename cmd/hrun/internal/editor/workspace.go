@@ -50,14 +50,16 @@ func prefix(k Keeper) string {
 func newWorkspace(parents []string, k Keeper, name string) (w *workspace, err error) {
 	w = &workspace{Name: name, Keeper: k}
 	for _, parent := range parents {
-		if w.Dir, err = os.MkdirTemp(parent, prefix(k)); err == nil { // mode 0700
+		w.Dir, err = os.MkdirTemp(parent, prefix(k))
+		if err == nil { // mode 0700
 			break
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	if w.lock, err = tryLock(w.Dir); err != nil {
+	w.lock, err = tryLock(w.Dir)
+	if err != nil {
 		return nil, errors.Join(err, os.Remove(w.Dir))
 	}
 	return w, nil

@@ -139,12 +139,14 @@ func (f *Inventory) withPasswordFiles(ctx context.Context, in *invocation.Invoca
 	}
 	got := f.answers
 	if file := f.config.LoginPasswordFile; file != "" && !flags.askPass {
-		if got.login, err = passwordIn(ctx, file); err != nil {
+		got.login, err = passwordIn(ctx, file)
+		if err != nil {
 			return nil, fmt.Errorf("connection_password_file: %w", err)
 		}
 	}
 	if file := f.config.BecomePasswordFile; file != "" && !flags.askBecomePass && flags.becomePasswordFile == "" {
-		if got.become, err = passwordIn(ctx, file); err != nil {
+		got.become, err = passwordIn(ctx, file)
+		if err != nil {
 			return nil, cmderr.Usagef("become_password_file: %w", err)
 		}
 	}

@@ -21,7 +21,8 @@ func (f *Inventory) ShareSecrets(ctx context.Context) context.Context {
 	f.shared = &handover.Ledger{}
 	client := remote.ClientOf(ctx)
 	return remote.WithClient(ctx, &remote.Client{ID: client.ID, Latest: client.Latest, Start: func(ctx context.Context, r remote.Request) (remote.Run, error) {
-		if r.Secrets = f.shared.All(); len(r.Secrets) > 0 {
+		r.Secrets = f.shared.All()
+		if len(r.Secrets) > 0 {
 			deleteCredentials(r.Secrets, f.loaded)
 		}
 		return client.Start(ctx, r)

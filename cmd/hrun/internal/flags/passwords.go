@@ -15,7 +15,8 @@ type passwords struct{ login, become inventory.Password }
 // passwords prompts for or reads the passwords that the flags request.
 func (f *Connection) passwords(ctx context.Context, in *invocation.Invocation) (got passwords, err error) {
 	if f.askPass {
-		if got.login, err = in.AskPassword(ctx, "login password: "); err != nil {
+		got.login, err = in.AskPassword(ctx, "login password: ")
+		if err != nil {
 			return got, err
 		}
 	}
@@ -24,7 +25,8 @@ func (f *Connection) passwords(ctx context.Context, in *invocation.Invocation) (
 		if f.askPass {
 			question = "sudo password (empty: the login password): "
 		}
-		if got.become, err = in.AskPassword(ctx, question); err != nil {
+		got.become, err = in.AskPassword(ctx, question)
+		if err != nil {
 			return got, err
 		}
 		if got.become == "" {
@@ -32,7 +34,8 @@ func (f *Connection) passwords(ctx context.Context, in *invocation.Invocation) (
 		}
 	}
 	if f.becomePasswordFile != "" {
-		if got.become, err = passwordIn(ctx, f.becomePasswordFile); err != nil {
+		got.become, err = passwordIn(ctx, f.becomePasswordFile)
+		if err != nil {
 			return got, cmderr.Usagef("--become-password-file: %w", err)
 		}
 	}

@@ -22,7 +22,8 @@ func (f *Inventory) playbookDirs(in *invocation.Invocation) (dirs []string) {
 	}
 	var withVars []string
 	for i, dir := range dirs {
-		if dirs[i] = loader.Shown(dir); dir == paths.Abs(".") {
+		dirs[i] = loader.Shown(dir)
+		if dir == paths.Abs(".") {
 			dirs[i] = "."
 		}
 		isInventory := slices.ContainsFunc(f.Files, func(file string) bool { return paths.Real(paths.FirstDir([]string{file})) == paths.Real(dir) })

@@ -96,11 +96,13 @@ func (v *Vault) Key(ctx context.Context, in *invocation.Invocation) (VaultKey, e
 	var labels []string
 	var candidates []vaultID
 	for _, id := range ids {
-		if labels = append(labels, v.label(id)); v.label(id) == chosen || chosen == "" && id.configured == ids[0].configured {
+		labels = append(labels, v.label(id))
+		if v.label(id) == chosen || chosen == "" && id.configured == ids[0].configured {
 			candidates = append(candidates, id)
 		}
 	}
-	switch candidates = slices.Compact(candidates); {
+	candidates = slices.Compact(candidates)
+	switch {
 	case len(candidates) == 0:
 		return VaultKey{}, cmderr.Usagef("no vault password has the label %q, only: %s; add --vault-id %s@SOURCE, or choose one with --encrypt-vault-id", chosen, strings.Join(labels, ", "), chosen)
 	case len(candidates) > 1 && chosen == "":
@@ -120,7 +122,8 @@ func (v *Vault) NewKey(ctx context.Context, in *invocation.Invocation) (VaultKey
 	case v.Chosen():
 		return v.Key(ctx, in)
 	}
-	if id.label = cmp.Or(id.label, v.chosen); v.Chosen() && id.label != v.chosen {
+	id.label = cmp.Or(id.label, v.chosen)
+	if v.Chosen() && id.label != v.chosen {
 		return VaultKey{}, cmderr.Usagef("--encrypt-vault-id and --new-vault-id have different labels")
 	}
 	return v.readNew(ctx, in, id)

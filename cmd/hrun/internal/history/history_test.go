@@ -114,7 +114,8 @@ func TestPruning(t *testing.T) {
 	other := filepath.Join(s.Dir, "notes.json.gz")
 	_ = must(os.Create(other)).Close()
 	end(t, begin(s, "a", now.AddDate(0, 0, -3)))
-	if end(t, begin(s, "b", now)); ids(s) != "br" {
+	end(t, begin(s, "b", now))
+	if ids(s) != "br" {
 		t.Errorf("by age: %s", ids(s))
 	}
 	end(t, running)
@@ -129,7 +130,8 @@ func TestPruning(t *testing.T) {
 	for range 100 {
 		large.Report(report.Event{Kind: report.Warning, Warning: rand.Text()})
 	}
-	if end(t, large); ids(s) != "f" {
+	end(t, large)
+	if ids(s) != "f" {
 		t.Errorf("by size: %s", ids(s))
 	}
 	must(os.Stat(other))

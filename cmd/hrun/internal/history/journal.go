@@ -114,7 +114,8 @@ func (w *writer) put(b record.Batch) error {
 		return err
 	}
 	flush := w.zip.Flush
-	if w.ended = b.End != nil; w.ended {
+	w.ended = b.End != nil
+	if w.ended {
 		flush = w.zip.Close
 	}
 	if err := flush(); err != nil {

@@ -101,7 +101,8 @@ func newVariant(e record.Entry) *variant {
 		v.Words, v.Notes = describe.WhySkipped(e.Event)
 		return v
 	}
-	if v.Fields = describe.Printed(e.Event); describe.IsFailure(e.Event) {
+	v.Fields = describe.Printed(e.Event)
+	if describe.IsFailure(e.Event) {
 		v.Fields = describe.Evidence(e.Failure(), true)
 	}
 	if e.YAML != "" {

@@ -60,7 +60,8 @@ func TestSoakPageInBrowser(t *testing.T) {
 	expect := func(script, want string) {
 		t.Helper()
 		got, err := chromedp.Run(ctx, chromedp.Evaluate[string]("String("+script+")"))
-		if must(t, err); got != want {
+		must(t, err)
+		if got != want {
 			t.Errorf("%s is %q, want %q", script, got, want)
 		}
 	}

@@ -19,7 +19,8 @@ func (in *Invocation) AtExit(f func(err error, status func(error) int) error) { 
 // maps an error to the exit status. Only the first call has an effect.
 func (in *Invocation) Exit(err error, status func(error) int) error {
 	f := in.atExit
-	if in.atExit = nil; f == nil {
+	in.atExit = nil
+	if f == nil {
 		return err
 	}
 	return f(err, status)

@@ -88,7 +88,8 @@ func (in *Invocation) SwitchForRoles(ctx context.Context, result error) error {
 		roles = append(roles, r.Dir)
 	}
 	slices.Sort(roles)
-	if roles = slices.Compact(roles); failed != nil && slices.Equal(roles, failed.roles) {
+	roles = slices.Compact(roles)
+	if failed != nil && slices.Equal(roles, failed.roles) {
 		return failed
 	}
 	if in.named != nil {

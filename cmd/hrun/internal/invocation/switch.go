@@ -25,7 +25,8 @@ func (in *Invocation) SwitchProgram(ctx context.Context, names []string) error {
 // SwitchProgramOf is like [Invocation.SwitchProgram] for the project that has an ansible.cfg, which may be empty.
 func (in *Invocation) SwitchProgramOf(ctx context.Context, names []string, config string) error {
 	c := in.Config.Catalog
-	if in.named = names; !c.Compile {
+	in.named = names
+	if !c.Compile {
 		return nil
 	}
 	dirs := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !catalog.IsPath(name) || c.IsPlaybook(name) })
@@ -36,7 +37,8 @@ func (in *Invocation) SwitchProgramOf(ctx context.Context, names []string, confi
 	}
 	// It is not known yet which roles the run needs, so one that does not compile is not an error here.
 	if roles := in.goRolesNear(ctx, names, config); len(roles) > 0 {
-		if in.unavailable = in.switchTo(ctx, dirs, roles); ctx.Err() != nil {
+		in.unavailable = in.switchTo(ctx, dirs, roles)
+		if ctx.Err() != nil {
 			return in.unavailable
 		}
 	}
@@ -56,7 +58,8 @@ func (in *Invocation) switchTo(ctx context.Context, dirs, roles []string) error 
 		})
 		var err error
 		program, err = compile.Build(ctx, wanted)
-		if slow.Stop(); errors.Is(err, compile.ErrNoRecipe) {
+		slow.Stop()
+		if errors.Is(err, compile.ErrNoRecipe) {
 			return &cmderr.SourceError{Path: strings.Join(dirs, " "), Why: err.Error()}
 		} else if err != nil {
 			return &compileError{roles, fmt.Errorf("cannot compile %s: %w", shown, err)}

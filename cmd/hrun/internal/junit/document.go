@@ -56,10 +56,12 @@ func (d *document) add(name string, started time.Time, cases []testCase) {
 	seen := map[[2]text]int{}
 	for i, c := range cases {
 		key := [2]text{c.Class, c.Name}
-		if seen[key]++; seen[key] > 1 {
+		seen[key]++
+		if seen[key] > 1 {
 			cases[i].Name += text(fmt.Sprintf(" (%d)", seen[key]))
 		}
-		switch s.Time += c.Time; {
+		s.Time += c.Time
+		switch {
 		case c.Failure != nil:
 			s.Failures++
 		case c.Error != nil:

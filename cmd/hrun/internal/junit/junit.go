@@ -55,19 +55,22 @@ func (r *Report) add(e record.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var complete bool
-	if e.Event, complete = r.parts.Join(e.Event); !complete {
+	e.Event, complete = r.parts.Join(e.Event)
+	if !complete {
 		return
 	}
 	policy := r.policy
 	if r.size > maxDetailed {
-		if policy.Diffs, policy.Output, policy.Printed = false, false, false; !r.cut {
+		policy.Diffs, policy.Output, policy.Printed = false, false, false
+		if !r.cut {
 			r.cut, r.warnings = true, append(r.warnings, "warning: the report is too large, so later test cases lack diffs and output")
 		}
 	}
 	if r.size > maxText {
 		e.Stdout, e.Stderr = "", ""
 	}
-	if e = policy.Redacted(e); e.Kind == report.Warning {
+	e = policy.Redacted(e)
+	if e.Kind == report.Warning {
 		r.warnings = append(r.warnings, "warning: "+e.Warning)
 		return
 	}

@@ -74,7 +74,8 @@ func TestSizeIsBounded(t *testing.T) {
 		t.Errorf("got %d bytes and %q", r.size, r.warnings)
 	}
 	r.size = maxDetailed + 1
-	if r.Exec(time.Time{}, report.Exec{Host: "db", Stdout: "answer"}); r.hosts["db"][0].Stdout != "" {
+	r.Exec(time.Time{}, report.Exec{Host: "db", Stdout: "answer"})
+	if r.hosts["db"][0].Stdout != "" {
 		t.Error("kept the output of a command that succeeded")
 	}
 }

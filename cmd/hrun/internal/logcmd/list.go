@@ -16,7 +16,8 @@ func (f *logFlags) list(in *invocation.Invocation, store history.Store, runs ite
 	table := tabwriter.NewWriter(in.Stdout, 0, 0, 2, ' ', 0)
 	n := 0
 	for run := range runs {
-		if n++; f.output.JSON() {
+		n++
+		if f.output.JSON() {
 			if err := writeRun(in.Stdout, run); err != nil {
 				return written(err)
 			}

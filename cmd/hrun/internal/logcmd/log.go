@@ -96,7 +96,8 @@ func (f *logFlags) run(in *invocation.Invocation, args []string) error {
 		return err
 	}
 	if match != nil {
-		if run = run.Only(match); len(run.Hosts) == 0 {
+		run = run.Only(match)
+		if len(run.Hosts) == 0 {
 			return fmt.Errorf("%s has no host that matches %s", args[0], strings.Join(f.hosts, ", "))
 		}
 	}
@@ -121,7 +122,8 @@ func (f *logFlags) selected(in *invocation.Invocation, files []history.File, mat
 				continue
 			}
 			if match != nil {
-				if run = run.Only(match); len(run.Hosts) == 0 {
+				run = run.Only(match)
+				if len(run.Hosts) == 0 {
 					continue
 				}
 			}

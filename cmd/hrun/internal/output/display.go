@@ -78,7 +78,8 @@ func (d *Display) Close() error {
 
 func (d *Display) close() error {
 	out, err := d.out, d.failed
-	if d.out, d.failed = nil, nil; out == nil {
+	d.out, d.failed = nil, nil
+	if out == nil {
 		return err
 	}
 	out.Close()

@@ -63,7 +63,8 @@ func (h hiding) Report(e report.Event) {
 	if !h.policy.Values {
 		describe.WithoutValues(&e)
 	}
-	if describe.Censor(&e, h.policy.Code); h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
+	describe.Censor(&e, h.policy.Code)
+	if h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
 		e.Command.Line = redact.Code(e.Command.Line)
 	}
 	e.Steps = slices.Clone(e.Steps)

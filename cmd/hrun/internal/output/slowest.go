@@ -38,7 +38,8 @@ type ranking struct {
 }
 
 func (r ranking) Report(e report.Event) {
-	if r.timings.Add(e); e.Summary != nil && e.Summary.Slowest == nil {
+	r.timings.Add(e)
+	if e.Summary != nil && e.Summary.Slowest == nil {
 		e.Summary = new(*e.Summary)
 		e.Summary.Slowest = r.timings.Slowest()
 	}

@@ -46,7 +46,8 @@ func Flat(defaults recipes.Recipe) (all []Parameter) {
 		}
 		rows := withNested(f.Name, f.Struct, f.Field, f.Value)
 		if text := f.Written(); text != "" {
-			if rows[0].Default = decode.OneLine(text); f.HasSecret() && !strings.HasPrefix(text, "{{") && text != "null" {
+			rows[0].Default = decode.OneLine(text)
+			if f.HasSecret() && !strings.HasPrefix(text, "{{") && text != "null" {
 				rows[0].Default = sh.Masked
 			}
 		}

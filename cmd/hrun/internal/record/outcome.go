@@ -75,7 +75,8 @@ func (r *Run) Caveats() (all []string) {
 func (h Head) CommandLine() string {
 	words := make([]string, len(h.Command))
 	for i, word := range h.Command {
-		if words[i] = word; !isPlain(strings.ReplaceAll(word, "=", "-")) { // only a command's name cannot have one
+		words[i] = word
+		if !isPlain(strings.ReplaceAll(word, "=", "-")) { // only a command's name cannot have one
 			words[i] = sh.Quote(word)
 		}
 	}
@@ -96,7 +97,8 @@ func (r *Run) Verdict() (verdict, size string) {
 	}
 	s.Failed, s.Interrupted = s.Failed || r.Result() == "failed", s.Interrupted || r.Interrupted
 	v := describe.VerdictOf(&s)
-	switch verdict = v.Text; {
+	verdict = v.Text
+	switch {
 	case r.State != Ended:
 		verdict = map[State]string{Killed: "Killed", Running: "Still running", Incomplete: "Outcome unknown", Detached: "Outcome unknown"}[r.State]
 		verdict = strings.TrimSuffix(verdict+": "+v.Counts, ": ")

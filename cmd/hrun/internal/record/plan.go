@@ -62,8 +62,11 @@ func stepOf(s plan.Step, path string) report.Step {
 	step := report.Step{Field: s.Field, Was: s.Was, Want: s.Want}
 	if step == (report.Step{Field: "command", Was: "due", Want: "done"}) {
 		step.Op, step.Summary = tasks.Run, tasks.Summary{Planned: "would run", Done: "ran", Complete: true}
-	} else if step.Path = path; s.Field == "packages" {
-		step.Summary = describe.Packages(s.Was, s.Want)
+	} else {
+		step.Path = path
+		if s.Field == "packages" {
+			step.Summary = describe.Packages(s.Was, s.Want)
+		}
 	}
 	return step
 }

@@ -85,7 +85,8 @@ func (p Policy) apply(e Entry) event {
 	}
 	for _, text := range []*string{&s.Stdout, &s.Stderr} {
 		var cut bool
-		if *text, cut = p.tail(*text, brief); cut {
+		*text, cut = p.tail(*text, brief)
+		if cut {
 			s.Withheld, s.TooLarge = true, s.TooLarge || !brief
 		}
 	}
@@ -131,7 +132,8 @@ func (p Policy) tail(text string, brief bool) (kept string, cut bool) {
 		from = max(from, start+1)
 	}
 	all := redact.Tail(text, from)
-	if kept = all[max(0, len(all)-maxText):]; brief {
+	kept = all[max(0, len(all)-maxText):]
+	if brief {
 		kept = report.Excerpt(kept)
 	}
 	return kept, kept != all || strings.Contains(text[:from], "\n")

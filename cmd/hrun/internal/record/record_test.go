@@ -157,7 +157,8 @@ func TestPlanIsShownByStage(t *testing.T) {
 		host, stage, _ := strings.Cut(name, "/")
 		entries = append(entries, Entry{Event: report.Event{Host: host, Stage: stage}})
 	}
-	if byStage(entries); entries[0].Stage != "early" || entries[1].Host != "a" {
+	byStage(entries)
+	if entries[0].Stage != "early" || entries[1].Host != "a" {
 		t.Errorf("got %+v", entries)
 	}
 }

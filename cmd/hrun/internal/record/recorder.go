@@ -128,7 +128,8 @@ func (r *Recorder) add(e Entry) {
 	defer r.mu.Unlock()
 	at := r.since(e.Time)
 	var complete bool
-	switch e.Event, complete = r.parts.Join(e.Event); {
+	e.Event, complete = r.parts.Join(e.Event)
+	switch {
 	case !complete:
 		return
 	case e.Kind == report.Done:

@@ -93,7 +93,8 @@ func (e Entry) Failed() bool { return e.Result == report.Failed || e.Kind == rep
 
 // on returns the entry as that of a host.
 func (e Entry) on(host string, inError bool) Entry {
-	if e.Host = host; inError && e.Err != nil {
+	e.Host = host
+	if inError && e.Err != nil {
 		e.Err = errors.New(host + ": " + e.Err.Error())
 	}
 	return e
@@ -159,7 +160,8 @@ func Assemble(head Head, batches ...Batch) (*Run, error) {
 		}
 	}
 	if all.End != nil {
-		if r.finish(all.End); r.State == Ended {
+		r.finish(all.End)
+		if r.State == Ended {
 			return r, nil
 		}
 	}
@@ -178,7 +180,8 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 			e.Began = first.Time
 		}
 	}
-	if h.To = e.Time; h.From.IsZero() {
+	h.To = e.Time
+	if h.From.IsZero() {
 		h.From = e.Began
 	}
 	switch c := &h.Counts; e.Result {
@@ -244,7 +247,8 @@ func (r *Run) Only(match func(host string) bool) *Run {
 	other := func(e Entry) bool { return e.Host != "" && !match(e.Host) }
 	part.Entries, part.Unfinished = slices.DeleteFunc(slices.Clone(r.Entries), other), slices.DeleteFunc(slices.Clone(r.Unfinished), other)
 	part.Hosts, part.Tasks = slices.DeleteFunc(slices.Clone(r.Hosts), func(h Host) bool { return !match(h.Name) }), nil
-	if part.Slowest = nil; r.Summary != nil {
+	part.Slowest = nil
+	if r.Summary != nil {
 		part.Summary = new(*r.Summary)
 		part.Summary.Hosts = maps.Clone(r.Summary.Hosts)
 		maps.DeleteFunc(part.Summary.Hosts, func(name string, _ report.Counts) bool { return !match(name) })

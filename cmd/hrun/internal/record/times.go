@@ -23,7 +23,8 @@ func (all *periods) add(from, to int64) {
 	for ; j < len(p) && p[j][0] <= to; j++ {
 		from, to = min(from, p[j][0]), max(to, p[j][1])
 	}
-	if p = slices.Replace(p, i, j, [2]int64{from, to}); len(p) > maxPeriods {
+	p = slices.Replace(p, i, j, [2]int64{from, to})
+	if len(p) > maxPeriods {
 		nearest := 1
 		for k := 2; k < len(p); k++ {
 			if p[k][0]-p[k-1][1] < p[nearest][0]-p[nearest-1][1] {

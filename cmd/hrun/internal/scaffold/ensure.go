@@ -23,7 +23,8 @@ func EnsureModule(ctx context.Context, dir, clone string) (Module, error) {
 	if err != nil {
 		return Module{}, err
 	}
-	if file = strings.TrimSpace(file); file == "" || file == os.DevNull {
+	file = strings.TrimSpace(file)
+	if file == "" || file == os.DevNull {
 		version, own := gotool.OwnModule()
 		_, err := createModule(ctx, dir, origin{version: cmp.Or(version, "(devel)"), program: own, clone: clone, movable: true})
 		return Module{Created: err == nil}, err

@@ -42,7 +42,8 @@ func createModule(ctx context.Context, dir string, from origin, names ...string)
 	clone := gotool.CloneAround(from.program)
 	switch {
 	case from.clone != "":
-		if clone = gotool.CloneAround(paths.Abs(from.clone)); clone == "" {
+		clone = gotool.CloneAround(paths.Abs(from.clone))
+		if clone == "" {
 			return m, cmderr.Usagef("--clone %s is not a clone of hrun", from.clone)
 		}
 	case !strings.ContainsAny(from.version, "(+"): // not "(devel)" or "+dirty"
@@ -57,7 +58,8 @@ func createModule(ctx context.Context, dir string, from origin, names ...string)
 	case clone == "":
 		return m, cmderr.Usagef("this build of hrun cannot be downloaded as a module; pass --clone with the directory that it was built from")
 	}
-	if m.Clone = clone; !filepath.IsAbs(from.clone) && !from.movable {
+	m.Clone = clone
+	if !filepath.IsAbs(from.clone) && !from.movable {
 		m.Clone = relative(dir, clone)
 	}
 	return m, m.create(ctx, dir, names)

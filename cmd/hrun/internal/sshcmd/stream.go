@@ -98,7 +98,8 @@ func skipPast(in *bufio.Reader, mark string) (found bool) {
 	for {
 		chunk, err := in.ReadSlice('\n')
 		tail = append(tail[max(0, len(tail)-len(mark)):], chunk...)
-		if found = bytes.HasSuffix(tail, []byte(mark)); found || err != nil && err != bufio.ErrBufferFull {
+		found = bytes.HasSuffix(tail, []byte(mark))
+		if found || err != nil && err != bufio.ErrBufferFull {
 			return found
 		}
 	}

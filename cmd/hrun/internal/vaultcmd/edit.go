@@ -50,7 +50,8 @@ func editFile(ctx context.Context, in *invocation.Invocation, o opened, absent b
 	c := change{name: o.name, data: o.data, guarded: true, was: o.data, absent: absent}
 	trial := []change{c} // so that no work goes into a file that cannot be replaced
 	err := trial[0].stage()
-	if discard(trial); err != nil {
+	discard(trial)
+	if err != nil {
 		return fmt.Errorf("%s: %w", o.name, err)
 	}
 	path := trial[0].path
@@ -61,7 +62,8 @@ func editFile(ctx context.Context, in *invocation.Invocation, o opened, absent b
 		Name: filepath.Base(path), Content: []byte(o.plain),
 		Keeper: editor.Keeper{Path: path, Password: []byte(o.key.Password), ID: o.key.Label},
 		Save: func(content []byte) (err error) {
-			if c.data, err = seal(string(content), o.key); err != nil {
+			c.data, err = seal(string(content), o.key)
+			if err != nil {
 				return err
 			}
 			return write(context.WithoutCancel(ctx), in, []change{c})

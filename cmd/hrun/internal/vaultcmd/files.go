@@ -55,10 +55,12 @@ func (v *vault) read(ctx context.Context, in *invocation.Invocation, names []str
 			continue
 		}
 		f, failed := file{name: name}, error(nil)
-		if seen = append(seen, paths.Real(name)); name != stream {
+		seen = append(seen, paths.Real(name))
+		if name != stream {
 			f.data, failed = input.File(ctx, name, input.Inventory)
 		} else {
-			if v.passwords.StdinTaken = true; in.OnTerminal() {
+			v.passwords.StdinTaken = true
+			if in.OnTerminal() {
 				_ = in.Note("reading from standard input; end with Ctrl-D")
 			}
 			f.data, failed = input.All(ctx, in.Stdin, f.String(), input.Inventory)
@@ -80,7 +82,8 @@ func decryptWith(f file, keys []flags.VaultKey) (o opened, err error) {
 	text := string(input.Text(f.data))
 	for _, key := range keys {
 		plain, err := ansiblevault.Decrypt(text, []string{string(key.Password)})
-		if key.Label = ansiblevault.ID(text); err == nil {
+		key.Label = ansiblevault.ID(text)
+		if err == nil {
 			return opened{f, plain, key}, nil
 		} else if !errors.Is(err, ansiblevault.ErrWrongPassword) {
 			return o, fmt.Errorf("%s: %w", f, err)

@@ -26,7 +26,8 @@ func (v *vault) encryptString(ctx context.Context, in *invocation.Invocation, te
 	names = append(names, make([]string, len(texts)-len(names))...)
 	if i := slices.Index(texts, stream); i >= 0 {
 		var err error
-		if texts[i], err = v.readText(ctx, in); err != nil {
+		texts[i], err = v.readText(ctx, in)
+		if err != nil {
 			return err
 		}
 		names[i] = cmp.Or(v.stdinName, names[i])

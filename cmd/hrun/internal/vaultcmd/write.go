@@ -131,7 +131,8 @@ func (c *change) stage() error {
 	case !old.Mode().IsRegular():
 		return nil
 	}
-	if c.path, err = resolve(c.name); err != nil {
+	c.path, err = resolve(c.name)
+	if err != nil {
 		return err
 	}
 	f, err := os.CreateTemp(filepath.Dir(c.path), ".hrun-vault-*~") // mode 0600
@@ -153,7 +154,8 @@ func (c *change) inherit(f *os.File, old fs.FileInfo) error {
 		return err
 	}
 	want, has := old.Sys().(*syscall.Stat_t), info.Sys().(*syscall.Stat_t)
-	if c.links = uint64(want.Nlink); want.Uid != has.Uid || want.Gid != has.Gid {
+	c.links = uint64(want.Nlink)
+	if want.Uid != has.Uid || want.Gid != has.Gid {
 		if err := f.Chown(int(want.Uid), int(want.Gid)); err != nil {
 			return fmt.Errorf("cannot keep its owner and group: %w", errors.Unwrap(err))
 		}

@@ -88,7 +88,8 @@ func (h *Host) start(storage Storage) error {
 		return fmt.Errorf("%v: %s", err, &stderr)
 	}
 	h.keeper, h.keep, h.pid = keeper, stdin, strings.TrimSpace(line)
-	if h.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+	h.listener, err = net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
 		return err
 	}
 	h.Address = h.listener.Addr().String()

@@ -69,7 +69,8 @@ func readAccount(c *module.Call) passwd.Account {
 		Password: readPassword(c), Key: readKey(c),
 	}
 	for g := range strings.SplitSeq(strings.Join(c.Strings("groups"), ","), ",") {
-		if g = strings.TrimSpace(g); strings.ContainsAny(g, ":\n\x00") {
+		g = strings.TrimSpace(g)
+		if strings.ContainsAny(g, ":\n\x00") {
 			c.Invalid("%q is not a valid name", g)
 		} else if g != "" {
 			a.Groups = append(a.Groups, g)
@@ -115,7 +116,8 @@ func readPassword(c *module.Call) passwd.Password {
 		c.Warn("password looks like plain text, but must be a hash; use the filter password_hash")
 	}
 	for i, param := range []string{"min", "max", "warn", "account_disable"} {
-		if param = "password_expire_" + param; c.Has(param) {
+		param = "password_expire_" + param
+		if c.Has(param) {
 			p.Days[i] = strconv.Itoa(max(c.Int(param, 0), -1))
 		}
 	}

@@ -34,7 +34,8 @@ func run(p launch.Process, c *module.Call) (*ending, error) {
 		return &ending{Found: found}, err
 	case p.ReadOnly && err == nil:
 		nul, last := strings.LastIndexByte(rest, 0), strings.LastIndexByte(rest, '\n')
-		if e.Status, err = strconv.Atoi(rest[last+1:]); err != nil || nul < 0 || last < nul {
+		e.Status, err = strconv.Atoi(rest[last+1:])
+		if err != nil || nul < 0 || last < nul {
 			return nil, errors.New("the output of the command is incomplete")
 		}
 		e.Stdout, e.Stderr = rest[:nul], rest[nul+1:last]

@@ -41,7 +41,8 @@ func doEach(c *module.Call, all ...tasks.Task) (outcomes []module.Outcome, first
 	outcomes = make([]module.Outcome, len(all))
 	for i, task := range all {
 		o, err := do(c, task)
-		if outcomes[i] = o; pkgcall.Failed(err) {
+		outcomes[i] = o
+		if pkgcall.Failed(err) {
 			return outcomes, err
 		}
 		first = cmp.Or(first, err)

@@ -106,7 +106,8 @@ func duration(text string) string {
 		return text
 	}
 	days := 365*number(1) + 30*number(2) + number(3) + int(clock/day)
-	if clock %= day; clock < 0 {
+	clock %= day
+	if clock < 0 {
 		days, clock = days-1, clock+day
 	}
 	text = fmt.Sprintf("%d:%02d:%02d", int(clock.Hours()), int(clock.Minutes())%60, int(clock.Seconds())%60)

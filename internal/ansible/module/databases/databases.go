@@ -58,7 +58,8 @@ func (q query) Plan(got string) (c tasks.Change, err error) {
 	if _, problem, failed := strings.Cut(got, "\x00"); failed {
 		return c, errors.New(strings.Join(strings.Fields(problem), " "))
 	}
-	if c.Output = strings.TrimSuffix(got, "ok\n"); c.Output == "" {
+	c.Output = strings.TrimSuffix(got, "ok\n")
+	if c.Output == "" {
 		c.Tentative = "the answer depends on the server's state"
 	}
 	return c, nil

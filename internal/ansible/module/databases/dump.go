@@ -138,7 +138,8 @@ func mysqlTransfer(c *module.Call, l mysql.Login, state string, names []string, 
 	}
 	args = append(args, options(c, "dump_extra_args")...)
 	flag(len(names) > 1, "--databases")
-	if flag(everything, "--all-databases"); !everything {
+	flag(everything, "--all-databases")
+	if !everything {
 		args = append(append(args, "--"), names...)
 	}
 	task.Script = file.write(l.Command("mysqldump", args...))

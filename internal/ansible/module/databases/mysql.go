@@ -70,7 +70,8 @@ func mysqlDB(c *module.Call) (module.Result, error) {
 		var o module.Outcome
 		o, err = c.Do(transfer)
 		warnOfErrors(c, o, "remove force to stop at the first error")
-		if h.add(true, line); o.Status > 0 {
+		h.add(true, line)
+		if o.Status > 0 {
 			result["msg"] = cmp.Or(o.Stderr, err.Error())
 		} else if err == nil && !o.Planned {
 			result["msg"] = o.Stdout

@@ -277,7 +277,8 @@ func postgresqlExt(c *module.Call) (module.Result, error) {
 	}
 	var h history
 	was, usual, _ := strings.Cut(strings.TrimSpace(outcomes[0].Stdout), "|")
-	switch result["prev_version"], result["version"] = was, cmp.Or(pinned, usual); {
+	result["prev_version"], result["version"] = was, cmp.Or(pinned, usual)
+	switch {
 	case !outcomes[1].Changed:
 		result["version"] = was
 	case absent:
@@ -313,7 +314,8 @@ func postgresqlSchema(c *module.Call) (module.Result, error) {
 		if pkgcall.Failed(err) {
 			return module.Result{"schema": name}, err
 		}
-		if waits = cmp.Or(waits, err); o.Changed { // a new schema has its owner
+		waits = cmp.Or(waits, err)
+		if o.Changed { // a new schema has its owner
 			h.add(true, s.SQL)
 			break
 		}

@@ -28,7 +28,8 @@ func postgresqlPrivs(c *module.Call) (module.Result, error) {
 		g.GrantOption = new(c.Bool("grant_option", false))
 	}
 	var err error
-	if g.Roles, err = grantees(c, g.Login, items(c, "roles")); err != nil || g.Roles == nil {
+	g.Roles, err = grantees(c, g.Login, items(c, "roles"))
+	if err != nil || g.Roles == nil {
 		return history{}.in(module.Result{}, "queries", err)
 	}
 	if g.Schema == "not-specified" {
@@ -82,7 +83,8 @@ func spell(g postgresql.Grant) (sql []string) {
 	case g.Future:
 		prefix = "ALTER DEFAULT PRIVILEGES " + when(len(g.Objects) > 0, "FOR ROLE "+join(g.Objects, "")+" ") +
 			when(inSchema && g.Schema != "*", "IN SCHEMA "+schema+" ")
-		if sql, what = []string{prefix + "REVOKE ALL ON " + kinds + " FROM " + roles + ";"}, privileges+" ON "+kinds; privileges == "" {
+		sql, what = []string{prefix + "REVOKE ALL ON " + kinds + " FROM " + roles + ";"}, privileges+" ON "+kinds
+		if privileges == "" {
 			return sql
 		}
 	case g.All:
@@ -122,7 +124,8 @@ func defaultPrivileges(c *module.Call, g postgresql.Grant) (all []postgresql.Gra
 	g.GrantOption = cmp.Or(g.GrantOption, new(false))
 	for _, kind := range kinds {
 		one := g
-		if one.On = postgresql.Kind(strings.TrimSuffix(strings.ToLower(kind), "s")); one.On == postgresql.Schemas {
+		one.On = postgresql.Kind(strings.TrimSuffix(strings.ToLower(kind), "s"))
+		if one.On == postgresql.Schemas {
 			one.Schema = ""
 		}
 		all = append(all, one)

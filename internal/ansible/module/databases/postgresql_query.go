@@ -170,18 +170,21 @@ func readAnswer(output, description, query string) (a answer, err error) {
 		a.milliseconds, _ = strconv.ParseFloat(strings.Replace(m[1], ",", ".", 1), 64) // digits
 	}
 	records := strings.Split(output, recordEnd)
-	if a.rows, a.status = (&jinja.Dict{}), output[strings.LastIndex(output, "\n")+1:]; len(records) == 1 {
+	a.rows, a.status = (&jinja.Dict{}), output[strings.LastIndex(output, "\n")+1:]
+	if len(records) == 1 {
 		if m := lastNumber().FindStringSubmatch(a.status); m != nil {
 			a.count, _ = strconv.Atoi(m[1]) // digits
 		}
 		return a, nil
 	}
 	footer, status, _ := strings.Cut(records[len(records)-1], "\n")
-	if records = records[:len(records)-1]; records[0] == "" { // psql only counts rows that have no columns
+	records = records[:len(records)-1]
+	if records[0] == "" { // psql only counts rows that have no columns
 		count, _ := strconv.Atoi(digits().FindString(footer))
 		records = make([]string, 1+count)
 	}
-	if a.count, a.status = len(records)-1, status; status == "" {
+	a.count, a.status = len(records)-1, status
+	if status == "" {
 		all := statements(query)
 		switch word := strings.ToUpper(firstWord().FindString(all[len(all)-1])); word {
 		case "SHOW", "EXPLAIN", "CALL":

@@ -19,12 +19,14 @@ func statements(sql string) (all []string) {
 	for depth := 0; ; {
 		t := token().FindString(sql)
 		text := t
-		switch sql = sql[len(t):]; {
+		sql = sql[len(t):]
+		switch {
 		case t == "" || t == ";" && depth <= 0:
 			if s := strings.TrimSpace(current.String()); s != "" {
 				all = append(all, s)
 			}
-			if current.Reset(); t == "" {
+			current.Reset()
+			if t == "" {
 				return all
 			}
 			continue
@@ -52,7 +54,8 @@ func afterComment(sql string) string {
 		if at == nil {
 			return ""
 		}
-		if depth--; sql[at[0]] == '/' {
+		depth--
+		if sql[at[0]] == '/' {
 			depth += 2
 		}
 		sql = sql[at[1]:]

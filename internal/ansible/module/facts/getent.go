@@ -29,7 +29,8 @@ func (e entries) Probe() sh.Script {
 	if strings.HasPrefix(e.Key, "-") {
 		args = append(args, "--")
 	}
-	if args = append(args, e.Database); e.Key != "" {
+	args = append(args, e.Database)
+	if e.Key != "" {
 		args = append(args, e.Key)
 	}
 	return sh.Accept(sh.Cmd("getent", args...), 2)

@@ -59,7 +59,8 @@ func processors(r *report, facts object) {
 	names, sockets, logical := []string{}, map[string]bool{}, int64(0)
 	for _, line := range lines(r.get("cpus")) {
 		key, v, _ := strings.Cut(line, ":")
-		switch v = strings.TrimSpace(v); strings.TrimSpace(key) {
+		v = strings.TrimSpace(v)
+		switch strings.TrimSpace(key) {
 		case "processor":
 			names, logical = append(names, v), logical+1
 		case "Processor", "vendor_id", "Vendor", "model name", "cpu":

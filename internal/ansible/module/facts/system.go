@@ -172,7 +172,8 @@ func platform(r *report, facts object) {
 func qualified(r *report, node string) string {
 	line, _, _ := strings.Cut(r.get("names"), "\n")
 	for _, entry := range lines(r.get("hosts")) {
-		if entry, _, _ = strings.Cut(entry, "#"); line == "" && slices.Contains(strings.Fields(entry), node) {
+		entry, _, _ = strings.Cut(entry, "#")
+		if line == "" && slices.Contains(strings.Fields(entry), node) {
 			line = entry
 		}
 	}
@@ -320,7 +321,8 @@ func load(r *report, facts object) {
 	all := object{}
 	for i, name := range []string{"1m", "5m", "15m"} {
 		var err error
-		if all[name], err = strconv.ParseFloat(field(r.get("/proc/loadavg"), i), 64); err != nil {
+		all[name], err = strconv.ParseFloat(field(r.get("/proc/loadavg"), i), 64)
+		if err != nil {
 			return
 		}
 	}

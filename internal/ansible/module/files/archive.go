@@ -135,7 +135,8 @@ func (s selection) parse(got string) (m manifest, err error) {
 		if slices.Contains(strings.Split(x.Listed, "/"), "..") {
 			return m, failf("the archive has a path outside the target directory: %s", x.Listed)
 		}
-		if x.Name = path.Join(".", x.Listed); x.Listed != "" {
+		x.Name = path.Join(".", x.Listed)
+		if x.Listed != "" {
 			m.Members = append(m.Members, x)
 		}
 	}

@@ -49,7 +49,8 @@ func runAssemble(c *module.Call) (module.Result, error) {
 		}
 		b := fragments[name]
 		text.WriteString(between + b.Text)
-		if between, secret = delimiter, secret || b.Secret; !strings.HasSuffix(b.Text, "\n") {
+		between, secret = delimiter, secret || b.Secret
+		if !strings.HasSuffix(b.Text, "\n") {
 			between = "\n" + delimiter
 		}
 	}

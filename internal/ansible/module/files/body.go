@@ -138,7 +138,8 @@ func (b body) diff(f hostfile.File) (was, want string) {
 	if f.HasText {
 		old = bodyOf(f.Text)
 	}
-	if want = b.summary(); b.printable() {
+	want = b.summary()
+	if b.printable() {
 		want = b.Text
 	}
 	if b.Secret {

@@ -63,7 +63,8 @@ func contents(c *module.Call, files []entry) (map[string]string, error) {
 
 func (w criteria) contained(text string) (ok bool, err error) {
 	var m *pyregexp.Match
-	if text = strings.ReplaceAll(text, "\r\n", "\n"); w.whole {
+	text = strings.ReplaceAll(text, "\r\n", "\n")
+	if w.whole {
 		m, err = w.contains.Search(text)
 		return m != nil, err
 	}

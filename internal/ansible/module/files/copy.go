@@ -33,7 +33,8 @@ func putOf(c *module.Call) put {
 
 // named returns the task for a source of that name.
 func (p put) named(name string) put {
-	if p.Into = name; strings.HasSuffix(p.Dest.Name, "/") {
+	p.Into = name
+	if strings.HasSuffix(p.Dest.Name, "/") {
 		p.Dest.Below, p.Writer.Parents = name, true
 	}
 	return p
@@ -76,7 +77,8 @@ func runCopy(c *module.Call) (module.Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		if p.Body = bodyOf(text); p.Preserve {
+		p.Body = bodyOf(text)
+		if p.Preserve {
 			p.Writer.Attributes.Mode = "600" // that of Ansible's temporary file
 		}
 		c.Sole = true
@@ -95,7 +97,8 @@ func runCopy(c *module.Call) (module.Result, error) {
 	if info.IsDir() {
 		return copyLocalTree(c, p, localTree{Root: found, Follow: followLocal, Decrypt: decrypt}, strings.HasSuffix(src, "/"))
 	}
-	if p.Body, err = localBody(c, found, decrypt); err != nil {
+	p.Body, err = localBody(c, found, decrypt)
+	if err != nil {
 		return nil, err
 	}
 	c.Sole = true
@@ -135,7 +138,8 @@ func copyRemote(c *module.Call, p put, src hostfile.Path, follow bool) (module.R
 // warnOfSetID warns if the copy of a file on the host lacks a bit that Ansible would leave it.
 func (p put) warnOfSetID(c *module.Call, name string, source hostfile.Status) {
 	preserved := p
-	if preserved.Preserve = true; p.cloneMode(source) != preserved.cloneMode(source) {
+	preserved.Preserve = true
+	if p.cloneMode(source) != preserved.cloneMode(source) {
 		c.Warn("copy: " + name + " is not root's, so its copy gets no set-ID bits; to keep them, set mode to preserve")
 	}
 }

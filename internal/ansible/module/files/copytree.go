@@ -40,7 +40,8 @@ func copyLocalTree(c *module.Call, p put, tree localTree, contents bool) (module
 		switch it.Kind {
 		case hostfile.Regular:
 			one := p
-			if one.Dest, one.Into, one.Body = dest, path.Base(it.Name), it.Body; p.Preserve {
+			one.Dest, one.Into, one.Body = dest, path.Base(it.Name), it.Body
+			if p.Preserve {
 				one.Writer.Attributes.Mode = fileattr.Exactly(it.Mode)
 			}
 			files = append(files, one)
@@ -83,7 +84,8 @@ func copyRemoteTree(c *module.Call, p put, src hostfile.Path, target hostfile.Fi
 		return failed(failf("checksum is that of a file, but %s is a directory", src))
 	case p.Keep && (target.Exists() || slash && top == ""):
 		result := module.Result{"dest": target.Path, "src": src.Name, "msg": "file already exists", "changed": false}
-		if target.Describe(result); len(all) > 0 {
+		target.Describe(result)
+		if len(all) > 0 {
 			_, err := c.Do(all...)
 			return result, err
 		}
@@ -169,7 +171,8 @@ func (p part) Plan(got string) (tasks.Change, error) {
 
 // below returns a path inside a directory, which a name of "." stands for.
 func below(dir hostfile.Path, name string) hostfile.Path {
-	if dir.Below = path.Join(dir.Below, name); dir.Below == "." {
+	dir.Below = path.Join(dir.Below, name)
+	if dir.Below == "." {
 		dir.Below = ""
 	}
 	return dir

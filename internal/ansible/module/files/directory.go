@@ -65,7 +65,8 @@ func (d directory) Plan(got string) (c tasks.Change, err error) {
 	case s.Kind == hostfile.Directory && d.OnlyNew:
 		return c, nil
 	case s.Kind == hostfile.Directory:
-		if c, settles = adjust(f, a, d.Times); d.recurses() {
+		c, settles = adjust(f, a, d.Times)
+		if d.recurses() {
 			steps, settled, err := d.below().Plan(f, rest)
 			if err != nil {
 				return c, err

@@ -54,7 +54,8 @@ func runLine(c *module.Call) (module.Result, error) {
 		result["found"] = w.Count
 	}
 	w.mentionAttributes(result)
-	if result["diff"] = w.diff(c.Diff); w.known || !r.Writer.Backup {
+	result["diff"] = w.diff(c.Diff)
+	if w.known || !r.Writer.Backup {
 		result["backup"] = w.backup
 	}
 	return result, nil
@@ -102,7 +103,8 @@ func runReplace(c *module.Call) (module.Result, error) {
 		return result, err
 	}
 	w.mentionAttributes(result)
-	if result["rc"] = 0; w.changed && c.Diff {
+	result["rc"] = 0
+	if w.changed && c.Diff {
 		result["diff"] = map[string]any{"before": w.old, "after": w.Text, "before_header": w.before.Path, "after_header": w.before.Path}
 	}
 	return result, nil
@@ -145,7 +147,8 @@ func runINI(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	if result["path"], result["diff"] = w.before.Path, w.diff(c.Diff)[0]; w.known {
+	result["path"], result["diff"] = w.before.Path, w.diff(c.Diff)[0]
+	if w.known {
 		w.after.Describe(result)
 	}
 	return result, nil

@@ -172,7 +172,8 @@ func (c charset) decode(data string) (string, error) {
 	}
 	units := make([]uint16, len(data)/2)
 	_, err := binary.Decode([]byte(data), order, units)
-	if text = utf16.Decode(units); err != nil || len(data)%2 != 0 || slices.Contains(text, utf8.RuneError) {
+	text = utf16.Decode(units)
+	if err != nil || len(data)%2 != 0 || slices.Contains(text, utf8.RuneError) {
 		return "", fmt.Errorf("the file is not encoded as %s", c)
 	}
 	if c == "utf16" {

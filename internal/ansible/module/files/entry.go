@@ -40,7 +40,8 @@ func parseEntry(record string) (e entry, err error) {
 		if f[1+i] == "" {
 			continue
 		}
-		if e.times[name], err = time.Parse("2006-01-02 15:04:05 -0700", f[1+i]); err != nil {
+		e.times[name], err = time.Parse("2006-01-02 15:04:05 -0700", f[1+i])
+		if err != nil {
 			return e, bad
 		}
 	}

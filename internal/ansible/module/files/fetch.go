@@ -170,7 +170,8 @@ func fetched(c *module.Call, remote body, local string, validate bool) (body, er
 		if err != nil {
 			return b, err
 		}
-		if b = bodyOf(text); validate && b.SHA256 != remote.SHA256 {
+		b = bodyOf(text)
+		if validate && b.SHA256 != remote.SHA256 {
 			return b, fmt.Errorf("checksum mismatch: %s changed while it was read", remote.Remote)
 		}
 	}
@@ -198,7 +199,8 @@ func fetchDest(c *module.Call, src string, flat bool) (string, error) {
 	}
 	// The host has expanded src, so it must not be able to choose a place outside its own directory.
 	dir := filepath.Join(dest, fmt.Sprint(host))
-	if dest = filepath.Join(dir, src); !strings.HasPrefix(dest, dir+"/") || slices.Contains(strings.Split(fmt.Sprint(host), "/"), "..") {
+	dest = filepath.Join(dir, src)
+	if !strings.HasPrefix(dest, dir+"/") || slices.Contains(strings.Split(fmt.Sprint(host), "/"), "..") {
 		return "", failf("refusing a directory traversal: %s lies outside %s", dest, dir)
 	}
 	return dest, nil

@@ -109,7 +109,8 @@ func fileResult(key, state, src string, o module.Outcome) module.Result {
 			delete(result, "diff")
 		}
 	case key == "dest" && state != "touch", state == "" && after.Kind == hostfile.Link:
-		if result["src"], result["dest"] = src, name; known && after.Kind == hostfile.Link {
+		result["src"], result["dest"] = src, name
+		if known && after.Kind == hostfile.Link {
 			result["src"] = after.Target
 		}
 	}

@@ -201,7 +201,8 @@ func (h hardLink) Plan(got string) (c tasks.Change, err error) {
 ln `+sh.Word(source.At)+` "$t" && { mv -fT "$t" "$p" || ! rm -f "$t"; }`)
 	adjusted, settles := adjust(source, h.Attributes, h.Times)
 	c.Steps = append(c.Steps, adjusted.Steps...)
-	if c = conclude(h, c, settles); f.Orphan {
+	c = conclude(h, c, settles)
+	if f.Orphan {
 		return refuse("cannot make the link: directory %s does not exist", path.Dir(f.Path))
 	}
 	return c, h.Attributes.Unknown(source)

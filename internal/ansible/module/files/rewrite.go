@@ -59,10 +59,12 @@ type edited struct {
 }
 
 func (r rewrite) edit(f hostfile.File) (e edited, err error) {
-	if e.old, err = r.Encoding.decode(f.Text); err != nil {
+	e.old, err = r.Encoding.decode(f.Text)
+	if err != nil {
 		return e, fmt.Errorf("%s: %w", f.Path, err)
 	}
-	if e.Result, err = r.Editor.Edit(e.old); err != nil {
+	e.Result, err = r.Editor.Edit(e.old)
+	if err != nil {
 		return e, &tasks.FinalError{Err: err}
 	}
 	e.changed = e.Text != e.old || e.Creates && !f.Final.Exists()
@@ -133,7 +135,8 @@ func (r rewrite) do(c *module.Call) (w rewritten, result module.Result, err erro
 		return w, nil, c.Err()
 	}
 	c.Sole = true
-	if w.outcome, err = c.Do(r); err != nil {
+	w.outcome, err = c.Do(r)
+	if err != nil {
 		if _, ok := rejected(w.outcome); ok {
 			return w, module.Result{"msg": fmt.Sprintf("failed to validate: rc:%d error:%s", w.outcome.Status, w.outcome.Stderr)}, err
 		}
@@ -142,7 +145,8 @@ func (r rewrite) do(c *module.Call) (w rewritten, result module.Result, err erro
 	}
 	w.before, w.after, w.known = looked(w.outcome)
 	w.backup = newBackup(w.before, w.after)
-	if w.edited, err = r.edit(w.before); err != nil {
+	w.edited, err = r.edit(w.before)
+	if err != nil {
 		return w, nil, err
 	}
 	result = module.Result{"msg": w.Msg}

@@ -217,7 +217,8 @@ func (s *synchronization) alters(t transfer) []effect.Resource {
 	}
 	slices.Sort(tops)
 	// One item may be dest itself, and rsync escapes unusual names.
-	if tops = slices.Compact(tops); len(t.Items) < 2 || t.Refilters || !path.IsAbs(dest) || strings.ContainsAny(strings.Join(tops, ""), `\$`) {
+	tops = slices.Compact(tops)
+	if len(t.Items) < 2 || t.Refilters || !path.IsAbs(dest) || strings.ContainsAny(strings.Join(tops, ""), `\$`) {
 		return login.Resources(effect.Tree, dest)
 	}
 	return effect.Tree.Of(tops...)

@@ -83,7 +83,8 @@ func (o *rsyncOptions) chmod(c *module.Call, clauses string) {
 				joined = text
 			}
 			var err error
-			if *mode, err = fileattr.ParseMode(joined, false); err != nil {
+			*mode, err = fileattr.ParseMode(joined, false)
+			if err != nil {
 				c.Invalid("rsync_opts: --chmod: %w", err)
 			}
 		}
@@ -106,7 +107,8 @@ func ruleOf(c *module.Call, include bool, glob string) rsyncRule {
 		pattern += "(/.*)?"
 	}
 	var err error
-	if r.pattern, err = regexp.Compile(pattern + "$"); err != nil {
+	r.pattern, err = regexp.Compile(pattern + "$")
+	if err != nil {
 		c.Invalid("rsync_opts: %w", err)
 	}
 	return r

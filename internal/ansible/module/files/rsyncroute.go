@@ -45,10 +45,12 @@ func (s *synchronization) locate(src, dest string) error {
 	if err != nil {
 		return err
 	}
-	if s.atOrigin, s.onHost = src, dest; s.pull {
+	s.atOrigin, s.onHost = src, dest
+	if s.pull {
 		s.atOrigin, s.onHost = dest, src
 	}
-	if s.atOrigin, err = s.absolute(s.atOrigin); err != nil {
+	s.atOrigin, err = s.absolute(s.atOrigin)
+	if err != nil {
 		return err
 	}
 	conn, address := r.Connection, cmp.Or(r.Connection.Address, r.Name)
@@ -63,7 +65,8 @@ func (s *synchronization) locate(src, dest string) error {
 	switch {
 	case itself || local && (r.Delegate == "" || r.DelegateLocal && loopback):
 		s.route = withinHost
-		if s.onHost, err = s.absolute(s.onHost); err != nil {
+		s.onHost, err = s.absolute(s.onHost)
+		if err != nil {
 			return err
 		}
 		remote = s.onHost
@@ -82,7 +85,8 @@ func (s *synchronization) locate(src, dest string) error {
 		s.router.Reroute(true, container || r.Sudo && s.serverCommand() == "")
 		s.directory, err = localPath(s.c, ".")
 	}
-	if s.src, s.dest = s.atOrigin, remote; s.pull {
+	s.src, s.dest = s.atOrigin, remote
+	if s.pull {
 		s.src, s.dest = remote, s.atOrigin
 	}
 	for i := 0; i < len(s.linkDest) && err == nil; i++ {
@@ -143,7 +147,8 @@ func (s *synchronization) target(user, address string) string {
 
 // useSSH prepares a run in which rsync makes its own connection, as in Ansible.
 func (s *synchronization) useSSH(r module.Route, elsewhere bool) error {
-	if s.do = s.c.DoLocal; elsewhere {
+	s.do = s.c.DoLocal
+	if elsewhere {
 		s.do = s.c.Do
 		s.router.Reroute(false, false)
 	}
@@ -170,10 +175,12 @@ func (s *synchronization) ssh(port int, key string) string {
 	if !s.c.Bool("ssh_connection_multiplexing", false) {
 		args = append(args, "-S", "none")
 	}
-	if key = cmp.Or(s.c.String("private_key"), key); key != "" {
+	key = cmp.Or(s.c.String("private_key"), key)
+	if key != "" {
 		args = append(args, "-i", key)
 	}
-	if port = cmp.Or(s.c.Int("dest_port", 0), port); port != 0 {
+	port = cmp.Or(s.c.Int("dest_port", 0), port)
+	if port != 0 {
 		args = append(args, "-o", "Port="+strconv.Itoa(port))
 	}
 	if !s.c.Bool("verify_host", false) {

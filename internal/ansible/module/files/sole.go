@@ -114,7 +114,8 @@ func (s symlink) Edit(got string) (program.Edit, bool) {
 	if !path.IsAbs(want) {
 		want = path.Dir(f.At) + "/" + want
 	}
-	if e.Names = append(e.Names, path.Clean(want)); target.Final.At != "" {
+	e.Names = append(e.Names, path.Clean(want))
+	if target.Final.At != "" {
 		e.Names = append(e.Names, target.Final.At)
 	}
 	e.Status = "a*"

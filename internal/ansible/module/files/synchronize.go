@@ -32,13 +32,15 @@ func runMirror(c *module.Call) (module.Result, error) {
 	if strings.Contains(src.Name+m.dest.Name, ":") {
 		c.Invalid("a path on another machine %s", needsRsync)
 	}
-	if m.top = path.Base(src.Name); strings.HasSuffix(src.Name, "/") || m.top == ".." {
+	m.top = path.Base(src.Name)
+	if strings.HasSuffix(src.Name, "/") || m.top == ".." {
 		m.top = "."
 	}
 	err := c.Err()
 	if slash := strings.HasSuffix(m.dest.Name, "/"); err == nil && m.pull {
 		m.from, m.to = m.to, m.from
-		if m.dest.Name, err = localPath(c, m.dest.Name); slash {
+		m.dest.Name, err = localPath(c, m.dest.Name)
+		if slash {
 			m.dest.Name += "/"
 		}
 	} else if err == nil {
@@ -147,7 +149,8 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 		return nil, nil, failf("directory %s does not exist", path.Dir(dest.At)).with("rc", 11)
 	}
 	if single && dest.Final.Kind != hostfile.Directory && !strings.HasSuffix(m.dest.Name, "/") {
-		if items[0].Name = "."; dest.Exists() {
+		items[0].Name = "."
+		if dest.Exists() {
 			there["."] = item{Kind: dest.Kind}
 		}
 	}
@@ -190,7 +193,8 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 			continue
 		}
 		at := below(m.dest, it.Name)
-		switch changes = append(changes, it.Name); it.Kind {
+		changes = append(changes, it.Name)
+		switch it.Kind {
 		case hostfile.Directory:
 			all = append(all, directory{Path: at, Attributes: owners(a), NewMode: fileattr.Exactly(cmp.Or(a.Mode, fresh).Apply(0, true) | 0o700), Follow: it.Name == ".", Replace: it.Name != "."})
 			last = append(last, directory{Path: at, Attributes: a, Follow: true})

@@ -39,7 +39,8 @@ func listingOptions(options []string) (safe []string) {
 func topLevel(options []string, name string) string {
 	for _, word := range options {
 		dir, ok := strings.CutPrefix(word, "--one-top-level=")
-		if dir = strings.TrimRight(dir, "/") + "/"; ok && !strings.HasPrefix(strings.TrimPrefix(name, "./")+"/", dir) {
+		dir = strings.TrimRight(dir, "/") + "/"
+		if ok && !strings.HasPrefix(strings.TrimPrefix(name, "./")+"/", dir) {
 			return dir + name
 		}
 	}

@@ -25,7 +25,8 @@ func runTemplate(c *module.Call) (module.Result, error) {
 	}
 	if c.Has("newline_sequence") {
 		newline := strings.NewReplacer(`\n`, "\n", `\r`, "\r").Replace(c.String("newline_sequence"))
-		if options["newline_sequence"] = newline; newline != "\n" && newline != "\r" && newline != "\r\n" {
+		options["newline_sequence"] = newline
+		if newline != "\n" && newline != "\r" && newline != "\r\n" {
 			c.Invalid(`newline_sequence must be \n, \r or \r\n, not %q`, newline)
 		}
 	}

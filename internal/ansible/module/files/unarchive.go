@@ -55,7 +55,8 @@ func runUnarchive(c *module.Call) (module.Result, error) {
 	if info, err := os.Stat(found); err == nil && info.IsDir() {
 		return failed(failf("src %s is a directory, not an archive", found))
 	}
-	if u.Archive, err = localBody(c, found, c.Bool("decrypt", true)); err != nil {
+	u.Archive, err = localBody(c, found, c.Bool("decrypt", true))
+	if err != nil {
 		return nil, err
 	}
 	if u.Archive.Secret {
@@ -90,7 +91,8 @@ func unarchive(c *module.Call, where doer, u unpack, src hostfile.Path) (module.
 	case f.Final.Size == 0:
 		return failed(failf("src %s is an empty file, not an archive", f.Path))
 	}
-	if u.Manifest, err = u.Selection.parse(rest); err != nil {
+	u.Manifest, err = u.Selection.parse(rest)
+	if err != nil {
 		return failed(err)
 	}
 	if len(u.Manifest.Members) == 0 {
@@ -109,7 +111,8 @@ func unarchive(c *module.Call, where doer, u unpack, src hostfile.Path) (module.
 	handlers := map[string]string{"zip": "Zip", "": "Tar", "-z": "Tgz", "-j": "TarBzip", "-J": "TarXz", "--zstd": "TarZstd"}
 	result := module.Result{"changed": o.Changed, "src": f.Path, "dest": before.Path, "handler": handlers[u.Manifest.Format] + "Archive"}
 	if known {
-		if after.Describe(result); wrote(o) {
+		after.Describe(result)
+		if wrote(o) {
 			result["extract_results"] = map[string]any{"rc": 0}
 		}
 	}

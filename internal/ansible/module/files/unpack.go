@@ -56,7 +56,8 @@ func (u unpack) Probe() sh.Script {
 	contents := []string{"--"}
 	zip := u.Manifest.Format == "zip"
 	for _, m := range u.members() {
-		if names = append(names, m.Name); m.Kind == hostfile.Regular && !m.Hard || zip && m.Kind == hostfile.Link {
+		names = append(names, m.Name)
+		if m.Kind == hostfile.Regular && !m.Hard || zip && m.Kind == hostfile.Link {
 			contents = append(contents, "./"+m.Name)
 		}
 	}

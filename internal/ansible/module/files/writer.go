@@ -69,7 +69,8 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 	} else if a.String() != "" {
 		c.Add(tasks.Step{Op: first.Op, Field: "attributes", Was: "none", Want: a.String(), Do: ":"})
 	}
-	if first.Was, first.Want = b.diff(f); !old.Exists() {
+	first.Was, first.Want = b.diff(f)
+	if !old.Exists() {
 		first.Summary = created(first.Want, a, mode)
 	}
 	file := w.file(f, b)

@@ -24,7 +24,8 @@ func runFirewalld(c *module.Call) (module.Result, error) {
 		Scope: firewalld.Runtime, Timeout: time.Duration(c.Int("timeout", 0)) * time.Second,
 	}
 	if c.Bool("permanent", false) {
-		if s.Scope = firewalld.Permanent; c.Bool("immediate", false) {
+		s.Scope = firewalld.Permanent
+		if c.Bool("immediate", false) {
 			s.Scope = firewalld.Both
 		}
 	}
@@ -37,7 +38,8 @@ func runFirewalld(c *module.Call) (module.Result, error) {
 		if !c.Has(name) {
 			continue
 		}
-		switch s.Kind = firewalld.Kind(strings.ReplaceAll(name, "_", "-")); name {
+		s.Kind = firewalld.Kind(strings.ReplaceAll(name, "_", "-"))
+		switch name {
 		case "masquerade", "forward", "icmp_block_inversion":
 			s.Absent = s.Absent == c.Bool(name, false)
 		case "port_forward":

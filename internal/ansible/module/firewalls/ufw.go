@@ -35,7 +35,8 @@ func runUFW(c *module.Call) (module.Result, error) {
 	if c.Has("rule") {
 		var err error
 		r = ufwRule(c, direction)
-		if r.Position, err = position(c); err != nil {
+		r.Position, err = position(c)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -235,7 +235,8 @@ func (g checkout) Plan(got string) (c tasks.Change, err error) {
 		step.Op, step.Was, step.Summary = tasks.Create, "absent", tasks.Summary{Planned: "would clone", Done: "cloned"}
 	case g.Update && !g.Bare && t.commit != r.head:
 	default:
-		if step.Field, step.Was, step.Want = g.difference(r, t); step.Field == "" {
+		step.Field, step.Was, step.Want = g.difference(r, t)
+		if step.Field == "" {
 			return c, nil
 		}
 	}

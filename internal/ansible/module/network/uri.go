@@ -36,10 +36,12 @@ func uri(c *module.Call) (module.Result, error) {
 	}
 	e.ReadOnly = c.ReadOnly && e.Into.Path == ""
 	c.Ran = e.ReadOnly
-	if e.Request.Method = strings.ToUpper(cmp.Or(c.String("method"), "GET")); !methodForm().MatchString(e.Request.Method) {
+	e.Request.Method = strings.ToUpper(cmp.Or(c.String("method"), "GET"))
+	if !methodForm().MatchString(e.Request.Method) {
 		c.Invalid("method must consist of letters only, such as GET or PUT")
 	}
-	switch e.Request.Redirects = c.Choice("follow_redirects", "safe", "all", "none", "urllib2", "yes", "no"); e.Request.Redirects {
+	e.Request.Redirects = c.Choice("follow_redirects", "safe", "all", "none", "urllib2", "yes", "no")
+	switch e.Request.Redirects {
 	case "yes":
 		e.Request.Redirects = "all"
 	case "no":

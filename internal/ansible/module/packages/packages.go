@@ -33,7 +33,8 @@ func delegate(c *module.Call, managers []module.Module, params []module.Param) (
 			given.Set(p.Name, c.Value(p.Name))
 		}
 	}
-	if inner.Args, err = managers[i].Bind(given); err != nil {
+	inner.Args, err = managers[i].Bind(given)
+	if err != nil {
 		return nil, err
 	}
 	defaults, err := c.DefaultsFor(managers[i])

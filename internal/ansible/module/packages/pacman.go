@@ -29,11 +29,13 @@ func pacman(c *module.Call) (module.Result, error) {
 	var err error
 	if r.Refresh {
 		o, err = c.Do(pkgtool.RefreshPacman())
-		if result = output(o, err); err != nil {
+		result = output(o, err)
+		if err != nil {
 			return result, err
 		}
 		updated = o.Planned || strings.HasSuffix(o.Stdout, pkgtool.ListsDiffer+"\n")
-		if result["changed"], result["msg"] = false, "Updated package db"; !o.Planned {
+		result["changed"], result["msg"] = false, "Updated package db"
+		if !o.Planned {
 			result["stdout"] = strings.TrimSuffix(o.Stdout, pkgtool.ListsDiffer+"\n")
 		}
 	}

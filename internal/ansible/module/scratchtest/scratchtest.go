@@ -53,7 +53,8 @@ func (h *Host) Module(name string, args Args) (module.Result, error) {
 	if _, set := result["changed"]; !set {
 		result["changed"] = e.changed
 	}
-	if result["failed"] = err != nil; err != nil && result["msg"] == nil {
+	result["failed"] = err != nil
+	if err != nil && result["msg"] == nil {
 		result["msg"] = err.Error()
 	}
 	return result, err
@@ -109,7 +110,8 @@ func (e *engine) converge(task tasks.Task) (o module.Outcome, err error) {
 		h.t.Errorf("%s: the answer is %q, but the probe prints %q", task, answer, probe.Stdout)
 	}
 	o.Before, o.After = probe.Stdout, probe.Stdout
-	if o.Change, err = task.Plan(o.Before); err != nil || o.Change.Empty() {
+	o.Change, err = task.Plan(o.Before)
+	if err != nil || o.Change.Empty() {
 		o.Stdout = o.Change.Output
 		return o, err
 	}
@@ -124,7 +126,8 @@ func (e *engine) converge(task tasks.Task) (o module.Outcome, err error) {
 	if r.Status != 0 {
 		return o, r.Err()
 	}
-	if o.Changed, e.changed = true, true; !o.Change.Always {
+	o.Changed, e.changed = true, true
+	if !o.Change.Always {
 		o.After = h.Probe(task)
 		if left, err := task.Plan(o.After); err != nil || !left.Empty() {
 			h.t.Errorf("%s still differs: %s%v", task, taskstest.Differences(left), err)

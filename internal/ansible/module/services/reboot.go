@@ -31,7 +31,8 @@ func reboot(c *module.Call) (module.Result, error) {
 		return nil, err
 	}
 	result := module.Result{"changed": false, "rebooted": false, "elapsed": 0}
-	switch b.Ends = there.Before; b.Ends {
+	b.Ends = there.Before
+	switch b.Ends {
 	case "":
 		return result, errors.New("the host does not report its boot ID")
 	case string(here):

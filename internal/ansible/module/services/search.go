@@ -42,7 +42,8 @@ func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result
 			return o, nil
 		}
 		now := cmp.Or(o.End, time.Now())
-		if start = cmp.Or(start, o.Start, now); now.Sub(start) >= within {
+		start = cmp.Or(start, o.Start, now)
+		if now.Sub(start) >= within {
 			return o, errTimeout
 		}
 		if err := c.Sleep(seconds(every)); err != nil {

@@ -48,7 +48,8 @@ func allProperties(status map[string]any, shown string) map[string]any {
 			open += line
 			continue
 		}
-		if open = ""; ok {
+		open = ""
+		if ok {
 			all[name] = value
 		}
 	}
@@ -74,7 +75,8 @@ func scriptStatus(s initsys.Service, o module.Outcome) map[string]any {
 		if step.Field == "state" {
 			done, stdout, stderr = state, o.Stdout, o.Stderr
 		}
-		if done["changed"] = true; !o.Planned {
+		done["changed"] = true
+		if !o.Planned {
 			done["rc"], done["stdout"], done["stderr"] = 0, stdout, stderr
 		}
 	}

@@ -34,7 +34,8 @@ type locales struct {
 }
 
 func (l locales) Sample() (before, after string) {
-	if before, after = l.Generated.Sample(); l.Absent {
+	before, after = l.Generated.Sample()
+	if l.Absent {
 		return before, before
 	}
 	return before, after

@@ -21,7 +21,8 @@ func setAlternative(c *module.Call) (module.Result, error) {
 		var fields [3]string
 		for i, key := range []string{"name", "link", "path"} {
 			v, _ := item.Lookup(key)
-			if fields[i] = fmt.Sprint(v); v == nil {
+			fields[i] = fmt.Sprint(v)
+			if v == nil {
 				c.Invalid("each of the subcommands needs a name, a link and a path")
 			}
 		}

@@ -154,7 +154,8 @@ type pair struct {
 
 func readPair(got string) (p pair, err error) {
 	p.word, got, _ = strings.Cut(got, "\n")
-	if p.private, got, err = hostfile.Parse(got); err == nil {
+	p.private, got, err = hostfile.Parse(got)
+	if err == nil {
 		p.public, _, err = hostfile.Parse(got)
 	}
 	p.key, _ = parsePublic(p.word)

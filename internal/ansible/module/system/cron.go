@@ -68,7 +68,8 @@ func readCronEntry(c *module.Call) crontabs.Entry {
 		when = "#" + when
 	}
 	if c.String("cron_file") != "" {
-		if when += " " + c.String("user"); c.String("user") == "" && !e.Absent {
+		when += " " + c.String("user")
+		if c.String("user") == "" && !e.Absent {
 			c.Invalid("cron_file needs user, the account that runs the job")
 		}
 	}

@@ -70,7 +70,8 @@ var switches = lazyregexp.New(`^-[ABEHPSbikns]+$`)
 func interactive(flags []string) (kept []string) {
 	for _, flag := range flags {
 		if switches().MatchString(flag) {
-			if flag = strings.ReplaceAll(flag, "n", ""); flag == "-" {
+			flag = strings.ReplaceAll(flag, "n", "")
+			if flag == "-" {
 				continue
 			}
 		}

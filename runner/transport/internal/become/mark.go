@@ -57,7 +57,8 @@ func (r *markReader) Read(p []byte) (int, error) {
 // of what it reads. While it is up to the method's program, filter may shorten that.
 func (r *markReader) await(filter func([]byte) []byte) {
 	for !r.settled() && r.err == nil {
-		if r.fill(); r.stage() == asking {
+		r.fill()
+		if r.stage() == asking {
 			r.held = filter(r.held)
 		}
 		if len(r.held) > 2*maxNoise {

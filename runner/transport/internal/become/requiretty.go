@@ -100,7 +100,8 @@ func (t *tentative) repeat(s attempt, start Start) bool {
 		_ = second.Close()
 	}
 	_, _ = second.Stdin.Write(t.sent) // the end of the output tells of a failure
-	if t.sent = nil; t.ended {
+	t.sent = nil
+	if t.ended {
 		_ = second.Stdin.Close()
 	}
 	return true

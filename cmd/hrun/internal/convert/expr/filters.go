@@ -47,7 +47,8 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 		if !v.Defined.IsZero() {
 			c = Of(v.Defined, shape.Bool)
 		} else if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
-			if c = notNil(v); !v.Type.Concrete() && !t.mayBeYAML(v) {
+			c = notNil(v)
+			if !v.Type.Concrete() && !t.mayBeYAML(v) {
 				err = v.Mismatch()
 			}
 		}

@@ -54,7 +54,8 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 			if err != nil && (!v.Uncertain || v.Slot != nil) { // what a result lacks is zero in Go
 				return v, err
 			}
-			if v.Nil = Null; t.Guess && v.Type.Kind == shape.Unknown && len(n.Positional) > 0 && isConstant(n.Positional[0], false) {
+			v.Nil = Null
+			if t.Guess && v.Type.Kind == shape.Unknown && len(n.Positional) > 0 && isConstant(n.Positional[0], false) {
 				v.Type.Want(shape.Bool)
 			}
 			return t.truth(v)

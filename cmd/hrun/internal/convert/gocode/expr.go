@@ -182,7 +182,8 @@ func Binary(left Expr, operator string, right Expr) Expr {
 	opposites := map[string]string{"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
 	level := additive
 	if _, compares := opposites[operator]; compares {
-		if level = comparison; left.Const != nil && right.Const == nil {
+		level = comparison
+		if left.Const != nil && right.Const == nil {
 			left, right = right, left
 			operator = strings.NewReplacer("<", ">", ">", "<").Replace(operator)
 		}
@@ -259,7 +260,8 @@ func logical(level int, all []Expr) Expr {
 			if negate {
 				e = Not(e)
 			}
-			if codes = append(codes, e.within(level)); e.level == level || e.level == comparison {
+			codes = append(codes, e.within(level))
+			if e.level == level || e.level == comparison {
 				tests = append(tests, e.tests...)
 			}
 		}

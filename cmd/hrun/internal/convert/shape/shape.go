@@ -177,7 +177,8 @@ func (t *Type) Add(n value.Node) {
 	for _, e := range n.Pairs {
 		known := len(t.Keys)
 		s := t.Key(e.Key)
-		if s.Type.Add(e.Value); e.Value.Kind == value.Null {
+		s.Type.Add(e.Value)
+		if e.Value.Kind == value.Null {
 			s.Type.Kind = Opaque
 		}
 		s.Tested = s.Tested || !first && len(t.Keys) > known
@@ -252,7 +253,8 @@ func (t *Type) IsMap() bool { return t.Kind == Struct && t.Counted && len(t.Keys
 
 // Walk calls visit for the type and all within it.
 func (t *Type) Walk(visit func(*Type)) {
-	if visit(t); t.Kind == List {
+	visit(t)
+	if t.Kind == List {
 		t.Item.Walk(visit)
 	}
 	for _, s := range t.Keys {

@@ -56,7 +56,8 @@ func convertCases(t *testing.T, dir string) (all []sample) {
 		for _, name := range slices.Sorted(maps.Keys(s.Cases)) {
 			c := s.Cases[name]
 			one := sample{name: strings.TrimSuffix(filepath.Base(file), ".yaml") + "_" + name, stays: c.Stays, states: maps.Clone(s.States), fails: c.Fails}
-			if one.machine = s.Machine; c.States != nil {
+			one.machine = s.Machine
+			if c.States != nil {
 				maps.DeleteFunc(one.states, func(state, _ string) bool { return !slices.Contains(c.States, state) })
 			}
 			one.role = filepath.Join(dir, "roles", one.name)
@@ -68,7 +69,8 @@ func convertCases(t *testing.T, dir string) (all []sample) {
 			for name, body := range s.Files {
 				write(t, filepath.Join(one.role, name), body)
 			}
-			if one.port, err = convert.Role(one.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"}); err != nil {
+			one.port, err = convert.Role(one.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"})
+			if err != nil {
 				t.Fatalf("%s: %v", one.name, err)
 			}
 			if s.Pure && one.port.Typed != one.port.Tasks {

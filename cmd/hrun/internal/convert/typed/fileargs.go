@@ -68,7 +68,8 @@ func pathArgument(c *Call, name string, directory bool) gocode.Expr {
 	if directory {
 		p, slash = cutSlash(p)
 	}
-	if p = hostPath(c, name, p); p.Const != nil {
+	p = hostPath(c, name, p)
+	if p.Const != nil {
 		return p
 	}
 	var unclean bool

@@ -28,8 +28,11 @@ func packageRule(manager string) Rule {
 		}
 		if fields != nil {
 			w.Tasks = append(w.Tasks, gocode.Struct("packages.Request", slices.Concat([]gocode.Field{owner}, fields, []gocode.Field{environment})...))
-		} else if c.Honor("state", "changed_when"); w.Tasks == nil {
-			return c.Refuse("it names no package")
+		} else {
+			c.Honor("state", "changed_when")
+			if w.Tasks == nil {
+				return c.Refuse("it names no package")
+			}
 		}
 		return w
 	}

@@ -118,7 +118,8 @@ func (a *author) task(depth int) (task string) {
 		variable := map[bool]string{true: a.name("outer"), false: "item"}[kind == "include"]
 		loop := a.IntN(4)
 		task += []string{`loop: "{{ a_list }}"`, `with_items: [p, "{{ a_text }}"]`, `loop: "{{ a_users }}"`, `loop: [{name: m, shell: k}, {name: n}]`}[loop] + "\nloop_control: {loop_var: " + variable + "}\n"
-		if a.items = append(slices.Clip(items), variable); loop > 1 {
+		a.items = append(slices.Clip(items), variable)
+		if loop > 1 {
 			a.items = append(slices.Clip(items), variable+".name", variable+".shell | default('bash')")
 		}
 		suffix = "{{ " + a.items[len(items)] + " }}"
@@ -206,7 +207,8 @@ func randomRole(t *testing.T, dir string, seed uint64) sample {
 		one.states[host] = fmt.Sprintf("mkdir -p ../host_vars; echo '%s' > ../host_vars/%s.yml", variables, host)
 	}
 	var err error
-	if one.port, err = convert.Role(one.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"}); err != nil {
+	one.port, err = convert.Role(one.role, convert.Options{Loader: project.NewLoader(project.Options{}), Package: "port"})
+	if err != nil {
 		t.Fatalf("seed %d: %v\n%s", seed, err, slices.Collect(maps.Values(a.files)))
 	}
 	return one

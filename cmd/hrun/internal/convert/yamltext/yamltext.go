@@ -163,9 +163,11 @@ func Comments(source string, names map[int]string) map[int]string {
 		}
 	}
 	for i, line := range strings.Split(strings.TrimPrefix(source, "\ufeff"), "\n") {
-		switch line = strings.TrimRight(line, " \r\t"); {
+		line = strings.TrimRight(line, " \r\t")
+		switch {
 		case names[i+1] != "":
-			if previous = i + 1; len(block) > 0 && block[len(block)-1] == "" {
+			previous = i + 1
+			if len(block) > 0 && block[len(block)-1] == "" {
 				block = block[:len(block)-1]
 			}
 			if _, after, ok := strings.Cut(line, " #"); ok && !strings.ContainsAny(after, `"'`) {
@@ -183,7 +185,8 @@ func Comments(source string, names map[int]string) map[int]string {
 					found[previous] += "\n"
 				}
 			}
-			if flush(previous); len(block) > 0 && block[len(block)-1] != "" {
+			flush(previous)
+			if len(block) > 0 && block[len(block)-1] != "" {
 				block = append(block, "")
 			}
 			previous = 0

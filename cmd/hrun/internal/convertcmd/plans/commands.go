@@ -72,7 +72,8 @@ func (r reader) command(p process) {
 			t.aspects[name] = aspect{value: t.aspects[name].value + effect.Text(text).SHA256, secret: true}
 		}
 	}
-	if t.then(change, how); r.Waiting {
+	t.then(change, how)
+	if r.Waiting {
 		t.doubt(whyWaits)
 	}
 }

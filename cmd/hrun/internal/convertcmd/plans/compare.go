@@ -171,7 +171,8 @@ func (c *comparison) shared(s subject, things [2]*thing) {
 			c.Differences = append(c.Differences, f)
 			continue
 		}
-		if f.Sides[1].Why = why; x.value == sh.Masked {
+		f.Sides[1].Why = why
+		if x.value == sh.Masked {
 			f.Sides[0].Why = why
 		}
 		c.Unknown = append(c.Unknown, f)

@@ -47,7 +47,8 @@ func (p *plan) add(task program.Planned) bool {
 		task.Task = outer.Inner()
 	}
 	r := reader{task, p, exports}
-	if r.name(); task.InSync {
+	r.name()
+	if task.InSync {
 		return true
 	}
 	if task.Step.Bridged {
@@ -87,7 +88,8 @@ func (p *plan) add(task program.Planned) bool {
 func (r reader) name() {
 	for _, a := range slices.Concat(r.Reads, r.Alters) {
 		s := r.placed(subjectOf(a))
-		if r.plan.named[s] = true; a.Kind == effect.Tree && slices.Contains(r.Alters, a) {
+		r.plan.named[s] = true
+		if a.Kind == effect.Tree && slices.Contains(r.Alters, a) {
 			r.plan.trees = append(r.plan.trees, s)
 		}
 	}
@@ -184,7 +186,8 @@ func (r reader) files() {
 		if f.Type == effect.Absent {
 			continue
 		}
-		if set("owner", f.User+":"+f.Group); f.Type != effect.Link {
+		set("owner", f.User+":"+f.Group)
+		if f.Type != effect.Link {
 			set("mode", fmt.Sprintf("%o", f.Mode))
 		}
 		switch c := f.Content; {
@@ -283,7 +286,8 @@ func (r reader) packages(step tasks.Step) {
 		}
 		t := r.thing(subject{string(effect.Package), name})
 		options := installOptions
-		if t.then(change, verb); want == absent {
+		t.then(change, verb)
+		if want == absent {
 			options = removalOptions
 		}
 		if given := options().FindString(string(step.Do)); given != "" { // the host may have it as its default

@@ -53,7 +53,8 @@ func (p *plan) moments(other *plan) map[subject][]moment {
 		if n := len(own); n > 0 && (previous == m.subject || m.isPath() && own[n-1].time > observed) {
 			own = own[:n-1]
 		}
-		if all[m.subject], previous = append(own, m), m.subject; !m.isPath() {
+		all[m.subject], previous = append(own, m), m.subject
+		if !m.isPath() {
 			observed = m.time
 		}
 	}
@@ -113,7 +114,8 @@ func longestInOrder(pairs []pair) []pair {
 	}
 	longest := make([]pair, len(ends))
 	for n := len(ends) - 1; n >= 0; n-- {
-		if longest[n] = pairs[ends[n]]; n > 0 {
+		longest[n] = pairs[ends[n]]
+		if n > 0 {
 			ends[n-1] = before[ends[n]]
 		}
 	}

@@ -98,7 +98,8 @@ func (p *plan) thing(s subject, by Source) *thing {
 		p.things[s] = &thing{aspects: map[string]aspect{}}
 	}
 	t := p.things[s]
-	if p.touched = append(p.touched, s); !t.vague {
+	p.touched = append(p.touched, s)
+	if !t.vague {
 		t.Source = by
 	}
 	return t
@@ -149,7 +150,8 @@ func (c *Check) Report(e report.Event) {
 		p.broken = true
 	case e.Type == report.TypeHandler && (e.Result == report.Planned || e.Result == report.Waiting):
 		t := p.thing(subject{handlerKind, strings.TrimPrefix(by.Task, "handler ")}, by)
-		if t.aspects[change] = (aspect{value: "run"}); e.Result == report.Waiting {
+		t.aspects[change] = (aspect{value: "run"})
+		if e.Result == report.Waiting {
 			t.doubt(whyWaits)
 		}
 	case e.Type == report.TypeHandler && e.Result == report.OK && e.Playbook:
@@ -182,7 +184,8 @@ func (p *plan) conclude(e report.Event) {
 			t.handled = true
 		}
 	}
-	if p.reported = len(p.history); e.Result == report.Waiting && !e.Continued {
+	p.reported = len(p.history)
+	if e.Result == report.Waiting && !e.Continued {
 		delete(p.seen, cmp.Or(e.Place, e.Task)) // the next item of a loop may be blind
 	}
 }

@@ -20,7 +20,8 @@ func (c *comparison) oneSided(s subject, side int) {
 	case excused:
 		f.Sides[side].Why, f.Sides[1-side] = why, Side{Source: cause, Why: cause.why}
 	default:
-		if f.Sides[side].Why = ""; t.vague {
+		f.Sides[side].Why = ""
+		if t.vague {
 			f.Sides[side].Value = "a task that " + why
 		}
 		c.Differences = append(c.Differences, f)

@@ -45,7 +45,8 @@ func apt(c *module.Call) (module.Result, error) {
 	var restored module.Outcome
 	var waits error
 	if o.Policy != "" {
-		if restored, waits = c.Do(aptget.OwnPolicy{}); pkgcall.Failed(waits) {
+		restored, waits = c.Do(aptget.OwnPolicy{})
+		if pkgcall.Failed(waits) {
 			return nil, waits
 		}
 	}

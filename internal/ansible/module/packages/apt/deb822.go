@@ -48,7 +48,8 @@ func deb822Repository(c *module.Call) (module.Result, error) {
 			return nil, err
 		}
 		content, _ := installer.ContentOf(signedBy, o.Before) // Plan has checked it
-		if signedBy = key + ".gpg"; pgpkey.Armored(content) {
+		signedBy = key + ".gpg"
+		if pgpkey.Armored(content) {
 			signedBy = key + ".asc"
 		}
 		result["key_filename"] = signedBy
@@ -89,7 +90,8 @@ func paragraph(c *module.Call, signedBy string) (text string) {
 		case "architectures", "components", "languages", "suites", "targets":
 			value = strings.Join(c.Strings(param), " ")
 		default:
-			if value = "no"; c.Bool(param, false) {
+			value = "no"
+			if c.Bool(param, false) {
 				value = "yes"
 			}
 		}

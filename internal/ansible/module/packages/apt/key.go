@@ -32,7 +32,8 @@ func aptKey(c *module.Call) (module.Result, error) {
 		c.Unsupported("hrun needs an absolute path for keyring")
 	}
 	// With an ID, the source is only read if the key is missing.
-	if k.Lookup = k.ID != "" && source != "" && !k.Absent; k.ID == "" {
+	k.Lookup = k.ID != "" && source != "" && !k.Absent
+	if k.ID == "" {
 		k.Source = source
 	}
 	o, err := c.DoFetching(k)

@@ -11,7 +11,8 @@ func rpmKey(c *module.Call) (module.Result, error) {
 	c.Require("key")
 	k := rpmconf.SigningKey{Key: c.String("key"), Absent: c.Choice("state", yum.Present, yum.Absent) == yum.Absent, Verify: c.Bool("validate_certs", true)}
 	for _, text := range list(c, "fingerprint") {
-		if k.Fingerprints = append(k.Fingerprints, installer.KeyID(text)); installer.KeyID(text) == "" {
+		k.Fingerprints = append(k.Fingerprints, installer.KeyID(text))
+		if installer.KeyID(text) == "" {
 			c.Invalid("%q is not a fingerprint", text)
 		}
 	}

@@ -25,7 +25,8 @@ func yumRepository(c *module.Call) (module.Result, error) {
 		}
 		c.Require("description")
 		r.Options = readRepository(c)
-		if all[0] = r; attributes != (fileattr.Attributes{}) {
+		all[0] = r
+		if attributes != (fileattr.Attributes{}) {
 			all = append(all, fileattr.Set{Path: hostfile.Path{Name: r.Path}, Attributes: attributes})
 		}
 	}

@@ -31,7 +31,8 @@ func pip(c *module.Call) (module.Result, error) {
 		Names: readNames(c), File: c.String("requirements"), Editable: c.Bool("editable", false),
 	}
 	var err error
-	if r.Options, err = shellwords.Split(c.String("extra_args"), false); err != nil {
+	r.Options, err = shellwords.Split(c.String("extra_args"), false)
+	if err != nil {
 		c.Invalid("extra_args: %w", err)
 	}
 	if r.State == "latest" && c.Has("version") {

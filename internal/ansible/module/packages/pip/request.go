@@ -86,7 +86,8 @@ func (r request) wanted(got string) (texts []string, all []pyreq.Requirement, ok
 		return nil, nil, false
 	}
 	for _, line := range slices.Concat(r.Names, strings.Split(strings.ReplaceAll(file, "\\\n", " "), "\n")) {
-		if line = strings.TrimSpace(remark().ReplaceAllString(line, "")); harmless().MatchString(line) {
+		line = strings.TrimSpace(remark().ReplaceAllString(line, ""))
+		if harmless().MatchString(line) {
 			continue
 		}
 		p, ok := pyreq.Parse(line)

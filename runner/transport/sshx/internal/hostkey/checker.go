@@ -90,10 +90,12 @@ func New(ctx context.Context, o Options) (*Checker, error) {
 	if strings.ContainsFunc(k.host, unicode.IsSpace) { // it would write arbitrary lines to the file
 		return nil, fmt.Errorf("%q is not a valid name for known_hosts", k.host)
 	}
-	if k.printed, err = printedRecords(ctx, o.Settings, recordName(k.host, k.port)); err != nil {
+	k.printed, err = printedRecords(ctx, o.Settings, recordName(k.host, k.port))
+	if err != nil {
 		return nil, err
 	}
-	if k.files, err = Files(c); err != nil {
+	k.files, err = Files(c)
+	if err != nil {
 		return nil, err
 	}
 	known, err := k.records()
@@ -181,7 +183,8 @@ func (k *Checker) match(known []record, key ssh.PublicKey) error {
 		}
 	}
 	if trusted {
-		if invalid = k.checkCertificate(certificate); invalid == nil {
+		invalid = k.checkCertificate(certificate)
+		if invalid == nil {
 			return nil
 		}
 	}

@@ -48,7 +48,8 @@ func parseHash(s string) (names, error) {
 		return n, errors.New("unknown kind of hash")
 	}
 	var err error
-	if n.salt, err = base64.StdEncoding.DecodeString(parts[2]); err != nil {
+	n.salt, err = base64.StdEncoding.DecodeString(parts[2])
+	if err != nil {
 		return n, err
 	}
 	n.hash, err = base64.StdEncoding.DecodeString(parts[3])

@@ -38,7 +38,8 @@ type Key struct {
 func readKey(file string) (*Key, error) {
 	k := &Key{File: file}
 	var err error
-	if k.certificate, err = readCertificate(file + "-cert.pub"); err != nil {
+	k.certificate, err = readCertificate(file + "-cert.pub")
+	if err != nil {
 		return nil, err
 	}
 	text, err := sshfile.Read(file, keyLimit)

@@ -37,7 +37,8 @@ func (t *tunnel) Read(p []byte) (int, error) { return t.read.Read(p) }
 func (t *tunnel) Close() error {
 	t.closing.Do(func() {
 		_ = t.read.CloseWithError(net.ErrClosed)
-		if t.closed = t.Conn.Close(); errors.Is(t.closed, io.EOF) {
+		t.closed = t.Conn.Close()
+		if errors.Is(t.closed, io.EOF) {
 			t.closed = nil
 		}
 	})
