@@ -38,7 +38,7 @@ echo "$password" >>DIR/tried
 	}{
 		{"the right one", ask + obey, "right one\n", []string{"-K"}, 0, 3, ""},
 		{"of a file", ask + obey, "", []string{"--become-password-file", "password"}, 0, 3, ""},
-		{"the wrong one", ask + obey, "wrong one\nright one\n", []string{"-K"}, 4, 3, "cannot become app: the password is wrong"},
+		{"the wrong one", ask + obey, "wrong one\nright one\n", []string{"-K"}, 4, 2, "have refused it, so this host did not get it"},
 		{"none", ask + obey, "", nil, 4, 0, "cannot become app: a password is needed and none was given"},
 		{"no sudoer", `echo "debian is not in the sudoers file." >&2; exit 1`, "", nil, 4, 0, "cannot become app: the login user may not do that"},
 		{"a terminal", `echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1`, "", nil, 4, 0, "cannot become app: sudo wants a terminal (requiretty)"},
@@ -62,7 +62,11 @@ echo "$password" >>DIR/tried
 			if n := strings.Count(string(tried), "\n"); n != c.tried {
 				t.Errorf("sudo was given %q", tried)
 			}
-			if n := strings.Count(out.String(), c.says); c.says != "" && (n != 1 || !strings.Contains(out.String(), "failed       a, b, c")) {
+			group := "failed       a, b, c"
+			if c.tried == 2 { // two of the hosts have tried the password, and spared the third
+				group = "cannot become app: the password is wrong\n"
+			}
+			if n := strings.Count(out.String(), c.says); c.says != "" && (n != 1 || strings.Count(out.String(), group) != 1) {
 				t.Errorf("said %d times %q:\n%s", n, c.says, out.String())
 			}
 			if c.status == 0 && !strings.Contains(out.String(), "a, b, c  rc=0\n  | done") {
