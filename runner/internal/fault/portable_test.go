@@ -56,7 +56,7 @@ func samples() []error {
 		&transport.UnreachableError{Host: "web1", Hop: "bastion", Err: transport.ErrLoginRefused, Hint: "hint"},
 		&transport.HostKeyError{Host: "web1", File: "file", Line: 2, Got: "got", Want: "want"},
 		&transport.UnknownHostError{Host: "web1", File: "file", Type: "type", Got: "got"},
-		&transport.BecomeError{User: "root", Reason: transport.PasswordNeeded, Stderr: "err", Method: "su"},
+		&transport.BecomeError{User: "root", Reason: transport.PasswordNeeded, Stderr: "err", Method: "su", Detail: "presumed"},
 		&transport.ExitError{Status: 143, Signal: "TERM"},
 		&tasks.FinalError{Err: cause},
 		&inventory.NoMatchError{Pattern: "wbe", Nearest: "web", Of: 2},
