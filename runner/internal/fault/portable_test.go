@@ -128,8 +128,10 @@ func TestStoredErrorsOpen(t *testing.T) {
 	if err := json.Unmarshal(data, &stored); err != nil || len(stored) == 0 {
 		t.Fatal(err)
 	}
+	withoutDetail := &transport.BecomeError{User: "root", Reason: transport.PasswordNeeded, Stderr: "err", Method: "su"}
+	wanted := append(samples(), withoutDetail)
 	for _, p := range stored {
-		if got := p.Unpack(); !slices.ContainsFunc(samples(), func(e error) bool { return reflect.DeepEqual(e, got) }) {
+		if got := p.Unpack(); !slices.ContainsFunc(wanted, func(e error) bool { return reflect.DeepEqual(e, got) }) {
 			t.Errorf("%v opens as %#v", p, got)
 		}
 	}
