@@ -199,7 +199,8 @@ func (b backup) stopAll() sh.Script {
 	return script
 }
 
-// restoreFiles replaces the files, and has systemd and the firewalls read them.
+// restoreFiles replaces the files, and has systemd and the firewalls read them. A node that has
+// booted without them also needs its tmpfiles applied.
 func restoreFiles() sh.Script {
 	return `zones=$(` + firewalldZones + `)
 rm -rf ` + sh.Script(savedFiles()) + ` || exit
@@ -212,6 +213,7 @@ done <paths
 systemctl daemon-reload || exit
 while read -r unit; do systemctl enable --no-reload "$unit" || exit; done <enabled
 systemctl daemon-reload
+systemd-tmpfiles --create --prefix=/run/haproxy
 [ -e ` + firewallRules + ` ] || ` + sh.Feed([]byte(nftables.Table{Name: "hrun", Absent: true}.Text()), "nft -f - 2>/dev/null") + `
 [ "$zones" = "$(` + firewalldZones + `)" ] || ! systemctl is-active --quiet firewalld || firewall-cmd --reload
 sync -f /etc`
