@@ -18,6 +18,10 @@ type Options struct {
 
 	// Raw leaves a command's standard output unmasked, and makes it an error if it is cut.
 	Raw bool
+
+	// AdHoc says that the play is one module from the command line. A setting that hrun lacks
+	// only warns then.
+	AdHoc bool
 }
 
 type key struct{}

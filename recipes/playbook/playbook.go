@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -96,9 +97,10 @@ func (b Playbook) Build(p *recipes.Play) error {
 	return run.CheckSettings(checks.hostsOf)
 }
 
-// guard returns what stops the run where a setting that hrun lacks would matter. A listing needs none.
+// guard returns what stops the run where a setting that hrun lacks would matter. It is nil for
+// a listing and for "hrun exec".
 func (b Playbook) guard(p *recipes.Play) *lacking.Guard {
-	if program.Listing(p.Context()) {
+	if program.Listing(p.Context()) || oneoff.From(p.Context()).AdHoc {
 		return nil
 	}
 	_, config := roster.Unwrap(p.Inventory.Roster(inventory.Host{})).Config()

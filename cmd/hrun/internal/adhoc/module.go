@@ -63,7 +63,7 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 			return in.AskLine(ctx, strings.TrimRight(in.Masked(question), ": ")+": ")
 		}
 	}
-	ctx = oneoff.With(ctx, oneoff.Options{MaskStore: true}) // a module, too, may print a file that a recipe has written
+	ctx = oneoff.With(ctx, oneoff.Options{MaskStore: true, AdHoc: true}) // a module, too, may print a file that a recipe has written
 	client := runner.New(inv, in.Config.Adjust(o))
 	prepare := client.Prepare
 	if f.check {
