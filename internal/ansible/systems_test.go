@@ -16,6 +16,11 @@ func beyond(system systemtest.System) []string {
 	switch system {
 	case systemtest.Uutils:
 		return []string{"commands/locale"} // its wc -m ignores the locale
+	case systemtest.StableUutils:
+		return []string{
+			"commands/locale", "files/copy", "files/edit", // its wc and od differ for text that is not ASCII
+			"files/corners", // its date ignores -r
+		}
 	case systemtest.BusyBox:
 		return []string{
 			"commands/locale", "commands/shell_executable", "language/settings_tasks", // locales, bash
@@ -44,7 +49,7 @@ func TestLabSystems(t *testing.T) {
 		playbooktest.Compare(t, system, casesFor(t, system))
 		return
 	}
-	for _, system := range []systemtest.System{systemtest.Uutils, systemtest.BusyBox} {
+	for _, system := range []systemtest.System{systemtest.StableUutils, systemtest.BusyBox} {
 		t.Run(string(system), func(t *testing.T) {
 			t.Parallel()
 			cases := slices.DeleteFunc(casesFor(t, system), func(c playbooktest.Case) bool { return c.Soak || !isQuick(c) })

@@ -41,11 +41,14 @@ const utilities = "acl,bzip2,curl,file,git,iproute2,openssh-client,openssl,passw
 const addForky = `cd "$1/etc/apt" && sources=$(find . -name '*.list' -exec sed -n 's/ trixie / forky /p' {} +) &&
 echo "$sources" >sources.list.d/forky.list`
 
-// preferRust replaces the programs that Ubuntu 26.04 replaces. It too keeps GNU's cp, mv and rm.
-const preferRust = `cd "$1" && for path in $(grep bin/ var/lib/dpkg/info/coreutils.list); do
+// preferUutils replaces the programs that Ubuntu 26.04 replaces. It too keeps GNU's cp, mv and rm.
+const preferUutils = `cd "$1" && for path in $(grep bin/ var/lib/dpkg/info/coreutils.list); do
 	case ${path##*/} in cp | mv | rm) continue ;; esac
 	[ ! -L "usr/lib/cargo/bin/coreutils/${path##*/}" ] || ln -sf "/usr/lib/cargo/bin/coreutils/${path##*/}" ".$path" || exit
-done && ln -sf sudo-rs usr/bin/sudo && ln -sf /usr/bin/visudo-rs usr/sbin/visudo`
+done`
+
+// preferRust also replaces sudo.
+const preferRust = preferUutils + ` && ln -sf sudo-rs usr/bin/sudo && ln -sf /usr/bin/visudo-rs usr/sbin/visudo`
 
 // onlyApplets completes a root into which only BusyBox and its libraries have been unpacked.
 const onlyApplets = `cd "$1" && mkdir -p dev etc home opt proc root run srv sys usr/sbin var/lib && mkdir -p -m 1777 tmp var/tmp &&
@@ -63,6 +66,8 @@ func (s System) Root(t testing.TB) string {
 		return Build(t, name, trixie, utilities)
 	case Uutils:
 		return Build(t, name, trixie, utilities+",libc-bin/forky,rust-coreutils/forky,sudo-rs/forky", "--setup-hook="+addForky, "--customize-hook="+preferRust)
+	case StableUutils:
+		return Build(t, name, trixie, utilities+",rust-coreutils", "--customize-hook="+preferUutils)
 	case BusyBox:
 		return Build(t, name, trixie, "busybox", "--variant=extract", "--extract-hook="+onlyApplets)
 	case Reference, Bash:

@@ -24,6 +24,10 @@ const (
 	// Uutils is Debian 13 with the uutils and sudo-rs of Debian 14, as near to Ubuntu 26.04 as Debian's packages allow.
 	Uutils System = "uutils"
 
+	// StableUutils is Debian 13 with its own, older uutils. Unlike [Uutils], it does not change from
+	// week to week, so CI can rely on it. It keeps the original sudo, since its sudo-rs cannot read a password.
+	StableUutils System = "uutils-stable"
+
 	// BusyBox has no other program.
 	BusyBox System = "busybox-only"
 
