@@ -42,7 +42,11 @@ func dailyWalks() []walk {
 		{
 			name:   "site",
 			before: []string{"../README.md#install", "../README.md#a-first-run", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
-			pages:  []string{"running.md", "ci.md", "history.md", "ansible.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md", "secrets.md", "porting.md"},
+			pages: []string{
+				"running.md", "checks.md", "plans.md", "handlers.md", "ci.md", "history.md",
+				"ansible.md", "explain.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md",
+				"secrets.md", "porting.md", "go-roles.md",
+			},
 		},
 		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
@@ -141,6 +145,8 @@ func mayRead(s step, file string) bool {
 	pattern := `hrun |ansible-playbook |\./\w+ apply |go run `
 	if strings.HasSuffix(file, "_test.go") {
 		pattern = `go test`
+	} else if strings.HasPrefix(file, "roles/") {
+		pattern = `hrun (apply|convert) `
 	} else if strings.HasSuffix(file, ".go") {
 		pattern = `go (build|run|test)|hrun apply \.`
 	}

@@ -1,7 +1,7 @@
 // Package ansibletest holds hrun's tasks against the modules of Ansible: from
 // the same start, the same wish must leave the same tree and be reported as the
 // same changes. Where it does not, that is listed with the reason, and
-// docs/porting.md shows the list to people.
+// docs/ansible-to-go.md shows the list to people.
 package ansibletest
 
 import (

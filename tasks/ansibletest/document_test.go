@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	document = "../../docs/porting.md"
+	document = "../../docs/ansible-to-go.md"
 	begin    = "<!-- what follows is written by go test ./tasks/ansibletest -update -->\n"
 	end      = "<!-- up to here -->\n"
 )
