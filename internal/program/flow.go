@@ -83,9 +83,9 @@ type Status interface {
 	Pending() bool   // check mode: an earlier change is only planned
 	Earlier() string // the title of the last such change
 
-	// Assumed returns the title of a planned or waiting task that may falsify the steps since the last
+	// ProvisionalCause returns the title of a planned or waiting task that may falsify the steps since the last
 	// report, or an earlier result that the flow has used; or "".
-	Assumed() string
+	ProvisionalCause() string
 
 	// AlteredLocally returns the title of a planned task that alters a resource of the control
 	// node, or "".
@@ -109,9 +109,9 @@ type Status interface {
 type Driver interface {
 	Status
 
-	// Suppose tells a check that what a step alters is unknown from here on. The step is not probed;
+	// DeclareEffects tells a check that what a step alters is unknown from here on. The step is not probed;
 	// certain says that it will change the host all the same. Opaque is as in [Verdict].
-	Suppose(s *Step, certain bool) (opaque bool)
+	DeclareEffects(s *Step, certain bool) (opaque bool)
 
 	// Do converges a task, and reports nothing until Report is called. The error is a
 	// [*Failure] or a [*Waiting] if the flow may go on. If Do needs a round trip, it calls
@@ -141,9 +141,9 @@ type Driver interface {
 	Stop()
 	Resume()
 
-	// Pardon says whether the failures of a host no longer count once the stage is over, so
+	// ClearFailures says whether the failures of a host no longer count once the stage is over, so
 	// that it takes part in the next one.
-	Pardon(host string, pardoned bool)
+	ClearFailures(host string, clear bool)
 
 	// Claim returns the records that earlier runs have left and that belong to a handler, each only
 	// once. Until then, their notes survive a step that writes the same record. Mark writes
@@ -181,18 +181,18 @@ type Batch struct {
 
 // Lookahead calls peek for the steps that probably follow the current one, which is either
 // about to be probed or about to change the host.
-type Lookahead func(changing bool, peek Peek)
+type Lookahead func(changing bool, speculate Speculate)
 
-// Peek returns what a step would probably come to, without running it. The error is a
+// Speculate returns what a step would probably come to, without running it. The error is a
 // [*Waiting] if that cannot be told, and [ErrEnough] if looking further is of no use.
-type Peek func(s *Step, how Confidence) (Outcome, error)
+type Speculate func(s *Step, how Confidence) (Outcome, error)
 
 // Confidence says how well a lookahead knows that the flow will reach a step.
 type Confidence int
 
 // The degrees of confidence.
 const (
-	Guessed Confidence = iota // the step depends on a value that is not known
+	Speculative Confidence = iota // the step depends on a value that is not known
 	Likely
 
 	// Certain means that exactly this step is next, if the steps that chain succeed, the others are
@@ -207,10 +207,10 @@ var ErrEnough = errors.New("enough of the work ahead is known")
 
 // Outcome is how a step of a [Flow] has turned out.
 type Outcome struct {
-	Changed bool // it has changed the host or, if Planned, would
-	Planned bool // the change was not made, so After and the output are not known
-	Exact   bool // it is Planned, and the forecast has its whole result
-	Assumed bool // only Status and the outputs are known; the steps after it are [Certain] provided that those are right
+	Changed    bool // it has changed the host or, if Planned, would
+	Planned    bool // the change was not made, so After and the output are not known
+	Exact      bool // it is Planned, and the forecast has its whole result
+	Speculated bool // only Status and the outputs are known; the steps after it are [Certain] provided that those are right
 
 	// Before is the output of the probe that Change was planned from, and After that of the
 	// probe that verified the change. Without a change, or after one that always runs, they

@@ -96,15 +96,15 @@ type Ordering struct {
 	Overlaps bool
 	Claims   []effect.Claim
 
-	// Audit means that the step is a command without a probe that changes nothing, and whose result the flow
-	// reads. A [Peek] may answer with an [Outcome.Assumed]. Retrace is a lookahead that starts with the step
-	// itself; it is set for an audit that is passed to [Driver.Do].
-	Audit   bool
-	Retrace func(Peek)
+	// ReadOnlyCommand means that the step is a command without a probe that changes nothing, and whose result the flow
+	// reads. A [Speculate] may answer with an [Outcome.Speculated]. Relookahead is a lookahead that starts with the step
+	// itself; it is set if such a step is passed to [Driver.Do].
+	ReadOnlyCommand bool
+	Relookahead     func(Speculate)
 
-	// Settles are the records that the flow removes next if the step, which always runs, succeeds. The host
+	// RemovesRecords are the records that the flow removes next if the step, which always runs, succeeds. The host
 	// may do that at once.
-	Settles []Record
+	RemovesRecords []Record
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

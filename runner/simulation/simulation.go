@@ -81,7 +81,7 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 		return err
 	}
 	cfg.Open = func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} }
-	cfg.Events, cfg.Timing, cfg.Assume = events, session.Timing{MaxPause: 1}, hosts.Assume
+	cfg.Events, cfg.Timing, cfg.FallbackPlan = events, session.Timing{MaxPause: 1}, hosts.Assume
 	cfg.Forks, cfg.Sequential = 1, true
 	ctx = program.WithOutputs(ctx, func(host, title string) string {
 		if printer, ok := hosts.(Printer); ok {

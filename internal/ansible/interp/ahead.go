@@ -20,7 +20,7 @@ const maxAhead = 4096
 // it ignores failures: the real walk decides everything again, except for the changes that it
 // is certain of.
 type lookahead struct {
-	peek    program.Peek
+	peek    program.Speculate
 	visited int
 	ended   bool
 	guessed bool // a condition of the current task is only assumed to hold
@@ -103,7 +103,7 @@ func (w *walker) expect(rest func(*walker) error) (done func()) {
 }
 
 // fork returns a copy of the walker that looks ahead, and can act on nothing.
-func (w *walker) fork(peek program.Peek) *walker {
+func (w *walker) fork(peek program.Speculate) *walker {
 	a := *w
 	a.ahead, a.others, a.check = &lookahead{peek: peek}, unseen{}, nil
 	a.handlers, a.rest = slices.Clone(w.handlers), nil
@@ -114,7 +114,7 @@ func (w *walker) fork(peek program.Peek) *walker {
 }
 
 // lookAhead runs first, and then all that is expected, on a copy of the walker.
-func (w *walker) lookAhead(peek program.Peek, first func(*walker) error) {
+func (w *walker) lookAhead(peek program.Speculate, first func(*walker) error) {
 	if w.checked().doubt != nil { // all that follows waits
 		return
 	}

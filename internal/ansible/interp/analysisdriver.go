@@ -24,7 +24,7 @@ func (bystander) TaskTimeout() time.Duration             { return 0 }
 func (bystander) Check() bool                            { return false }
 func (bystander) Pending() bool                          { return false }
 func (bystander) Earlier() string                        { return "" }
-func (bystander) Assumed() string                        { return "" }
+func (bystander) ProvisionalCause() string               { return "" }
 func (bystander) AlteredLocally(effects.Resource) string { return "" }
 func (bystander) Reviewed() bool                         { return false }
 func (bystander) Shared() bool                           { return false }

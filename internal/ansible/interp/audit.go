@@ -17,8 +17,8 @@ func (c *call) audits(ts []tasks.Task) bool {
 		c.steps == 0 && len(ts) == 1 && ts[0].Probe() == ""
 }
 
-// retrace implements [program.Ordering.Retrace] for the call that the real walk is in.
-func (c *call) retrace(peek program.Peek) {
+// retrace implements [program.Ordering.Relookahead] for the call that the real walk is in.
+func (c *call) retrace(peek program.Speculate) {
 	c.lookAhead(peek, func(a *walker) error {
 		a.ahead.certain, a.ahead.from = true, c.target
 		again := *c

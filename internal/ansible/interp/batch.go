@@ -79,7 +79,7 @@ func (local) fail(w *walker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	w.run.with(w.host, func(h *hostState) { h.failed = true })
-	w.driver.Pardon(w.host, false)
+	w.driver.ClearFailures(w.host, false)
 	b.failed[w.host], b.hostLists = true, nil
 	n := len(b.failed)
 	b.exceeded = w.limit != nil && float64(n)*100 > *w.limit*float64(b.Size)
@@ -102,7 +102,7 @@ func (local) clearErrors(w *walker) {
 		w.run.with(host.(string), func(h *hostState) {
 			if h.failed {
 				b.left[host.(string)] = true
-				w.driver.Pardon(host.(string), true)
+				w.driver.ClearFailures(host.(string), true)
 			}
 			h.failed = false
 		})

@@ -57,7 +57,7 @@ type try struct {
 	fallible   bool // a planned step may fail
 	edits      bool // its only step has a [program.Edit]
 	standsIn   bool // see [call.simulate]
-	assumed    bool // see [program.Outcome.Assumed]
+	assumed    bool // see [program.Outcome.Speculated]
 	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
 
@@ -300,7 +300,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 			return postponed
 		}
 	case c.mayBeMistaken(err):
-		return c.check.postpone(c, v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Assumed())})
+		return c.check.postpone(c, v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.ProvisionalCause())})
 	case c.strands(err):
 		c.unsure()
 		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}

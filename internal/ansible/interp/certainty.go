@@ -42,7 +42,7 @@ func (w *walker) sure() bool { return w.ahead == nil || w.ahead.certain }
 func (l *lookahead) confidence() program.Confidence {
 	switch {
 	case l.guessed:
-		return program.Guessed
+		return program.Speculative
 	case l.certain:
 		return program.Certain
 	}

@@ -58,7 +58,7 @@ func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
 	c := h.call
 	for i, s := range steps {
-		o, err = c.attempt(to, s, func(changing bool, peek program.Peek) {
+		o, err = c.attempt(to, s, func(changing bool, peek program.Speculate) {
 			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
@@ -134,7 +134,7 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 		first = cmp.Or(first, err)
 		if a == h.call.walker {
 			h.call.changes, h.call.planned = h.call.changes || o.Changed, h.call.planned || o.Planned
-			h.call.assumed = o.Assumed
+			h.call.assumed = o.Speculated
 		}
 	}
 	return o, first
@@ -182,12 +182,12 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
-	ordering := program.Ordering{Settles: c.settles()}
+	ordering := program.Ordering{RemovesRecords: c.settles()}
 	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
 		ordering.Edit, c.edits = editor.Edit, true
 	}
 	if c.audits(ts) {
-		ordering.Audit, ordering.Retrace = true, c.retrace
+		ordering.ReadOnlyCommand, ordering.Relookahead = true, c.retrace
 	}
 	if c.hasCompany() {
 		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.limit != nil

@@ -20,14 +20,14 @@ func (idle) Do(*program.Step, program.Lookahead) (program.Outcome, error) {
 func (idle) Sleep(time.Duration, string, string) error { return program.ErrEnough }
 func (idle) Reconnect(time.Duration) error             { return program.ErrEnough }
 
-func (idle) Suppose(*program.Step, bool) bool                         { return false }
+func (idle) DeclareEffects(*program.Step, bool) bool                  { return false }
 func (idle) Report(v program.Verdict) error                           { return v.Err }
 func (idle) Skip(program.Verdict)                                     {}
 func (idle) Expire()                                                  {}
 func (idle) Wait([]int) error                                         { return nil }
 func (idle) Stop()                                                    {}
 func (idle) Resume()                                                  {}
-func (idle) Pardon(string, bool)                                      {}
+func (idle) ClearFailures(string, bool)                               {}
 func (idle) Claim(string, func(program.Record) bool) []program.Record { return nil }
 func (idle) Mark(bool, ...program.Record) error                       { return nil }
 func (idle) Login(inventory.Host)                                     {}

@@ -364,7 +364,7 @@ func (w *walker) recordsAfter(i int, done notifications) (rewrite, remove []prog
 	return rewrite, remove
 }
 
-// settles implements [program.Ordering.Settles]. The call must be all that a handler does, and only its exit
+// settles implements [program.Ordering.RemovesRecords]. The call must be all that a handler does, and only its exit
 // status may decide whether that has succeeded.
 func (c *call) settles() []program.Record {
 	h := c.scope.lastRun

@@ -11,7 +11,7 @@ import (
 
 // assumes reports whether a check has come this far by a provisional result.
 func (c *call) assumes() bool {
-	return c.check != nil && c.driver.Assumed() != ""
+	return c.check != nil && c.driver.ProvisionalCause() != ""
 }
 
 // noteSkip accounts for a skipped call that may define variables if a provisional result turns out otherwise.

@@ -52,7 +52,7 @@ func (w *walker) afterRisk(trail []trace) (risk string, names []string) {
 		if risk != "" {
 			names = append(names, t.names...)
 			for _, s := range t.steps {
-				w.driver.Suppose(s, false)
+				w.driver.DeclareEffects(s, false)
 			}
 		}
 		if t.risk != "" {

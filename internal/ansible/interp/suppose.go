@@ -107,7 +107,7 @@ func (c *call) supposeTask(t tasks.Task, local, certain bool) (opaque bool) {
 	case err == nil && (l.Host.Name != c.host || l.Host.Connection.Kind == inventory.Local):
 		s.On = &l.Host
 	}
-	return c.driver.Suppose(s, certain)
+	return c.driver.DeclareEffects(s, certain)
 }
 
 // sketchArguments returns the arguments with wildcards, and those that need none.

@@ -18,15 +18,15 @@ type supposer struct {
 	warnings []string
 }
 
-func (*supposer) Check() bool           { return true }
-func (*supposer) Assumed() string       { return "" }
-func (s *supposer) Warn(warning string) { s.warnings = append(s.warnings, warning) }
+func (*supposer) Check() bool              { return true }
+func (*supposer) ProvisionalCause() string { return "" }
+func (s *supposer) Warn(warning string)    { s.warnings = append(s.warnings, warning) }
 
 func (*supposer) Do(*program.Step, program.Lookahead) (program.Outcome, error) {
 	return program.Outcome{}, &program.Waiting{Why: errors.New("it depends on an earlier change")}
 }
 
-func (s *supposer) Suppose(step *program.Step, _ bool) bool {
+func (s *supposer) DeclareEffects(step *program.Step, _ bool) bool {
 	e, _ := effects.Of(step.Task, "")
 	s.altered = append(s.altered, e.Alters...)
 	return false

@@ -32,15 +32,17 @@ func (f *Fleet) BeginStage(hosts []*recipes.Host) {
 	}
 }
 
-// away reports whether a flow has left the host in another account than the recipe's.
-func (h *Host) away() bool { return h.home != nil && !sameAccount(*h.home, h.inventory) }
+// inOtherAccount reports whether a flow has left the host in another account than the recipe's.
+func (h *Host) inOtherAccount() bool {
+	return h.recipeAccount != nil && !sameAccount(*h.recipeAccount, h.inventory)
+}
 
-// comeHome returns to the recipe's account. Consecutive tasks in YAML do without that, since it
+// restoreAccount returns to the recipe's account. Consecutive tasks in YAML do without that, since it
 // costs round trips.
-func (h *Host) comeHome() {
-	if h.home != nil {
-		h.redirect(*h.home)
-		h.home = nil
+func (h *Host) restoreAccount() {
+	if h.recipeAccount != nil {
+		h.redirect(*h.recipeAccount)
+		h.recipeAccount = nil
 	}
 }
 
@@ -100,9 +102,9 @@ func hasAccount(all []inventory.Host, in inventory.Host) bool {
 	return slices.ContainsFunc(all, func(other inventory.Host) bool { return sameAccount(in, other) })
 }
 
-// found takes note of the markers in the current account. Those of other accounts that no flow
+// noteLeftover takes note of the markers in the current account. Those of other accounts that no flow
 // has claimed yet can still be claimed.
-func (h *Host) found(l leftover) {
+func (h *Host) noteLeftover(l leftover) {
 	h.leftover = l
 	if h.probes != nil && !hasAccount(h.listed, h.inventory) {
 		h.listed = append(h.listed, h.inventory)
@@ -157,39 +159,39 @@ func (d *driver) beforeChange(p plan) error {
 	if d.Check() || p.err != nil || p.change.Empty() {
 		return nil
 	}
-	return d.recordAtHome(p.item.notify)
+	return d.recordInStartAccount(p.item.notify)
 }
 
 // afterChain is for the tasks that have followed a change. Only now is it known which have run.
 func (d *driver) afterChain(items []*item) {
 	for _, it := range items {
 		if it.reported && it.result.Changed && !d.Check() {
-			_ = d.recordAtHome(it.notify) // the caller notices a canceled run
+			_ = d.recordInStartAccount(it.notify) // the caller notices a canceled run
 		}
 	}
 }
 
-// recordAtHome goes with recording markers in the current account.
-func (d *driver) recordAtHome(markers []program.Marker) error {
+// recordInStartAccount goes with recording markers in the current account.
+func (d *driver) recordInStartAccount(markers []program.Marker) error {
 	h := d.host
 	h.notePending(h.inventory, markers)
 	if len(markers) == 0 {
 		return nil
 	}
-	if d.lacksAtHome(markers) {
-		d.runAs(d.home, session.Script{Body: ":", Notify: h.toWrite(h.notePending(d.home, markers))}, "record a pending handler")
+	if d.lacksInStartAccount(markers) {
+		d.runAs(d.startAccount, session.Script{Body: ":", Notify: h.toWrite(h.notePending(d.startAccount, markers))}, "record a pending handler")
 	}
 	return d.ctx.Err()
 }
 
-// lacksAtHome reports whether one of the markers has yet to be recorded in another account than the current one.
-func (d *driver) lacksAtHome(markers []program.Marker) bool {
+// lacksInStartAccount reports whether one of the markers has yet to be recorded in another account than the current one.
+func (d *driver) lacksInStartAccount(markers []program.Marker) bool {
 	h := d.host
-	if len(markers) == 0 || sameAccount(d.home, h.inventory) || h.refuses(d.home) || !session.SameLogin(d.home.Connection, h.inventory.Connection) {
+	if len(markers) == 0 || sameAccount(d.startAccount, h.inventory) || h.refuses(d.startAccount) || !session.SameLogin(d.startAccount.Connection, h.inventory.Connection) {
 		return false
 	}
 	return slices.ContainsFunc(markers, func(m program.Marker) bool {
-		return !hasAccount(h.pendingIn[m.File()], d.home)
+		return !hasAccount(h.pendingIn[m.File()], d.startAccount)
 	})
 }
 
@@ -211,11 +213,11 @@ func (d *driver) Mark(pending bool, records ...program.Record) error {
 	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, records) })
 }
 
-// settlement returns the command that removes a handler's records in the round trip of its work, or nil. If
+// recordRemoval returns the command that removes a handler's records in the round trip of its work, or nil. If
 // that does not succeed, [driver.mark] removes them as usual.
-func (p plan) settlement() *session.Sequel {
+func (p plan) recordRemoval() *session.FollowUp {
 	s, h := p.item.step, p.item.host
-	records := s.Ordering().Settles
+	records := s.Ordering().RemovesRecords
 	if len(records) == 0 || !p.change.Always || len(p.item.notify) > 0 || s.On != nil || hasOwnShell(s) { // such a shell has other records
 		return nil
 	}
@@ -223,7 +225,7 @@ func (p plan) settlement() *session.Sequel {
 	for _, r := range records {
 		commands = append(commands, string(r.Marker().Remove()))
 	}
-	return &session.Sequel{Command: sh.Script(strings.Join(commands, " && ")), Succeeded: func() {
+	return &session.FollowUp{Command: sh.Script(strings.Join(commands, " && ")), Succeeded: func() {
 		for _, r := range records {
 			h.noteRemoved(r.Marker().File())
 			set(&h.settled, r.Marker().File(), true)
@@ -261,7 +263,7 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 			d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+r.Name)
 		}
 	}
-	if err := d.recordAtHome(script.Notify); err != nil {
+	if err := d.recordInStartAccount(script.Notify); err != nil {
 		return err
 	}
 	var err error

@@ -11,10 +11,10 @@ import (
 // done. The others have been probed again, and so have the items beyond.
 func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int, err error) {
 	h.events.Progress(plans[0].item.stage, h.Name, "probing", "")
-	defer idle(h, plans)
+	defer reportIdle(h, plans)
 	links, err := link(ctx, h, plans)
 	if err == nil {
-		err = announce(ctx, plans, links)
+		err = recordIntents(ctx, plans, links)
 	}
 	if err != nil {
 		return 0, err
@@ -49,9 +49,9 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	return c.done, nil
 }
 
-// idle reports that the host, and any host that delegated one of the plans to it, has
+// reportIdle reports that the host, and any host that delegated one of the plans to it, has
 // stopped working.
-func idle(h *Host, plans []plan) {
+func reportIdle(h *Host, plans []plan) {
 	h.events.Progress("", h.Name, "", "")
 	for _, p := range plans {
 		if owner := p.item.owner.Name; owner != h.Name {
@@ -99,12 +99,12 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		}
 		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
 		l.Early = it.early && timed
-		l.Assumes = it.assumes
+		l.Speculative = it.speculative
 		if i+1 < len(plans) {
 			l.Reply = it.reply
 		}
-		l.Sequel = p.settlement()
-		if len(plans) > 1 || it.presumed {
+		l.FollowUp = p.recordRemoval()
+		if len(plans) > 1 || it.fromOutdated {
 			l.Edit = it.edit
 		}
 		l.Login, l.Notify = it.step.Login, it.notify
@@ -118,7 +118,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 				break
 			}
 			set(&written, w.Path, true)
-			if l.Edit == nil && !it.early && !it.presumed || l.Edit != nil && l.Edit.Status != "" && !l.Edit.Wide {
+			if l.Edit == nil && !it.early && !it.fromOutdated || l.Edit != nil && l.Edit.Status != "" && !l.Edit.Wide {
 				l.Writer = it.writer()
 			}
 		}
@@ -126,7 +126,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 			err = h.session.Prepare(ctx, &l, it.progress)
 		}
 		if err != nil && i == 0 {
-			return nil, unlinked(ctx, *p, err)
+			return nil, linkError(ctx, *p, err)
 		} else if err != nil {
 			break
 		}
@@ -153,8 +153,8 @@ func (p plan) needsOrder() bool {
 	return p.change.Always || it.contained() || it.when != nil
 }
 
-// unlinked returns the error for a plan that was refused, or whose upload failed.
-func unlinked(ctx context.Context, p plan, err error) error {
+// linkError returns the error for a plan that was refused, or whose upload failed.
+func linkError(ctx context.Context, p plan, err error) error {
 	if fault.Is[*fault.RefusedError](err) {
 		return p.fail(err)
 	}

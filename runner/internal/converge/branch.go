@@ -81,13 +81,13 @@ func (it *item) settleBranch() error {
 	}
 	why := dependsOn(it.step.Branch.OfTitle)
 	it.postpone(why)
-	it.supposeBranch()
+	it.declareBranchEffects()
 	it.host.markers.mayNotifyAll(it, why)
 	return nil
 }
 
-// supposeBranch adds the work that the usual results would lead to to the forecast.
-func (it *item) supposeBranch() {
+// declareBranchEffects adds the work that the usual results would lead to to the forecast.
+func (it *item) declareBranchEffects() {
 	for _, r := range []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}} {
 		var made program.Expansion
 		_ = fault.Protect(func() (err error) { // the real result may well do
@@ -99,7 +99,7 @@ func (it *item) supposeBranch() {
 			if s.Task != nil && s.Marker == nil {
 				step := *s
 				step.Title = it.step.Title
-				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).suppose(false)
+				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).declareEffects(false)
 			}
 		}
 	}
@@ -110,7 +110,7 @@ func (it *item) supposeBranch() {
 func (it *item) settleBlock() {
 	it.reported = true
 	changes := slices.DeleteFunc(leaves(it.body), func(step *item) bool { return !step.differs || step.silent() })
-	if i := slices.IndexFunc(changes, func(step *item) bool { return !step.foreseenExactly() || step.unknown }); i >= 0 {
+	if i := slices.IndexFunc(changes, func(step *item) bool { return !step.predictedExactly() || step.unknown }); i >= 0 {
 		postponeRescue(it.rescue, waitError{why: "it runs only after a failure at or after", step: changes[i].step.Title})
 	} else if len(changes) > 0 {
 		allowRescue(it.rescue)
@@ -118,16 +118,16 @@ func (it *item) settleBlock() {
 	failing := false // a failure would leave the rest of the body undone
 	for _, step := range leaves(it.body) {
 		if failing && step.differs && !step.directs() {
-			step.suppose(false)
+			step.declareEffects(false)
 		}
 		failing = failing || step.unknown && !step.step.IgnoreFailure
 	}
 }
 
-// foreseenExactly reports whether the forecast has the whole result of the item's change, on whichever host.
-func (it *item) foreseenExactly() bool {
-	if it.away != nil && it.away.remote != nil {
-		return it.away.remote.exact
+// predictedExactly reports whether the forecast has the whole result of the item's change, on whichever host.
+func (it *item) predictedExactly() bool {
+	if it.delegation != nil && it.delegation.remote != nil {
+		return it.delegation.remote.exact
 	}
 	return it.exact
 }
@@ -137,7 +137,7 @@ func postponeRescue(rescue []*item, why error) {
 		if it.step.Kind != program.Try && it.step.Kind != program.Barrier {
 			it.report(report.Waiting, why)
 			it.host.markers.mayRun(it, why)
-			it.suppose(false)
+			it.declareEffects(false)
 		}
 	}
 }

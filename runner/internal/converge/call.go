@@ -43,7 +43,7 @@ func (h *Host) replays() bool { return h.recovered() && len(h.mirror.past.Calls)
 func (d *driver) run() error {
 	it, h := d.flow, d.host
 	replayed := h.replays()
-	own := explaining{d.forFlow()}
+	own := refusalDriver{d.forFlow()}
 	if it.call() == nil {
 		return it.step.Flow.Run(d.ctx, own)
 	}
@@ -79,13 +79,13 @@ func (d *driver) run() error {
 			}
 		}
 	case err != nil: // the handlers stay pending, unless the change has had no effect
-		h.doubtMarkers(it.notify)
+		h.noteUncertain(it.notify)
 	case it.frames():
 		return d.dropCopies()
 	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
 		it.noteNotified()
 		if replayed { // the journal may answer in the host's place, so its records are listed again
-			h.doubtMarkers(it.notify)
+			h.noteUncertain(it.notify)
 		}
 		return own.Mark(true, recordsOf(it.notify)...)
 	case replayed:
@@ -105,13 +105,13 @@ func (d *driver) later(yield func(*program.Step) bool) {
 		case it.reported || it.lazy:
 		case it.call() != nil:
 			if it.when != nil {
-				d.beside = append(d.beside, it.when)
+				d.passed = append(d.passed, it.when)
 			}
 			if it.due(d.host.markers) && !yield(it.step) {
 				return
 			}
 		case it.local():
-			d.beside = append(d.beside, it)
+			d.passed = append(d.passed, it)
 			if !d.Check() && it.seen != nil && !it.plan().settled() { // its change outdates the rest
 				return
 			}
@@ -126,7 +126,7 @@ func (d *driver) idleMarkers() ([]program.Marker, error) {
 	if err := d.learnMarkers(d.flow.notify); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(d.flow.notify), d.pendingAtHome), nil
+	return slices.DeleteFunc(slices.Clone(d.flow.notify), d.pendingInStartAccount), nil
 }
 
 func recordsOf(markers []program.Marker) []program.Record {

@@ -12,24 +12,24 @@ import (
 // in a way that the forecast does not model; see [effect.Reach]. Otherwise it is provisional, and an
 // error makes the task wait.
 
-// doubts are the changes that concern more machines than their own. The zero value has none.
-type doubts struct {
-	spill   change    // the last one that may alter any machine
-	assumed change    // one that may falsify a result which the play has used
-	altered elsewhere // the last ones of any sort
+// wideChanges are the changes that concern more machines than their own. The zero value has none.
+type wideChanges struct {
+	global   change      // the last one that may alter any machine
+	reliedOn change      // one that may falsify a result which the play has used
+	altered  lastChanges // the last ones of any sort
 }
 
 // add takes in later doubts.
-func (d *doubts) add(later doubts) {
-	d.spill, d.assumed = cmp.Or(later.spill, d.spill), cmp.Or(later.assumed, d.assumed)
+func (d *wideChanges) add(later wideChanges) {
+	d.global, d.reliedOn = cmp.Or(later.global, d.global), cmp.Or(later.reliedOn, d.reliedOn)
 	d.altered.add(later.altered[1])
 	d.altered.add(later.altered[0])
 }
 
-// elsewhere has the last change, and the last one on any other machine than that.
-type elsewhere [2]change
+// lastChanges has the last change, and the last one on any other machine than that.
+type lastChanges [2]change
 
-func (e *elsewhere) add(c change) {
+func (e *lastChanges) add(c change) {
 	switch {
 	case c.host == "":
 	case c.machine == e[0].machine:
@@ -39,16 +39,16 @@ func (e *elsewhere) add(c change) {
 	}
 }
 
-// than returns the last change on another machine, or none.
-func (e elsewhere) than(machine string) change {
+// notOn returns the last change on another machine, or none.
+func (e lastChanges) notOn(machine string) change {
 	if e[0].machine != machine {
 		return e[0]
 	}
 	return e[1]
 }
 
-// name returns the first of the changes as the host refers to it, or "".
-func (h *Host) name(changes ...change) string {
+// titleOf returns the first of the changes as the host refers to it, or "".
+func (h *Host) titleOf(changes ...change) string {
 	c := cmp.Or(changes...)
 	if c.host == h.Name {
 		return c.title
@@ -58,20 +58,20 @@ func (h *Host) name(changes ...change) string {
 
 // noteReach says that the host has added a change to the forecast of a machine.
 func (h *Host) noteReach(title, machine string, s forecast.Summary) {
-	c, d := change{title: title, host: h.Name, machine: machine}, doubts{}
+	c, d := change{title: title, host: h.Name, machine: machine}, wideChanges{}
 	if s.Alters {
 		d.altered.add(c)
 	}
 	// The tasks of all hosts read the files of the control node.
 	if s.Reach == effect.Network || s.Reach == effect.Machine && machine == controlNode {
-		d.spill = c
+		d.global = c
 	}
-	h.addDoubts(d)
+	h.addWideChanges(d)
 }
 
-func (h *Host) addDoubts(d doubts) {
-	if d != (doubts{}) {
-		h.forecasts.doubts.add(d)
+func (h *Host) addWideChanges(d wideChanges) {
+	if d != (wideChanges{}) {
+		h.forecasts.wide.add(d)
 		h.forecasts.unshared.add(d)
 		h.markDirty()
 	}
@@ -80,20 +80,20 @@ func (h *Host) addDoubts(d doubts) {
 // relyOn says that the play goes by the result of a task, which a change may falsify. Cause may be empty.
 // Variables and facts can take that result to any host.
 func (h *Host) relyOn(cause string) {
-	if cause != "" && h.forecasts.doubts.assumed.host == "" {
-		h.addDoubts(doubts{assumed: change{title: cause, host: h.Name}})
+	if cause != "" && h.forecasts.wide.reliedOn.host == "" {
+		h.addWideChanges(wideChanges{reliedOn: change{title: cause, host: h.Name}})
 	}
 }
 
-// assumed returns the title of a change that may falsify a result which the play has used, or "".
-func (h *Host) assumed() string {
-	return h.name(h.forecasts.doubts.assumed, h.fleet.machines.doubts.assumed)
+// reliedOnChange returns the title of a change that may falsify a result which the play has used, or "".
+func (h *Host) reliedOnChange() string {
+	return h.titleOf(h.forecasts.wide.reliedOn, h.fleet.machines.wide.reliedOn)
 }
 
 // uncertainty returns the title of a change that leaves none of the host's results on a machine
 // certain, or "".
 func (h *Host) uncertainty(f *forecast.Forecast) string {
-	return cmp.Or(f.LastSpill(), h.name(h.forecasts.doubts.spill, h.fleet.machines.doubts.spill), h.assumed())
+	return cmp.Or(f.LastSpill(), h.titleOf(h.forecasts.wide.global, h.fleet.machines.wide.global), h.reliedOnChange())
 }
 
 // uncertainty returns the title of a change that may reach the task unforeseen, or "". Got is the
@@ -104,7 +104,7 @@ func (it *item) uncertainty(got string) string {
 		return cause
 	}
 	machine := it.host.machine()
-	here, there := f.LastChange(), h.name(h.forecasts.doubts.altered.than(machine), h.fleet.machines.doubts.altered.than(machine))
+	here, there := f.LastChange(), h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.wide.altered.notOn(machine))
 	if here == "" && there == "" {
 		return ""
 	}
@@ -118,27 +118,29 @@ func (it *item) uncertainty(got string) string {
 	return it.view().Cause(effect.Consulted(e))
 }
 
-// asked returns the title of a change on another machine that a script is likely to ask about, or "".
+// changeElsewhere returns the title of a change on another machine that a script is likely to ask about, or "".
 // That leaves out the other hosts of the stage, or one that has drifted would make all of them wait.
-func (it *item) asked() string {
+func (it *item) changeElsewhere() string {
 	h, machine := it.owner, it.host.machine()
-	return h.name(h.forecasts.doubts.altered.than(machine), h.fleet.machines.beforeStage.than(machine))
+	return h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.beforeStage.notOn(machine))
 }
 
 // uncertainty is that of the plan's task, before its own change was recorded.
 func (p plan) uncertainty() string {
-	if p.doubt != nil {
-		return *p.doubt
+	if p.provisionalCause != nil {
+		return *p.provisionalCause
 	}
 	return p.item.uncertainty(p.from)
 }
 
-// doubt returns the title of a change that may falsify the flow's last steps, or "".
-func (d *driver) doubt() string {
-	if i := slices.IndexFunc(d.held, func(step held) bool { return step.doubt != "" }); i >= 0 {
-		return d.held[i].doubt
+// heldProvisionalCause returns the title of a change that may falsify the flow's last steps, or "".
+func (d *driver) heldProvisionalCause() string {
+	if i := slices.IndexFunc(d.held, func(step held) bool { return step.provisionalCause != "" }); i >= 0 {
+		return d.held[i].provisionalCause
 	}
 	return ""
 }
 
-func (d *driver) Assumed() string { return cmp.Or(d.doubt(), d.host.assumed()) }
+func (d *driver) ProvisionalCause() string {
+	return cmp.Or(d.heldProvisionalCause(), d.host.reliedOnChange())
+}

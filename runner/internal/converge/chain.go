@@ -44,7 +44,7 @@ func (c *chain) handle(r session.Result) {
 		it := h.items[r.ID]
 		h.seen.record(it, r, h.seen.now())
 		if it.early && !it.reported && !r.TimedOut() {
-			h.seen.spend(it) // the chain may have ended because the shell's login is outdated
+			h.seen.outdate(it) // the chain may have ended because the shell's login is outdated
 		}
 	}
 	c.plans[0].item.owner.save(r.Kind == session.Applied)

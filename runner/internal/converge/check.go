@@ -47,7 +47,7 @@ func (p plan) check(ctx context.Context) error {
 		p.err, p.predicted = p.tentative(), false
 		return p.conclude(ctx, report.Waiting)
 	case p.change.Empty():
-		p.announce(ctx, report.OK)
+		p.notifyPlanned(ctx, report.OK)
 		p.report(report.OK)
 		return nil
 	case it.unsupported != nil:
@@ -57,7 +57,7 @@ func (p plan) check(ctx context.Context) error {
 	default:
 		rejected := p
 		rejected.err, rejected.predicted = p.rejected, false // a validator may read anything
-		rejected = rejected.excused()
+		rejected = rejected.waitIfFixable()
 		if !rejected.waiting() {
 			return p.fail(p.rejected)
 		}
@@ -73,13 +73,13 @@ func (p plan) check(ctx context.Context) error {
 // repeated if the connection breaks while it reads the host.
 func (p plan) conclude(ctx context.Context, result report.Result) error {
 	it := p.item
-	p.doubt = new(p.uncertainty())
-	if it.away != nil {
-		it.suppose(false)
+	p.provisionalCause = new(p.uncertainty())
+	if it.delegation != nil {
+		it.declareEffects(false)
 	} else if err := p.record(ctx, result == report.Planned); err != nil {
 		return err
 	}
-	p.announce(ctx, result)
+	p.notifyPlanned(ctx, result)
 	p.report(result)
 	if p.counts() || result != report.Planned {
 		it.host.markers.add(it)
@@ -90,7 +90,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 // postpone reports, in check mode, that the item waits for a planned change.
 func (it *item) postpone(why error) {
 	it.report(report.Waiting, why)
-	it.suppose(false)
+	it.declareEffects(false)
 	it.host.markPending()
 	it.host.markers.add(it)
 }

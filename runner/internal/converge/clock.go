@@ -23,7 +23,7 @@ func (c *taskClock) exclude(began time.Time) { c.since = c.since.Add(time.Since(
 
 // noteScript accounts for a script of the item. That of a delegated one is part of its owner's wait.
 func (it *item) noteScript(took time.Duration) {
-	if it.host == it.owner && it.away == nil {
+	if it.host == it.owner && it.delegation == nil {
 		it.host.scriptTime += took
 	}
 }

@@ -50,13 +50,13 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 		if !plans[0].settled() || plans[0].inDoubt() {
 			break
 		}
-		plans[0].announce(ctx, report.OK)
+		plans[0].notifyPlanned(ctx, report.OK)
 		plans[0].reportInSync()
 	}
 	if len(plans) == 0 {
 		return nil
 	}
-	if err := cmp.Or(abandonInDoubt(plans), admit(&plans[0])); err != nil {
+	if err := cmp.Or(abandonInDoubt(plans), checkFirstChange(&plans[0])); err != nil {
 		return err
 	}
 	if h.fleet.cfg.Check {
@@ -75,12 +75,12 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	return nil
 }
 
-// admit returns why the first task that differs cannot be changed. Everything before
+// checkFirstChange returns why the first task that differs cannot be changed. Everything before
 // it is done, so it has nothing left to wait for.
-func admit(p *plan) error {
+func checkFirstChange(p *plan) error {
 	it := p.item
-	if assume := it.host.fleet.cfg.Assume; assume != nil && p.fixable() && !p.waiting() {
-		p.change, p.err = assume(it.stage, it.owner.Name, p.change, p.err)
+	if fallback := it.host.fleet.cfg.FallbackPlan; fallback != nil && p.fixable() && !p.waiting() {
+		p.change, p.err = fallback(it.stage, it.owner.Name, p.change, p.err)
 	}
 	switch {
 	case p.err != nil && !p.waiting() && !it.host.pending:

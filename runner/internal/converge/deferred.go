@@ -24,7 +24,7 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 		if err := h.converge(ctx, items[:i]); err != nil { // they come first, and may be the fix
 			return err
 		}
-		p := plan{item: it, err: err}.excused()
+		p := plan{item: it, err: err}.waitIfFixable()
 		if !p.waiting() {
 			return it.fail(err)
 		}

@@ -15,21 +15,21 @@ import (
 )
 
 // delegation links a delegated task on its owner to the item that does the work on the
-// other host. The owner may touch that item only in [item.visit].
+// other host. The owner may touch that item only in [item.onDelegate].
 type delegation struct {
 	remote   *item // of a task that is added during the run: nil until the first visit
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
 
-	ticket *ticket // during a visit through the queue
+	entry *queueEntry // during a visit through the queue
 
 	began time.Time // when the other hosts let the last visit start
 
-	meanwhile func() (wait func()) // starts work on the owner for the time of a visit; may be nil
+	whileDelegated func() (wait func()) // starts work on the owner for the time of a visit; may be nil
 }
 
 func (h *Host) addDelegation(it *item) {
-	it.away = &delegation{}
+	it.delegation = &delegation{}
 	h.pauses = h.pauses || it.step.Exclusive
 	if !it.dynamic {
 		it.addRemote(h.fleet.Host(*it.step.On))
@@ -47,53 +47,53 @@ func (it *item) addRemote(d *Host) {
 	}
 	d.list(remote)
 	if it.held != nil {
-		d.visits++
-		remote.revision = d.visits
+		d.delegatedSteps++
+		remote.revision = d.delegatedSteps
 	}
-	it.away.remote = remote
+	it.delegation.remote = remote
 }
 
-// visit calls work while the other host, or a lane of it, does nothing else. Delegated work never
+// onDelegate calls work while the other host, or a lane of it, does nothing else. Delegated work never
 // delegates, so holding that host's mutex cannot deadlock.
-func (it *item) visit(ctx context.Context, work func(remote *item) error) error {
-	h, away, d := it.host, it.away, it.host.fleet.Host(*it.step.On)
-	if away.remote == nil {
+func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) error {
+	h, del, d := it.host, it.delegation, it.host.fleet.Host(*it.step.On)
+	if del.remote == nil {
 		if err := d.outOfReach(); err != nil {
 			return err
 		}
 	}
-	var t *ticket
+	var entry *queueEntry
 	if h.queues(it.step) && it.held != nil {
-		t = newTicket(d, it.step)
+		entry = newQueueEntry(d, it.step)
 	}
-	if h.pausesFor(it.step) || it.step.Exclusive && t == nil {
-		_ = h.pause(pause{why: delegating, ticket: t}) // only barriers fail
-		if h.mirror == nil || it.held == nil {         // see [recorder.Do]
+	if h.pausesFor(it.step) || it.step.Exclusive && entry == nil {
+		_ = h.pause(pause{why: delegating, entry: entry}) // only barriers fail
+		if h.mirror == nil || it.held == nil {            // see [recorder.Do]
 			defer h.pause(pause{why: delegated})
 		}
-		if away.meanwhile != nil { // nobody uses the owner's shell now
-			defer away.meanwhile()()
+		if del.whileDelegated != nil { // nobody uses the owner's shell now
+			defer del.whileDelegated()()
 		}
-	} else if t != nil {
-		d.lanes.join(t, d.inJob)
+	} else if entry != nil {
+		d.shells.join(entry, d.inJob)
 		defer func() { h.seen.resume(h.seen.now()) }() // the step may have waited for any host
 	}
-	d.noteVisit()
-	away.began, away.ticket = time.Now(), t
-	if t != nil {
-		defer d.lanes.leave(t)
-		d = d.lanes.take(ctx, t)
+	d.noteDelegatedWork()
+	del.began, del.entry = time.Now(), entry
+	if entry != nil {
+		defer d.shells.leave(entry)
+		d = d.shells.take(ctx, entry)
 	}
-	if away.remote == nil {
+	if del.remote == nil {
 		it.addRemote(d)
-		if !it.independent && (t == nil || t.leads()) {
+		if !it.independent && (entry == nil || entry.takesLock()) {
 			d.Lock.Require(true)
 		}
 	}
-	remote := away.remote
+	remote := del.remote
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
-	if d.isLane {
+	if d.isExtraShell {
 		defer d.unlist(remote)
 	} else if it.held != nil {
 		own, to := d.inventory, *it.step.On
@@ -105,19 +105,19 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 			defer d.redirect(own) // both shells stay open
 		}
 		defer d.unlist(remote)
-	} else if d.away() { // it waits among its tasks in YAML
+	} else if d.inOtherAccount() { // it waits among its tasks in YAML
 		defer d.redirect(d.inventory)
-		d.redirect(*d.home)
+		d.redirect(*d.recipeAccount)
 	} else if !h.fleet.staged[d.Name] && d.differsInBecome(*it.step.On) { // that was for another stage
 		d.redirect(*it.step.On)
 	}
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
 		remote.task, remote.changing, remote.revision = it.task, it.changing, it.revision
 	}
-	if away.outdated {
+	if del.outdated {
 		d.seen.drop(remote)
 	}
-	away.outdated, remote.quiet = false, it.quiet
+	del.outdated, remote.quiet = false, it.quiet
 	d.pending = h.pending || it.step.Exclusive && d.pending
 	defer h.seen.include(&d.seen)
 	return work(remote)
@@ -129,14 +129,14 @@ func (it *item) delegate(ctx context.Context) error {
 	if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
 		return it.fail(err)
 	}
-	return it.visit(ctx, func(remote *item) error {
+	return it.onDelegate(ctx, func(remote *item) error {
 		d := remote.host
 		defer func() {
 			if remote.reported {
 				it.verdict = remote.verdict
 			}
 		}()
-		observe, converge := it.away.work(d)
+		observe, converge := it.delegation.work(d)
 		err := remote.serve(ctx, observe)
 		switch {
 		case fault.Is[*fault.NotCreatedError](err):
@@ -171,7 +171,7 @@ func (it *item) delegate(ctx context.Context) error {
 			if p.counts() {
 				h.markers.add(it)
 			}
-			if remote.pends || p.counts() && len(it.notify) > 0 {
+			if remote.makesPending || p.counts() && len(it.notify) > 0 {
 				h.markPending()
 			}
 		}
@@ -180,32 +180,32 @@ func (it *item) delegate(ctx context.Context) error {
 }
 
 // work returns how a host probes the remote item, and how it then converges it.
-func (away *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
-	observeVisit := func(ctx context.Context, items []*item) error { return d.observeVisit(ctx, items, away.began) }
-	t := away.ticket
-	if t == nil {
-		return observeVisit, d.converge
+func (del *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
+	observeDelegated := func(ctx context.Context, items []*item) error { return d.observeDelegated(ctx, items, del.began) }
+	entry := del.entry
+	if entry == nil {
+		return observeDelegated, d.converge
 	}
 	observed := false
 	observe = func(ctx context.Context, items []*item) (err error) {
 		switch {
-		case !t.leads() || d.Lock.held(): // lanes need a shell that has the lock
-		case t.step.Probing == program.Probing{}:
-			err = observeVisit(ctx, items)
+		case !entry.takesLock() || d.Lock.held(): // lanes need a shell that has the lock
+		case entry.step.Probing == program.Probing{}:
+			err = observeDelegated(ctx, items)
 		default: // the probe may take long
 			_, err = d.run(ctx)
 		}
 		if err != nil {
 			return err
 		}
-		if t.leads() {
-			t.delegate.lanes.offer(t)
+		if entry.takesLock() {
+			entry.delegate.shells.shareLogin(entry)
 		}
 		observed = true
-		return observeVisit(ctx, items)
+		return observeDelegated(ctx, items)
 	}
 	converge = func(ctx context.Context, items []*item) error {
-		defer t.awaitFiles()()
+		defer entry.awaitFiles()()
 		if observed { // the changes of other steps do not require another probe; the chain has a guard
 			observed = false
 			if err := d.convergeOnce(ctx, items, nil); err != nil {
@@ -217,10 +217,10 @@ func (away *delegation) work(d *Host) (observe, converge func(context.Context, [
 	return observe, converge
 }
 
-// observeVisit is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
+// observeDelegated is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
 // That trip finds a lost connection while nothing can have run, and the work of any host may have broken it. So
 // the shell must have answered after all other work, or since the visit began.
-func (h *Host) observeVisit(ctx context.Context, items []*item, began time.Time) error {
+func (h *Host) observeDelegated(ctx context.Context, items []*item, began time.Time) error {
 	s := h.session.Status()
 	alive := h.responsive() && (s.Answered.After(began) || s.Latest && h.fleet.peers == nil)
 	for _, it := range items {
@@ -276,7 +276,7 @@ func (it *item) delegationError(ctx context.Context, err error) error {
 	if fault.Is[*fault.TaskError](err) || ctx.Err() != nil || it.survives(err) {
 		return err
 	}
-	remote := it.away.remote
+	remote := it.delegation.remote
 	err = fmt.Errorf("%s: %w", remote.host.Name, fault.WithoutHost(err))
 	if remote.reported { // the host was lost while applying it
 		return remote.failWith(err)
@@ -326,12 +326,12 @@ func (it *item) retract(ctx context.Context, markers []program.Marker) error {
 
 // observeRemote probes and plans the task on the other host.
 func (it *item) observeRemote(ctx context.Context) error {
-	return it.visit(ctx, func(remote *item) error {
+	return it.onDelegate(ctx, func(remote *item) error {
 		if err := remote.serve(ctx, remote.host.observe); err != nil {
 			return err
 		}
-		it.away.plan = remote.plan()
-		it.away.plan.item = it
+		it.delegation.plan = remote.plan()
+		it.delegation.plan.item = it
 		return nil
 	})
 }

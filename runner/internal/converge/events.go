@@ -106,14 +106,14 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		p.doubt = new(p.uncertainty())
-		e.Digest, e.Provisional = p.digest(), p.contingent || *p.doubt != ""
+		p.provisionalCause = new(p.uncertainty())
+		e.Digest, e.Provisional = p.digest(), p.contingent || *p.provisionalCause != ""
 		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {
-			it.owner.relyOn(*p.doubt)
+			it.owner.relyOn(*p.provisionalCause)
 		}
 		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
 	}
-	p.discount(&e)
+	p.countAsOK(&e)
 	explain(h, &e)
 	if it.held != nil {
 		p.hold(e)
@@ -134,10 +134,10 @@ func (p plan) report(r report.Result) {
 	h.events.Emit(e)
 }
 
-// discount makes a result ok if its steps leave the host as it is: they have waited for
+// countAsOK makes a result ok if its steps leave the host as it is: they have waited for
 // something, or only maintain hrun's own records, such as that of a handler that is no
 // longer needed. The event keeps the steps.
-func (p plan) discount(e *report.Event) {
+func (p plan) countAsOK(e *report.Event) {
 	it := p.item
 	obsolete := it.marker() != nil && p.from == program.Satisfied
 	switch {
@@ -156,7 +156,7 @@ func (p plan) discount(e *report.Event) {
 // account returns the user that the item's scripts run as, or "" if that is not known.
 func (it *item) account() string {
 	switch c := it.host.inventory.Connection; {
-	case it.away != nil:
+	case it.delegation != nil:
 		return ""
 	case it.step.User != "":
 		return it.step.User

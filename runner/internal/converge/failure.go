@@ -50,9 +50,9 @@ func (h *Host) failHost(stage, task string, err error) {
 	}
 	o.counts.Unreachable = true
 	if o.unreached && h.conn.policy.Skips() {
-		o.excused, e.Hint = true, "the recipe allows this host to be down; it is not counted as failed"
+		o.tolerated, e.Hint = true, "the recipe allows this host to be down; it is not counted as failed"
 	}
-	if !h.isLane { // only its task fails; whether the host is lost shows in its own shell
+	if !h.isExtraShell { // only its task fails; whether the host is lost shows in its own shell
 		h.events.Emit(e)
 	}
 }

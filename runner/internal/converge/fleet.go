@@ -3,11 +3,11 @@
 // (check.go). It retries tasks and records each host's outcome. When a host does
 // which [Part] of its work is up to package schedule.
 //
-// A host's work is a stream (stream.go): what comes next may depend on results, so it is
-// worked out again after every round trip (outlook.go).
+// A host's work is a stream (work.go): what comes next may depend on results, so it is
+// worked out again after every round trip (remaining.go).
 //
 // One goroutine at a time works on a host. Others may only query it (query.go), or
-// delegate a task to it (delegate.go) while it is idle or paused (crew.go). In a distributed
+// delegate a task to it (delegate.go) while it is idle or paused (job.go). In a distributed
 // run, some hosts work in other processes (peers.go).
 package converge
 
@@ -86,9 +86,9 @@ type Config struct {
 	// results are the same, and take more round trips.
 	NoLookahead bool
 
-	// Assume may supply the change of a task that would fail because it cannot be
+	// FallbackPlan may supply the change of a task that would fail because it cannot be
 	// planned. It is for simulated hosts, which do not show side effects of changes.
-	Assume func(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
+	FallbackPlan func(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
 }
 
 // Fleet is the hosts of one run.
@@ -102,9 +102,9 @@ type Fleet struct {
 	expired atomic.Int64              // see [Fleet.expire]
 	planned atomic.Bool               // check mode: some host would change
 	halted  atomic.Bool               // a flow has stopped the run
-	pardons sync.Map                  // see [program.Driver.Pardon]
+	toClear sync.Map                  // see [program.Driver.ClearFailures]
 	memory  sync.Map                  // see [program.Surroundings.Memory]
-	kernels sync.Map                  // boot ID to *queue; see [ticket.awaitFiles]
+	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
 	peers   *peers                    // nil unless the run is distributed
 
 	machines machines        // check mode
@@ -177,13 +177,13 @@ func (f *Fleet) Halted() bool { return f.halted.Load() }
 
 // Readmit clears the failures of the hosts that a flow has pardoned. No host may be at work.
 func (f *Fleet) Readmit() {
-	for name, pardoned := range f.pardons.Range {
-		if h := f.hosts[name.(string)]; h != nil && pardoned == true {
+	for name, clears := range f.toClear.Range {
+		if h := f.hosts[name.(string)]; h != nil && clears == true {
 			h.Outcome.clear()
 			h.conn.losses = 0
 		}
 	}
-	f.pardons.Clear()
+	f.toClear.Clear()
 }
 
 // Width says how many hosts work at the same time.
@@ -219,7 +219,7 @@ func (f *Fleet) parallel(w Width, n int, work func(int)) {
 // Barrier marks a point between stages. Until the next one, hosts that query each
 // other go by the state that they have now.
 func (f *Fleet) Barrier() {
-	f.machines.beforeStage = f.machines.doubts.altered
+	f.machines.beforeStage = f.machines.wide.altered
 	f.snapshot()
 	for _, h := range f.hosts {
 		h.conn.policy = recipes.Unreachable{}

@@ -17,24 +17,24 @@ import (
 
 // driver does the steps of a flow. It implements [program.Driver].
 type driver struct {
-	ctx  context.Context
-	host *Host
-	flow *item
-	home inventory.Host // the account that it starts in
+	ctx          context.Context
+	host         *Host
+	flow         *item
+	startAccount inventory.Host // the account that it starts in
 
 	work   []*item // that the flow is part of
-	beside []*item // of that work, the tasks that a lookahead has passed
+	passed []*item // of that work, the tasks that a lookahead has passed
 
-	held   []held  // the steps that the flow has not reported yet
-	done   []*item // by a chain, before the flow has reached them
-	window window
-	audits audits
-	clock  taskClock
-	result program.Result // of the whole flow
-	acted  bool           // a step has changed the host, and so has recorded its handlers
+	held    []held  // the steps that the flow has not reported yet
+	done    []*item // by a chain, before the flow has reached them
+	window  window
+	replies replyHistory
+	clock   taskClock
+	result  program.Result // of the whole flow
+	acted   bool           // a step has changed the host, and so has recorded its handlers
 
-	granted *offer // the last one; may be nil
-	claims  window // limits the next one
+	granted       *reservation // the last one; may be nil
+	reserveWindow window       // limits the next one
 }
 
 func (h *Host) addFlow(it *item) {
@@ -67,10 +67,10 @@ func (it *item) child(s *program.Step) *item {
 
 // runFlow runs the flow to its end. It connects only if a step needs that.
 func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
-	if it.step.Flow.Roster == nil && h.home == nil { // other work follows
-		h.home = new(h.inventory)
+	if it.step.Flow.Roster == nil && h.recipeAccount == nil { // other work follows
+		h.recipeAccount = new(h.inventory)
 	}
-	d := &driver{ctx: ctx, host: h, flow: it, work: work, home: *cmp.Or(h.home, &h.inventory), clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
+	d := &driver{ctx: ctx, host: h, flow: it, work: work, startAccount: *cmp.Or(h.recipeAccount, &h.inventory), clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
@@ -113,7 +113,7 @@ func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 
 func (d *driver) Login(in inventory.Host) {
-	if s, b, c := d.flow.step, d.home.Connection.Become, d.flow.call(); c == nil || c.Frame != nil || s.User == "root" && (!b.Enabled || b.User != "") {
+	if s, b, c := d.flow.step, d.startAccount.Connection.Become, d.flow.call(); c == nil || c.Frame != nil || s.User == "root" && (!b.Enabled || b.User != "") {
 		d.host.redirect(in)
 	}
 }
@@ -123,7 +123,7 @@ func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }
 
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }
 
-func (d *driver) Pardon(host string, pardoned bool) { d.host.fleet.pardons.Store(host, pardoned) }
+func (d *driver) ClearFailures(host string, clears bool) { d.host.fleet.toClear.Store(host, clears) }
 
 // Record stores nothing, because a run in one process is never taken over; see [recorder].
 func (d *driver) Record(_ string, _ bool, compute func() []byte) ([]byte, bool, error) {
@@ -135,7 +135,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	if h.Failed() { // it was lost while it worked for another host
 		return program.Outcome{}, h.Outcome.err
 	}
-	if done := d.take(it); done != nil {
+	if done := d.takeDone(it); done != nil {
 		return d.conclude(done, *done.held, done.result.Err)
 	}
 	h.events.Mask.AddTask(s.Task)
@@ -145,12 +145,12 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	got, chained := &held{}, len(d.done)
 	it.held = got
 	ahead, finish := d.prepareProbe(it, ahead)
-	err := h.inAccountOf(s, func(borrowed bool) error {
+	err := h.inAccountOf(s, func(asLoginUser bool) error {
 		if s.On != nil {
 			return d.delegate(it, ahead)
 		}
 		h.hold(it)
-		if borrowed { // the later steps expect the other account
+		if asLoginUser { // the later steps expect the other account
 			ahead = nil
 		}
 		return d.converge(it, ahead)
@@ -181,8 +181,8 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error) {
 	s := it.step
 	d.held, d.acted = append(d.held, got), d.acted || got.outcome.Changed && !got.outcome.Planned
-	if it.away == nil {
-		d.audits.learn(it, got.outcome)
+	if it.delegation == nil {
+		d.replies.learn(it, got.outcome)
 		d.clock.own += got.event.Spent
 	}
 	switch e := got.event; {
@@ -209,7 +209,7 @@ func (d *driver) delegate(it *item, ahead program.Lookahead) error {
 		h.notePending(h.inventory, it.notify)
 	}
 	h.addDelegation(it)
-	it.away.meanwhile = func() func() { return d.scoutMeanwhile(it, ahead) }
+	it.delegation.whileDelegated = func() func() { return d.probeNextInBackground(it, ahead) }
 	defer d.afterChain([]*item{it})
 	return it.delegate(d.ctx)
 }
@@ -219,15 +219,15 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 	h := d.host
 	d.window.used++
 	h.Outcome.unreached = false
-	var enlisted []*item
-	defer func() { d.keep(enlisted) }()
-	var proposed *offer
+	var listed []*item
+	defer func() { d.keepDone(listed) }()
+	var reserved *reservation
 	first := true
 	work := func() error {
-		for proposed = nil; !it.reported && !d.inSyncBySimilar(it); {
-			it.presumed = first && d.presume(it)
+		for reserved = nil; !it.reported && !d.inSyncBySimilar(it); {
+			it.fromOutdated = first && d.reuseOutdated(it)
 			first = false
-			if !it.presumed {
+			if !it.fromOutdated {
 				if err := d.observe(it, ahead); err != nil {
 					return err
 				}
@@ -237,30 +237,30 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 				p.report(report.Planned)
 				break
 			}
-			if o := d.propose(p, ahead); o != nil && it.presumed { // other hosts rely on an offer
+			if r := d.reserve(p, ahead); r != nil && it.fromOutdated { // other hosts rely on an offer
 				continue
 			} else {
-				proposed = o
-				if o != nil {
+				reserved = r
+				if r != nil {
 					break
 				}
 			}
-			if !it.presumed {
+			if !it.fromOutdated {
 				if err := d.beforeChange(p); err != nil {
 					return err
 				}
 			}
 			chain := d.chainAfter(p)
-			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
-			enlisted = append(enlisted, chain.items...)
+			beyond := d.listChain(chain, d.afterChange(p, ahead, chain))
+			listed = append(listed, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
 			h.reviewSources(chain)
 			if len(d.Batch().Hosts) > 1 { // other hosts are changing, too
-				for _, scouted := range beyond {
-					h.seen.spend(scouted)
+				for _, probed := range beyond {
+					h.seen.outdate(probed)
 				}
 			}
-			if it.presumed && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
+			if it.fromOutdated && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
 				h.notePending(h.inventory, it.notify)
 			}
 			d.afterChain(chain.items)
@@ -271,8 +271,8 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 		return nil
 	}
 	err := h.conn.retry(d.ctx, work)
-	if err == nil && proposed != nil {
-		d.await(proposed)
+	if err == nil && reserved != nil {
+		d.awaitGrant(reserved)
 		err = h.conn.retry(d.ctx, work)
 	}
 	if _, ok := err.(*fault.PanicError); ok {

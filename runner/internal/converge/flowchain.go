@@ -26,17 +26,17 @@ type flowChain struct {
 	items  []*item // up to the last change
 	guards []*item // after it
 
-	position []int                                  // of the first step
-	passes   func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
+	position  []int                                  // of the first step
+	runsAhead func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
 
-	lacksAtHome func([]program.Marker) bool // see [driver.lacksAtHome]
+	lacksInStartAccount func([]program.Marker) bool // see [driver.lacksInStartAccount]
 
-	audits  *audits // nil unless it assumes their replies
-	assumed int
+	replies    *replyHistory // nil unless it assumes their replies
+	speculated int
 
 	commands, bytes int
 	wide            bool // a change may have altered anything
-	edited          places
+	edited          pathSet
 	altered         alterations
 
 	sources       []source // of the steps that follow a command; see sources.go
@@ -46,17 +46,17 @@ type flowChain struct {
 // chainAfter returns the chain that starts with a plan.
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
-	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome, writesSources: d.host.mayHaveSources()}
+	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksInStartAccount: d.lacksInStartAccount, writesSources: d.host.mayHaveSources()}
 	p.item.edit, p.item.reply = nil, nil
 	if !c.open {
 		return c
 	}
-	c.passes = d.granted.covers
+	c.runsAhead = d.granted.covers
 	if s.Ordering().Free {
-		c.passes = func(*program.Step, program.Edit) bool { return true }
+		c.runsAhead = func(*program.Step, program.Edit) bool { return true }
 	}
-	if c.position == nil || !d.mayPass() {
-		c.passes = nil
+	if c.position == nil || !d.mayRunAhead() {
+		c.runsAhead = nil
 	}
 	c.note(p)
 	return c
@@ -82,7 +82,7 @@ func (p plan) edit() (e program.Edit, ok bool) {
 func (c *flowChain) note(p plan) {
 	e, ok := p.edit()
 	if !ok || e.Wide {
-		c.wide, c.passes, c.writesSources = true, nil, c.writesSources || !p.onlyReads()
+		c.wide, c.runsAhead, c.writesSources = true, nil, c.writesSources || !p.onlyReads()
 		c.commands++
 	}
 	for _, s := range p.change.Steps {
@@ -134,7 +134,7 @@ func (c *flowChain) admits(p plan) bool {
 	switch {
 	case p.item.started != nil && p.inSync(): // it will count as changed
 		return false
-	case s.Ordering().Edit != nil && !p.change.Empty() && c.lacksAtHome(p.item.notify): // that happens only before a chain
+	case s.Ordering().Edit != nil && !p.change.Empty() && c.lacksInStartAccount(p.item.notify): // that happens only before a chain
 		return false
 	case ok && c.outdates(e):
 		return false
@@ -143,11 +143,11 @@ func (c *flowChain) admits(p plan) bool {
 	case len(s.Ordering().Sources) > 0 && (c.altered.concern(s.Ordering().Sources) || c.wide && !c.watch(p)):
 		return false
 	}
-	return slices.Equal(s.Ordering().Position, c.position) || ok && c.passes != nil && !e.Wide && c.passes(s, e)
+	return slices.Equal(s.Ordering().Position, c.position) || ok && c.runsAhead != nil && !e.Wide && c.runsAhead(s, e)
 }
 
-// enlist makes the items of a chain ready to run, and returns the other items that are to be probed after it.
-func (d *driver) enlist(c *flowChain, due []*item) []*item {
+// listChain makes the items of a chain ready to run, and returns the other items that are to be probed after it.
+func (d *driver) listChain(c *flowChain, due []*item) []*item {
 	h, verified := d.host, map[int]bool{}
 	for _, it := range c.items {
 		it.held, it.early = &held{}, true
@@ -174,10 +174,10 @@ func (it *item) resume(old *item) {
 	}
 }
 
-// keep remembers which of the enlisted items are done. The others never run, unless the
+// keepDone remembers which of the enlisted items are done. The others never run, unless the
 // flow asks for them.
-func (d *driver) keep(enlisted []*item) {
-	for _, it := range enlisted {
+func (d *driver) keepDone(listed []*item) {
+	for _, it := range listed {
 		switch {
 		case it.reported:
 			d.done = append(d.done, it)
@@ -189,8 +189,8 @@ func (d *driver) keep(enlisted []*item) {
 	}
 }
 
-// take returns the item that an earlier chain has done for the same step, or nil.
-func (d *driver) take(it *item) *item {
+// takeDone returns the item that an earlier chain has done for the same step, or nil.
+func (d *driver) takeDone(it *item) *item {
 	d.done = slices.DeleteFunc(d.done, func(done *item) bool { return done.discarded })
 	i := slices.IndexFunc(d.done, func(done *item) bool { return done.step.ID == it.step.ID })
 	if i < 0 {

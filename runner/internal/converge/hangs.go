@@ -11,9 +11,9 @@ var errNotProbed = errors.New("not checked, because an earlier probe on this hos
 // hangs decides, from a host's observations in order, when to stop probing it. Each probe
 // of a host that hangs would use up its timeout, while other hosts wait.
 type hangs struct {
-	before   []*item
-	inARow   int
-	hopeless bool
+	before  []*item
+	inARow  int
+	givenUp bool
 }
 
 // note accounts for an item with a valid observation.
@@ -23,7 +23,7 @@ func (h *hangs) note(it *item) {
 		// Check mode goes on if a planned change may be the fix. Apply makes that change
 		// first, and then probes again.
 		goesOn := it.independent || it.host.fleet.cfg.Check && (it.host.pending || differ(h.before))
-		h.hopeless = h.hopeless || !goesOn || h.inARow == maxHangs
+		h.givenUp = h.givenUp || !goesOn || h.inARow == maxHangs
 	} else {
 		h.inARow = 0
 	}

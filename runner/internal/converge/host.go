@@ -27,26 +27,26 @@ type Host struct {
 	session   Session
 	conn      connection
 
-	items      []*item            // the tasks and handlers of all stages, indexed by ID
-	named      map[string]*item   // by the name of their result
-	probes     map[probeKey][]int // the IDs of the steps of flows; nil if the host has no flow
-	seen       observations
-	applying   atomic.Pointer[item] // whose apply script is running
-	lastFailed *item
-	eager      bool          // a stage has given it a task that is worth probing ahead of time
-	noSeries   bool          // a series of files has timed out, so each file gets its own time
-	hasSources bool          // it has been seen to have files of the control node; see sources.go
-	scriptTime time.Duration // of the probes and changes of its own items
-	leftover   leftover
-	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
-	unclaimed  map[string]program.Record   // the markers of earlier runs in any account, by file
-	notified   map[string]bool             // recipes: the markers that this run has notified, by file
-	doubted    map[string]bool             // calls: the markers that a failed change may have left, by file
-	home       *inventory.Host             // the recipe's account, until [Host.comeHome]; may be nil
-	cleared    map[string]bool             // calls: the markers whose work the recipe has done, by file
-	settled    map[string]bool             // flows: see [plan.settlement]
-	listed     []inventory.Host            // the accounts whose markers are known
-	refused    []inventory.Host            // flows: see [Host.refuses]
+	items         []*item            // the tasks and handlers of all stages, indexed by ID
+	named         map[string]*item   // by the name of their result
+	probes        map[probeKey][]int // the IDs of the steps of flows; nil if the host has no flow
+	seen          observations
+	applying      atomic.Pointer[item] // whose apply script is running
+	lastFailed    *item
+	eager         bool          // a stage has given it a task that is worth probing ahead of time
+	noSeries      bool          // a series of files has timed out, so each file gets its own time
+	hasSources    bool          // it has been seen to have files of the control node; see sources.go
+	scriptTime    time.Duration // of the probes and changes of its own items
+	leftover      leftover
+	pendingIn     map[string][]inventory.Host // flows: the accounts that have a marker, by its file
+	unclaimed     map[string]program.Record   // the markers of earlier runs in any account, by file
+	notified      map[string]bool             // recipes: the markers that this run has notified, by file
+	uncertain     map[string]bool             // calls: the markers that a failed change may have left, by file
+	recipeAccount *inventory.Host             // the recipe's account, until [Host.restoreAccount]; may be nil
+	cleared       map[string]bool             // calls: the markers whose work the recipe has done, by file
+	settled       map[string]bool             // flows: see [plan.recordRemoval]
+	listed        []inventory.Host            // the accounts whose markers are known
+	refused       []inventory.Host            // flows: see [Host.refuses]
 
 	pauses  bool                    // it may have to wait for others in the middle of its work
 	member  *member                 // if so, while it is at work
@@ -57,12 +57,12 @@ type Host struct {
 	markers   *markerForecast
 	forecasts hostForecasts
 
-	delegation sync.Mutex // held while the host works for another one
-	visits     int        // by the steps of other hosts' flows
-	lanes      lanes
-	inJob      bool // it is a member of the current job
-	isLane     bool // it is only a further shell of the host of that name
-	atBarrier  struct{ failed, changing bool }
+	delegation     sync.Mutex // held while the host works for another one
+	delegatedSteps int        // by the steps of other hosts' flows
+	shells         delegateShells
+	inJob          bool // it is a member of the current job
+	isExtraShell   bool // it is only a further shell of the host of that name
+	atBarrier      struct{ failed, changing bool }
 
 	mirror *mirror // nil unless the run is distributed
 }
@@ -85,7 +85,7 @@ func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 func (h *Host) counts() report.Counts {
 	c := h.Outcome.counts
 	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
-		c.Trips = h.session.Status().Trips + h.lanes.trips()
+		c.Trips = h.session.Status().Trips + h.shells.trips()
 		if h.recovered() {
 			c.Trips += m.trips
 		}

@@ -10,7 +10,7 @@ import (
 // housekeeping reports whether the item only maintains hrun's own records.
 func (it *item) housekeeping() bool {
 	if m := it.marker(); m != nil {
-		return it.tidies || program.IsHousekeeping(m.Action)
+		return it.onlyHousekeeping || program.IsHousekeeping(m.Action)
 	}
 	return program.IsHousekeeping(it.task)
 }

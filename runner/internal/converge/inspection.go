@@ -141,7 +141,7 @@ func (in inspection) evaluate(ctx context.Context) error {
 			continue
 		}
 		var err error
-		if f.item.away != nil && f.item.due(f.item.host.markers) {
+		if f.item.delegation != nil && f.item.due(f.item.host.markers) {
 			err = f.item.observeRemote(ctx)
 			if ctx.Err() != nil {
 				return ctx.Err()
@@ -203,7 +203,7 @@ func (f *finding) judge(p plan) {
 	default:
 		p.err = p.tentative()
 	}
-	p = p.excused()
+	p = p.waitIfFixable()
 	switch {
 	case p.err == nil:
 		f.current, f.result, f.plan = true, report.OK, p

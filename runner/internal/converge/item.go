@@ -21,26 +21,26 @@ type item struct {
 	when     *item      // the marker that must be pending for the task to run; may be nil
 	changing string     // check mode: a host that the task was built from, and that has planned changes
 
-	quiet       bool // a branch reads its output, and may only then declare it secret
-	restored    bool // it has its verdict from an earlier worker
-	independent bool // it is evaluated even if others fail, as in a read-only stage
-	resumed     bool // it ends a rolling update that an earlier run began
-	tidies      bool // it ends a rolling update whose work is all housekeeping
+	quiet            bool // a branch reads its output, and may only then declare it secret
+	restored         bool // it has its verdict from an earlier worker
+	independent      bool // it is evaluated even if others fail, as in a read-only stage
+	resumed          bool // it ends a rolling update that an earlier run began
+	onlyHousekeeping bool // it ends a rolling update whose work is all housekeeping
 
 	body, rescue, always []*item    // of a block
 	expansion            *expansion // of a branch; nil until it is expanded
 
-	host  *Host
-	owner *Host       // that results are reported for
-	away  *delegation // on the owner of a delegated task
+	host       *Host
+	owner      *Host       // that results are reported for
+	delegation *delegation // on the owner of a delegated task
 
-	seen        *session.Result // the last observation, or nil; only [observations] sets it
-	seenAt      int64
-	unsupported error // check mode: why the host can never run this handler
-	expected    bool  // check mode: see [Host.expectedFiles]
-	exact       bool  // check mode: the forecast has the whole result of its change
-	pends       bool  // check mode: its change makes the host pending
-	rebooted    bool  // the change that was started has rebooted the host
+	seen         *session.Result // the last observation, or nil; only [observations] sets it
+	seenAt       int64
+	unsupported  error // check mode: why the host can never run this handler
+	expected     bool  // check mode: see [Host.expectedFiles]
+	exact        bool  // check mode: the forecast has the whole result of its change
+	makesPending bool  // check mode: its change makes the host pending
+	rebooted     bool  // the change that was started has rebooted the host
 
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
@@ -55,12 +55,12 @@ type item struct {
 	key  *probeKey     // see [item.probeKey]
 	edit *program.Edit // of its change, if that is part of a chain
 
-	reply   *program.Reply // that its chain expects; see audits.go
-	assumes bool           // it only runs if the links before it have given theirs
+	reply       *program.Reply // that its chain expects; see replies.go
+	speculative bool           // it only runs if the links before it have given theirs
 
-	early     bool // it is chained before the flow has reached it
-	discarded bool // and has to be done again; see sources.go
-	presumed  bool // its plan rests on an outdated observation; see [driver.presume]
+	early        bool // it is chained before the flow has reached it
+	discarded    bool // and has to be done again; see sources.go
+	fromOutdated bool // its plan rests on an outdated observation; see [driver.reuseOutdated]
 
 	verdict
 }
@@ -144,7 +144,7 @@ func (h *Host) addTask(it *item) {
 		h.addDelegation(it)
 	}
 	if q := it.step.Query; q != nil {
-		it.lazy = it.lazy || h.unless(q) == nil || it.away != nil
+		it.lazy = it.lazy || h.unless(q) == nil || it.delegation != nil
 		if !it.dynamic {
 			for _, from := range q.From {
 				h.fleet.Host(from)
@@ -191,7 +191,7 @@ func (h *Host) unless(q *program.Query) tasks.Task {
 }
 
 // local reports whether the task can be probed on the item's host.
-func (it *item) local() bool { return it.task != nil && it.away == nil }
+func (it *item) local() bool { return it.task != nil && it.delegation == nil }
 
 // marker returns the marker whose work the item does, or nil.
 func (it *item) marker() *program.Marker { return it.step.Marker }

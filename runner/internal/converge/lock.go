@@ -94,7 +94,7 @@ func (l *Lock) Unavailable() bool { return l.published().Unavailable }
 
 // Release gives up the lock, and the observations that were made under it.
 func (l *Lock) Release() {
-	l.host.lanes.close()
+	l.host.shells.close()
 	l.host.session.Release()
 	l.host.seen.reset(l.host.items)
 }

@@ -27,10 +27,10 @@ type machines struct {
 	// As of the last commit:
 	last    change // the last planned change
 	fresh   bool   // last is from the current round of a distributed run
-	doubts  doubts
-	ofRound doubts // those that this worker has added in the current round
+	wide    wideChanges
+	ofRound wideChanges // those that this worker has added in the current round
 
-	beforeStage elsewhere // the last changes of the earlier stages
+	beforeStage lastChanges // the last changes of the earlier stages
 }
 
 // change names a planned task. The zero value names none.
@@ -50,8 +50,8 @@ type hostForecasts struct {
 	remote    string // its machine, unless it connects locally
 	last      string // the title of its last planned change
 	lists     oldLists
-	doubts    doubts
-	unshared  doubts // since the last commit
+	wide      wideChanges
+	unshared  wideChanges // since the last commit
 	dirty     bool
 }
 
@@ -128,9 +128,9 @@ func (m *machines) commit() {
 		if h.forecasts.last != "" {
 			m.last, m.fresh = change{title: h.forecasts.last, host: h.Name}, true
 		}
-		m.doubts.add(h.forecasts.unshared)
+		m.wide.add(h.forecasts.unshared)
 		m.ofRound.add(h.forecasts.unshared)
-		h.forecasts.unshared, h.forecasts.dirty = doubts{}, false
+		h.forecasts.unshared, h.forecasts.dirty = wideChanges{}, false
 		for _, f := range h.forecasts.byMachine {
 			f.Commit()
 		}
@@ -181,7 +181,7 @@ func (it *item) effects(got string) (e effect.Effects) {
 	if it.task == nil || fault.Protect(func() error { e, _ = effect.Of(it.task, got); return nil }) != nil {
 		return effect.Effects{Alters: effect.Path.All()}
 	}
-	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.Assume != nil { // a simulated host has no files to plan from
+	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.FallbackPlan != nil { // a simulated host has no files to plan from
 		e = effect.Manages(effect.Undeclared.Of(it.task.String()))
 	}
 	host := it.host.Name

@@ -74,8 +74,8 @@ func (f *markerForecast) output(it *item) string {
 	return it.seen.Stdout
 }
 
-// doubt returns why a handler or a conditional task with nothing to do may yet run.
-func (f *markerForecast) doubt(it *item) error {
+// whyMayRun returns why a handler or a conditional task with nothing to do may yet run.
+func (f *markerForecast) whyMayRun(it *item) error {
 	if m := cmp.Or(it.when, it).marker(); m != nil {
 		return f.maybe[m.Name]
 	}

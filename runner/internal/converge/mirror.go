@@ -53,8 +53,8 @@ func (h *Host) outOfReach() error {
 	return fmt.Errorf("it is delegated to %s, which belongs to the worker of queue %s: put both hosts in one queue", h.Name, h.mirror.queue)
 }
 
-// noteVisit says that the host works for another one, which may change its status.
-func (h *Host) noteVisit() {
+// noteDelegatedWork says that the host works for another one, which may change its status.
+func (h *Host) noteDelegatedWork() {
 	if p := h.fleet.peers; p != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -75,7 +75,7 @@ func (h *Host) status(delegate bool) journal.Status {
 	}
 	s := journal.Status{Host: h.Name, Delegate: delegate, Outcome: journal.Outcome{
 		Counts: h.counts(), Discounted: o.discounted, Err: log.Pack(o.err), Findings: all(o.findings), Later: all(o.later),
-		Unreached: o.unreached, Excused: o.excused,
+		Unreached: o.unreached, Excused: o.tolerated,
 	}}
 	if o.absent != nil {
 		s.Outcome.AbsentUntil = o.absent.Stage
@@ -141,7 +141,7 @@ func (h *Host) mirrorStatus(s *journal.Status) {
 	o := s.Outcome
 	h.Outcome = Outcome{
 		counts: o.Counts, discounted: o.Discounted, err: o.Err.Unpack(), findings: all(o.Findings), later: all(o.Later),
-		unreached: o.Unreached, excused: o.Excused,
+		unreached: o.Unreached, tolerated: o.Excused,
 	}
 	if o.AbsentUntil != "" {
 		h.MarkAbsent(o.AbsentUntil)
@@ -249,7 +249,7 @@ func (r *Results[T]) Of(h *Host) T {
 }
 
 // forward has the worker of the inquiry's host run its scripts.
-func (q *inquiry) forward(ctx context.Context, src *Host) error {
+func (q *hostQuery) forward(ctx context.Context, src *Host) error {
 	p, question := src.fleet.peers, journal.Question{Queue: src.mirror.queue, Host: q.host, Redials: q.redials}
 	for _, s := range q.scripts {
 		question.Scripts = append(question.Scripts, journal.Script{Body: string(s.Body), Timeout: s.Timeout})
@@ -269,7 +269,7 @@ func (p *peers) reply(question journal.Question) {
 	if in, known := p.Lookup(question.Host); known {
 		p.fleet.Host(in)
 	}
-	q := &inquiry{host: question.Host, redials: question.Redials}
+	q := &hostQuery{host: question.Host, redials: question.Redials}
 	answers := make([]program.Answer, len(question.Scripts))
 	for i, s := range question.Scripts { // which are distinct
 		q.add(queryScript(sh.Script(s.Body), s.Timeout), &answers[i])

@@ -27,7 +27,7 @@ func (it *item) trackMarkers(r report.Result) {
 		}
 	case it.held != nil: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
-		h.doubtMarkers(it.notify)
+		h.noteUncertain(it.notify)
 	case r == report.Changed && it.result.Changed: // work that does not count leaves none
 		h.notePending(h.inventory, it.notify)
 	}
@@ -40,26 +40,26 @@ func (h *Host) forgetMarker(m program.Marker) {
 	}
 }
 
-// doubtMarkers notes that a failed change may or may not have left markers.
-func (h *Host) doubtMarkers(markers []program.Marker) {
+// noteUncertain notes that a failed change may or may not have left markers.
+func (h *Host) noteUncertain(markers []program.Marker) {
 	for _, m := range markers {
-		set(&h.doubted, m.File(), true)
+		set(&h.uncertain, m.File(), true)
 	}
 }
 
-// learnMarkers sees to it that [driver.pendingAtHome] is right for some markers.
+// learnMarkers sees to it that [driver.pendingInStartAccount] is right for some markers.
 func (d *driver) learnMarkers(markers []program.Marker) error {
 	h := d.host
 	if len(markers) == 0 {
 		return nil
 	}
 	return h.conn.retry(d.ctx, func() error {
-		doubted := slices.ContainsFunc(markers, func(m program.Marker) bool { return h.doubted[m.File()] })
-		if hasAccount(h.listed, d.home) && !doubted {
+		uncertain := slices.ContainsFunc(markers, func(m program.Marker) bool { return h.uncertain[m.File()] })
+		if hasAccount(h.listed, d.startAccount) && !uncertain {
 			return nil
 		}
-		h.redirect(d.home)
-		if err := d.prime(); err != nil || !doubted {
+		h.redirect(d.startAccount)
+		if err := d.prime(); err != nil || !uncertain {
 			return err
 		}
 		results, err := h.run(d.ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
@@ -69,7 +69,7 @@ func (d *driver) learnMarkers(markers []program.Marker) error {
 			return results[0].Err
 		}
 		files := parseLeftover(results[0].Stdout).files
-		for file := range h.doubted {
+		for file := range h.uncertain {
 			m, _ := program.MarkerOf(file)
 			if _, old := h.unclaimed[file]; !slices.Contains(files, file) {
 				h.forgetMarker(m)
@@ -80,13 +80,13 @@ func (d *driver) learnMarkers(markers []program.Marker) error {
 				}
 			}
 		}
-		clear(h.doubted)
+		clear(h.uncertain)
 		return nil
 	})
 }
 
-func (d *driver) pendingAtHome(m program.Marker) bool {
-	return hasAccount(d.host.pendingIn[m.File()], d.home)
+func (d *driver) pendingInStartAccount(m program.Marker) bool {
+	return hasAccount(d.host.pendingIn[m.File()], d.startAccount)
 }
 
 // notices returns [program.Surroundings.Notices]. A replay gets them from the journal.
@@ -123,7 +123,7 @@ func (d *driver) notices(own program.Driver) (all []program.Notice, failed error
 func (d *driver) notice(m program.Marker) (n program.Notice) {
 	h := d.host
 	pending, foreseen := h.markers.pending[m.Name]
-	if !foreseen && d.pendingAtHome(m) {
+	if !foreseen && d.pendingInStartAccount(m) {
 		pending, n.Earlier = h.notified[m.File()], !h.notified[m.File()]
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
@@ -191,7 +191,7 @@ func (d *driver) dropCopies() error {
 	}
 	var done []program.Marker
 	for _, hd := range d.flow.call().Handlers {
-		if d.host.cleared[hd.File()] && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingAtHome(hd.Marker) {
+		if d.host.cleared[hd.File()] && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingInStartAccount(hd.Marker) {
 			done = append(done, hd.Marker)
 		}
 	}

@@ -13,20 +13,20 @@ import (
 //
 // Times are values of the clock, which counts the changes on all hosts.
 type observations struct {
-	clock   *atomic.Int64
-	expired *atomic.Int64 // when any host may have changed by other means
-	primed  bool          // the probes of all stages were sent
-	since   int64         // when the hosts that are now working started
-	touched int64         // when this host was last changed, or another one on its behalf
-	visited atomic.Int64  // when one of its lanes last finished a step
+	clock        *atomic.Int64
+	expired      *atomic.Int64 // when any host may have changed by other means
+	primed       bool          // the probes of all stages were sent
+	since        int64         // when the hosts that are now working started
+	touched      int64         // when this host was last changed, or another one on its behalf
+	extraShellAt atomic.Int64  // when one of its lanes last finished a step
 }
 
 // justTimedOut is the time of an observation whose probe has just timed out. It is
 // valid for the work that asked for it, whatever has changed since.
 const justTimedOut = -1
 
-// spent is the time of an observation that only serves to predict the next one.
-const spent = -2
+// outdated is the time of an observation that only serves to predict the next one.
+const outdated = -2
 
 func (o *observations) now() int64 { return o.clock.Load() }
 
@@ -36,8 +36,8 @@ func (o *observations) resume(at int64) { o.since = at }
 // touch says that the host is being changed.
 func (o *observations) touch() { o.touched = o.clock.Add(1) }
 
-// noteVisit says that a lane may have changed the host. It is safe for concurrent use.
-func (o *observations) noteVisit() { o.visited.Store(o.now()) }
+// noteExtraShell says that a lane may have changed the host. It is safe for concurrent use.
+func (o *observations) noteExtraShell() { o.extraShellAt.Store(o.now()) }
 
 // include counts the changes of another host as this one's, since it has made them happen.
 func (o *observations) include(other *observations) { o.touched = max(o.touched, other.touched) }
@@ -70,11 +70,11 @@ func (o *observations) settleTimeout(it *item, needed bool) {
 }
 
 func (o *observations) valid(it *item) bool {
-	return it.seen != nil && it.seenAt >= max(o.since, o.touched, o.visited.Load(), o.expired.Load()) && it.seen.Err != errNotProbed
+	return it.seen != nil && it.seenAt >= max(o.since, o.touched, o.extraShellAt.Load(), o.expired.Load()) && it.seen.Err != errNotProbed
 }
 
-// spend keeps any further step from using the item's observation.
-func (o *observations) spend(it *item) { it.seenAt = spent }
+// outdate keeps any further step from using the item's observation.
+func (o *observations) outdate(it *item) { it.seenAt = outdated }
 
 func (o *observations) drop(items ...*item) {
 	for _, it := range items {

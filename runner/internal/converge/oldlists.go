@@ -17,11 +17,11 @@ import (
 // oldLists is what a check for drift knows of a host's package lists.
 type oldLists struct {
 	refresh string // the title of the last task that would refresh them in a run
-	offers  map[probeKey]offered
+	outputs map[probeKey]outputWithNewLists
 }
 
-// offered is a probe's output with new lists.
-type offered struct {
+// outputWithNewLists is a probe's output with new lists.
+type outputWithNewLists struct {
 	output string
 	known  bool
 }
@@ -45,23 +45,23 @@ func (p plan) restsOnOldLists() bool {
 // readNewLists prepares for [plan.byNewLists].
 func (it *item) readNewLists(ctx context.Context) error {
 	lists := &it.host.forecasts.lists
-	if _, asked := lists.offers[it.probeKey()]; asked {
+	if _, asked := lists.outputs[it.probeKey()]; asked {
 		return nil
 	}
 	return it.online(ctx, func() {
 		exports := sh.Script(effect.PrefixOf(it.effects(it.seen.Stdout)))
 		output, ok := it.disk().Run(pkglists.WithNew(exports, it.task.Probe()))
-		set(&lists.offers, it.probeKey(), offered{output, ok && it.planFrom(output).err == nil})
+		set(&lists.outputs, it.probeKey(), outputWithNewLists{output, ok && it.planFrom(output).err == nil})
 	})
 }
 
 // byNewLists returns the plan for the upgrades that only new lists offer, if there are any.
 func (p plan) byNewLists() plan {
 	it := p.item
-	if !p.restsOnOldLists() || !it.host.forecasts.lists.offers[it.probeKey()].known {
+	if !p.restsOnOldLists() || !it.host.forecasts.lists.outputs[it.probeKey()].known {
 		return p
 	}
-	again := it.planFrom(it.host.forecasts.lists.offers[it.probeKey()].output)
+	again := it.planFrom(it.host.forecasts.lists.outputs[it.probeKey()].output)
 	if again.inSync() {
 		return p
 	}
@@ -75,7 +75,7 @@ func (p plan) byNewLists() plan {
 // noteOldLists is for a task that a check reports as ok.
 func (p *plan) noteOldLists() {
 	it, lists := p.item, &p.item.host.forecasts.lists
-	if p.restsOnOldLists() && !lists.offers[it.probeKey()].known {
+	if p.restsOnOldLists() && !lists.outputs[it.probeKey()].known {
 		p.change.Found = pkglists.Unknown
 	}
 	if onlyRefreshes(p.change) {
@@ -83,9 +83,9 @@ func (p *plan) noteOldLists() {
 	}
 }
 
-// excusedByOldLists makes a failed task wait if it reads package lists that a run would have refreshed
+// waitForNewLists makes a failed task wait if it reads package lists that a run would have refreshed
 // by then. The forecast lacks that refresh.
-func (p plan) excusedByOldLists() plan {
+func (p plan) waitForNewLists() plan {
 	cause := p.item.host.forecasts.lists.refresh
 	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
 		p.err, p.predicted = waitError{overlaps, cause, p.err}, false

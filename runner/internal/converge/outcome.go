@@ -14,7 +14,7 @@ type Outcome struct {
 	findings   []error                // failed tasks of read-only stages
 	later      []error                // failures while it reacted to err
 	unreached  bool                   // it was never reached, so nothing was started there
-	excused    bool                   // and the recipe does without it
+	tolerated  bool                   // and the recipe does without it
 	discounted int                    // tasks that had steps, but count as ok
 	absent     *fault.NotCreatedError // check mode: a stage would create it first
 }
@@ -30,7 +30,7 @@ func (o *Outcome) Absent() bool { return o.absent != nil }
 
 // Broken reports whether the host itself has failed, as opposed to being held back
 // by another host or being allowed to be unreachable.
-func (o *Outcome) Broken() bool { return o.err != nil && !o.excused && !o.heldBack() }
+func (o *Outcome) Broken() bool { return o.err != nil && !o.tolerated && !o.heldBack() }
 
 func (o *Outcome) heldBack() bool {
 	return fault.Is[*fault.StoppedError](o.err) || fault.Is[*fault.NotCreatedError](o.err)
@@ -55,7 +55,7 @@ func (o *Outcome) changing() bool { return o.counts.Planned+o.counts.Waiting > 0
 // Errors returns the host's share of the run's error.
 func (o *Outcome) Errors() []error {
 	switch {
-	case o.excused:
+	case o.tolerated:
 		return nil
 	case o.err == nil || slices.Contains(o.findings, o.err):
 		return o.findings
@@ -75,7 +75,7 @@ func (o *Outcome) clear() {
 	if o.Locked() || o.heldBack() || len(o.findings) > 0 {
 		return
 	}
-	o.err, o.later, o.unreached, o.excused = nil, nil, false, false
+	o.err, o.later, o.unreached, o.tolerated = nil, nil, false, false
 	o.counts.Rescued, o.counts.Failed, o.counts.Unreachable = o.counts.Rescued+o.counts.Failed, 0, false
 	o.counts.BecomeFailed = false
 }

@@ -24,11 +24,11 @@ func ancestry(name string) (all []string) {
 // components is like [ancestry], with only the last element of each path.
 func components(name string) []string { return strings.Split(strings.TrimPrefix(name, "/"), "/") }
 
-// places is a set of paths, each given as its [ancestry] or as its [components].
-type places struct{ ends, all map[string]bool }
+// pathSet is a set of paths, each given as its [ancestry] or as its [components].
+type pathSet struct{ ends, all map[string]bool }
 
 // add says with whole that all below the path counts, too.
-func (p *places) add(keys []string, whole bool) {
+func (p *pathSet) add(keys []string, whole bool) {
 	if whole {
 		set(&p.ends, keys[len(keys)-1], true)
 	}
@@ -38,7 +38,7 @@ func (p *places) add(keys []string, whole bool) {
 }
 
 // overlaps reports whether a path is one of the set, or is above or below one.
-func (p *places) overlaps(keys []string) bool {
+func (p *pathSet) overlaps(keys []string) bool {
 	return p.all[keys[len(keys)-1]] || slices.ContainsFunc(keys, func(key string) bool { return p.ends[key] })
 }
 
@@ -46,20 +46,20 @@ func (p *places) overlaps(keys []string) bool {
 // under another name, or share a file system with it at another place. So only the last element of a path
 // counts, and whether the file looks the same.
 type alterations struct {
-	byName   map[string][]former
-	shared   []former // files with several names
-	created  places
+	byName   map[string][]priorFile
+	shared   []priorFile // files with several names
+	created  pathSet
 	relinked bool // a link is replaced or removed
 }
 
-// former is what an edit has found.
-type former struct {
+// priorFile is what an edit has found.
+type priorFile struct {
 	kind effect.Type
 	size int64
 }
 
 func (a *alterations) add(e program.Edit) {
-	was := former{kind: e.Was}
+	was := priorFile{kind: e.Was}
 	switch e.Was {
 	case effect.Regular:
 		was.size = e.Size
@@ -88,18 +88,18 @@ func (a *alterations) concerns(source string) bool {
 		return missing == nil || a.created.all[filepath.Base(source)] || a.onTheWay(source)
 	}
 	resolved, err := filepath.EvalSymlinks(source)
-	return err != nil || !info.Mode().IsRegular() || slices.ContainsFunc(a.shared, func(f former) bool { return f.mayBe(source) }) ||
+	return err != nil || !info.Mode().IsRegular() || slices.ContainsFunc(a.shared, func(f priorFile) bool { return f.mayBe(source) }) ||
 		a.onTheWay(source) || resolved != source && (a.relinked || a.onTheWay(resolved))
 }
 
 func (a *alterations) onTheWay(source string) bool {
 	return slices.ContainsFunc(ancestry(source), func(name string) bool {
-		return slices.ContainsFunc(a.byName[path.Base(name)], func(f former) bool { return f.mayBe(name) })
+		return slices.ContainsFunc(a.byName[path.Base(name)], func(f priorFile) bool { return f.mayBe(name) })
 	})
 }
 
 // mayBe reports whether a path of the control node looks like the file.
-func (f former) mayBe(name string) bool {
+func (f priorFile) mayBe(name string) bool {
 	switch info, err := os.Lstat(name); {
 	case err != nil:
 		return f.kind == effect.Absent

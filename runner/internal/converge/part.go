@@ -49,8 +49,8 @@ func (p *Part) first() *item {
 // Delegates returns the hosts that the part delegates tasks to.
 func (p *Part) Delegates() (hosts []*Host) {
 	for _, it := range descendants(slices.Concat(p.before, p.work, p.after, p.gate)) {
-		if it.away != nil && it.away.remote != nil {
-			hosts = append(hosts, it.away.remote.host)
+		if it.delegation != nil && it.delegation.remote != nil {
+			hosts = append(hosts, it.delegation.remote.host)
 		}
 	}
 	return hosts
@@ -86,9 +86,9 @@ func (p *Part) Skip() { skip(p.work, p.marker) }
 
 var errNoResult = errors.New("the task has no result; this is a bug in hrun")
 
-// Audit fails a healthy host if any of the work has no result. It keeps a bug in the engine
+// RequireResults fails a healthy host if any of the work has no result. It keeps a bug in the engine
 // from passing for success.
-func (p *Part) Audit() {
+func (p *Part) RequireResults() {
 	work := leaves(p.work)
 	i := slices.IndexFunc(work, func(it *item) bool {
 		return !it.reported && !(it.directs() && p.Host.recovered()) // the journal has only tasks

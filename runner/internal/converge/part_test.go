@@ -25,7 +25,7 @@ func TestWorkWithoutOutcomeHasFailed(t *testing.T) {
 	h := fleet.Host(inventory.Host{Name: "a"})
 	p := h.Add("s", program.Part{Work: []*program.Step{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
 	p.work[0].report(report.OK, nil)
-	p.Audit()
+	p.RequireResults()
 	if !h.Failed() {
 		t.Error("the audit passed")
 	}

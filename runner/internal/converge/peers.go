@@ -80,7 +80,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	var err error
 	var listening sync.WaitGroup
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
-	f.machines.fresh, f.machines.ofRound = false, doubts{}
+	f.machines.fresh, f.machines.ofRound = false, wideChanges{}
 	own := p.catchUp(due, earlier, note)
 	restored := p.restoreForecasts()
 	listening.Go(func() {
@@ -172,22 +172,22 @@ func (p *peers) learn(a journal.Arrival) {
 		f.planned.Store(true)
 	}
 	f.machines.learn(change{title: a.PlannedTask, host: a.PlannedHost})
-	f.machines.doubts.add(doubtsFrom(a.Doubts))
+	f.machines.wide.add(wideChangesFrom(a.Doubts))
 	if a.Halted {
 		f.halted.Store(true)
 	}
 }
 
 // published returns the doubts as other workers get them.
-func (d doubts) published(mask func(string) string) journal.Doubts {
+func (d wideChanges) published(mask func(string) string) journal.Doubts {
 	of := func(c change) journal.Change { return journal.Change{Task: mask(c.title), Host: c.host} }
-	return journal.Doubts{Spill: of(d.spill), Assumed: of(d.assumed), Altered: of(d.altered[0])}
+	return journal.Doubts{Spill: of(d.global), Assumed: of(d.reliedOn), Altered: of(d.altered[0])}
 }
 
-// doubtsFrom returns the doubts of another worker, whose machines are none of this one's.
-func doubtsFrom(d journal.Doubts) doubts {
+// wideChangesFrom returns the doubts of another worker, whose machines are none of this one's.
+func wideChangesFrom(d journal.Doubts) wideChanges {
 	of := func(c journal.Change) change { return change{title: c.Task, host: c.Host} }
-	return doubts{spill: of(d.Spill), assumed: of(d.Assumed), altered: elsewhere{of(d.Altered)}}
+	return wideChanges{global: of(d.Spill), reliedOn: of(d.Assumed), altered: lastChanges{of(d.Altered)}}
 }
 
 // DisagreementError says that two workers have built different plays in mid-run.

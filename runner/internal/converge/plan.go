@@ -20,12 +20,12 @@ type plan struct {
 	skipped bool          // the task's condition is not met
 
 	// In check mode:
-	previews   []string // by step
-	rejected   error    // by a preview
-	predicted  bool     // from is what the probe will print when the run gets here
-	inSyncNow  bool     // it waits, but has nothing to do at present
-	doubt      *string  // see [plan.uncertainty]; nil means as the forecast says now
-	contingent bool     // it is provisional, whatever comes before it
+	previews         []string // by step
+	rejected         error    // by a preview
+	predicted        bool     // from is what the probe will print when the run gets here
+	inSyncNow        bool     // it waits, but has nothing to do at present
+	provisionalCause *string  // see [plan.uncertainty]; nil means as the forecast says now
+	contingent       bool     // it is provisional, whatever comes before it
 }
 
 // plan plans the task from its last observation. It does no I/O.
@@ -35,10 +35,10 @@ func (it *item) plan() plan {
 		return plan{item: it, err: it.when.seen.Err}
 	case !it.due(it.host.markers):
 		return plan{item: it, skipped: true}
-	case it.away != nil:
-		return it.away.plan
+	case it.delegation != nil:
+		return it.delegation.plan
 	}
-	return it.planTask().byNewLists().foresee().excusedByOldLists()
+	return it.planTask().byNewLists().predict().waitForNewLists()
 }
 
 // planTask plans a local task, whatever its condition and the forecast.
@@ -103,7 +103,7 @@ func (p plan) tentative() error {
 	case p.change.Waits && it.inBlock: // a health check
 		return waitError{why: "it has to hold after", step: "the changes above"}
 	case p.skipped || it.when == nil:
-		return it.host.markers.doubt(it)
+		return it.host.markers.whyMayRun(it)
 	}
 	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// announce passes on a plan that is empty or in the forecast, if the caller of the check has asked for that.
-func (p plan) announce(ctx context.Context, result report.Result) {
+// notifyPlanned passes on a plan that is empty or in the forecast, if the caller of the check has asked for that.
+func (p plan) notifyPlanned(ctx context.Context, result report.Result) {
 	it, tell := p.item, program.OnPlanned(ctx)
 	if tell == nil || it.task == nil || it.silent() || it.housekeeping() || it.step.DryRun {
 		return
@@ -21,7 +21,7 @@ func (p plan) announce(ctx context.Context, result report.Result) {
 	}
 	if planned.InSync {
 		planned.Provisional = p.contingent || p.uncertainty() != ""
-	} else if it.exact && it.away == nil {
+	} else if it.exact && it.delegation == nil {
 		// The check goes on after an error, which the next task meets again.
 		planned.Exact = it.online(ctx, func() {
 			view := it.view()

@@ -51,7 +51,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 		case r.TimedOut():
 			timeout = r.Err
 		case r.ID == 0:
-			h.found(parseLeftover(r.Stdout))
+			h.noteLeftover(parseLeftover(r.Stdout))
 		case r.Err != nil:
 			checked[r.ID-1].unsupported = &tasks.FinalError{Err: errors.New(fault.Reason(r.Stderr))}
 		}
@@ -85,7 +85,7 @@ func (h *Host) unobserved(wanted, later []*item, all bool) (due []*item) {
 			}
 		case h.seen.valid(it) && (!all || it.lazy || it.reported):
 			hung.note(it)
-		case hung.hopeless && !it.endsUpdate():
+		case hung.givenUp && !it.endsUpdate():
 			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Err: errNotProbed}, h.seen.now())
 		default:
 			due, hung.inARow = append(due, it), 0
@@ -119,8 +119,8 @@ func newBatch(items []*item) session.Batch {
 
 // invalidate drops the task's observation, on whichever host it was made.
 func (it *item) invalidate() {
-	if it.away != nil {
-		it.away.outdated = true
+	if it.delegation != nil {
+		it.delegation.outdated = true
 	}
 	it.host.seen.drop(it)
 }

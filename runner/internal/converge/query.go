@@ -19,8 +19,8 @@ var (
 	errFailedBefore = errors.New("it failed earlier")
 )
 
-// inquiry is what deferred tasks need from one host.
-type inquiry struct {
+// hostQuery is what deferred tasks need from one host.
+type hostQuery struct {
 	host     string
 	excluded bool                // by the run's limit
 	scripts  []session.Script    // not answered yet
@@ -32,7 +32,7 @@ type inquiry struct {
 // at once. It returns the answers by item; errors are answers, too.
 func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
 	answers := make([][]program.Answer, len(items))
-	queries := map[string]*inquiry{}
+	queries := map[string]*hostQuery{}
 	var names []string
 	for i, it := range items {
 		query := it.step.Query
@@ -40,7 +40,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
 		for j, in := range query.From {
 			if queries[in.Name] == nil {
 				h.fleet.Host(in)
-				queries[in.Name], names = &inquiry{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
+				queries[in.Name], names = &hostQuery{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
 			}
 			q := queries[in.Name]
 			q.add(queryScript(query.Source, it.timeout()), &answers[i][j])
@@ -61,14 +61,14 @@ func queryScript(source sh.Script, timeout time.Duration) session.Script {
 }
 
 // run delivers all answers. The asker is nil if it is a host of another worker.
-func (q *inquiry) run(ctx context.Context, f *Fleet, asker *Host) {
+func (q *hostQuery) run(ctx context.Context, f *Fleet, asker *Host) {
 	err := q.send(ctx, f.Lookup(q.host), asker)
 	for len(q.scripts) > 0 {
 		q.answer("", err)
 	}
 }
 
-func (q *inquiry) add(s session.Script, to *program.Answer) {
+func (q *hostQuery) add(s session.Script, to *program.Answer) {
 	i := slices.IndexFunc(q.scripts, func(o session.Script) bool { return o.Body == s.Body && o.Timeout == s.Timeout })
 	if i < 0 {
 		i, q.scripts, q.answers = len(q.scripts), append(q.scripts, s), append(q.answers, nil)
@@ -77,7 +77,7 @@ func (q *inquiry) add(s session.Script, to *program.Answer) {
 }
 
 // answer delivers the result of the first script, and removes that script.
-func (q *inquiry) answer(output string, err error) {
+func (q *hostQuery) answer(output string, err error) {
 	a := program.Answer{Printed: output, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
 	if err != nil {
 		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
@@ -85,7 +85,7 @@ func (q *inquiry) answer(output string, err error) {
 	q.deliver(a)
 }
 
-func (q *inquiry) deliver(a program.Answer) {
+func (q *hostQuery) deliver(a program.Answer) {
 	a.Host, a.Excluded = q.host, q.excluded
 	for _, to := range q.answers[0] {
 		*to = a
@@ -95,7 +95,7 @@ func (q *inquiry) deliver(a program.Answer) {
 
 // send runs the scripts between two batches of the host's own work. After a timeout it
 // continues with a new shell. The error applies to all scripts that are left.
-func (q *inquiry) send(ctx context.Context, src, asker *Host) (err error) {
+func (q *hostQuery) send(ctx context.Context, src, asker *Host) (err error) {
 	defer fault.Recover(&err)
 	switch {
 	case src == nil:

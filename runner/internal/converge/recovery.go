@@ -192,7 +192,7 @@ func (it *item) restore() {
 // Items are created before their stage runs, when no host may see the change yet.
 func (p *peers) restoreIn(round int, it *item) {
 	if round <= p.round {
-		it.suppose(it.result.Changed)
+		it.declareEffects(it.result.Changed)
 		return
 	}
 	p.mu.Lock()
@@ -218,13 +218,13 @@ func restoreForecast(ctx context.Context, items []*item) {
 	reached := !h.Failed() && h.Outcome.absent == nil && h.conn.connect(ctx, redials) == nil
 	for _, it := range items {
 		if !reached || !it.local() || it.marker() != nil {
-			it.suppose(it.result.Changed)
+			it.declareEffects(it.result.Changed)
 			continue
 		}
 		v := h.mirror.past.Verdicts[it.journalKey()]
 		// The recorded output must not pass for an observation of the item itself.
 		again := &item{step: it.step, scope: it.scope, task: it.task, host: h, owner: it.owner, seen: &session.Result{Stdout: v.Before}}
-		again.foreseeAgain(ctx, program.Outcome{Planned: v.Changed, Exact: v.Exact, Before: v.Before})
+		again.predictAgain(ctx, program.Outcome{Planned: v.Changed, Exact: v.Exact, Before: v.Before})
 		it.exact = again.exact
 	}
 }
@@ -339,8 +339,8 @@ func (h *Host) save(urgent bool) {
 	}
 }
 
-// announce returns once the changes of a chain are stored as intents.
-func announce(ctx context.Context, plans []plan, links []session.Link) error {
+// recordIntents returns once the changes of a chain are stored as intents.
+func recordIntents(ctx context.Context, plans []plan, links []session.Link) error {
 	owner := plans[0].item.owner
 	if owner.mirror == nil {
 		return nil

@@ -20,10 +20,10 @@ func accountRefused(err error) bool {
 	return ok && session.Refused(e)
 }
 
-// explaining is a driver that tells a flow which of its errors are refusals.
-type explaining struct{ program.Driver }
+// refusalDriver is a driver that tells a flow which of its errors are refusals.
+type refusalDriver struct{ program.Driver }
 
-func (d explaining) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
+func (d refusalDriver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
 	o, err := d.Driver.Do(s, ahead)
 	_, waits := err.(*program.Waiting)
 	if e, ok := errors.AsType[*transport.BecomeError](err); ok && !waits {
@@ -61,7 +61,7 @@ func hasOwnShell(s *program.Step) bool {
 
 // inAnyAccount is for work that needs a shell, but no particular user. If the current account is
 // refused, it calls work in that of the login user, and says so.
-func (h *Host) inAnyAccount(work func(borrowed bool) error) error {
+func (h *Host) inAnyAccount(work func(asLoginUser bool) error) error {
 	own := h.inventory
 	if !h.refuses(own) {
 		if err := work(false); !h.refuses(own) {
@@ -74,7 +74,7 @@ func (h *Host) inAnyAccount(work func(borrowed bool) error) error {
 }
 
 // inAccountOf is like inAnyAccount if the step allows that.
-func (h *Host) inAccountOf(s *program.Step, work func(borrowed bool) error) error {
+func (h *Host) inAccountOf(s *program.Step, work func(asLoginUser bool) error) error {
 	if s.On == nil && !hasOwnShell(s) {
 		return work(false)
 	}

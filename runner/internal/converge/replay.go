@@ -106,7 +106,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	if _, waits := err.(*program.Waiting); r.Check() && !s.DryRun && (c.Planned || waits) { // the forecast was lost with the worker
 		it := r.flow.child(s)
 		it.seen = &session.Result{Stdout: c.Before}
-		it.foreseeAgain(r.ctx, o)
+		it.predictAgain(r.ctx, o)
 	}
 	_ = fault.Protect(func() error { // a plan is pure, so it need not be stored
 		if change, err := s.Task.Plan(c.Before); err == nil {
@@ -117,16 +117,16 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	return o, err
 }
 
-// foreseeAgain adds a replayed change to the forecast, which has to read the host's files for that.
+// predictAgain adds a replayed change to the forecast, which has to read the host's files for that.
 // A result that the lost worker knew is computed again, so that later tasks need not wait for it.
-func (it *item) foreseeAgain(ctx context.Context, was program.Outcome) {
+func (it *item) predictAgain(ctx context.Context, was program.Outcome) {
 	if it.step.On != nil {
-		it.suppose(was.Planned)
+		it.declareEffects(was.Planned)
 		return
 	}
 	record := func() error {
 		if !was.Exact {
-			return it.online(ctx, func() { it.suppose(was.Planned) })
+			return it.online(ctx, func() { it.declareEffects(was.Planned) })
 		}
 		p := it.planFrom(was.Before)
 		p.predicted = true
@@ -135,7 +135,7 @@ func (it *item) foreseeAgain(ctx context.Context, was program.Outcome) {
 	h := it.host
 	err := h.inAccountOf(it.step, func(bool) error { return h.conn.retry(ctx, record) })
 	if err != nil { // the next live step meets it again
-		it.suppose(was.Planned)
+		it.declareEffects(was.Planned)
 	}
 }
 

@@ -110,7 +110,7 @@ func (u *Update) collectTask(ctx context.Context, it *item) (known bool, err err
 	case err != nil:
 		return false, err
 	case needed && it.deferred() && it.resolve(ask(ctx, u.host, []*item{it})[0]) != nil,
-		needed && it.away != nil && it.observeRemote(ctx) != nil:
+		needed && it.delegation != nil && it.observeRemote(ctx) != nil:
 		return false, nil
 	}
 	u.known = append(u.known, it)
@@ -265,7 +265,7 @@ func (u *Update) check(ctx context.Context) {
 	if p.housekeeping() && !u.Resumed { // it never counts as a change, but a saved plan must allow its steps
 		mayServe, idle = false, false
 		for _, it := range p.marker {
-			it.tidies = true
+			it.onlyHousekeeping = true
 		}
 	}
 	if drains {

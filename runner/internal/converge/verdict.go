@@ -15,11 +15,11 @@ import (
 
 // held is the result of a flow's step. It is not reported until the flow has judged it.
 type held struct {
-	event   report.Event
-	outcome program.Outcome
-	doubt   string // check mode: see [plan.uncertainty]
+	event            report.Event
+	outcome          program.Outcome
+	provisionalCause string // check mode: see [plan.uncertainty]
 
-	foreseen *plan // until there is a result; see [item.planForeseen]
+	predicted *plan // until there is a result; see [item.planPredicted]
 }
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.
@@ -47,8 +47,8 @@ func (p plan) hold(e report.Event) {
 		o.Start = o.End.Add(-p.took)
 	}
 	*it.held = held{event: e, outcome: o}
-	if p.doubt != nil {
-		it.held.doubt = *p.doubt
+	if p.provisionalCause != nil {
+		it.held.provisionalCause = *p.provisionalCause
 	}
 }
 
@@ -60,7 +60,7 @@ func (d *driver) Report(v program.Verdict) error {
 	d.held = slices.DeleteFunc(d.held, func(s held) bool { return s.event.Bridged && s.event.ID != v.ID })
 	h, events := d.host, d.events(v)
 	if v.Kept && v.Waits == nil {
-		h.relyOn(d.doubt())
+		h.relyOn(d.heldProvisionalCause())
 	}
 	d.held = nil
 	if v.Hidden && v.Err != nil && !fault.Is[*fault.RefusedError](v.Err) {

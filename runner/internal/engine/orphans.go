@@ -62,7 +62,7 @@ func (r *run) evict(ctx context.Context, a journal.Account) error {
 	}
 	s := r.sessions.Session(in)
 	if a.Become.Enabled && a.Become.User != "" && a.State == "" { // its lock may be outside its home
-		s = r.sessions.Guest(in)
+		s = r.sessions.OneShot(in)
 	}
 	defer s.Close()
 	s.SetLock(session.Lock{Take: true, Scope: a.Scope})

@@ -45,13 +45,13 @@ func (e Engine) start(ctx context.Context) *run {
 	}
 	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
 	if e.Patient { // the user can interrupt again
-		shells.Patience = context.Background()
+		shells.InstallWait = context.Background()
 	}
 	var peers *converge.Peers
 	if e.share != nil {
 		peers = &e.share.peers
 		shells.ID, shells.Succeeds = peers.Log.ID, peers.Log.Past.Workers
-		shells.Patience, _ = peers.Log.Guard(context.Background()) // a worker that has to hand over does not wait
+		shells.InstallWait, _ = peers.Log.Guard(context.Background()) // a worker that has to hand over does not wait
 	}
 	r.sessions = session.NewManager(shells)
 	r.fleet = converge.NewFleet(converge.Config{

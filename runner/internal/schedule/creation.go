@@ -8,9 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
-// admitCreated updates the hosts that the stage creates (see [recipes.Stage.Creates]),
+// updateCreated updates the hosts that the stage creates (see [recipes.Stage.Creates]),
 // once it has run. Differed says whether it had anything to do.
-func (st *stage) admitCreated(ctx context.Context, differed bool) {
+func (st *stage) updateCreated(ctx context.Context, differed bool) {
 	var created []*converge.Host
 	for _, in := range st.creates {
 		if h := st.fleet.Lookup(in.Name); h != nil && !h.Failed() && !h.Outcome.Absent() {

@@ -56,19 +56,19 @@ func (st *stage) hasWork(h *converge.Host) bool {
 	return slices.ContainsFunc(st.segments, func(seg segment) bool { return !seg.parts[h].Empty() })
 }
 
-// warnOfRuined warns if the next stage is about to build on one that failed everywhere.
+// warnOfFailedStages warns if the next stage is about to build on one that failed everywhere.
 // Ansible would stop here.
-func (s *Scheduler) warnOfRuined(next *stage) {
-	if len(s.ruined) == 0 || next.spec.ReadOnly() || next.stopped() ||
+func (s *Scheduler) warnOfFailedStages(next *stage) {
+	if len(s.failedStages) == 0 || next.spec.ReadOnly() || next.stopped() ||
 		!slices.ContainsFunc(next.workers(), func(h *converge.Host) bool { return !h.Failed() && next.hasWork(h) }) {
 		return
 	}
 	events := s.Fleet.Events()
-	for _, name := range s.ruined {
+	for _, name := range s.failedStages {
 		events.Warn(warning.StageFailed.Labelf("stage %s failed on all its hosts, but the run goes on with stage %s; to stop at a failure, set the stage's MaxFail to recipes.Hosts(0), or %s",
 			name, next.spec.Name, events.Audience.Setting("use --max-fail-percentage 0", "set Options.MaxFail")))
 	}
-	s.ruined = nil
+	s.failedStages = nil
 }
 
 // holdBack stops those of the hosts that have work in the segment.

@@ -62,8 +62,8 @@ func newSegment(st *stage, spec program.Segment) segment {
 	return seg
 }
 
-// recruit gives the stage its hosts, if they are only known now, and reports whether any is new.
-func (st *stage) recruit() (joined bool) {
+// addLateHosts gives the stage its hosts, if they are only known now, and reports whether any is new.
+func (st *stage) addLateHosts() (joined bool) {
 	if st.late == nil || st.stopped() {
 		return false
 	}

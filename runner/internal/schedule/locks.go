@@ -14,15 +14,15 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
-// demand says which locks some stages need.
-type demand struct {
+// lockNeeds says which locks some stages need.
+type lockNeeds struct {
 	required map[*converge.Host]bool
 	first    map[*converge.Host]*converge.Part // the first work of hosts that are locked up front
 }
 
-// demandOf does not lock standbys and hosts that are yet to be created up front.
-func demandOf(stages []*stage) demand {
-	d := demand{required: map[*converge.Host]bool{}, first: map[*converge.Host]*converge.Part{}}
+// lockNeedsOf does not lock standbys and hosts that are yet to be created up front.
+func lockNeedsOf(stages []*stage) lockNeeds {
+	d := lockNeeds{required: map[*converge.Host]bool{}, first: map[*converge.Host]*converge.Part{}}
 	for _, st := range stages {
 		for _, h := range st.hosts {
 			for _, seg := range st.segments {
@@ -40,7 +40,7 @@ func demandOf(stages []*stage) demand {
 	return d
 }
 
-func (d demand) add(part *converge.Part, standby bool) {
+func (d lockNeeds) add(part *converge.Part, standby bool) {
 	d.required[part.Host] = true
 	if standby {
 		return
@@ -58,7 +58,7 @@ func (d demand) add(part *converge.Part, standby bool) {
 // tries its lock with its first probes, which costs nothing if all are free. Hosts
 // that are unreachable, or are yet to be created, are locked later.
 func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
-	d := demandOf(stages)
+	d := lockNeedsOf(stages)
 	s.Fleet.Barrier()
 	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
 	if s.Fleet.Check() {
@@ -92,7 +92,7 @@ func (s *Scheduler) anyDiffers(hosts []*converge.Host) bool {
 //
 // A run that has already changed something keeps its locks. It then only waits for
 // locks that come later in the order, and a missing one fails only its host.
-func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d demand) {
+func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d lockNeeds) {
 	started := s.Fleet.Changed()
 	if !started {
 		s.Fleet.ReleaseAll()
@@ -128,7 +128,7 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 	if len(stages)+len(later) == 0 { // the run is about to disconnect
 		return
 	}
-	required := demandOf(stages).required
+	required := lockNeedsOf(stages).required
 	for _, spec := range later {
 		for _, rh := range spec.Hosts {
 			if h := s.Fleet.Lookup(rh.Name); h != nil && h.Lock.Required() {
@@ -143,7 +143,7 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 
 // rejectAliases fails a host that is the same machine as another one and has a
 // different handler of the same name: the machine could not tell the two apart.
-func (s *Scheduler) rejectAliases(ctx context.Context, hosts []*converge.Host, d demand) {
+func (s *Scheduler) rejectAliases(ctx context.Context, hosts []*converge.Host, d lockNeeds) {
 	type key struct{ machine, handler string }
 	type declaration struct {
 		host   *converge.Host

@@ -53,14 +53,14 @@ func (st *stage) rank(ctx context.Context, seg segment, hosts []*converge.Host) 
 		}
 	}
 	slices.SortStableFunc(serving, func(a, b *converge.Host) int {
-		return cmp.Or(cmp.Compare(urgency(updates[b]), urgency(updates[a])), cmp.Compare(updates[a].Rank, updates[b].Rank))
+		return cmp.Or(cmp.Compare(priority(updates[b]), priority(updates[a])), cmp.Compare(updates[a].Rank, updates[b].Rank))
 	})
 	return updates, idle, serving
 }
 
-// urgency outranks rank: an interrupted update may have left its host drained or
+// priority outranks rank: an interrupted update may have left its host drained or
 // unhealthy, and one whose work is done is the quickest to finish.
-func urgency(u *converge.Update) int {
+func priority(u *converge.Update) int {
 	switch {
 	case u.Resumed && !u.Changes:
 		return 2

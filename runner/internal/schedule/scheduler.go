@@ -20,12 +20,12 @@ type Scheduler struct {
 	MaxFail  recipes.Size
 	LockWait time.Duration
 
-	err      error    // why the hosts of a stage could not be told
-	stopped  bool     // no host starts any more work
-	stopping bool     // a read-only stage has failed: stop at the next stage that is not one
-	lockedBy string   // the host whose lock the run did not get, if that stopped it
-	counted  sync.Map // the hosts whose failure some stage has counted
-	ruined   []string // stages that failed on all their hosts without stopping the run, until a warning says so
+	err          error    // why the hosts of a stage could not be told
+	stopped      bool     // no host starts any more work
+	stopping     bool     // a read-only stage has failed: stop at the next stage that is not one
+	lockedBy     string   // the host whose lock the run did not get, if that stopped it
+	counted      sync.Map // the hosts whose failure some stage has counted
+	failedStages []string // stages that failed on all their hosts without stopping the run, until a warning says so
 
 	transaction transaction
 }
@@ -42,7 +42,7 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		st.countEarlierFailures()
 	}
 	for i, st := range stages {
-		if st.recruit() {
+		if st.addLateHosts() {
 			s.lock(ctx, stages[i:])
 		}
 		s.runStage(ctx, st)
@@ -61,7 +61,7 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 		}
 	}
 	s.Fleet.Barrier()
-	s.warnOfRuined(st)
+	s.warnOfFailedStages(st)
 	if !s.stopped && !s.Fleet.Check() && ctx.Err() == nil {
 		s.transaction.enter(st)
 	}

@@ -56,9 +56,9 @@ func (st *stage) run(ctx context.Context) {
 	case st.spec.Required:
 		st.requiredFailed = true
 	case !st.maxFail.IsSet() && st.failures.Load() > 0:
-		st.scheduler.ruined = append(st.scheduler.ruined, st.spec.Name)
+		st.scheduler.failedStages = append(st.scheduler.failedStages, st.spec.Name)
 	}
-	st.admitCreated(ctx, st.differences() > before)
+	st.updateCreated(ctx, st.differences() > before)
 }
 
 // workers returns the hosts that do the stage. If it runs once, that is the first
@@ -83,7 +83,7 @@ func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 	st.fleet.InOrder(hosts, func(h *converge.Host) {
 		for _, seg := range st.segments {
 			if ctx.Err() == nil {
-				seg.parts[h].Audit()
+				seg.parts[h].RequireResults()
 			}
 		}
 	}, st.countFailure)

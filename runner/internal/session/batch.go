@@ -76,10 +76,10 @@ type Link struct {
 	Early  bool             // see [wire.Link.Early]
 	Edit   *program.Edit    // see [wire.Link.Edit]
 
-	Reply   *program.Reply // see [wire.Link.Reply]
-	Assumes bool
-	Absence *Absence
-	Sequel  *Sequel
+	Reply       *program.Reply // see [wire.Link.Reply]
+	Speculative bool
+	Absence     *Absence
+	FollowUp    *FollowUp
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
@@ -89,8 +89,8 @@ type Link struct {
 
 // Parts of a link.
 type (
-	Absence = wire.Absence
-	Sequel  = wire.Sequel
+	Absence  = wire.Absence
+	FollowUp = wire.FollowUp
 )
 
 // InSeries reports whether the prepared link is applied as a [tasks.Write], and not by its script.
@@ -169,8 +169,8 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 		for i, l := range b.Chain {
 			links[i] = l.wire
 			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
-			links[i].Reply, links[i].Assumes = l.Reply, l.Assumes
-			links[i].Absence, links[i].Sequel = l.Absence, l.Sequel
+			links[i].Reply, links[i].Speculative = l.Reply, l.Speculative
+			links[i].Absence, links[i].FollowUp = l.Absence, l.FollowUp
 			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)

@@ -35,7 +35,7 @@ func (s *Session) SetLock(l Lock) {
 }
 
 func (s *Session) shellOptions() wire.Options {
-	o, l := wire.Options{State: s.host.Connection.State, Guest: s.isGuest}, &s.lock
+	o, l := wire.Options{State: s.host.Connection.State, OneShot: s.isOneShot}, &s.lock
 	if !l.want.Take {
 		return o
 	}

@@ -33,9 +33,9 @@ type Config struct {
 	ID       string
 	Succeeds []string
 
-	// Patience lasts for as long as a canceled run may wait for a package manager that is installing.
+	// InstallWait lasts for as long as a canceled run may wait for a package manager that is installing.
 	// If it is nil, that is stopped like any other program.
-	Patience context.Context
+	InstallWait context.Context
 }
 
 // Timing shortens waits for tests and simulations. The zero value changes nothing.
@@ -86,10 +86,10 @@ func (m *Manager) Session(host inventory.Host) *Session {
 	return &Session{manager: m, cfg: &m.cfg, account: m.account(host), lock: lockState{want: Lock{Scope: host.Connection.Scope}}}
 }
 
-// Guest is like Session, for the account of a playbook's become_user. Its shell runs one batch.
-func (m *Manager) Guest(host inventory.Host) *Session {
+// OneShot is like Session, for the account of a playbook's become_user. Its shell runs one batch.
+func (m *Manager) OneShot(host inventory.Host) *Session {
 	s := m.Session(host)
-	s.isGuest = true
+	s.isOneShot = true
 	return s
 }
 

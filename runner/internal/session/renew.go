@@ -45,9 +45,9 @@ func (p Probe) hasLogin() bool { return p.login() != nil }
 
 // begin writes the start of a batch's program.
 // Chains is how many the run has sent to any host.
-func (f *freshness) begin(b *Batch, out *wire.Batch, guest bool, chains int64) {
+func (f *freshness) begin(b *Batch, out *wire.Batch, oneShot bool, chains int64) {
 	switch {
-	case guest && len(b.Chain) < 2 && len(b.Then) == 0: // nothing in its only batch follows a change
+	case oneShot && len(b.Chain) < 2 && len(b.Then) == 0: // nothing in its only batch follows a change
 	case f.watched && b.needsLogin() && chains > 0 && (chains != f.chains || time.Since(f.checked) > recently):
 		out.Fresh()
 	case !f.watched && b.Watch && b.alone && chains == 0 && len(b.Chain) == 0 && !slices.ContainsFunc(b.Probes, Probe.awaits):

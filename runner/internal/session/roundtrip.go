@@ -66,7 +66,7 @@ func (s *Session) roundTrip(ctx context.Context, b Batch, each func(Result)) err
 
 // do runs a batch in the session's own shell.
 func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
-	b.alone = !s.isGuest && s.manager.sessions.Load() == 1
+	b.alone = !s.isOneShot && s.manager.sessions.Load() == 1
 	for ctx.Err() == nil {
 		if s.shell.login.stale(&b) {
 			if b.onlyAhead() { // see [Session.split]

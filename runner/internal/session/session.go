@@ -30,15 +30,15 @@ type Session struct {
 
 // account is what a session has as one user.
 type account struct {
-	host    inventory.Host
-	conn    transport.Conn // nil if not connected
-	shell   *shell         // nil if none is open
-	past    history
-	uploads uploader
-	guests  []*guest
+	host     inventory.Host
+	conn     transport.Conn // nil if not connected
+	shell    *shell         // nil if none is open
+	past     history
+	uploads  uploader
+	oneShots []*oneShotSession
 
-	isGuest bool
-	shares  transport.Conn // of a guest: the connection whose login it uses, if the transport can
+	isOneShot bool
+	shares    transport.Conn // of a guest: the connection whose login it uses, if the transport can
 }
 
 // history is what remains of closed shells.
@@ -134,7 +134,7 @@ func (s *Session) connect(ctx context.Context, attempts int) error {
 		return &fault.HostError{Host: s.host.Name, Err: err}
 	}
 	s.shell = newShell(s.cfg, s.conn, wire.New(raw, s.shellOptions()), s.lock.want)
-	s.shell.guest = s.isGuest
+	s.shell.oneShot = s.isOneShot
 	return nil
 }
 
@@ -240,7 +240,7 @@ func (s *Session) closeShell() {
 
 func (s *Session) disconnect() {
 	s.closeShell()
-	s.closeGuests()
+	s.closeOneShots()
 	if s.conn != nil {
 		_ = s.conn.Close()
 		s.conn = nil

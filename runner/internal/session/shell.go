@@ -21,19 +21,19 @@ type shell struct {
 	defined  map[int]int // see [Batch.encode]
 	login    freshness
 	entered  bool // see [wire.Batch.Enter]
-	guest    bool
+	oneShot  bool
 	broken   error     // why it cannot run another batch
 	answered time.Time // its last batch
 	watch    atomic.Pointer[watchdog]
 }
 
-// leastPatience keeps a short dial timeout, meant for hosts that are down, from failing
+// minWaitLimit keeps a short dial timeout, meant for hosts that are down, from failing
 // those that are busy.
-const leastPatience = 10 * time.Second
+const minWaitLimit = 10 * time.Second
 
 func newShell(cfg *Config, conn transport.Conn, w *wire.Session, lock Lock) *shell {
 	s := &shell{cfg: cfg, conn: conn, wire: w, lock: lock, defined: map[int]int{}}
-	w.Patience = wire.Patience{Limit: max(startFactor*cfg.DialTimeout, leastPatience), Arrived: arrival(conn)}
+	w.WaitLimits = wire.WaitLimits{Limit: max(startFactor*cfg.DialTimeout, minWaitLimit), Arrived: arrival(conn)}
 	w.Started = func(k wire.Kind, id int) { s.watch.Load().started(k, id) }
 	w.Progress = func(k wire.Kind, id int, line string) { s.watch.Load().printed(k, id, line) }
 	return s
@@ -52,7 +52,7 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 		program.Enter()
 		s.entered = true
 	}
-	s.login.begin(b, program, s.guest, before)
+	s.login.begin(b, program, s.oneShot, before)
 	b.encode(program, s.defined)
 	w := newWatchdog(ctx, s, host, b)
 	defer w.stop()

@@ -13,7 +13,7 @@ import (
 
 // share is the part of a batch that runs as one user.
 type share struct {
-	guest *guest // nil for the session's own shell
+	oneShot *oneShotSession // nil for the session's own shell
 	Batch
 	first int // the index of its first script in the whole batch
 }
@@ -31,19 +31,19 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 		shares = append(shares, share{Batch: empty})
 	}
 	for _, p := range b.Probes {
-		g := s.guestFor(p.login())
-		i := slices.IndexFunc(shares, func(other share) bool { return other.guest == g })
+		g := s.oneShotFor(p.login())
+		i := slices.IndexFunc(shares, func(other share) bool { return other.oneShot == g })
 		if i < 0 && p.Ahead && g != nil {
 			continue
 		}
 		if i < 0 {
-			i, shares = len(shares), append(shares, share{guest: g, Batch: empty})
+			i, shares = len(shares), append(shares, share{oneShot: g, Batch: empty})
 		}
 		shares[i].Probes, ordered = append(shares[i].Probes, p), ordered || p.awaits()
 	}
 	for i, script := range b.Scripts {
-		if g := s.guestFor(script.Login); len(shares) == 0 || shares[len(shares)-1].guest != g {
-			shares = append(shares, share{guest: g, Batch: empty})
+		if g := s.oneShotFor(script.Login); len(shares) == 0 || shares[len(shares)-1].oneShot != g {
+			shares = append(shares, share{oneShot: g, Batch: empty})
 		}
 		last := &shares[len(shares)-1]
 		if len(last.Scripts) == 0 {
@@ -60,8 +60,8 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 // splitChain returns the shares of a batch with a chain, all of whose tasks have the same login. The
 // later tasks of other users are not probed, since that would take another round trip either way.
 func (s *Session) splitChain(b Batch) (shares []share) {
-	g := s.guestFor(b.Chain[0].Login)
-	b.Then = slices.DeleteFunc(slices.Clone(b.Then), func(p Probe) bool { return s.guestFor(p.login()) != g })
+	g := s.oneShotFor(b.Chain[0].Login)
+	b.Then = slices.DeleteFunc(slices.Clone(b.Then), func(p Probe) bool { return s.oneShotFor(p.login()) != g })
 	var notify []program.Marker
 	for _, l := range b.Chain {
 		notify = append(notify, l.Notify...)
@@ -73,7 +73,7 @@ func (s *Session) splitChain(b Batch) (shares []share) {
 	case s.shell.wire.Trips == 0:
 		shares = append(shares, share{})
 	}
-	return append(shares, share{guest: g, Batch: b})
+	return append(shares, share{oneShot: g, Batch: b})
 }
 
 // doShare runs one share.
@@ -89,8 +89,8 @@ func (s *Session) doShare(ctx context.Context, sh share, each func(Result)) erro
 		}
 		each(r)
 	}
-	if sh.guest != nil {
-		return sh.guest.run(ctx, s, sh.Batch, pass)
+	if sh.oneShot != nil {
+		return sh.oneShot.run(ctx, s, sh.Batch, pass)
 	}
 	if err := s.do(ctx, sh.Batch, pass); err != nil || unrecorded == nil {
 		return err
@@ -101,7 +101,7 @@ func (s *Session) doShare(ctx context.Context, sh share, each func(Result)) erro
 // doInOrder runs shares one after the other.
 func (s *Session) doInOrder(ctx context.Context, shares []share, each func(Result)) error {
 	for _, sh := range shares {
-		if sh.guest != nil {
+		if sh.oneShot != nil {
 			s.past.trips++
 		}
 		if err := s.doShare(ctx, sh, each); err != nil {
@@ -114,12 +114,12 @@ func (s *Session) doInOrder(ctx context.Context, shares []share, each func(Resul
 // doTogether runs shares at the same time, and then passes on their results.
 func (s *Session) doTogether(ctx context.Context, shares []share, each func(Result)) error {
 	results, errs := make([][]Result, len(shares)), make([]error, len(shares))
-	own := slices.IndexFunc(shares, func(sh share) bool { return sh.guest == nil })
+	own := slices.IndexFunc(shares, func(sh share) bool { return sh.oneShot == nil })
 	if own < 0 {
 		s.past.trips++
 	}
 	view := &Session{account: s.account, lock: s.lock} // the guests must not read what the own share alters
-	s.guests = nil                                     // nor may it close them while they work, as it does if it reconnects
+	s.oneShots = nil                                   // nor may it close them while they work, as it does if it reconnects
 	var running sync.WaitGroup
 	for i, sh := range shares {
 		keep := func(r Result) { results[i] = append(results[i], r) }
@@ -128,14 +128,14 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 				if i == own {
 					return s.do(ctx, sh.Batch, keep)
 				}
-				return sh.guest.run(ctx, view, sh.Batch, keep)
+				return sh.oneShot.run(ctx, view, sh.Batch, keep)
 			})
 		})
 	}
 	running.Wait()
-	s.guests = view.guests
+	s.oneShots = view.oneShots
 	if !sameConn(s.conn, view.conn) {
-		s.closeGuests()
+		s.closeOneShots()
 	}
 	for _, r := range slices.Concat(results...) {
 		each(r)

@@ -18,14 +18,14 @@ import (
 const grace = 10 * time.Second
 
 // interrupt is like kill for a run that is canceled. A package manager that is stopped halfway leaves
-// the host in need of repair, so one that is installing may finish if [Config.Patience] allows it. The
+// the host in need of repair, so one that is installing may finish if [Config.InstallWait] allows it. The
 // script's timeout still applies.
 func (s *shell) interrupt(host string, done <-chan struct{}) bool {
-	patience := s.cfg.Patience
-	if patience == nil || patience.Err() != nil {
+	installWait := s.cfg.InstallWait
+	if installWait == nil || installWait.Err() != nil {
 		return s.kill(done)
 	}
-	defer context.AfterFunc(patience, func() { s.terminate(grace, 2*grace, nil) })()
+	defer context.AfterFunc(installWait, func() { s.terminate(grace, 2*grace, nil) })()
 	s.terminate(grace, 2*grace, func() {
 		s.cfg.Events.Warn(warning.PackagesInstalling.Label(host + ": waiting for the package manager, which is in the middle of installing; interrupt again to stop waiting"))
 	})

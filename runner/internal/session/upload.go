@@ -77,7 +77,7 @@ func (s *Session) upload(ctx context.Context, login *program.Login, what string,
 	}
 	var path string
 	var err error
-	if g := s.guestFor(login); g != nil {
+	if g := s.oneShotFor(login); g != nil {
 		path, err = g.store(ctx, s.account, body)
 	} else {
 		path, err = s.uploads.store(ctx, s.conn, s.manager.id, body)

@@ -23,7 +23,7 @@ const (
 )
 
 // watchdog ends a batch if the shell never responds, a script exceeds its timeout,
-// or the run is canceled. All other waits are bounded by [wire.Patience].
+// or the run is canceled. All other waits are bounded by [wire.WaitLimits].
 type watchdog struct {
 	shell   *shell
 	batch   *Batch

@@ -11,13 +11,13 @@ import (
 // Batch is a program that is sent to a shell in one go, and knows what the
 // shell has to answer. The zero Batch is empty and ready for use.
 type Batch struct {
-	b         strings.Builder
-	steps     []func(*answers) error // each takes the answer to one part of the program
-	scripts   map[string]script      // by the mark that they start with
-	probes    dictionary
-	functions []string
-	epilogue  string // runs once the batch is answered, and prints nothing
-	crowded   bool   // see [Batch.Holds]
+	b             strings.Builder
+	steps         []func(*answers) error // each takes the answer to one part of the program
+	scripts       map[string]script      // by the mark that they start with
+	probes        dictionary
+	functions     []string
+	epilogue      string // runs once the batch is answered, and prints nothing
+	hasManyProbes bool   // see [Batch.Holds]
 
 	questionSeconds int // replaces the time limit of the questions, for tests
 }

@@ -43,18 +43,18 @@ type Link struct {
 	// Reply, if not nil, is what a link that always runs is expected to answer. With exactly that, the chain goes on
 	// whatever the status. With another, it ends after the link, or if that has succeeded, before the next
 	// one with Assumes. The link never counts as failed.
-	Reply   *program.Reply
-	Assumes bool
+	Reply       *program.Reply
+	Speculative bool
 
-	Absence *Absence // of a link without Write; may be nil
-	Sequel  *Sequel  // of a link that always runs and has no Reply; may be nil
+	Absence  *Absence  // of a link without Write; may be nil
+	FollowUp *FollowUp // of a link that always runs and has no Reply; may be nil
 
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
 
-// Sequel is a quick command that runs once a link has succeeded and the host has sent its result. The chain
+// FollowUp is a quick command that runs once a link has succeeded and the host has sent its result. The chain
 // goes on whatever becomes of it.
-type Sequel struct {
+type FollowUp struct {
 	Command   sh.Script
 	Succeeded func() // must not call the session
 }
@@ -111,7 +111,7 @@ func (b *Batch) Chain(links []Link, later ...Probe) {
 	}
 	fmt.Fprintf(&b.b, "_st=%d _miss=; while :; do\n", len(links))
 	for i := 0; i < len(links); {
-		if links[i].Assumes {
+		if links[i].Speculative {
 			c.confirmReplies(i)
 		}
 		switch l := links[i]; {
@@ -203,7 +203,7 @@ func (c *chain) change(i int) {
 		apply = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + apply
 	}
 	if l.Reply != nil {
-		c.audit(i, sh.Quote(string(apply)))
+		c.applyExpectingReply(i, sh.Quote(string(apply)))
 		return
 	}
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
@@ -228,8 +228,8 @@ func (c *chain) change(i int) {
 		}
 		return a.endsAt(c.failed) // as it does after an apply script that has no effect
 	})
-	if l.Sequel != nil {
-		c.sequel(*l.Sequel)
+	if l.FollowUp != nil {
+		c.followUp(*l.FollowUp)
 	}
 	if e := l.Edit; byStatus {
 		status := sh.Cmd("stat", "-c", program.StatusFormat, e.Path)
@@ -238,7 +238,7 @@ func (c *chain) change(i int) {
 	}
 }
 
-func (c *chain) sequel(s Sequel) {
+func (c *chain) followUp(s FollowUp) {
 	fmt.Fprintf(&c.b, "if { %s; } </dev/null >/dev/null 2>&1 9>&-; then _m sequel; fi\n", s.Command)
 	c.parts = append(c.parts, func(a *answers) (int, error) {
 		if succeeded, err := a.next("sequel"); err != nil || !succeeded {

@@ -13,10 +13,10 @@ import (
 
 // Options say how a session starts.
 type Options struct {
-	State string // directory for pending handlers and the lock; empty means the default of the user
-	Guest bool   // the shell serves one batch for the shell of another user; see [guestState]
-	Owner string // who takes the lock, for others to read; empty takes no lock
-	Run   string // the run, one line: its sessions share the lock; empty means Owner
+	State   string // directory for pending handlers and the lock; empty means the default of the user
+	OneShot bool   // the shell serves one batch for the shell of another user; see [oneShotState]
+	Owner   string // who takes the lock, for others to read; empty takes no lock
+	Run     string // the run, one line: its sessions share the lock; empty means Owner
 
 	// Scope, if not empty, lets runs with other scopes work on the machine at the
 	// same time. It is a part of a file's name.
@@ -98,8 +98,8 @@ func (o Options) StateDirectory() sh.Script {
 	switch {
 	case o.State != "":
 		return ownDirectory + "hrun_state=" + sh.Word(o.State) + findSpare
-	case o.Guest:
-		return ownDirectory + "hrun_state=\n" + as.DefaultState + guestState + findSpare
+	case o.OneShot:
+		return ownDirectory + "hrun_state=\n" + as.DefaultState + oneShotState + findSpare
 	}
 	return ownDirectory + "hrun_state=\n" + as.DefaultState + homeless + findSpare
 }
@@ -122,7 +122,7 @@ const privateState = `  for _s in /var/tmp /tmp /dev/shm; do
 // program is written at the given time.
 func (o Options) program(nonce string, at time.Time) string {
 	state := o.StateDirectory()
-	if o.Guest && o.Owner == "" { // a check leaves no directory behind
+	if o.OneShot && o.Owner == "" { // a check leaves no directory behind
 		state = "hrun_state=\n" + as.DefaultState
 	}
 	program := fmt.Sprintf(preamble, nonce, at.Unix(), marking, state)

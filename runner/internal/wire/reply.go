@@ -21,8 +21,8 @@ _x() {
 }
 `
 
-// audit runs the apply script of a link that has a [Link.Reply].
-func (c *chain) audit(i int, apply string) {
+// applyExpectingReply runs the apply script of a link that has a [Link.Reply].
+func (c *chain) applyExpectingReply(i int, apply string) {
 	l := c.links[i]
 	applied := script{Applied, l.Task}
 	c.define(replying)
@@ -45,7 +45,7 @@ func (c *chain) confirmReplies(i int) {
 
 // alike returns the leading links that one call of [chain.confirmReplies] is enough for.
 func alike(links []Link) []Link {
-	if n := slices.IndexFunc(links, func(l Link) bool { return l.Assumes && !links[0].Assumes }); n >= 0 {
+	if n := slices.IndexFunc(links, func(l Link) bool { return l.Speculative && !links[0].Speculative }); n >= 0 {
 		return links[:n]
 	}
 	return links

@@ -34,7 +34,7 @@ type Session struct {
 	Started  func(k Kind, task int)
 	Progress func(k Kind, task int, line string)
 
-	Patience Patience // if set before the first batch
+	WaitLimits WaitLimits // if set before the first batch
 
 	shell    *transport.Shell
 	activity activity
@@ -102,8 +102,8 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	if s.Trips == 0 {
 		program = s.options.program(s.nonce, time.Now()) + program
 	}
-	if s.options.Guest {
-		program += guestEnd
+	if s.options.OneShot {
+		program += oneShotEnd
 	}
 	s.Trips++
 	s.batch.Store(b)

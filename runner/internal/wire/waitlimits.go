@@ -8,12 +8,12 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
-// Patience bounds every wait for a shell that has greeted, except that for a script,
+// WaitLimits bounds every wait for a shell that has greeted, except that for a script,
 // which has a timeout of its own. The zero value waits forever.
 //
 // The clock only runs while hrun waits and nothing moves. It starts again whenever the
 // host takes more of its program or sends more of an answer, but not for stray output.
-type Patience struct {
+type WaitLimits struct {
 	Limit time.Duration // for one step, on top of the time that the step was asked to wait
 
 	// Arrived, if not nil, returns once the host has all that was sent, or after the
@@ -70,15 +70,15 @@ type wait struct {
 
 // receive returns the next part of one output. The error is a [*fault.StalledError].
 func (a *answers) receive(from <-chan part, w wait) (p part, open bool, err error) {
-	patience, activity := a.session.Patience, &a.session.activity
-	if w.unbounded || patience.Limit == 0 {
+	limits, activity := a.session.WaitLimits, &a.session.activity
+	if w.unbounded || limits.Limit == 0 {
 		p, open = <-from
 		return p, open, nil
 	}
-	limit := patience.Limit + w.extra + time.Duration(a.sent/slowestParser)*time.Second
+	limit := limits.Limit + w.extra + time.Duration(a.sent/slowestParser)*time.Second
 	// A short silence makes us ask whether the program has arrived. Only then does the
 	// limit count.
-	timer := time.NewTimer(patience.Limit / 3)
+	timer := time.NewTimer(limits.Limit / 3)
 	defer timer.Stop()
 	var arrived chan struct{}
 	for moves, asked := activity.moves.Load(), false; ; {
@@ -92,7 +92,7 @@ func (a *answers) receive(from <-chan part, w wait) (p part, open bool, err erro
 			switch now := activity.moves.Load(); {
 			case now != moves || activity.callbacks.Load() > 0:
 				moves, asked = now, false
-				timer.Reset(patience.Limit / 3)
+				timer.Reset(limits.Limit / 3)
 			case asked:
 				return part{}, false, &fault.StalledError{Within: limit, Doing: w.doing}
 			default:
@@ -105,7 +105,7 @@ func (a *answers) receive(from <-chan part, w wait) (p part, open bool, err erro
 // arrival returns a channel that is closed once the host has the program.
 func (a *answers) arrival() chan struct{} {
 	arrived, within := make(chan struct{}), leastArrival+time.Duration(a.sent/slowestLink)*time.Second
-	await := a.session.Patience.Arrived
+	await := a.session.WaitLimits.Arrived
 	go func() {
 		defer close(arrived)
 		if await != nil {

@@ -9,12 +9,12 @@ import (
 
 // The calls by which a flow adds to the forecast, and asks it.
 
-func (d *driver) Suppose(s *program.Step, certain bool) (opaque bool) {
+func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 	h, it := d.host, d.flow.child(s)
 	if s.DryRun {
 		return false
 	}
-	record := func() { it.suppose(certain) }
+	record := func() { it.declareEffects(certain) }
 	if !h.seen.primed || s.On != nil || h.recovered() && len(h.mirror.past.Calls) > 0 {
 		record()
 	} else if err := it.online(d.ctx, record); fault.Is[*fault.HostError](err) {

@@ -1,12 +1,12 @@
 package wire
 
-// guestState moves the state directory out of the home, where it would be in the way of a task that
+// oneShotState moves the state directory out of the home, where it would be in the way of a task that
 // needs that empty or removes it. One that a login of that user has created stays in use.
 //
-// The directory exists only while it is in use, or it would outlive the account; see [guestEnd].
+// The directory exists only while it is in use, or it would outlive the account; see [oneShotEnd].
 // Each shell holds a shared lock on it, on descriptor 3, and tries again if the last user has just
 // removed it. Without flock or /proc, the directory stays.
-const guestState = `
+const oneShotState = `
 _pinned=
 _pin() {
   command -v flock >/dev/null && [ -d /proc/$$/fd ] || return 0
@@ -21,9 +21,9 @@ if [ "$hrun_state" != /var/lib/hrun ] && [ ! -O "$hrun_state" ]; then
   done
 fi`
 
-// guestEnd ends the shell of a guest. It removes the directory unless that has other files, such as
+// oneShotEnd ends the shell of a guest. It removes the directory unless that has other files, such as
 // an upload for a later batch, or another shell uses it. A login without a home holds only the lock.
-const guestEnd = `if [ -n "${_pinned-}" ]; then
+const oneShotEnd = `if [ -n "${_pinned-}" ]; then
   exec 4>&- 5>&- 9>&-
   (flock -n 3 3<&3 && cd "$_pinned" && flock -n lock rm -f lock lock[-.]* && rmdir "$_pinned") >/dev/null 2>&1
 fi

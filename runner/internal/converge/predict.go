@@ -66,15 +66,15 @@ func (h *Host) readForPlans(ctx context.Context, items []*item) error {
 	return nil
 }
 
-// foresee returns what becomes of a plan once the planned changes are made.
-func (p plan) foresee() plan {
+// predict returns what becomes of a plan once the planned changes are made.
+func (p plan) predict() plan {
 	it, h := p.item, p.item.host
 	switch {
 	case !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending:
 		p.predicted = true
 		return p
 	case it.marker() != nil: // see [markerForecast]
-		return p.excused()
+		return p.waitIfFixable()
 	}
 	p, e, cause := p.revised()
 	model, _ := effect.ModelOf(e)
@@ -86,7 +86,7 @@ func (p plan) foresee() plan {
 	case cause != "":
 		return plan{item: it, from: p.from, err: waitError{overlaps, cause, p.err}}
 	case p.err != nil:
-		return p.excused()
+		return p.waitIfFixable()
 	}
 	if cause := it.likelyCause(e); cause != "" { // its result is the same, whichever of the two comes first
 		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
@@ -103,7 +103,7 @@ func (p plan) revised() (_ plan, e effect.Effects, cause string) {
 	it, view := p.item, p.item.view()
 	e = it.effects(p.from)
 	if model, _ := effect.ModelOf(e); model != nil && it.seen.Err == nil {
-		p, cause = p.predict(model, view)
+		p, cause = p.predictByModel(model, view)
 	}
 	rest := e
 	if p.predicted {
@@ -122,13 +122,13 @@ func (it *item) likelyCause(e effect.Effects) (cause string) {
 		cause = it.view().MayBring(e.Reads)
 	}
 	if cause == "" && effect.Has(e, effect.Script) {
-		return it.asked()
+		return it.changeElsewhere()
 	}
 	return cause
 }
 
-// predict returns the plan that the task will make, or else the cause of what is not known.
-func (p plan) predict(model effect.Model, view *forecast.View) (_ plan, cause string) {
+// predictByModel returns the plan that the task will make, or else the cause of what is not known.
+func (p plan) predictByModel(model effect.Model, view *forecast.View) (_ plan, cause string) {
 	var output string
 	err := fault.Protect(func() (err error) {
 		output, err = model.Predict(p.from, view)
@@ -138,22 +138,22 @@ func (p plan) predict(model effect.Model, view *forecast.View) (_ plan, cause st
 		return p, unknown.Cause
 	}
 	if err == nil && output != p.from {
-		p = p.item.planForeseen(output)
+		p = p.item.planPredicted(output)
 	}
 	p.predicted = err == nil
 	return p, ""
 }
 
-// planForeseen is like planFrom. A step of a flow is planned several times from the same prediction,
+// planPredicted is like planFrom. A step of a flow is planned several times from the same prediction,
 // which may hold a whole file.
-func (it *item) planForeseen(output string) plan {
+func (it *item) planPredicted(output string) plan {
 	if it.held == nil {
 		return it.planFrom(output)
 	}
-	if last := it.held.foreseen; last == nil || last.from != output {
-		it.held.foreseen = new(it.planFrom(output))
+	if last := it.held.predicted; last == nil || last.from != output {
+		it.held.predicted = new(it.planFrom(output))
 	}
-	return *it.held.foreseen
+	return *it.held.predicted
 }
 
 // whyTentative returns why a task that is in sync only because something is missing may not stay so, or nil.
@@ -177,9 +177,9 @@ func has(resources []effect.Resource, kind effect.Kind) bool {
 	return slices.ContainsFunc(resources, func(r effect.Resource) bool { return r.Kind == kind })
 }
 
-// excused returns the plan as waiting if a planned change may fix its error. That error is not shown,
+// waitIfFixable returns the plan as waiting if a planned change may fix its error. That error is not shown,
 // since its advice would be wrong.
-func (p plan) excused() plan {
+func (p plan) waitIfFixable() plan {
 	it, h := p.item, p.item.host
 	if !h.fleet.cfg.Check || !p.fixable() || p.waiting() {
 		return p
@@ -247,11 +247,11 @@ func (p plan) hidesContent() bool {
 	return (p.item.step.Hidden || p.item.step.Terse) && slices.ContainsFunc(p.change.Steps, writes)
 }
 
-// suppose adds a task that has no plan to the forecast. Certain says that it will change the host;
+// declareEffects adds a task that has no plan to the forecast. Certain says that it will change the host;
 // otherwise it may not even run.
-func (it *item) suppose(certain bool) {
+func (it *item) declareEffects(certain bool) {
 	got := ""
-	if it.seen != nil && it.seen.Err == nil && it.away == nil {
+	if it.seen != nil && it.seen.Err == nil && it.delegation == nil {
 		got = it.seen.Stdout
 	}
 	view, machine := it.view(), it.host.machine()
@@ -279,7 +279,7 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		it.owner.noteChange(it.step.Mention())
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
-		it.pends, it.owner.forecasts.last = true, it.step.Mention()
+		it.makesPending, it.owner.forecasts.last = true, it.step.Mention()
 		h.markPending()
 	}
 }

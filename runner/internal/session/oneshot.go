@@ -14,48 +14,48 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// guest does a session's work as the become_user of some tasks. Each batch gets a new shell from the
+// oneShotSession does a session's work as the become_user of some tasks. Each batch gets a new shell from the
 // login user and the become method, and that shell has exited when the batch is over. So it is never
 // outdated, and nothing of hrun's runs as that user while another task alters or removes the account.
-type guest struct {
+type oneShotSession struct {
 	*Session
 	login program.Login
 }
 
-// guestFor returns the guest for a login, or nil if its scripts run in the session's own shell.
-func (s *Session) guestFor(l *program.Login) *guest {
+// oneShotFor returns the guest for a login, or nil if its scripts run in the session's own shell.
+func (s *Session) oneShotFor(l *program.Login) *oneShotSession {
 	if l == nil || !l.Become.Enabled {
 		return nil
 	}
-	if i := slices.IndexFunc(s.guests, func(g *guest) bool { return g.login == *l }); i >= 0 {
-		return s.guests[i]
+	if i := slices.IndexFunc(s.oneShots, func(g *oneShotSession) bool { return g.login == *l }); i >= 0 {
+		return s.oneShots[i]
 	}
-	g := &guest{Session: &Session{manager: s.manager, cfg: s.cfg}, login: *l}
+	g := &oneShotSession{Session: &Session{manager: s.manager, cfg: s.cfg}, login: *l}
 	g.become(s.account, l.Become)
-	s.guests = append(s.guests, g)
+	s.oneShots = append(s.oneShots, g)
 	return g
 }
 
 // become says how the guest gets its shells, given the account that it works for.
-func (g *guest) become(of account, b inventory.Become) {
+func (g *oneShotSession) become(of account, b inventory.Become) {
 	host := of.host
 	host.Connection.Become, host.Connection.State = b, "" // that directory is the login user's or root's
 	g.close()
 	g.account = g.manager.account(host)
-	g.isGuest, g.shares = true, of.conn
-	g.uploads.options.Guest, g.uploads.noSFTP = true, true
+	g.isOneShot, g.shares = true, of.conn
+	g.uploads.options.OneShot, g.uploads.noSFTP = true, true
 }
 
-func (s *Session) closeGuests() {
-	for _, g := range s.guests {
+func (s *Session) closeOneShots() {
+	for _, g := range s.oneShots {
 		g.close()
 	}
-	s.guests = nil
+	s.oneShots = nil
 }
 
 // try calls work, which needs a new shell. If the host lacks the method's program and the login
 // allows it, work is repeated with su, which asks root for no password.
-func (g *guest) try(of account, work func() error) error {
+func (g *oneShotSession) try(of account, work func() error) error {
 	err := work()
 	refused, ok := errors.AsType[*transport.BecomeError](err)
 	if !ok || !g.login.MayUseSu || g.host.Connection.Become != g.login.Become || !isMissing(refused) {
@@ -82,7 +82,7 @@ func isMissing(e *transport.BecomeError) bool {
 
 // run runs a batch for a session. A refusal of the become method fails its tasks and not the host,
 // since an earlier task may yet create the user.
-func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)) error {
+func (g *oneShotSession) run(ctx context.Context, of *Session, b Batch, each func(Result)) error {
 	err := g.try(of.account, func() error {
 		g.lock.want = of.lock.want
 		if err := g.connect(ctx, 1); err != nil {
@@ -109,7 +109,7 @@ func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)
 }
 
 // store uploads a file that only the guest's user can read.
-func (g *guest) store(ctx context.Context, of account, body io.Reader) (path string, err error) {
+func (g *oneShotSession) store(ctx context.Context, of account, body io.Reader) (path string, err error) {
 	err = g.try(of, func() (err error) {
 		if g.conn == nil {
 			ctx, cancel := g.dialTime(ctx)

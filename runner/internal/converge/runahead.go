@@ -13,64 +13,64 @@ import (
 // whatever becomes of each step. Once all have paused, they get a horizon, up to which all do nothing
 // but edit paths, and no two tasks concern the same one.
 
-// claim is an edit that a host expects.
-type claim struct {
+// reservedEdit is an edit that a host expects.
+type reservedEdit struct {
 	program.Edit
-	of       *offer
+	of       *reservation
 	position []int
 	sources  []string
 }
 
-// offer says what a host does from its present position on.
-type offer struct {
-	claims  map[string]claim // by the ID of their step
+// reservation says what a host does from its present position on.
+type reservation struct {
+	edits   map[string]reservedEdit // by the ID of their step
 	from    []int
-	horizon []int // it has claimed all its work before that; once it is granted, every host has
+	limit   []int // it has claimed all its work before that; once it is granted, every host has
 	changes bool  // the host has made it for a change of its own
 }
 
 // covers reports whether a granted offer lets a step run before the other hosts have reached it.
-func (o *offer) covers(s *program.Step, e program.Edit) bool {
-	return o != nil && slices.Compare(s.Ordering().Position, o.horizon) <= 0 && slices.Equal(o.claims[s.ID].Names, e.Names)
+func (r *reservation) covers(s *program.Step, e program.Edit) bool {
+	return r != nil && slices.Compare(s.Ordering().Position, r.limit) <= 0 && slices.Equal(r.edits[s.ID].Names, e.Names)
 }
 
-// mayPass reports whether the host would continue regardless of the others. With one fork, the hosts
+// mayRunAhead reports whether the host would continue regardless of the others. With one fork, the hosts
 // do each task in their order, which waiting for a horizon would upset.
-func (d *driver) mayPass() bool {
+func (d *driver) mayRunAhead() bool {
 	h := d.host
 	return d.flow.step.Flow.Roster != nil && h.fleet.width(0) > 1 && h.stopped(len(d.Batch().Hosts)-1) == nil
 }
 
-// propose returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
-func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
+// reserve returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
+func (d *driver) reserve(p plan, ahead program.Lookahead) *reservation {
 	h, at := d.host, p.item.step.Ordering().Position
-	if at == nil || p.item.step.Ordering().Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.invited {
+	if at == nil || p.item.step.Ordering().Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.askedToReserve {
 		return nil
 	}
-	if last := d.granted; last != nil && (slices.Equal(at, last.from) || slices.Compare(at, last.horizon) < 0) || !d.mayPass() {
+	if last := d.granted; last != nil && (slices.Equal(at, last.from) || slices.Compare(at, last.limit) < 0) || !d.mayRunAhead() {
 		return nil
 	}
-	o := &offer{from: at, horizon: at, changes: p.chains()}
+	r := &reservation{from: at, limit: at, changes: p.chains()}
 	var earlier footprint
-	var current []claim
+	var current []reservedEdit
 	add := func(p plan) bool {
 		s := p.item.step
-		if !slices.Equal(s.Ordering().Position, o.horizon) {
+		if !slices.Equal(s.Ordering().Position, r.limit) {
 			if !earlier.extend(current, 1) { // the horizon will be before that task
 				return false
 			}
-			o.horizon, current = s.Ordering().Position, nil
+			r.limit, current = s.Ordering().Position, nil
 		}
 		e, ok := p.edit()
 		if !ok || e.Wide || p.err != nil {
 			return false
 		}
-		c := claim{e, o, s.Ordering().Position, s.Ordering().Sources}
+		c := reservedEdit{e, r, s.Ordering().Position, s.Ordering().Sources}
 		current = append(current, c)
-		set(&o.claims, s.ID, c)
-		return len(o.claims) < d.claims.size
+		set(&r.edits, s.ID, c)
+		return len(r.edits) < d.reserveWindow.size
 	}
-	d.claims.next()
+	d.reserveWindow.next()
 	if !add(p) {
 		return nil
 	}
@@ -94,88 +94,88 @@ func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
 		})
 		return nil
 	})
-	if slices.Equal(o.horizon, at) {
+	if slices.Equal(r.limit, at) {
 		return nil
 	}
-	return o
+	return r
 }
 
-// await returns once an offer has its horizon.
-func (d *driver) await(o *offer) {
-	_ = d.host.pause(pause{why: inStep, position: o.from, offer: o}) // only barriers fail
-	d.granted = o
-	for _, c := range o.claims {
-		if slices.Compare(c.position, o.horizon) <= 0 {
-			d.claims.used++
+// awaitGrant returns once an offer has its horizon.
+func (d *driver) awaitGrant(r *reservation) {
+	_ = d.host.pause(pause{why: inStep, position: r.from, reservation: r}) // only barriers fail
+	d.granted = r
+	for _, c := range r.edits {
+		if slices.Compare(c.position, r.limit) <= 0 {
+			d.reserveWindow.used++
 		}
 	}
 }
 
-// grant sets the horizon of the offers of the members that are due. A host that is in sync has made
+// grantReservations sets the horizon of the offers of the members that are due. A host that is in sync has made
 // none, and waits at the next task. It is invited to make one there.
-func grant(crew, due []*member) {
-	var offers []*offer
+func grantReservations(members, due []*member) {
+	var reservations []*reservation
 	for _, k := range due {
-		if o := k.paused.offer; o != nil {
-			offers = append(offers, o)
+		if r := k.paused.reservation; r != nil {
+			reservations = append(reservations, r)
 		}
 	}
-	if len(offers) == 0 {
+	if len(reservations) == 0 {
 		return
 	}
-	from, horizon := offers[0].from, offers[0].horizon
-	changes := slices.ContainsFunc(offers, func(o *offer) bool { return o.changes })
-	for _, k := range crew {
-		limit := k.paused.position
-		if o := k.paused.offer; o != nil && slices.Equal(limit, from) {
-			limit, k.invited = o.horizon, false
-		} else if k.paused.why != inStep || changes && !k.invited {
-			limit, k.invited = from, true
+	from, limit := reservations[0].from, reservations[0].limit
+	changes := slices.ContainsFunc(reservations, func(r *reservation) bool { return r.changes })
+	for _, k := range members {
+		own := k.paused.position
+		if r := k.paused.reservation; r != nil && slices.Equal(own, from) {
+			own, k.askedToReserve = r.limit, false
+		} else if k.paused.why != inStep || changes && !k.askedToReserve {
+			own, k.askedToReserve = from, true
 		}
-		if slices.Compare(limit, horizon) < 0 {
-			horizon = limit
+		if slices.Compare(own, limit) < 0 {
+			limit = own
 		}
 	}
-	horizon = undisputed(offers, horizon)
-	for _, o := range offers {
-		o.horizon = horizon
+	limit = conflictFreeLimit(reservations, limit)
+	for _, r := range reservations {
+		r.limit = limit
 	}
 }
 
-// undisputed returns the last position up to a horizon before a claim may concern one of an earlier task.
-func undisputed(offers []*offer, horizon []int) []int {
-	var claims []claim
-	for _, o := range offers {
-		for _, c := range o.claims {
-			if slices.Compare(c.position, horizon) <= 0 {
-				claims = append(claims, c)
+// conflictFreeLimit returns the last position up to a horizon before a claim may concern one of an earlier task.
+func conflictFreeLimit(reservations []*reservation, limit []int) []int {
+	var edits []reservedEdit
+	for _, r := range reservations {
+		for _, c := range r.edits {
+			if slices.Compare(c.position, limit) <= 0 {
+				edits = append(edits, c)
 			}
 		}
 	}
-	slices.SortFunc(claims, func(a, b claim) int { return slices.Compare(a.position, b.position) })
+	slices.SortFunc(edits, func(a, b reservedEdit) int { return slices.Compare(a.position, b.position) })
 	var paths footprint
-	var sources readings
-	for reached := offers[0].from; len(claims) > 0; {
+	var sources sourceReads
+	for reached := reservations[0].from; len(edits) > 0; {
 		n := 1
-		for n < len(claims) && slices.Equal(claims[n].position, claims[0].position) {
+		for n < len(edits) && slices.Equal(edits[n].position, edits[0].position) {
 			n++
 		}
-		if !paths.extend(claims[:n], len(offers)) || !sources.extend(claims[:n]) {
+		if !paths.extend(edits[:n], len(reservations)) || !sources.extend(edits[:n]) {
 			return reached
 		}
-		reached, claims = claims[0].position, claims[n:]
+		reached, edits = edits[0].position, edits[n:]
 	}
-	return horizon
+	return limit
 }
 
-// readings keeps the edits of some tasks apart from what other tasks read on the control node.
-type readings struct {
+// sourceReads keeps the edits of some tasks apart from what other tasks read on the control node.
+type sourceReads struct {
 	altered alterations
 	sources map[string][]string // by each of their components
 }
 
 // extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
-func (r *readings) extend(task []claim) bool {
+func (r *sourceReads) extend(task []reservedEdit) bool {
 	var own alterations
 	var read []string
 	for _, c := range task {
@@ -206,14 +206,14 @@ func (r *readings) extend(task []claim) bool {
 // footprint is the paths of some tasks on all hosts. Those may be one machine, or share a file system. Where
 // they all have a path in common, they are taken to mean the same by it. Otherwise a file may have another path
 // on each host, and only its name counts.
-type footprint struct{ common, commonNames, otherNames places }
+type footprint struct{ common, commonNames, otherNames pathSet }
 
 // extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
 // What is below a directory does not depend on other hosts if each makes that directory the same.
-func (f *footprint) extend(task []claim, hosts int) bool {
+func (f *footprint) extend(task []reservedEdit, hosts int) bool {
 	type key struct{ name, status string }
-	claimants := map[key]map[*offer]bool{}
-	note := func(k key, c claim) {
+	claimants := map[key]map[*reservation]bool{}
+	note := func(k key, c reservedEdit) {
 		of := claimants[k]
 		set(&of, c.of, true)
 		claimants[k] = of

@@ -12,61 +12,61 @@ import (
 // task is likely to change, and the guard of that change is as good as a new probe. So if hosts cannot go
 // ahead, each scouts its next task during the current one, and a change takes one round trip.
 
-// maxPresumed is the longest script that is sent although it may turn out to be of no use.
-const maxPresumed = 32 << 10
+// maxSpeculativeScript is the longest script that is sent although it may turn out to be of no use.
+const maxSpeculativeScript = 32 << 10
 
-// presume reports whether the item's change is sent without a new probe, because its outdated observation
+// reuseOutdated reports whether the item's change is sent without a new probe, because its outdated observation
 // calls for one. The guard of the chain then confirms that observation, or else replaces it.
-func (d *driver) presume(it *item) bool {
+func (d *driver) reuseOutdated(it *item) bool {
 	h := d.host
 	if it.seen == nil || it.seen.Err != nil || it.started != nil || h.seen.valid(it) || it.step.Probing != (program.Probing{}) ||
-		!d.mayPresume() || d.lacksAtHome(it.notify) {
+		!d.mayReuseOutdated() || d.lacksInStartAccount(it.notify) {
 		return false
 	}
 	p := it.plan()
 	if p.fixable() && p.change.Expected != "" { // an earlier task has probably created its directory
 		p = it.planFrom(p.change.Expected)
 	}
-	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxPresumed {
+	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxSpeculativeScript {
 		return false
 	}
-	h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Stdout: p.from}, spent)
+	h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Stdout: p.from}, outdated)
 	return true
 }
 
-func (d *driver) mayPresume() bool {
+func (d *driver) mayReuseOutdated() bool {
 	h := d.host
 	return h.seen.primed && !d.Check() && !d.Reviewed() && !h.fleet.cfg.NoLookahead && h.responsive()
 }
 
-// scout collects the edits of the next task that have no observation to presume from.
-type scout struct {
+// nextTaskProbes collects the edits of the next task that have no observation to presume from.
+type nextTaskProbes struct {
 	*driver
 	current  *item
 	position []int // of that task, once it is known
 	due      []*item
 }
 
-// newScout returns nil if the next task is better probed when it is due, along with those after it.
-func (d *driver) newScout(current *item) *scout {
+// newNextTaskProbes returns nil if the next task is better probed when it is due, along with those after it.
+func (d *driver) newNextTaskProbes(current *item) *nextTaskProbes {
 	h := d.host
-	if o := current.step.Ordering(); o.Position == nil || o.Free || !o.Lockstep && d.mayPass() || !d.mayPresume() || h.mirror != nil {
+	if o := current.step.Ordering(); o.Position == nil || o.Free || !o.Lockstep && d.mayRunAhead() || !d.mayReuseOutdated() || h.mirror != nil {
 		return nil
 	}
-	return &scout{driver: d, current: current}
+	return &nextTaskProbes{driver: d, current: current}
 }
 
-// peek is a [program.Peek].
-func (sc *scout) peek(s *program.Step, _ program.Confidence) (program.Outcome, error) {
-	h, at := sc.host, s.Ordering().Position
-	if sc.position == nil {
-		sc.position = at
+// speculate is a [program.Speculate].
+func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (program.Outcome, error) {
+	h, at := next.host, s.Ordering().Position
+	if next.position == nil {
+		next.position = at
 	}
-	if !slices.Equal(at, sc.position) || slices.Equal(at, sc.current.step.Ordering().Position) || len(sc.due) == leastWindow ||
+	if !slices.Equal(at, next.position) || slices.Equal(at, next.current.step.Ordering().Position) || len(next.due) == leastWindow ||
 		s.Ordering().Edit == nil || !s.Chains || s.Probing != (program.Probing{}) || s.User != "" { // another user would need a shell
 		return program.Outcome{}, program.ErrEnough
 	}
-	it := sc.flow.child(s)
+	it := next.flow.child(s)
 	holder := h.holder(it, 0)
 	if holder == nil {
 		h.events.Mask.AddTask(s.Task)
@@ -79,24 +79,24 @@ func (sc *scout) peek(s *program.Step, _ program.Confidence) (program.Outcome, e
 			return program.Outcome{}, program.ErrEnough
 		}
 	}
-	if holder != sc.current && !holder.lazy && !slices.Contains(sc.due, holder) {
-		sc.due = append(sc.due, holder)
+	if holder != next.current && !holder.lazy && !slices.Contains(next.due, holder) {
+		next.due = append(next.due, holder)
 	}
 	return program.Outcome{}, &program.Waiting{Why: errNotObserved}
 }
 
-// scoutMeanwhile starts to probe the next task while another host does the current one. The caller
+// probeNextInBackground starts to probe the next task while another host does the current one. The caller
 // must not use the flow's host until it has called wait.
-func (d *driver) scoutMeanwhile(current *item, ahead program.Lookahead) (wait func()) {
-	h, sc := d.host, d.newScout(current)
-	if sc == nil || ahead == nil || len(current.notify) > 0 {
+func (d *driver) probeNextInBackground(current *item, ahead program.Lookahead) (wait func()) {
+	h, next := d.host, d.newNextTaskProbes(current)
+	if next == nil || ahead == nil || len(current.notify) > 0 {
 		return func() {}
 	}
-	_ = fault.Protect(func() error { ahead(false, sc.peek); return nil }) // the step that panics will do so again
-	if len(sc.due) == 0 {
+	_ = fault.Protect(func() error { ahead(false, next.speculate); return nil }) // the step that panics will do so again
+	if len(next.due) == 0 {
 		return func() {}
 	}
-	b := newBatch(sc.due)
+	b := newBatch(next.due)
 	for i := range b.Probes {
 		b.Probes[i].Ahead = true
 	}
@@ -113,7 +113,7 @@ func (d *driver) scoutMeanwhile(current *item, ahead program.Lookahead) (wait fu
 			h.seen.drop(h.items...)
 		}
 		for _, r := range results {
-			h.seen.record(h.items[r.ID], r, spent)
+			h.seen.record(h.items[r.ID], r, outdated)
 			h.seen.settleTimeout(h.items[r.ID], false)
 		}
 	}

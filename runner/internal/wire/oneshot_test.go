@@ -28,7 +28,7 @@ func visit(t *testing.T, id, owner string, script sh.Script) {
 		return
 	}
 	_, _ = fmt.Fprintf(shell.Stdin, "HOME=/nonexistent; id() { echo %s; }\n", id) // an error shows below
-	s := wire.New(shell, wire.Options{Guest: true, Owner: owner, LockWait: time.Minute})
+	s := wire.New(shell, wire.Options{OneShot: true, Owner: owner, LockWait: time.Minute})
 	defer s.Finish(time.Minute)
 	var b wire.Batch
 	b.Run(0, script)

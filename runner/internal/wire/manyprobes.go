@@ -12,12 +12,12 @@ import (
 // and long series run in a new shell, which keeps their cost linear.
 
 const (
-	crowded    = 1000 // probes
+	manyProbes = 1000 // probes
 	longSeries = 50   // files
 )
 
 // Holds tells the batch how many probes the shell will have defined.
-func (b *Batch) Holds(probes int) { b.crowded = probes > crowded }
+func (b *Batch) Holds(probes int) { b.hasManyProbes = probes > manyProbes }
 
 // newShell defines "_sh SCRIPT". A printf that is not built in may refuse a long script.
 func newShell() string {
@@ -32,7 +32,7 @@ func newShell() string {
 // asked returns the program for questions, as a word. Their answers go to the shell function.
 func (b *Batch) asked(function string, questions []question) string {
 	program := answering + questionProgram(function, questions)
-	if b.crowded {
+	if b.hasManyProbes {
 		b.define(newShell())
 		program = string(sh.Cmd("_sh", program))
 	}
@@ -43,7 +43,7 @@ func (b *Batch) asked(function string, questions []question) string {
 // in a variable, because bash prints the text of a subshell that is killed.
 func (b *Batch) runSeries(script sh.Script, files int) {
 	run := "eval"
-	if b.crowded && files >= longSeries {
+	if b.hasManyProbes && files >= longSeries {
 		b.define(newShell())
 		run, script = "_sh", marking+script
 	}

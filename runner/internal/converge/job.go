@@ -23,9 +23,9 @@ type member struct {
 	// For the barrier that it leaves:
 	err, stop error
 
-	failed     bool // in this job, if anybody watches
-	concurrent bool // its delegated steps may run at the same time as those of others
-	invited    bool // see [grant]
+	failed         bool // in this job, if anybody watches
+	concurrent     bool // its delegated steps may run at the same time as those of others
+	askedToReserve bool // see [grantReservations]
 
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
@@ -37,13 +37,13 @@ type member struct {
 
 // pause is why a host has stopped in the middle of its work.
 type pause struct {
-	why      reason
-	barrier  string
-	ahead    []string // the barriers that follow
-	position []int    // in a flow
-	offer    *offer   // may be nil
+	why         reason
+	barrier     string
+	ahead       []string     // the barriers that follow
+	position    []int        // in a flow
+	reservation *reservation // may be nil
 
-	ticket *ticket // of the step that it delegates; nil if that has to run alone
+	entry *queueEntry // of the step that it delegates; nil if that has to run alone
 }
 
 type reason int
@@ -79,22 +79,22 @@ func (f *Fleet) Locally(w Width, hosts []*Host, work func(*Host)) { f.job(w, hos
 // InOrder is like Each for work that neither pauses nor takes long. Each worker does its hosts
 // in order.
 func (f *Fleet) InOrder(hosts []*Host, work func(*Host), failed func(h *Host, unreached bool)) {
-	run := func(crew []*member) {
-		for _, k := range crew {
+	run := func(members []*member) {
+		for _, k := range members {
 			k.work()
 			k.publish()
 		}
 	}
-	if crew := newCrew(hosts, work, failed); f.peers == nil {
-		run(crew)
-	} else if len(crew) > 0 {
+	if members := newMembers(hosts, work, failed); f.peers == nil {
+		run(members)
+	} else if len(members) > 0 {
 		f.peers.job++
-		f.peers.exchange("", crew, failed, run)
+		f.peers.exchange("", members, failed, run)
 	}
 }
 
-func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*member {
-	crew, batch := make([]*member, len(hosts)), &program.Batch{Size: len(hosts)}
+func newMembers(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*member {
+	members, batch := make([]*member, len(hosts)), &program.Batch{Size: len(hosts)}
 	for i, h := range hosts {
 		if h.probes != nil && !h.Failed() {
 			batch.Hosts = append(batch.Hosts, h.Name)
@@ -113,17 +113,17 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*membe
 			defer h.failOnPanic()
 			work(h)
 		}
-		crew[i] = k
+		members[i] = k
 	}
-	return crew
+	return members
 }
 
 // job runs the hosts in rounds, between which all of them are paused. Others may be nil.
 func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
-	crew := newCrew(hosts, work, failed)
-	for _, k := range crew {
+	members := newMembers(hosts, work, failed)
+	for _, k := range members {
 		k.concurrent = !f.cfg.Check && f.width(w) != 1
-		k.host.lanes.close()
+		k.host.shells.close()
 		k.host.inJob = true
 	}
 	defer func() {
@@ -132,7 +132,7 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 		}
 	}()
 	round := func(due []*member) {
-		for ; len(due) > 0; due = delegations(crew) {
+		for ; len(due) > 0; due = dueForDelegation(members) {
 			began := f.changes.Load()
 			f.parallel(w, len(due), func(i int) {
 				since := began
@@ -148,16 +148,16 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 			f.machines.commit()
 		}
 	}
-	if others != nil && len(crew) > 0 {
+	if others != nil && len(members) > 0 {
 		others.job++
 	}
-	for due := crew; len(due) > 0; due = f.release(crew) {
+	for due := members; len(due) > 0; due = f.release(members) {
 		if others == nil {
 			round(due)
 		} else {
 			others.exchange("", due, failed, round)
 		}
-		crew = slices.DeleteFunc(crew, func(k *member) bool {
+		members = slices.DeleteFunc(members, func(k *member) bool {
 			if k.paused.why == finished && k.host.probes != nil && k.host.Failed() {
 				k.batch.Failed = append(k.batch.Failed, k.host.Name)
 			}
@@ -182,8 +182,8 @@ func (k *member) run() {
 	k.paused, _ = k.resume()
 }
 
-func paused(crew []*member, match func(pause) bool) (due []*member) {
-	for _, k := range crew {
+func paused(members []*member, match func(pause) bool) (due []*member) {
+	for _, k := range members {
 		if match(k.paused) {
 			due = append(due, k)
 		}
@@ -191,53 +191,53 @@ func paused(crew []*member, match func(pause) bool) (due []*member) {
 	return due
 }
 
-// delegations returns the members that go on next because of a delegated task, if any.
-func delegations(crew []*member) []*member {
-	switch i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); {
+// dueForDelegation returns the members that go on next because of a delegated task, if any.
+func dueForDelegation(members []*member) []*member {
+	switch i := slices.IndexFunc(members, func(k *member) bool { return k.paused.why == delegating }); {
 	case i < 0:
-		return paused(crew, func(p pause) bool { return p.why == delegated })
-	case crew[i].paused.ticket != nil:
-		return wave(paused(crew[i:], func(p pause) bool { return p.why == delegating }))
+		return paused(members, func(p pause) bool { return p.why == delegated })
+	case members[i].paused.entry != nil:
+		return enqueueAll(paused(members[i:], func(p pause) bool { return p.why == delegating }))
 	default: // one at a time, so that no edit of a file is lost
-		return []*member{crew[i]}
+		return []*member{members[i]}
 	}
 }
 
 // release returns the members that go on next. All of them wait for others.
-func (f *Fleet) release(crew []*member) []*member {
-	if len(crew) == 0 {
+func (f *Fleet) release(members []*member) []*member {
+	if len(members) == 0 {
 		return nil
 	}
-	if due := earliest(crew); len(due) > 0 {
-		grant(crew, due)
+	if due := earliest(members); len(due) > 0 {
+		grantReservations(members, due)
 		return due
 	}
 	f.snapshot()
 	awaited := map[string]bool{}
 	failing := 0
-	for _, k := range crew {
+	for _, k := range members {
 		if k.host.Outcome.counts.Failed > 0 { // it is in a rollback, and has not been counted yet
 			failing++
 		}
 	}
-	for _, k := range crew {
+	for _, k := range members {
 		k.host.pending, k.stop = k.host.pending || f.planned.Load(), k.host.stopped(failing)
 		for _, barrier := range k.paused.ahead {
 			awaited[barrier] = true
 		}
 	}
-	if due := paused(crew, func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
+	if due := paused(members, func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
 		return due
 	}
-	for _, k := range crew {
+	for _, k := range members {
 		k.err = errBarrierOrder
 	}
-	return slices.Clone(crew)
+	return slices.Clone(members)
 }
 
 // earliest returns the members whose flows are least advanced.
-func earliest(crew []*member) (due []*member) {
-	for _, k := range crew {
+func earliest(members []*member) (due []*member) {
+	for _, k := range members {
 		if k.paused.why != inStep {
 			continue
 		}
@@ -263,8 +263,8 @@ func (h *Host) pause(p pause) error {
 	return err
 }
 
-// meet waits at a barrier, which is one of the items.
-func (h *Host) meet(barrier *item, items []*item) error {
+// waitAtBarrier waits at a barrier, which is one of the items.
+func (h *Host) waitAtBarrier(barrier *item, items []*item) error {
 	p := pause{why: atBarrier, barrier: barrier.step.Title}
 	for _, it := range leaves(items) {
 		if it.step.Kind == program.Barrier && !it.reported && it.step.Title != p.barrier {

@@ -57,15 +57,15 @@ func (h *Host) enqueue(it *item) {
 	h.probes[it.probeKey()] = append(h.probes[it.probeKey()], it.id)
 }
 
-// spend moves a held value to the end of its queue. The same probe may be held as a state too,
+// invalidateValue moves a held value to the end of its queue. The same probe may be held as a state too,
 // as that of facts is, which must not give a later step an earlier answer.
-func (h *Host) spend(it *item) {
+func (h *Host) invalidateValue(it *item) {
 	key := it.probeKey()
-	h.seen.spend(it)
+	h.seen.outdate(it)
 	h.probes[key] = append(h.probes[key][1:], it.id)
 	key.value = false
 	for _, id := range h.probes[key] {
-		h.seen.spend(h.items[id])
+		h.seen.outdate(h.items[id])
 	}
 }
 
@@ -78,7 +78,7 @@ func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookah
 	case how.Awaits:
 		return nil, d.Expire
 	case how.Value && local:
-		return ahead, func() { d.host.spend(it) }
+		return ahead, func() { d.host.invalidateValue(it) }
 	}
 	return ahead, func() {}
 }
@@ -116,7 +116,7 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	}
 	h.events.Progress(it.stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "")
-	b := newBatch(append([]*item{it}, d.expect(it, ahead, false, &flowChain{})...))
+	b := newBatch(append([]*item{it}, d.lookAhead(it, ahead, false, &flowChain{})...))
 	for i := range b.Probes {
 		b.Probes[i].Ahead = i > 0
 	}
@@ -141,7 +141,7 @@ func (d *driver) inSyncBySimilar(it *item) bool {
 	}
 	p := it.planFrom(similar.seen.Stdout)
 	if p.inSync() {
-		p.announce(d.ctx, report.OK)
+		p.notifyPlanned(d.ctx, report.OK)
 		p.reportInSync()
 	}
 	return p.inSync()
@@ -156,12 +156,12 @@ func standIn(s *program.Step) *program.Step {
 }
 
 // afterChange fills the chain that applies a plan, and returns the items to probe after it.
-// With other hosts in step, those are only what a [scout] finds.
+// With other hosts in step, those are only what a [nextTaskProbes] finds.
 func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) []*item {
 	switch alone := len(d.Batch().Hosts) <= 1; {
 	case d.Check() || p.err != nil || p.change.Empty() || p.change.Reboots > 0:
 	case alone:
-		return d.pastAudits(p, ahead, chain, d.expect(p.item, ahead, true, chain))
+		return d.extendPastReadOnly(p, ahead, chain, d.lookAhead(p.item, ahead, true, chain))
 	case ahead != nil:
 		return d.afterChangeInStep(p.item, ahead, chain)
 	}
@@ -169,52 +169,52 @@ func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) 
 }
 
 func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flowChain) []*item {
-	sc := d.newScout(it)
-	if !chain.open && sc == nil {
+	next := d.newNextTaskProbes(it)
+	if !chain.open && next == nil {
 		return nil
 	}
-	d.expect(it, func(changing bool, peek program.Peek) {
+	d.lookAhead(it, func(changing bool, speculate program.Speculate) {
 		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
 			chain.open = chain.open && how == program.Certain
 			if chain.open {
-				if o, err := peek(s, how); chain.open {
+				if o, err := speculate(s, how); chain.open {
 					return o, err
 				}
 			}
-			if sc == nil {
+			if next == nil {
 				return program.Outcome{}, program.ErrEnough
 			}
-			return sc.peek(s, how)
+			return next.speculate(s, how)
 		})
 	}, true, chain)
-	if sc == nil {
+	if next == nil {
 		return nil
 	}
-	return sc.due
+	return next.due
 }
 
-// expect returns the items after the current one that have to be probed, up to the next
+// lookAhead returns the items after the current one that have to be probed, up to the next
 // change. If the host is about to change, that is all of them. Past a change that may start a chain,
 // it goes on while they have never been probed, because a chain needs an observation for each link. Past
 // read-only commands, it looks for all such items.
-func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, chain *flowChain) (due []*item) {
+func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool, chain *flowChain) (due []*item) {
 	h := d.host
 	if ahead == nil || h.fleet.cfg.NoLookahead {
 		return nil
 	}
 	left, listed := d.window.size, map[int]bool{current.id: true}
-	if chain.audits == nil { // or else this is the second look from one step
+	if chain.replies == nil { // or else this is the second look from one step
 		left = d.window.next()
 	}
 	queued := map[probeKey]int{current.probeKey(): 1}
 	pastChange, pastWrite := false, false
-	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
+	speculate := func(it *item, how program.Confidence) (program.Outcome, error) {
 		links := len(chain.items)
-		o, p, err := d.peek(it, how, chain)
-		if chain.audits != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
+		o, p, err := d.speculateOutcome(it, how, chain)
+		if chain.replies != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
 			due, listed, queued = nil, map[int]bool{current.id: true}, map[probeKey]int{}
-			if assumed, ok := chain.assume(it); ok {
-				return assumed, nil
+			if speculated, ok := chain.speculateReply(it); ok {
+				return speculated, nil
 			}
 		}
 		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
@@ -238,7 +238,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			it := d.flow.child(s)
 			if it.probeKey().probe == "" {
 				it.seen = &session.Result{}
-				return peek(it, how)
+				return speculate(it, how)
 			}
 			index := 0
 			if s.Probing.Value {
@@ -260,23 +260,23 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			}
 			it.seen = holder.seen
 			it.resume(holder)
-			return peek(it, how)
+			return speculate(it, how)
 		})
 		return nil
 	})
-	for _, it := range d.beside[:min(len(d.beside), max(left, 0))] {
-		if !h.away() && !listed[it.id] && (changing || !h.seen.valid(it)) {
+	for _, it := range d.passed[:min(len(d.passed), max(left, 0))] {
+		if !h.inOtherAccount() && !listed[it.id] && (changing || !h.seen.valid(it)) {
 			due, listed[it.id] = append(due, it), true
 		}
 	}
-	d.beside = nil
+	d.passed = nil
 	return due
 }
 
 var errNotObserved = errors.New("it is not probed yet")
 
-// peek returns the outcome and the plan that the item's last observation suggests.
-func (d *driver) peek(it *item, how program.Confidence, chain *flowChain) (program.Outcome, plan, error) {
+// speculateOutcome returns the outcome and the plan that the item's last observation suggests.
+func (d *driver) speculateOutcome(it *item, how program.Confidence, chain *flowChain) (program.Outcome, plan, error) {
 	if it.seen == nil {
 		chain.open = false
 		return program.Outcome{}, plan{}, &program.Waiting{Why: errNotObserved}
@@ -285,7 +285,7 @@ func (d *driver) peek(it *item, how program.Confidence, chain *flowChain) (progr
 	switch chained := chain.add(p, how); {
 	case p.err != nil:
 		return program.Outcome{}, p, &program.Waiting{Why: p.err}
-	case !p.change.Empty() && how != program.Guessed && !chained && !d.Check() && !it.step.DryRun:
+	case !p.change.Empty() && how != program.Speculative && !chained && !d.Check() && !it.step.DryRun:
 		return program.Outcome{}, p, program.ErrEnough
 	}
 	return p.outcome(!p.change.Empty()), p, nil

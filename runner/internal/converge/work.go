@@ -10,22 +10,22 @@ import (
 // do runs the items, unless the host has failed. A failure that the recipe does not handle
 // fails the host.
 func (h *Host) do(ctx context.Context, items []*item) {
-	defer h.comeHome()
+	defer h.restoreAccount()
 	for len(items) > 0 && !h.Failed() && ctx.Err() == nil {
-		var last *outlook
+		var last *remainingWork
 		if h.probes != nil {
-			o := h.look(items)
-			if h.away() && !o.next.choosesAccount() { // that drops the observations
-				h.comeHome()
+			w := h.remaining(items)
+			if h.inOtherAccount() && !w.next.choosesAccount() { // that drops the observations
+				h.restoreAccount()
 				continue
 			}
 			switch {
-			case o.next == nil: // it may never have connected
-				skip(o.skipped)
-				h.conclude(ctx, o.failed)
+			case w.next == nil: // it may never have connected
+				skip(w.skipped)
+				h.conclude(ctx, w.failed)
 				return
-			case o.next.startsFlow():
-				h.runFlow(ctx, o.next, items)
+			case w.next.startsFlow():
+				h.runFlow(ctx, w.next, items)
 				continue
 			}
 		}
@@ -35,7 +35,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 			return err
 		})
 		if _, ok := err.(*fault.PanicError); ok {
-			err = blame(items).fail(err)
+			err = firstUnreported(items).fail(err)
 		}
 		switch failed := h.lastFailed; {
 		case err == nil && last != nil && last.next != nil: // a flow is next
@@ -43,14 +43,14 @@ func (h *Host) do(ctx context.Context, items []*item) {
 			h.conclude(ctx, last.failed)
 			return
 		case ctx.Err() != nil || !fault.Is[*fault.TaskError](err) || failed == nil || !failed.contained():
-			h.look(items) // takes the branches that the last chain has passed
+			h.remaining(items) // takes the branches that the last chain has passed
 			h.Fail(ctx, items[0].stage, err)
 		}
 	}
 }
 
-// blame returns the item that a panic outside any task is reported for.
-func blame(items []*item) *item {
+// firstUnreported returns the item that a panic outside any task is reported for.
+func firstUnreported(items []*item) *item {
 	for _, it := range leaves(items) {
 		if !it.reported {
 			return it
@@ -61,25 +61,25 @@ func blame(items []*item) *item {
 
 // follow does the items until none is left or a flow is next, and returns the final outlook. If it is called
 // again after an error, it continues with those that have no result yet.
-func (h *Host) follow(ctx context.Context, items []*item) (*outlook, error) {
+func (h *Host) follow(ctx context.Context, items []*item) (*remainingWork, error) {
 	for {
-		o := h.look(items)
-		skip(o.skipped)
-		if o.next == nil || o.next.startsFlow() || h.Failed() { // it may have been lost while it worked for another host
-			return o, nil
+		w := h.remaining(items)
+		skip(w.skipped)
+		if w.next == nil || w.next.startsFlow() || h.Failed() { // it may have been lost while it worked for another host
+			return w, nil
 		}
 		if err := ctx.Err(); err != nil {
-			return o, err
+			return w, err
 		}
-		if err := h.advance(ctx, o, items); err != nil {
-			return o, err
+		if err := h.advance(ctx, w, items); err != nil {
+			return w, err
 		}
 	}
 }
 
 // advance makes some progress with the next step, according to its kind.
-func (h *Host) advance(ctx context.Context, o *outlook, all []*item) error {
-	it := o.next
+func (h *Host) advance(ctx context.Context, w *remainingWork, all []*item) error {
+	it := w.next
 	switch it.step.Kind {
 	case program.Try:
 		it.settleBlock()
@@ -87,13 +87,13 @@ func (h *Host) advance(ctx context.Context, o *outlook, all []*item) error {
 	case program.After:
 		return it.settleBranch()
 	case program.Barrier:
-		return h.meet(it, all)
+		return h.waitAtBarrier(it, all)
 	}
 	if it.local() {
-		if probed, err := h.observeAhead(ctx, o.chain, o.beyond); err != nil || probed && o.open != nil {
+		if probed, err := h.observeAhead(ctx, w.chain, w.beyond); err != nil || probed && w.open != nil {
 			return err // what was found may change the outlook
 		}
-		return h.convergeOnce(ctx, o.chain, o.beyond)
+		return h.convergeOnce(ctx, w.chain, w.beyond)
 	}
 	switch needed, err := it.needed(ctx); {
 	case err != nil:
@@ -103,7 +103,7 @@ func (h *Host) advance(ctx context.Context, o *outlook, all []*item) error {
 	case it.step.Kind == program.Stream: // it starts next
 		return nil
 	case it.deferred():
-		return resolveAll(ctx, h, leading(o.chain, (*item).deferred))
+		return resolveAll(ctx, h, leading(w.chain, (*item).deferred))
 	}
 	return it.delegate(ctx)
 }
@@ -140,7 +140,7 @@ func (h *Host) attempt(ctx context.Context, first *item, work func() error) {
 	}
 	err := h.conn.retry(ctx, work)
 	if _, ok := err.(*fault.PanicError); ok {
-		err = blame([]*item{first}).fail(err)
+		err = firstUnreported([]*item{first}).fail(err)
 	}
 	if err != nil || ctx.Err() != nil {
 		h.Fail(ctx, first.stage, err)

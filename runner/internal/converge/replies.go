@@ -1,0 +1,114 @@
+package converge
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// A chain ends where the flow needs the result of a command. But an audit, which changes nothing, mostly
+// finds nothing, or the same as last time. So a second lookahead assumes that reply. The steps that it is then
+// certain of join the chain, and the host goes on to them only if it has seen exactly that reply.
+
+const (
+	maxReply        = 4 << 10 // longer outputs rarely repeat
+	firstSpeculated = 2
+)
+
+// replyHistory is what a flow has learned of the replies.
+type replyHistory struct {
+	last   map[string]*program.Reply // by the place of the task; nil if there is no telling
+	credit int                       // how many more than [firstSpeculated] a chain may assume
+}
+
+// expected returns the reply that a step is assumed to give, or nil.
+func (a *replyHistory) expected(s *program.Step) *program.Reply {
+	if !s.Ordering().ReadOnlyCommand {
+		return nil
+	}
+	if last, known := a.last[s.Where().Place]; known {
+		return last
+	}
+	return &program.Reply{}
+}
+
+// learn takes note of a step's outcome. The rest of a chain is wasted after a wrong assumption, so
+// their number follows how well they have done.
+func (a *replyHistory) learn(it *item, o program.Outcome) {
+	if !it.step.Ordering().ReadOnlyCommand {
+		return
+	}
+	got, place := &program.Reply{Status: o.Status, Stdout: o.Stdout}, it.step.Where().Place
+	if last, known := a.last[place]; o.Stderr != "" || len(o.Stdout) > maxReply || known && (last == nil || *last != *got) {
+		got = nil
+	}
+	set(&a.last, place, got)
+	switch {
+	case it.reply == nil:
+	case got != nil && *got == *it.reply:
+		a.credit++
+	default:
+		a.credit = (firstSpeculated+a.credit+1)/2 - firstSpeculated
+	}
+}
+
+// speculateReply returns the outcome of a step that has just joined the chain, if it is an audit whose reply is assumed.
+func (c *flowChain) speculateReply(it *item) (o program.Outcome, ok bool) {
+	if c.replies == nil || c.speculated >= firstSpeculated+c.replies.credit {
+		return o, false
+	}
+	it.reply = c.replies.expected(it.step)
+	if it.reply == nil {
+		return o, false
+	}
+	c.speculated++
+	return program.Outcome{Changed: true, Speculated: true, Status: it.reply.Status, Stdout: it.reply.Stdout}, true
+}
+
+// extendPastReadOnly extends the chain that starts with a plan, if assumed replies allow that. Due are the items to probe
+// after the chain as it is; the result adds those after its extension.
+func (d *driver) extendPastReadOnly(p plan, ahead program.Lookahead, chain *flowChain, due []*item) []*item {
+	head := p.item
+	hasExpectedReply := func(it *item) bool { return d.replies.expected(it.step) != nil }
+	if ahead == nil || !p.chains() || !hasExpectedReply(head) && !slices.ContainsFunc(chain.items, hasExpectedReply) || !d.host.responsive() {
+		return due
+	}
+	longer := d.chainAfter(p)
+	longer.replies = &d.replies
+	if o, ok := longer.speculateReply(head); ok {
+		ahead = lookaheadAfter(p, o)
+	}
+	later := d.lookAhead(head, ahead, true, longer)
+	if len(longer.items) <= len(chain.items) {
+		head.reply = nil
+		return due
+	}
+	// The links that the chain had anyway only need the commands before them to succeed.
+	before, speculative := head, false
+	for i, it := range longer.items {
+		speculative = speculative || i == len(chain.items) || it.step.ID != chain.items[i].step.ID || before.reply != nil && before.reply.Status != 0
+		it.speculative, before = speculative, it
+		if !speculative {
+			longer.items[i], chain.items[i].reply = chain.items[i], it.reply
+		}
+	}
+	*chain = *longer
+	return slices.Concat(due, slices.DeleteFunc(later, func(it *item) bool { return slices.Contains(due, it) }))
+}
+
+// lookaheadAfter returns a lookahead for which the step of a plan has that outcome.
+func lookaheadAfter(p plan, o program.Outcome) program.Lookahead {
+	return func(_ bool, speculate program.Speculate) {
+		passed := false
+		p.item.step.Ordering().Relookahead(func(s *program.Step, how program.Confidence) (program.Outcome, error) {
+			switch {
+			case passed:
+				return speculate(s, how)
+			case s.ID != p.item.step.ID || how != program.Certain:
+				return program.Outcome{}, program.ErrEnough
+			}
+			passed = true
+			return o, nil
+		})
+	}
+}
