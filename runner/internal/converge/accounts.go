@@ -73,7 +73,8 @@ func (h *Host) redirect(in inventory.Host) {
 	}
 	h.seen.reset(h.items)
 	h.Lock.setWait(h.switchWait())
-	h.inventory, h.conn.early = in, nil
+	h.inventory = in
+	h.conn.early = nil
 	h.session.Redirect(in)
 }
 
@@ -129,7 +130,8 @@ func (h *Host) notePending(in inventory.Host, markers []program.Marker) (added [
 		if h.pendingIn == nil {
 			h.pendingIn = map[string][]inventory.Host{}
 		}
-		h.pendingIn[m.File()], added = append(h.pendingIn[m.File()], in), append(added, m)
+		h.pendingIn[m.File()] = append(h.pendingIn[m.File()], in)
+		added = append(added, m)
 	}
 	return added
 }
@@ -199,7 +201,8 @@ func (d *driver) lacksInStartAccount(markers []program.Marker) bool {
 // be gone.
 func (d *driver) runAs(in inventory.Host, script session.Script, purpose string) {
 	h := d.host
-	script.Purpose, script.Timeout = session.Notification, h.fleet.cfg.TaskTimeout
+	script.Purpose = session.Notification
+	script.Timeout = h.fleet.cfg.TaskTimeout
 	if err := h.session.RunAs(d.ctx, in, script); err != nil && d.ctx.Err() == nil {
 		h.events.Warn(warning.UnreachableAccount.Labelf("%s: cannot %s in another account: %v", h.Name, purpose, fault.WithoutHost(err)))
 	}
@@ -216,7 +219,8 @@ func (d *driver) Mark(pending bool, records ...program.Record) error {
 // recordRemoval returns the command that removes a handler's records in the round trip of its work, or nil. If
 // that does not succeed, [driver.mark] removes them as usual.
 func (p plan) recordRemoval() *session.FollowUp {
-	s, h := p.item.step, p.item.host
+	s := p.item.step
+	h := p.item.host
 	records := s.Ordering().RemovesRecords
 	if len(records) == 0 || !p.change.Always || len(p.item.notify) > 0 || s.On != nil || hasOwnShell(s) { // such a shell has other records
 		return nil
@@ -255,7 +259,8 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 			continue
 		}
 		if !h.settled[m.File()] || hasAccount(h.pendingIn[m.File()], h.inventory) {
-			script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
+			script.Body = sh.Lines(script.Body, m.Remove())
+			script.Removes = append(script.Removes, m.Name)
 		}
 		delete(h.settled, m.File())
 		h.claim(m.File()) // a new shell may have found it
@@ -296,7 +301,8 @@ func (it *item) preview(body sh.Script, timeout time.Duration) session.Script {
 func (it *item) connectsAs() inventory.Host {
 	in := it.host.inventory
 	if login := it.step.Login; login != nil && login.Become.Enabled {
-		in.Connection.Become, in.Connection.State = login.Become, ""
+		in.Connection.Become = login.Become
+		in.Connection.State = ""
 	}
 	return in
 }

@@ -22,11 +22,14 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	c := chain{host: h, plans: plans[:len(links)], links: links, position: map[int]int{}}
 	var items []*item
 	for i, p := range plans {
-		items, c.position[p.item.id] = append(items, p.item), i
+		items = append(items, p.item)
+		c.position[p.item.id] = i
 	}
 	b := newBatch(append(items, beyond...))
 	if items[0].held != nil { // a flow may go on after a failure
-		b.Probes, b.Then, c.then = b.Probes[:len(items)], b.Probes[len(items):], true
+		b.Then = b.Probes[len(items):]
+		b.Probes = b.Probes[:len(items)]
+		c.then = true
 	}
 	b.Chain = links
 	b.Printed = func(id int, line string) { h.items[id].progress(line) }
@@ -74,7 +77,8 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 	var written map[string]bool
 	timed := false // the chain has a command, which may take long
 	for i := range plans {
-		p, it := &plans[i], plans[i].item
+		p := &plans[i]
+		it := plans[i].item
 		if p.skipped && it.due(&handlers) {
 			*p = it.planTask()
 		}
@@ -107,7 +111,8 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if len(plans) > 1 || it.fromOutdated {
 			l.Edit = it.edit
 		}
-		l.Login, l.Notify = it.step.Login, it.notify
+		l.Login = it.step.Login
+		l.Notify = it.notify
 		if !p.mayCount() {
 			l.Notify = nil
 		} else if !p.change.Empty() {

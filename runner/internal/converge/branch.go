@@ -61,8 +61,10 @@ func (it *item) expand(r program.Result) *expansion {
 	mask := &it.host.events.Mask
 	it.host.fleet.conceal(made.Secrets...)
 	in := it.scope
-	in.dynamic, in.lazy = true, false
-	e.items, e.warnings = it.host.add(made.Steps, in), made.Warnings
+	in.dynamic = true
+	in.lazy = false
+	e.items = it.host.add(made.Steps, in)
+	e.warnings = made.Warnings
 	for _, added := range descendants(e.items) {
 		added.independent = it.independent
 		if added.task != nil {

@@ -41,7 +41,8 @@ func (h *Host) replays() bool { return h.recovered() && len(h.mirror.past.Calls)
 
 // run runs the flow or the call.
 func (d *driver) run() error {
-	it, h := d.flow, d.host
+	it := d.flow
+	h := d.host
 	replayed := h.replays()
 	own := refusalDriver{d.forFlow()}
 	if it.call() == nil {
@@ -71,7 +72,8 @@ func (d *driver) run() error {
 	d.adopt(notices, around.Notices)
 	switch {
 	case d.Check():
-		it.result, it.unknown = result, it.unknown || !known && err == nil
+		it.result = result
+		it.unknown = it.unknown || !known && err == nil
 		if result.Changed || it.unknown {
 			h.markers.add(it)
 			if len(it.notify) > 0 {

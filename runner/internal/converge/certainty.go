@@ -21,7 +21,8 @@ type wideChanges struct {
 
 // add takes in later doubts.
 func (d *wideChanges) add(later wideChanges) {
-	d.global, d.reliedOn = cmp.Or(later.global, d.global), cmp.Or(later.reliedOn, d.reliedOn)
+	d.global = cmp.Or(later.global, d.global)
+	d.reliedOn = cmp.Or(later.reliedOn, d.reliedOn)
 	d.altered.add(later.altered[1])
 	d.altered.add(later.altered[0])
 }
@@ -58,7 +59,8 @@ func (h *Host) titleOf(changes ...change) string {
 
 // noteReach says that the host has added a change to the forecast of a machine.
 func (h *Host) noteReach(title, machine string, s forecast.Summary) {
-	c, d := change{title: title, host: h.Name, machine: machine}, wideChanges{}
+	c := change{title: title, host: h.Name, machine: machine}
+	d := wideChanges{}
 	if s.Alters {
 		d.altered.add(c)
 	}
@@ -99,12 +101,14 @@ func (h *Host) uncertainty(f *forecast.Forecast) string {
 // uncertainty returns the title of a change that may reach the task unforeseen, or "". Got is the
 // output of its probe.
 func (it *item) uncertainty(got string) string {
-	h, f := it.owner, it.forecast()
+	h := it.owner
+	f := it.forecast()
 	if cause := h.uncertainty(f); cause != "" || it.marker() != nil || it.task == nil {
 		return cause
 	}
 	machine := it.host.machine()
-	here, there := f.LastChange(), h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.wide.altered.notOn(machine))
+	here := f.LastChange()
+	there := h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.wide.altered.notOn(machine))
 	if here == "" && there == "" {
 		return ""
 	}
@@ -121,7 +125,8 @@ func (it *item) uncertainty(got string) string {
 // changeElsewhere returns the title of a change on another machine that a script is likely to ask about, or "".
 // That leaves out the other hosts of the stage, or one that has drifted would make all of them wait.
 func (it *item) changeElsewhere() string {
-	h, machine := it.owner, it.host.machine()
+	h := it.owner
+	machine := it.host.machine()
 	return h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.beforeStage.notOn(machine))
 }
 

@@ -32,7 +32,9 @@ func (c *chain) handle(r session.Result) {
 	h := c.host
 	switch {
 	case r.Kind == session.Stale:
-		c.ended, c.done, c.declined = true, min(r.ID, len(c.plans)), h.applying.Swap(nil)
+		c.ended = true
+		c.done = min(r.ID, len(c.plans))
+		c.declined = h.applying.Swap(nil)
 	case r.Kind == session.Guarded && c.links[c.position[r.ID]].InSeries(): // a series has timed out
 		h.noSeries = true
 		h.applying.Store(nil) // it may have continued until it was killed
@@ -54,12 +56,15 @@ func (c *chain) handle(r session.Result) {
 func (c *chain) ran(i int, r session.Result) {
 	p := &c.plans[i]
 	c.host.seen.touch()
-	c.applied, p.took, p.item.output = r, r.Took, nil
+	c.applied = r
+	p.took = r.Took
+	p.item.output = nil
 	p.item.applied += r.Took
 	p.item.noteScript(r.Took)
 	switch {
 	case r.Err != nil && c.links[i].Reply != nil && !r.TimedOut(): // the chain may go on
-		p.item.output, p.item.failures = &r, 1
+		p.item.output = &r
+		p.item.failures = 1
 		c.finish(i)
 		_ = p.fail(r.Err) // the flow finds it in the item
 	case r.Err != nil:
@@ -165,7 +170,8 @@ func (c *chain) abandon(killed bool) (some bool) {
 	}
 	for _, p := range c.plans {
 		if p.change.Always && !p.item.reported && !(killed && p.item.early) {
-			p.item.lastErr, some = why, true
+			p.item.lastErr = why
+			some = true
 		}
 	}
 	if it := c.host.applying.Load(); it != nil && it.lastErr == why {
@@ -176,7 +182,8 @@ func (c *chain) abandon(killed bool) (some bool) {
 
 // awaitReboot returns [errNewShell] once the host is back.
 func awaitReboot(ctx context.Context, p plan) error {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	rebooted, err := h.session.AwaitReboot(ctx, session.Reboot{
 		Within: p.change.Reboots, Optional: p.change.Waits && h.conn.losses < maxLosses, Progress: it.progress,
 	})

@@ -23,7 +23,8 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 			return err
 		}
 		if p.from == first.from && first.err == nil && len(p.change.Steps) == len(first.previews) {
-			p.previews, p.rejected = first.previews, first.rejected
+			p.previews = first.previews
+			p.rejected = first.rejected
 		} else {
 			again := []plan{p}
 			if err := preview(ctx, h, again); err != nil {
@@ -44,7 +45,8 @@ func (p plan) check(ctx context.Context) error {
 	switch {
 	case p.err != nil:
 	case p.tentative() != nil:
-		p.err, p.predicted = p.tentative(), false
+		p.err = p.tentative()
+		p.predicted = false
 		return p.conclude(ctx, report.Waiting)
 	case p.change.Empty():
 		p.notifyPlanned(ctx, report.OK)
@@ -56,7 +58,8 @@ func (p plan) check(ctx context.Context) error {
 		return p.conclude(ctx, report.Planned)
 	default:
 		rejected := p
-		rejected.err, rejected.predicted = p.rejected, false // a validator may read anything
+		rejected.err = p.rejected
+		rejected.predicted = false // a validator may read anything
 		rejected = rejected.waitIfFixable()
 		if !rejected.waiting() {
 			return p.fail(p.rejected)
@@ -122,7 +125,8 @@ func preview(ctx context.Context, h *Host, plans []plan) error {
 		if failed, ok := errors.AsType[*fault.ScriptError](r.Err); ok {
 			failed.Stdout = fault.Tail(r.Stdout)
 		}
-		p.previews[steps[r.ID].index], p.rejected = strings.TrimSpace(r.Stdout), cmp.Or(p.rejected, r.Err)
+		p.previews[steps[r.ID].index] = strings.TrimSpace(r.Stdout)
+		p.rejected = cmp.Or(p.rejected, r.Err)
 	}
 	return err
 }

@@ -88,7 +88,8 @@ func (c *connection) reach(ctx context.Context) error {
 // find a lost connection while nothing can have run. So it is only saved if the shell has answered
 // recently, and the run has not since waited for something, such as a reboot.
 func (h *Host) responsive() bool {
-	answered, resumed := h.session.Status().Answered, h.fleet.resumed.Load()
+	answered := h.session.Status().Answered
+	resumed := h.fleet.resumed.Load()
 	return time.Since(answered) < maxSilence && (resumed == nil || answered.After(*resumed))
 }
 

@@ -10,7 +10,8 @@ import (
 // The calls by which a flow adds to the forecast, and asks it.
 
 func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
-	h, it := d.host, d.flow.child(s)
+	h := d.host
+	it := d.flow.child(s)
 	if s.DryRun {
 		return false
 	}

@@ -35,7 +35,8 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 
 // resolve builds a deferred task from the answers.
 func (it *item) resolve(answers []program.Answer) error {
-	q, mask := it.step.Query, &it.host.events.Mask
+	q := it.step.Query
+	mask := &it.host.events.Mask
 	for _, a := range answers { // the answers are incomplete until all hosts exist
 		if absent, ok := errors.AsType[*fault.NotCreatedError](a.Err); ok && !absent.Failed {
 			return a.Err
@@ -47,7 +48,8 @@ func (it *item) resolve(answers []program.Answer) error {
 		return err
 	}
 	mask.AddTask(task)
-	it.task, it.changing = task, firstChanging(it.host, q.From)
+	it.task = task
+	it.changing = firstChanging(it.host, q.From)
 	it.revision++
 	it.invalidate()
 	return nil
@@ -63,7 +65,8 @@ func (it *item) takeShortcut(ctx context.Context) error {
 		return err
 	}
 	if c, err := unless.Plan(it.seen.Stdout); err == nil && c.Empty() {
-		it.task, it.changing = unless, ""
+		it.task = unless
+		it.changing = ""
 	}
 	return nil
 }

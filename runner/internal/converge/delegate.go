@@ -56,7 +56,9 @@ func (it *item) addRemote(d *Host) {
 // onDelegate calls work while the other host, or a lane of it, does nothing else. Delegated work never
 // delegates, so holding that host's mutex cannot deadlock.
 func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) error {
-	h, del, d := it.host, it.delegation, it.host.fleet.Host(*it.step.On)
+	h := it.host
+	del := it.delegation
+	d := it.host.fleet.Host(*it.step.On)
 	if del.remote == nil {
 		if err := d.outOfReach(); err != nil {
 			return err
@@ -79,7 +81,8 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 		defer func() { h.seen.resume(h.seen.now()) }() // the step may have waited for any host
 	}
 	d.noteDelegatedWork()
-	del.began, del.entry = time.Now(), entry
+	del.began = time.Now()
+	del.entry = entry
 	if entry != nil {
 		defer d.shells.leave(entry)
 		d = d.shells.take(ctx, entry)
@@ -96,7 +99,8 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 	if d.isExtraShell {
 		defer d.unlist(remote)
 	} else if it.held != nil {
-		own, to := d.inventory, *it.step.On
+		own := d.inventory
+		to := *it.step.On
 		if hasOwnShell(it.step) && d.refuses(to) {
 			to = asLogin(to)
 		}
@@ -112,12 +116,15 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 		d.redirect(*it.step.On)
 	}
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
-		remote.task, remote.changing, remote.revision = it.task, it.changing, it.revision
+		remote.task = it.task
+		remote.changing = it.changing
+		remote.revision = it.revision
 	}
 	if del.outdated {
 		d.seen.drop(remote)
 	}
-	del.outdated, remote.quiet = false, it.quiet
+	del.outdated = false
+	remote.quiet = it.quiet
 	d.pending = h.pending || it.step.Exclusive && d.pending
 	defer h.seen.include(&d.seen)
 	return work(remote)
@@ -317,7 +324,8 @@ func (it *item) retract(ctx context.Context, markers []program.Marker) error {
 	h := it.host
 	script := session.Script{Purpose: session.Notification, Timeout: h.fleet.cfg.TaskTimeout}
 	for _, m := range markers {
-		script.Body, script.Removes = sh.Lines(script.Body, m.Remove()), append(script.Removes, m.Name)
+		script.Body = sh.Lines(script.Body, m.Remove())
+		script.Removes = append(script.Removes, m.Name)
 	}
 	h.seen.touch()
 	_, err := h.run(ctx, script)

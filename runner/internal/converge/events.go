@@ -81,11 +81,13 @@ func (it *item) eventType() report.Type {
 
 // report records, counts and emits the result of a task.
 func (p plan) report(r report.Result) {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	if it.restored {
 		return
 	}
-	it.verdict, h.conn.losses = p.verdict(r), 0
+	it.verdict = p.verdict(r)
+	h.conn.losses = 0
 	it.remember()
 	it.trackMarkers(r)
 	failed := r == report.Failed || r == report.Rescued
@@ -99,7 +101,8 @@ func (p plan) report(r report.Result) {
 		p.noteOldLists()
 	}
 	e := p.event(r)
-	e.Tries, e.Spent = it.failures, it.spent()
+	e.Tries = it.failures
+	e.Spent = it.spent()
 	if failed {
 		e.Source = it.step.Caller.String()
 	} else {
@@ -107,7 +110,8 @@ func (p plan) report(r report.Result) {
 	}
 	if h.fleet.cfg.Check {
 		p.provisionalCause = new(p.uncertainty())
-		e.Digest, e.Provisional = p.digest(), p.contingent || *p.provisionalCause != ""
+		e.Digest = p.digest()
+		e.Provisional = p.contingent || *p.provisionalCause != ""
 		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {
 			it.owner.relyOn(*p.provisionalCause)
 		}
@@ -178,7 +182,8 @@ func localUser() string {
 
 // verdict returns what later steps may know of the task. [item.failWith] adds the error.
 func (p plan) verdict(r report.Result) verdict {
-	v, output := verdict{reported: true}, p.item.output
+	v := verdict{reported: true}
+	output := p.item.output
 	switch r {
 	case report.OK:
 		v.result = p.expected()
@@ -187,9 +192,12 @@ func (p plan) verdict(r report.Result) verdict {
 		v.result.Skipped = true
 		return v
 	case report.Waiting:
-		v.differs, v.unknown = true, true
+		v.differs = true
+		v.unknown = true
 	case report.Planned:
-		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure && !p.item.exact, p.counts()
+		v.differs = true
+		v.unknown = p.change.Always || p.item.step.IgnoreFailure && !p.item.exact
+		v.result.Changed = p.counts()
 	case report.Changed:
 		v.result.Changed = p.counts()
 	default:
@@ -237,7 +245,8 @@ func (p plan) reportInSync() {
 // that ran past a failed task may have reported it already.
 func (p plan) reportChanged(found string) {
 	if started := p.item.started; started != nil {
-		p.change, p.from = started.change, started.from
+		p.change = started.change
+		p.from = started.from
 	}
 	p.change.Found = p.note(found)
 	if !p.item.reported {
@@ -251,7 +260,8 @@ func (p plan) fail(err error) error {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	p.err = err
-	rescuable, result := !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err), report.Failed
+	rescuable := !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
+	result := report.Failed
 	if rescuable && p.item.handled {
 		result = report.Rescued
 	}
@@ -262,7 +272,8 @@ func (p plan) fail(err error) error {
 
 // failWith makes err the result of an item that is reported, and returns it as a task's error.
 func (it *item) failWith(err error) error {
-	it.result.Err, it.owner.lastFailed = it.taskError(err), it
+	it.result.Err = it.taskError(err)
+	it.owner.lastFailed = it
 	return it.result.Err
 }
 

@@ -101,7 +101,9 @@ func (it *item) scripts() (probe, apply sh.Script) {
 
 // addEvidence adds what a flow knows about its task to the last event of that.
 func addEvidence(e *report.Event, v program.Verdict) {
-	e.Condition, e.Quote, e.YAML = conditionOf(v), (*report.Quote)(v.Quote), v.YAML
+	e.Condition = conditionOf(v)
+	e.Quote = (*report.Quote)(v.Quote)
+	e.YAML = v.YAML
 	c := v.Command
 	if c == nil {
 		return

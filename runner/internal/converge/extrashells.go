@@ -52,7 +52,8 @@ func (l *delegateShells) join(entry *queueEntry, busy bool) {
 		i = len(l.pools)
 		l.pools = append(l.pools, &shellPool{sample: entry.step})
 	}
-	entry.pool, entry.delegateBusy = l.pools[i], busy
+	entry.pool = l.pools[i]
+	entry.delegateBusy = busy
 	l.entries = append(l.entries, entry)
 }
 
@@ -102,7 +103,8 @@ func (l *delegateShells) choose(entry *queueEntry) *Host {
 		l.closeIdle(p, func(shell *Host) bool { return shell.Failed() || !shell.session.Status().Open })
 	}
 	if !entry.delegateBusy && !l.ownInUse && (l.ownUsedBy == nil || l.ownUsedBy == p || l.ownUsedBy.users == 0) {
-		l.ownInUse, l.ownUsedBy = true, p
+		l.ownInUse = true
+		l.ownUsedBy = p
 		return entry.delegate
 	}
 	if p.users > 0 && p.newShell == nil {
@@ -149,8 +151,10 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 	if !ok {
 		return
 	}
-	in, newSession := h.inventory, s.ExtraShells()
-	scope, whole := h.Lock.scope, h.Lock.whole
+	in := h.inventory
+	newSession := s.ExtraShells()
+	scope := h.Lock.scope
+	whole := h.Lock.whole
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := entry.pool
@@ -160,7 +164,8 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 	}
 	p.newShell = func() *Host {
 		shell := newExtraShell(h.fleet, in, newSession())
-		shell.Lock.scope, shell.Lock.whole = scope, whole
+		shell.Lock.scope = scope
+		shell.Lock.whole = whole
 		return shell
 	}
 	l.changed.Broadcast()
@@ -198,7 +203,8 @@ func (l *delegateShells) releaseShell(entry *queueEntry) {
 	entry.shell = nil
 	p.users--
 	if p.users == 0 {
-		p.newShell, p.refused = nil, false
+		p.newShell = nil
+		p.refused = false
 	}
 	l.changed.Broadcast()
 }
@@ -239,7 +245,8 @@ func (l *delegateShells) trips() int {
 
 func newExtraShell(f *Fleet, in inventory.Host, s Session) *Host {
 	shell := hostWith(f, in, s)
-	shell.isExtraShell, shell.seen.primed = true, true
+	shell.isExtraShell = true
+	shell.seen.primed = true
 	return shell
 }
 

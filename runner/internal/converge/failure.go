@@ -35,8 +35,10 @@ func (h *Host) failHost(stage, task string, err error) {
 	o := &h.Outcome
 	e := report.Event{Kind: report.Host, Stage: stage, Host: h.Name, Result: report.Unreachable, Hint: h.events.Hint(err)}
 	if locked, ok := errors.AsType[*fault.LockedError](err); ok {
-		o.err, e.Err = locked, locked
-		o.counts.Locked, e.Locked = true, true
+		o.err = locked
+		e.Err = locked
+		o.counts.Locked = true
+		e.Locked = true
 	} else {
 		known, ok := errors.AsType[*fault.HostError](err)
 		lost := !ok || known.Lost
@@ -50,7 +52,8 @@ func (h *Host) failHost(stage, task string, err error) {
 	}
 	o.counts.Unreachable = true
 	if o.unreached && h.conn.policy.Skips() {
-		o.tolerated, e.Hint = true, "the recipe allows this host to be down; it is not counted as failed"
+		o.tolerated = true
+		e.Hint = "the recipe allows this host to be down; it is not counted as failed"
 	}
 	if !h.isExtraShell { // only its task fails; whether the host is lost shows in its own shell
 		h.events.Emit(e)

@@ -228,7 +228,8 @@ func (f *Fleet) Barrier() {
 
 func (f *Fleet) snapshot() {
 	for _, h := range f.hosts {
-		h.atBarrier.failed, h.atBarrier.changing = h.Failed(), h.Outcome.changing()
+		h.atBarrier.failed = h.Failed()
+		h.atBarrier.changing = h.Outcome.changing()
 	}
 }
 

@@ -61,7 +61,8 @@ func (h *Host) addFlow(it *item) {
 // child returns an item for a step of a flow.
 func (it *item) child(s *program.Step) *item {
 	child := &item{step: s, scope: it.scope, task: s.Task, host: it.host, owner: it.host, quiet: s.Hidden || s.Bridged || s.Quiet}
-	child.notify, child.dynamic = slices.Concat(s.Notify, it.notify), true
+	child.notify = slices.Concat(s.Notify, it.notify)
+	child.dynamic = true
 	return child
 }
 
@@ -80,7 +81,9 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 		!fault.Is[*fault.HostError](err) && !fault.Is[*fault.LockedError](err) && !h.Failed() {
 		err = it.fail(err)
 	}
-	it.reported, it.result, it.differs = true, d.result, h.pending
+	it.reported = true
+	it.result = d.result
+	it.differs = h.pending
 	it.unknown = it.unknown && (!it.result.Changed || it.call() != nil)
 	if it.result.Changed {
 		it.noteNotified()
@@ -90,7 +93,8 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 	case ctx.Err() == nil && fault.Is[*fault.StoppedError](err):
 		h.Outcome.HoldBack(err)
 	case ctx.Err() == nil && fault.Is[*fault.TaskError](err):
-		it.result.Err, it.rescuable = err, !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
+		it.result.Err = err
+		it.rescuable = !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
 	default:
 		h.Fail(ctx, it.stage, err)
 	}
@@ -131,7 +135,8 @@ func (d *driver) Record(_ string, _ bool, compute func() []byte) ([]byte, bool, 
 }
 
 func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
-	h, it := d.host, d.flow.child(s)
+	h := d.host
+	it := d.flow.child(s)
 	if h.Failed() { // it was lost while it worked for another host
 		return program.Outcome{}, h.Outcome.err
 	}
@@ -142,7 +147,8 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	if err := h.inAccountOf(s, func(bool) error { return d.awaitGuard(it) }); err != nil {
 		return program.Outcome{}, err
 	}
-	got, chained := &held{}, len(d.done)
+	got := &held{}
+	chained := len(d.done)
 	it.held = got
 	ahead, finish := d.prepareProbe(it, ahead)
 	err := h.inAccountOf(s, func(asLoginUser bool) error {
@@ -163,7 +169,8 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		err = it.result.Err
 	}
 	if it.reported && (d.ctx.Err() != nil || fault.Is[*fault.HostError](err) && s.Chains) {
-		it.held, d.done = got, slices.Insert(d.done, chained, it) // the flow ends without reporting it
+		it.held = got
+		d.done = slices.Insert(d.done, chained, it) // the flow ends without reporting it
 	}
 	switch {
 	case d.ctx.Err() != nil:
@@ -180,7 +187,8 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 // conclude returns what the flow learns of an item that is done.
 func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error) {
 	s := it.step
-	d.held, d.acted = append(d.held, got), d.acted || got.outcome.Changed && !got.outcome.Planned
+	d.held = append(d.held, got)
+	d.acted = d.acted || got.outcome.Changed && !got.outcome.Planned
 	if it.delegation == nil {
 		d.replies.learn(it, got.outcome)
 		d.clock.own += got.event.Spent
@@ -315,7 +323,10 @@ func (d *driver) Reconnect(within time.Duration) error {
 	if within == 0 && !locked {
 		return nil
 	}
-	defer func(policy recipes.Unreachable) { h.conn.policy, h.Outcome.unreached = policy, false }(h.conn.policy)
+	defer func(policy recipes.Unreachable) {
+		h.conn.policy = policy
+		h.Outcome.unreached = false
+	}(h.conn.policy)
 	h.conn.policy = recipes.AwaitUnreachable(within)
 	err := h.conn.retry(d.ctx, func() error { return h.observe(d.ctx, nil) })
 	switch {

@@ -47,7 +47,8 @@ type flowChain struct {
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
 	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksInStartAccount: d.lacksInStartAccount, writesSources: d.host.mayHaveSources()}
-	p.item.edit, p.item.reply = nil, nil
+	p.item.edit = nil
+	p.item.reply = nil
 	if !c.open {
 		return c
 	}
@@ -82,7 +83,9 @@ func (p plan) edit() (e program.Edit, ok bool) {
 func (c *flowChain) note(p plan) {
 	e, ok := p.edit()
 	if !ok || e.Wide {
-		c.wide, c.runsAhead, c.writesSources = true, nil, c.writesSources || !p.onlyReads()
+		c.wide = true
+		c.runsAhead = nil
+		c.writesSources = c.writesSources || !p.onlyReads()
 		c.commands++
 	}
 	for _, s := range p.change.Steps {
@@ -116,7 +119,8 @@ func (c *flowChain) add(p plan, how program.Confidence) bool {
 	switch {
 	case !c.open || how != program.Certain || !c.admits(p):
 	case p.chains() && p.change.Upload() == nil && c.commands < maxCommands && c.bytes < maxBytes:
-		c.items, c.guards = append(append(c.items, c.guards...), p.item), nil
+		c.items = append(append(c.items, c.guards...), p.item)
+		c.guards = nil
 		c.note(p)
 		return true
 	case p.inSync() && len(c.guards) < maxGuards:
@@ -148,9 +152,11 @@ func (c *flowChain) admits(p plan) bool {
 
 // listChain makes the items of a chain ready to run, and returns the other items that are to be probed after it.
 func (d *driver) listChain(c *flowChain, due []*item) []*item {
-	h, verified := d.host, map[int]bool{}
+	h := d.host
+	verified := map[int]bool{}
 	for _, it := range c.items {
-		it.held, it.early = &held{}, true
+		it.held = &held{}
+		it.early = true
 		h.events.Mask.AddTask(it.task)
 		if it.edit == nil {
 			h.list(it)
@@ -213,7 +219,8 @@ func (it *item) guarded() bool { return it.held.event.Result == report.OK }
 func (d *driver) reportRest(failed bool) {
 	for _, it := range slices.DeleteFunc(d.done, (*item).guarded) {
 		s := it.step
-		d.held, d.clock.own = []held{*it.held}, it.held.event.Spent
+		d.held = []held{*it.held}
+		d.clock.own = it.held.event.Spent
 		_ = d.Report(program.Verdict{ // the flow's own error decides what becomes of the host
 			ID: s.ID, Title: s.Title, Site: s.Where(), Handler: s.Handles, Hidden: s.Hidden,
 			Changed: !s.Harmless, Err: it.held.event.Err, Rescued: !failed,

@@ -13,7 +13,8 @@ import (
 // decide. Such a command is part of its probe, so the forecast has to be asked first. The error is
 // one of [driver.Do].
 func (d *driver) awaitGuard(it *item) error {
-	h, s := d.host, it.step
+	h := d.host
+	s := it.step
 	if !d.Check() || !s.Guarded || !s.Probing.Value {
 		return nil
 	}

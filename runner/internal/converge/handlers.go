@@ -15,7 +15,8 @@ func handlerScripts(h *Host) (scripts []session.Script, checked []*item) {
 	for _, it := range h.items {
 		if m := it.marker(); m != nil && h.fleet.cfg.Check {
 			if r, ok := m.Action.(tasks.Refuser); ok {
-				scripts, checked = append(scripts, session.Script{Body: r.Fits(), Timeout: timeout}), append(checked, it)
+				scripts = append(scripts, session.Script{Body: r.Fits(), Timeout: timeout})
+				checked = append(checked, it)
 			}
 		}
 	}

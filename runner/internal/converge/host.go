@@ -77,7 +77,9 @@ func newHost(f *Fleet, in inventory.Host) *Host {
 
 func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: s, markers: &markerForecast{}, named: map[string]*item{}}
-	h.conn.host, h.seen.clock, h.seen.expired = h, &f.changes, &f.expired
+	h.conn.host = h
+	h.seen.clock = &f.changes
+	h.seen.expired = &f.expired
 	h.Lock = Lock{host: h, scope: in.Connection.Scope}
 	return h
 }
@@ -103,7 +105,9 @@ func (h *Host) Failed() bool { return h.Outcome.err != nil }
 // until the next [Fleet.Barrier]. Stopped returns why the host must not go on past a
 // barrier within the stage, or nil, given the number of hosts that are about to fail.
 func (h *Host) Enter(policy recipes.Unreachable, stopped func(failing int) error) {
-	h.conn.policy, h.pending, h.stopped = policy, h.fleet.planned.Load(), stopped
+	h.conn.policy = policy
+	h.pending = h.fleet.planned.Load()
+	h.stopped = stopped
 }
 
 // run runs scripts in one round trip. A script that times out is the last result,

@@ -44,10 +44,12 @@ func (p *Part) Inspect(ctx context.Context) {
 
 // inspect evaluates the tasks among the items, and returns the work of the branches.
 func inspect(ctx context.Context, p *Part, items []*item) (more []*item) {
-	h, in := p.Host, inspection{part: p}
+	h := p.Host
+	in := inspection{part: p}
 	for _, it := range items {
 		if !it.directs() {
-			in.items, in.findings = append(in.items, it), append(in.findings, &finding{item: it})
+			in.items = append(in.items, it)
+			in.findings = append(in.findings, &finding{item: it})
 		}
 	}
 	h.attempt(ctx, p.first(), func() error { return in.run(ctx) })
@@ -87,7 +89,8 @@ func (it *item) sourceIfBranch() *item {
 
 // note reports a task that has failed, and keeps that as a finding unless it is ignored.
 func (h *Host) note(p plan) {
-	it, result := p.item, report.Failed
+	it := p.item
+	result := report.Failed
 	if it.step.IgnoreFailure {
 		result = report.Rescued
 	}
@@ -109,7 +112,8 @@ func (in inspection) run(ctx context.Context) error {
 		var pause time.Duration
 		for _, f := range in.findings {
 			if f.result == report.Failed && f.item.failures < f.item.tries() && !fault.Is[*fault.PanicError](f.plan.err) {
-				again, pause = append(again, f), max(pause, f.item.backoff())
+				again = append(again, f)
+				pause = max(pause, f.item.backoff())
 			}
 		}
 		if len(again) == 0 {
@@ -121,7 +125,8 @@ func (in inspection) run(ctx context.Context) error {
 		}
 		for _, f := range again {
 			f.item.invalidate()
-			f.item.task, f.current = f.item.step.Task, false
+			f.item.task = f.item.step.Task
+			f.current = false
 			if f.item.deferred() {
 				f.item.revision++
 			}
@@ -175,7 +180,8 @@ func (in inspection) resolve(ctx context.Context) error {
 			return err
 		}
 		if needed && f.item.deferred() {
-			open, items = append(open, f), append(items, f.item)
+			open = append(open, f)
+			items = append(items, f.item)
 		}
 	}
 	if len(open) == 0 {
@@ -206,9 +212,13 @@ func (f *finding) judge(p plan) {
 	p = p.waitIfFixable()
 	switch {
 	case p.err == nil:
-		f.current, f.result, f.plan = true, report.OK, p
+		f.current = true
+		f.result = report.OK
+		f.plan = p
 	case p.waiting():
-		f.current, f.result, f.plan = true, report.Waiting, p
+		f.current = true
+		f.result = report.Waiting
+		f.plan = p
 	default:
 		f.reject(p)
 	}
@@ -219,5 +229,7 @@ func (f *finding) reject(p plan) {
 	if !fault.Is[*fault.DifferentError](p.err) { // its steps are only a guess
 		p.change = tasks.Change{Found: p.change.Found}
 	}
-	f.current, f.result, f.plan = true, report.Failed, p
+	f.current = true
+	f.result = report.Failed
+	f.plan = p
 }

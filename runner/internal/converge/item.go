@@ -103,7 +103,8 @@ func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 
 func (h *Host) newItem(s *program.Step, in scope) *item {
 	it := &item{step: s, scope: in, task: s.Task, host: h, owner: h}
-	it.notify, it.handled = slices.Concat(s.Notify, in.notify), in.handled || s.IgnoreFailure
+	it.notify = slices.Concat(s.Notify, in.notify)
+	it.handled = in.handled || s.IgnoreFailure
 	switch s.Kind {
 	case program.Try:
 		h.addBlock(it, in)
@@ -126,12 +127,19 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 func (h *Host) addBlock(it *item, in scope) {
 	b := it.step.Block
 	in.inBlock = true
-	body, rescue, always := in, in, in
+	body := in
+	rescue := in
+	always := in
 	body.handled = in.handled || b.Recovers
-	rescue.lazy, rescue.cleansUp, always.cleansUp = true, true, true
-	it.body, it.rescue, it.always = h.add(b.Body, body), h.add(b.Rescue, rescue), h.add(b.Always, always)
+	rescue.lazy = true
+	rescue.cleansUp = true
+	always.cleansUp = true
+	it.body = h.add(b.Body, body)
+	it.rescue = h.add(b.Rescue, rescue)
+	it.always = h.add(b.Always, always)
 	for _, marker := range conditions(it.rescue) {
-		marker.lazy, h.eager = in.lazy, h.eager || !in.lazy && !in.dynamic
+		marker.lazy = in.lazy
+		h.eager = h.eager || !in.lazy && !in.dynamic
 	}
 }
 
@@ -156,7 +164,8 @@ func (h *Host) addTask(it *item) {
 
 // list gives an item the ID by which the host's shell knows its probe.
 func (h *Host) list(it *item) {
-	it.id, h.items = len(h.items), append(h.items, it)
+	it.id = len(h.items)
+	h.items = append(h.items, it)
 }
 
 // directs reports whether the item only directs the flow, and has no task.

@@ -94,7 +94,8 @@ func (f *Fleet) InOrder(hosts []*Host, work func(*Host), failed func(h *Host, un
 }
 
 func newMembers(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*member {
-	members, batch := make([]*member, len(hosts)), &program.Batch{Size: len(hosts)}
+	members := make([]*member, len(hosts))
+	batch := &program.Batch{Size: len(hosts)}
 	for i, h := range hosts {
 		if h.probes != nil && !h.Failed() {
 			batch.Hosts = append(batch.Hosts, h.Name)
@@ -221,7 +222,8 @@ func (f *Fleet) release(members []*member) []*member {
 		}
 	}
 	for _, k := range members {
-		k.host.pending, k.stop = k.host.pending || f.planned.Load(), k.host.stopped(failing)
+		k.host.pending = k.host.pending || f.planned.Load()
+		k.stop = k.host.stopped(failing)
 		for _, barrier := range k.paused.ahead {
 			awaited[barrier] = true
 		}
@@ -241,7 +243,8 @@ func earliest(members []*member) (due []*member) {
 		if k.paused.why != inStep {
 			continue
 		}
-		k.host.pending, k.stop = k.host.pending || k.host.fleet.planned.Load(), k.host.stopped(0)
+		k.host.pending = k.host.pending || k.host.fleet.planned.Load()
+		k.stop = k.host.stopped(0)
 		switch {
 		case len(due) == 0 || slices.Compare(k.paused.position, due[0].paused.position) < 0:
 			due = append(due[:0], k)

@@ -28,14 +28,16 @@ func parseLeftover(output string) leftover {
 	if len(lines) < 2 {
 		return leftover{}
 	}
-	l, file := leftover{dir: directory{inode: lines[0]}, path: lines[1]}, ""
+	l := leftover{dir: directory{inode: lines[0]}, path: lines[1]}
+	file := ""
 	for _, line := range lines[2:] {
 		if note, ok := strings.CutPrefix(line, " "); ok {
 			set(&l.notes, file, append(l.notes[file], note))
 		} else if origin, ok := strings.CutPrefix(line, "+"); ok {
 			set(&l.origins, file, program.ParseOrigin(origin))
 		} else {
-			l.files, file = append(l.files, line), line
+			l.files = append(l.files, line)
+			file = line
 		}
 	}
 	return l
@@ -55,7 +57,8 @@ func (f *Fleet) WarnOfLeftovers() {
 			known[file{h.leftover.dir, m.File()}] = true
 		}
 	}
-	hosts, become := map[string][]string{}, map[string]bool{} // by path
+	hosts := map[string][]string{}
+	become := map[string]bool{} // by path
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue

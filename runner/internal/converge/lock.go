@@ -30,7 +30,8 @@ type Lock struct {
 
 // Cover extends the lock to work in a scope. The empty scope is the whole machine.
 func (l *Lock) Cover(scope string) {
-	l.scope, l.whole = scope, l.whole || scope == ""
+	l.scope = scope
+	l.whole = l.whole || scope == ""
 	if l.whole {
 		l.scope = ""
 	}
@@ -134,7 +135,8 @@ func (l *Lock) Await(ctx context.Context, first *Part, deadline time.Time) {
 
 func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 	h := l.host
-	l.conflict, h.conn.early = nil, nil
+	l.conflict = nil
+	h.conn.early = nil
 	l.setWait(wait)
 	defer l.setWait(LockGrace)
 	err := h.conn.retry(ctx, func() error {
@@ -153,7 +155,8 @@ func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 		h.conn.early = &earlyFailure{err: err, at: h.fleet.changes.Load(), reached: !h.Outcome.unreached}
 	}
 	l.Release()
-	h.Outcome.unreached, h.conn.losses = false, 0
+	h.Outcome.unreached = false
+	h.conn.losses = 0
 }
 
 // OnDemand reports whether the host has work only if other hosts change.

@@ -45,7 +45,10 @@ func (h *Host) holder(it *item, index int) *item {
 // hold lists the item. It takes the place and the observation of one with the same probe.
 func (h *Host) hold(it *item) {
 	if old := h.holder(it, 0); old != nil {
-		it.id, it.seen, it.seenAt, h.items[old.id] = old.id, old.seen, old.seenAt, it
+		it.id = old.id
+		it.seen = old.seen
+		it.seenAt = old.seenAt
+		h.items[old.id] = it
 		it.resume(old)
 		return
 	}
@@ -150,7 +153,8 @@ func (d *driver) inSyncBySimilar(it *item) bool {
 // standIn returns a step for the similar task of another.
 func standIn(s *program.Step) *program.Step {
 	similar := *s
-	similar.Task, similar.Similar = s.Similar, nil
+	similar.Task = s.Similar
+	similar.Similar = nil
 	similar.Probing = program.Probing{}
 	return &similar
 }
@@ -202,23 +206,30 @@ func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool
 	if ahead == nil || h.fleet.cfg.NoLookahead {
 		return nil
 	}
-	left, listed := d.window.size, map[int]bool{current.id: true}
+	left := d.window.size
+	listed := map[int]bool{current.id: true}
 	if chain.replies == nil { // or else this is the second look from one step
 		left = d.window.next()
 	}
 	queued := map[probeKey]int{current.probeKey(): 1}
-	pastChange, pastWrite := false, false
+	pastChange := false
+	pastWrite := false
 	speculate := func(it *item, how program.Confidence) (program.Outcome, error) {
 		links := len(chain.items)
 		o, p, err := d.speculateOutcome(it, how, chain)
 		if chain.replies != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
-			due, listed, queued = nil, map[int]bool{current.id: true}, map[probeKey]int{}
+			due = nil
+			listed = map[int]bool{current.id: true}
+			queued = map[probeKey]int{}
 			if speculated, ok := chain.speculateReply(it); ok {
 				return speculated, nil
 			}
 		}
 		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
-			pastChange, pastWrite, o, err = true, pastWrite || !p.onlyReads(), p.outcome(true), nil
+			pastChange = true
+			pastWrite = pastWrite || !p.onlyReads()
+			o = p.outcome(true)
+			err = nil
 		}
 		return o, err
 	}
@@ -252,11 +263,13 @@ func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool
 			}
 			if holder == nil {
 				h.events.Mask.AddTask(s.Task)
-				holder, it.reported = it, true
+				holder = it
+				it.reported = true
 				h.enqueue(it)
 			}
 			if !known && !listed[holder.id] && !holder.lazy && (changing || !h.seen.valid(holder)) {
-				due, listed[holder.id] = append(due, holder), true
+				due = append(due, holder)
+				listed[holder.id] = true
 			}
 			it.seen = holder.seen
 			it.resume(holder)
@@ -266,7 +279,8 @@ func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool
 	})
 	for _, it := range d.passed[:min(len(d.passed), max(left, 0))] {
 		if !h.inOtherAccount() && !listed[it.id] && (changing || !h.seen.valid(it)) {
-			due, listed[it.id] = append(due, it), true
+			due = append(due, it)
+			listed[it.id] = true
 		}
 	}
 	d.passed = nil

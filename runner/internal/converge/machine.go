@@ -118,7 +118,8 @@ func (h *Host) markDirty() {
 	all := &h.fleet.machines
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	h.forecasts.dirty, all.dirty = true, append(all.dirty, h)
+	h.forecasts.dirty = true
+	all.dirty = append(all.dirty, h)
 }
 
 // commit lets the hosts see each other's planned changes. None may be at work.
@@ -126,11 +127,13 @@ func (m *machines) commit() {
 	slices.SortFunc(m.dirty, func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
 	for _, h := range m.dirty {
 		if h.forecasts.last != "" {
-			m.last, m.fresh = change{title: h.forecasts.last, host: h.Name}, true
+			m.last = change{title: h.forecasts.last, host: h.Name}
+			m.fresh = true
 		}
 		m.wide.add(h.forecasts.unshared)
 		m.ofRound.add(h.forecasts.unshared)
-		h.forecasts.unshared, h.forecasts.dirty = wideChanges{}, false
+		h.forecasts.unshared = wideChanges{}
+		h.forecasts.dirty = false
 		for _, f := range h.forecasts.byMachine {
 			f.Commit()
 		}
@@ -141,7 +144,8 @@ func (m *machines) commit() {
 // learn takes the last change of another worker in the same round, as commit would have.
 func (m *machines) learn(c change) {
 	if c.host != "" && (!m.fresh || c.host > m.last.host) {
-		m.last, m.fresh = c, true
+		m.last = c
+		m.fresh = true
 	}
 }
 
@@ -152,7 +156,8 @@ func (it *item) diskKey() diskKey {
 
 // disk returns the item's machine as its account sees it.
 func (it *item) disk() *forecast.Disk {
-	h, key := it.host, it.diskKey()
+	h := it.host
+	key := it.diskKey()
 	if h.forecasts.disks[key] == nil {
 		set(&h.forecasts.disks, key, &forecast.Disk{Expected: func() []effect.Resource { return h.expectedFiles(key.user) }})
 	}
@@ -208,7 +213,8 @@ func ofHost(host string, resources []effect.Resource) []effect.Resource {
 
 // online calls work, during which the item's view may read the host.
 func (it *item) online(ctx context.Context, work func()) (err error) {
-	h, disk := it.host, it.disk()
+	h := it.host
+	disk := it.disk()
 	disk.Run = func(script sh.Script) (string, bool) {
 		if err != nil {
 			return "", false
@@ -234,7 +240,8 @@ func (it *item) online(ctx context.Context, work func()) (err error) {
 
 // viewOf returns the forecast of a machine that the host has no shell on.
 func (h *Host) viewOf(other inventory.Host, title string) *forecast.View {
-	machine, disk := machineOf(other), &forecast.Disk{}
+	machine := machineOf(other)
+	disk := &forecast.Disk{}
 	if machine == controlNode {
 		disk = forecast.ControlNode()
 	}

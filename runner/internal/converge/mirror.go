@@ -66,7 +66,8 @@ func (h *Host) noteDelegatedWork() {
 func (h *Host) status(delegate bool) journal.Status {
 	h.delegation.Lock()
 	defer h.delegation.Unlock()
-	log, o := h.fleet.peers.Log, &h.Outcome
+	log := h.fleet.peers.Log
+	o := &h.Outcome
 	all := func(errs []error) (packed []*fault.Portable) {
 		for _, err := range errs {
 			packed = append(packed, log.Pack(err))
@@ -90,7 +91,8 @@ func (h *Host) status(delegate bool) journal.Status {
 
 // publish tells the other workers that the host has paused or finished.
 func (k *member) publish() {
-	h, p := k.host, k.host.fleet.peers
+	h := k.host
+	p := k.host.fleet.peers
 	if h.mirror == nil || k.paused.why == delegating || k.paused.why == delegated {
 		return
 	}
@@ -98,8 +100,12 @@ func (k *member) publish() {
 		k.endReplay()
 		return
 	}
-	s, m := h.status(false), h.mirror
-	s.Failed, s.Result, s.Messages, m.messages = k.failed, m.result, m.messages, nil
+	s := h.status(false)
+	m := h.mirror
+	s.Failed = k.failed
+	s.Result = m.result
+	s.Messages = m.messages
+	m.messages = nil
 	s.Pause = journal.Pause{
 		AtBarrier: k.paused.why == atBarrier, InStep: k.paused.why == inStep,
 		Barrier: k.paused.barrier, Ahead: k.paused.ahead, Position: k.paused.position,
@@ -153,7 +159,8 @@ func (h *Host) mirrorStatus(s *journal.Status) {
 // follow puts the member of a mirrored host where its status says.
 func (k *member) follow(s *journal.Status) error {
 	h := k.host
-	k.paused, h.mirror.result = pauseOf(s.Pause), s.Result
+	k.paused = pauseOf(s.Pause)
+	h.mirror.result = s.Result
 	if !h.Elsewhere() {
 		return nil
 	}
@@ -250,7 +257,8 @@ func (r *Results[T]) Of(h *Host) T {
 
 // forward has the worker of the inquiry's host run its scripts.
 func (q *hostQuery) forward(ctx context.Context, src *Host) error {
-	p, question := src.fleet.peers, journal.Question{Queue: src.mirror.queue, Host: q.host, Redials: q.redials}
+	p := src.fleet.peers
+	question := journal.Question{Queue: src.mirror.queue, Host: q.host, Redials: q.redials}
 	for _, s := range q.scripts {
 		question.Scripts = append(question.Scripts, journal.Script{Body: string(s.Body), Timeout: s.Timeout})
 	}

@@ -124,7 +124,8 @@ func (d *driver) notice(m program.Marker) (n program.Notice) {
 	h := d.host
 	pending, foreseen := h.markers.pending[m.Name]
 	if !foreseen && d.pendingInStartAccount(m) {
-		pending, n.Earlier = h.notified[m.File()], !h.notified[m.File()]
+		pending = h.notified[m.File()]
+		n.Earlier = !h.notified[m.File()]
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
 	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.notified[m.File()] {

@@ -44,7 +44,8 @@ func (o *observations) include(other *observations) { o.touched = max(o.touched,
 
 // prime reports whether this is the first round trip of a shell's lock.
 func (o *observations) prime() (first bool) {
-	first, o.primed = !o.primed, true
+	first = !o.primed
+	o.primed = true
 	return first
 }
 
@@ -53,7 +54,8 @@ func (o *observations) record(it *item, r session.Result, at int64) {
 	if r.TimedOut() {
 		at = justTimedOut
 	}
-	it.seen, it.seenAt = &r, at
+	it.seen = &r
+	it.seenAt = at
 	it.noteScript(r.Took)
 }
 
@@ -65,7 +67,8 @@ func (o *observations) settleTimeout(it *item, needed bool) {
 	}
 	it.seenAt = o.now()
 	if !needed {
-		it.seen, it.lazy = nil, true
+		it.seen = nil
+		it.lazy = true
 	}
 }
 

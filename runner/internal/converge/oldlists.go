@@ -33,7 +33,8 @@ func onlyRefreshes(c tasks.Change) bool {
 
 // restsOnOldLists reports whether the task has found no upgrade in lists that a run would have refreshed.
 func (p plan) restsOnOldLists() bool {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	if h.forecasts.lists.refresh == "" && p.change.Found != pkglists.Old || !h.fleet.cfg.DriftOnly ||
 		!p.inSync() || p.skipped || !it.local() || p.change.Found == pkglists.Unknown {
 		return false
@@ -65,7 +66,8 @@ func (p plan) byNewLists() plan {
 	if again.inSync() {
 		return p
 	}
-	again.change.Found, again.change.Steps = pkglists.New, slices.Clone(again.change.Steps)
+	again.change.Found = pkglists.New
+	again.change.Steps = slices.Clone(again.change.Steps)
 	for i := range again.change.Steps {
 		again.change.Steps[i].Preview = "" // it would ask the old lists
 	}
@@ -74,7 +76,8 @@ func (p plan) byNewLists() plan {
 
 // noteOldLists is for a task that a check reports as ok.
 func (p *plan) noteOldLists() {
-	it, lists := p.item, &p.item.host.forecasts.lists
+	it := p.item
+	lists := &p.item.host.forecasts.lists
 	if p.restsOnOldLists() && !lists.outputs[it.probeKey()].known {
 		p.change.Found = pkglists.Unknown
 	}
@@ -88,7 +91,8 @@ func (p *plan) noteOldLists() {
 func (p plan) waitForNewLists() plan {
 	cause := p.item.host.forecasts.lists.refresh
 	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
-		p.err, p.predicted = waitError{overlaps, cause, p.err}, false
+		p.err = waitError{overlaps, cause, p.err}
+		p.predicted = false
 	}
 	return p
 }

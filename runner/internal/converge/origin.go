@@ -47,7 +47,8 @@ func (it *item) noteNotified() {
 // leftBehind returns the record that makes a handler or a conditional task of a recipe due, unless
 // this run has notified it too.
 func (it *item) leftBehind() *program.Record {
-	m, h := it.marker(), it.owner
+	m := it.marker()
+	h := it.owner
 	if it.when != nil {
 		m = it.when.marker()
 	}

@@ -75,8 +75,13 @@ func (o *Outcome) clear() {
 	if o.Locked() || o.heldBack() || len(o.findings) > 0 {
 		return
 	}
-	o.err, o.later, o.unreached, o.tolerated = nil, nil, false, false
-	o.counts.Rescued, o.counts.Failed, o.counts.Unreachable = o.counts.Rescued+o.counts.Failed, 0, false
+	o.err = nil
+	o.later = nil
+	o.unreached = false
+	o.tolerated = false
+	o.counts.Rescued = o.counts.Rescued + o.counts.Failed
+	o.counts.Failed = 0
+	o.counts.Unreachable = false
 	o.counts.BecomeFailed = false
 }
 

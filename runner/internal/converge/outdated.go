@@ -58,7 +58,8 @@ func (d *driver) newNextTaskProbes(current *item) *nextTaskProbes {
 
 // speculate is a [program.Speculate].
 func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (program.Outcome, error) {
-	h, at := next.host, s.Ordering().Position
+	h := next.host
+	at := s.Ordering().Position
 	if next.position == nil {
 		next.position = at
 	}
@@ -70,7 +71,8 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 	holder := h.holder(it, 0)
 	if holder == nil {
 		h.events.Mask.AddTask(s.Task)
-		holder, it.reported = it, true
+		holder = it
+		it.reported = true
 		h.enqueue(it)
 	}
 	it.seen = holder.seen
@@ -88,7 +90,8 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 // probeNextInBackground starts to probe the next task while another host does the current one. The caller
 // must not use the flow's host until it has called wait.
 func (d *driver) probeNextInBackground(current *item, ahead program.Lookahead) (wait func()) {
-	h, next := d.host, d.newNextTaskProbes(current)
+	h := d.host
+	next := d.newNextTaskProbes(current)
 	if next == nil || ahead == nil || len(current.notify) > 0 {
 		return func() {}
 	}

@@ -66,7 +66,8 @@ func (f *Fleet) Agree(digest string) error {
 // Failed, which may be nil, is told of the hosts that fail there, as soon as they do.
 func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unreached bool), work func([]*member)) {
 	p.round++
-	f, earlier := p.fleet, p.Log.Earlier(p.round)
+	f := p.fleet
+	earlier := p.Log.Earlier(p.round)
 	note := func(s *journal.Status) {
 		if !s.Failed || failed == nil {
 			return
@@ -79,8 +80,10 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	var arrivals map[string]journal.Arrival
 	var err error
 	var listening sync.WaitGroup
-	changes, sleeps := f.changes.Load(), f.sleeps.Load()
-	f.machines.fresh, f.machines.ofRound = false, wideChanges{}
+	changes := f.changes.Load()
+	sleeps := f.sleeps.Load()
+	f.machines.fresh = false
+	f.machines.ofRound = wideChanges{}
 	own := p.catchUp(due, earlier, note)
 	restored := p.restoreForecasts()
 	listening.Go(func() {
@@ -94,7 +97,8 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	}
 	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
 	if last := f.machines.last; f.machines.fresh {
-		mine.PlannedTask, mine.PlannedHost = f.cfg.Events.Mask.Text(last.title), last.host
+		mine.PlannedTask = f.cfg.Events.Mask.Text(last.title)
+		mine.PlannedHost = last.host
 	}
 	mine.Doubts = f.machines.ofRound.published(f.cfg.Events.Mask.Text)
 	mine.Slept = f.sleeps.Load() > sleeps
@@ -245,7 +249,8 @@ func inQueues(hosts []*Host) (runs [][]*Host) {
 		if n < 0 {
 			n = len(hosts)
 		}
-		runs, hosts = append(runs, hosts[:n]), hosts[n:]
+		runs = append(runs, hosts[:n])
+		hosts = hosts[n:]
 	}
 	return runs
 }

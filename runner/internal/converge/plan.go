@@ -53,7 +53,8 @@ func (it *item) planTask() plan {
 }
 
 func (it *item) planFrom(output string) (p plan) {
-	p.item, p.from = it, output
+	p.item = it
+	p.from = output
 	defer fault.Recover(&p.err)
 	p.change, p.err = it.task.Plan(output)
 	if p.err != nil {

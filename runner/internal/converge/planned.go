@@ -10,7 +10,8 @@ import (
 
 // notifyPlanned passes on a plan that is empty or in the forecast, if the caller of the check has asked for that.
 func (p plan) notifyPlanned(ctx context.Context, result report.Result) {
-	it, tell := p.item, program.OnPlanned(ctx)
+	it := p.item
+	tell := program.OnPlanned(ctx)
 	if tell == nil || it.task == nil || it.silent() || it.housekeeping() || it.step.DryRun {
 		return
 	}

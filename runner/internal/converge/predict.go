@@ -68,7 +68,8 @@ func (h *Host) readForPlans(ctx context.Context, items []*item) error {
 
 // predict returns what becomes of a plan once the planned changes are made.
 func (p plan) predict() plan {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	switch {
 	case !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending:
 		p.predicted = true
@@ -92,7 +93,8 @@ func (p plan) predict() plan {
 		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
 	}
 	if why := p.whyTentative(e); why != nil {
-		p.err, p.inSyncNow = why, true
+		p.err = why
+		p.inSyncNow = true
 	}
 	return p
 }
@@ -100,7 +102,8 @@ func (p plan) predict() plan {
 // revised returns the plan as far as its model can predict it, its effects, and the title of a change
 // that leaves one of its reads unknown.
 func (p plan) revised() (_ plan, e effect.Effects, cause string) {
-	it, view := p.item, p.item.view()
+	it := p.item
+	view := p.item.view()
 	e = it.effects(p.from)
 	if model, _ := effect.ModelOf(e); model != nil && it.seen.Err == nil {
 		p, cause = p.predictByModel(model, view)
@@ -158,7 +161,8 @@ func (it *item) planPredicted(output string) plan {
 
 // whyTentative returns why a task that is in sync only because something is missing may not stay so, or nil.
 func (p plan) whyTentative(e effect.Effects) error {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	if !p.change.Empty() || p.change.Tentative == "" {
 		return nil
 	}
@@ -180,7 +184,8 @@ func has(resources []effect.Resource, kind effect.Kind) bool {
 // waitIfFixable returns the plan as waiting if a planned change may fix its error. That error is not shown,
 // since its advice would be wrong.
 func (p plan) waitIfFixable() plan {
-	it, h := p.item, p.item.host
+	it := p.item
+	h := p.item.host
 	if !h.fleet.cfg.Check || !p.fixable() || p.waiting() {
 		return p
 	}
@@ -254,9 +259,11 @@ func (it *item) declareEffects(certain bool) {
 	if it.seen != nil && it.seen.Err == nil && it.delegation == nil {
 		got = it.seen.Stdout
 	}
-	view, machine := it.view(), it.host.machine()
+	view := it.view()
+	machine := it.host.machine()
 	if on := it.step.On; on != nil && it.owner == it.host {
-		view, machine = it.host.viewOf(*on, it.step.Mention()), machineOf(*on)
+		view = it.host.viewOf(*on, it.step.Mention())
+		machine = machineOf(*on)
 	}
 	it.addToForecast(view, machine, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
 }
@@ -279,7 +286,8 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		it.owner.noteChange(it.step.Mention())
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
-		it.makesPending, it.owner.forecasts.last = true, it.step.Mention()
+		it.makesPending = true
+		it.owner.forecasts.last = it.step.Mention()
 		h.markPending()
 	}
 }

@@ -23,7 +23,8 @@ func (h *Host) observe(ctx context.Context, wanted []*item) error {
 // also probes the later items. A host's first one carries the probes of all its later work,
 // so that a run with nothing to do needs no second one.
 func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed bool, err error) {
-	now, first := h.seen.now(), h.seen.prime()
+	now := h.seen.now()
+	first := h.seen.prime()
 	due := h.unobserved(wanted, later, first && !h.fleet.cfg.NoLookahead)
 	if len(due) == 0 && !(first && h.probes != nil) { // a flow needs to know the pending handlers
 		return false, nil
@@ -31,7 +32,8 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	var b session.Batch
 	stage := ""
 	if len(due) > 0 {
-		b, stage = newBatch(due), due[0].stage
+		b = newBatch(due)
+		stage = due[0].stage
 	}
 	for i, it := range due {
 		b.Probes[i].Ahead = it.step.Login != nil && !slices.Contains(wanted, it)
@@ -88,7 +90,8 @@ func (h *Host) unobserved(wanted, later []*item, all bool) (due []*item) {
 		case hung.givenUp && !it.endsUpdate():
 			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Err: errNotProbed}, h.seen.now())
 		default:
-			due, hung.inARow = append(due, it), 0
+			due = append(due, it)
+			hung.inARow = 0
 		}
 	}
 	if len(due) == 0 || all {

@@ -40,7 +40,8 @@ func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
 		for j, in := range query.From {
 			if queries[in.Name] == nil {
 				h.fleet.Host(in)
-				queries[in.Name], names = &hostQuery{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
+				queries[in.Name] = &hostQuery{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}
+				names = append(names, in.Name)
 			}
 			q := queries[in.Name]
 			q.add(queryScript(query.Source, it.timeout()), &answers[i][j])
@@ -71,7 +72,9 @@ func (q *hostQuery) run(ctx context.Context, f *Fleet, asker *Host) {
 func (q *hostQuery) add(s session.Script, to *program.Answer) {
 	i := slices.IndexFunc(q.scripts, func(o session.Script) bool { return o.Body == s.Body && o.Timeout == s.Timeout })
 	if i < 0 {
-		i, q.scripts, q.answers = len(q.scripts), append(q.scripts, s), append(q.answers, nil)
+		i = len(q.scripts)
+		q.scripts = append(q.scripts, s)
+		q.answers = append(q.answers, nil)
 	}
 	q.answers[i] = append(q.answers[i], to)
 }
@@ -86,11 +89,13 @@ func (q *hostQuery) answer(output string, err error) {
 }
 
 func (q *hostQuery) deliver(a program.Answer) {
-	a.Host, a.Excluded = q.host, q.excluded
+	a.Host = q.host
+	a.Excluded = q.excluded
 	for _, to := range q.answers[0] {
 		*to = a
 	}
-	q.scripts, q.answers = q.scripts[1:], q.answers[1:]
+	q.scripts = q.scripts[1:]
+	q.answers = q.answers[1:]
 }
 
 // send runs the scripts between two batches of the host's own work. After a timeout it

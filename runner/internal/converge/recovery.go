@@ -49,7 +49,9 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 		}
 	}
 	for _, k := range due {
-		h, s, replays := k.host, worked[k.host.Name], replaying[k.host.Name] != nil
+		h := k.host
+		s := worked[k.host.Name]
+		replays := replaying[k.host.Name] != nil
 		h.mirror.result = nil
 		if s != nil {
 			note(s)
@@ -60,7 +62,8 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 		if k.mirrored && k.paused.why == atBarrier {
 			set(&k.passed, k.paused.barrier, k.stop)
 		}
-		k.recorded, k.mirrored = s, h.Elsewhere() || s != nil && !replays
+		k.recorded = s
+		k.mirrored = h.Elsewhere() || s != nil && !replays
 		switch {
 		case !k.mirrored && s == nil && earlier.Arrival != nil:
 			k.mirrored = true
@@ -84,10 +87,13 @@ func errDiverged(h *Host) error {
 
 // endReplay ends a round of a flow that has only been replayed.
 func (k *member) endReplay() {
-	h, p, was := k.host, k.host.fleet.peers, pauseOf(k.recorded.Pause)
+	h := k.host
+	p := k.host.fleet.peers
+	was := pauseOf(k.recorded.Pause)
 	p.Log.Forget(h.Name)
 	h.mirrorStatus(k.latest)
-	h.mirror.messages, h.mirror.unsaved = nil, nil
+	h.mirror.messages = nil
+	h.mirror.unsaved = nil
 	if was.why != k.paused.why || !slices.Equal(was.position, k.paused.position) {
 		p.Abort(errDiverged(h))
 	}
@@ -130,7 +136,8 @@ func (h *Host) recoverCounts(done *journal.Status) {
 		h.fleet.planned.Store(true)
 	}
 	if was.Latest.Job == h.fleet.peers.job && done == nil {
-		h.Outcome.counts, h.Outcome.discounted = was.Latest.Counts, was.Latest.Discounted
+		h.Outcome.counts = was.Latest.Counts
+		h.Outcome.discounted = was.Latest.Discounted
 		h.pending = h.pending || was.Latest.Pending
 	}
 }
@@ -143,7 +150,9 @@ func (h *Host) reachedEarlier() bool {
 // relock takes the lock again. If that fails, the host's next work fails for the same reason.
 func (h *Host) relock(ctx context.Context) {
 	defer func(policy recipes.Unreachable) {
-		h.conn.policy, h.Outcome.unreached, h.conn.losses = policy, false, 0
+		h.conn.policy = policy
+		h.Outcome.unreached = false
+		h.conn.losses = 0
 	}(h.conn.policy)
 	var rebooting time.Duration
 	if h.recovered() {
@@ -176,7 +185,8 @@ func (it *item) restore() {
 		}
 		return
 	}
-	it.restored, it.verdict = true, verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
+	it.restored = true
+	it.verdict = verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
 		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr, Cut: v.Cut,
 	}}
 	if v.Changed {
@@ -256,7 +266,8 @@ func (it *item) removedEarlier() bool {
 // pending until it is known to have run, so it does run again. So does a step that only reads, or whose
 // guard asks for it. But a guard that a killed command has satisfied proves nothing.
 func (p plan) inDoubt() bool {
-	it, s := p.item, p.item.step
+	it := p.item
+	s := p.item.step
 	if s.Guarded {
 		return it.cutOff() && p.inSync()
 	}
@@ -293,7 +304,8 @@ func abandonInDoubt(plans []plan) error {
 			it.lastErr = errOutcomeLost
 		}
 	}
-	first, why := plans[0].item, errWorkerLost
+	first := plans[0].item
+	why := errWorkerLost
 	if first.cutOff() {
 		why = errWorkerStopped
 	}
@@ -309,7 +321,8 @@ func (it *item) remember() {
 
 // progress returns what the host has done since the last call.
 func (h *Host) progress() journal.Progress {
-	p, m := h.fleet.peers, h.mirror
+	p := h.fleet.peers
+	m := h.mirror
 	progress := journal.Progress{Host: h.Name, Job: p.job, Counts: h.Outcome.counts, Discounted: h.Outcome.discounted, Pending: h.pending}
 	for _, it := range m.unsaved {
 		r := it.result

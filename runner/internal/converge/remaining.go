@@ -119,7 +119,8 @@ func allRescuable(failed []*item) bool {
 }
 
 func (w *remainingWork) branch(it *item) []*item {
-	source, check := it.source(), w.host.fleet.cfg.Check
+	source := it.source()
+	check := w.host.fleet.cfg.Check
 	chained, open := w.open[source]
 	if !open {
 		if source != nil && source.unknown {

@@ -27,7 +27,8 @@ func (d *driver) forFlow() program.Driver {
 
 // call returns the next recorded answer, or else calls live and records its answer.
 func (r recorder) call(method, id string, live func(*journal.Call) error) (c journal.Call, err error) {
-	h, p := r.host, r.host.fleet.peers
+	h := r.host
+	p := r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
 	if h.recovered() && len(h.mirror.past.Calls) > 0 {
 		past := h.mirror.past
@@ -44,16 +45,21 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 		p.Abort(errDiverged(h))
 		return c, r.ctx.Err()
 	}
-	c.Method, c.Key = method, key
+	c.Method = method
+	c.Key = key
 	err = live(&c)
 	cause := err
 	switch e := err.(type) {
 	case *program.Failure:
-		c.ErrKind, c.Timeout, cause = "failure", e.Timeout, e.Err
+		c.ErrKind = "failure"
+		c.Timeout = e.Timeout
+		cause = e.Err
 	case *program.Waiting:
-		c.ErrKind, cause = "waiting", e.Why
+		c.ErrKind = "waiting"
+		cause = e.Why
 	case *program.Unreachable:
-		c.ErrKind, cause = "unreachable", e.Err
+		c.ErrKind = "unreachable"
+		cause = e.Err
 	}
 	c.Err = p.Log.Pack(cause)
 	if method == journal.CallDo {
@@ -88,8 +94,17 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	c, err := r.call(journal.CallDo, s.ID, func(c *journal.Call) (err error) {
 		replayed = false
 		o, err = r.driver.Do(s, ahead)
-		c.Changed, c.Planned, c.Unknown, c.Before, c.After = o.Changed, o.Planned, o.Planned && !o.Exact, o.Before, o.After
-		c.Status, c.Stdout, c.Stderr, c.Cut, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Cut, o.Start, o.End
+		c.Changed = o.Changed
+		c.Planned = o.Planned
+		c.Unknown = o.Planned && !o.Exact
+		c.Before = o.Before
+		c.After = o.After
+		c.Status = o.Status
+		c.Stdout = o.Stdout
+		c.Stderr = o.Stderr
+		c.Cut = o.Cut
+		c.Start = o.Start
+		c.End = o.End
 		return err
 	})
 	if r.host.pausesFor(s) { // only now, or the result would be lost if the worker stops while others delegate
@@ -142,10 +157,12 @@ func (it *item) predictAgain(ctx context.Context, was program.Outcome) {
 func (r recorder) Report(v program.Verdict) error {
 	c, err := r.call(journal.CallReport, v.ID, func(c *journal.Call) error {
 		err := r.driver.Report(v)
-		c.Changed, c.Unknown = r.result.Changed, r.flow.unknown
+		c.Changed = r.result.Changed
+		c.Unknown = r.flow.unknown
 		return err
 	})
-	r.result.Changed, r.flow.unknown = c.Changed, c.Unknown
+	r.result.Changed = c.Changed
+	r.flow.unknown = c.Unknown
 	return err
 }
 
@@ -203,7 +220,8 @@ func (r recorder) Reconnect(within time.Duration) error {
 // Values are kept apart from the other calls, since a flow evaluates lazily, and so may ask for
 // them in another order.
 func (r recorder) Record(id string, optional bool, compute func() []byte) ([]byte, bool, error) {
-	h, p := r.host, r.host.fleet.peers
+	h := r.host
+	p := r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
 	if h.recovered() && len(h.mirror.past.Values[key]) > 0 {
 		values := h.mirror.past.Values[key]

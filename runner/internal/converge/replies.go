@@ -38,7 +38,8 @@ func (a *replyHistory) learn(it *item, o program.Outcome) {
 	if !it.step.Ordering().ReadOnlyCommand {
 		return
 	}
-	got, place := &program.Reply{Status: o.Status, Stdout: o.Stdout}, it.step.Where().Place
+	got := &program.Reply{Status: o.Status, Stdout: o.Stdout}
+	place := it.step.Where().Place
 	if last, known := a.last[place]; o.Stderr != "" || len(o.Stdout) > maxReply || known && (last == nil || *last != *got) {
 		got = nil
 	}
@@ -84,12 +85,15 @@ func (d *driver) extendPastReadOnly(p plan, ahead program.Lookahead, chain *flow
 		return due
 	}
 	// The links that the chain had anyway only need the commands before them to succeed.
-	before, speculative := head, false
+	before := head
+	speculative := false
 	for i, it := range longer.items {
 		speculative = speculative || i == len(chain.items) || it.step.ID != chain.items[i].step.ID || before.reply != nil && before.reply.Status != 0
-		it.speculative, before = speculative, it
+		it.speculative = speculative
+		before = it
 		if !speculative {
-			longer.items[i], chain.items[i].reply = chain.items[i], it.reply
+			longer.items[i] = chain.items[i]
+			chain.items[i].reply = it.reply
 		}
 	}
 	*chain = *longer

@@ -43,7 +43,8 @@ func (d *driver) mayRunAhead() bool {
 
 // reserve returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
 func (d *driver) reserve(p plan, ahead program.Lookahead) *reservation {
-	h, at := d.host, p.item.step.Ordering().Position
+	h := d.host
+	at := p.item.step.Ordering().Position
 	if at == nil || p.item.step.Ordering().Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.askedToReserve {
 		return nil
 	}
@@ -59,7 +60,8 @@ func (d *driver) reserve(p plan, ahead program.Lookahead) *reservation {
 			if !earlier.extend(current, 1) { // the horizon will be before that task
 				return false
 			}
-			r.limit, current = s.Ordering().Position, nil
+			r.limit = s.Ordering().Position
+			current = nil
 		}
 		e, ok := p.edit()
 		if !ok || e.Wide || p.err != nil {
@@ -123,14 +125,17 @@ func grantReservations(members, due []*member) {
 	if len(reservations) == 0 {
 		return
 	}
-	from, limit := reservations[0].from, reservations[0].limit
+	from := reservations[0].from
+	limit := reservations[0].limit
 	changes := slices.ContainsFunc(reservations, func(r *reservation) bool { return r.changes })
 	for _, k := range members {
 		own := k.paused.position
 		if r := k.paused.reservation; r != nil && slices.Equal(own, from) {
-			own, k.askedToReserve = r.limit, false
+			own = r.limit
+			k.askedToReserve = false
 		} else if k.paused.why != inStep || changes && !k.askedToReserve {
-			own, k.askedToReserve = from, true
+			own = from
+			k.askedToReserve = true
 		}
 		if slices.Compare(own, limit) < 0 {
 			limit = own
@@ -163,7 +168,8 @@ func conflictFreeLimit(reservations []*reservation, limit []int) []int {
 		if !paths.extend(edits[:n], len(reservations)) || !sources.extend(edits[:n]) {
 			return reached
 		}
-		reached, edits = edits[0].position, edits[n:]
+		reached = edits[0].position
+		edits = edits[n:]
 	}
 	return limit
 }

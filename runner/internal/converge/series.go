@@ -38,7 +38,9 @@ func (c *chain) noteDeclined() {
 	if c.plans[c.done].item.early { // an earlier link may have ended the chain, and the next one starts here
 		return
 	}
-	dir, end, stale := path.Dir(c.links[c.done].Change.Write.Path), c.done, false
+	dir := path.Dir(c.links[c.done].Change.Write.Path)
+	end := c.done
+	stale := false
 	for ; end < len(c.links) && c.links[end].InSeries() && path.Dir(c.links[end].Change.Write.Path) == dir; end++ {
 		if it := c.plans[end].item; it.seen.Err != nil || it.seen.Stdout != c.links[end].Seen {
 			it.declines++

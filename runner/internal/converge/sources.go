@@ -52,7 +52,8 @@ func (c *flowChain) watch(p plan) bool {
 		if err == nil && !info.Mode().IsRegular() {
 			return false
 		}
-		sources, exists = append(sources, source{p.item.step.ID, path, info}), exists || err == nil
+		sources = append(sources, source{p.item.step.ID, path, info})
+		exists = exists || err == nil
 	}
 	if exists { // or else the host's answer would say nothing
 		c.sources = append(c.sources, sources...)

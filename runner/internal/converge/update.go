@@ -48,7 +48,8 @@ func (p *Part) Update(ctx context.Context) *Update {
 
 // Of returns the update, which may have been ranked by another worker, for doing the part.
 func (u *Update) Of(p *Part) *Update {
-	u.host, u.part = p.Host, p
+	u.host = p.Host
+	u.part = p
 	return u
 }
 
@@ -58,7 +59,8 @@ func (u *Update) due() bool { return (u.Changes || u.Resumed) && !u.host.Failed(
 // A task that cannot be probed yet counts as a change.
 func (u *Update) probe(ctx context.Context) error {
 	p := u.part
-	u.known, u.passed = nil, nil
+	u.known = nil
+	u.passed = nil
 	complete, err := u.collect(ctx, p.work)
 	if err != nil {
 		return err
@@ -66,7 +68,8 @@ func (u *Update) probe(ctx context.Context) error {
 	if err := u.host.observe(ctx, slices.Concat(u.known, p.marker)); err != nil {
 		return err
 	}
-	u.Changes, u.Resumed = !complete || differ(u.known), differ(p.marker)
+	u.Changes = !complete || differ(u.known)
+	u.Resumed = differ(p.marker)
 	if !u.due() {
 		for _, inSync := range planAll(u.known) {
 			inSync.report(report.OK)
@@ -89,7 +92,8 @@ func (u *Update) collect(ctx context.Context, items []*item) (complete bool, err
 	for _, it := range items {
 		switch it.step.Kind {
 		case program.Barrier:
-			u.passed, complete = append(u.passed, it), true
+			u.passed = append(u.passed, it)
+			complete = true
 		case program.Try:
 			complete, err = u.collect(ctx, slices.Concat(it.body, conditions(it.rescue), it.always))
 		case program.After:
@@ -188,7 +192,8 @@ func (u *Update) confirm(ctx context.Context) bool {
 // drain runs Before, and reports whether that succeeded. If it did not, the service is
 // untouched, so the host is put back into service.
 func (u *Update) drain(ctx context.Context) bool {
-	h, p := u.host, u.part
+	h := u.host
+	p := u.part
 	h.do(ctx, p.before)
 	if !h.Failed() {
 		return true
@@ -209,7 +214,8 @@ func (u *Update) drain(ctx context.Context) bool {
 
 // finish runs After and Gate, and then clears the marker.
 func (u *Update) finish(ctx context.Context) {
-	h, p := u.host, u.part
+	h := u.host
+	p := u.part
 	if h.Failed() {
 		return
 	}
@@ -259,11 +265,14 @@ var (
 
 // check reports what the update would do.
 func (u *Update) check(ctx context.Context) {
-	h, p := u.host, u.part
+	h := u.host
+	p := u.part
 	mayServe := u.Idle && h.pending && !u.Resumed // once the planned changes are applied
-	drains, idle := u.Changes && !u.Idle, u.Idle
+	drains := u.Changes && !u.Idle
+	idle := u.Idle
 	if p.housekeeping() && !u.Resumed { // it never counts as a change, but a saved plan must allow its steps
-		mayServe, idle = false, false
+		mayServe = false
+		idle = false
 		for _, it := range p.marker {
 			it.onlyHousekeeping = true
 		}

@@ -26,7 +26,8 @@ type held struct {
 func (p plan) outcome(planned bool) program.Outcome {
 	o := program.Outcome{Changed: planned, Planned: planned, Exact: planned && p.item.exact, Before: p.from, Change: p.change}
 	if !planned {
-		o.After, o.Stdout = p.from, p.change.Output
+		o.After = p.from
+		o.Stdout = p.change.Output
 	}
 	return o
 }
@@ -36,7 +37,8 @@ func (p plan) hold(e report.Event) {
 	it := p.item
 	o := p.outcome(e.Result == report.Planned)
 	if e.Result == report.Changed && it.seen != nil {
-		o.Changed, o.After = true, it.seen.Stdout
+		o.Changed = true
+		o.After = it.seen.Stdout
 	}
 	o.Status, o.Stdout, o.Stderr, o.Cut = it.result.Status, it.result.Stdout, it.result.Stderr, it.result.Cut
 	if preview, ok := errors.AsType[*fault.ScriptError](p.rejected); ok && p.err == p.rejected && e.Result != report.Waiting {
@@ -58,7 +60,8 @@ var errHidden = errors.New("the reason is hidden, because the task has no_log")
 func (d *driver) Report(v program.Verdict) error {
 	// A bridged module that has skipped its task is not reported.
 	d.held = slices.DeleteFunc(d.held, func(s held) bool { return s.event.Bridged && s.event.ID != v.ID })
-	h, events := d.host, d.events(v)
+	h := d.host
+	events := d.events(v)
 	if v.Kept && v.Waits == nil {
 		h.relyOn(d.heldProvisionalCause())
 	}
@@ -67,10 +70,12 @@ func (d *driver) Report(v program.Verdict) error {
 		v.Err = errHidden
 	}
 	last := &events[len(events)-1]
-	last.Found, last.Tries = cmp.Or(v.Message, last.Found), max(v.Tries, last.Tries)
+	last.Found = cmp.Or(v.Message, last.Found)
+	last.Tries = max(v.Tries, last.Tries)
 	switch {
 	case v.Err != nil:
-		last.Result, last.Err = report.Failed, v.Err
+		last.Result = report.Failed
+		last.Err = v.Err
 		if v.Rescued || d.flow.handled {
 			last.Result = report.Rescued
 		}
@@ -82,7 +87,10 @@ func (d *driver) Report(v program.Verdict) error {
 		if last.Result != report.Planned || last.Digest == "" { // a command is known, whether or not it changes anything
 			last.Digest = v.Source
 		}
-		last.Result, last.Err, last.ID, d.flow.unknown = report.Waiting, v.Waits, v.ID, true
+		last.Result = report.Waiting
+		last.Err = v.Waits
+		last.ID = v.ID
+		d.flow.unknown = true
 		if v.Bridged != nil {
 			last.Digest = v.Bridged.Digest
 		}
@@ -103,13 +111,19 @@ func (d *driver) Report(v program.Verdict) error {
 			h.Outcome.counts.Harmless++
 		}
 	}
-	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
+	last.Opaque = last.Opaque || v.Opaque
+	last.Provisional = last.Provisional || v.Provisional
+	last.Ran = v.Ran
 	if !v.Hidden {
 		addEvidence(last, v)
 	}
 	for i, e := range events {
-		e.Playbook, e.Continued = true, i+1 < len(events) && events[i+1].Result == e.Result
-		e.Place, e.Role, e.Unnamed, e.Spent = v.Site.Place, v.Site.Role, v.Site.Unnamed, 0
+		e.Playbook = true
+		e.Continued = i+1 < len(events) && events[i+1].Result == e.Result
+		e.Place = v.Site.Place
+		e.Role = v.Site.Role
+		e.Unnamed = v.Site.Unnamed
+		e.Spent = 0
 		if i == len(events)-1 {
 			e.Spent = d.clock.lap(h)
 		}
@@ -159,14 +173,19 @@ func (d *driver) events(v program.Verdict) (events []report.Event) {
 			continue
 		}
 		if e.Result != report.Waiting {
-			e.Err, e.Hint, e.Stdout, e.Stderr = nil, "", "", ""
+			e.Err = nil
+			e.Hint = ""
+			e.Stdout = ""
+			e.Stderr = ""
 		}
 		switch {
 		case e.Result == report.Waiting || e.Result == report.Planned && v.Changed:
 		case e.Result == report.Planned && v.Waits != nil && !v.Changed: // the task as a whole waits
 			continue
 		case e.Result == report.Planned:
-			e.Result, e.Found, e.Opaque = report.OK, uncounted.Note, false
+			e.Result = report.OK
+			e.Found = uncounted.Note
+			e.Opaque = false
 		case v.Changed:
 			e.Result = report.Changed
 		default:
