@@ -27,15 +27,15 @@ func (l *loop) dropOldFacts(results []any) {
 	}
 }
 
-// andThen appends the effects of an item. They replace the last one if they set the same variables.
-func andThen(effects, more []effect) []effect {
-	if n := len(effects); n > 0 && len(more) == 1 {
+// appendChanges appends the effects of an item. They replace the last one if they set the same variables.
+func appendChanges(changes, more []varChange) []varChange {
+	if n := len(changes); n > 0 && len(more) == 1 {
 		overwrites := func(a, b vars.Edit) bool { return a.Kind == vars.EditSet && b.Kind == vars.EditSet && a.Name == b.Name }
-		if slices.EqualFunc(vars.Record(nil, effects[n-1]), vars.Record(nil, more[0]), overwrites) {
-			effects = effects[:n-1]
+		if slices.EqualFunc(vars.Record(nil, changes[n-1]), vars.Record(nil, more[0]), overwrites) {
+			changes = changes[:n-1]
 		}
 	}
-	return append(effects, more...)
+	return append(changes, more...)
 }
 
 func withoutFacts(result jinja.Mapping) jinja.Mapping {

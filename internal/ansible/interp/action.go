@@ -22,18 +22,18 @@ type action struct {
 	run func(c *call, args *module.Args, given *jinja.Dict) (module.Result, error)
 	raw []string // parameters that are expressions, and so are not evaluated as templates
 
-	once      bool // it runs on the first host, for all
-	includes  bool // it adds tasks
-	defines   bool // it sets variables
-	addsHosts bool // or groups
-	pure      bool // a lookahead can repeat it exactly
-	speaks    bool // its result is shown even if it succeeds
+	once        bool // it runs on the first host, for all
+	includes    bool // it adds tasks
+	defines     bool // it sets variables
+	addsHosts   bool // or groups
+	pure        bool // a lookahead can repeat it exactly
+	showsResult bool // its result is shown even if it succeeds
 }
 
 func (p *Play) includes(t *project.Task) bool { return p.run.actions[t.Module].includes }
 
-// directs reports whether the call only decides what runs next, and so has no result to show.
-func (c *call) directs() bool { return c.includes(c.task) || c.task.Module == "meta" }
+// controlsFlow reports whether the call only decides what runs next, and so has no result to show.
+func (c *call) controlsFlow() bool { return c.includes(c.task) || c.task.Module == "meta" }
 
 var identifier = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
@@ -164,11 +164,11 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		if c.scope.handler {
 			return nil, invalidError{errors.New("a handler cannot flush handlers")}
 		}
-		c.then = func(w *walker) error { return w.flush(sc, false) }
+		c.followUp = func(w *walker) error { return w.flush(sc, false) }
 	case "clear_facts":
 		c.define(vars.State.WithoutFacts)
 	case "end_host":
-		c.then = func(w *walker) error {
+		c.followUp = func(w *walker) error {
 			w.others.leave(w, "")
 			return errEndHost
 		}
@@ -176,9 +176,9 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		if c.scope.role() == nil {
 			return nil, invalidError{errEndRole}
 		}
-		c.then = func(*walker) error { return errEndRole }
+		c.followUp = func(*walker) error { return errEndRole }
 	case "end_play", "end_batch":
-		c.then = func(w *walker) error {
+		c.followUp = func(w *walker) error {
 			w.others.end(w, what == "end_play")
 			return errEndHost
 		}

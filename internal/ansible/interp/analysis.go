@@ -48,18 +48,18 @@ type analyzedPlay struct {
 	hosts  []string
 	member map[string]bool
 
-	endings  []*guard               // of the tasks that may have ended the play or a role
-	told     map[*project.Task]bool // the other hosts have its effects
-	followed map[*project.Task]bool // by the first task of an include: it was followed for them
-	unsure   map[string]bool        // by directory: the roles that may have become public
-	notified map[int]bool           // handlers
-	idle     bool                   // no task of the innermost role is known to run
-	left     bool                   // the play has ended for the host of the walker
-	stops    int
+	endings     []*guard               // of the tasks that may have ended the play or a role
+	toldOthers  map[*project.Task]bool // the other hosts have its effects
+	followed    map[*project.Task]bool // by the first task of an include: it was followed for them
+	maybePublic map[string]bool        // by directory: the roles that may have become public
+	notified    map[int]bool           // handlers
+	roleNotRun  bool                   // no task of the innermost role is known to run
+	hostHasLeft bool                   // the play has ended for the host of the walker
+	stops       int
 }
 
-// site is a scope with what must hold to get there.
-type site struct {
+// guardedScope is a scope with what must hold to get there.
+type guardedScope struct {
 	sc     *scope
 	guards []*guard
 	others bool // only the other hosts may get there
@@ -102,7 +102,7 @@ func (s *Analysis) gap(at value.Place, what string, err error) {
 }
 
 func (s *Analysis) play(p *Play) error {
-	at := site{sc: p.scope()}
+	at := guardedScope{sc: p.scope()}
 	hosts, doubt := s.hostsOf(p)
 	if doubt != nil {
 		at.guards = []*guard{doubt}
@@ -111,14 +111,14 @@ func (s *Analysis) play(p *Play) error {
 		return nil
 	}
 	s.analyzedPlay = &analyzedPlay{
-		hosts: hosts, member: map[string]bool{}, told: map[*project.Task]bool{}, followed: map[*project.Task]bool{},
-		unsure: map[string]bool{}, notified: map[int]bool{},
+		hosts: hosts, member: map[string]bool{}, toldOthers: map[*project.Task]bool{}, followed: map[*project.Task]bool{},
+		maybePublic: map[string]bool{}, notified: map[int]bool{},
 	}
 	for _, host := range hosts {
 		s.member[host] = true
 	}
-	d := idle{bystander{host: hosts[0], batch: &program.Batch{Hosts: hosts, Size: len(hosts)}, filter: s.filter}}
-	s.w = &walker{Play: p, host: hosts[0], driver: d, others: unseen{}, ahead: &lookahead{}, batch: p.batchOf(d), filter: s.filter, public: p.tree.Public}
+	d := idleDriver{unstartedRun{host: hosts[0], batch: &program.Batch{Hosts: hosts, Size: len(hosts)}, filter: s.filter}}
+	s.w = &walker{Play: p, host: hosts[0], driver: d, others: isolated{}, ahead: &lookahead{}, batch: p.batchOf(d), filter: s.filter, public: p.tree.Public}
 	if s.member[s.host] {
 		s.w.host = s.host
 	}
@@ -168,7 +168,7 @@ func (s *Analysis) hostsOf(p *Play) ([]string, *guard) {
 }
 
 // begin does what precedes the tasks of a play.
-func (s *Analysis) begin(at site) {
+func (s *Analysis) begin(at guardedScope) {
 	w, tree := s.w, s.w.tree
 	s.Label(tree.Vars, vars.Setter{Level: "play vars"})
 	for _, r := range tree.Public {
@@ -197,14 +197,14 @@ func (s *Analysis) begin(at site) {
 }
 
 func (s *Analysis) selects(sc *scope) bool {
-	k := keywords{view: s.view(s.w, site{sc: sc}, nil, nil)}
+	k := keywords{view: s.view(s.w, guardedScope{sc: sc}, nil, nil)}
 	return sc.handler || s.filter.Selects(k.tags(sc)) || k.err != nil
 }
 
 // labelRole names the setter of a role's variables.
 func (s *Analysis) labelRole(role *project.Role, doubts []vars.Doubt) {
 	withDependencies(role, func(r *project.Role) {
-		if !s.unsure[r.Dir] {
+		if !s.maybePublic[r.Dir] {
 			s.Label(r.Defaults, vars.Setter{Level: "role defaults", Doubts: doubts})
 			s.Label(r.Vars, vars.Setter{Level: "role vars", Doubts: doubts})
 		}
@@ -212,7 +212,7 @@ func (s *Analysis) labelRole(role *project.Role, doubts []vars.Doubt) {
 	s.Label(role.Params, vars.Setter{Level: "role parameters"})
 }
 
-func (s *Analysis) list(tasks []*project.Task, at site) error {
+func (s *Analysis) list(tasks []*project.Task, at guardedScope) error {
 	for _, t := range tasks {
 		if err := s.node(t, at); err != nil {
 			return err
@@ -224,7 +224,7 @@ func (s *Analysis) list(tasks []*project.Task, at site) error {
 // maxFollowed limits an analysis, since includes can multiply, and cost more than other tasks.
 const maxFollowed = 20_000
 
-func (s *Analysis) node(t *project.Task, outer site) error {
+func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 	if s.run.actions[t.Module].includes {
 		s.includes++
 	}
@@ -238,7 +238,7 @@ func (s *Analysis) node(t *project.Task, outer site) error {
 	if ctx := s.run.options.Context; ctx != nil && ctx.Err() != nil {
 		return ctx.Err()
 	}
-	outer.others = outer.others || s.left
+	outer.others = outer.others || s.hostHasLeft
 	outer.loop = nil
 	at := outer.under(t.When)
 	at.sc = outer.sc.enterBlock(t)
@@ -257,14 +257,14 @@ func (s *Analysis) node(t *project.Task, outer site) error {
 }
 
 // role is like [walker.role]. One that only may have run is analyzed again.
-func (s *Analysis) role(t *project.Task, at site) error {
+func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	w := s.w
 	if slices.Contains(w.finished, t.Role.Key) && !t.Role.Repeats {
 		return nil
 	}
 	s.labelRole(t.Role, nil)
 	before, endings := w.executed, len(s.endings)
-	s.idle = true
+	s.roleNotRun = true
 	err := s.list(t.Block.Tasks, at)
 	if w.executed > before {
 		w.finished = extend(w.finished, t.Role.Key)
@@ -277,7 +277,7 @@ func (s *Analysis) role(t *project.Task, at site) error {
 }
 
 // block assumes that no task fails, unless there is a rescue for that.
-func (s *Analysis) block(t *project.Task, at site) error {
+func (s *Analysis) block(t *project.Task, at guardedScope) error {
 	body, mayFail := at, false
 	for _, inner := range t.Block.Tasks {
 		if err := s.node(inner, body); err != nil {
@@ -297,12 +297,12 @@ func (s *Analysis) block(t *project.Task, at site) error {
 	return s.list(t.Block.Always, at)
 }
 
-func (s *Analysis) task(t *project.Task, outer, at site) (err error) {
+func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 	w := s.w
 	if !s.selects(at.sc) {
 		return nil
 	}
-	setter := vars.Setter{Level: "task vars", Hidden: at.sc.keywords.NoLog != nil && s.call(w, t, at, nil, nil).hidden()}
+	setter := vars.Setter{Level: "task vars", Hidden: at.sc.keywords.NoLog != nil && s.call(w, t, at, nil, nil).hasNoLog()}
 	if w.includes(t) {
 		setter.Level = "include parameters"
 	}
@@ -337,21 +337,21 @@ func (s *Analysis) task(t *project.Task, outer, at site) (err error) {
 }
 
 // arrive accounts for a task that the host of the walker comes to.
-func (s *Analysis) arrive(t *project.Task, at site) {
+func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 	w := s.w
 	if w.host == s.host {
 		s.stop(t, at)
 	}
-	if !s.idle && len(at.sc.keywords.Notify) == 0 {
+	if !s.roleNotRun && len(at.sc.keywords.Notify) == 0 {
 		return
 	}
 	locals := at.anyItem()
 	doubts, runs := s.judge(w, at, locals)
 	if runs && len(doubts) == 0 {
-		w.executed, s.idle = w.executed+1, false
+		w.executed, s.roleNotRun = w.executed+1, false
 	}
 	if c := s.call(w, t, at, locals, nil); runs {
-		handlers, _ := c.notified(&keywords{view: c.view})
+		handlers, _ := c.handlersToNotify(&keywords{view: c.view})
 		for _, i := range handlers {
 			s.notified[i] = true
 		}
@@ -359,10 +359,10 @@ func (s *Analysis) arrive(t *project.Task, at site) {
 }
 
 // flush goes through the handlers that may have been notified.
-func (s *Analysis) flush(at site) error {
+func (s *Analysis) flush(at guardedScope) error {
 	for i := 0; i < len(s.w.handlers); i++ {
 		if h := s.w.handlers[i]; s.notified[i] {
-			inner := site{sc: h.scope, guards: at.settled()}.with(doubtful("the handler is notified", h.task.Place, theRun))
+			inner := guardedScope{sc: h.scope, guards: at.settled()}.with(doubtful("the handler is notified", h.task.Place, theRun))
 			if err := s.node(h.task, inner.under(h.scope.keywords.When)); err != nil {
 				return err
 			}
@@ -372,7 +372,7 @@ func (s *Analysis) flush(at site) error {
 	return nil
 }
 
-func (s *Analysis) meta(t *project.Task, at site) error {
+func (s *Analysis) meta(t *project.Task, at guardedScope) error {
 	doubts, runs := s.judge(s.w, at, nil)
 	if !runs || at.others {
 		return nil
@@ -400,7 +400,7 @@ func (s *Analysis) meta(t *project.Task, at site) error {
 		case ofRole && at.sc.role() != nil:
 			return errEndRole
 		case what == "end_host" && len(s.hosts) > 1: // the others go on
-			s.left = true
+			s.hostHasLeft = true
 		case !ofRole:
 			return errEndHost
 		}

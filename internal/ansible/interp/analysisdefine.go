@@ -18,10 +18,10 @@ type broadcast struct {
 	hosts  map[string]bool
 	except string
 	setter *vars.Setter
-	effect effect
+	change varChange
 }
 
-func (s *Analysis) broadcast(except string, setter *vars.Setter, e effect) {
+func (s *Analysis) broadcast(except string, setter *vars.Setter, e varChange) {
 	s.Announce(e)
 	s.log = append(s.log, broadcast{s.member, except, setter, e})
 }
@@ -35,20 +35,20 @@ func (s *Analysis) catchUp(host string) {
 	state := s.run.vars.State(host)
 	for _, b := range news {
 		if b.hosts[host] && b.except != host {
-			state = b.effect(state.By(b.setter))
+			state = b.change(state.By(b.setter))
 		}
 	}
 	s.run.vars.Publish(host, state)
 }
 
 // apply changes the variables of one host.
-func (s *Analysis) apply(host string, setter *vars.Setter, e effect) {
+func (s *Analysis) apply(host string, setter *vars.Setter, e varChange) {
 	s.Announce(e)
 	s.run.vars.Publish(host, e(s.run.vars.State(host).By(setter)))
 }
 
 // register makes names unknown. A task registers its result even if it is skipped.
-func (s *Analysis) register(names []string, cause string, place value.Place, at site) {
+func (s *Analysis) register(names []string, cause string, place value.Place, at guardedScope) {
 	unknown := func(st vars.State) vars.State {
 		for _, name := range names {
 			st = st.WithSet(name, jinja.Unknown{Cause: cause})
@@ -56,7 +56,7 @@ func (s *Analysis) register(names []string, cause string, place value.Place, at 
 		return st
 	}
 	if !at.others {
-		doubts, _ := s.judge(s.w, site{sc: at.sc, guards: at.settled()}, nil)
+		doubts, _ := s.judge(s.w, guardedScope{sc: at.sc, guards: at.settled()}, nil)
 		s.apply(s.w.host, &vars.Setter{Level: "register", Place: place, Doubts: doubts}, unknown)
 	}
 	if len(s.hosts) > 1 {
@@ -72,26 +72,26 @@ func (r *Run) gathersFacts(t *project.Task) bool {
 // definition is what a call may define.
 type definition struct {
 	host    string
-	effect  effect
+	change  varChange
 	doubt   *guard // may be nil
 	written map[string]value.Entry
 }
 
 // collector keeps the definitions of an action instead of making them.
 type collector struct {
-	unseen
+	isolated
 	all []definition
 }
 
-func (c *collector) set(_ *walker, host string, e effect) {
-	c.all = append(c.all, definition{host: host, effect: e})
+func (c *collector) set(_ *walker, host string, e varChange) {
+	c.all = append(c.all, definition{host: host, change: e})
 }
 
 // define follows a task that sets variables or gathers facts.
-func (s *Analysis) define(t *project.Task, at site) {
+func (s *Analysis) define(t *project.Task, at guardedScope) {
 	general := s.call(s.w, t, at, at.anyItem(), s.assumed(at))
 	k := keywords{view: general.view}
-	setter := vars.Setter{Level: t.Module, Place: t.Place, Hidden: general.hidden()}
+	setter := vars.Setter{Level: t.Module, Place: t.Place, Hidden: general.hasNoLog()}
 	if t.Module == "set_fact" {
 		setter.View = s.call(s.w, t, at, general.locals, s.assumed(at)).view
 	}
@@ -125,22 +125,22 @@ func (s *Analysis) define(t *project.Task, at site) {
 					s.apply(d.host, &o, func(st vars.State) vars.State { return st.WithUnknownFacts(theFacts) })
 				}
 				if once && !delegated {
-					s.broadcast("", &o, d.effect)
+					s.broadcast("", &o, d.change)
 				} else {
-					s.apply(d.host, &o, d.effect)
+					s.apply(d.host, &o, d.change)
 				}
 			}
 		}
 	}
-	if len(s.hosts) == 1 || once || delegated || s.told[t] {
+	if len(s.hosts) == 1 || once || delegated || s.toldOthers[t] {
 		return
 	}
-	s.told[t], setter.View, setter.Loop = true, nil, nil
+	s.toldOthers[t], setter.View, setter.Loop = true, nil, nil
 	setter.Doubts = []vars.Doubt{{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost}}
 	for _, d := range s.definitions(general, false) {
 		o := setter
 		o.Written = d.written
-		s.broadcast(s.w.host, &o, d.effect)
+		s.broadcast(s.w.host, &o, d.change)
 	}
 }
 
@@ -190,7 +190,7 @@ func (c *call) perform(given *jinja.Dict) error {
 		return err
 	}
 	result, err := a.run(c, args, given)
-	if c.scope.keywords.NoLog != nil && c.hidden() {
+	if c.scope.keywords.NoLog != nil && c.hasNoLog() {
 		fields, _ := jinja.FromGo(result).(*jinja.Dict)
 		inferResult(c, fields, true, searchedParts(c))
 	}
@@ -280,7 +280,7 @@ func (s *Analysis) includeVars(c *call, found *collector, exact bool) error {
 }
 
 // varsFile reads an entry of vars_files or, if its name is not known, each file that it may be.
-func (s *Analysis) varsFile(entry value.Node, at site) {
+func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 	w := s.w
 	w.state = s.run.vars.State(w.host)
 	err := w.readVarsFile(at.sc, entry)

@@ -13,7 +13,7 @@ import (
 )
 
 // regroup follows add_host and group_by, for all hosts that run them.
-func (s *Analysis) regroup(t *project.Task, at site) {
+func (s *Analysis) regroup(t *project.Task, at guardedScope) {
 	actors := s.hosts
 	if t.Module == "add_host" {
 		actors = actors[:1]
@@ -30,7 +30,7 @@ func (s *Analysis) regroup(t *project.Task, at site) {
 			}
 			for _, param := range []string{"name", "host", "hostname"} {
 				if name, ok := given.Lookup(param); ok {
-					s.LabelHost(fmt.Sprint(name), vars.Setter{Level: t.Module, Place: t.Place, Hidden: c.hidden()})
+					s.LabelHost(fmt.Sprint(name), vars.Setter{Level: t.Module, Place: t.Place, Hidden: c.hasNoLog()})
 				}
 			}
 			if err != nil || len(doubts) > 0 {
@@ -42,7 +42,7 @@ func (s *Analysis) regroup(t *project.Task, at site) {
 }
 
 // adder changes the inventory, which exists only in memory.
-type adder struct{ unseen }
+type adder struct{ isolated }
 
 func (adder) add(c *call, a *addition) (bool, error) {
 	a.apply(c.run.vars)

@@ -36,13 +36,13 @@ func doubtful(text string, at value.Place, cause string) *guard {
 	return &guard{Guard: vars.Guard{Text: text, Place: at}, cause: cause}
 }
 
-func (at site) with(guards ...*guard) site {
+func (at guardedScope) with(guards ...*guard) guardedScope {
 	at.guards = extend(at.guards, guards...)
 	return at
 }
 
 // under returns the site with more conditions.
-func (at site) under(conditions []value.Node) site {
+func (at guardedScope) under(conditions []value.Node) guardedScope {
 	for i, c := range conditions {
 		at = at.with(&guard{Guard: vars.Guard{Text: strings.Join(strings.Fields(c.Text), " "), Place: c.Place}, when: &conditions[i]})
 	}
@@ -50,7 +50,7 @@ func (at site) under(conditions []value.Node) site {
 }
 
 // settled returns the guards that decide whether a task is reached, and not only whether it is skipped.
-func (at site) settled() []*guard {
+func (at guardedScope) settled() []*guard {
 	return slices.DeleteFunc(slices.Clone(at.guards), func(g *guard) bool { return g.when != nil && g.host == "" })
 }
 
@@ -65,7 +65,7 @@ func causeOf(err error) string {
 }
 
 // judge reports whether a task may run on the walker's host, and what is in doubt about that.
-func (s *Analysis) judge(w *walker, at site, locals *jinja.Dict) (doubts []vars.Doubt, runs bool) {
+func (s *Analysis) judge(w *walker, at guardedScope, locals *jinja.Dict) (doubts []vars.Doubt, runs bool) {
 	var view *vars.View
 	for _, g := range slices.Concat(s.endings, at.guards) {
 		cause := g.cause
@@ -98,19 +98,19 @@ func guardsOf(doubts []vars.Doubt) (guards []*vars.Guard) {
 }
 
 // view returns the variables of the walker's host, where the guards hold.
-func (s *Analysis) view(w *walker, at site, locals *jinja.Dict, assumed []*vars.Guard) *vars.View {
+func (s *Analysis) view(w *walker, at guardedScope, locals *jinja.Dict, assumed []*vars.Guard) *vars.View {
 	w.state = s.run.vars.State(w.host).Assuming(assumed, at.loops)
 	return w.variables(at.sc, locals)
 }
 
 // call returns a call of a task that runs. Its walker is a copy, whose lists stay as they are now.
-func (s *Analysis) call(w *walker, t *project.Task, at site, locals *jinja.Dict, assumed []*vars.Guard) *call {
+func (s *Analysis) call(w *walker, t *project.Task, at guardedScope, locals *jinja.Dict, assumed []*vars.Guard) *call {
 	w = new(*w)
 	return &call{walker: w, task: t, outer: at.sc, scope: at.sc, locals: locals, view: s.view(w, at, locals, assumed)}
 }
 
 // assumed returns all guards of a site.
-func (s *Analysis) assumed(at site) (guards []*vars.Guard) {
+func (s *Analysis) assumed(at guardedScope) (guards []*vars.Guard) {
 	for _, g := range slices.Concat(s.endings, at.guards) {
 		guards = append(guards, &g.Guard)
 	}
@@ -118,7 +118,7 @@ func (s *Analysis) assumed(at site) (guards []*vars.Guard) {
 }
 
 // looping returns the site with the loop of its task, if that has one.
-func (s *Analysis) looping(t *project.Task, at site) site {
+func (s *Analysis) looping(t *project.Task, at guardedScope) guardedScope {
 	at.loop = nil
 	if t.Loop == nil {
 		return at
@@ -129,7 +129,7 @@ func (s *Analysis) looping(t *project.Task, at site) site {
 		name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),
 		extended: k.bool(t.Loop.Extended, false), full: k.bool(t.Loop.ExtendedAllItems, true),
 	}
-	setter := &vars.Setter{Level: "loop", Place: t.Loop.Items.Place, Hidden: c.hidden(), View: c.view, Loop: &t.Loop.Items}
+	setter := &vars.Setter{Level: "loop", Place: t.Loop.Items.Place, Hidden: c.hasNoLog(), View: c.view, Loop: &t.Loop.Items}
 	loops := map[string]*vars.Setter{}
 	maps.Copy(loops, at.loops)
 	for _, name := range at.loop.names() {
@@ -160,7 +160,7 @@ func (l *loop) unknownItem(cause string) *jinja.Dict {
 }
 
 // anyItem returns the locals that stand for all items of a task's loop, or nil if it has none.
-func (at site) anyItem() *jinja.Dict {
+func (at guardedScope) anyItem() *jinja.Dict {
 	if at.loop == nil {
 		return nil
 	}
@@ -169,7 +169,7 @@ func (at site) anyItem() *jinja.Dict {
 
 // items returns the locals of each call of a task. If the items are not known, one call stands
 // for them all, and there is a guard.
-func (s *Analysis) items(w *walker, t *project.Task, at site) (all []*jinja.Dict, doubt *guard) {
+func (s *Analysis) items(w *walker, t *project.Task, at guardedScope) (all []*jinja.Dict, doubt *guard) {
 	if t.Loop == nil {
 		return []*jinja.Dict{nil}, nil
 	}
@@ -191,7 +191,7 @@ func (s *Analysis) items(w *walker, t *project.Task, at site) (all []*jinja.Dict
 
 // calls yields the calls of a task that may run on the walker's host. Each is made when the
 // earlier ones have had their effects.
-func (s *Analysis) calls(w *walker, t *project.Task, at site) func(func(*call, []vars.Doubt) bool) {
+func (s *Analysis) calls(w *walker, t *project.Task, at guardedScope) func(func(*call, []vars.Doubt) bool) {
 	return func(yield func(*call, []vars.Doubt) bool) {
 		items, doubt := s.items(w, t, at)
 		if doubt != nil {

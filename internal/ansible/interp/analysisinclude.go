@@ -16,7 +16,7 @@ import (
 
 // include follows include_tasks and include_role, first for the host of the walker and then for
 // the others, which may include something else.
-func (s *Analysis) include(t *project.Task, outer, at site) error {
+func (s *Analysis) include(t *project.Task, outer, at guardedScope) error {
 	if t.Apply != nil {
 		s.Label(t.Apply.Vars, vars.Setter{Level: "block vars"})
 	}
@@ -55,7 +55,7 @@ func (s *Analysis) include(t *project.Task, outer, at site) error {
 
 // settle returns the guards of the tasks in an include: its own conditions, which are not
 // evaluated again, and what else is in doubt about it.
-func (s *Analysis) settle(own []*guard, doubts []vars.Doubt, outer site) (all []*guard) {
+func (s *Analysis) settle(own []*guard, doubts []vars.Doubt, outer guardedScope) (all []*guard) {
 	for _, g := range own {
 		settled := &guard{Guard: g.Guard, when: g.when, host: s.w.host}
 		if i := slices.IndexFunc(doubts, func(d vars.Doubt) bool { return d.Guard == &g.Guard }); i >= 0 {
@@ -73,14 +73,14 @@ func (s *Analysis) settle(own []*guard, doubts []vars.Doubt, outer site) (all []
 }
 
 // follow goes through what a call includes or, if that is not known, through each file that it may.
-func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
+func (s *Analysis) follow(c *call, at guardedScope, inDoubt bool) error {
 	t := c.task
 	given, err := c.knownArguments()
-	if (inDoubt || err != nil) && slices.Contains(at.sc.guessed, t.Place) { // nothing would end the recursion
+	if (inDoubt || err != nil) && slices.Contains(at.sc.followedIncludes, t.Place) { // nothing would end the recursion
 		return nil
 	}
 	c.outer = new(*at.sc)
-	c.outer.guessed = extend(at.sc.guessed, t.Place)
+	c.outer.followedIncludes = extend(at.sc.followedIncludes, t.Place)
 	var files []string
 	if t.Module == "include_tasks" && (isUnknown(err) || at.others && t.Target().IsTemplate()) {
 		files = c.candidates("tasks", t.Target(), !at.others)
@@ -125,14 +125,14 @@ func (s *Analysis) allowFor(r *project.Role) {
 }
 
 // enter goes through the tasks that a call has included.
-func (s *Analysis) enter(c *call, at site) error {
+func (s *Analysis) enter(c *call, at guardedScope) error {
 	w := s.w
 	public, included, handlers := w.public, w.included, w.handlers
 	if at.others {
 		w.handlers = slices.Clone(handlers)
 		defer func() { w.public, w.included, w.handlers = public, included, handlers }()
 	}
-	w.divert = func(tasks []*project.Task, sc *scope) error {
+	w.onInclude = func(tasks []*project.Task, sc *scope) error {
 		if len(tasks) == 0 || at.others && s.followed[tasks[0]] {
 			return nil
 		}
@@ -140,17 +140,17 @@ func (s *Analysis) enter(c *call, at site) error {
 		if added := w.public[len(public):]; len(added) > 0 && !at.others {
 			doubts, _ := s.judge(w, at, nil)
 			for _, r := range added {
-				if !slices.ContainsFunc(public, func(other *project.Role) bool { return other.Dir == r.Dir && !s.unsure[r.Dir] }) {
-					s.unsure[r.Dir] = false
+				if !slices.ContainsFunc(public, func(other *project.Role) bool { return other.Dir == r.Dir && !s.maybePublic[r.Dir] }) {
+					s.maybePublic[r.Dir] = false
 					s.labelRole(r, doubts)
-					s.unsure[r.Dir] = len(doubts) > 0
+					s.maybePublic[r.Dir] = len(doubts) > 0
 				}
 			}
 		}
 		at.sc = sc
 		return s.list(tasks, at)
 	}
-	return c.then(w)
+	return c.followUp(w)
 }
 
 // fileArgument returns the name of the file that a task reads, as it is written.

@@ -21,10 +21,10 @@ type Stop struct {
 
 	analysis *Analysis
 	call     *call
-	at       site
+	at       guardedScope
 }
 
-func (s *Analysis) stop(t *project.Task, at site) {
+func (s *Analysis) stop(t *project.Task, at guardedScope) {
 	s.stops++
 	stop := Stop{Place: t.Place, analysis: s, at: at}
 	if at.loop != nil {

@@ -78,7 +78,7 @@ func (w *walker) isRepeatable(name string, list *assignment) bool {
 	if a.task.Loop != nil || a.earlier.find(name) != nil {
 		return false
 	}
-	view := w.quietly(a.scope, nil)
+	view := w.quietVariables(a.scope, nil)
 	read := map[string]bool{}
 	for _, n := range a.task.Args {
 		view.Mention(read, n, false)

@@ -24,8 +24,8 @@ type batch struct {
 	exceeded  bool  // max_fail_percentage
 	clearings int   // by clear_host_errors
 	members
-	shared   map[string]*shared
-	failures map[string]error // see [batch.firstFailure]
+	onceTasks map[string]*onceTask
+	failures  map[string]error // see [batch.firstFailure]
 
 	moments moments
 
@@ -36,8 +36,8 @@ type batch struct {
 	additions map[string][]*addition // by the ID of their call; see [call.addInOrder]
 }
 
-// shared is a task that runs once for the batch.
-type shared struct {
+// onceTask is a task that runs once for the batch.
+type onceTask struct {
 	key     string
 	leader  string
 	at      []int // its position, if that may differ between hosts
@@ -53,7 +53,7 @@ func (p *Play) batchOf(d program.Driver) *batch {
 	if b == nil {
 		b = &batch{
 			Batch: d.Batch(), play: p, selected: d.Selected,
-			rank: map[string]int{}, failed: map[string]bool{}, shared: map[string]*shared{}, decisions: map[string]bool{},
+			rank: map[string]int{}, failed: map[string]bool{}, onceTasks: map[string]*onceTask{}, decisions: map[string]bool{},
 			failures: map[string]error{}, members: members{matched: p.matchAgain(), left: map[string]bool{}},
 		}
 		for i, host := range b.Hosts {
@@ -82,7 +82,7 @@ func (local) fail(w *walker) {
 	w.driver.ClearFailures(w.host, false)
 	b.failed[w.host], b.hostLists = true, nil
 	n := len(b.failed)
-	b.exceeded = w.limit != nil && float64(n)*100 > *w.limit*float64(b.Size)
+	b.exceeded = w.maxFailPercentage != nil && float64(n)*100 > *w.maxFailPercentage*float64(b.Size)
 	if w.tree.Hosts != nil && (n == b.Size || b.exceeded) {
 		w.driver.Stop()
 	}
@@ -154,14 +154,14 @@ func (w *walker) hasEnded() (bool, error) {
 }
 
 // arrive registers a host for a task that runs once. The first of those that arrive leads.
-func (b *batch) arrive(arrival, host string) *shared {
+func (b *batch) arrive(arrival, host string) *onceTask {
 	key, position := splitArrival(arrival)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s := b.shared[key]
+	s := b.onceTasks[key]
 	if s == nil {
-		s = &shared{key: key, leader: host, at: position, arrived: map[string]bool{}}
-		b.shared[key] = s
+		s = &onceTask{key: key, leader: host, at: position, arrived: map[string]bool{}}
+		b.onceTasks[key] = s
 	}
 	s.arrived[host] = true
 	if s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
@@ -171,7 +171,7 @@ func (b *batch) arrive(arrival, host string) *shared {
 }
 
 // absent returns the healthy hosts that have not reached a task that runs once.
-func (b *batch) absent(s *shared) []string {
+func (b *batch) absent(s *onceTask) []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(b.Hosts), func(host string) bool { return s.arrived[host] || b.failed[host] })

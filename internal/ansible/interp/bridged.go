@@ -47,7 +47,7 @@ func (r *Run) taskTimeout() time.Duration {
 // module, or the project has its own of that name.
 func (c *call) bridges(action string) bool {
 	_, native := c.run.modules[project.ShortName(action)]
-	return !native || !c.directs() && c.run.bridge.Replaces(action, c.task.Collections)
+	return !native || !c.controlsFlow() && c.run.bridge.Replaces(action, c.task.Collections)
 }
 
 // bridgesArguments reports whether Ansible's own version of a module has all the arguments that
@@ -69,7 +69,7 @@ func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Res
 	if err := c.run.bridge.TakesOver(action, c.task.Collections, why); err != nil {
 		return nil, invalidError{err}
 	}
-	c.try = try{steps: c.steps, reached: c.reached}
+	c.attemptState = attemptState{stepCount: c.stepCount, stepsReached: c.stepsReached}
 	return c.dispatchBridged(action, given)
 }
 
@@ -89,7 +89,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	m := module.Module{Names: []string{name}, Params: []module.Param{{Name: module.Any}}}
 	h := &host{call: c}
 	h.args, _ = m.Bind(nil)
-	c.unsure()
+	c.endChain()
 	if c.ahead != nil {
 		return nil, bridge.Expect(h)
 	}
@@ -112,8 +112,8 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if c.ctx.Err() != nil {
 		return nil, fatalError{c.ctx.Err()}
 	}
-	c.secret = bridge.TakeNoLog(result)
-	if c.secret {
+	c.noLog = bridge.TakeNoLog(result)
+	if c.noLog {
 		c.name = "" // it may show the item
 	}
 	c.changes = result["changed"] == true
@@ -127,11 +127,11 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	case result["skipped"] == true && err == nil:
 		return nil, &program.Waiting{Why: errors.New("the module cannot tell in check mode what it would do")}
 	case err != nil && (c.driver.Pending() || c.run.localPending.Load()):
-		return nil, c.mayBeFixed()
+		return nil, c.waitForEarlierChange()
 	}
 	c.planned = c.changes
 	if c.planned {
-		c.fallible, c.opaque = true, c.supposeBridged(action, given, true)
+		c.mayFailInRun, c.effectsUnknown = true, c.predictBridged(action, given, true)
 	}
 	if c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
 		c.others.setPending(c.walker, &c.run.localPending)
@@ -146,7 +146,7 @@ func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict, checki
 	t := bridge.Task{
 		Name: action, Collections: c.task.Collections, Arguments: given,
 		Check: checking && !readOnly || k.bool(own.CheckMode, false),
-		Diff:  k.bool(own.Diff, c.run.options.Diff), NoLog: c.hidden(), Timeout: k.seconds(own.Timeout, 0),
+		Diff:  k.bool(own.Diff, c.run.options.Diff), NoLog: c.hasNoLog(), Timeout: k.seconds(own.Timeout, 0),
 	}
 	t.Probes = t.Check || checking
 	limit := k.seconds(c.task.Async, 0)
@@ -182,7 +182,7 @@ func (c *call) digestOf(t bridge.Task) string {
 	if t.Target.Delegated {
 		parts = append(parts, "on "+t.Target.Name)
 	}
-	if !c.hidden() {
+	if !c.hasNoLog() {
 		arguments, _ := jinja.String(c.withoutSecrets("", t.Arguments)) // they are final values
 		parts = append(parts, t.Name, c.driver.Mask(arguments))
 	}

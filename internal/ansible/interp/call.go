@@ -31,45 +31,45 @@ type call struct {
 
 	itemMarks vars.Marks // of all items of the loop
 
-	early error // of a keyword or of the loop's items; it counts only if the task is not skipped
+	keywordErr error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
-	name    string // see [call.title]
-	notify  []int  // the handlers that a change notifies
-	missing error  // a name of notify that no handler has
-	failed  bool   // even if that is ignored
+	name           string // see [call.title]
+	notify         []int  // the handlers that a change notifies
+	missingHandler error  // a name of notify that no handler has
+	failed         bool   // even if that is ignored
 
 	notifications map[int]notification // by handler; see [call.notification]
 
-	try
+	attemptState
 }
 
-// try is what one run of the module has done.
-type try struct {
-	steps      int
-	reached    int  // of the steps, those that the engine has seen
-	changes    bool // a step has changed the host, or would
-	marked     bool // and has recorded the handlers as pending
-	planned    bool // it has not really run
-	secret     bool // an action plugin has asked for no_log
-	unrun      bool // check_mode has kept a command from running
-	opaque     bool // a bridged module would change the host
-	ran        bool // the check has run its command
-	fallible   bool // a planned step may fail
-	edits      bool // its only step has a [program.Edit]
-	standsIn   bool // see [call.simulate]
-	assumed    bool // see [program.Outcome.Speculated]
-	asLogin    bool // see [host.Reroute]
-	failedStep bool // a step has failed, which may have withdrawn that record
+// attemptState is what one run of the module has done.
+type attemptState struct {
+	stepCount        int
+	stepsReached     int  // of the steps, those that the engine has seen
+	changes          bool // a step has changed the host, or would
+	handlersRecorded bool // and has recorded the handlers as pending
+	planned          bool // it has not really run
+	noLog            bool // an action plugin has asked for no_log
+	commandSkipped   bool // check_mode has kept a command from running
+	effectsUnknown   bool // a bridged module would change the host
+	ranInCheck       bool // the check has run its command
+	mayFailInRun     bool // a planned step may fail
+	isEdit           bool // its only step has a [program.Edit]
+	simulated        bool // see [call.simulate]
+	outcomeAssumed   bool // see [program.Outcome.Speculated]
+	asLoginUser      bool // see [host.Reroute]
+	failedStep       bool // a step has failed, which may have withdrawn that record
 
-	plannedSteps []*program.Step
-	otherwise    string // check mode: why a run may do something else; see checkmode.go
+	plannedSteps  []*program.Step
+	runDifference string // check mode: why a run may do something else; see checkmode.go
 
-	message  string
-	warnings []any
-	effects  []effect
-	then     func(*walker) error
-	target   *target
-	bridged  *program.Bridged // nil if hrun implements the module
+	message    string
+	warnings   []any
+	varChanges []varChange
+	followUp   func(*walker) error
+	target     *target
+	bridged    *program.Bridged // nil if hrun implements the module
 
 	// These only explain its result; see [applying.explain].
 	commandLine, path string
@@ -82,10 +82,10 @@ type try struct {
 // newView gives the call a view that has evaluated nothing yet.
 func (c *call) newView() { c.view = c.variables(c.scope, c.locals) }
 
-// hidden reports whether the call has no_log, or may have.
-func (c *call) hidden() bool {
+// hasNoLog reports whether the call has no_log, or may have.
+func (c *call) hasNoLog() bool {
 	k := keywords{view: c.view}
-	return c.secret || k.bool(c.scope.keywords.NoLog, false) || k.err != nil
+	return c.noLog || k.bool(c.scope.keywords.NoLog, false) || k.err != nil
 }
 
 func (c *call) title() string {
@@ -93,7 +93,7 @@ func (c *call) title() string {
 		return c.name
 	}
 	c.name = titleOf(c.task, c.scope, c.view)
-	if c.item == nil || c.hidden() {
+	if c.item == nil || c.hasNoLog() {
 		return c.name
 	}
 	item, k := *c.item, keywords{view: c.view}
@@ -122,20 +122,20 @@ func (c *call) execute() *outcome {
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
-	if isUnknown(k.err) && !c.directs() && c.mode().guess() {
+	if isUnknown(k.err) && !c.controlsFlow() && c.mode().passesUnknown() {
 		k.err = nil
 	}
-	cause := cmp.Or(c.early, k.err, c.scope.doubt, c.checked().doubt)
+	cause := cmp.Or(c.keywordErr, k.err, c.scope.notifyUnknown, c.checked().mayHaveEnded)
 	k.bool(c.scope.keywords.NoLog, false) // only to find errors
 	k.bool(c.scope.keywords.DelegateFacts, false)
-	c.notify, c.missing = c.notified(&k)
+	c.notify, c.missingHandler = c.handlersToNotify(&k)
 	retries, delay := c.retries(&k)
 	if err := cmp.Or(cause, k.err); err != nil {
 		return c.settle(jinja.DictOf("changed", false), err, 0)
 	}
 
 	for attempt := 1; ; attempt++ {
-		c.try = try{}
+		c.attemptState = attemptState{}
 		result, err := c.invoke()
 		if refused, ok := errors.AsType[refusedError](err); ok {
 			if result, err = refused.result(); refused.final() {
@@ -152,7 +152,7 @@ func (c *call) execute() *outcome {
 			result.Set("attempts", int64(attempt))
 		}
 		err = c.judge(result, err)
-		done, why := c.done(result, err)
+		done, why := c.stopsRetrying(result, err)
 		if !done {
 			result.Set("attempts", int64(min(attempt, max(retries, 1))))
 		}
@@ -197,17 +197,17 @@ func (c *call) retries(k *keywords) (int, time.Duration) {
 	return max(int(k.number(c.task.Retries, 3)), 0), k.seconds(c.task.Delay, 5)
 }
 
-// after returns the keywords as they are once the task has this result.
-func (c *call) after(result *jinja.Dict) *keywords {
-	c.register(c.task, c.scope, c.locals, c.known(result))
-	return &keywords{view: c.variables(c.scope.having(c.known(result)), c.locals)}
+// keywordsAfter returns the keywords as they are once the task has this result.
+func (c *call) keywordsAfter(result *jinja.Dict) *keywords {
+	c.register(c.task, c.scope, c.locals, c.visibleResult(result))
+	return &keywords{view: c.variables(c.scope.having(c.visibleResult(result)), c.locals)}
 }
 
-// known returns a copy of the result as templates see it.
-func (c *call) known(result *jinja.Dict) jinja.Mapping {
+// visibleResult returns a copy of the result as templates see it.
+func (c *call) visibleResult(result *jinja.Dict) jinja.Mapping {
 	copied := withLocals(&jinja.Dict{}, result)
-	if c.planned || c.standsIn {
-		return &partial{Dict: copied, cause: c.mention()}
+	if c.planned || c.simulated {
+		return &partialResult{Dict: copied, cause: c.mention()}
 	}
 	return copied
 }
@@ -218,7 +218,7 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 		return failed
 	}
 	if len(c.task.ChangedWhen) > 0 {
-		k := c.after(result)
+		k := c.keywordsAfter(result)
 		changed, _ := k.all(c.task.ChangedWhen)
 		if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
 			result.Set("changed", unknown)
@@ -233,10 +233,10 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	if len(c.task.FailedWhen) == 0 {
 		return failed
 	}
-	k := c.after(result)
+	k := c.keywordsAfter(result)
 	fails, _ := k.all(c.task.FailedWhen)
 	if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
-		c.unsure()
+		c.endChain()
 		result.Set("failed", unknown)
 		if c.planned {
 			return nil
@@ -255,14 +255,14 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	return cmp.Or(failed, c.task.FailedWhen[0].Place.Errorf("failed_when holds: %s", c.task.FailedWhen[0].Text))
 }
 
-// done reports whether to stop trying. The error is that of until.
-func (c *call) done(result *jinja.Dict, failed error) (bool, error) {
+// stopsRetrying reports whether to stop trying. The error is that of until.
+func (c *call) stopsRetrying(result *jinja.Dict, failed error) (bool, error) {
 	if c.ahead != nil || c.planned {
 		return true, nil
 	}
 	done := failed == nil
 	if len(c.task.Until) > 0 {
-		k := c.after(result)
+		k := c.keywordsAfter(result)
 		var because *value.Node
 		done, because = k.all(c.task.Until)
 		if k.err != nil {
@@ -272,7 +272,7 @@ func (c *call) done(result *jinja.Dict, failed error) (bool, error) {
 		}
 	}
 	if !done && c.driver.Pending() {
-		return true, c.mayBeFixed()
+		return true, c.waitForEarlierChange()
 	}
 	return done, nil
 }
@@ -282,10 +282,10 @@ var errUndecided = errors.New("it would run, and only its result tells whether t
 // settle reports how the call has turned out, and notifies its handlers.
 func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	k := keywords{view: c.view}
-	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hidden(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
-	v.Opaque, v.Ran, v.Kept = c.opaque, c.ran, c.task.Register != nil || len(c.effects) > 0 || len(c.notify) > 0
-	o := &outcome{effects: c.effects, secret: c.secret}
-	switch err = c.in.excuse(err); {
+	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hasNoLog(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
+	v.Opaque, v.Ran, v.Kept = c.effectsUnknown, c.ranInCheck, c.task.Register != nil || len(c.varChanges) > 0 || len(c.notify) > 0
+	o := &outcome{varChanges: c.varChanges, noLog: c.noLog}
+	switch err = c.inRecipe.missingPluginAsUnknown(err); {
 	case errors.As(err, new(*program.Unreachable)) && k.bool(c.scope.keywords.IgnoreUnreachable, false):
 		result, v.Err, v.Rescued = jinja.DictOf("unreachable", true, "changed", false, "msg", err.Error()), errors.New(err.Error()), true
 		err = nil
@@ -299,10 +299,10 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 		if postponed := c.mode().postpone(c, v, err); postponed != nil {
 			return postponed
 		}
-	case c.mayBeMistaken(err):
+	case c.failureIsProvisional(err):
 		return c.check.postpone(c, v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.ProvisionalCause())})
-	case c.strands(err):
-		c.unsure()
+	case c.leavesPending(err):
+		c.endChain()
 		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}
 	}
 	changed, _ := result.Lookup("changed")
@@ -316,12 +316,12 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 		v.Changed = o.changed
 	}
 	if err == nil && o.changed {
-		err = c.missing
+		err = c.missingHandler
 	}
 	c.failed = err != nil
 	if c.failed {
 		ignored := k.bool(c.scope.keywords.IgnoreErrors, false)
-		v.Err, v.Rescued, v.Place = c.locate(cmp.Or(k.err, err)), ignored || c.scope.rescuable, c.task.Place.String()
+		v.Err, v.Rescued, v.Place = c.withPlace(cmp.Or(k.err, err)), ignored || c.scope.rescuable, c.task.Place.String()
 		if _, has := result.Lookup("msg"); !has {
 			result.Set("msg", err.Error())
 		}
@@ -330,21 +330,21 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 			o.err = err
 		}
 	}
-	o.result = c.known(result)
-	if c.then != nil && !c.failed {
-		o.then = append(o.then, c.then)
+	o.result = c.visibleResult(result)
+	if c.followUp != nil && !c.failed {
+		o.followUps = append(o.followUps, c.followUp)
 	}
 	if skipped, _ := result.Lookup("skipped"); skipped == true {
 		o.skipped = true
 	}
-	if c.failed || o.waits != nil || !c.foreseeable(c.changes) {
-		c.unsure()
+	if c.failed || o.waits != nil || !c.chainCanContinue(c.changes) {
+		c.endChain()
 	}
-	o.fatal = c.record(o)
-	if silent := c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil); c.failed || !silent {
+	o.fatal = c.notifyHandlers(o)
+	if silent := c.controlsFlow() || o.skipped && (c.stepCount == 0 || c.bridged != nil); c.failed || !silent {
 		c.mode().explain(c, &v, result, cmp.Or(k.err, err))
 		c.mode().report(c, v, o)
-	} else if o.skipped && !c.directs() {
+	} else if o.skipped && !c.controlsFlow() {
 		c.mode().reportSkip(c, skipReason(result))
 	}
 	return o
@@ -352,8 +352,8 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 
 var placed = lazyregexp.New(`^\S+:\d+(:\d+)?: `)
 
-// locate adds the task's file and line to an error that has none.
-func (c *call) locate(err error) error {
+// withPlace adds the task's file and line to an error that has none.
+func (c *call) withPlace(err error) error {
 	if f, ok := err.(*program.Failure); ok {
 		err = f.Err
 	}

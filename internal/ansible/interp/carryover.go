@@ -28,16 +28,16 @@ type earlierRun struct {
 // pending, and must not fail: it would then fail every later run.
 type carryover struct {
 	earlierRun
-	task   *project.Task
-	values *jinja.Dict // that differ from today's; may be nil
-	needed bool        // it is not done if it is skipped, since the earlier run might have run it
-	varied bool        // this run has replaced values of the earlier one, or has a failed result for it
-	waived bool        // its condition held and cannot be evaluated again, so it is taken to hold
-	unsure bool        // check mode: this run may notify it too, and then define more
+	task            *project.Task
+	values          *jinja.Dict // that differ from today's; may be nil
+	mustRun         bool        // it is not done if it is skipped, since the earlier run might have run it
+	valuesReplaced  bool        // this run has replaced values of the earlier one, or has a failed result for it
+	conditionWaived bool        // its condition held and cannot be evaluated again, so it is taken to hold
+	mayBeNotified   bool        // check mode: this run may notify it too, and then define more
 
-	begun  bool  // an item of its loop has run
-	worked bool  // a task has run for it that does more than include others
-	lacks  error // what it lacks to run; nil if nothing
+	begun   bool  // an item of its loop has run
+	worked  bool  // a task has run for it that does more than include others
+	missing error // what it lacks to run; nil if nothing
 }
 
 var errNoInstance = errors.New("its record is from an older release, and does not say which use of the role has notified it; " +
@@ -52,7 +52,7 @@ func (sc *scope) leftover() *program.Record {
 }
 
 // isPlain reports whether it runs with today's values.
-func (left *carryover) isPlain() bool { return left.values == nil && left.lacks == nil }
+func (carry *carryover) isPlain() bool { return carry.values == nil && carry.missing == nil }
 
 // claim takes the records that earlier runs have left of a handler, as its variables are now.
 func (w *walker) claim(i int) {
@@ -66,7 +66,7 @@ func (w *walker) claim(i int) {
 		}
 		for _, line := range r.Notes {
 			same := func(e earlierRun) bool { return e.record == r.Name && e.line == line }
-			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.stranded, same) {
+			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.keptPending, same) {
 				h.earlier = extend(h.earlier, earlierRun{r.Name, &r, line, h.scope})
 			}
 		}
@@ -82,7 +82,7 @@ func (w *walker) belongs(r program.Record, h *handler) bool {
 		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !w.isShadowed(h))
 	}
 	now := w.instanceOf(h)
-	view := w.quietly(h.scope.enter(&h.task.Keywords), nil)
+	view := w.quietVariables(h.scope.enter(&h.task.Keywords), nil)
 	return slices.ContainsFunc(r.Notes, func(line string) bool {
 		then, ok := parseNote(line)
 		for name, digest := range then.Instance {
@@ -122,17 +122,17 @@ func (w *walker) isShadowed(h *handler) bool {
 // covered instead if this run has notified the handler too.
 func (w *walker) carryovers(h handler) (all, covered []*carryover) {
 	for _, e := range h.earlier {
-		left := w.recall(h, e)
+		carry := w.recall(h, e)
 		same := slices.IndexFunc(all, func(other *carryover) bool {
-			return left.lacks == nil && other.lacks == nil && other.record == e.record && sameValues(left.values, other.values)
+			return carry.missing == nil && other.missing == nil && other.record == e.record && sameValues(carry.values, other.values)
 		})
 		switch {
-		case h.notified && left.isPlain() && (e.scope == h.scope || h.has(e.record)):
-			covered = append(covered, left)
+		case h.notified && carry.isPlain() && (e.scope == h.scope || h.has(e.record)):
+			covered = append(covered, carry)
 		case same < 0:
-			all = append(all, left)
-		case left.needed && !all[same].needed: // its note is the one to keep
-			all[same] = left
+			all = append(all, carry)
+		case carry.mustRun && !all[same].mustRun: // its note is the one to keep
+			all[same] = carry
 		}
 	}
 	return all, covered
@@ -142,45 +142,45 @@ func sameValues(a, b *jinja.Dict) bool { return a == b || a != nil && b != nil &
 
 // recall restores the variables of an earlier run.
 func (w *walker) recall(h handler, e earlierRun) *carryover {
-	left := &carryover{earlierRun: e, task: h.task, unsure: h.maybe != nil}
+	carry := &carryover{earlierRun: e, task: h.task, mayBeNotified: h.maybe != nil}
 	if e.line == "" { // nothing tells what the condition was
-		left.needed = slices.ContainsFunc(w.usageOf(&h).names, func(name string) bool { _, set := w.state.Set(name); return set })
+		carry.mustRun = slices.ContainsFunc(w.usageOf(&h).names, func(name string) bool { _, set := w.state.Set(name); return set })
 		if jinja.IsTemplate(h.task.Name) && w.hasOtherInstance(&h) {
-			left.lacks = errNoInstance
+			carry.missing = errNoInstance
 		}
-		return left
+		return carry
 	}
 	then, ok := parseNote(e.line)
 	if !ok {
-		left.lacks = errors.New("its record cannot be read")
-		return left
+		carry.missing = errors.New("its record cannot be read")
+		return carry
 	}
-	latest := *left
-	w.restore(h, then, left, false)
+	latest := *carry
+	w.restore(h, then, carry, false)
 	if then.Held || h.task.Loop != nil || len(h.task.When)+len(e.scope.keywords.When) == 0 {
-		return left
+		return carry
 	}
 	// The earlier values must not rule out what this run's allow.
 	w.restore(h, then, &latest, true)
-	if !w.allows(left) && w.allows(&latest) {
+	if !w.allows(carry) && w.allows(&latest) {
 		return &latest
 	}
-	return left
+	return carry
 }
 
 // allows reports whether the condition of a carryover holds, or may.
-func (w *walker) allows(left *carryover) bool {
-	sc := left.scope.enter(&left.task.Keywords)
-	k := keywords{view: w.quietly(sc, left.values)}
+func (w *walker) allows(carry *carryover) bool {
+	sc := carry.scope.enter(&carry.task.Keywords)
+	k := keywords{view: w.quietVariables(sc, carry.values)}
 	holds, _ := k.all(sc.keywords.When)
 	return holds || isUnknown(k.err)
 }
 
 // restore gives a carryover the values of its note. With latest, all that this run has set replaces them.
-func (w *walker) restore(h handler, then note, left *carryover, latest bool) {
-	u, view := w.usageOf(&h), w.quietly(left.scope.enter(&h.task.Keywords), nil)
+func (w *walker) restore(h handler, then note, carry *carryover, latest bool) {
+	u, view := w.usageOf(&h), w.quietVariables(carry.scope.enter(&h.task.Keywords), nil)
 	restorer := memento.Restorer{Literals: w.literals, Again: h.notified, Latest: latest}
-	var undecided, failing, unforeseen bool
+	var undecided, failing, unrecorded bool
 	for _, name := range u.names {
 		if view.Extra(name) {
 			continue
@@ -188,7 +188,7 @@ func (w *walker) restore(h handler, then note, left *carryover, latest bool) {
 		now, set := w.state.Set(name)
 		kept, noted := then.Values[name]
 		if !noted {
-			unforeseen = unforeseen || set && tellsMoreThanChange(u, name, now)
+			unrecorded = unrecorded || set && tellsMoreThanChange(u, name, now)
 			continue
 		}
 		if !set {
@@ -203,19 +203,19 @@ func (w *walker) restore(h handler, then note, left *carryover, latest bool) {
 		switch {
 		case complete && !differs:
 		case set && !isResult && (latest || slices.Contains(then.Repeatable, name)):
-			left.varied = true
+			carry.valuesReplaced = true
 		case complete:
-			left.values = withLocals(left.values, jinja.DictOf(name, v))
+			carry.values = withLocals(carry.values, jinja.DictOf(name, v))
 		case u.work[name] || h.task.Loop != nil:
-			left.lacks = fmt.Errorf("%s was different then", name)
+			carry.missing = fmt.Errorf("%s was different then", name)
 		default:
 			undecided = true
 		}
 	}
-	left.varied = left.varied || restorer.Replaced || failing
-	left.needed = failing || unforeseen || then.Held && !restorer.Recovered || left.varied && h.task.Loop != nil
+	carry.valuesReplaced = carry.valuesReplaced || restorer.Replaced || failing
+	carry.mustRun = failing || unrecorded || then.Held && !restorer.Recovered || carry.valuesReplaced && h.task.Loop != nil
 	overridden := slices.ContainsFunc(u.names, func(name string) bool { return !u.work[name] && view.Extra(name) })
-	left.waived = undecided && then.Held && !overridden && !left.varied
+	carry.conditionWaived = undecided && then.Held && !overridden && !carry.valuesReplaced
 }
 
 // tellsMoreThanChange reports whether a handler reads more of a variable than whether a task has changed something.
@@ -247,7 +247,7 @@ func (w *walker) literals(f func(any)) {
 	for _, n := range w.files {
 		vars.Literals(n, f)
 	}
-	w.quietly(w.scope(), nil).Literals(f)
+	w.quietVariables(w.scope(), nil).Literals(f)
 }
 
 // noteWork follows a task that has run.
@@ -258,21 +258,21 @@ func (w *walker) noteWork(t *project.Task, sc *scope) {
 }
 
 // settleCarryover keeps a carryover pending, with a warning, unless it is done.
-func (w *walker) settleCarryover(i int, left *carryover, at *scope, ran bool) {
+func (w *walker) settleCarryover(i int, carry *carryover, at *scope, ran bool) {
 	why := "its condition is false in this run, so it stays pending"
 	switch {
-	case left.lacks == errNoInstance:
-		why = left.lacks.Error()
-	case left.lacks != nil:
-		why = fmt.Sprintf("this run lacks a value for it, so it stays pending (%v); pass the value with -e", left.lacks)
-	case !ran && left.needed:
-	case ran && left.varied && !left.worked && w.includes(left.task) && w.ahead == nil:
+	case carry.missing == errNoInstance:
+		why = carry.missing.Error()
+	case carry.missing != nil:
+		why = fmt.Sprintf("this run lacks a value for it, so it stays pending (%v); pass the value with -e", carry.missing)
+	case !ran && carry.mustRun:
+	case ran && carry.valuesReplaced && !carry.worked && w.includes(carry.task) && w.ahead == nil:
 		why = "all that it includes is skipped in this run, so it stays pending"
 	default:
 		return
 	}
-	w.handlers[i].stranded = extend(w.handlers[i].stranded, left.earlierRun)
-	reportPending(w, left, at, why)
+	w.handlers[i].keptPending = extend(w.handlers[i].keptPending, carry.earlierRun)
+	reportPending(w, carry, at, why)
 }
 
 // reportUnreached follows a play that has ended early, before the handlers whose records it has claimed.
@@ -286,33 +286,33 @@ func reportUnreached(w *walker) {
 }
 
 // reportPending warns of a carryover that is not done, and keeps a check from finding the host in sync.
-func reportPending(w *walker, left *carryover, at *scope, why string) {
-	w.warnOfCarryover(left, why)
+func reportPending(w *walker, carry *carryover, at *scope, why string) {
+	w.warnOfCarryover(carry, why)
 	if w.check != nil {
-		sc := left.scope.enter(&left.task.Keywords)
-		sc.carryover = left
-		c := call{walker: w, task: left.task, scope: sc, view: w.quietly(sc, left.values), id: at.id()}
+		sc := carry.scope.enter(&carry.task.Keywords)
+		sc.carryover = carry
+		c := call{walker: w, task: carry.task, scope: sc, view: w.quietVariables(sc, carry.values), id: at.id()}
 		c.reportUnchecked("an earlier run has left it pending, and this one cannot run it", false)
 	}
 }
 
-func (w *walker) warnOfCarryover(left *carryover, why string) {
+func (w *walker) warnOfCarryover(carry *carryover, why string) {
 	w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending, but %s; to drop it, %s",
-		w.host, left.scope.qualified(handlerName(left.task)), why, cmp.Or(left.claimed.Drop, "remove "+left.claimed.Path)))
+		w.host, carry.scope.qualified(handlerName(carry.task)), why, cmp.Or(carry.claimed.Drop, "remove "+carry.claimed.Path)))
 }
 
-// strands reports whether the call is a [carryover] that fails for an undefined variable before
+// leavesPending reports whether the call is a [carryover] that fails for an undefined variable before
 // it has done anything, and does not ignore errors. If so, it records the error there.
-func (c *call) strands(err error) bool {
-	left := c.scope.carryover
-	if left == nil || left.task != c.task || left.unsure || left.begun || c.steps > 0 || isUnknown(err) || !errors.As(err, new(jinja.Undefined)) {
+func (c *call) leavesPending(err error) bool {
+	carry := c.scope.carryover
+	if carry == nil || carry.task != c.task || carry.mayBeNotified || carry.begun || c.stepCount > 0 || isUnknown(err) || !errors.As(err, new(jinja.Undefined)) {
 		return false
 	}
 	if k := (keywords{view: c.view}); k.bool(c.scope.keywords.IgnoreErrors, false) {
 		return false
 	}
 	if c.ahead == nil {
-		left.lacks = c.locate(err)
+		carry.missing = c.withPlace(err)
 	}
 	return true
 }
@@ -320,10 +320,10 @@ func (c *call) strands(err error) bool {
 // endsCarryover records the outcome of an item of a [carryover], and reports whether the handler
 // stays pending. Then no other item may run, because every later run would repeat it.
 func (c *call) endsCarryover(o *outcome) bool {
-	left := c.scope.carryover
-	if left == nil || left.task != c.task || c.ahead != nil {
+	carry := c.scope.carryover
+	if carry == nil || carry.task != c.task || c.ahead != nil {
 		return false
 	}
-	left.begun = left.begun || !o.skipped
-	return left.lacks != nil
+	carry.begun = carry.begun || !o.skipped
+	return carry.missing != nil
 }

@@ -13,35 +13,35 @@ import (
 // unknown or random value, a lookup, a failure, a pause, handlers, or a task at which other hosts
 // have to meet or that an observer has to see start. What each keyword means for it is in [chainRules].
 
-// unsure ends the certainty of a lookahead. It does nothing in the real walk.
-func (w *walker) unsure() {
+// endChain ends the certainty of a lookahead. It does nothing in the real walk.
+func (w *walker) endChain() {
 	if w.ahead != nil {
 		w.ahead.certain = false
 	}
 }
 
-func (w *walker) hasCompany() bool { return w.driver != nil && len(w.driver.Batch().Hosts) > 1 }
+func (w *walker) hasOtherHosts() bool { return w.driver != nil && len(w.driver.Batch().Hosts) > 1 }
 
-// meet ends the certainty of a lookahead where the next step depends on how the other hosts have fared.
-func (w *walker) meet() {
-	if w.hasCompany() {
-		w.unsure()
+// endChainIfOtherHosts ends the certainty of a lookahead where the next step depends on how the other hosts have fared.
+func (w *walker) endChainIfOtherHosts() {
+	if w.hasOtherHosts() {
+		w.endChain()
 	}
 }
 
-// readOthers accounts for a value that the tasks of other hosts may alter.
-func (w *walker) readOthers() {
-	if w.ahead != nil && w.ahead.passed {
-		w.unsure()
+// noteReadOfOtherHosts accounts for a value that the tasks of other hosts may alter.
+func (w *walker) noteReadOfOtherHosts() {
+	if w.ahead != nil && w.ahead.aheadOfOthers {
+		w.endChain()
 	}
 }
 
-// sure reports whether the walker is the real one, or a lookahead that is certain.
-func (w *walker) sure() bool { return w.ahead == nil || w.ahead.certain }
+// isCertain reports whether the walker is the real one, or a lookahead that is certain.
+func (w *walker) isCertain() bool { return w.ahead == nil || w.ahead.certain }
 
 func (l *lookahead) confidence() program.Confidence {
 	switch {
-	case l.guessed:
+	case l.conditionUnknown:
 		return program.Speculative
 	case l.certain:
 		return program.Certain
@@ -49,23 +49,23 @@ func (l *lookahead) confidence() program.Confidence {
 	return program.Likely
 }
 
-// chains reports whether the call's change may be made before the real walk gets to it.
-func (c *call) chains() bool {
+// canJoinChain reports whether the call's change may be made before the real walk gets to it.
+func (c *call) canJoinChain() bool {
 	if c.bridged != nil { // it may have the name of a command
 		return false
 	}
-	return (c.run.modules[c.task.Module].Chains || c.edits) && !c.limited(runsAlone) && !c.run.options.Step
+	return (c.run.modules[c.task.Module].Chains || c.isEdit) && !c.hasChainLimit(runsAlone) && !c.run.options.Step
 }
 
-// foreseeable reports whether the lookahead knows all that follows from the call, which has
+// chainCanContinue reports whether the lookahead knows all that follows from the call, which has
 // not failed. Runs says that it has a step that is not in sync.
-func (c *call) foreseeable(runs bool) bool {
+func (c *call) chainCanContinue(runs bool) bool {
 	t := c.task
 	switch {
-	case c.limited(last):
+	case c.hasChainLimit(lastInChain):
 		return false
 	case runs:
-		return c.chains() && (c.assumed || !c.limited(lastIfItRuns))
+		return c.canJoinChain() && (c.outcomeAssumed || !c.hasChainLimit(lastIfItRuns))
 	case c.run.actions[t.Module].run != nil:
 		return c.run.actions[t.Module].pure
 	}

@@ -3,20 +3,20 @@ package interp
 import "github.com/hrun-dev/hrun/internal/jinja"
 
 // A limit says how a keyword restricts a chain of changes.
-type limit int
+type chainLimit int
 
 const (
-	unlimited    limit = iota // the lookahead does what the real walk does
-	runsAlone                 // the task's change joins no chain
-	lastIfItRuns              // unless the task is in sync, the chain ends after it
-	last                      // the chain ends after the task
-	betweenItems              // the chain ends before each item of the loop
+	unlimited    chainLimit = iota // the lookahead does what the real walk does
+	runsAlone                      // the task's change joins no chain
+	lastIfItRuns                   // unless the task is in sync, the chain ends after it
+	lastInChain                    // the chain ends after the task
+	betweenItems                   // the chain ends before each item of the loop
 )
 
 // chainRule classifies fields of project.Task, project.Keywords and project.Loop.
 type chainRule struct {
 	fields  string
-	limit   limit
+	limit   chainLimit
 	applies func(*call) bool // nil if it is unlimited
 }
 
@@ -29,11 +29,11 @@ var chainRules = [...]chainRule{
 	// The result decides what follows.
 	{"Task.ChangedWhen", lastIfItRuns, func(c *call) bool { return !isConstant(c.task.ChangedWhen) }},
 	{"Task.FailedWhen", lastIfItRuns, func(c *call) bool { return len(c.task.FailedWhen) > 0 && !isFalse(c.task.FailedWhen) }},
-	{"Keywords.Notify", lastIfItRuns, func(c *call) bool { return c.missing != nil }},
-	{"Task.Until Task.Retries Task.Delay", last, func(c *call) bool { return len(c.task.Until) > 0 || c.task.Retries != nil }},
+	{"Keywords.Notify", lastIfItRuns, func(c *call) bool { return c.missingHandler != nil }},
+	{"Task.Until Task.Retries Task.Delay", lastInChain, func(c *call) bool { return len(c.task.Until) > 0 || c.task.Retries != nil }},
 
-	{"Keywords.DelegateTo Keywords.DelegateFacts", last, func(c *call) bool { return c.scope.keywords.DelegateTo != nil }},
-	{"Task.Action Task.Module", last, func(c *call) bool { return jinja.IsTemplate(c.task.Module) }}, // it may name an action
+	{"Keywords.DelegateTo Keywords.DelegateFacts", lastInChain, func(c *call) bool { return c.scope.keywords.DelegateTo != nil }},
+	{"Task.Action Task.Module", lastInChain, func(c *call) bool { return jinja.IsTemplate(c.task.Module) }}, // it may name an action
 
 	{"Loop.Pause", betweenItems, func(c *call) bool { return c.task.Loop.Pause != nil }},
 	{"Loop.BreakWhen", betweenItems, func(c *call) bool { return len(c.task.Loop.BreakWhen) > 0 }},
@@ -53,15 +53,15 @@ var chainRules = [...]chainRule{
 	{fields: "Keywords.Connection Keywords.RemoteUser Keywords.Port"},
 
 	// They only matter with something that ends a chain anyway.
-	{fields: "Keywords.RunOnce Keywords.Throttle Keywords.AnyErrorsFatal"}, // other hosts; see [walker.meet]
+	{fields: "Keywords.RunOnce Keywords.Throttle Keywords.AnyErrorsFatal"}, // other hosts; see [walker.endChainIfOtherHosts]
 	{fields: "Keywords.IgnoreErrors"},                                      // a failure
 	{fields: "Task.Listen"},                                                // handlers
 	{fields: "Task.Apply"},                                                 // an include
 	{fields: "Task.Poll"},                                                  // async
 }
 
-// limited reports whether one of the call's keywords sets the limit.
-func (c *call) limited(l limit) bool {
+// hasChainLimit reports whether one of the call's keywords sets the limit.
+func (c *call) hasChainLimit(l chainLimit) bool {
 	for _, r := range &chainRules {
 		if r.limit == l && r.applies(c) {
 			return true

@@ -19,14 +19,14 @@ import (
 type check struct {
 	applying // the engine leaves out the changes
 
-	trail []trace // the calls in the blocks that it is in
-	doubt error   // why the play may have ended for the host
+	blockCalls   []blockCall // the calls in the blocks that it is in
+	mayHaveEnded error       // why the play may have ended for the host
 
-	forgotten []effect // see [call.forgetInRun]
+	inRunChanges []varChange // see [call.markUnknownInRun]
 }
 
 // mayEnd makes the rest of the play wait.
-func (ck *check) mayEnd(why error) { ck.doubt = cmp.Or(ck.doubt, why) }
+func (ck *check) mayEnd(why error) { ck.mayHaveEnded = cmp.Or(ck.mayHaveEnded, why) }
 
 // checked returns the state of the check, which is empty in an apply.
 func (w *walker) checked() check {
@@ -36,9 +36,9 @@ func (w *walker) checked() check {
 	return *w.check
 }
 
-func (ck *check) equip(w *walker, sc *scope, l *vars.Scope) {
-	ck.applying.equip(w, sc, l)
-	l.Ahead = sc.unknown != nil // apply may never run these lookups
+func (ck *check) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
+	ck.applying.configureTemplates(w, sc, l)
+	l.Ahead = sc.reachUnknown != nil // apply may never run these lookups
 	l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
 	if w.run.book.IsOpen() {
 		l.Reads = &w.run.reads
@@ -66,10 +66,10 @@ func (*check) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 // unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown.
 func (c *call) unknownOutcome(known *jinja.Dict) *outcome {
 	unknown := jinja.Unknown{Cause: c.mention()}
-	o := &outcome{waits: unknown, result: &partial{Dict: known, cause: c.mention(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
-	if forget := c.forgetting(unknown); forget != nil {
-		c.affect(forget)
-		o.effects = append(o.effects, forget)
+	o := &outcome{waits: unknown, result: &partialResult{Dict: known, cause: c.mention(), loops: c.task.Loop != nil && c.item == nil}, varChanges: c.varChanges}
+	if makeUnknown := c.unknownDefinitions(unknown); makeUnknown != nil {
+		c.changeVars(makeUnknown)
+		o.varChanges = append(o.varChanges, makeUnknown)
 	}
 	return o
 }
@@ -82,9 +82,9 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 		why = waiting.Why
 	}
 	o := c.unknownOutcome(&jinja.Dict{})
-	o.fatal = c.record(o)
+	o.fatal = c.notifyHandlers(o)
 	v.Title, v.Site, v.Waits, v.Changed = c.title(), c.site(), why, c.changes
-	v.Opaque = c.suppose()
+	v.Opaque = c.predictEffects()
 	c.withdrawUnshown()
 	c.traceReads()
 	if !c.scope.unreported {
@@ -121,18 +121,18 @@ func (c *call) mayAddHosts(v program.Verdict) {
 // unknown: each is waiting, and so is what it would define, notify or end. If they cannot be
 // read, they may do anything.
 func (c *call) mayInclude(o *outcome) {
-	if !c.includes(c.task) || slices.Contains(c.outer.guessed, c.task.Place) { // a recursion adds nothing
+	if !c.includes(c.task) || slices.Contains(c.outer.followedIncludes, c.task.Place) { // a recursion adds nothing
 		return
 	}
 	unknown := jinja.Unknown{Cause: c.mention()}
-	guess := *c
-	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
-	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)
-	_, err := guess.dispatch()
+	predicted := *c
+	predicted.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
+	predicted.outer.followedIncludes = extend(c.outer.followedIncludes, c.task.Place)
+	_, err := predicted.dispatch()
 	if err != nil || c.comparesModes() && c.argumentsDiffer() {
-		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
+		c.changeVars(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
 		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
-		c.foreseeHandlers()
+		c.addGoHandlerNames()
 		for i, h := range c.handlers {
 			if !h.isStandIn() {
 				c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
@@ -140,23 +140,23 @@ func (c *call) mayInclude(o *outcome) {
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.others.setPending(c.walker, &c.run.localPending)
-		c.supposeTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
+		c.predictTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
 		return
 	}
-	o.then = append(o.then, func(w *walker) error {
+	o.followUps = append(o.followUps, func(w *walker) error {
 		public, finished := w.public, w.finished
-		err := guess.then(w)
-		w.forgetRoles(w.public[len(public):], unknown)
+		err := predicted.followUp(w)
+		w.markRolesUnknown(w.public[len(public):], unknown)
 		w.finished = finished
 		return err
 	})
 }
 
-// forgetRoles makes the variables of roles unknown, because the play may or may not see them.
-func (w *walker) forgetRoles(roles []*project.Role, unknown jinja.Unknown) {
+// markRolesUnknown makes the variables of roles unknown, because the play may or may not see them.
+func (w *walker) markRolesUnknown(roles []*project.Role, unknown jinja.Unknown) {
 	for _, r := range roles {
 		for _, declared := range extendBy(extendBy(nil, r.Defaults), r.Vars) {
-			w.affect(func(s vars.State) vars.State {
+			w.changeVars(func(s vars.State) vars.State {
 				for _, e := range declared.Pairs {
 					s = s.WithSet(e.Key, unknown)
 				}

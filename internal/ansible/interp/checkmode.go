@@ -95,11 +95,11 @@ func (c *call) awaitConditions(holds bool) error {
 	if why == nil || c.check == nil {
 		return why
 	}
-	needsNoApproval := c.run.actions[c.task.Module].run != nil && !c.directs() || c.run.modules[c.task.Module].Reports
+	needsNoApproval := c.run.actions[c.task.Module].run != nil && !c.controlsFlow() || c.run.modules[c.task.Module].Reports
 	if !needsNoApproval || !c.isHarmless() || readMode(c.quietView().InUnknownMode(true), c.scope.keywords.When) {
 		return why
 	}
-	c.forgetInRun(c.withIncluded())
+	c.markUnknownInRun(c.withIncluded())
 	return nil
 }
 
@@ -135,23 +135,23 @@ func (c *call) compareWithRun(before vars.State) {
 		return
 	}
 	switch {
-	case start.argumentsDiffer(), c.unrun && start.valuesDiffer(extendBy(nil, c.scope.keywords.CheckMode)...):
-		c.otherwise = argumentsDepend
+	case start.argumentsDiffer(), c.commandSkipped && start.valuesDiffer(extendBy(nil, c.scope.keywords.CheckMode)...):
+		c.runDifference = argumentsDepend
 	case condition != nil:
-		c.otherwise = condition.Error()
+		c.runDifference = condition.Error()
 	}
-	if c.otherwise == "" {
+	if c.runDifference == "" {
 		return
 	}
 	affected := c.withIncluded()
 	if c.task.Module == "meta" && strings.HasPrefix(metaAction(c.task), "end_") {
-		c.otherwise = "the rest of the play depends on " + vars.CheckMode
+		c.runDifference = "the rest of the play depends on " + vars.CheckMode
 		affected = c.restOfPlay()
 	}
-	start.forgetInRun(affected)
-	if c.directs() || c.unrun { // it has no result of its own
-		harmless := c.run.areHarmless(affected) && !c.scope.rescuable && c.otherwise != argumentsDepend
-		c.reportUnchecked(c.otherwise, harmless)
+	start.markUnknownInRun(affected)
+	if c.controlsFlow() || c.commandSkipped { // it has no result of its own
+		harmless := c.run.areHarmless(affected) && !c.scope.rescuable && c.runDifference != argumentsDepend
+		c.reportUnchecked(c.runDifference, harmless)
 	}
 }
 
@@ -173,7 +173,7 @@ func (c *call) setInRun() bool {
 			v = vars.UnknownMode()
 		}
 		v = c.factValue(v)
-		c.check.forgotten = append(c.check.forgotten, inRun(func(s vars.State) vars.State { return s.WithSet(e.Key, v) }))
+		c.check.inRunChanges = append(c.check.inRunChanges, inRun(func(s vars.State) vars.State { return s.WithSet(e.Key, v) }))
 	}
 	return true
 }
@@ -199,9 +199,9 @@ func (c *call) compareRendering(path string, options map[string]any) error {
 	if !c.comparesModes() || !c.differs("", render) {
 		return nil
 	}
-	c.otherwise = "its template depends on " + vars.CheckMode
+	c.runDifference = "its template depends on " + vars.CheckMode
 	if c.run.options.ForPlan {
-		return &program.Waiting{Why: errors.New(c.otherwise)}
+		return &program.Waiting{Why: errors.New(c.runDifference)}
 	}
 	return nil
 }
@@ -232,10 +232,10 @@ func (w *walker) performAndCompare(t *project.Task, outer, sc *scope, invalid er
 	o := w.perform(t, outer, sc, invalid)
 	if invalid == nil && o.fatal == nil && w.comparesModes() && start.loopDiffers() {
 		start.view = start.quietView()
-		start.forgetInRun(start.withIncluded())
+		start.markUnknownInRun(start.withIncluded())
 		start.reportUnchecked("its loop depends on "+vars.CheckMode, start.isHarmless())
 	}
-	o.inRun, w.check.forgotten = w.check.forgotten, nil
+	o.inRun, w.check.inRunChanges = w.check.inRunChanges, nil
 	return o
 }
 
@@ -261,7 +261,7 @@ func (w *walker) compareTags(t *project.Task, outer, sc *scope) {
 	if !w.comparesModes() {
 		return
 	}
-	c := &call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), view: w.quietly(sc, nil)}
+	c := &call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), view: w.quietVariables(sc, nil)}
 	if c.valuesDiffer(sc.keywords.Tags...) {
 		c.reportUnchecked("its tags depend on "+vars.CheckMode, c.isHarmless())
 	}
@@ -271,29 +271,29 @@ func (w *walker) compareTags(t *project.Task, outer, sc *scope) {
 func (w *walker) compareVarsFiles(sc *scope) {
 	c := &call{walker: w, scope: sc}
 	if w.comparesModes() && c.valuesDiffer(w.tree.VarsFiles...) {
-		w.affect(inRun(func(s vars.State) vars.State { return s.WithUnknownFile(vars.CheckMode) }))
+		w.changeVars(inRun(func(s vars.State) vars.State { return s.WithUnknownFile(vars.CheckMode) }))
 	}
 }
 
-// forgetInRun notes that a run may get other variables from tasks than the check does. That takes effect
+// markUnknownInRun notes that a run may get other variables from tasks than the check does. That takes effect
 // when the current task has ended, and has set its own.
-func (c *call) forgetInRun(tasks []foundTask) {
+func (c *call) markUnknownInRun(tasks []foundTask) {
 	for _, found := range tasks {
 		t, other := found.task, *c
 		if t != c.task {
-			other = call{walker: c.walker, task: t, outer: found.scope, scope: found.scope, view: c.quietly(found.scope, nil)}
+			other = call{walker: c.walker, task: t, outer: found.scope, scope: found.scope, view: c.quietVariables(found.scope, nil)}
 		}
 		regathers := t.Module == "setup" && c.state.Gathered()
-		if forget := other.forgetting(vars.UnknownMode()); forget != nil && !regathers {
-			c.check.forgotten = append(c.check.forgotten, inRun(forget))
+		if makeUnknown := other.unknownDefinitions(vars.UnknownMode()); makeUnknown != nil && !regathers {
+			c.check.inRunChanges = append(c.check.inRunChanges, inRun(makeUnknown))
 		}
 		if t.Register != nil {
-			c.check.forgotten = append(c.check.forgotten, inRun(forgetRegistered(*t.Register)))
+			c.check.inRunChanges = append(c.check.inRunChanges, inRun(unknownRegistered(*t.Register)))
 		}
 	}
 }
 
-func forgetRegistered(register value.Node) effect {
+func unknownRegistered(register value.Node) varChange {
 	return func(s vars.State) vars.State {
 		if register.Kind != value.Mapping {
 			return s.WithSet(register.Text, vars.UnknownMode())
@@ -306,6 +306,6 @@ func forgetRegistered(register value.Node) effect {
 }
 
 // inRun returns an effect that only a run would have.
-func inRun(e effect) effect {
+func inRun(e varChange) varChange {
 	return func(s vars.State) vars.State { return s.WithInRun(e) }
 }

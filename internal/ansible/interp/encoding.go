@@ -124,7 +124,7 @@ func (e *encoder) value(v any) *encoder {
 		return e.number(tagUnknown).text(v.Cause)
 	case value.Node:
 		return e.number(tagNode).node(v)
-	case *partial:
+	case *partialResult:
 		return e.number(tagPartial).text(v.cause).value(v.Dict)
 	case jinja.Mapping:
 		return e.mapping(v)
@@ -193,7 +193,7 @@ func (e *encoder) edits(all []vars.Edit) *encoder {
 	return e
 }
 
-func (e *encoder) effects(all ...effect) *encoder {
+func (e *encoder) varChanges(all ...varChange) *encoder {
 	var edits []vars.Edit
 	for _, change := range all {
 		edits = vars.Record(edits, change)
@@ -311,7 +311,7 @@ func (d *decoder) value() any {
 	case tagDict:
 		return d.pairs()
 	case tagPartial:
-		return &partial{cause: d.text(), Dict: d.dict()}
+		return &partialResult{cause: d.text(), Dict: d.dict()}
 	case tagOmit:
 		return jinja.Omit{}
 	case tagUndefined:
@@ -375,7 +375,7 @@ func (d *decoder) node() value.Node {
 	return n
 }
 
-func (d *decoder) effects() (all []effect) {
+func (d *decoder) varChanges() (all []varChange) {
 	for range d.count() {
 		change, err := vars.Edit{Kind: vars.EditKind(d.number()), Name: d.text(), Value: d.value()}.Change()
 		if err != nil {

@@ -24,7 +24,7 @@ func everyValue() []any {
 		"", "\xff\x00{{ 1 }}", jinja.Text("[1]"), []any{}, jinja.Tuple{int64(1), []any{"a"}},
 		jinja.DictOf("z", int64(1), int64(2), "two", "2", "text", nil, nil, true, jinja.DictOf()),
 		jinja.Omit{}, jinja.Undefined{Reason: "x is undefined"}, jinja.Unknown{Cause: "a task"},
-		&partial{Dict: jinja.DictOf("changed", true), cause: "a command"},
+		&partialResult{Dict: jinja.DictOf("changed", true), cause: "a command"},
 		value.Node{Place: at, Kind: value.Mapping, Pairs: []value.Entry{
 			{Place: at, Key: "1", KeyKind: value.Number, SecretKey: true, Value: value.Node{Kind: value.Verbatim, Secret: true, Text: "{{ raw }}"}},
 			{Key: "list", Value: value.Node{Kind: value.List, Form: value.Tuple, Items: []value.Node{{Kind: value.Text, Text: "{{ lazy }}"}}}},
@@ -73,7 +73,7 @@ func TestLazyAndForeignValuesAreSentAsTemplatesSeeThem(t *testing.T) {
 func TestEditsRepeatEveryChange(t *testing.T) {
 	r := newCheckout(t, nil).run
 	included := value.Node{Kind: value.Mapping, Pairs: []value.Entry{{Key: "ansible_port", Value: value.Node{Kind: value.Text, Text: "{{ 22 }}"}}}}
-	changes := []effect{
+	changes := []varChange{
 		func(s vars.State) vars.State { return s.WithFacts(jinja.DictOf("old", true)).WithSet("x", "first") },
 		vars.State.WithoutFacts,
 		func(s vars.State) vars.State { return s.WithFacts(jinja.DictOf("new", true)).WithIncluded(included) },
@@ -82,13 +82,13 @@ func TestEditsRepeatEveryChange(t *testing.T) {
 		func(s vars.State) vars.State { return s.WithSet("x", "second") },
 	}
 	for n := range len(changes) + 1 {
-		message := r.message(sentVariables).effects(changes[:n]...).data
+		message := r.message(sentVariables).varChanges(changes[:n]...).data
 		_, m := r.open(message)
 		var got, want vars.State
 		for _, change := range changes[:n] {
 			want = change(want)
 		}
-		for _, change := range m.effects() {
+		for _, change := range m.varChanges() {
 			got = change(got)
 		}
 		if m.err != nil || !reflect.DeepEqual(got, want) {

@@ -74,7 +74,7 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 		shown.item = nil
 	}
 	v := program.Verdict{ID: c.id, Title: shown.title(), Handler: c.scope.handler, Place: c.task.Place.String(), Message: reason}
-	if shown.hidden() {
+	if shown.hasNoLog() {
 		v.Message = "the reason is hidden, because the task has no_log"
 		markDefined(c, nil, vars.Withheld)
 	} else if because != nil {

@@ -21,7 +21,7 @@ func (h *host) refusesForeignLinks(k *keywords) bool {
 func (c *call) warnOfForeignLinks(o module.Outcome) {
 	for _, l := range hostfile.ForeignLinks(o.Before) {
 		name := l.Path
-		if c.hidden() {
+		if c.hasNoLog() {
 			name = "a path of the task"
 		}
 		c.run.warn(warning.ForeignLink.Labelf(

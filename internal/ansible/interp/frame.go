@@ -29,26 +29,26 @@ type Frame struct {
 	singles  []*Single
 	declared map[string]*Single // the handlers
 	unsealed []func() error
-	last     *rendezvous
-	times    map[rendezvousKey]int
+	last     *syncPoint
+	times    map[syncPointKey]int
 	flushes  bool // the stage ends with [Frame.Last], which it does unless After has added all tasks
 
 	memory *sync.Map // of the run that kept belongs to; a test may simulate several
-	kept   kept
+	saved  walkerState
 }
 
-// kept is what a host's walker has from one task to the next.
-type kept struct {
-	public   []*project.Role
-	finished []string
-	handlers []handler
-	doubt    error
-	assigned vars.Ranked
-	opened   bool
+// walkerState is what a host's walker has from one task to the next.
+type walkerState struct {
+	public       []*project.Role
+	finished     []string
+	handlers     []handler
+	mayHaveEnded error
+	assigned     vars.Ranked
+	opened       bool
 }
 
-// seat is where a walker is in a Go recipe.
-type seat struct {
+// recipePosition is where a walker is in a Go recipe.
+type recipePosition struct {
 	frame           *Frame
 	around          *program.Surroundings
 	position, place []int                           // from the step's ID, and among the other hosts
@@ -63,7 +63,7 @@ func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
 	if !program.Built(p.run.options.Context) {
 		p.recipe.hosts[stage] = append(p.recipe.hosts[stage], host.Name)
 	}
-	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[rendezvousKey]int{}}
+	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[syncPointKey]int{}}
 }
 
 // Task adds a task. Late means that hosts are already running.
@@ -74,13 +74,13 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		s.after = f.last
 		return s, w.once
 	}
-	s.rendezvous = f.rendezvousAt(w.Node.Place, w.sum)
+	s.syncPoint = f.syncPointAt(w.Node.Place, w.sum)
 	f.singles, f.play.recipe.singles = append(f.singles, s), append(f.play.recipe.singles, s)
 	return s, nil
 }
 
-func (f *Frame) rendezvousAt(at value.Place, sum string) *rendezvous {
-	key := rendezvousKey{stage: f.stage, place: at, sum: sum}
+func (f *Frame) syncPointAt(at value.Place, sum string) *syncPoint {
+	key := syncPointKey{stage: f.stage, place: at, sum: sum}
 	f.times[key]++
 	key.time = f.times[key]
 	f.last = f.play.recipe.take(key, f.last)
@@ -100,8 +100,8 @@ func (f *Frame) Seal() (err error) {
 func (f *Frame) Open() program.Flow {
 	flow := f.flow(f.play.gather.Name, []int{0}, nil)
 	flow.First = func(host string) []*program.Step {
-		w := &walker{Play: f.play, host: host, in: &seat{frame: f, around: &program.Surroundings{}, position: []int{0}}}
-		sc := w.in.scope(f.play)
+		w := &walker{Play: f.play, host: host, inRecipe: &recipePosition{frame: f, around: &program.Surroundings{}, position: []int{0}}}
+		sc := w.inRecipe.scope(f.play)
 		l, err := w.login(host, sc, &keywords{view: w.variables(sc, nil)}, vars.Scope{})
 		if _, simulated := program.Simulated(f.play.run.options.Context); err != nil || simulated {
 			return nil
@@ -129,14 +129,14 @@ func (f *Frame) becomes() bool {
 // walk gives work, which may be nil, a walker that continues where the host's previous one has ended.
 func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surroundings, place []int, work func(*walker) error) error {
 	if f.memory != around.Memory {
-		f.memory, f.kept = around.Memory, kept{}
+		f.memory, f.saved = around.Memory, walkerState{}
 	}
 	if f.play.recipe != nil {
 		f.play.run.resume(around.Memory)
 	}
 	var handled error
 	err := f.play.walk(ctx, d, func(w *walker) error {
-		w.in = &seat{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.kept.assigned, output: program.Outputs(ctx)}
+		w.inRecipe = &recipePosition{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.saved.assigned, output: program.Outputs(ctx)}
 		err := f.resume(w, work)
 		if failed, ok := err.(*failure); ok && around.Handled {
 			w.noteFailed(failed)
@@ -151,16 +151,18 @@ func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surr
 }
 
 func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
-	sc := w.in.scope(w.Play)
+	sc := w.inRecipe.scope(w.Play)
 	w.startShell(sc)
-	w.run.with(w.host, func(h *hostState) { w.in.shell = h.shell })
-	w.public, w.finished, w.handlers = f.kept.public, f.kept.finished, f.kept.handlers
-	if f.kept.doubt != nil {
-		w.check.mayEnd(f.kept.doubt)
+	w.run.with(w.host, func(h *hostState) { w.inRecipe.shell = h.shell })
+	w.public, w.finished, w.handlers = f.saved.public, f.saved.finished, f.saved.handlers
+	if f.saved.mayHaveEnded != nil {
+		w.check.mayEnd(f.saved.mayHaveEnded)
 	}
-	defer func() { f.kept = kept{w.public, w.finished, w.handlers, w.checked().doubt, w.in.assigned, true} }()
-	defer w.expect((*walker).goOn)()
-	if !f.kept.opened && w.recipe != nil {
+	defer func() {
+		f.saved = walkerState{w.public, w.finished, w.handlers, w.checked().mayHaveEnded, w.inRecipe.assigned, true}
+	}()
+	defer w.pushContinuation((*walker).speculateLaterSteps)()
+	if !f.saved.opened && w.recipe != nil {
 		err = f.open(w, sc)
 	}
 	if err != nil || work == nil {
@@ -168,7 +170,7 @@ func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 	}
 	f.takeNotices(w)
 	err = work(w)
-	if _, failed := err.(*failure); err == nil || failed && w.in.around.Handled {
+	if _, failed := err.(*failure); err == nil || failed && w.inRecipe.around.Handled {
 		err = cmp.Or(f.dropWithdrawn(w), err)
 	}
 	f.giveNotices(w)
@@ -178,7 +180,7 @@ func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 // open does what a play does before its first task.
 func (f *Frame) open(w *walker, sc *scope) error {
 	for _, s := range f.singles {
-		if s.refusal != nil && !w.in.simulates() {
+		if s.refusal != nil && !w.inRecipe.simulates() {
 			return w.driver.Report(program.Verdict{ID: sc.id(), Title: s.Title, Err: s.refusal})
 		}
 	}
@@ -186,8 +188,8 @@ func (f *Frame) open(w *walker, sc *scope) error {
 	for _, s := range f.singles {
 		w.addImports(s)
 	}
-	if w.in.simulates() {
-		w.affect(func(s vars.State) vars.State { return s.WithFacts(f.Facts).WithSomeFacts(simulatedHost) })
+	if w.inRecipe.simulates() {
+		w.changeVars(func(s vars.State) vars.State { return s.WithFacts(f.Facts).WithSomeFacts(simulatedHost) })
 		return nil
 	}
 	w.run.vars.CacheFacts(w.host)
@@ -198,17 +200,17 @@ func (f *Frame) open(w *walker, sc *scope) error {
 	return w.task(w.gather, sc.below(0))
 }
 
-// goOn takes a lookahead through the host's later tasks. Their changes are never chained, since the
+// speculateLaterSteps takes a lookahead through the host's later tasks. Their changes are never chained, since the
 // engine may have other work in between.
-func (w *walker) goOn() error {
-	for step := range w.in.around.Later {
+func (w *walker) speculateLaterSteps() error {
+	for step := range w.inRecipe.around.Later {
 		s, ok := step.Flow.Call.Source.(*Single)
-		if !ok || s.frame != w.in.frame {
+		if !ok || s.frame != w.inRecipe.frame {
 			continue
 		}
-		w.unsure()
-		w.in, w.filter = new(*w.in), step.Flow.Filter
-		w.in.position = positionOf(step)
+		w.endChain()
+		w.inRecipe, w.filter = new(*w.inRecipe), step.Flow.Filter
+		w.inRecipe.position = positionOf(step)
 		if err := w.runSingle(s, step); err != nil {
 			return err
 		}
@@ -225,7 +227,7 @@ func positionOf(s *program.Step) (position []int) {
 }
 
 // scope returns what the recipe passes on to a task.
-func (in *seat) scope(p *Play) *scope {
+func (in *recipePosition) scope(p *Play) *scope {
 	sc := p.scope()
 	sc.position, sc.rescuable, sc.cleansUp = in.position, in.around.Handled, in.around.CleansUp
 	if in.frame.becomes() {
@@ -235,8 +237,8 @@ func (in *seat) scope(p *Play) *scope {
 }
 
 // adapt returns a shell as the engine knows it. The recipe may reach its host in a way that no variable
-// describes. The seat may be nil.
-func (in *seat) adapt(shell inventory.Host) inventory.Host {
+// describes. The position may be nil.
+func (in *recipePosition) adapt(shell inventory.Host) inventory.Host {
 	if in == nil || !sameConnection(withoutBecome(shell.Connection), withoutBecome(in.shell)) {
 		return shell
 	}
@@ -247,8 +249,8 @@ func (in *seat) adapt(shell inventory.Host) inventory.Host {
 	return own
 }
 
-// refusal returns why a task cannot run in a Go recipe, or nil. The seat may be nil.
-func (in *seat) refusal(t *project.Task, sc *scope) error {
+// refusal returns why a task cannot run in a Go recipe, or nil. The position may be nil.
+func (in *recipePosition) refusal(t *project.Task, sc *scope) error {
 	if in == nil || in.simulates() {
 		return nil
 	}

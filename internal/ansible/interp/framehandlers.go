@@ -22,7 +22,7 @@ import (
 func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.Interpreted {
 	s := f.declared[w.Title]
 	if s == nil {
-		s = &Single{frame: f, rendezvous: f.rendezvousAt(w.Node.Place, w.sum)}
+		s = &Single{frame: f, syncPoint: f.syncPointAt(w.Node.Place, w.sum)}
 		f.declared[w.Title], f.singles, f.play.recipe.singles = s, append(f.singles, s), append(f.play.recipe.singles, s)
 	}
 	s.Written = w
@@ -36,14 +36,14 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 
 // addHandlers gives the walker the recipe's handlers, before any others.
 func (f *Frame) addHandlers(w *walker) {
-	for i, declared := range w.in.around.Step.Flow.Call.Handlers {
+	for i, declared := range w.inRecipe.around.Step.Flow.Call.Handlers {
 		h := handler{marker: declared.Name, usage: &usage{}}
 		if s := f.declared[declared.Name]; s != nil {
 			h.task, h.scope = s.Task, w.scopeOf(s)
 			// No task may have passed on what the role has assigned.
 			h.scope.locals, h.scope.params = withLocals(s.Vars.Set, s.Vars.Locals), extend(h.scope.params, s.Vars.Included)
 		} else {
-			h.task, h.scope, h.script = &project.Task{}, w.in.scope(w.Play), &w.in.around.Step.Flow.Call.Handlers[i]
+			h.task, h.scope, h.script = &project.Task{}, w.inRecipe.scope(w.Play), &w.inRecipe.around.Step.Flow.Call.Handlers[i]
 			h.task.Name = declared.Name
 		}
 		h.scope.handler, h.scope.rescuable = true, false
@@ -54,7 +54,7 @@ func (f *Frame) addHandlers(w *walker) {
 // takeNotices tells the walker what the recipe's other steps have done to its handlers. The engine also
 // runs those in Go for earlier runs; the others claim their records.
 func (f *Frame) takeNotices(w *walker) {
-	for i, n := range w.in.around.Notices {
+	for i, n := range w.inRecipe.around.Notices {
 		h := &w.handlers[i]
 		if h.script != nil {
 			h.notifications, n.Now = notifications{}, n.Now || n.Earlier
@@ -71,8 +71,8 @@ func (f *Frame) takeNotices(w *walker) {
 
 // giveNotices is the reverse of takeNotices.
 func (f *Frame) giveNotices(w *walker) {
-	for i := range w.in.around.Notices {
-		h, n := &w.handlers[i], &w.in.around.Notices[i]
+	for i := range w.inRecipe.around.Notices {
+		h, n := &w.handlers[i], &w.inRecipe.around.Notices[i]
 		switch {
 		case h.script == nil: // it may have a record of its own instance, which the walker keeps
 			n.Now = n.Now && h.notified
@@ -107,12 +107,12 @@ func (w *walker) runScript(h handler, at *scope) error {
 	v := program.Verdict{ID: at.id(), Title: m.String(), Handler: true, Rescued: at.rescuable}
 	if !h.notified {
 		v.Waits = h.maybe
-		if w.in.simulates() {
+		if w.inRecipe.simulates() {
 			return nil
 		}
 		return w.driver.Report(v)
 	}
-	if err := w.others.useShell(w, inventory.Host{Connection: w.in.shell}); err != nil {
+	if err := w.others.useShell(w, inventory.Host{Connection: w.inRecipe.shell}); err != nil {
 		return err
 	}
 	o, err := w.driver.Do(&program.Step{ID: v.ID, Kind: program.Handler, Title: v.Title, Task: m, Marker: &m, Handles: true}, nil)
@@ -135,17 +135,17 @@ func (w *walker) runScript(h handler, at *scope) error {
 
 // flush implements [program.Flush].
 type flush struct {
-	frame      *Frame
-	rendezvous *rendezvous // nil for the last one, and during the run
-	last       bool
+	frame     *Frame
+	syncPoint *syncPoint // nil for the last one, and during the run
+	last      bool
 }
 
 // Flush implements [program.Frame].
 func (f *Frame) Flush(at program.Caller) program.Flush {
 	if program.Built(f.play.run.options.Context) {
-		return flush{frame: f, rendezvous: f.last}
+		return flush{frame: f, syncPoint: f.last}
 	}
-	return flush{frame: f, rendezvous: f.rendezvousAt(value.Place{File: at.String()}, "")}
+	return flush{frame: f, syncPoint: f.syncPointAt(value.Place{File: at.String()}, "")}
 }
 
 // Last implements [program.Frame].
@@ -155,21 +155,21 @@ func (l flush) place(within int) []int {
 	switch {
 	case l.last:
 		return []int{math.MaxInt, within}
-	case l.rendezvous == nil:
+	case l.syncPoint == nil:
 		return []int{0, math.MaxInt, within}
 	}
-	return []int{l.rendezvous.rank, math.MaxInt, within}
+	return []int{l.syncPoint.rank, math.MaxInt, within}
 }
 
 func (l flush) Handler(name string) program.Flow {
 	s := l.frame.declared[name]
 	m := program.Marker{Name: name, Action: program.Interpreted{}}
-	flow := l.frame.flow(m.String(), l.place(s.rendezvous.rank), func(w *walker) error {
+	flow := l.frame.flow(m.String(), l.place(s.syncPoint.rank), func(w *walker) error {
 		i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.marker == name })
 		if l.last {
 			w.claim(i)
 		}
-		return w.runHandler(i, w.in.scope(w.Play))
+		return w.runHandler(i, w.inRecipe.scope(w.Play))
 	})
 	flow.Call.StandIn = m
 	return flow
@@ -177,6 +177,6 @@ func (l flush) Handler(name string) program.Flow {
 
 func (l flush) Rest() program.Flow {
 	return l.frame.flow("other handlers", l.place(math.MaxInt), func(w *walker) error {
-		return w.flush(w.in.scope(w.Play), l.last)
+		return w.flush(w.inRecipe.scope(w.Play), l.last)
 	})
 }

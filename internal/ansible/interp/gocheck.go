@@ -54,9 +54,9 @@ type rehearsed struct {
 // Play goes through the next play of the run.
 func (h *Rehearsal) Play(p *Play, hosts []string) {
 	conditional, mayEnd := map[value.Place]bool{}, false
-	h.forget("ansible_failed_task", "ansible_failed_result")
+	h.markUnknown("ansible_failed_task", "ansible_failed_result")
 	for _, q := range p.tree.Prompts {
-		h.forget(q.Name)
+		h.markUnknown(q.Name)
 	}
 	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
 		t, sc := v.task, v.scope
@@ -68,7 +68,7 @@ func (h *Rehearsal) Play(p *Play, hosts []string) {
 			h.note(p, v)
 		case sc.keywords.RunOnce != nil || sc.keywords.NoLog != nil: // few hosts may run its code, or its errors may show a secret
 			h.doubt()
-		case !v.selected || mayEnd || sc.keywords.IgnoreErrors != nil || slices.ContainsFunc(sc.guessed, func(at value.Place) bool { return conditional[at] }):
+		case !v.selected || mayEnd || sc.keywords.IgnoreErrors != nil || slices.ContainsFunc(sc.followedIncludes, func(at value.Place) bool { return conditional[at] }):
 			h.doubt()
 		default:
 			h.role(p, sc, hosts)
@@ -76,7 +76,7 @@ func (h *Rehearsal) Play(p *Play, hosts []string) {
 	})
 }
 
-func (h *Rehearsal) forget(names ...string) {
+func (h *Rehearsal) markUnknown(names ...string) {
 	for _, name := range names {
 		h.state = h.state.WithSet(name, jinja.Unknown{Cause: theRun})
 	}
@@ -88,9 +88,9 @@ func (h *Rehearsal) doubt() { h.state, h.doubts = h.state.WithUnknownNames(theRu
 func (h *Rehearsal) note(p *Play, v foundTask) {
 	t := v.task
 	if t.Register != nil {
-		h.forget(t.Register.Text)
+		h.markUnknown(t.Register.Text)
 		for _, e := range t.Register.Pairs {
-			h.forget(e.Key)
+			h.markUnknown(e.Key)
 		}
 	}
 	m, native := p.run.modules[t.Module]
@@ -99,7 +99,7 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 	case t.Module == "set_fact":
 		for _, args := range t.Args {
 			for _, e := range args.Pairs {
-				h.forget(e.Key)
+				h.markUnknown(e.Key)
 				if jinja.IsTemplate(e.Key) {
 					h.doubt()
 				}
@@ -144,7 +144,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		}
 		doubts = doubts || !sure
 	}
-	h.forget(assigned...)
+	h.markUnknown(assigned...)
 	if doubts {
 		h.doubt()
 	}
@@ -154,9 +154,9 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 func (w *walker) early(sc *scope) (l vars.Scope, complete bool) {
 	complete = w.readVarsFiles(w.scope()) == nil
 	l = w.layers(sc, nil)
-	l.Magic, l.Foreign = earlyMagic{l.Magic}, w.unsure
+	l.Magic, l.Foreign = earlyMagic{l.Magic}, w.endChain
 	l.Gather = func(*inventory.Host) (vars.State, error) {
-		w.unsure()
+		w.endChain()
 		return vars.State{}, jinja.Unknown{Cause: theFacts}
 	}
 	return l, complete

@@ -157,12 +157,12 @@ func (c *call) warnOfNamesakes(s *program.Step) {
 	}
 }
 
-// foreseeHandlers adds those of the Go roles that the host has not reached.
-func (w *walker) foreseeHandlers() {
+// addGoHandlerNames adds those of the Go roles that the host has not reached.
+func (w *walker) addGoHandlerNames() {
 	for i := range w.handlers {
 		if h := w.handlers[i]; h.isStandIn() && !h.declared {
 			sc := h.scope.enter(&h.task.Keywords)
-			work, _ := w.foresee(sc) // the role reports it, if the host reaches it
+			work, _ := w.buildLeniently(sc) // the role reports it, if the host reaches it
 			list := w.translator(work, sc).handlers()
 			for j, t := range list {
 				list[j] = &project.Task{Keywords: h.task.Keywords, Action: project.GoHandlers, Module: project.GoHandlers, Listen: t.Listen}
@@ -173,8 +173,8 @@ func (w *walker) foreseeHandlers() {
 	}
 }
 
-// runForeseenHandler includes the handler as the role declares it now.
-func runForeseenHandler(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
+// runGoHandlerByName includes the handler as the role declares it now.
+func runGoHandlerByName(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	work, err := c.buildKnowing()
 	if err != nil {
 		return nil, err
@@ -217,7 +217,7 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 		w.handlers[i].own = nil
 		return nil
 	}
-	w.unsure()
+	w.endChain()
 	w.claim(i)
 	h, task, step := w.handlers[i], *t, *code.Step
 	own := *code

@@ -78,7 +78,7 @@ const maxFactRounds = 8
 func goActions() map[string]action {
 	return map[string]action{
 		project.GoRole:     {includes: true, run: runGoRole},
-		project.GoHandlers: {includes: true, run: runForeseenHandler},
+		project.GoHandlers: {includes: true, run: runGoHandlerByName},
 		goAfter:            {includes: true, run: runBranch},
 	}
 }
@@ -130,8 +130,8 @@ func (w *walker) build(sc *scope, a Arrival) (*GoWork, error) {
 	return work, err
 }
 
-// foresee returns what the scope's role would do now, whatever is wrong with its variables. It has no effects.
-func (w *walker) foresee(sc *scope) (*GoWork, error) {
+// buildLeniently returns what the scope's role would do now, whatever is wrong with its variables. It has no effects.
+func (w *walker) buildLeniently(sc *scope) (*GoWork, error) {
 	layers := w.layers(sc, nil)
 	layers.Ahead, layers.Record = true, nil
 	a := w.arrival(sc, layers)
@@ -180,7 +180,7 @@ func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]stri
 		}
 		found[name] = o.Before
 	}
-	if c.sure() {
+	if c.isCertain() {
 		c.run.with(c.host, func(h *hostState) { h.goFacts = found })
 	}
 	return found, nil
@@ -221,25 +221,25 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	if t.err != nil {
 		return nil, invalidError{t.err}
 	}
-	role, doubt := c.scope.role(), c.outer.unknown
+	role, doubt := c.scope.role(), c.outer.reachUnknown
 	if err := c.include(t.including(list), true); err != nil {
 		return nil, err
 	}
-	run := c.then
-	c.then = func(w *walker) error {
+	run := c.followUp
+	c.followUp = func(w *walker) error {
 		w.declare(role, extend(handlers, t.conditions...))
 		assign := func(w *walker) error {
 			if edits := vars.Record(nil, work.Assigned.Assign); doubt == nil && len(edits) > 0 {
-				w.affect(work.Assigned.Assign)
+				w.changeVars(work.Assigned.Assign)
 			} else if doubt != nil {
 				for name := range work.Assigned.Set.All {
-					w.forget([]string{name.(string)}, doubt.Cause)
+					w.markUnknown([]string{name.(string)}, doubt.Cause)
 				}
-				w.forgetRoles([]*project.Role{{Vars: &work.Assigned.Included}}, *doubt)
+				w.markRolesUnknown([]*project.Role{{Vars: &work.Assigned.Included}}, *doubt)
 			}
 			return nil
 		}
-		done := w.expect(assign)
+		done := w.pushContinuation(assign)
 		err := run(w)
 		done()
 		if err == nil || err == errEndRole {
@@ -256,7 +256,7 @@ func (w *walker) selectsGoRole(sc *scope, k *keywords) bool {
 	if w.started && w.filter.Selects(k.tags(sc)) {
 		return true
 	}
-	work, err := w.foresee(sc)
+	work, err := w.buildLeniently(sc)
 	if len(work.Needs) > 0 || errors.As(err, new(*NotCompiledError)) {
 		return true
 	}
@@ -278,6 +278,6 @@ func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {
 		if b := t.Block; b != nil {
 			return w.selectsAny(slices.Concat(b.Tasks, b.Rescue, b.Always), sc)
 		}
-		return w.selects(t, sc, &keywords{view: w.quietly(sc, nil)})
+		return w.selects(t, sc, &keywords{view: w.quietVariables(sc, nil)})
 	})
 }

@@ -48,7 +48,7 @@ type translator struct {
 }
 
 func (w *walker) translator(work *GoWork, sc *scope) *translator {
-	inherited, filter := (&keywords{view: w.quietly(sc, nil)}).tags(sc), w.filter
+	inherited, filter := (&keywords{view: w.quietVariables(sc, nil)}).tags(sc), w.filter
 	return &translator{
 		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]int{},
 		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },

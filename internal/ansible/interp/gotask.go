@@ -153,7 +153,7 @@ func (w *walker) resultOf(work *GoWork, name string) (all program.Result, unknow
 func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	code := c.task.Code.(*goStep)
 	result, unknown := c.resultOf(code.of.work, code.Branch.Of)
-	results, guesses := []program.Result{result}, c.outer.unknown != nil
+	results, guesses := []program.Result{result}, c.outer.reachUnknown != nil
 	switch {
 	case guesses:
 		results = []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}}
@@ -186,12 +186,12 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	if err := c.include(t.including(list), true); err != nil {
 		return nil, err
 	}
-	run := c.then
-	c.then = func(w *walker) error {
+	run := c.followUp
+	c.followUp = func(w *walker) error {
 		w.declare(t.role, t.conditions)
 		for i := range w.handlers {
 			if h := &w.handlers[i]; guesses && h.owner != nil && h.scope.role() == t.role && h.maybe == nil { // another result may notify any
-				h.maybe = *c.outer.unknown
+				h.maybe = *c.outer.reachUnknown
 			}
 		}
 		return run(w)

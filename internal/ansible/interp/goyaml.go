@@ -70,6 +70,6 @@ func writtenHandler(task *project.Task, y *GoYAML) *project.Task {
 // assignFor gives the host the variables that the role had assigned when it added a step.
 func (w *walker) assignFor(code *goStep) {
 	if code.own != nil && len(vars.Record(nil, code.own.Assign)) > 0 {
-		w.affect(code.own.Assign)
+		w.changeVars(code.own.Assign)
 	}
 }

@@ -43,9 +43,9 @@ type notifications struct {
 	maybe     error       // check mode: why it may be notified
 	inherited *jinja.Dict // the values of the carryovers that have notified it
 
-	own      []notification // as they are on the host, one for each record
-	earlier  []earlierRun
-	stranded []earlierRun // this run cannot do them
+	own         []notification // as they are on the host, one for each record
+	earlier     []earlierRun
+	keptPending []earlierRun // this run cannot do them
 }
 
 // addHandlers adds handlers. Those of a role that is used again get its new variables.
@@ -59,7 +59,7 @@ func (w *walker) addHandlers(tasks []*project.Task, sc *scope) {
 		}
 		own := *sc
 		own.handler, own.rescuable, own.keywords.Notify = true, false, nil
-		own.unknown, own.unreported, own.carryover, own.steps = nil, false, nil, nil
+		own.reachUnknown, own.unreported, own.carryover, own.steps = nil, false, nil, nil
 		if i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.task == t }); i >= 0 {
 			w.handlers[i].scope, w.handlers[i].group, w.handlers[i].usage = &own, group, &usage{}
 		} else {
@@ -108,9 +108,9 @@ func (p *Play) countHandlers(tasks []*project.Task) {
 	}
 }
 
-// notified returns the handlers that the call notifies if it changes something, and an error
+// handlersToNotify returns the handlers that the call notifies if it changes something, and an error
 // for a name that none has.
-func (c *call) notified(k *keywords) (all []int, missing error) {
+func (c *call) handlersToNotify(k *keywords) (all []int, missing error) {
 	for _, n := range c.scope.keywords.Notify {
 		own := keywords{view: k.view}
 		for _, name := range own.strings(&n) {
@@ -123,7 +123,7 @@ func (c *call) notified(k *keywords) (all []int, missing error) {
 		k.err = cmp.Or(k.err, own.err)
 	}
 	if missing != nil && c.run.options.Settings.MissingHandlersWarn {
-		if !c.hidden() {
+		if !c.hasNoLog() {
 			c.notice(warning.MissingHandler.Label(missing.Error()))
 		}
 		return all, nil
@@ -168,15 +168,15 @@ func (h handler) answers(notification, name string) bool {
 	return notification == name || r != nil && (notification == r.Name+" : "+name || notification == h.scope.qualified(name))
 }
 
-// record notifies the handlers of a call that has changed something, and brings the records
+// notifyHandlers notifies the handlers of a call that has changed something, and brings the records
 // on the host in line with that. A handler that an earlier run has left pending is due from
 // the task that notifies it. A call that has failed notifies none, but leaves them pending
 // if the host stops there.
-func (c *call) record(o *outcome) error {
+func (c *call) notifyHandlers(o *outcome) error {
 	var mark, unmark []program.Record
 	var first []int
 	changed, goesOn, waits := o.changed && !c.failed, o.err == nil || c.scope.rescuable, o.waits
-	if changed && c.fallible && c.mayFail() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
+	if changed && c.mayFailInRun && c.ignoresErrors() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
 		changed, waits = false, jinja.Unknown{Cause: c.mention()}
 	}
 	for _, i := range c.notify {
@@ -194,18 +194,18 @@ func (c *call) record(o *outcome) error {
 		case c.ahead != nil:
 		case changed:
 			n := c.notification(i)
-			if isNew := h.add(n); isNew && (!c.marked || c.failedStep) {
+			if isNew := h.add(n); isNew && (!c.handlersRecorded || c.failedStep) {
 				mark = append(mark, c.recordOf(h, n))
 			}
-		case c.marked && goesOn: // a step has written a record that is not needed
+		case c.handlersRecorded && goesOn: // a step has written a record that is not needed
 			if r, needed := h.current(c.notification(i).name); !needed {
 				unmark = append(unmark, r)
 			} else if len(r.Notes) > 0 {
 				mark = append(mark, r)
 			}
 		}
-		if left := c.scope.carryover; changed && left != nil {
-			h.inherited = withLocals(h.inherited, left.values)
+		if carry := c.scope.carryover; changed && carry != nil {
+			h.inherited = withLocals(h.inherited, carry.values)
 		}
 		h.notified = h.notified || changed
 	}
@@ -216,16 +216,16 @@ func (c *call) record(o *outcome) error {
 // flush runs the notified handlers in the order of their definition. The last flush of a
 // whole play also runs those that an earlier run has left pending.
 func (w *walker) flush(sc *scope, last bool) error {
-	w.unsure() // only the real walk knows what earlier runs have left pending
+	w.endChain() // only the real walk knows what earlier runs have left pending
 	if last && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
-		w.foreseeHandlers()
+		w.addGoHandlerNames()
 		for i := range w.handlers {
 			if h := w.handlers[i]; !h.isStandIn() && !h.isCondition() {
 				w.claim(i)
 			}
 		}
 	}
-	defer w.expect(func(a *walker) error { return a.flush(sc, false) })()
+	defer w.pushContinuation(func(a *walker) error { return a.flush(sc, false) })()
 	for pass := 1; slices.ContainsFunc(w.handlers, handler.due); pass++ {
 		if pass > maxPasses {
 			return errors.New("the handlers keep notifying each other")
@@ -254,41 +254,41 @@ func (w *walker) runHandler(i int, at *scope) error {
 	if !h.due() {
 		return nil
 	}
-	w.handlers[i].notifications = (notifications{stranded: h.stranded})
+	w.handlers[i].notifications = (notifications{keptPending: h.keptPending})
 	if h.script != nil {
 		return w.runScript(h, at)
 	}
-	run := func(in, at *scope, left *carryover, values *jinja.Dict) error {
+	run := func(in, at *scope, carry *carryover, values *jinja.Dict) error {
 		sc := *in
 		sc.position, sc.cleansUp, sc.rescuable, sc.inBlock = at.position, at.cleansUp, at.rescuable, at.inBlock
-		sc.carryover, sc.locals = left, withLocals(sc.locals, values)
-		if left == nil && !h.notified {
-			sc.doubt = &program.Waiting{Why: h.maybe}
+		sc.carryover, sc.locals = carry, withLocals(sc.locals, values)
+		if carry == nil && !h.notified {
+			sc.notifyUnknown = &program.Waiting{Why: h.maybe}
 		}
 		t := h.task
-		if left == nil {
+		if carry == nil {
 			_, remove := w.recordsAfter(i, h.notifications)
 			sc.lastRun = &lastRun{t, remove}
 		}
-		if left != nil && left.waived {
+		if carry != nil && carry.conditionWaived {
 			t = new(*t)
-			t.When, sc.keywords.When, left.task = nil, nil, t
+			t.When, sc.keywords.When, carry.task = nil, nil, t
 		}
 		return w.task(t, &sc)
 	}
 	carried, covered := w.carryovers(h)
 	today := h.notified || h.maybe != nil && !slices.ContainsFunc(carried, (*carryover).isPlain)
-	for n, left := range carried {
+	for n, carry := range carried {
 		place, executed := at, w.executed
 		if today || n < len(carried)-1 {
 			place = at.below(0, n+1)
 		}
-		if left.lacks == nil {
-			if err := run(left.scope, place, left, left.values); err != nil {
+		if carry.missing == nil {
+			if err := run(carry.scope, place, carry, carry.values); err != nil {
 				return err
 			}
 		}
-		w.settleCarryover(i, left, place, w.executed > executed)
+		w.settleCarryover(i, carry, place, w.executed > executed)
 	}
 	executed := w.executed
 	if today {
@@ -296,9 +296,9 @@ func (w *walker) runHandler(i int, at *scope) error {
 			return err
 		}
 	}
-	for _, left := range covered {
-		left.worked = true // as far as this run's values ask for
-		w.settleCarryover(i, left, at, w.executed > executed)
+	for _, carry := range covered {
+		carry.worked = true // as far as this run's values ask for
+		w.settleCarryover(i, carry, at, w.executed > executed)
 	}
 	return w.clearRecords(i, h.notifications)
 }

@@ -58,25 +58,25 @@ func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
 	c := h.call
 	for i, s := range steps {
-		o, err = c.attempt(to, s, func(changing bool, peek program.Speculate) {
-			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, extend(steps[i+1:], h.next...), changing) })
+		o, err = c.doStep(to, s, func(changing bool, submit program.Speculate) {
+			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
-		c.reached++
+		c.stepsReached++
 		c.warnOfForeignLinks(o)
 		if o.Planned && !s.DryRun {
-			c.fallible, c.plannedSteps = c.fallible || !o.Exact, append(c.plannedSteps, s)
+			c.mayFailInRun, c.plannedSteps = c.mayFailInRun || !o.Exact, append(c.plannedSteps, s)
 		}
-		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
+		c.commandSkipped = c.commandSkipped || o.Planned && s.DryRun && s.Task.Probe() == ""
 		if to.local && (o.Planned && (!o.Exact || c.driver.Shared()) && !s.DryRun && !s.Harmless || isUnknown(err)) {
 			c.others.setPending(c.walker, &c.run.localPending)
 		}
 		if text, _ := warning.Split(o.Change.Warning); text != "" {
 			c.warnings = append(c.warnings, text)
 		}
-		c.marked = c.marked || len(s.Notify) > 0 && (err != nil || o.Changed && !o.Planned)
+		c.handlersRecorded = c.handlersRecorded || len(s.Notify) > 0 && (err != nil || o.Changed && !o.Planned)
 		if err = classify(err); o.Cut && !isFatal(err) {
-			o, err = c.refuseCut(o, err)
+			o, err = c.refuseTruncated(o, err)
 		}
 		if err != nil {
 			c.failedStep = true
@@ -105,7 +105,7 @@ func (c *call) withoutOutput() error {
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{
-		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Place: t.Place.String(), Err: c.locate(errOutputLost),
+		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Place: t.Place.String(), Err: c.withPlace(errOutputLost),
 	})}
 }
 
@@ -118,8 +118,8 @@ func classify(err error) error {
 	return fatalError{err}
 }
 
-// peek is converge for a lookahead. It names all steps, even if the outcome of one is not known.
-func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first error) {
+// speculate is converge for a lookahead. It names all steps, even if the outcome of one is not known.
+func (h *host) speculate(a *walker, steps []*program.Step) (o module.Outcome, first error) {
 	for _, s := range steps {
 		if a.ahead.ended || s.Probing.Awaits {
 			return o, fatalError{program.ErrEnough}
@@ -128,13 +128,13 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 			return o, &program.Waiting{Why: errors.New("it is not probed ahead of time")}
 		}
 		var err error
-		if o, err = a.ahead.peek(s, a.ahead.confidence()); err == program.ErrEnough {
+		if o, err = a.ahead.submit(s, a.ahead.confidence()); err == program.ErrEnough {
 			return o, fatalError{err}
 		}
 		first = cmp.Or(first, err)
 		if a == h.call.walker {
 			h.call.changes, h.call.planned = h.call.changes || o.Changed, h.call.planned || o.Planned
-			h.call.assumed = o.Speculated
+			h.call.outcomeAssumed = o.Speculated
 		}
 	}
 	return o, first
@@ -142,32 +142,32 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 
 // probeAhead has a lookahead probe for a task whose outcome is of no use.
 func (h *host) probeAhead(t tasks.Task) {
-	h.call.ahead.guessed = true
+	h.call.ahead.conditionUnknown = true
 	_, _ = h.Do(t)
 }
 
-// assume takes a lookahead to the end of the call that the real walk is in.
-func (h *host) assume(a *walker, to *target, left []*program.Step, changing bool) error {
+// speculateRestOfCall takes a lookahead to the end of the call that the real walk is in.
+func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, changing bool) error {
 	c := h.call
-	a.ahead.certain, a.ahead.from = changing && c.foreseeable(true), to
-	if _, err := h.peek(a, left); isFatal(err) {
+	a.ahead.certain, a.ahead.from = changing && c.chainCanContinue(true), to
+	if _, err := h.speculate(a, left); isFatal(err) {
 		return err
 	}
-	guess := &jinja.Dict{}
+	speculated := &jinja.Dict{}
 	changed := (changing || c.changes) && !isFalse(c.task.ChangedWhen)
-	if !a.driver.Check() && !(a.ahead.certain && c.edits && a.hasCompany()) { // see [lookahead.finish]
-		guess.Set("changed", changed)
+	if !a.driver.Check() && !(a.ahead.certain && c.isEdit && a.hasOtherHosts()) { // see [lookahead.finish]
+		speculated.Set("changed", changed)
 	}
 	for _, i := range c.notify {
 		a.handlers[i].notified = a.handlers[i].notified || changed
 	}
-	if forget := c.forgetting(jinja.Unknown{Cause: c.mention()}); forget != nil {
+	if makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: c.mention()}); makeUnknown != nil {
 		if c.task.Module == "setup" && !a.state.Gathered() { // nearly everything depends on them
 			return program.ErrEnough
 		}
-		a.affect(forget)
+		a.changeVars(makeUnknown)
 	}
-	a.register(c.task, c.scope, c.locals, &partial{Dict: guess, cause: c.mention()})
+	a.register(c.task, c.scope, c.locals, &partialResult{Dict: speculated, cause: c.mention()})
 	return nil
 }
 
@@ -177,22 +177,22 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	k := keywords{view: c.view}
 	template := program.Step{
 		On: to.on, Exclusive: to.on != nil, User: to.login.Become.User,
-		Hidden: c.hidden(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
+		Hidden: c.hasNoLog(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
 		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
-	ordering := program.Ordering{RemovesRecords: c.settles()}
-	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
-		ordering.Edit, c.edits = editor.Edit, true
+	ordering := program.Ordering{RemovesRecords: c.recordsToClear()}
+	if editor, ok := soleEditor(ts); ok && c.stepCount == 0 && h.request != nil && h.request.Sole {
+		ordering.Edit, c.isEdit = editor.Edit, true
 	}
-	if c.audits(ts) {
-		ordering.ReadOnlyCommand, ordering.Relookahead = true, c.retrace
+	if c.isReadOnlyCommand(ts) {
+		ordering.ReadOnlyCommand, ordering.Relookahead = true, c.speculateFromStart
 	}
-	if c.hasCompany() {
-		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.limit != nil
+	if c.hasOtherHosts() {
+		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.maxFailPercentage != nil
 	}
-	template.Chains, template.Handles = c.chains(), c.scope.handler
+	template.Chains, template.Handles = c.canJoinChain(), c.scope.handler
 	template.ReadOnly = c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
 	template.Undecided = !isConstant(c.task.ChangedWhen)
@@ -236,14 +236,14 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		}
 		s := template
 		s.Task, s.ID = wrap(t), c.id
-		if c.steps > 0 {
-			s.ID = fmt.Sprintf("%s[#%d]", c.id, c.steps)
+		if c.stepCount > 0 {
+			s.ID = fmt.Sprintf("%s[#%d]", c.id, c.stepCount)
 		}
 		if c.bridged != nil { // a saved plan approves all its scripts or none
 			s.ID, s.Bridged, s.Source = c.id, true, c.bridged.Digest
 		}
 		s.Title = c.task.Action
-		if c.sure() {
+		if c.isCertain() {
 			s.Title, s.Site = c.title(), new(c.site())
 		}
 		if similar, ok := t.(module.Similar); ok {
@@ -256,7 +256,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()
 		}
-		c.steps++
+		c.stepCount++
 		steps = append(steps, &s)
 	}
 	return steps, nil
@@ -289,7 +289,7 @@ func (h *host) Reconnect(within time.Duration) error {
 
 func (h *host) Sleep(pause time.Duration) error {
 	c := h.call
-	c.unsure()
+	c.endChain()
 	if pause <= 0 {
 		return nil
 	}
@@ -329,7 +329,7 @@ func (h *host) Warn(warning string) { h.call.warn(warning) }
 // warn shows a warning, and adds it to the call's result.
 func (c *call) warn(warning string) {
 	c.warnings = append(c.warnings, warning)
-	if !c.hidden() {
+	if !c.hasNoLog() {
 		c.notice(c.task.Place.String() + ": " + warning)
 	}
 }

@@ -95,7 +95,7 @@ func (w *walker) leavesOneByOne(t *project.Task, sc *scope) bool {
 	if t.Module != "meta" || w.free || metaAction(t) != "end_host" {
 		return false
 	}
-	names, view := map[string]bool{}, w.quietly(sc, nil)
+	names, view := map[string]bool{}, w.quietVariables(sc, nil)
 	for _, n := range sc.keywords.When {
 		view.Mention(names, n, true)
 	}

@@ -77,7 +77,7 @@ func (c *call) include(included *project.Included, public bool) error {
 	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
 	}
-	c.then = func(w *walker) error {
+	c.followUp = func(w *walker) error {
 		for _, r := range included.Public {
 			if !slices.Contains(w.included, r) {
 				w.included = extend(w.included, r)
@@ -89,8 +89,8 @@ func (c *call) include(included *project.Included, public bool) error {
 		handlers := *sc
 		handlers.keywords.When = nil
 		w.addHandlers(included.Handlers, &handlers)
-		if w.divert != nil {
-			return w.divert(included.Tasks, sc)
+		if w.onInclude != nil {
+			return w.onInclude(included.Tasks, sc)
 		}
 		return w.list(included.Tasks, sc, 0)
 	}

@@ -151,8 +151,8 @@ func matches(pattern, text string) (bool, error) {
 	return m != nil, err
 }
 
-// forgetFile returns the effect of an include_vars that may or may not happen.
-func (c *call) forgetFile(unknown jinja.Unknown) effect {
+// unknownFileVariables returns the effect of an include_vars that may or may not happen.
+func (c *call) unknownFileVariables(unknown jinja.Unknown) varChange {
 	k, m := keywords{view: c.view}, c.run.modules["include_vars"]
 	args, err := m.Bind(c.arguments(&k, m, nil))
 	var included value.Node

@@ -76,7 +76,7 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 	s := &Single{Written: &Written{Task: &t}, frame: &Frame{play: p, host: host}}
 	var result any
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
-		w.affect(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })
+		w.changeVars(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })
 		err := w.runSingle(s, around.Step)
 		result, _ = w.state.Set(invocationResult)
 		return err

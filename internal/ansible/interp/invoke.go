@@ -26,15 +26,15 @@ func (c *call) invoke() (*jinja.Dict, error) {
 		c.compareWithRun(before)
 	}
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
-		err = c.mayBeFixed()
+		err = c.waitForEarlierChange()
 	}
-	if c.edits && c.planned && err == nil && c.ahead != nil && c.ahead.certain { // some keys are only what a check would show
+	if c.isEdit && c.planned && err == nil && c.ahead != nil && c.ahead.certain { // some keys are only what a check would show
 		raw = nil
 	}
-	if c.assumed {
+	if c.outcomeAssumed {
 		c.keepVerified(raw)
 	}
-	if c.unrun && err == nil {
+	if c.commandSkipped && err == nil {
 		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
 		maps.Copy(skipped, raw)
 		raw = skipped
@@ -46,7 +46,7 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if _, set := raw["changed"]; !set {
 		result.Set("changed", c.changes)
 	}
-	if _, set := raw["failed"]; !set && !(c.fallible && c.mayFail()) {
+	if _, set := raw["failed"]; !set && !(c.mayFailInRun && c.ignoresErrors()) {
 		result.Set("failed", err != nil)
 	}
 	if _, set := raw["msg"]; !set && err != nil {
@@ -72,17 +72,17 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	return result, err
 }
 
-// mayBeFixed returns the error of a call that fails at present, but perhaps not after the planned changes.
-func (c *call) mayBeFixed() error {
+// waitForEarlierChange returns the error of a call that fails at present, but perhaps not after the planned changes.
+func (c *call) waitForEarlierChange() error {
 	return &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Earlier())}
 }
 
-// mayFail reports whether the play goes on if the task fails, so that a check cannot assume
+// ignoresErrors reports whether the play goes on if the task fails, so that a check cannot assume
 // that it has succeeded.
-func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil }
+func (c *call) ignoresErrors() bool { return c.scope.keywords.IgnoreErrors != nil }
 
 func (c *call) dispatch() (module.Result, error) {
-	if err := cmp.Or(c.refusal(), c.in.refusal(c.task, c.scope)); err != nil {
+	if err := cmp.Or(c.refusal(), c.inRecipe.refusal(c.task, c.scope)); err != nil {
 		return nil, err
 	}
 	if result, ok, err := c.dispatchGo(); ok {
@@ -90,7 +90,7 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	k := keywords{view: c.view}
 	action := k.title(c.task.Action, c.task.Place)
-	if c.in.simulates() && c.run.actions[project.ShortName(action)].run == nil {
+	if c.inRecipe.simulates() && c.run.actions[project.ShortName(action)].run == nil {
 		return c.simulate(action)
 	} else if c.gathersOtherwise() {
 		return c.dispatchBridged("gather_facts", nil)
@@ -105,8 +105,8 @@ func (c *call) dispatch() (module.Result, error) {
 	checking := c.driver != nil && c.driver.Check()
 	readOnly := checking && c.declaredReadOnly(&k, m) // the check may run its command
 	if k.err != nil {
-		if a.run == nil && isUnknown(k.err) && c.mode().guess() {
-			c.sketch(m)
+		if a.run == nil && isUnknown(k.err) && c.mode().passesUnknown() {
+			c.speculateModule(m)
 		}
 		return nil, invalidError{k.err}
 	}
@@ -172,7 +172,7 @@ func (c *call) dispatch() (module.Result, error) {
 	default:
 		result, err = m.Run(request)
 	}
-	c.ran = request.Ran
+	c.ranInCheck = request.Ran
 	if args.Err() != nil {
 		result, err = nil, args.Err()
 	}
@@ -200,14 +200,14 @@ func (c *call) declaredReadOnly(k *keywords, m module.Module) bool {
 }
 
 // define changes the variables of the host or, with delegate_facts, of its delegate.
-func (c *call) define(e effect) {
+func (c *call) define(e varChange) {
 	k := keywords{view: c.view}
 	switch delegate := k.text(c.scope.keywords.DelegateTo); {
 	case delegate == "" || !k.bool(c.scope.keywords.DelegateFacts, false):
-		c.affect(e)
-		c.effects = append(c.effects, e)
+		c.changeVars(e)
+		c.varChanges = append(c.varChanges, e)
 	case delegate == c.host: // and no other host, even if the task runs once for all
-		c.affect(e)
+		c.changeVars(e)
 	default:
 		c.others.set(c.walker, delegate, e)
 	}

@@ -144,7 +144,7 @@ func (c *call) connection() (vars.Login, error) {
 		layers = c.delegateLayers(c.scope, c.locals)
 	}
 	l, err := c.login(name, c.scope, k, layers)
-	l.Become = l.Become && !c.asLogin
+	l.Become = l.Become && !c.asLoginUser
 	switch {
 	case err != nil || !l.Become:
 	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):

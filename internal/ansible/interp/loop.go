@@ -24,13 +24,13 @@ type loop struct {
 
 // loop calls the task's module once, or once for each item. Invalid is the error of a keyword.
 func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome {
-	c := call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), early: invalid}
+	c := call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), keywordErr: invalid}
 	c.newView()
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate()
 		return c.execute()
 	} else if t.Loop == nil {
-		return c.refuse()
+		return c.executeInvalid()
 	}
 	c.view = c.view.WithoutLoginKeywords()
 	k := keywords{view: c.view}
@@ -38,12 +38,12 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 		template: c, name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),
 		extended: k.bool(t.Loop.Extended, false), full: k.bool(t.Loop.ExtendedAllItems, true),
 	}
-	if c.early == nil {
-		l.items, c.early = itemsOf(t, c.view)
+	if c.keywordErr == nil {
+		l.items, c.keywordErr = itemsOf(t, c.view)
 	}
-	c.early = cmp.Or(c.early, k.err)
-	if c.early != nil {
-		return c.refuse(l.name, l.index, "ansible_loop")
+	c.keywordErr = cmp.Or(c.keywordErr, k.err)
+	if c.keywordErr != nil {
+		return c.executeInvalid(l.name, l.index, "ansible_loop")
 	}
 	l.template.itemMarks = c.view.Marks() | w.run.vars.InferBelow(l.name, l.items, secret.NoEvidence, vars.Whole)
 	l.marks = withMarks(sc.localMarks, l.template.itemMarks, l.name, "ansible_loop")
@@ -53,20 +53,20 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	return l.run(w, 0, nil)
 }
 
-// refuse settles a call that has an early error, and whose loop would define some names. In
+// executeInvalid settles a call that has an early error, and whose loop would define some names. In
 // check mode, the error does not count yet if it is unknown whether the task is skipped.
-func (c *call) refuse(names ...string) *outcome {
-	if isUnknown(c.early) {
-		c.unsure()
+func (c *call) executeInvalid(names ...string) *outcome {
+	if isUnknown(c.keywordErr) {
+		c.endChain()
 	}
-	if c.check != nil && !isUnknown(c.early) {
+	if c.check != nil && !isUnknown(c.keywordErr) {
 		k := keywords{view: c.view}
 		k.all(c.scope.keywords.When)
 		if isUnknown(k.err) {
-			c.early = k.err
+			c.keywordErr = k.err
 		}
 	}
-	if unknown, ok := errors.AsType[jinja.Unknown](c.early); ok && len(names) > 0 {
+	if unknown, ok := errors.AsType[jinja.Unknown](c.keywordErr); ok && len(names) > 0 {
 		c.locals = &jinja.Dict{}
 		for _, name := range names {
 			c.locals.Set(name, unknown)
@@ -97,14 +97,14 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 	t, sc := l.template.task, l.template.scope
 	all, notifier := &outcome{skipped: true}, w.notifierOf(sc)
 	failed, invalid := false, error(nil) // an error of break_when goes to the next item
-	defer w.expect(func(a *walker) error {
-		guess := &partial{Dict: jinja.DictOf("changed", false), cause: t.Name}
+	defer w.pushContinuation(func(a *walker) error {
+		speculated := &partialResult{Dict: jinja.DictOf("changed", false), cause: t.Name}
 		if a.ahead.certain { // then nothing may be guessed
-			guess.Delete("changed")
+			speculated.Delete("changed")
 		}
-		o := l.run(a, i+1, extend(results, any(l.label(guess, i))))
+		o := l.run(a, i+1, extend(results, any(l.label(speculated, i))))
 		if failed || notifier.missing || o.fatal != nil {
-			a.unsure()
+			a.endChain()
 		} else if a.ahead.certain { // the outcome lacks the earlier items
 			o.result = unknownResult(t)
 		}
@@ -122,15 +122,15 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.newView()
 		c.chooseDelegate()
 		k := keywords{view: c.view}
-		if c.limited(betweenItems) {
-			w.unsure()
+		if c.hasChainLimit(betweenItems) {
+			w.endChain()
 		}
 		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 {
 			if _, err := c.sleep(pause, "pausing between items"); err != nil {
 				return &outcome{fatal: err}
 			}
 		}
-		c.early = cmp.Or(k.err, invalid)
+		c.keywordErr = cmp.Or(k.err, invalid)
 		o := c.execute()
 		if o.fatal != nil {
 			return o
@@ -147,7 +147,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		l.dropOldFacts(results)
 		all.changed, all.skipped = all.changed || o.changed, all.skipped && o.skipped
 		all.err, all.waits = cmp.Or(all.err, o.err), cmp.Or(all.waits, o.waits)
-		all.effects, all.then = andThen(all.effects, o.effects), append(all.then, o.then...)
+		all.varChanges, all.followUps = appendChanges(all.varChanges, o.varChanges), append(all.followUps, o.followUps...)
 		if c.endsCarryover(o) {
 			break
 		}
@@ -161,7 +161,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		}
 	}
 	if lastSet != nil && w.ahead == nil {
-		inferResult(lastSet, lastResult, lastSet.hidden(), vars.Whole)
+		inferResult(lastSet, lastResult, lastSet.hasNoLog(), vars.Whole)
 	}
 	all.result = all.summary(slices.Clip(results), failed)
 	notifier.finish(w, all, failed)
@@ -246,8 +246,8 @@ func (l *loop) locals(i int) *jinja.Dict {
 
 // label adds the variables of the i-th item to its result.
 func (l *loop) label(result jinja.Mapping, i int) jinja.Mapping {
-	if p, ok := result.(*partial); ok {
-		return &partial{Dict: withLocals(p.Dict, l.locals(i)), cause: p.cause}
+	if p, ok := result.(*partialResult); ok {
+		return &partialResult{Dict: withLocals(p.Dict, l.locals(i)), cause: p.cause}
 	}
 	return withLocals(result.(*jinja.Dict), l.locals(i))
 }

@@ -30,14 +30,14 @@ func (n *loopNotifier) add(c *call, o *outcome) {
 	if len(c.scope.keywords.Notify) == 0 {
 		return
 	}
-	if c.missing != nil { // the loop fails if any item changes
+	if c.missingHandler != nil { // the loop fails if any item changes
 		n.missing = true
-		c.unsure()
+		c.endChain()
 	}
-	if (c.fallible || o.waits != nil) && c.mayFail() && !isFalse(c.task.FailedWhen) {
+	if (c.mayFailInRun || o.waits != nil) && c.ignoresErrors() && !isFalse(c.task.FailedWhen) {
 		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.mention()})
 	}
-	if !o.changed && o.waits == nil && (c.missing != nil || c.notifiesAnew()) {
+	if !o.changed && o.waits == nil && (c.missingHandler != nil || c.notifiesAnew()) {
 		n.unchanged = append(n.unchanged, c)
 	}
 }
@@ -51,17 +51,17 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 	for _, c := range n.unchanged {
 		switch {
 		case failed || !all.changed && all.waits == nil || all.err != nil || all.fatal != nil:
-		case c.missing != nil && all.changed:
+		case c.missingHandler != nil && all.changed:
 			all.err = w.driver.Report(program.Verdict{
-				ID: c.scope.id(), Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Rescued: c.scope.rescuable,
-				Place: c.task.Place.String(), Err: c.missing,
+				ID: c.scope.id(), Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Rescued: c.scope.rescuable,
+				Place: c.task.Place.String(), Err: c.missingHandler,
 			})
 		case !c.notifiesAnew():
 		case all.changed:
-			c.marked = false
-			all.fatal = c.record(&outcome{changed: true, result: all.result})
+			c.handlersRecorded = false
+			all.fatal = c.notifyHandlers(&outcome{changed: true, result: all.result})
 		default:
-			all.fatal = c.record(&outcome{waits: all.waits, result: all.result})
+			all.fatal = c.notifyHandlers(&outcome{waits: all.waits, result: all.result})
 		}
 	}
 	for i, before := range n.before {

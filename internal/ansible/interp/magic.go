@@ -131,10 +131,10 @@ func (m magic) ofRun(name string) (any, bool) {
 	case "ansible_play_hosts_all":
 		return w.batch.lists().all, true
 	case "ansible_play_hosts":
-		w.readOthers()
+		w.noteReadOfOtherHosts()
 		return w.batch.lists().healthy, true
 	case "ansible_play_batch", "play_hosts":
-		w.readOthers()
+		w.noteReadOfOtherHosts()
 		return w.batch.lists().batch, true
 	}
 	return nil, false

@@ -15,11 +15,11 @@ import (
 // mode is where an apply, a check and a lookahead differ on the way through a task, in the order of
 // that way. Its implementations are [applying], [check], [lookahead] and [simulating].
 type mode interface {
-	// equip says what a template may do, such as run a lookup with effects.
-	equip(w *walker, sc *scope, l *vars.Scope)
+	// configureTemplates says what a template may do, such as run a lookup with effects.
+	configureTemplates(w *walker, sc *scope, l *vars.Scope)
 
-	// guess reports whether the walker goes on although a condition or an argument is unknown.
-	guess() bool
+	// passesUnknown reports whether the walker goes on although a condition or an argument is unknown.
+	passesUnknown() bool
 
 	// skip accounts for a call that has a false condition, and shows it.
 	skip(c *call, because *value.Node)
@@ -57,7 +57,7 @@ func (w *walker) mode() mode {
 	case w.check != nil:
 		m = w.check
 	}
-	if w.in.simulates() {
+	if w.inRecipe.simulates() {
 		return simulating{m}
 	}
 	return m
@@ -66,7 +66,7 @@ func (w *walker) mode() mode {
 // applying is the mode that changes hosts.
 type applying struct{}
 
-func (applying) equip(w *walker, sc *scope, l *vars.Scope) {
+func (applying) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
 	l.Repeat = w.repeater(sc)
 	if w.onWorker() {
 		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
@@ -75,13 +75,13 @@ func (applying) equip(w *walker, sc *scope, l *vars.Scope) {
 	}
 }
 
-func (applying) guess() bool                                     { return false }
+func (applying) passesUnknown() bool                             { return false }
 func (applying) skip(c *call, because *value.Node)               { c.reportSkip(because, "") }
 func (applying) postpone(*call, program.Verdict, error) *outcome { return nil }
 func (applying) remember(*call, *outcome, []int)                 {}
 
 func (applying) order(c *call, t tasks.Task, o *program.Ordering) {
-	if overlapping, ok := t.(module.Overlapping); ok && c.hasCompany() {
+	if overlapping, ok := t.(module.Overlapping); ok && c.hasOtherHosts() {
 		o.Claims, o.Overlaps = overlapping.Overlaps()
 	}
 }

@@ -53,8 +53,8 @@ func (w *walker) perform(t *project.Task, outer, sc *scope, invalid error) *outc
 	before := w.state
 	o := w.observedLoop(t, outer, sc, invalid)
 	if o.failed() {
-		w.undo(before, o.effects)
-		o.effects = nil
+		w.undo(before, o.varChanges)
+		o.varChanges = nil
 	}
 	return o
 }
@@ -70,9 +70,9 @@ func (o *outcome) failed() bool {
 }
 
 // undo gives the variables that some effects have set their earlier values.
-func (w *walker) undo(earlier vars.State, effects []effect) {
+func (w *walker) undo(earlier vars.State, changes []varChange) {
 	var edits []vars.Edit
-	for _, e := range effects {
+	for _, e := range changes {
 		edits = vars.Record(edits, e)
 	}
 	if len(edits) > 0 {

@@ -81,7 +81,7 @@ func (w *walker) usageOf(h *handler) *usage {
 	u.work = map[string]bool{}
 	all, own := map[string]bool{}, []string{}
 	v := &visitor{play: w.Play, loader: w.run.quietLoader(nil), visit: func(found foundTask) {
-		t, k, view := found.task, &found.scope.keywords, w.quietly(found.scope, nil)
+		t, k, view := found.task, &found.scope.keywords, w.quietVariables(found.scope, nil)
 		nodes := slices.Concat(t.Args, k.Environment, k.Notify, []value.Node{{Kind: value.Text, Text: t.Name + t.Action}})
 		nodes = extendBy(extendBy(nodes, k.DelegateTo), k.BecomeUser)
 		if t.Loop != nil {
@@ -133,7 +133,7 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 	if len(u.work) == 0 {
 		return nil
 	}
-	view := w.quietly(sc.enter(&h.task.Keywords), nil)
+	view := w.quietVariables(sc.enter(&h.task.Keywords), nil)
 	digests := map[string]string{}
 	for _, name := range append([]string{renderedName}, u.names...) {
 		_, set := w.state.Set(name)
@@ -149,7 +149,7 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 		v, err := instanceValue(view, h, name)
 		text, _ := jinja.String(v)
 		_, isSwitch := value.ParseBool(text)
-		if err == nil && v != nil && !isSwitch && !secret.IsCoreName(name) && !w.isSecret(text) && (!view.Extra(name) || !hasNoLog(h)) {
+		if err == nil && v != nil && !isSwitch && !secret.IsCoreName(name) && !w.isSecret(text) && (!view.Extra(name) || !handlerHasNoLog(h)) {
 			digests[name] = memento.Digest(v)
 		}
 	}
@@ -165,7 +165,7 @@ func instanceValue(view *vars.View, h *handler, name string) (any, error) {
 	return v, err
 }
 
-func hasNoLog(h *handler) bool { return h.task.NoLog != nil || h.scope.keywords.NoLog != nil }
+func handlerHasNoLog(h *handler) bool { return h.task.NoLog != nil || h.scope.keywords.NoLog != nil }
 
 // isSecret also finds the secrets that are too short to be masked, since a digest would reveal them.
 func (w *walker) isSecret(text string) bool {
@@ -180,7 +180,7 @@ func (c *call) notification(i int) notification {
 		return n
 	}
 	n := notification{name: h.marker}
-	if !c.sure() || len(c.usageOf(h).names) == 0 {
+	if !c.isCertain() || len(c.usageOf(h).names) == 0 {
 		return n
 	}
 	n.note = note{Version: noteVersion, Instance: c.instanceOf(h)}
@@ -194,7 +194,7 @@ func (c *call) notification(i int) notification {
 			result = jinja.DictOf("changed", true, "results", extend(c.scope.progress.done, any(withLocals(result, c.locals))))
 		}
 		assumed = jinja.DictOf(r.Text, result)
-		if c.hidden() {
+		if c.hasNoLog() {
 			c.hide(r.Text)
 		}
 	}
@@ -210,7 +210,7 @@ func (c *call) notification(i int) notification {
 func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 	u, sc := w.usageOf(h), h.scope.enter(&h.task.Keywords)
 	assumed = withLocals(h.inherited, assumed)
-	k := keywords{view: w.quietly(sc, assumed)}
+	k := keywords{view: w.quietVariables(sc, assumed)}
 	holds, _ := k.all(sc.keywords.When)
 	n.note.Held, n.note.Values = holds && len(sc.keywords.When) > 0 && h.task.Loop == nil, map[string]any{}
 	n.note.Repeatable = nil
@@ -229,7 +229,7 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 		if !set {
 			continue
 		}
-		hidden := hasNoLog(h)
+		hidden := handlerHasNoLog(h)
 		w.run.with(w.host, func(s *hostState) { hidden = hidden || s.hidden[name] })
 		keeper := memento.Keeper{Reads: u.has, Secret: func(text string) bool { return hidden || w.isSecret(text) }}
 		n.note.Values[name], n.varies = keeper.Keep(name, v), true
@@ -253,17 +253,17 @@ func (w *walker) hide(names ...string) {
 
 // updateRecords follows a task that may have set variables of the handlers that are notified.
 func (w *walker) updateRecords(t *project.Task, sc *scope, o *outcome) error {
-	if t.Register == nil && len(o.effects) == 0 {
+	if t.Register == nil && len(o.varChanges) == 0 {
 		return nil
 	}
-	if sc.keywords.NoLog != nil || o.secret {
+	if sc.keywords.NoLog != nil || o.noLog {
 		if t.Register != nil {
 			w.hide(t.Register.Text)
 			for _, e := range t.Register.Pairs {
 				w.hide(e.Key)
 			}
 		}
-		for _, e := range o.effects {
+		for _, e := range o.varChanges {
 			for _, edit := range vars.Record(nil, e) {
 				w.hide(edit.Name)
 			}
@@ -303,7 +303,7 @@ func (ns *notifications) has(name string) bool {
 // record returns a record with the notes of earlier runs, and a line of this one, which may be empty.
 func (ns *notifications) record(name, line string) program.Record {
 	r := program.Record{Name: name}
-	for _, e := range slices.Concat(ns.stranded, ns.earlier, []earlierRun{{record: name, line: line}}) {
+	for _, e := range slices.Concat(ns.keptPending, ns.earlier, []earlierRun{{record: name, line: line}}) {
 		if e.record == name && e.line != "" {
 			r.Notes = append(r.Notes, e.line)
 		}
@@ -326,7 +326,7 @@ func (ns *notifications) current(name string) (program.Record, bool) {
 			return ns.record(name, n.line()), true
 		}
 	}
-	return ns.record(name, ""), slices.ContainsFunc(slices.Concat(ns.stranded, ns.earlier), func(e earlierRun) bool { return e.record == name })
+	return ns.record(name, ""), slices.ContainsFunc(slices.Concat(ns.keptPending, ns.earlier), func(e earlierRun) bool { return e.record == name })
 }
 
 // clearRecords removes from the host what a handler has just done.
@@ -364,12 +364,12 @@ func (w *walker) recordsAfter(i int, done notifications) (rewrite, remove []prog
 	return rewrite, remove
 }
 
-// settles implements [program.Ordering.RemovesRecords]. The call must be all that a handler does, and only its exit
+// recordsToClear implements [program.Ordering.RemovesRecords]. The call must be all that a handler does, and only its exit
 // status may decide whether that has succeeded.
-func (c *call) settles() []program.Record {
+func (c *call) recordsToClear() []program.Record {
 	h := c.scope.lastRun
 	if h == nil || h.task != c.task || c.task.Loop != nil || len(c.scope.keywords.Notify) > 0 || c.run.worker ||
-		!c.run.modules[c.task.Module].Chains || !c.foreseeable(true) || c.readsResult() {
+		!c.run.modules[c.task.Module].Chains || !c.chainCanContinue(true) || c.readsResult() {
 		return nil
 	}
 	return h.records

@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// watcher returns the run's observer, or nil if it has none or the walker only looks ahead.
-func (w *walker) watcher() observe.Observer { return w.others.observer(w) }
+// observer returns the run's observer, or nil if it has none or the walker only looks ahead.
+func (w *walker) observer() observe.Observer { return w.others.observer(w) }
 
 func (p *Play) observed() observe.Play {
 	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns, GoTasks: p.GoTasks}
@@ -66,8 +66,8 @@ func (p *Play) observeRead() {
 	}
 }
 
-// recruit returns the hosts when the play starts.
-func (p *Play) recruit() ([]inventory.Host, error) {
+// hostsAtStart returns the hosts when the play starts.
+func (p *Play) hostsAtStart() ([]inventory.Host, error) {
 	hosts, err := p.Hosts()
 	if o := observe.From(p.run.options.Context); o != nil && err == nil {
 		selected := program.Selection(p.run.options.Context)
@@ -85,16 +85,16 @@ func (p *Play) observeBatch() {
 
 // observedLoop is [walker.loop], between the observer's Start and Result.
 func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) *outcome {
-	watcher := w.watcher()
-	if watcher == nil || sc.unreported {
+	observer := w.observer()
+	if observer == nil || sc.unreported {
 		return w.loop(t, outer, sc, invalid)
 	}
 	c := &call{walker: w, task: t, scope: sc, view: w.variables(sc, nil)}
 	if w.isGoInclude(t) { // the playbook has no such task, so it shows only if it is skipped; a failure has its event
 		o := w.loop(t, outer, sc, invalid)
 		if o.skipped {
-			watcher.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Shown(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
-			watcher.Result(w.host, c.withOutcome(c.manner(), o, o.result))
+			observer.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Shown(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
+			observer.Result(w.host, c.withOutcome(c.displayOptions(), o, o.result))
 		}
 		return o
 	}
@@ -103,24 +103,24 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 		k := keywords{view: c.view}
 		title = t.Action + " : " + k.title(t.Target().Text, t.Place)
 	}
-	watcher.Start(observe.Task{
+	observer.Start(observe.Task{
 		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
 	})
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate() // only once, because its template may be random
 	}
-	r := c.manner() // before the task changes the variables
+	r := c.displayOptions() // before the task changes the variables
 	o := w.loop(t, outer, c.scope, invalid)
-	watcher.Result(w.host, c.withOutcome(r, o, o.result))
+	observer.Result(w.host, c.withOutcome(r, o, o.result))
 	return o
 }
 
-// manner returns how the call's result is to be shown.
-func (c *call) manner() observe.Result {
+// displayOptions returns how the call's result is to be shown.
+func (c *call) displayOptions() observe.Result {
 	k := keywords{view: c.view}
 	r := observe.Result{
-		Hidden: c.hidden(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
-		Speaks: c.run.actions[c.task.Module].speaks,
+		Hidden: c.hasNoLog(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
+		Speaks: c.run.actions[c.task.Module].showsResult,
 	}
 	for _, args := range c.task.Args {
 		if quiet, ok := args.Get("quiet"); ok && c.task.Module == "assert" {
@@ -139,9 +139,9 @@ func (c *call) manner() observe.Result {
 }
 
 func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) observe.Result {
-	r.Skipped, r.Fails, r.Hidden = o.skipped, o.err != nil || o.fatal != nil, r.Hidden || o.secret
+	r.Skipped, r.Fails, r.Hidden = o.skipped, o.err != nil || o.fatal != nil, r.Hidden || o.noLog
 	known, _ := result.(*jinja.Dict)
-	if p, ok := result.(*partial); ok {
+	if p, ok := result.(*partialResult); ok {
 		known = p.Dict
 		r.Skipped = r.Skipped || !o.changed && c.run.modules[c.task.Module].Asks
 	}
@@ -163,18 +163,18 @@ func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) o
 }
 
 func (c *call) observeItem(o *outcome, result jinja.Mapping) {
-	if watcher := c.watcher(); watcher != nil {
-		r := c.manner()
+	if observer := c.observer(); observer != nil {
+		r := c.displayOptions()
 		r.Label = c.observedLabel()
-		if terse, ok := watcher.(observe.Terse); ok && terse.Terse() && c.task.Module == "set_fact" && !c.failed {
+		if terse, ok := observer.(observe.Terse); ok && terse.Terse() && c.task.Module == "set_fact" && !c.failed {
 			result = withoutFacts(result)
 		}
-		watcher.Item(c.host, c.withOutcome(r, o, result))
+		observer.Item(c.host, c.withOutcome(r, o, result))
 	}
 }
 
 func (c *call) observedLabel() string {
-	if c.hidden() {
+	if c.hasNoLog() {
 		return observe.HiddenLabel
 	}
 	item, k := *c.item, keywords{view: c.view}
@@ -189,18 +189,18 @@ func (c *call) observedLabel() string {
 }
 
 func (c *call) observeRetry(left int) {
-	if watcher := c.watcher(); watcher != nil {
-		watcher.Retry(c.host, left)
+	if observer := c.observer(); observer != nil {
+		observer.Retry(c.host, left)
 	}
 }
 
 // observeInclude reports the name of a role, or the path of a file.
 func (c *call) observeInclude(name string) {
-	if watcher := c.watcher(); watcher != nil {
+	if observer := c.observer(); observer != nil {
 		i := observe.Include{Name: c.driver.Shown(name)}
 		if c.item != nil {
 			i.Label = new(c.observedLabel())
 		}
-		watcher.Include(c.host, i)
+		observer.Include(c.host, i)
 	}
 }

@@ -12,21 +12,21 @@ import (
 )
 
 // others is all that a walker does which other hosts or the user can notice. [local] does it,
-// [published] also tells the other workers, and [unseen] serves a lookahead.
+// [published] also tells the other workers, and [isolated] serves a lookahead.
 type others interface {
 	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
-	set(w *walker, host string, e effect)       // changes the variables of any host
+	set(w *walker, host string, e varChange)    // changes the variables of any host
 	useShell(w *walker, shell inventory.Host) error
 
 	// begin returns the state before the task at a position, or nil for the present one. revert
 	// takes back definitions of that task.
 	begin(w *walker, t *project.Task, position []int) *vars.Moment
-	revert(w *walker, undo effect)
+	revert(w *walker, undo varChange)
 
 	// arrive registers the host for a task that runs once; with nil, it runs the task alone.
 	// The leader then gives effects to the hosts that have not arrived.
-	arrive(w *walker, key string) *shared
-	lead(w *walker, once *shared, effects []effect)
+	arrive(w *walker, key string) *onceTask
+	lead(w *walker, once *onceTask, changes []varChange)
 
 	fail(w *walker) // for good
 	failTogether(w *walker, key string, sc *scope, o *outcome)
@@ -59,8 +59,8 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 		return err
 	}
 	w.at = sc.position
-	if w.in != nil && w.recipe != nil {
-		w.batch.follow(w.recipe.hosts[w.in.frame.stage])
+	if w.inRecipe != nil && w.recipe != nil {
+		w.batch.follow(w.recipe.hosts[w.inRecipe.frame.stage])
 	}
 	if ended, err := w.hasEnded(); ended || err != nil {
 		return cmp.Or(err, errEndHost)
@@ -69,27 +69,27 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 	return nil
 }
 
-func (local) set(w *walker, host string, e effect) {
+func (local) set(w *walker, host string, e varChange) {
 	w.run.vars.KeepState(w.moment, host)
-	state := w.run.affect(host, e)
+	state := w.run.changeVars(host, e)
 	if host == w.host {
 		w.state = state
 	}
 }
 
-func (l local) revert(w *walker, undo effect) { l.set(w, w.host, undo) }
+func (l local) revert(w *walker, undo varChange) { l.set(w, w.host, undo) }
 
 func (local) useShell(w *walker, shell inventory.Host) error {
 	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
-	w.driver.Login(w.in.adapt(shell))
+	w.driver.Login(w.inRecipe.adapt(shell))
 	return nil
 }
 
-func (local) arrive(w *walker, key string) *shared { return w.batch.arrive(key, w.host) }
+func (local) arrive(w *walker, key string) *onceTask { return w.batch.arrive(key, w.host) }
 
-func (local) lead(w *walker, once *shared, effects []effect) {
-	if len(effects) > 0 {
-		w.run.affectAll(w.batch.absent(once), effects)
+func (local) lead(w *walker, once *onceTask, changes []varChange) {
+	if len(changes) > 0 {
+		w.run.changeVarsOfAll(w.batch.absent(once), changes)
 	}
 }
 
@@ -136,29 +136,29 @@ func (local) confirm(w *walker, t *project.Task, sc *scope) (bool, error) {
 	return w.confirmed(sc, titleOf(t, sc, w.variables(sc, nil)))
 }
 
-// unseen changes only the lookahead itself.
-type unseen struct{}
+// isolated changes only the lookahead itself.
+type isolated struct{}
 
-func (unseen) wait(w *walker, _ *scope, _ bool) error {
+func (isolated) wait(w *walker, _ *scope, _ bool) error {
 	if w.ahead.certain {
-		w.ahead.passed = w.hasCompany()
-		w.ahead.certain = observe.From(w.run.options.Context) == nil && (!w.ahead.passed || w.limit == nil)
+		w.ahead.aheadOfOthers = w.hasOtherHosts()
+		w.ahead.certain = observe.From(w.run.options.Context) == nil && (!w.ahead.aheadOfOthers || w.maxFailPercentage == nil)
 	}
 	return w.ahead.advance()
 }
 
-func (unseen) set(w *walker, host string, e effect) {
+func (isolated) set(w *walker, host string, e varChange) {
 	if host == w.host {
 		w.state = e(w.state)
 	}
 }
 
-func (unseen) revert(w *walker, undo effect) { w.state = undo(w.state) }
+func (isolated) revert(w *walker, undo varChange) { w.state = undo(w.state) }
 
-func (unseen) begin(*walker, *project.Task, []int) *vars.Moment { return nil }
+func (isolated) begin(*walker, *project.Task, []int) *vars.Moment { return nil }
 
 // useShell ends the lookahead at another shell, since its probes would run as the wrong user.
-func (unseen) useShell(w *walker, shell inventory.Host) (err error) {
+func (isolated) useShell(w *walker, shell inventory.Host) (err error) {
 	w.run.with(w.host, func(h *hostState) {
 		if !sameConnection(h.shell, shell.Connection) {
 			err = fatalError{program.ErrEnough}
@@ -167,21 +167,21 @@ func (unseen) useShell(w *walker, shell inventory.Host) (err error) {
 	return err
 }
 
-func (unseen) refresh(*walker) error { return fatalError{program.ErrEnough} }
+func (isolated) refresh(*walker) error { return fatalError{program.ErrEnough} }
 
-func (unseen) ask(*walker, string, bool) (string, error) { return "", fatalError{program.ErrEnough} }
+func (isolated) ask(*walker, string, bool) (string, error) { return "", fatalError{program.ErrEnough} }
 
-func (unseen) confirm(*walker, *project.Task, *scope) (bool, error) { return true, nil }
+func (isolated) confirm(*walker, *project.Task, *scope) (bool, error) { return true, nil }
 
-func (unseen) warn(*walker, string)                           {}
-func (unseen) observer(*walker) observe.Observer              { return nil }
-func (unseen) arrive(*walker, string) *shared                 { return nil }
-func (unseen) lead(*walker, *shared, []effect)                {}
-func (unseen) fail(*walker)                                   {}
-func (unseen) failTogether(*walker, string, *scope, *outcome) {}
-func (unseen) clearErrors(*walker)                            {}
-func (unseen) start(*walker)                                  {}
-func (unseen) leave(*walker, string)                          {}
-func (unseen) end(*walker, bool)                              {}
-func (unseen) add(*call, *addition) (bool, error)             { return false, nil }
-func (unseen) setPending(*walker, *atomic.Bool)               {}
+func (isolated) warn(*walker, string)                           {}
+func (isolated) observer(*walker) observe.Observer              { return nil }
+func (isolated) arrive(*walker, string) *onceTask               { return nil }
+func (isolated) lead(*walker, *onceTask, []varChange)           {}
+func (isolated) fail(*walker)                                   {}
+func (isolated) failTogether(*walker, string, *scope, *outcome) {}
+func (isolated) clearErrors(*walker)                            {}
+func (isolated) start(*walker)                                  {}
+func (isolated) leave(*walker, string)                          {}
+func (isolated) end(*walker, bool)                              {}
+func (isolated) add(*call, *addition) (bool, error)             { return false, nil }
+func (isolated) setPending(*walker, *atomic.Bool)               {}

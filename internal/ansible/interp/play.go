@@ -26,15 +26,15 @@ type Play struct {
 	// Serial has the sizes of the batches, each a number or a percentage.
 	Serial []string
 
-	run    *Run
-	tree   *project.Play
-	number int
-	gather *project.Task // nil if the play gathers no facts
-	params []value.Node  // see [Play.Role]
-	single *Invocation   // nil unless it is from [Run.Invoke]
-	recipe *recipe       // nil unless it is from [Run.Recipe]
-	free   bool          // hosts do not wait for each other
-	limit  *float64      // max_fail_percentage
+	run               *Run
+	tree              *project.Play
+	number            int
+	gather            *project.Task // nil if the play gathers no facts
+	params            []value.Node  // see [Play.Role]
+	single            *Invocation   // nil unless it is from [Run.Invoke]
+	recipe            *recipe       // nil unless it is from [Run.Recipe]
+	free              bool          // hosts do not wait for each other
+	maxFailPercentage *float64      // max_fail_percentage
 
 	namesakes map[string]int                // see [Play.countHandlers]
 	outlines  map[string][2][]*project.Task // see [Play.GoTasks]
@@ -82,7 +82,7 @@ func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
 		return nil, tree.Strategy.Place.Errorf("the strategy %s is not supported; use linear, free or host_pinned", strategy)
 	}
 	if k.text(tree.MaxFailPercentage) != "" {
-		p.limit = new(k.number(tree.MaxFailPercentage, 0))
+		p.maxFailPercentage = new(k.number(tree.MaxFailPercentage, 0))
 	}
 	if k.bool(tree.GatherFacts, true) {
 		p.gather = gathering(tree)
@@ -221,7 +221,7 @@ func (p *Play) whyNoHosts() string {
 // Flow returns the work of any of the play's hosts.
 func (p *Play) Flow() program.Flow {
 	filter := program.Filter{Tags: p.run.options.Settings.Tags, SkipTags: p.run.options.Settings.SkipTags}
-	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source, WhyNoHosts: p.whyNoHosts}
+	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.hostsAtStart, Sharing: p, Source: p.run.source, WhyNoHosts: p.whyNoHosts}
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.
@@ -331,9 +331,9 @@ var sectionNames = [...]string{"pre_tasks", "tasks", "post_tasks"}
 func (w *walker) sections(sc *scope, i int) error {
 	lists := [len(sectionNames)][]*project.Task{w.tree.PreTasks, slices.Concat(w.tree.Roles, w.tree.Tasks), w.tree.PostTasks}
 	flush := func(w *walker) error { return w.flush(sc.below(2*i+2), i == len(lists)-1) }
-	defer w.expect(func(a *walker) error { return a.sections(sc, i+1) })()
+	defer w.pushContinuation(func(a *walker) error { return a.sections(sc, i+1) })()
 	for ; i < len(lists); i++ {
-		done := w.expect(flush)
+		done := w.pushContinuation(flush)
 		err := w.list(lists[i], sc.below(2*i+1), 0)
 		done()
 		if err != nil {
@@ -372,7 +372,7 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 		}
 	}
 	if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
-		w.affect(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
+		w.changeVars(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
 		return nil
 	}
 	if k.err != nil || missing != nil {

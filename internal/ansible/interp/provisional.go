@@ -9,22 +9,22 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// assumes reports whether a check has come this far by a provisional result.
-func (c *call) assumes() bool {
+// reliesOnProvisional reports whether a check has come this far by a provisional result.
+func (c *call) reliesOnProvisional() bool {
 	return c.check != nil && c.driver.ProvisionalCause() != ""
 }
 
 // noteSkip accounts for a skipped call that may define variables if a provisional result turns out otherwise.
 func (c *call) noteSkip() {
-	if a := c.run.actions[c.task.Module]; (a.defines || a.includes) && c.assumes() {
+	if a := c.run.actions[c.task.Module]; (a.defines || a.includes) && c.reliesOnProvisional() {
 		c.run.mayDefine.Store(c.host, true)
 	}
 }
 
-// mayBeMistaken reports whether a failure of the playbook's own making, such as that of assert, may
+// failureIsProvisional reports whether a failure of the playbook's own making, such as that of assert, may
 // rest on a provisional result. A misspelled variable does not.
-func (c *call) mayBeMistaken(err error) bool {
-	if err == nil || c.failedStep || !c.assumes() {
+func (c *call) failureIsProvisional(err error) bool {
+	if err == nil || c.failedStep || !c.reliesOnProvisional() {
 		return false
 	}
 	undefined, ok := errors.AsType[jinja.Undefined](err)
@@ -41,7 +41,7 @@ const inventoryKind effects.Kind = "inventory"
 
 // mayRegroup accounts for a waiting call that may add hosts or groups. A group may bring variables.
 func (c *call) mayRegroup() {
-	c.supposeTask(program.Declaration{Alters: inventoryKind.All()}, true, false)
+	c.predictTask(program.Declaration{Alters: inventoryKind.All()}, true, false)
 	c.run.mayDefine.Store(c.host, true)
 }
 

@@ -44,31 +44,31 @@ func (p *published) wait(w *walker, sc *scope, must bool) error {
 	return p.local.wait(w, sc, must)
 }
 
-func (p *published) set(w *walker, host string, e effect) {
+func (p *published) set(w *walker, host string, e varChange) {
 	p.local.set(w, host, e)
 	if host != w.host {
-		w.publish(w.run.message(sentVariables).text(host).effects(e))
+		w.publish(w.run.message(sentVariables).text(host).varChanges(e))
 	} else if p.exposed {
 		p.edits = vars.Record(p.edits, e)
 	}
 }
 
 // revert withdraws the edits of the task, which are sent only after it. Its result is registered again.
-func (p *published) revert(w *walker, undo effect) {
+func (p *published) revert(w *walker, undo varChange) {
 	p.local.revert(w, undo)
 	p.edits = nil
 }
 
-func (p *published) arrive(w *walker, key string) *shared {
+func (p *published) arrive(w *walker, key string) *onceTask {
 	once := p.local.arrive(w, key)
 	w.publish(w.run.message(sentArrival).text(key))
 	return once
 }
 
-func (p *published) lead(w *walker, once *shared, effects []effect) {
-	p.local.lead(w, once, effects)
-	if w.batch.spans || len(effects) > 0 {
-		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).effects(effects...))
+func (p *published) lead(w *walker, once *onceTask, changes []varChange) {
+	p.local.lead(w, once, changes)
+	if w.batch.spans || len(changes) > 0 {
+		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).varChanges(changes...))
 	}
 }
 

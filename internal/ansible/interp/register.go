@@ -13,15 +13,15 @@ import (
 // Locals is nil unless the result is that of an item.
 func (w *walker) register(t *project.Task, sc *scope, locals *jinja.Dict, result jinja.Mapping) {
 	for _, e := range w.registered(t, sc, locals, result) {
-		w.affect(e)
+		w.changeVars(e)
 	}
 }
 
 // registered returns the effects of [walker.register].
-func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, result jinja.Mapping) (effects []effect) {
+func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, result jinja.Mapping) (changes []varChange) {
 	set := func(name string, v any) {
 		w.run.vars.Mark(name, vars.Output)
-		effects = append(effects, func(s vars.State) vars.State { return s.WithSet(name, v) })
+		changes = append(changes, func(s vars.State) vars.State { return s.WithSet(name, v) })
 	}
 	switch cause := sc.unreached(); {
 	case t.Register == nil || result == nil:
@@ -29,10 +29,10 @@ func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, resu
 	case t.Register.Kind == value.Mapping:
 	case cause != nil && locals == nil: // it may not even be defined
 		set(t.Register.Text, *cause)
-		return effects
+		return changes
 	default:
 		set(t.Register.Text, result)
-		return effects
+		return changes
 	}
 	sc = sc.having(result)
 	if t.Loop != nil && locals == nil {
@@ -45,7 +45,7 @@ func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, resu
 		v, _ := p.get(e.Key)
 		set(e.Key, v)
 	}
-	return effects
+	return changes
 }
 
 // projections are the values of a register that is a mapping. They may use each other.

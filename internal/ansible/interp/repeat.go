@@ -79,12 +79,12 @@ func (p *Play) identity() string {
 // repeatDateTime gives facts that were just gathered the time of the plan, and returns the effect that they
 // would have had, or nil. If an earlier change may alter them, as one of the time zone does, only checks
 // repeat them. What the plan shows of them is provisional.
-func (c *call) repeatDateTime(facts *jinja.Dict) (present effect) {
+func (c *call) repeatDateTime(facts *jinja.Dict) (present varChange) {
 	repeat := c.layers(c.scope, c.locals).Repeat
 	if repeat == nil {
 		return nil
 	}
-	if c.assumes() {
+	if c.reliesOnProvisional() {
 		c.withdraw()
 	}
 	gathered := &jinja.Dict{}
@@ -117,7 +117,7 @@ func zoneOf(dateTime any) []any {
 }
 
 // presentFacts returns the effect that set_fact would have without the time of a plan, or nil if that is the same.
-func (c *call) presentFacts(facts *jinja.Dict) effect {
+func (c *call) presentFacts(facts *jinja.Dict) varChange {
 	var present *jinja.Dict
 	for _, args := range c.task.Args {
 		for _, e := range args.Pairs {
@@ -141,7 +141,7 @@ func (c *call) presentFacts(facts *jinja.Dict) effect {
 }
 
 // definePresent gives conditions the values of an effect, which may be nil.
-func (c *call) definePresent(present effect) {
+func (c *call) definePresent(present varChange) {
 	if present != nil {
 		c.define(func(s vars.State) vars.State { return s.WithPresent(present) })
 	}

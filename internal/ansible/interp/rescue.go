@@ -15,8 +15,8 @@ import (
 // a block it does not, so whatever follows a task that may fail there may not have happened, and
 // the rescue may have.
 
-// trace is what a call in a block has done to a check.
-type trace struct {
+// blockCall is what a call in a block has done to a check.
+type blockCall struct {
 	risk     string          // its title, if it may fail
 	steps    []*program.Step // that are planned
 	names    []string        // of the variables that it has set
@@ -28,7 +28,7 @@ func (ck *check) remember(c *call, o *outcome, notified []int) {
 	if !c.scope.inBlock {
 		return
 	}
-	t := trace{steps: c.plannedSteps, notified: notified}
+	t := blockCall{steps: c.plannedSteps, notified: notified}
 	if c.task.Register != nil && c.task.Register.Kind != value.Mapping {
 		t.names = append(t.names, c.task.Register.Text)
 	}
@@ -39,16 +39,16 @@ func (ck *check) remember(c *call, o *outcome, notified []int) {
 			}
 		}
 	}
-	if k := (keywords{view: c.view}); (c.fallible || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
+	if k := (keywords{view: c.view}); (c.mayFailInRun || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
 		t.risk = c.title()
 	}
-	ck.trail = append(ck.trail, t)
+	ck.blockCalls = append(ck.blockCalls, t)
 }
 
 // afterRisk makes the results of a block's calls unknown, from the first that may fail. It returns
 // the title of the last such call, or "", and the variables that may not have been set.
-func (w *walker) afterRisk(trail []trace) (risk string, names []string) {
-	for _, t := range trail {
+func (w *walker) afterRisk(calls []blockCall) (risk string, names []string) {
+	for _, t := range calls {
 		if risk != "" {
 			names = append(names, t.names...)
 			for _, s := range t.steps {
@@ -62,20 +62,20 @@ func (w *walker) afterRisk(trail []trace) (risk string, names []string) {
 	return risk, names
 }
 
-// forget makes variables unknown.
-func (w *walker) forget(names []string, cause string) {
+// markUnknown makes variables unknown.
+func (w *walker) markUnknown(names []string, cause string) {
 	for _, name := range names {
-		w.affect(func(s vars.State) vars.State { return s.WithSet(name, jinja.Unknown{Cause: cause}) })
+		w.changeVars(func(s vars.State) vars.State { return s.WithSet(name, jinja.Unknown{Cause: cause}) })
 	}
 }
 
 // mayRescue accounts for a rescue that runs if a planned task fails. Its tasks are not reported one by
 // one. Without a risk it is ok, but still reported, so that a saved plan allows it.
-func (w *walker) mayRescue(b *project.Block, sc *scope, trail []trace, risk string) error {
+func (w *walker) mayRescue(b *project.Block, sc *scope, calls []blockCall, risk string) error {
 	v := program.Verdict{ID: sc.id(), Title: sc.qualified("rescue"), Source: w.source}
 	if risk != "" {
 		v.Waits, v.Provisional = fmt.Errorf("it runs only if %s or an earlier task of its block fails", risk), true
-	} else if slices.ContainsFunc(trail, func(t trace) bool { return len(t.steps) > 0 }) {
+	} else if slices.ContainsFunc(calls, func(t blockCall) bool { return len(t.steps) > 0 }) {
 		v.Message, v.Contingent = "it runs only if a planned change fails", true
 	} else {
 		return nil
@@ -87,14 +87,14 @@ func (w *walker) mayRescue(b *project.Block, sc *scope, trail []trace, risk stri
 		return nil
 	}
 	unknown := jinja.Unknown{Cause: risk}
-	for _, t := range trail[slices.IndexFunc(trail, func(t trace) bool { return t.risk != "" }):] {
+	for _, t := range calls[slices.IndexFunc(calls, func(t blockCall) bool { return t.risk != "" }):] {
 		for _, i := range t.notified {
 			w.handlers[i].notified, w.handlers[i].maybe = false, unknown
 		}
 	}
-	guess := sc.onlyIf(unknown, sc.keywords.Place)
-	guess.unreported = true
-	return w.list(b.Rescue, guess, 0)
+	predicted := sc.onlyIf(unknown, sc.keywords.Place)
+	predicted.unreported = true
+	return w.list(b.Rescue, predicted, 0)
 }
 
 // withUnknown returns a copy of the scope in which some variables are not known.

@@ -14,16 +14,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// partial is the result of a task that has not run. The keys that it lacks are unknown.
-type partial struct {
+// partialResult is the result of a task that has not run. The keys that it lacks are unknown.
+type partialResult struct {
 	*jinja.Dict
 	cause string
 	loops bool // it is that of a whole loop
 }
 
-func (p *partial) Keys() ([]any, error) { return nil, jinja.Unknown{Cause: p.cause} }
+func (p *partialResult) Keys() ([]any, error) { return nil, jinja.Unknown{Cause: p.cause} }
 
-func (p *partial) Get(key any) (any, error) {
+func (p *partialResult) Get(key any) (any, error) {
 	name, _ := key.(string)
 	if v, ok := p.Lookup(name); ok {
 		return v, nil

@@ -35,7 +35,7 @@ func (h *host) Route() (r module.Route, err error) {
 
 func (h *host) Reroute(own, become bool) {
 	c := h.call
-	c.target, c.asLogin = nil, !become
+	c.target, c.asLoginUser = nil, !become
 	if own {
 		sc := *c.scope
 		sc.delegate, sc.keywords.DelegateTo = "", nil
@@ -50,7 +50,7 @@ func (h *host) Expose(local bool, altered []effects.Resource) {
 	}
 	own := *c
 	(&host{call: &own}).Reroute(true, true)
-	own.supposeTask(program.Declaration{Alters: altered}, local, true)
+	own.predictTask(program.Declaration{Alters: altered}, local, true)
 	if local {
 		c.others.setPending(c.walker, &c.run.localPending)
 	}

@@ -5,8 +5,8 @@
 // until no other host is at an earlier one.
 //
 // When the engine needs a round trip, a copy of the walker runs ahead with the same code, but
-// only names the tasks that it expects, so that their probes share that trip (ahead.go). It cannot
-// act: its driver is [idle], and what other hosts can notice goes through [others].
+// only names the tasks that it expects, so that their probes share that trip (lookahead.go). It cannot
+// act: its driver is [idleDriver], and what other hosts can notice goes through [others].
 //
 // In check mode, what only a change would show is a [jinja.Unknown]. A task that reads one is
 // reported as waiting, and what it would define is unknown in turn (check.go).
@@ -245,10 +245,10 @@ func (r *Run) with(host string, f func(*hostState)) {
 	f(r.hosts[host])
 }
 
-// effect is a change to a host's variables.
-type effect func(vars.State) vars.State
+// varChange is a change to a host's variables.
+type varChange func(vars.State) vars.State
 
-func (r *Run) affect(host string, e effect) (s vars.State) {
+func (r *Run) changeVars(host string, e varChange) (s vars.State) {
 	r.with(host, func(*hostState) {
 		s = e(r.vars.State(host))
 		r.vars.Publish(host, s)
@@ -257,10 +257,10 @@ func (r *Run) affect(host string, e effect) (s vars.State) {
 	return s
 }
 
-func (r *Run) affectAll(hosts []string, effects []effect) {
+func (r *Run) changeVarsOfAll(hosts []string, changes []varChange) {
 	for _, host := range hosts {
-		for _, e := range effects {
-			r.affect(host, e)
+		for _, e := range changes {
+			r.changeVars(host, e)
 		}
 	}
 }

@@ -24,8 +24,8 @@ type scope struct {
 	localMarks   map[string]vars.Marks // of those, and of the variables of its own loop
 	single       *Single               // the task of a Go recipe that it is in; may be nil
 
-	delegate string        // of a call, once that is evaluated
-	guessed  []value.Place // check mode: the waiting includes that it is in
+	delegate         string        // of a call, once that is evaluated
+	followedIncludes []value.Place // check mode: the waiting includes that it is in
 
 	progress    progress     // of a call
 	projections *projections // nil unless they are being evaluated
@@ -37,9 +37,9 @@ type scope struct {
 	inBlock   bool // a block around it has a rescue or always
 
 	// In check mode:
-	doubt      error          // why a handler may not be notified
-	unknown    *jinja.Unknown // whether the include or the rescue around it is reached; nil if it is
-	unreported bool           // it is in a rescue that is reported as a whole
+	notifyUnknown error          // why a handler may not be notified
+	reachUnknown  *jinja.Unknown // whether the include or the rescue around it is reached; nil if it is
+	unreported    bool           // it is in a rescue that is reported as a whole
 
 	steps     []placedStep // of Go roles, that it is in
 	carryover *carryover   // nil unless it is in a handler that is a carryover
@@ -148,16 +148,16 @@ func withLocals(locals, more *jinja.Dict) *jinja.Dict {
 
 // unreached returns, in check mode, why the scope may not be reached at all, or nil.
 func (sc *scope) unreached() *jinja.Unknown {
-	if sc.doubt != nil {
+	if sc.notifyUnknown != nil {
 		return &jinja.Unknown{Cause: sc.keywords.Name}
 	}
-	return sc.unknown
+	return sc.reachUnknown
 }
 
 // onlyIf returns a copy of the scope that may or may not be reached.
 func (sc *scope) onlyIf(unknown jinja.Unknown, at value.Place) *scope {
 	inner := *sc
-	inner.unknown = &unknown
+	inner.reachUnknown = &unknown
 	inner.keywords.When = append([]value.Node{vars.Written(unknown).At(at)}, sc.keywords.When...)
 	return &inner
 }
@@ -187,8 +187,8 @@ func fullName(r *project.Role) string {
 
 // variables returns the host's variables in a scope, with the locals of a loop, which may be nil.
 func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
-	if w.in != nil {
-		return w.run.vars.ViewOf(w.in.frame.host, w.state, w.layers(sc, locals))
+	if w.inRecipe != nil {
+		return w.run.vars.ViewOf(w.inRecipe.frame.host, w.state, w.layers(sc, locals))
 	}
 	return w.run.vars.ViewAt(w.moment, w.host, w.state, w.layers(sc, locals))
 }
@@ -196,7 +196,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
 	l.NoLog, l.LocalMarks = sc.keywords.NoLog, sc.localMarks
-	w.mode().equip(w, sc, &l)
+	w.mode().configureTemplates(w, sc, &l)
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)
 	}

@@ -71,7 +71,7 @@ func (p *Play) checkSettings(guard *lacking.Guard, hosts []inventory.Host) (refu
 	judge := func(v foundTask) {
 		t, k := v.task, &v.scope.keywords
 		guard.Declare(t)
-		maySkip := !v.selected || len(k.When) > 0 || t.Loop != nil || v.scope.handler || len(v.scope.guessed) > 0 || p.run.options.StartAt != ""
+		maySkip := !v.selected || len(k.When) > 0 || t.Loop != nil || v.scope.handler || len(v.scope.followedIncludes) > 0 || p.run.options.StartAt != ""
 		c := p.describeCall(v.task, v.scope)
 		if maySkip {
 			c = lacking.Call{Task: t, Condition: k.When, Search: c.Search}

@@ -63,8 +63,8 @@ func (w *walker) read(kind int, m *decoder) func() {
 	case sentGreeting:
 		return func() {}
 	case sentVariables:
-		host, effects := m.text(), m.effects()
-		return func() { r.affectAll([]string{host}, effects) }
+		host, changes := m.text(), m.varChanges()
+		return func() { r.changeVarsOfAll([]string{host}, changes) }
 	case sentMarks:
 		names, marks := m.texts(), vars.Marks(m.number())
 		return func() {
@@ -84,12 +84,12 @@ func (w *walker) read(kind int, m *decoder) func() {
 		key := m.text()
 		return func() { b.arrive(key, w.host) }
 	case sentOutcome:
-		key, o, given := m.text(), m.outcome(), m.effects()
+		key, o, given := m.text(), m.outcome(), m.varChanges()
 		return func() {
 			once := b.arrive(key, w.host)
 			once.outcome = o
 			if len(given) > 0 {
-				r.affectAll(b.absent(once), given)
+				r.changeVarsOfAll(b.absent(once), given)
 			}
 		}
 	case sentEnd:
@@ -167,7 +167,7 @@ func (r *Run) checkCreatable() error {
 // outcome writes what [walker.follow] reads of an outcome.
 func (e *encoder) outcome(o *outcome) *encoder {
 	waits, _ := errors.AsType[jinja.Unknown](o.waits)
-	return e.flags(o.skipped, o.err != nil || o.fatal != nil, o.waits != nil).text(waits.Cause).value(o.result).effects(o.effects...)
+	return e.flags(o.skipped, o.err != nil || o.fatal != nil, o.waits != nil).text(waits.Cause).value(o.result).varChanges(o.varChanges...)
 }
 
 func (d *decoder) outcome() *outcome {
@@ -181,7 +181,7 @@ func (d *decoder) outcome() *outcome {
 		o.err = errors.New("it has failed on another worker")
 	}
 	o.result, _ = d.value().(jinja.Mapping)
-	o.effects = d.effects()
+	o.varChanges = d.varChanges()
 	return o
 }
 
@@ -189,7 +189,7 @@ func (d *decoder) outcome() *outcome {
 // file's directory differs between workers, so that is left out.
 func (w *walker) taskKey(t *project.Task, sc *scope) string {
 	id := sc.sharedID()
-	if w.in != nil && len(sc.steps) == 0 {
+	if w.inRecipe != nil && len(sc.steps) == 0 {
 		id = fmt.Sprint(w.placeOf(sc))
 	}
 	if !w.driver.Shared() {

@@ -54,8 +54,8 @@ func (s StandIn) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// simulates reports whether the host is simulated. The seat may be nil.
-func (in *seat) simulates() bool { return in != nil && in.output != nil }
+// simulates reports whether the host is simulated. The position may be nil.
+func (in *recipePosition) simulates() bool { return in != nil && in.output != nil }
 
 // simulate is [call.dispatch] for a simulated host.
 func (c *call) simulate(action string) (module.Result, error) {
@@ -64,8 +64,8 @@ func (c *call) simulate(action string) (module.Result, error) {
 	if k.err != nil {
 		return nil, invalidError{k.err}
 	}
-	stand, output := c.run.StandInFor(name), c.in.output(c.host, c.title())
-	stand.Title, c.standsIn = c.title(), true
+	stand, output := c.run.StandInFor(name), c.inRecipe.output(c.host, c.title())
+	stand.Title, c.simulated = c.title(), true
 	stand.Args, _ = jinja.ToJSON(given) // they are final values
 	stand.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(name+stand.Args)))
 	_, creates := given.Lookup("creates")
@@ -96,8 +96,8 @@ func (c *call) simulate(action string) (module.Result, error) {
 	}
 	result, err := c.resultFrom(output)
 	if _, has := result["ansible_facts"]; !has {
-		if forget := c.forgetting(jinja.Unknown{Cause: simulatedHost}); forget != nil && name != "setup" && name != "gather_facts" {
-			c.define(forget)
+		if makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: simulatedHost}); makeUnknown != nil && name != "setup" && name != "gather_facts" {
+			c.define(makeUnknown)
 		}
 	}
 	return result, err
@@ -127,9 +127,9 @@ func (c *call) resultFrom(output string) (module.Result, error) {
 	return result, nil
 }
 
-// excuse turns the error of a plugin that is not installed into an unknown value, if the host is
-// simulated. The seat may be nil.
-func (in *seat) excuse(err error) error {
+// missingPluginAsUnknown turns the error of a plugin that is not installed into an unknown value, if the host is
+// simulated. The position may be nil.
+func (in *recipePosition) missingPluginAsUnknown(err error) error {
 	if in.simulates() && (errors.Is(err, ansiblecore.ErrMissing) || errors.As(err, new(*plugins.MissingCollection))) {
 		return jinja.Unknown{Cause: "a plugin of Ansible"}
 	}
@@ -139,18 +139,18 @@ func (in *seat) excuse(err error) error {
 // simulating is the [mode] of an apply or a check on a simulated host.
 type simulating struct{ mode }
 
-func (s simulating) equip(w *walker, sc *scope, l *vars.Scope) {
-	s.mode.equip(w, sc, l)
+func (s simulating) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
+	s.mode.configureTemplates(w, sc, l)
 	l.Ahead = true // no lookup has effects
 }
 
 func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
 	o := c.unknownOutcome(jinja.DictOf("changed", c.changes))
 	o.waits, o.changed, v.Changed = nil, c.changes, c.changes
-	if c.steps > 0 {
-		o.fatal = c.record(o)
+	if c.stepCount > 0 {
+		o.fatal = c.notifyHandlers(o)
 		c.mode().report(c, v, o)
-	} else if !c.directs() {
+	} else if !c.controlsFlow() {
 		c.reportSkip(nil, why.Error())
 	}
 	return o

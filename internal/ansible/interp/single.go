@@ -18,9 +18,9 @@ type Single struct {
 	*Written
 	Vars vars.Ranked // from the recipe's structs; a handler has them once its frame is sealed
 
-	frame      *Frame
-	rendezvous *rendezvous // nil if hosts do not wait for each other there
-	after      *rendezvous // if it is added during the run: the host's latest one; may be nil
+	frame     *Frame
+	syncPoint *syncPoint // nil if hosts do not wait for each other there
+	after     *syncPoint // if it is added during the run: the host's latest one; may be nil
 }
 
 // Flow returns the task as the work of a recipe.
@@ -38,10 +38,10 @@ func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surr
 	return r, true, err
 }
 
-// place returns where the host is among the others; see [rendezvous].
+// place returns where the host is among the others; see [syncPoint].
 func (s *Single) place() []int {
-	if s.rendezvous != nil {
-		return []int{s.rendezvous.rank}
+	if s.syncPoint != nil {
+		return []int{s.syncPoint.rank}
 	} else if s.after != nil {
 		return []int{s.after.rank, math.MaxInt}
 	}
@@ -60,7 +60,7 @@ func (w *walker) runSingle(s *Single, step *program.Step) error {
 	if err == errEndRole { // only in a simulation
 		err = nil
 	}
-	for i := len(w.in.around.Notices); err == nil && !s.frame.flushes && i < len(w.handlers); i++ { // those of included roles
+	for i := len(w.inRecipe.around.Notices); err == nil && !s.frame.flushes && i < len(w.handlers); i++ { // those of included roles
 		err = w.runHandler(i, sc.below(0, i))
 	}
 	if err == nil && s.stopsOthers { // they must not go on with tasks that do not wait
@@ -71,7 +71,7 @@ func (w *walker) runSingle(s *Single, step *program.Step) error {
 
 // scopeOf returns the scope around a task or a handler.
 func (w *walker) scopeOf(s *Single) *scope {
-	sc := w.in.scope(w.Play)
+	sc := w.inRecipe.scope(w.Play)
 	sc.single, sc.locals = s, s.Vars.Locals
 	if s.Role != nil {
 		sc.roles = []*project.Role{s.Role}
@@ -108,7 +108,7 @@ func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *sco
 // set again by a task.
 func (w *walker) assign(s *Single) {
 	var news vars.Ranked
-	had := w.in.assigned
+	had := w.inRecipe.assigned
 	for _, e := range s.Vars.Included.Pairs {
 		if old, ok := had.Included.Get(e.Key); !ok || fingerprint(old) != fingerprint(e.Value) {
 			news.Included.Kind, news.Included.Pairs = value.Mapping, append(news.Included.Pairs, e)
@@ -122,13 +122,13 @@ func (w *walker) assign(s *Single) {
 	if len(news.Included.Pairs) == 0 && news.Set == nil {
 		return
 	}
-	w.affect(news.Assign)
+	w.changeVars(news.Assign)
 	had.Set = withLocals(had.Set, news.Set)
 	had.Included = value.Node{Kind: value.Mapping, Pairs: slices.Concat(news.Included.Pairs, slices.DeleteFunc(slices.Clone(had.Included.Pairs), func(e value.Entry) bool {
 		_, replaced := news.Included.Get(e.Key)
 		return replaced
 	}))}
-	w.in.assigned = had
+	w.inRecipe.assigned = had
 }
 
 // addImports adds the handlers and the variables of the roles that a task imports.

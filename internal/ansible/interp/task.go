@@ -17,17 +17,17 @@ import (
 
 // outcome is the result of a task, or of one item of its loop.
 type outcome struct {
-	result  jinja.Mapping // what register stores
-	effects []effect      // on the variables of the host; they have been applied
-	inRun   []effect      // check mode: see [call.forgetInRun]
+	result     jinja.Mapping // what register stores
+	varChanges []varChange   // on the variables of the host; they have been applied
+	inRun      []varChange   // check mode: see [call.markUnknownInRun]
 
 	changed, skipped bool
-	secret           bool  // an action plugin has asked for no_log
+	noLog            bool  // an action plugin has asked for no_log
 	waits            error // check mode: why it is not known whether the task changes anything
 	err              error // it has failed, and that is not ignored
 	fatal            error // the host cannot go on at all
 
-	then []func(*walker) error // what it includes, or does to the play
+	followUps []func(*walker) error // what it includes, or does to the play
 }
 
 // task runs a call of a module, with its loop.
@@ -39,9 +39,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		return nil
 	}
 	if len(sc.keywords.Notify) > 0 && !sc.handler {
-		w.foreseeHandlers()
+		w.addGoHandlerNames()
 	}
-	var once *shared
+	var once *onceTask
 	forAll := w.runsOnce(t, sc, &k)
 	if forAll {
 		once = w.others.arrive(w, w.arrivalKey(t, sc))
@@ -64,8 +64,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 
 	fatal := k.bool(sc.keywords.AnyErrorsFatal, false)
 	if fatal || atOnce > 0 || forAll {
-		w.meet()
-		defer w.expect(func(a *walker) error { a.meet(); return nil })()
+		w.endChainIfOtherHosts()
+		defer w.pushContinuation(func(a *walker) error { a.endChainIfOtherHosts(); return nil })()
 	}
 	position := w.placeOf(sc)
 	if atOnce > 0 { // later hosts see what the earlier ones have done
@@ -148,16 +148,16 @@ func (w *walker) throttle(sc *scope, n int) error {
 
 // share gives what a task that runs once has defined to the hosts that do not reach it, such
 // as those outside its include.
-func (w *walker) share(once *shared, t *project.Task, sc *scope) {
-	var effects []effect
+func (w *walker) share(once *onceTask, t *project.Task, sc *scope) {
+	var changes []varChange
 	if len(w.batch.absent(once)) > 0 && t.Module != "meta" {
-		effects = extend(once.outcome.effects, w.registered(t, sc, nil, once.outcome.result)...)
+		changes = extend(once.outcome.varChanges, w.registered(t, sc, nil, once.outcome.result)...)
 	}
-	w.others.lead(w, once, effects)
+	w.others.lead(w, once, changes)
 }
 
 // follow waits for the host that runs a task for all, and takes over its outcome.
-func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
+func (w *walker) follow(once *onceTask, t *project.Task, sc *scope) *outcome {
 	after := sc.below(-1)
 	after.cleansUp = true
 	if err := w.wait(after, true); err != nil {
@@ -166,16 +166,16 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
 	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
-		o.then = led.then
+		o.followUps = led.followUps
 	}
-	if (&call{scope: sc, view: w.quietly(sc, nil)}).hidden() { // the leader may be on another worker
+	if (&call{scope: sc, view: w.quietVariables(sc, nil)}).hasNoLog() { // the leader may be on another worker
 		w.withholdResult(t)
 	}
 	if t.Module == "meta" && led.waits != nil {
 		w.check.mayEnd(led.waits)
 	}
-	for _, e := range led.effects {
-		w.affect(e)
+	for _, e := range led.varChanges {
+		w.changeVars(e)
 	}
 	if led.err != nil || led.fatal != nil {
 		o.result = cmp.Or[jinja.Mapping](o.result, jinja.DictOf("failed", true, "changed", false))
@@ -209,15 +209,15 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	}
 	w.register(t, sc, nil, o.result)
 	for _, e := range o.inRun {
-		w.affect(e)
+		w.changeVars(e)
 	}
 	w.moment = nil
 	w.noteOutcome(t, sc, o)
 	if err := w.mode().finish(w, t, sc, o); err != nil {
 		return err
 	}
-	for i, then := range o.then {
-		done := w.expect(func(a *walker) error { return a.conclude(t, sc, &outcome{then: o.then[i+1:]}) })
+	for i, then := range o.followUps {
+		done := w.pushContinuation(func(a *walker) error { return a.conclude(t, sc, &outcome{followUps: o.followUps[i+1:]}) })
 		err := then(w)
 		done()
 		if err != nil {

@@ -15,7 +15,7 @@ func (c *call) reportLeftOut() (reported bool) {
 	if why == nil {
 		return false
 	}
-	c.forgetInRun(c.withIncluded())
+	c.markUnknownInRun(c.withIncluded())
 	if c.onlyPrints() {
 		return false
 	}
@@ -30,7 +30,7 @@ func (c *call) onlyPrints() bool {
 // reportUnchecked reports work that the check leaves out.
 func (c *call) reportUnchecked(why string, harmless bool) {
 	_ = c.driver.Report(program.Verdict{ // which returns only the verdict's own error
-		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Leftover: c.scope.leftover(),
+		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Leftover: c.scope.leftover(),
 		Unchecked: why, Skipped: true, Harmless: harmless,
 	})
 }
@@ -38,7 +38,7 @@ func (c *call) reportUnchecked(why string, harmless bool) {
 // unchecked returns why a check cannot vouch for the call, or "". It matters if the call does not count as a change.
 func (c *call) unchecked() (why string, harmless bool) {
 	m := c.run.modules[c.task.Module]
-	differs := cmp.Or(c.otherwise, c.verdictDiffers())
+	differs := cmp.Or(c.runDifference, c.verdictDiffers())
 	switch {
 	case c.check != nil && c.scope.carryover != nil:
 		return "an earlier run has left it pending", false

@@ -70,7 +70,7 @@ func (s *visitor) selects(sc *scope) bool {
 
 func (s *visitor) include(v foundTask, outer *scope) {
 	t := v.task
-	if slices.Contains(outer.guessed, t.Place) { // a recursion adds nothing
+	if slices.Contains(outer.followedIncludes, t.Place) { // a recursion adds nothing
 		return
 	}
 	from := (&call{walker: &walker{Play: s.play}, task: t, scope: v.scope}).origin()
@@ -92,7 +92,7 @@ func (s *visitor) include(v foundTask, outer *scope) {
 	if t.Apply != nil {
 		sc = sc.enter(t.Apply)
 	}
-	sc.params, sc.guessed = extendBy(sc.params, t.Vars), extend(sc.guessed, t.Place)
+	sc.params, sc.followedIncludes = extendBy(sc.params, t.Vars), extend(sc.followedIncludes, t.Place)
 	s.tasks(included.Tasks, sc, v.selected)
 	s.handlers(included.Handlers, sc, v.selected)
 }

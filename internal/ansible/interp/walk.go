@@ -39,13 +39,13 @@ type walker struct {
 	executed int   // tasks that were not skipped
 	stopped  error // why it must not go on, as the driver has said
 
-	rest  []func(*walker) error // see [walker.expect]
-	ahead *lookahead            // nil in the real walk
-	check *check                // nil in an apply, and in a lookahead
+	continuations []func(*walker) error // see [walker.pushContinuation]
+	ahead         *lookahead            // nil in the real walk
+	check         *check                // nil in an apply, and in a lookahead
 
-	in *seat // nil unless it runs a task of a Go recipe
+	inRecipe *recipePosition // nil unless it runs a task of a Go recipe
 
-	divert func([]*project.Task, *scope) error // gets the tasks of an include in an analysis
+	onInclude func([]*project.Task, *scope) error // gets the tasks of an include in an analysis
 }
 
 // These end a part of the play without a failure.
@@ -65,7 +65,7 @@ func (f *failure) Error() string { return f.err.Error() }
 
 // list runs the tasks from the i-th on.
 func (w *walker) list(tasks []*project.Task, sc *scope, i int) error {
-	defer w.expect(func(a *walker) error { return a.list(tasks, sc, i+1) })()
+	defer w.pushContinuation(func(a *walker) error { return a.list(tasks, sc, i+1) })()
 	for ; i < len(tasks); i++ {
 		if err := w.node(tasks[i], sc.below(i+1)); err != nil {
 			return err
@@ -98,7 +98,7 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 		return nil
 	}
 	before := w.executed
-	done := w.expect(func(a *walker) error { a.unsure(); return nil }) // it does not note that the role has run
+	done := w.pushContinuation(func(a *walker) error { a.endChain(); return nil }) // it does not note that the role has run
 	err := w.list(t.Block.Tasks, sc, 0)
 	done()
 	if !again && w.executed > before {
@@ -114,35 +114,35 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	body, rescue, always := sc.below(1), sc.below(2), sc.below(3)
 	body.rescuable = sc.rescuable || len(b.Rescue) > 0
 	body.inBlock, rescue.inBlock = true, true
-	start, executed := len(w.checked().trail), w.executed
+	start, executed := len(w.checked().blockCalls), w.executed
 
-	done := w.expect(func(a *walker) error { a.meet(); return a.list(b.Always, always, 0) })
+	done := w.pushContinuation(func(a *walker) error { a.endChainIfOtherHosts(); return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)
-	w.meet() // another host may have failed
-	trail := slices.Clone(w.checked().trail[start:])
-	risk, names := w.afterRisk(trail)
+	w.endChainIfOtherHosts() // another host may have failed
+	calls := slices.Clone(w.checked().blockCalls[start:])
+	risk, names := w.afterRisk(calls)
 	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {
 		w.noteFailed(f)
-		w.forget(names, risk)
+		w.markUnknown(names, risk)
 		err = w.list(b.Rescue, rescue, 0)
 	} else if err == nil && len(b.Rescue) > 0 {
-		w.forget(names, risk)
-		err = w.mayRescue(b, rescue, trail, risk)
+		w.markUnknown(names, risk)
+		err = w.mayRescue(b, rescue, calls, risk)
 	}
 	done()
 	if len(b.Rescue) > 0 {
-		risk, names = w.afterRisk(w.checked().trail[start+len(trail):])
+		risk, names = w.afterRisk(w.checked().blockCalls[start+len(calls):])
 	}
 	always = always.withUnknown(names, risk)
-	if !sc.inBlock && len(w.checked().trail) > 0 {
-		w.check.trail = nil
+	if !sc.inBlock && len(w.checked().blockCalls) > 0 {
+		w.check.blockCalls = nil
 	}
 
 	if _, failed := err.(*failure); err != nil && !failed && (err != w.stopped || w.executed == executed) {
 		return err
 	}
 	if err != nil { // nothing follows always
-		defer w.expect(func(*walker) error { return program.ErrEnough })()
+		defer w.pushContinuation(func(*walker) error { return program.ErrEnough })()
 	}
 	always.cleansUp = true
 	before := w.batch.cleared()
@@ -154,7 +154,7 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 
 // noteFailed sets the variables of a rescue.
 func (w *walker) noteFailed(f *failure) {
-	w.affect(func(s vars.State) vars.State {
+	w.changeVars(func(s vars.State) vars.State {
 		return s.WithSet("ansible_failed_task", f.task).WithSet("ansible_failed_result", f.result)
 	})
 }
@@ -163,8 +163,8 @@ func (w *walker) noteFailed(f *failure) {
 // strategy does not wait.
 func (w *walker) wait(sc *scope, must bool) error { return w.others.wait(w, sc, must) }
 
-// affect changes the host's variables.
-func (w *walker) affect(e effect) { w.others.set(w, w.host, e) }
+// changeVars changes the host's variables.
+func (w *walker) changeVars(e varChange) { w.others.set(w, w.host, e) }
 
 // notice shows a warning. A lookahead leaves that to the real walk.
 func (w *walker) notice(text string) { w.others.warn(w, text) }

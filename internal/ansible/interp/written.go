@@ -25,7 +25,7 @@ type Written struct {
 	includes    bool
 	stopsOthers bool  // it may have any_errors_fatal
 	once        error // says where it has run_once; may be nil
-	refusal     error // see [seat.refusal]
+	refusal     error // see [recipePosition.refusal]
 }
 
 // recipe is the play of all the tasks in YAML that a Go recipe has.
@@ -33,7 +33,7 @@ type recipe struct {
 	roles   map[string]*project.Role // by directory
 	hosts   map[int][]string         // by stage
 	singles []*Single                // except those that are added during the run
-	itinerary
+	syncOrder
 }
 
 // Recipe adds the play for the tasks in YAML of a Go recipe. Dir stands for the playbook's.
@@ -109,7 +109,7 @@ func (p *Play) inspect(w *Written) {
 		if k.RunOnce != nil && !isFalse([]value.Node{*k.RunOnce}) {
 			w.once = cmp.Or(w.once, k.RunOnce.Place.Errorf("run_once cannot be used in a function of After, since hosts cannot tell which of them get there"))
 		}
-		if t.Block != nil || len(found.scope.guessed) > 0 { // an include decides for its tasks
+		if t.Block != nil || len(found.scope.followedIncludes) > 0 { // an include decides for its tasks
 			return
 		}
 		var tags []string

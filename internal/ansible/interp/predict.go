@@ -21,30 +21,30 @@ import (
 // known, its module runs on a host that only collects tasks. Each part of an argument that is not
 // known is a wildcard.
 
-// suppose adds what a waiting call may alter to the forecast, besides the steps that it has done. It
+// predictEffects adds what a waiting call may alter to the forecast, besides the steps that it has done. It
 // reports whether that includes a command.
-func (c *call) suppose() (opaque bool) {
+func (c *call) predictEffects() (opaque bool) {
 	if s := c.typedStep(); s != nil {
-		return c.reached == 0 && c.supposeTask(s.Task, false, false)
+		return c.stepsReached == 0 && c.predictTask(s.Task, false, false)
 	} else if c.isGoInclude(c.task) {
 		return false
 	}
-	guess := *c
-	guess.try, guess.view = try{}, c.quietView()
-	k := keywords{view: guess.view}
+	predicted := *c
+	predicted.attemptState, predicted.view = attemptState{}, c.quietView()
+	k := keywords{view: predicted.view}
 	action := k.title(c.task.Action, c.task.Place)
 	m := c.run.modules[project.ShortName(action)]
 	if c.bridged != nil || c.bridges(action) {
-		all, _ := guess.sketchArguments(module.Module{Names: []string{project.ShortName(action)}})
-		return c.supposeBridged(action, all, false)
+		all, _ := predicted.argumentsWithWildcards(module.Module{Names: []string{project.ShortName(action)}})
+		return c.predictBridged(action, all, false)
 	} else if m.Run == nil {
 		return false
 	}
-	all, known := guess.sketchArguments(m)
+	all, known := predicted.argumentsWithWildcards(m)
 	var steps []module.Collected
 	for _, given := range []*jinja.Dict{all, known} {
 		if args, err := m.Bind(given); err == nil && len(steps) == 0 {
-			steps = guess.collect(m, args)
+			steps = predicted.collect(m, args)
 		}
 	}
 	alters := func(s module.Collected) bool {
@@ -55,31 +55,31 @@ func (c *call) suppose() (opaque bool) {
 	switch name, _ := dest.(string); {
 	case slices.ContainsFunc(steps, alters):
 	case name != "":
-		return c.supposeTask(program.Declaration{Alters: effects.Tree.Of(name)}, false, false)
-	case len(steps) == 0 && c.steps == 0:
-		return c.supposeTask(program.Declaration{Alters: effects.Path.All()}, false, false)
+		return c.predictTask(program.Declaration{Alters: effects.Tree.Of(name)}, false, false)
+	case len(steps) == 0 && c.stepCount == 0:
+		return c.predictTask(program.Declaration{Alters: effects.Path.All()}, false, false)
 	}
-	for _, s := range steps[min(c.reached, len(steps)):] {
-		opaque = c.supposeTask(s.Task, s.Local, false) || opaque
+	for _, s := range steps[min(c.stepsReached, len(steps)):] {
+		opaque = c.predictTask(s.Task, s.Local, false) || opaque
 	}
 	return opaque
 }
 
-// quietly returns a view that warns of nothing, and runs no lookup with effects.
-func (w *walker) quietly(sc *scope, locals *jinja.Dict) *vars.View {
+// quietVariables returns a view that warns of nothing, and runs no lookup with effects.
+func (w *walker) quietVariables(sc *scope, locals *jinja.Dict) *vars.View {
 	layers := w.layers(sc, locals)
 	layers.Ahead, layers.Record = true, nil
 	return w.run.vars.View(w.host, w.state, layers)
 }
 
-func (c *call) quietView() *vars.View { return c.quietly(c.scope, c.locals) }
+func (c *call) quietView() *vars.View { return c.quietVariables(c.scope, c.locals) }
 
-// supposeBridged takes a module that hrun does not know for a command that names its arguments.
-func (c *call) supposeBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
+// predictBridged takes a module that hrun does not know for a command that names its arguments.
+func (c *call) predictBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
 	if strings.HasSuffix(action, "_facts") || strings.HasSuffix(action, "_info") {
 		return false
 	}
-	return c.supposeTask(program.Declaration{Alters: append(effects.Mentioned.Of(pathsIn(given)...), effects.Anything.All()...)}, false, certain)
+	return c.predictTask(program.Declaration{Alters: append(effects.Mentioned.Of(pathsIn(given)...), effects.Anything.All()...)}, false, certain)
 }
 
 // pathsIn returns the arguments by which modules usually name what they work on, if they are absolute paths.
@@ -93,13 +93,13 @@ func pathsIn(given *jinja.Dict) (paths []string) {
 	return paths
 }
 
-// supposeTask hands the engine a task of the call, on the control node if local is set.
-func (c *call) supposeTask(t tasks.Task, local, certain bool) (opaque bool) {
-	guess := *c
-	guess.view = c.quietView()
-	k := keywords{view: guess.view}
+// predictTask hands the engine a task of the call, on the control node if local is set.
+func (c *call) predictTask(t tasks.Task, local, certain bool) (opaque bool) {
+	predicted := *c
+	predicted.view = c.quietView()
+	k := keywords{view: predicted.view}
 	s := &program.Step{ID: c.id, Title: c.title(), Site: new(c.site()), Task: t, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false)}
-	switch l, err := guess.connection(); {
+	switch l, err := predicted.connection(); {
 	case local:
 		s.On = &c.run.options.Localhost
 	case err != nil && c.scope.keywords.DelegateTo != nil: // it is not known where
@@ -110,8 +110,8 @@ func (c *call) supposeTask(t tasks.Task, local, certain bool) (opaque bool) {
 	return c.driver.DeclareEffects(s, certain)
 }
 
-// sketchArguments returns the arguments with wildcards, and those that need none.
-func (c *call) sketchArguments(m module.Module) (all, known *jinja.Dict) {
+// argumentsWithWildcards returns the arguments with wildcards, and those that need none.
+func (c *call) argumentsWithWildcards(m module.Module) (all, known *jinja.Dict) {
 	all, known = &jinja.Dict{}, &jinja.Dict{}
 	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, m), c.task.Args) {
 		if args.Kind != value.Mapping {
@@ -122,7 +122,7 @@ func (c *call) sketchArguments(m module.Module) (all, known *jinja.Dict) {
 			k.merge(known, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
 			all.Delete(e.Key)
 			if k.err != nil {
-				all.Set(e.Key, sketch(c.view, e.Value))
+				all.Set(e.Key, withWildcards(c.view, e.Value))
 			}
 		}
 	}
@@ -131,15 +131,15 @@ func (c *call) sketchArguments(m module.Module) (all, known *jinja.Dict) {
 
 var substitution = lazyregexp.New(`(?s)\{\{.*?\}\}`)
 
-// sketch evaluates as much of a value as is known.
-func sketch(view *vars.View, n value.Node) any {
+// withWildcards evaluates as much of a value as is known.
+func withWildcards(view *vars.View, n value.Node) any {
 	if v, err := view.Value(n); err == nil {
 		return v
 	}
 	if n.Kind == value.List {
 		items := make([]any, len(n.Items))
 		for i, item := range n.Items {
-			items[i] = sketch(view, item)
+			items[i] = withWildcards(view, item)
 		}
 		return items
 	}
@@ -163,7 +163,7 @@ func (c *call) collect(m module.Module, args *module.Args) []module.Collected {
 	steps, err := m.Collect(&host{call: c, args: args}, args)
 	if err != nil { // it is not shown, since it may quote a value of a task with no_log
 		c.run.warn(c.task.Place.String() + ": because of a bug in hrun, the check cannot tell what " + m.Names[0] + " will alter")
-		c.supposeTask(program.Declaration{Alters: effects.Undeclared.Of(m.Names[0])}, false, false)
+		c.predictTask(program.Declaration{Alters: effects.Undeclared.Of(m.Names[0])}, false, false)
 	}
 	return steps
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 )
 
-var errCut = errors.New("the task has printed more than 16 MiB, which is all that hrun keeps; write the output to a file, and fetch that")
+var errTruncated = errors.New("the task has printed more than 16 MiB, which is all that hrun keeps; write the output to a file, and fetch that")
 
 // readsResult reports whether the playbook can see the call's result.
 func (c *call) readsResult() bool {
@@ -14,9 +14,9 @@ func (c *call) readsResult() bool {
 	return t.Register != nil || len(t.Until) > 0 || !isConstant(t.ChangedWhen) || !isConstant(t.FailedWhen)
 }
 
-// refuseCut keeps a part of an output from passing for all of it. Only a command whose result
+// refuseTruncated keeps a part of an output from passing for all of it. Only a command whose result
 // nothing reads can do without the rest.
-func (c *call) refuseCut(o module.Outcome, err error) (module.Outcome, error) {
+func (c *call) refuseTruncated(o module.Outcome, err error) (module.Outcome, error) {
 	switch command := c.run.modules[c.task.Module].Command && c.bridged == nil; {
 	case command && !c.readsResult():
 		c.warn("the command has printed more than 16 MiB, and the rest is not shown")
@@ -24,5 +24,5 @@ func (c *call) refuseCut(o module.Outcome, err error) (module.Outcome, error) {
 	case !command && err != nil:
 		return o, err
 	}
-	return module.Outcome{Changed: o.Changed}, invalidError{errCut}
+	return module.Outcome{Changed: o.Changed}, invalidError{errTruncated}
 }

@@ -11,22 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// supposer is the driver of a check in which every step waits.
-type supposer struct {
+// waitingDriver is the driver of a check in which every step waits.
+type waitingDriver struct {
 	pacer
 	altered  []effects.Resource
 	warnings []string
 }
 
-func (*supposer) Check() bool              { return true }
-func (*supposer) ProvisionalCause() string { return "" }
-func (s *supposer) Warn(warning string)    { s.warnings = append(s.warnings, warning) }
+func (*waitingDriver) Check() bool              { return true }
+func (*waitingDriver) ProvisionalCause() string { return "" }
+func (s *waitingDriver) Warn(warning string)    { s.warnings = append(s.warnings, warning) }
 
-func (*supposer) Do(*program.Step, program.Lookahead) (program.Outcome, error) {
+func (*waitingDriver) Do(*program.Step, program.Lookahead) (program.Outcome, error) {
 	return program.Outcome{}, &program.Waiting{Why: errors.New("it depends on an earlier change")}
 }
 
-func (s *supposer) DeclareEffects(step *program.Step, _ bool) bool {
+func (s *waitingDriver) DeclareEffects(step *program.Step, _ bool) bool {
 	e, _ := effects.Of(step.Task, "")
 	s.altered = append(s.altered, e.Alters...)
 	return false
@@ -41,7 +41,7 @@ func TestModuleThatPanicsInACheckMayAlterAnything(t *testing.T) {
 		}
 		panic("hunter2")
 	}}
-	d := &supposer{pacer: pacer{
+	d := &waitingDriver{pacer: pacer{
 		host: "a1", batch: &program.Batch{Hosts: []string{"a1"}, Size: 1}, pause: func([]int) bool { return true }, values: map[string][]byte{},
 	}}
 	if err := run.plays[0].Flow().Run(t.Context(), d); err != nil {

@@ -20,22 +20,22 @@ const maxAhead = 4096
 // it ignores failures: the real walk decides everything again, except for the changes that it
 // is certain of.
 type lookahead struct {
-	peek    program.Speculate
-	visited int
-	ended   bool
-	guessed bool // a condition of the current task is only assumed to hold
+	submit           program.Speculate
+	visited          int
+	ended            bool
+	conditionUnknown bool // a condition of the current task is only assumed to hold
 
-	certain bool     // see certainty.go
-	from    *target  // of the change that it has started at, if it is certain
-	passed  bool     // it has reached a task that other hosts have yet to reach
-	sources []string // see [program.Ordering.Sources]
+	certain       bool     // see certainty.go
+	from          *target  // of the change that it has started at, if it is certain
+	aheadOfOthers bool     // it has reached a task that other hosts have yet to reach
+	sources       []string // see [program.Ordering.Sources]
 }
 
 // end stops the lookahead at the next task, because the real walk will drop all observations there.
 func (l *lookahead) end() { l.ended = true }
 
 func (l *lookahead) advance() error {
-	l.guessed = false
+	l.conditionUnknown = false
 	l.visited++
 	if l.visited > maxAhead || l.ended {
 		return program.ErrEnough
@@ -43,19 +43,19 @@ func (l *lookahead) advance() error {
 	return nil
 }
 
-func (l *lookahead) equip(w *walker, _ *scope, s *vars.Scope) {
-	s.Ahead, s.Volatile, s.Acts = true, w.unsure, l.end
-	s.Sought, s.Foreign = l.seek, w.readOthers
+func (l *lookahead) configureTemplates(w *walker, _ *scope, s *vars.Scope) {
+	s.Ahead, s.Volatile, s.Acts = true, w.endChain, l.end
+	s.Sought, s.Foreign = l.noteSource, w.noteReadOfOtherHosts
 }
 
-func (l *lookahead) seek(path string) {
+func (l *lookahead) noteSource(path string) {
 	if l.certain {
 		l.sources = append(l.sources, path)
 	}
 }
 
-func (l *lookahead) guess() bool {
-	l.guessed, l.certain = true, false
+func (l *lookahead) passesUnknown() bool {
+	l.conditionUnknown, l.certain = true, false
 	return true
 }
 
@@ -63,7 +63,7 @@ func (l *lookahead) order(_ *call, _ tasks.Task, o *program.Ordering) { o.Source
 
 func (l *lookahead) do(h *host, to *target, steps []*program.Step) (module.Outcome, error) {
 	l.certain, l.sources = l.certain && l.sameShell(to), nil
-	return h.peek(h.call.walker, steps)
+	return h.speculate(h.call.walker, steps)
 }
 
 func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
@@ -74,7 +74,7 @@ func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 		known.Set("changed", false)
 		o.waits = nil
 	}
-	o.fatal = c.record(o)
+	o.fatal = c.notifyHandlers(o)
 	return o
 }
 
@@ -86,41 +86,41 @@ func (*lookahead) report(*call, program.Verdict, *outcome)             {}
 
 // finish hides a result from the later tasks while other hosts rely on what those do.
 func (l *lookahead) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
-	if l.certain && !o.skipped && o.result != nil && w.hasCompany() {
+	if l.certain && !o.skipped && o.result != nil && w.hasOtherHosts() {
 		w.register(t, sc, nil, unknownResult(t))
 	}
 	return nil
 }
 
-func unknownResult(t *project.Task) *partial {
-	return &partial{Dict: &jinja.Dict{}, cause: t.Name, loops: t.Loop != nil}
+func unknownResult(t *project.Task) *partialResult {
+	return &partialResult{Dict: &jinja.Dict{}, cause: t.Name, loops: t.Loop != nil}
 }
 
-// expect says what follows the work that the walker starts now, until done is called.
-func (w *walker) expect(rest func(*walker) error) (done func()) {
-	w.rest = append(w.rest, rest)
-	return func() { w.rest = w.rest[:len(w.rest)-1] }
+// pushContinuation says what follows the work that the walker starts now, until done is called.
+func (w *walker) pushContinuation(rest func(*walker) error) (done func()) {
+	w.continuations = append(w.continuations, rest)
+	return func() { w.continuations = w.continuations[:len(w.continuations)-1] }
 }
 
 // fork returns a copy of the walker that looks ahead, and can act on nothing.
-func (w *walker) fork(peek program.Speculate) *walker {
+func (w *walker) fork(submit program.Speculate) *walker {
 	a := *w
-	a.ahead, a.others, a.check = &lookahead{peek: peek}, unseen{}, nil
-	a.handlers, a.rest = slices.Clone(w.handlers), nil
+	a.ahead, a.others, a.check = &lookahead{submit: submit}, isolated{}, nil
+	a.handlers, a.continuations = slices.Clone(w.handlers), nil
 	if w.driver != nil {
-		a.driver = idle{w.driver}
+		a.driver = idleDriver{w.driver}
 	}
 	return &a
 }
 
 // lookAhead runs first, and then all that is expected, on a copy of the walker.
-func (w *walker) lookAhead(peek program.Speculate, first func(*walker) error) {
-	if w.checked().doubt != nil { // all that follows waits
+func (w *walker) lookAhead(submit program.Speculate, first func(*walker) error) {
+	if w.checked().mayHaveEnded != nil { // all that follows waits
 		return
 	}
-	a := w.fork(peek)
+	a := w.fork(submit)
 	err := first(a)
-	for _, rest := range slices.Backward(w.rest) {
+	for _, rest := range slices.Backward(w.continuations) {
 		if err != nil && err != errEndRole {
 			return
 		}
@@ -128,9 +128,9 @@ func (w *walker) lookAhead(peek program.Speculate, first func(*walker) error) {
 	}
 }
 
-// sketch runs a module without the arguments that the lookahead does not know. Most probes
+// speculateModule runs a module without the arguments that the lookahead does not know. Most probes
 // depend on few of them. The real walk will refuse a call whose other arguments have an error.
-func (c *call) sketch(m module.Module) {
+func (c *call) speculateModule(m module.Module) {
 	if slices.ContainsFunc(m.Params, func(p module.Param) bool { return p.Secret }) || c.ahead.ended { // it may log in somewhere
 		return
 	}
@@ -146,6 +146,6 @@ func (c *call) sketch(m module.Module) {
 	}
 	if args, err := m.Bind(given); err == nil {
 		_, _ = m.Run(&module.Call{Host: &host{call: c, args: args}, Args: args})
-		c.try = try{}
+		c.attemptState = attemptState{}
 	}
 }

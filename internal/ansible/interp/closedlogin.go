@@ -41,9 +41,9 @@ func (c *call) awaitsLogin(to *target) error {
 	return &program.Waiting{Why: errors.New("it needs a login that may only work after the planned changes")}
 }
 
-// attempt is [program.Driver.Do] for a login that a planned change may have yet to open. That is
+// doStep is [program.Driver.Do] for a login that a planned change may have yet to open. That is
 // only assumed of a host that has been reached in another way.
-func (c *call) attempt(to *target, s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
+func (c *call) doStep(to *target, s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
 	if err := c.awaitsLogin(to); err != nil {
 		return program.Outcome{}, err
 	}

@@ -11,21 +11,21 @@ import (
 // An audit is a command that changes nothing, and whose result the playbook reads. The engine may give a
 // lookahead an assumed outcome for it, and has the host verify that before the chain goes on.
 
-// audits reports whether the tasks of the call are an audit.
-func (c *call) audits(ts []tasks.Task) bool {
-	return c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult() && c.chains() && !c.limited(last) &&
-		c.steps == 0 && len(ts) == 1 && ts[0].Probe() == ""
+// isReadOnlyCommand reports whether the tasks of the call are an audit.
+func (c *call) isReadOnlyCommand(ts []tasks.Task) bool {
+	return c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult() && c.canJoinChain() && !c.hasChainLimit(lastInChain) &&
+		c.stepCount == 0 && len(ts) == 1 && ts[0].Probe() == ""
 }
 
-// retrace implements [program.Ordering.Relookahead] for the call that the real walk is in.
-func (c *call) retrace(peek program.Speculate) {
-	c.lookAhead(peek, func(a *walker) error {
+// speculateFromStart implements [program.Ordering.Relookahead] for the call that the real walk is in.
+func (c *call) speculateFromStart(submit program.Speculate) {
+	c.lookAhead(submit, func(a *walker) error {
 		a.ahead.certain, a.ahead.from = true, c.target
 		again := *c
 		again.walker = a
 		again.newView()
 		o := again.execute()
-		if o.fatal != nil || !again.assumed {
+		if o.fatal != nil || !again.outcomeAssumed {
 			return program.ErrEnough
 		}
 		a.register(c.task, c.scope, c.locals, o.result)

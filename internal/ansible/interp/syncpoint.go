@@ -9,35 +9,35 @@ import (
 // Under the linear strategy, hosts wait for each other by their positions. The IDs of a Go recipe's
 // steps cannot serve as those, since its conditions and loops give each host its own.
 
-// rendezvous is a task that the hosts of a stage do together: the nth use of one line of the recipe.
-type rendezvous struct {
-	rendezvousKey
+// syncPoint is a task that the hosts of a stage do together: the nth use of one line of the recipe.
+type syncPoint struct {
+	syncPointKey
 	rank int // counts from 1
 }
 
-type rendezvousKey struct {
+type syncPointKey struct {
 	stage int
 	place value.Place
 	sum   string
 	time  int
 }
 
-// itinerary merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts
+// syncOrder merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts
 // an earlier one's.
-type itinerary struct {
-	order map[int][]*rendezvous // by stage
-	byKey map[rendezvousKey]*rendezvous
+type syncOrder struct {
+	order map[int][]*syncPoint // by stage
+	byKey map[syncPointKey]*syncPoint
 }
 
 // take returns a host's rendezvous after its last one, which may be nil.
-func (all *itinerary) take(key rendezvousKey, last *rendezvous) *rendezvous {
+func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 	if t := all.byKey[key]; t != nil {
 		return t
 	}
 	if all.byKey == nil {
-		all.order, all.byKey = map[int][]*rendezvous{}, map[rendezvousKey]*rendezvous{}
+		all.order, all.byKey = map[int][]*syncPoint{}, map[syncPointKey]*syncPoint{}
 	}
-	t, order, at := &rendezvous{rendezvousKey: key}, all.order[key.stage], 0
+	t, order, at := &syncPoint{syncPointKey: key}, all.order[key.stage], 0
 	if last != nil {
 		at = last.rank
 	}
@@ -56,8 +56,8 @@ func (all *itinerary) take(key rendezvousKey, last *rendezvous) *rendezvous {
 
 // placeOf returns a position that can be compared with those of other hosts.
 func (w *walker) placeOf(sc *scope) []int {
-	if w.in == nil {
+	if w.inRecipe == nil {
 		return sc.position
 	}
-	return slices.Concat(w.in.place, sc.position[min(len(w.in.position), len(sc.position)):])
+	return slices.Concat(w.inRecipe.place, sc.position[min(len(w.inRecipe.position), len(sc.position)):])
 }

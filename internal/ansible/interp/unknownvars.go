@@ -11,13 +11,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// forgetting returns the effect of a call that may or may not define variables, or nil.
-func (c *call) forgetting(unknown jinja.Unknown) effect {
+// unknownDefinitions returns the effect of a call that may or may not define variables, or nil.
+func (c *call) unknownDefinitions(unknown jinja.Unknown) varChange {
 	anything := func(s vars.State) vars.State { return s.WithUnknownNames(unknown.Cause) }
 	m, a := c.run.modules[c.task.Module], c.run.actions[c.task.Module]
 	switch readsFile := a.defines && m.Sources.Dir != ""; {
 	case readsFile && c.driver.Check():
-		return c.forgetFile(unknown)
+		return c.unknownFileVariables(unknown)
 	case a.includes && c.check != nil: // see [call.mayInclude]
 		return nil
 	case readsFile || a.includes || slices.Contains(m.Facts, "*"), m.Run == nil && strings.HasSuffix(c.task.Module, "_facts"):
