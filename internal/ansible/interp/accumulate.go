@@ -17,7 +17,8 @@ var droppedFacts = jinja.Undefined{Reason: "a long loop over set_fact keeps the 
 
 // dropOldFacts follows each item. The result of the whole loop is seen only by register and by a rescue.
 func (l *loop) dropOldFacts(results []any) {
-	c, at := &l.template, len(results)-1-keptFacts
+	c := &l.template
+	at := len(results) - 1 - keptFacts
 	if at < 0 || c.task.Module != "set_fact" || c.task.Register != nil || c.scope.rescuable {
 		return
 	}

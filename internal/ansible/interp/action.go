@@ -73,7 +73,8 @@ func setStats(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) 
 }
 
 func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, error) {
-	facts, empty := &jinja.Dict{}, true
+	facts := &jinja.Dict{}
+	empty := true
 	for key, v := range given.All {
 		name := fmt.Sprint(key)
 		if err := c.checkName(key); err != nil {
@@ -119,19 +120,24 @@ func (c *call) factValue(v any) any {
 func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Exclusive("seconds", "minutes")
 	length := time.Duration(args.Int("seconds", 0))*time.Second + time.Duration(args.Int("minutes", 0))*time.Minute
-	timed, echo, start := args.Has("seconds") || args.Has("minutes"), args.Bool("echo", true), time.Now()
-	answer, err := "", args.Err()
+	timed := args.Has("seconds") || args.Has("minutes")
+	echo := args.Bool("echo", true)
+	start := time.Now()
+	answer := ""
+	err := args.Err()
 	switch {
 	case err != nil:
 	case timed:
 		slept, stopped := c.sleep(length, cmp.Or(args.String("prompt"), "pausing for "+length.String()))
-		if err = classify(stopped); !slept {
+		err = classify(stopped)
+		if !slept {
 			c.message = "would pause for " + length.String()
 		}
 	case c.onWorker(): // its time is omitted
 		err = invalidError{errPause(c.task.Place)}
 	default:
-		if answer, err = c.others.ask(c.walker, cmp.Or(args.String("prompt"), "Press enter to continue"), !echo); err == errNoTerminal {
+		answer, err = c.others.ask(c.walker, cmp.Or(args.String("prompt"), "Press enter to continue"), !echo)
+		if err == errNoTerminal {
 			c.notice(c.task.Place.String() + ": not pausing, because " + err.Error())
 			err = nil
 		}
@@ -190,7 +196,9 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 
 func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, error) {
 	args.Require("name")
-	name, groups, variables := args.String("name"), trimmed(args.Strings("groups")), &jinja.Dict{}
+	name := args.String("name")
+	groups := trimmed(args.Strings("groups"))
+	variables := &jinja.Dict{}
 	if host, port, err := hostrange.SplitPort(name); err == nil && port != 0 {
 		name = host
 		variables.Set("ansible_ssh_port", int64(port))
@@ -210,7 +218,8 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 
 func groupBy(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Require("key")
-	group, parents := strings.ReplaceAll(args.String("key"), " ", "-"), trimmed(args.Strings("parents"))
+	group := strings.ReplaceAll(args.String("key"), " ", "-")
+	parents := trimmed(args.Strings("parents"))
 	if args.Err() != nil {
 		return nil, args.Err()
 	}

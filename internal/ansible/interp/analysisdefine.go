@@ -96,9 +96,11 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 		setter.View = s.call(s.w, t, at, general.locals, s.assumed(at)).view
 	}
 	if t.Module == "set_fact" && t.Loop != nil {
-		setter.Loop, setter.Items = &t.Loop.Items, at.loop.names()
+		setter.Loop = &t.Loop.Items
+		setter.Items = at.loop.names()
 	}
-	once, delegated := k.bool(at.sc.keywords.RunOnce, false), k.bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
+	once := k.bool(at.sc.keywords.RunOnce, false)
+	delegated := k.bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
 	actors := []string{s.w.host}
 	if once && (s.w.Serial == nil || s.w.host == s.hosts[0]) {
 		actors = s.hosts[:1]
@@ -114,7 +116,8 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 		for c, doubts := range s.calls(s.as(host), t, at) {
 			for _, d := range s.definitions(c, true) {
 				o := setter
-				o.Doubts, o.Written = doubts, d.written
+				o.Doubts = doubts
+				o.Written = d.written
 				if d.doubt != nil {
 					o.Doubts = extend(doubts, vars.Doubt{Guard: &d.doubt.Guard, Cause: d.doubt.cause})
 				}
@@ -135,7 +138,9 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 	if len(s.hosts) == 1 || once || delegated || s.toldOthers[t] {
 		return
 	}
-	s.toldOthers[t], setter.View, setter.Loop = true, nil, nil
+	s.toldOthers[t] = true
+	setter.View = nil
+	setter.Loop = nil
 	setter.Doubts = []vars.Doubt{{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost}}
 	for _, d := range s.definitions(general, false) {
 		o := setter
@@ -147,7 +152,8 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 // definitions returns what a call may define. Unless it is exact, its variables are not
 // evaluated, so that it stands for the call of any host.
 func (s *Analysis) definitions(c *call, exact bool) []definition {
-	t, found := c.task, &collector{}
+	t := c.task
+	found := &collector{}
 	c.others = found
 	k := keywords{view: c.view}
 	if k.bool(c.scope.keywords.DelegateFacts, false) {
@@ -226,7 +232,8 @@ func eachArgument(args value.Node) (parts []value.Node) {
 // analyzeSetFact runs set_fact, where a value that fails does not affect the others. It returns
 // the values as they are written.
 func (c *call) analyzeSetFact(exact bool) (written map[string]value.Entry, err error) {
-	given, written := &jinja.Dict{}, map[string]value.Entry{}
+	given := &jinja.Dict{}
+	written = map[string]value.Entry{}
 	for _, args := range c.task.Args {
 		for _, part := range eachArgument(args) {
 			k := keywords{view: c.view}

@@ -51,7 +51,8 @@ func (adder) add(c *call, a *addition) (bool, error) {
 
 // mayRegroup accounts for an add_host or a group_by that is in doubt, or whose arguments are.
 func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, err error) {
-	t, cause := c.task, causeOf(err)
+	t := c.task
+	cause := causeOf(err)
 	if cause == "" {
 		cause = doubts[0].Cause
 	}
@@ -69,7 +70,8 @@ func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, e
 	for _, pattern := range c.groupPatterns("key", "parents") {
 		groups, read := s.groupVars[pattern]
 		if !read {
-			if groups, err = s.GroupVars(pattern); err != nil {
+			groups, err = s.GroupVars(pattern)
+			if err != nil {
 				s.gap(t.Place, t.Module, err)
 			}
 			s.groupVars[pattern] = groups

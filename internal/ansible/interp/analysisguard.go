@@ -84,7 +84,8 @@ func (s *Analysis) judge(w *walker, at guardedScope, locals *jinja.Dict) (doubts
 			cause = theOtherHost
 		}
 		if cause != "" {
-			doubts, view = append(doubts, vars.Doubt{Guard: &g.Guard, Cause: cause}), nil
+			doubts = append(doubts, vars.Doubt{Guard: &g.Guard, Cause: cause})
+			view = nil
 		}
 	}
 	return doubts, true

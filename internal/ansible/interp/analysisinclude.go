@@ -127,10 +127,16 @@ func (s *Analysis) allowFor(r *project.Role) {
 // enter goes through the tasks that a call has included.
 func (s *Analysis) enter(c *call, at guardedScope) error {
 	w := s.w
-	public, included, handlers := w.public, w.included, w.handlers
+	public := w.public
+	included := w.included
+	handlers := w.handlers
 	if at.others {
 		w.handlers = slices.Clone(handlers)
-		defer func() { w.public, w.included, w.handlers = public, included, handlers }()
+		defer func() {
+			w.public = public
+			w.included = included
+			w.handlers = handlers
+		}()
 	}
 	w.onInclude = func(tasks []*project.Task, sc *scope) error {
 		if len(tasks) == 0 || at.others && s.followed[tasks[0]] {
@@ -193,7 +199,8 @@ func (c *call) candidates(kind string, name value.Node, exact bool) (files []str
 // itemPatterns returns the files that an item of a loop names. For with_first_found, it may
 // have files and paths.
 func (c *call) itemPatterns(item value.Node, exact bool) (patterns []string) {
-	files, dirs := item, []value.Node{{}}
+	files := item
+	dirs := []value.Node{{}}
 	if item.Kind == value.Mapping {
 		files, _ = item.Get("files")
 		if listed, ok := item.Get("paths"); ok {

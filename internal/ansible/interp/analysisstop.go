@@ -31,7 +31,8 @@ func (s *Analysis) stop(t *project.Task, at guardedScope) {
 		stop.LoopVars = at.loop.names()
 	}
 	stop.call = s.call(s.w, t, at, at.anyItem(), s.assumed(at))
-	stop.Title, stop.View = titleOf(t, at.sc, stop.call.view), stop.call.view
+	stop.Title = titleOf(t, at.sc, stop.call.view)
+	stop.View = stop.call.view
 	if jinja.IsTemplate(t.Name) { // the view must not have evaluated anything yet
 		stop.call.newView()
 		stop.View = stop.call.view
@@ -41,7 +42,8 @@ func (s *Analysis) stop(t *project.Task, at guardedScope) {
 
 // Items returns a stop for each item of the task's loop, or the stop itself if there is no loop.
 func (p Stop) Items() (all []Stop) {
-	s, t := p.analysis, p.call.task
+	s := p.analysis
+	t := p.call.task
 	if t.Loop == nil {
 		return []Stop{p}
 	}
@@ -49,7 +51,8 @@ func (p Stop) Items() (all []Stop) {
 	for _, locals := range items {
 		item := p
 		item.call = s.call(s.w, t, p.at, locals, s.assumed(p.at))
-		item.View, item.LoopVars = item.call.view, nil
+		item.View = item.call.view
+		item.LoopVars = nil
 		all = append(all, item)
 	}
 	return all

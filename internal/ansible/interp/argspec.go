@@ -16,7 +16,8 @@ import (
 // neither converts values nor fills in defaults.
 func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Require("argument_spec")
-	spec, given := args.Dict("argument_spec"), &jinja.Dict{}
+	spec := args.Dict("argument_spec")
+	given := &jinja.Dict{}
 	suspectOptions(c.run.vars, spec)
 	for name := range spec.All {
 		v, defined, err := c.view.Var(fmt.Sprint(name))
@@ -35,7 +36,8 @@ func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result
 		result["msg"] = "The arg spec validation passed"
 		return result, nil
 	}
-	result["argument_errors"], result["argument_spec_data"] = faults, spec
+	result["argument_errors"] = faults
+	result["argument_spec_data"] = spec
 	return result, errors.New("invalid arguments: " + strings.Join(faults, "; "))
 }
 
@@ -50,7 +52,9 @@ func checkOptions(spec, given *jinja.Dict, prefix string) (faults []string) {
 		defined := false
 		for _, alias := range append([]any{name}, aliases...) {
 			own, has := given.Lookup(fmt.Sprint(alias))
-			known, v, defined = append(known, alias), orElse(v, own), defined || has
+			known = append(known, alias)
+			v = orElse(v, own)
+			defined = defined || has
 		}
 		if required, _ := module.Bool(field(rule, "required")); !defined && required {
 			missing = append(missing, prefix+fmt.Sprint(name))

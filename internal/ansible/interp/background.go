@@ -14,6 +14,7 @@ func (c *call) startBridgedJob(action string, given *jinja.Dict) (module.Result,
 		return result, err
 	}
 	// Starting a job always counts as a change, and its ID is not known yet.
-	c.changes, c.planned = true, true
+	c.changes = true
+	c.planned = true
 	return module.Result{"changed": true}, nil
 }

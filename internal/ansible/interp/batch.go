@@ -61,7 +61,8 @@ func (p *Play) batchOf(d program.Driver) *batch {
 		}
 		b.spans = d.Shared() && slices.ContainsFunc(b.Hosts, d.Elsewhere)
 		p.observeBatch()
-		b.ended, p.batches[d.Batch()] = p.ended, b
+		b.ended = p.ended
+		p.batches[d.Batch()] = b
 	}
 	return b
 }
@@ -80,7 +81,8 @@ func (local) fail(w *walker) {
 	defer b.mu.Unlock()
 	w.run.with(w.host, func(h *hostState) { h.failed = true })
 	w.driver.ClearFailures(w.host, false)
-	b.failed[w.host], b.hostLists = true, nil
+	b.failed[w.host] = true
+	b.hostLists = nil
 	n := len(b.failed)
 	b.exceeded = w.maxFailPercentage != nil && float64(n)*100 > *w.maxFailPercentage*float64(b.Size)
 	if w.tree.Hosts != nil && (n == b.Size || b.exceeded) {
@@ -124,7 +126,8 @@ func (b *batch) cleared() int {
 // caller, so they notice only at their next one. With nil, all hosts notice at once.
 func (b *batch) end(play bool, at []int) {
 	b.mu.Lock()
-	b.ended, b.endedAt = true, at
+	b.ended = true
+	b.endedAt = at
 	b.mu.Unlock()
 	b.play.mu.Lock()
 	b.play.ended = b.play.ended || play
@@ -165,7 +168,8 @@ func (b *batch) arrive(arrival, host string) *onceTask {
 	}
 	s.arrived[host] = true
 	if s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
-		s.leader, s.at = host, position
+		s.leader = host
+		s.at = position
 	}
 	return s
 }

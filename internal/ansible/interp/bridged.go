@@ -76,7 +76,9 @@ func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Res
 // dispatchBridged runs the call's module through the bridge. Given is nil unless the arguments
 // have been evaluated.
 func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result, error) {
-	b, k, name := c.run.bridge, keywords{view: c.view}, project.ShortName(action)
+	b := c.run.bridge
+	k := keywords{view: c.view}
+	name := project.ShortName(action)
 	if err := b.Available(action, c.task.Collections); errors.Is(err, plugins.ErrUnknown) {
 		nearest := spelling.Nearest(name, slices.Sorted(maps.Keys(c.run.modules)))
 		return nil, invalidError{fmt.Errorf("the module %s is not supported%s", action, spelling.Suggestion(nearest))}
@@ -102,7 +104,8 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, err
 	}
 	c.path = cmp.Or(textAt(given, "dest"), textAt(given, "path"))
-	h.limit, c.bridged = t.Timeout, &program.Bridged{Digest: c.digestOf(t)}
+	h.limit = t.Timeout
+	c.bridged = &program.Bridged{Digest: c.digestOf(t)}
 	if named := pathsIn(given); len(named) > 0 && checking { // its own check cannot see planned changes
 		if _, err := h.Do(program.Declaration{Reads: effects.Tree.Of(named...)}); err != nil {
 			return nil, err
@@ -120,7 +123,11 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if t.Diff {
 		c.bridged.Steps = bridge.Differences(result)
 	}
-	if !t.Check || !checking || isFatal(err) || isUnknown(err) || k.bool(c.scope.keywords.CheckMode, false) {
+	if isFatal(err) || isUnknown(err) {
+		return result, err
+	}
+	isPrediction := t.Check && checking && !k.bool(c.scope.keywords.CheckMode, false)
+	if !isPrediction {
 		return result, err
 	}
 	switch {
@@ -131,7 +138,8 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	}
 	c.planned = c.changes
 	if c.planned {
-		c.mayFailInRun, c.effectsUnknown = true, c.predictBridged(action, given, true)
+		c.mayFailInRun = true
+		c.effectsUnknown = c.predictBridged(action, given, true)
 	}
 	if c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
 		c.others.setPending(c.walker, &c.run.localPending)

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -96,7 +95,8 @@ func (c *call) title() string {
 	if c.item == nil || c.hasNoLog() {
 		return c.name
 	}
-	item, k := *c.item, keywords{view: c.view}
+	item := *c.item
+	k := keywords{view: c.view}
 	if c.task.Loop.Label != nil {
 		item = k.value(c.task.Loop.Label)
 	}
@@ -138,7 +138,8 @@ func (c *call) execute() *outcome {
 		c.attemptState = attemptState{}
 		result, err := c.invoke()
 		if refused, ok := errors.AsType[refusedError](err); ok {
-			if result, err = refused.result(); refused.final() {
+			result, err = refused.result()
+			if refused.final() {
 				return c.settle(result, err, 0)
 			}
 		}
@@ -176,7 +177,9 @@ func (c *call) execute() *outcome {
 // ruledOut looks past a condition that is not known. If a later one is false, the task is skipped either
 // way: it clears the error, and returns that condition.
 func (c *call) ruledOut(unknown *value.Node, k *keywords) *value.Node {
-	conditions, view, past := c.scope.keywords.When, c.quietView(), false
+	conditions := c.scope.keywords.When
+	view := c.quietView()
+	past := false
 	for i := range conditions {
 		if past {
 			if holds, err := view.Condition(conditions[i]); err == nil && !holds {
@@ -220,14 +223,16 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	if len(c.task.ChangedWhen) > 0 {
 		k := c.keywordsAfter(result)
 		changed, _ := k.all(c.task.ChangedWhen)
-		if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
+		unknown, isUnknown := errors.AsType[jinja.Unknown](k.err)
+		switch {
+		case isUnknown:
 			result.Set("changed", unknown)
-		} else {
+		case k.err != nil:
 			result.Set("changed", changed)
-			if k.err != nil {
-				result.Set("changed_when_result", k.err.Error())
-				return k.err
-			}
+			result.Set("changed_when_result", k.err.Error())
+			return k.err
+		default:
+			result.Set("changed", changed)
 		}
 	}
 	if len(c.task.FailedWhen) == 0 {
@@ -275,92 +280,6 @@ func (c *call) stopsRetrying(result *jinja.Dict, failed error) (bool, error) {
 		return true, c.waitForEarlierChange()
 	}
 	return done, nil
-}
-
-var errUndecided = errors.New("it would run, and only its result tells whether that is a change")
-
-// settle reports how the call has turned out, and notifies its handlers.
-func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
-	k := keywords{view: c.view}
-	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hasNoLog(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
-	v.Opaque, v.Ran, v.Kept = c.effectsUnknown, c.ranInCheck, c.task.Register != nil || len(c.varChanges) > 0 || len(c.notify) > 0
-	o := &outcome{varChanges: c.varChanges, noLog: c.noLog}
-	switch err = c.inRecipe.missingPluginAsUnknown(err); {
-	case errors.As(err, new(*program.Unreachable)) && k.bool(c.scope.keywords.IgnoreUnreachable, false):
-		result, v.Err, v.Rescued = jinja.DictOf("unreachable", true, "changed", false, "msg", err.Error()), errors.New(err.Error()), true
-		err = nil
-	case isFatal(err):
-		fatal, _ := errors.AsType[fatalError](err)
-		return &outcome{fatal: fatal.error}
-	case isUnknown(err):
-		if changed, _ := result.Lookup("changed"); changed == false { // its earlier steps do not count
-			c.changes = false
-		}
-		if postponed := c.mode().postpone(c, v, err); postponed != nil {
-			return postponed
-		}
-	case c.failureIsProvisional(err):
-		return c.check.postpone(c, v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.ProvisionalCause())})
-	case c.leavesPending(err):
-		c.endChain()
-		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}
-	}
-	changed, _ := result.Lookup("changed")
-	if unknown, ok := changed.(jinja.Unknown); ok {
-		o.waits, v.Changed = unknown, c.changes
-		if c.changes {
-			v.Waits = errUndecided
-		}
-	} else {
-		o.changed, _ = jinja.Truth(changed)
-		v.Changed = o.changed
-	}
-	if err == nil && o.changed {
-		err = c.missingHandler
-	}
-	c.failed = err != nil
-	if c.failed {
-		ignored := k.bool(c.scope.keywords.IgnoreErrors, false)
-		v.Err, v.Rescued, v.Place = c.withPlace(cmp.Or(k.err, err)), ignored || c.scope.rescuable, c.task.Place.String()
-		if _, has := result.Lookup("msg"); !has {
-			result.Set("msg", err.Error())
-		}
-		result.Set("failed", true)
-		if !ignored {
-			o.err = err
-		}
-	}
-	o.result = c.visibleResult(result)
-	if c.followUp != nil && !c.failed {
-		o.followUps = append(o.followUps, c.followUp)
-	}
-	if skipped, _ := result.Lookup("skipped"); skipped == true {
-		o.skipped = true
-	}
-	if c.failed || o.waits != nil || !c.chainCanContinue(c.changes) {
-		c.endChain()
-	}
-	o.fatal = c.notifyHandlers(o)
-	if silent := c.controlsFlow() || o.skipped && (c.stepCount == 0 || c.bridged != nil); c.failed || !silent {
-		c.mode().explain(c, &v, result, cmp.Or(k.err, err))
-		c.mode().report(c, v, o)
-	} else if o.skipped && !c.controlsFlow() {
-		c.mode().reportSkip(c, skipReason(result))
-	}
-	return o
-}
-
-var placed = lazyregexp.New(`^\S+:\d+(:\d+)?: `)
-
-// withPlace adds the task's file and line to an error that has none.
-func (c *call) withPlace(err error) error {
-	if f, ok := err.(*program.Failure); ok {
-		err = f.Err
-	}
-	if placed().MatchString(err.Error()) {
-		return err
-	}
-	return c.task.Place.Errorf("%w", err)
 }
 
 // invalidError is a fault of the task itself, which failed_when cannot excuse.

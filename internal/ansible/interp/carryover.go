@@ -178,7 +178,8 @@ func (w *walker) allows(carry *carryover) bool {
 
 // restore gives a carryover the values of its note. With latest, all that this run has set replaces them.
 func (w *walker) restore(h handler, then note, carry *carryover, latest bool) {
-	u, view := w.usageOf(&h), w.quietVariables(carry.scope.enter(&h.task.Keywords), nil)
+	u := w.usageOf(&h)
+	view := w.quietVariables(carry.scope.enter(&h.task.Keywords), nil)
 	restorer := memento.Restorer{Literals: w.literals, Again: h.notified, Latest: latest}
 	var undecided, failing, unrecorded bool
 	for _, name := range u.names {
@@ -213,7 +214,9 @@ func (w *walker) restore(h handler, then note, carry *carryover, latest bool) {
 		}
 	}
 	carry.valuesReplaced = carry.valuesReplaced || restorer.Replaced || failing
-	carry.mustRun = failing || unrecorded || then.Held && !restorer.Recovered || carry.valuesReplaced && h.task.Loop != nil
+	conditionHeld := then.Held && !restorer.Recovered
+	itemsMayDiffer := carry.valuesReplaced && h.task.Loop != nil
+	carry.mustRun = failing || unrecorded || conditionHeld || itemsMayDiffer
 	overridden := slices.ContainsFunc(u.names, func(name string) bool { return !u.work[name] && view.Extra(name) })
 	carry.conditionWaived = undecided && then.Held && !overridden && !carry.valuesReplaced
 }
@@ -259,6 +262,7 @@ func (w *walker) noteWork(t *project.Task, sc *scope) {
 
 // settleCarryover keeps a carryover pending, with a warning, unless it is done.
 func (w *walker) settleCarryover(i int, carry *carryover, at *scope, ran bool) {
+	includedNothing := ran && !carry.worked && w.includes(carry.task)
 	why := "its condition is false in this run, so it stays pending"
 	switch {
 	case carry.missing == errNoInstance:
@@ -266,7 +270,7 @@ func (w *walker) settleCarryover(i int, carry *carryover, at *scope, ran bool) {
 	case carry.missing != nil:
 		why = fmt.Sprintf("this run lacks a value for it, so it stays pending (%v); pass the value with -e", carry.missing)
 	case !ran && carry.mustRun:
-	case ran && carry.valuesReplaced && !carry.worked && w.includes(carry.task) && w.ahead == nil:
+	case includedNothing && carry.valuesReplaced && w.ahead == nil:
 		why = "all that it includes is skipped in this run, so it stays pending"
 	default:
 		return
@@ -305,14 +309,19 @@ func (w *walker) warnOfCarryover(carry *carryover, why string) {
 // it has done anything, and does not ignore errors. If so, it records the error there.
 func (c *call) leavesPending(err error) bool {
 	carry := c.scope.carryover
-	if carry == nil || carry.task != c.task || carry.mayBeNotified || carry.begun || c.stepCount > 0 || isUnknown(err) || !errors.As(err, new(jinja.Undefined)) {
+	if carry == nil || carry.task != c.task || carry.mayBeNotified {
+		return false
+	}
+	hasWorked := carry.begun || c.stepCount > 0
+	lacksVariable := !isUnknown(err) && errors.As(err, new(jinja.Undefined))
+	if hasWorked || !lacksVariable {
 		return false
 	}
 	if k := (keywords{view: c.view}); k.bool(c.scope.keywords.IgnoreErrors, false) {
 		return false
 	}
 	if c.ahead == nil {
-		carry.missing = c.withPlace(err)
+		carry.missing = withPlace(err, c.task.Place)
 	}
 	return true
 }

@@ -39,7 +39,8 @@ func (w *walker) checked() check {
 func (ck *check) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
 	ck.applying.configureTemplates(w, sc, l)
 	l.Ahead = sc.reachUnknown != nil // apply may never run these lookups
-	l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
+	l.Altered = w.driver.AlteredLocally
+	l.Regrouped = w.regrouped
 	if w.run.book.IsOpen() {
 		l.Reads = &w.run.reads
 	}
@@ -83,7 +84,10 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	}
 	o := c.unknownOutcome(&jinja.Dict{})
 	o.fatal = c.notifyHandlers(o)
-	v.Title, v.Site, v.Waits, v.Changed = c.title(), c.site(), why, c.changes
+	v.Title = c.title()
+	v.Site = c.site()
+	v.Waits = why
+	v.Changed = c.changes
 	v.Opaque = c.predictEffects()
 	c.withdrawUnshown()
 	c.traceReads()
@@ -113,7 +117,9 @@ func (c *call) mayDirect(v program.Verdict) {
 
 func (c *call) mayAddHosts(v program.Verdict) {
 	c.others.setPending(c.walker, &c.run.hostsPending)
-	v.ID, v.Title, v.Site = program.RestOfPlay, "hosts of later plays", program.Site{}
+	v.ID = program.RestOfPlay
+	v.Title = "hosts of later plays"
+	v.Site = program.Site{}
 	_ = c.driver.Report(v) // only a failure is an error
 }
 
@@ -144,7 +150,8 @@ func (c *call) mayInclude(o *outcome) {
 		return
 	}
 	o.followUps = append(o.followUps, func(w *walker) error {
-		public, finished := w.public, w.finished
+		public := w.public
+		finished := w.finished
 		err := predicted.followUp(w)
 		w.markRolesUnknown(w.public[len(public):], unknown)
 		w.finished = finished

@@ -128,8 +128,10 @@ func (c *call) compareWithRun(before vars.State) {
 	if !c.comparesModes() {
 		return
 	}
-	w, start := *c.walker, *c
-	w.state, start.walker = before, &w
+	w := *c.walker
+	start := *c
+	w.state = before
+	start.walker = &w
 	condition := start.differsInRun(true)
 	if condition == nil && start.setInRun() {
 		return
@@ -235,7 +237,8 @@ func (w *walker) performAndCompare(t *project.Task, outer, sc *scope, invalid er
 		start.markUnknownInRun(start.withIncluded())
 		start.reportUnchecked("its loop depends on "+vars.CheckMode, start.isHarmless())
 	}
-	o.inRun, w.check.inRunChanges = w.check.inRunChanges, nil
+	o.inRun = w.check.inRunChanges
+	w.check.inRunChanges = nil
 	return o
 }
 
@@ -279,7 +282,8 @@ func (w *walker) compareVarsFiles(sc *scope) {
 // when the current task has ended, and has set its own.
 func (c *call) markUnknownInRun(tasks []foundTask) {
 	for _, found := range tasks {
-		t, other := found.task, *c
+		t := found.task
+		other := *c
 		if t != c.task {
 			other = call{walker: c.walker, task: t, outer: found.scope, scope: found.scope, view: c.quietVariables(found.scope, nil)}
 		}

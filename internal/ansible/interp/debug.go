@@ -55,7 +55,8 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 		c.warn(name + " is omit, and could not be omitted")
 	}
 	text, err := show(v)
-	c.message, c.printed = name+": "+text, printed{name, v}
+	c.message = name + ": " + text
+	c.printed = printed{name, v}
 	return module.Result{name: v}, err
 }
 

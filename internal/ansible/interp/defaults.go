@@ -27,21 +27,26 @@ func (c *call) defaults(k *keywords, m module.Module) []value.Node {
 		}
 		for _, e := range slices.Backward(all.Pairs) {
 			group, isGroup := strings.CutPrefix(e.Key, "group/")
-			name, members, into := e.Key, []string{e.Key}, &groups
+			name := e.Key
+			members := []string{e.Key}
+			into := &groups
 			if isGroup {
 				var err error
-				if members, err = c.run.bridge.Group(group); err != nil {
+				members, err = c.run.bridge.Group(group)
+				if err != nil {
 					k.err = cmp.Or(k.err, e.Place.Errorf("module_defaults: %w", err))
 				}
 			} else {
-				name, into = identify(e.Key), &aliases
+				name = identify(e.Key)
+				into = &aliases
 				if name == names[0] {
 					into = &own
 				}
 			}
 			applies := slices.ContainsFunc(members, func(member string) bool { return slices.Contains(names, identify(member)) })
 			if applies && !slices.Contains(seen, name) {
-				seen, *into = append(seen, name), slices.Insert(*into, 0, e.Value)
+				seen = append(seen, name)
+				*into = slices.Insert(*into, 0, e.Value)
 			}
 		}
 	}

@@ -15,7 +15,8 @@ func (c *call) chooseDelegate() {
 		return
 	}
 	sc := *c.scope
-	sc.delegate, sc.keywords.DelegateTo = name, new(vars.Written(name).At(sc.keywords.DelegateTo.Place))
+	sc.delegate = name
+	sc.keywords.DelegateTo = new(vars.Written(name).At(sc.keywords.DelegateTo.Place))
 	c.scope = &sc
 	c.newView()
 }
@@ -23,7 +24,8 @@ func (c *call) chooseDelegate() {
 // delegatedVars returns the value of ansible_delegated_vars: the task's variables as the
 // delegate has them, except for inventory_hostname.
 func (m magic) delegatedVars() *jinja.Dict {
-	w, name := m.walker, m.scope.delegate
+	w := m.walker
+	name := m.scope.delegate
 	return jinja.DictOf(name, w.run.vars.View(name, w.run.vars.State(name), w.delegateLayers(m.scope, m.locals)).All())
 }
 
@@ -37,7 +39,9 @@ func (w *walker) delegateLayers(sc *scope, locals *jinja.Dict) vars.Scope {
 // therefore become those of the task's own host. The state directory has the delegate's lock, so it
 // is restored. The address stays as in Ansible, where a playbook may rely on it.
 func (c *call) reviewDelegate(delegate *inventory.Host) {
-	got, own, listed := &delegate.Connection, c.run.vars.Host(c.host).Connection, c.run.vars.Host(delegate.Name).Connection
+	got := &delegate.Connection
+	own := c.run.vars.Host(c.host).Connection
+	listed := c.run.vars.Host(delegate.Name).Connection
 	borrowed := func(got, own, listed string) bool { return got == own && got != listed && own != "" && listed != "" }
 	if borrowed(got.State, own.State, listed.State) {
 		got.State = listed.State

@@ -157,7 +157,8 @@ func portable(path, playDir string, role *project.Role) string {
 // worker may set for itself.
 func (s *scan) inventory() {
 	o := s.run.options
-	all, login := roster.Unwrap(o.Inventory.Roster(o.Localhost)), map[string]bool{}
+	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
+	login := map[string]bool{}
 	for _, name := range all.Settings() {
 		for _, alias := range all.Aliases(name) {
 			login[alias] = true
@@ -199,7 +200,8 @@ func (s *scan) inventory() {
 func (s *scan) settings() {
 	o := s.run.options
 	_, config := roster.Unwrap(o.Inventory.Roster(o.Localhost)).Config()
-	set, private := o.Settings, "unset"
+	set := o.Settings
+	private := "unset"
 	if set.PrivateRoleVars != nil {
 		private = fmt.Sprint(*set.PrivateRoleVars)
 	}
@@ -249,7 +251,8 @@ func (s *scan) add(label, path string) {
 		s.files[path] = append(s.files[path], fmt.Sprintf("%q %s", label, s.sums[path]))
 	case info.IsDir() && !slices.Contains(s.open, paths.Real(path)):
 		entries, err := os.ReadDir(path)
-		s.open, s.err = append(s.open, paths.Real(path)), errors.Join(s.err, err)
+		s.open = append(s.open, paths.Real(path))
+		s.err = errors.Join(s.err, err)
 		for _, e := range entries {
 			if !checkout.IsClutter(e.Name()) {
 				s.add(label+"/"+e.Name(), filepath.Join(path, e.Name()))
@@ -266,7 +269,8 @@ func (s *scan) sum(path string, size int64) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	sum, content := sha256.New(), &bytes.Buffer{}
+	sum := sha256.New()
+	content := &bytes.Buffer{}
 	to := io.Writer(sum)
 	if !s.hostVars && size <= project.MaxFileSize {
 		to = io.MultiWriter(sum, content)

@@ -24,7 +24,8 @@ type distribution struct {
 
 // Adopt tells the play whether the run selects it, and which of its tasks.
 func (p *Play) Adopt(filter program.Filter, selected bool) {
-	p.selects, p.skipped = filter.Selects, !selected
+	p.selects = filter.Selects
+	p.skipped = !selected
 }
 
 // Assign notes that a stage gives the play of [Play.Role] to a host.
@@ -108,7 +109,8 @@ func (d *placement) add(err error) {
 }
 
 func (d *placement) checkPlay() {
-	o, t := d.run.options, d.tree
+	o := d.run.options
+	t := d.tree
 	if o.Step {
 		d.add(t.Place.Errorf("--step cannot be used on workers, which have no terminal; use --start-at-task or --tags"))
 	}
@@ -121,7 +123,8 @@ func (d *placement) checkPlay() {
 		}
 	}
 	for i, n := range []*value.Node{t.Hosts, t.Order, t.Serial, t.MaxFailPercentage} {
-		keyword, w := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i], d.previewWalker("")
+		keyword := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i]
+		w := d.previewWalker("")
 		k := keywords{view: w.variables(d.scope(), nil)}
 		if v := k.value(n); !w.ahead.certain {
 			d.add(n.Place.Errorf("%s depends on a random value, the clock or a lookup, so workers may disagree on it; pass the value with -e", keyword))
@@ -153,7 +156,9 @@ func (p *Play) refusal(t *project.Task, sc *scope, s distribution) error {
 	if t.Module == "meta" {
 		action = metaAction(t)
 	}
-	switch fatal, once := sc.keywords.AnyErrorsFatal, sc.keywords.RunOnce; {
+	fatal := sc.keywords.AnyErrorsFatal
+	once := sc.keywords.RunOnce
+	switch {
 	case t.Module == "pause" && !hasArgument(t, "seconds", "minutes"):
 		return errPause(t.Place)
 	case s.several && action == "clear_host_errors":
@@ -230,7 +235,8 @@ func (w *walker) delegates(t *project.Task, sc *scope) (names []string, known bo
 	items, err := itemsOf(t, k.view)
 	l.items = items
 	if err != nil || !w.ahead.certain { // the delegate need not depend on them
-		l.items, w.ahead.certain = []any{jinja.Unknown{}}, certain
+		l.items = []any{jinja.Unknown{}}
+		w.ahead.certain = certain
 	}
 	for i := range l.items {
 		k.view = w.variables(sc, l.locals(i))
@@ -288,7 +294,9 @@ func (c *call) refusal() error {
 	}
 	s := distribution{several: c.driver.Shared(), spans: c.batch.spans}
 	err := c.Play.refusal(c.task, c.scope, s)
-	if to := c.scope.delegate; err == nil && s.several && to != "" && to != c.host && c.task.Module != "meta" {
+	to := c.scope.delegate
+	delegates := to != "" && to != c.host && c.task.Module != "meta"
+	if err == nil && s.several && delegates {
 		err = c.delegationRefusal(c.task, c.scope, s, c.host, to, c.driver.Elsewhere(to))
 	}
 	if err != nil {

@@ -26,7 +26,8 @@ type workingCopy struct {
 
 func newCheckout(t *testing.T, content files, adjust ...func(*Options)) *workingCopy {
 	t.Helper()
-	c, all := &workingCopy{dir: t.TempDir()}, files{
+	c := &workingCopy{dir: t.TempDir()}
+	all := files{
 		"inventory/hosts": "[a]\na1 peer=a2\na2 peer=a1\n[b]\nb1 peer=b2\nb2 peer=b1\n[all:vars]\nanswer=yes\n",
 		"site.yml":        "- hosts: all\n",
 	}
@@ -127,7 +128,8 @@ func TestDistributable(t *testing.T) {
 		content := files{"site.yml": "- {" + c.play + "}\n"}
 		maps.Copy(content, c.more)
 		for _, several := range []bool{true, false} {
-			got, refused := newCheckout(t, content).refusals(several), c.want != "" && (several || c.always)
+			got := newCheckout(t, content).refusals(several)
+			refused := c.want != "" && (several || c.always)
 			if refused != (got != "") || refused && !strings.Contains(got, c.want) {
 				t.Errorf("%s, with several queues %t:\ngot  %q\nwant %q", c.play, several, got, c.want)
 			}

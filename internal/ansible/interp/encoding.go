@@ -270,7 +270,8 @@ func (d *decoder) texts() (all []string) {
 }
 
 func (d *decoder) traced() string {
-	text, o := d.text(), vars.Origin{}
+	text := d.text()
+	o := vars.Origin{}
 	var retired, encrypted, inferred bool // older journals may have the first set
 	d.flags(&retired, &o.Authored, &encrypted, &inferred)
 	o.Secrets = d.texts()

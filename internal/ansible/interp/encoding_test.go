@@ -101,7 +101,8 @@ func TestEditsRepeatEveryChange(t *testing.T) {
 }
 
 func TestWhatIsMadeOfASecretIsMaskedByTheReceiver(t *testing.T) {
-	from, to := newCheckout(t, nil), newCheckout(t, nil)
+	from := newCheckout(t, nil)
+	to := newCheckout(t, nil)
 	from.run.vars.Adopt("", vars.Origin{Secrets: []string{"hunter22"}})
 	_, m := to.run.open(from.run.message(sentGreeting).value("admin:hunter22").data)
 	view := to.run.vars.View("", vars.State{}, vars.Scope{Locals: jinja.DictOf("login", m.value())})
@@ -112,7 +113,8 @@ func TestWhatIsMadeOfASecretIsMaskedByTheReceiver(t *testing.T) {
 }
 
 func TestVaultValueStaysEncryptedForTheReceiver(t *testing.T) {
-	from, to := newCheckout(t, nil), newCheckout(t, nil)
+	from := newCheckout(t, nil)
+	to := newCheckout(t, nil)
 	vaulted := from.run.vars.Adopt("hunter22", vars.Origin{Ciphertext: "sealed\n"})
 	_, m := to.run.open(from.run.message(sentGreeting).value([]any{vaulted, "hunter22"}).data)
 	view := to.run.vars.View("", vars.State{}, vars.Scope{Locals: jinja.DictOf("both", m.value())})

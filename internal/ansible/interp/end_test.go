@@ -54,7 +54,8 @@ func (p *pacer) Record(id string, _ bool, compute func() []byte) ([]byte, bool, 
 func waits(t *testing.T, play string, values map[string][]byte, replay bool, order ...string) map[string]int {
 	t.Helper()
 	flow := newCheckout(t, files{"site.yml": play}).run.plays[0].Flow()
-	batch, counts := &program.Batch{Hosts: []string{"a1", "a2"}, Size: 2}, map[string]int{}
+	batch := &program.Batch{Hosts: []string{"a1", "a2"}, Size: 2}
+	counts := map[string]int{}
 	resume := map[string]func() ([]int, bool){}
 	for _, host := range order {
 		next, stop := iter.Pull(func(pause func([]int) bool) {

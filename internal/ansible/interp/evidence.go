@@ -64,7 +64,10 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 	shown := *c // a skipped task must not run the lookups in its name, or pin the files that they read
 	if c.item != nil && c.task.Loop.Label != nil || c.scope.keywords.NoLog != nil || strings.Contains(c.task.Name, "{") {
 		layers := c.layers(c.scope, c.locals)
-		layers.Ahead, layers.Record, layers.Repeat, layers.Reads = true, nil, nil, nil
+		layers.Ahead = true
+		layers.Record = nil
+		layers.Repeat = nil
+		layers.Reads = nil
 		shown.view = c.run.vars.View(c.host, c.state, layers)
 	}
 	if c.itemMarks.Has(vars.Withheld) {
@@ -119,7 +122,8 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	if v.Hidden {
 		return
 	}
-	v.YAML, v.Path = c.asYAML(c.printed.name, c.printed.value), c.path
+	v.YAML = c.asYAML(c.printed.name, c.printed.value)
+	v.Path = c.path
 	command := program.Command{Line: c.commandLine, Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")
 	if status, ok := rc.(int64); ok {

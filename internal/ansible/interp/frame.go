@@ -75,7 +75,8 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		return s, w.once
 	}
 	s.syncPoint = f.syncPointAt(w.Node.Place, w.sum)
-	f.singles, f.play.recipe.singles = append(f.singles, s), append(f.play.recipe.singles, s)
+	f.singles = append(f.singles, s)
+	f.play.recipe.singles = append(f.play.recipe.singles, s)
 	return s, nil
 }
 
@@ -92,7 +93,8 @@ func (f *Frame) Seal() (err error) {
 	for _, seal := range f.unsealed {
 		err = errors.Join(err, seal())
 	}
-	f.unsealed, f.flushes = nil, true
+	f.unsealed = nil
+	f.flushes = true
 	return err
 }
 
@@ -129,7 +131,8 @@ func (f *Frame) becomes() bool {
 // walk gives work, which may be nil, a walker that continues where the host's previous one has ended.
 func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surroundings, place []int, work func(*walker) error) error {
 	if f.memory != around.Memory {
-		f.memory, f.saved = around.Memory, walkerState{}
+		f.memory = around.Memory
+		f.saved = walkerState{}
 	}
 	if f.play.recipe != nil {
 		f.play.run.resume(around.Memory)
@@ -140,7 +143,8 @@ func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surr
 		err := f.resume(w, work)
 		if failed, ok := err.(*failure); ok && around.Handled {
 			w.noteFailed(failed)
-			handled, err = failed.err, nil
+			handled = failed.err
+			err = nil
 		}
 		return err
 	})
@@ -154,7 +158,9 @@ func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 	sc := w.inRecipe.scope(w.Play)
 	w.startShell(sc)
 	w.run.with(w.host, func(h *hostState) { w.inRecipe.shell = h.shell })
-	w.public, w.finished, w.handlers = f.saved.public, f.saved.finished, f.saved.handlers
+	w.public = f.saved.public
+	w.finished = f.saved.finished
+	w.handlers = f.saved.handlers
 	if f.saved.mayHaveEnded != nil {
 		w.check.mayEnd(f.saved.mayHaveEnded)
 	}
@@ -209,7 +215,8 @@ func (w *walker) speculateLaterSteps() error {
 			continue
 		}
 		w.endChain()
-		w.inRecipe, w.filter = new(*w.inRecipe), step.Flow.Filter
+		w.inRecipe = new(*w.inRecipe)
+		w.filter = step.Flow.Filter
 		w.inRecipe.position = positionOf(step)
 		if err := w.runSingle(s, step); err != nil {
 			return err
@@ -229,7 +236,9 @@ func positionOf(s *program.Step) (position []int) {
 // scope returns what the recipe passes on to a task.
 func (in *recipePosition) scope(p *Play) *scope {
 	sc := p.scope()
-	sc.position, sc.rescuable, sc.cleansUp = in.position, in.around.Handled, in.around.CleansUp
+	sc.position = in.position
+	sc.rescuable = in.around.Handled
+	sc.cleansUp = in.around.CleansUp
 	if in.frame.becomes() {
 		sc.keywords.Become = new(vars.Written(true))
 	}

@@ -23,7 +23,9 @@ func (f *Frame) Handler(w *Written, given func() (vars.Ranked, error)) program.I
 	s := f.declared[w.Title]
 	if s == nil {
 		s = &Single{frame: f, syncPoint: f.syncPointAt(w.Node.Place, w.sum)}
-		f.declared[w.Title], f.singles, f.play.recipe.singles = s, append(f.singles, s), append(f.play.recipe.singles, s)
+		f.declared[w.Title] = s
+		f.singles = append(f.singles, s)
+		f.play.recipe.singles = append(f.play.recipe.singles, s)
 	}
 	s.Written = w
 	f.unsealed = append(f.unsealed, func() (err error) {
@@ -39,14 +41,19 @@ func (f *Frame) addHandlers(w *walker) {
 	for i, declared := range w.inRecipe.around.Step.Flow.Call.Handlers {
 		h := handler{marker: declared.Name, usage: &usage{}}
 		if s := f.declared[declared.Name]; s != nil {
-			h.task, h.scope = s.Task, w.scopeOf(s)
+			h.task = s.Task
+			h.scope = w.scopeOf(s)
 			// No task may have passed on what the role has assigned.
-			h.scope.locals, h.scope.params = withLocals(s.Vars.Set, s.Vars.Locals), extend(h.scope.params, s.Vars.Included)
+			h.scope.locals = withLocals(s.Vars.Set, s.Vars.Locals)
+			h.scope.params = extend(h.scope.params, s.Vars.Included)
 		} else {
-			h.task, h.scope, h.script = &project.Task{}, w.inRecipe.scope(w.Play), &w.inRecipe.around.Step.Flow.Call.Handlers[i]
+			h.task = &project.Task{}
+			h.scope = w.inRecipe.scope(w.Play)
+			h.script = &w.inRecipe.around.Step.Flow.Call.Handlers[i]
 			h.task.Name = declared.Name
 		}
-		h.scope.handler, h.scope.rescuable = true, false
+		h.scope.handler = true
+		h.scope.rescuable = false
 		w.handlers = append(w.handlers, h)
 	}
 }
@@ -57,7 +64,8 @@ func (f *Frame) takeNotices(w *walker) {
 	for i, n := range w.inRecipe.around.Notices {
 		h := &w.handlers[i]
 		if h.script != nil {
-			h.notifications, n.Now = notifications{}, n.Now || n.Earlier
+			h.notifications = notifications{}
+			n.Now = n.Now || n.Earlier
 		}
 		h.notified = h.notified || n.Now
 		if n.Now && !h.has(h.marker) {
@@ -72,14 +80,16 @@ func (f *Frame) takeNotices(w *walker) {
 // giveNotices is the reverse of takeNotices.
 func (f *Frame) giveNotices(w *walker) {
 	for i := range w.inRecipe.around.Notices {
-		h, n := &w.handlers[i], &w.inRecipe.around.Notices[i]
+		h := &w.handlers[i]
+		n := &w.inRecipe.around.Notices[i]
 		switch {
 		case h.script == nil: // it may have a record of its own instance, which the walker keeps
 			n.Now = n.Now && h.notified
 		case h.notified:
 			n.Now = n.Now || !n.Earlier
 		default:
-			n.Now, n.Earlier = false, false
+			n.Now = false
+			n.Earlier = false
 		}
 		if h.maybe == nil {
 			n.Maybe = ""

@@ -29,7 +29,8 @@ func (r *Run) MissingGoRoles(tree *project.Play) error {
 	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
 		if r := v.task.Role; r != nil && r.Go {
 			if dir := paths.Real(r.Dir); p.run.options.GoRoles[dir] == nil && !slices.Contains(dirs, dir) {
-				dirs, errs = append(dirs, dir), append(errs, &NotCompiledError{Name: fullName(r), Dir: dir})
+				dirs = append(dirs, dir)
+				errs = append(errs, &NotCompiledError{Name: fullName(r), Dir: dir})
 			}
 		}
 	})
@@ -53,13 +54,15 @@ type rehearsed struct {
 
 // Play goes through the next play of the run.
 func (h *Rehearsal) Play(p *Play, hosts []string) {
-	conditional, mayEnd := map[value.Place]bool{}, false
+	conditional := map[value.Place]bool{}
+	mayEnd := false
 	h.markUnknown("ansible_failed_task", "ansible_failed_result")
 	for _, q := range p.tree.Prompts {
 		h.markUnknown(q.Name)
 	}
 	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
-		t, sc := v.task, v.scope
+		t := v.task
+		sc := v.scope
 		conditional[t.Place] = len(t.When) > 0 || t.Loop != nil
 		mayEnd = mayEnd || t.Module == "meta" && strings.HasPrefix(metaAction(t), "end_")
 		switch {
@@ -82,7 +85,10 @@ func (h *Rehearsal) markUnknown(names ...string) {
 	}
 }
 
-func (h *Rehearsal) doubt() { h.state, h.doubts = h.state.WithUnknownNames(theRun), true }
+func (h *Rehearsal) doubt() {
+	h.state = h.state.WithUnknownNames(theRun)
+	h.doubts = true
+}
 
 // note accounts for the variables that a task may set.
 func (h *Rehearsal) note(p *Play, v foundTask) {
@@ -94,7 +100,10 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 		}
 	}
 	m, native := p.run.modules[t.Module]
-	switch a := p.run.actions[t.Module]; {
+	a := p.run.actions[t.Module]
+	isUnknownWork := v.opaque || !native
+	definesVariables := a.defines || a.addsHosts || len(m.Facts) > 0 || t.Module == "include_role"
+	switch {
 	case t.Block != nil:
 	case t.Module == "set_fact":
 		for _, args := range t.Args {
@@ -108,7 +117,7 @@ func (h *Rehearsal) note(p *Play, v foundTask) {
 				h.doubt()
 			}
 		}
-	case v.opaque || !native || a.defines || a.addsHosts || len(m.Facts) > 0 || t.Module == "include_role":
+	case isUnknownWork || definesVariables:
 		h.doubt()
 	}
 }
@@ -140,7 +149,8 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 			doubts = doubts || s.Kind == program.Stream || s.Kind == program.After
 		}
 		for _, edit := range vars.Record(nil, work.Assigned.Assign) {
-			assigned, doubts = append(assigned, edit.Name), doubts || edit.Kind != vars.EditSet
+			assigned = append(assigned, edit.Name)
+			doubts = doubts || edit.Kind != vars.EditSet
 		}
 		doubts = doubts || !sure
 	}
@@ -154,7 +164,8 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 func (w *walker) early(sc *scope) (l vars.Scope, complete bool) {
 	complete = w.readVarsFiles(w.scope()) == nil
 	l = w.layers(sc, nil)
-	l.Magic, l.Foreign = earlyMagic{l.Magic}, w.endChain
+	l.Magic = earlyMagic{l.Magic}
+	l.Foreign = w.endChain
 	l.Gather = func(*inventory.Host) (vars.State, error) {
 		w.endChain()
 		return vars.State{}, jinja.Unknown{Cause: theFacts}
@@ -193,7 +204,8 @@ func leaves(err error) (all []error) {
 func (h *Rehearsal) add(role, host string, err error) {
 	i := slices.IndexFunc(h.faults, func(f *rehearsed) bool { return f.role == role && f.err.Error() == err.Error() })
 	if i < 0 {
-		i, h.faults = len(h.faults), append(h.faults, &rehearsed{role: role, err: err})
+		i = len(h.faults)
+		h.faults = append(h.faults, &rehearsed{role: role, err: err})
 	}
 	if f := h.faults[i]; !slices.Contains(f.hosts, host) {
 		f.hosts = append(f.hosts, host)

@@ -33,9 +33,12 @@ func (t *translator) handlers() (list []*project.Task) {
 	for _, s := range t.work.Handlers {
 		own := *s
 		user, action := program.UserOf(s.Marker.Action)
-		own.Title, own.Task, own.User = s.Marker.Name, actionTask{name: s.Marker.Name, action: action}, user
+		own.Title = s.Marker.Name
+		own.Task = actionTask{name: s.Marker.Name, action: action}
+		own.User = user
 		task := t.start(&own, nil)
-		task.Action, task.Module = goTask, goTask
+		task.Action = goTask
+		task.Module = goTask
 		if y := t.work.YAML(s); y != nil {
 			task = writtenHandler(task, y)
 		}
@@ -124,7 +127,8 @@ func (w *walker) declare(role *project.Role, list []*project.Task) {
 			continue
 		}
 		old := w.handlers[i]
-		if was, now := actionOf(old.task), actionOf(t); old.notified && old.task.Module == goTask && was != now {
+		replacesAction := actionOf(old.task) != actionOf(t)
+		if old.notified && old.task.Module == goTask && replacesAction {
 			w.notice(warning.PlaybookTask.Labelf("%s: the role %s has replaced its notified handler %q with a different one, and as in Ansible only that "+
 				"one runs; give each use of the role its own name for it", t.Place, fullName(role), t.Name))
 		}
@@ -166,7 +170,8 @@ func (w *walker) addGoHandlerNames() {
 			list := w.translator(work, sc).handlers()
 			for j, t := range list {
 				list[j] = &project.Task{Keywords: h.task.Keywords, Action: project.GoHandlers, Module: project.GoHandlers, Listen: t.Listen}
-				list[j].Name, list[j].Code = handlerName(t), t.Code
+				list[j].Name = handlerName(t)
+				list[j].Code = t.Code
 			}
 			w.declare(sc.role(), list)
 		}
@@ -198,7 +203,8 @@ func (w *walker) runInPlace(i int, at *scope) error {
 	} else if !h.isStandIn() {
 		return w.runHandler(i, at)
 	}
-	for j, n := 0, 0; j < len(w.handlers); j++ {
+	n := 0
+	for j := 0; j < len(w.handlers); j++ {
 		if w.handlers[j].owner == h.task {
 			n++
 			if err := w.runHandler(j, at.below(n)); err != nil {
@@ -219,9 +225,13 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 	}
 	w.endChain()
 	w.claim(i)
-	h, task, step := w.handlers[i], *t, *code.Step
+	h := w.handlers[i]
+	task := *t
+	step := *code.Step
 	own := *code
-	step.If, own.Step, task.Code = nil, &step, &own
+	step.If = nil
+	own.Step = &step
+	task.Code = &own
 	switch {
 	case h.notified || len(h.earlier) > 0:
 	case h.maybe != nil:

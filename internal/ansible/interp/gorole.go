@@ -109,7 +109,8 @@ func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
 
 // over adds the variables of a Go role to the scope's layers. Those of blocks and tasks outrank a role's.
 func (sc *scope) over(l vars.Scope, own vars.Ranked) vars.Scope {
-	l.Defaults, l.Locals = extend(l.Defaults, own.Defaults), withLocals(l.Locals, own.Locals)
+	l.Defaults = extend(l.Defaults, own.Defaults)
+	l.Locals = withLocals(l.Locals, own.Locals)
 	l.Play = slices.Insert(slices.Clone(l.Play), len(l.Play)-len(sc.vars), own.Vars)
 	return l
 }
@@ -133,7 +134,8 @@ func (w *walker) build(sc *scope, a Arrival) (*GoWork, error) {
 // buildLeniently returns what the scope's role would do now, whatever is wrong with its variables. It has no effects.
 func (w *walker) buildLeniently(sc *scope) (*GoWork, error) {
 	layers := w.layers(sc, nil)
-	layers.Ahead, layers.Record = true, nil
+	layers.Ahead = true
+	layers.Record = nil
 	a := w.arrival(sc, layers)
 	a.Lenient = true
 	return w.build(sc, a)
@@ -164,8 +166,11 @@ func (c *call) buildKnowing() (*GoWork, error) {
 // gatherFor adds the facts that a role needs to those that are known. They hold for the rest of the run.
 func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]string, error) {
 	own := *c
-	own.scope, own.notify, own.target = c.scope.enter(&project.Keywords{Place: c.task.Place, Become: becomes(work)}), nil, nil
-	own.scope.keywords.DelegateTo, own.scope.keywords.Environment = nil, nil
+	own.scope = c.scope.enter(&project.Keywords{Place: c.task.Place, Become: becomes(work)})
+	own.notify = nil
+	own.target = nil
+	own.scope.keywords.DelegateTo = nil
+	own.scope.keywords.Environment = nil
 	names := slices.Sorted(maps.Keys(work.Needs))
 	probes := make([]tasks.Task, len(names))
 	for i, name := range names {
@@ -217,11 +222,13 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, err
 	}
 	t := c.translator(work, c.scope)
-	list, handlers := t.tasks(work.Steps, nil), t.handlers()
+	list := t.tasks(work.Steps, nil)
+	handlers := t.handlers()
 	if t.err != nil {
 		return nil, invalidError{t.err}
 	}
-	role, doubt := c.scope.role(), c.outer.reachUnknown
+	role := c.scope.role()
+	doubt := c.outer.reachUnknown
 	if err := c.include(t.including(list), true); err != nil {
 		return nil, err
 	}

@@ -48,7 +48,8 @@ type translator struct {
 }
 
 func (w *walker) translator(work *GoWork, sc *scope) *translator {
-	inherited, filter := (&keywords{view: w.quietVariables(sc, nil)}).tags(sc), w.filter
+	inherited := (&keywords{view: w.quietVariables(sc, nil)}).tags(sc)
+	filter := w.filter
 	return &translator{
 		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]int{},
 		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
@@ -74,17 +75,22 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 		case s.Kind == program.Try:
 			list = append(list, t.block(task, s.Block, follow))
 		case s.Kind == program.Handler: // of Host.Flush
-			task.Name, task.Action, task.Module = "", "meta", "meta"
+			task.Name = ""
+			task.Action = "meta"
+			task.Module = "meta"
 			task.Args = []value.Node{vars.Written(jinja.DictOf(project.FreeForm, "flush_handlers"))}
 			list = append(list, task)
 		case s.Kind == program.After:
 			code := task.Code.(*goStep)
 			for source := range program.Walk(slices.Concat(t.work.Steps, steps)...) {
 				if source.Name == s.Branch.Of {
-					code.follow, source.Quiet = extend(follow, t.work.Tags(source)...), true
+					code.follow = extend(follow, t.work.Tags(source)...)
+					source.Quiet = true
 				}
 			}
-			task.Action, task.Module, task.Tags = goAfter, goAfter, t.tags(s, code.follow)
+			task.Action = goAfter
+			task.Module = goAfter
+			task.Tags = t.tags(s, code.follow)
 			list = append(list, task)
 		case s.Kind == program.Barrier:
 			t.refuse(s, "a role that a playbook calls cannot have a barrier; use two roles, or two plays")
@@ -93,7 +99,8 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 		case s.Kind == program.Stream:
 			list = append(list, t.written(task, s))
 		default:
-			task.Action, task.Module = goTask, goTask
+			task.Action = goTask
+			task.Module = goTask
 			list = append(list, task)
 		}
 	}
@@ -102,12 +109,16 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 
 // start returns a task with the keywords that stand for a step's options.
 func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
-	task, code := &project.Task{}, &goStep{Step: s, of: t, follow: follow}
-	task.Name, task.Place, task.Code = plain(s.Title), t.work.Place(s), code
+	task := &project.Task{}
+	code := &goStep{Step: s, of: t, follow: follow}
+	task.Name = plain(s.Title)
+	task.Place = t.work.Place(s)
+	task.Code = code
 	task.Place.File = t.run.Loader.Shown(task.Place.File)
 	t.seen[task.Place]++
 	code.key = fmt.Sprint(t.at, task.Place.Line, t.seen[task.Place])
-	task.Tags, task.Become = t.tags(s, follow), becomes(t.work)
+	task.Tags = t.tags(s, follow)
+	task.Become = becomes(t.work)
 	for _, m := range s.Notify {
 		code.notify = append(code.notify, vars.Written(plain(m.Name)).At(task.Place))
 	}
@@ -168,7 +179,9 @@ func (t *translator) block(task *project.Task, b *program.Block, follow [][]stri
 	}
 	if len(rescue) > 0 && !b.Recovers {
 		again := &project.Task{Action: "fail", Module: "fail"}
-		again.Name, again.Place, again.Tags = "rolled back", rescue[0].Place, t.tags(task.Code.(*goStep).Step, follow)
+		again.Name = "rolled back"
+		again.Place = rescue[0].Place
+		again.Tags = t.tags(task.Code.(*goStep).Step, follow)
 		again.Args = []value.Node{{Kind: value.Mapping, Pairs: []value.Entry{
 			value.Pair(again.Place, "msg", value.Node{Place: again.Place, Kind: value.Text, Text: "{{ ansible_failed_result.msg | default('a task has failed') }}"}),
 		}}}

@@ -76,7 +76,9 @@ func (c *call) doTyped(limits *program.Step, t tasks.Task, next ...tasks.Task) (
 		return module.Outcome{}, err
 	}
 	for _, s := range steps {
-		s.Attempts, s.Delay, s.Quiet = limits.Attempts, limits.Delay, limits.Quiet
+		s.Attempts = limits.Attempts
+		s.Delay = limits.Delay
+		s.Quiet = limits.Quiet
 		if !to.login.Become.Enabled { // as in a recipe, its scripts have hrun's own umask and PATH
 			s.Login = nil
 		}
@@ -98,7 +100,9 @@ type stepResult struct {
 func (w *walker) noteResult(sc *scope, r stepResult) {
 	for _, s := range sc.steps {
 		if s.Name != "" {
-			r.of, r.name, r.earlier = s.of.work, s.Name, w.results
+			r.of = s.of.work
+			r.name = s.Name
+			r.earlier = w.results
 			w.results = new(r)
 		}
 	}
@@ -153,7 +157,8 @@ func (w *walker) resultOf(work *GoWork, name string) (all program.Result, unknow
 func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	code := c.task.Code.(*goStep)
 	result, unknown := c.resultOf(code.of.work, code.Branch.Of)
-	results, guesses := []program.Result{result}, c.outer.reachUnknown != nil
+	results := []program.Result{result}
+	guesses := c.outer.reachUnknown != nil
 	switch {
 	case guesses:
 		results = []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}}
@@ -161,7 +166,11 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, unknown
 	}
 	t := *code.of // a lookahead may expand it too
-	t.at, t.seen, t.conditions, t.imported, t.err = code.key, map[value.Place]int{}, nil, project.Included{}, nil
+	t.at = code.key
+	t.seen = map[value.Place]int{}
+	t.conditions = nil
+	t.imported = project.Included{}
+	t.err = nil
 	var list []*project.Task
 	for _, r := range results {
 		e, err := t.work.Expand(code.Branch, r, c.arrival(c.scope, c.layers(c.scope, c.locals)))

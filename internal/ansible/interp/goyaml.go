@@ -31,7 +31,8 @@ func (t *translator) written(task *project.Task, s *program.Step) *project.Task 
 	}
 	inner := y.Tasks[0]
 	code := task.Code.(*goStep)
-	code.own, code.output = &y.Vars, y.Output
+	code.own = &y.Vars
+	code.output = y.Output
 	if s.Timeout > 0 {
 		task.Timeout = new(vars.Written(int64((s.Timeout + time.Second - 1) / time.Second)))
 	}
@@ -39,10 +40,12 @@ func (t *translator) written(task *project.Task, s *program.Step) *project.Task 
 		t.refuse(s, "a block, an import or an include cannot be retried")
 	} else if s.Attempts > 1 {
 		inner = new(*inner)
-		inner.Retries, inner.Delay = new(vars.Written(s.Attempts-1)), new(vars.Written(cmp.Or(s.Delay, time.Second).Seconds()))
+		inner.Retries = new(vars.Written(s.Attempts - 1))
+		inner.Delay = new(vars.Written(cmp.Or(s.Delay, time.Second).Seconds()))
 	}
 	task.Block.Tasks = []*project.Task{inner}
-	t.imported.Handlers, t.imported.Public = slices.Concat(t.imported.Handlers, y.Handlers), slices.Concat(t.imported.Public, y.Public)
+	t.imported.Handlers = slices.Concat(t.imported.Handlers, y.Handlers)
+	t.imported.Public = slices.Concat(t.imported.Public, y.Public)
 	return task
 }
 
@@ -53,11 +56,16 @@ func (t *translator) including(list []*project.Task) *project.Included {
 
 // writtenHandler returns a handler in YAML, given the task that stands for it.
 func writtenHandler(task *project.Task, y *GoYAML) *project.Task {
-	h, own := *y.Tasks[0], y.Vars
-	own.Locals, own.Set = withLocals(own.Set, own.Locals), nil // a flush may come before the role has assigned them
-	own.Vars.Pairs, own.Included.Pairs = slices.Concat(own.Vars.Pairs, own.Included.Pairs), nil
+	h := *y.Tasks[0]
+	own := y.Vars
+	own.Locals = withLocals(own.Set, own.Locals)
+	own.Set = nil // a flush may come before the role has assigned them
+	own.Vars.Pairs = slices.Concat(own.Vars.Pairs, own.Included.Pairs)
+	own.Included.Pairs = nil
 	code := task.Code.(*goStep)
-	code.own, h.Code, h.Become = &own, code, cmp.Or(h.Become, task.Become)
+	code.own = &own
+	h.Code = code
+	h.Become = cmp.Or(h.Become, task.Become)
 	if h.Name == "" || jinja.IsTemplate(h.Name) { // steps notify it as it is written
 		h.Listen = extend(h.Listen, vars.Written(task.Name))
 	}

@@ -58,10 +58,17 @@ func (w *walker) addHandlers(tasks []*project.Task, sc *scope) {
 			continue
 		}
 		own := *sc
-		own.handler, own.rescuable, own.keywords.Notify = true, false, nil
-		own.reachUnknown, own.unreported, own.carryover, own.steps = nil, false, nil, nil
+		own.handler = true
+		own.rescuable = false
+		own.keywords.Notify = nil
+		own.reachUnknown = nil
+		own.unreported = false
+		own.carryover = nil
+		own.steps = nil
 		if i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.task == t }); i >= 0 {
-			w.handlers[i].scope, w.handlers[i].group, w.handlers[i].usage = &own, group, &usage{}
+			w.handlers[i].scope = &own
+			w.handlers[i].group = group
+			w.handlers[i].usage = &usage{}
 		} else {
 			w.handlers = append(w.handlers, handler{task: t, scope: &own, group: group, marker: w.markerOf(t, sc), usage: &usage{}})
 		}
@@ -133,7 +140,8 @@ func (c *call) handlersToNotify(k *keywords) (all []int, missing error) {
 
 // handlersFor returns the handler of that name and those that listen to it, and all names.
 func (w *walker) handlersFor(name string) (found []int, names []string) {
-	named, listeners := -1, map[string]int{}
+	named := -1
+	listeners := map[string]int{}
 	replaces := func(i, other int) bool { return other < 0 || w.handlers[i].group > w.handlers[other].group }
 	for i, h := range w.handlers {
 		own := h.task.Name
@@ -175,9 +183,12 @@ func (h handler) answers(notification, name string) bool {
 func (c *call) notifyHandlers(o *outcome) error {
 	var mark, unmark []program.Record
 	var first []int
-	changed, goesOn, waits := o.changed && !c.failed, o.err == nil || c.scope.rescuable, o.waits
+	changed := o.changed && !c.failed
+	goesOn := o.err == nil || c.scope.rescuable
+	waits := o.waits
 	if changed && c.mayFailInRun && c.ignoresErrors() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
-		changed, waits = false, jinja.Unknown{Cause: c.mention()}
+		changed = false
+		waits = jinja.Unknown{Cause: c.mention()}
 	}
 	for _, i := range c.notify {
 		h := &c.handlers[i]
@@ -260,8 +271,12 @@ func (w *walker) runHandler(i int, at *scope) error {
 	}
 	run := func(in, at *scope, carry *carryover, values *jinja.Dict) error {
 		sc := *in
-		sc.position, sc.cleansUp, sc.rescuable, sc.inBlock = at.position, at.cleansUp, at.rescuable, at.inBlock
-		sc.carryover, sc.locals = carry, withLocals(sc.locals, values)
+		sc.position = at.position
+		sc.cleansUp = at.cleansUp
+		sc.rescuable = at.rescuable
+		sc.inBlock = at.inBlock
+		sc.carryover = carry
+		sc.locals = withLocals(sc.locals, values)
 		if carry == nil && !h.notified {
 			sc.notifyUnknown = &program.Waiting{Why: h.maybe}
 		}
@@ -272,14 +287,17 @@ func (w *walker) runHandler(i int, at *scope) error {
 		}
 		if carry != nil && carry.conditionWaived {
 			t = new(*t)
-			t.When, sc.keywords.When, carry.task = nil, nil, t
+			t.When = nil
+			sc.keywords.When = nil
+			carry.task = t
 		}
 		return w.task(t, &sc)
 	}
 	carried, covered := w.carryovers(h)
 	today := h.notified || h.maybe != nil && !slices.ContainsFunc(carried, (*carryover).isPlain)
 	for n, carry := range carried {
-		place, executed := at, w.executed
+		place := at
+		executed := w.executed
 		if today || n < len(carried)-1 {
 			place = at.below(0, n+1)
 		}

@@ -15,7 +15,8 @@ func (r *Run) neverChanges(t *project.Task) bool {
 	if len(t.ChangedWhen) > 0 {
 		return isFalse(t.ChangedWhen)
 	}
-	m, a := r.modules[t.Module], r.actions[t.Module]
+	m := r.modules[t.Module]
+	a := r.actions[t.Module]
 	switch {
 	case t.Code != nil:
 		return false

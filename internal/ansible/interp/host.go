@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -37,7 +36,8 @@ func (h *host) Do(ts ...tasks.Task) (module.Outcome, error) {
 }
 
 func (h *host) DoLocal(ts ...tasks.Task) (module.Outcome, error) {
-	c, to := h.call, &target{local: true}
+	c := h.call
+	to := &target{local: true}
 	if local := c.run.options.Localhost; local.Name != c.host {
 		to.on = &local
 	} else if err := c.useLoginShell(); err != nil {
@@ -61,28 +61,37 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 		o, err = c.doStep(to, s, func(changing bool, submit program.Speculate) {
 			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
-		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
+		c.changes = c.changes || o.Changed
+		c.planned = c.planned || o.Planned && !s.DryRun
 		c.stepsReached++
 		c.warnOfForeignLinks(o)
 		if o.Planned && !s.DryRun {
-			c.mayFailInRun, c.plannedSteps = c.mayFailInRun || !o.Exact, append(c.plannedSteps, s)
+			c.mayFailInRun = c.mayFailInRun || !o.Exact
+			c.plannedSteps = append(c.plannedSteps, s)
 		}
 		c.commandSkipped = c.commandSkipped || o.Planned && s.DryRun && s.Task.Probe() == ""
-		if to.local && (o.Planned && (!o.Exact || c.driver.Shared()) && !s.DryRun && !s.Harmless || isUnknown(err)) {
+		plansChange := o.Planned && !s.DryRun && !s.Harmless
+		notInForecast := plansChange && (!o.Exact || c.driver.Shared())
+		if to.local && (notInForecast || isUnknown(err)) {
 			c.others.setPending(c.walker, &c.run.localPending)
 		}
 		if text, _ := warning.Split(o.Change.Warning); text != "" {
 			c.warnings = append(c.warnings, text)
 		}
-		c.handlersRecorded = c.handlersRecorded || len(s.Notify) > 0 && (err != nil || o.Changed && !o.Planned)
-		if err = classify(err); o.Cut && !isFatal(err) {
+		hasChanged := o.Changed && !o.Planned
+		if len(s.Notify) > 0 && (err != nil || hasChanged) {
+			c.handlersRecorded = true
+		}
+		err = classify(err)
+		if o.Cut && !isFatal(err) {
 			o, err = c.refuseTruncated(o, err)
 		}
 		if err != nil {
 			c.failedStep = true
 			return o, err
 		}
-		if s.Guarded && o.Changed && !o.Planned && o.Start.IsZero() && o.After != o.Before {
+		doneByLostWorker := hasChanged && o.Start.IsZero() && o.After != o.Before
+		if s.Guarded && doneByLostWorker {
 			if err := c.withoutOutput(); err != nil {
 				return o, err
 			}
@@ -105,7 +114,7 @@ func (c *call) withoutOutput() error {
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{
-		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Place: t.Place.String(), Err: c.withPlace(errOutputLost),
+		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Place: t.Place.String(), Err: withPlace(errOutputLost, c.task.Place),
 	})}
 }
 
@@ -128,12 +137,14 @@ func (h *host) speculate(a *walker, steps []*program.Step) (o module.Outcome, fi
 			return o, &program.Waiting{Why: errors.New("it is not probed ahead of time")}
 		}
 		var err error
-		if o, err = a.ahead.submit(s, a.ahead.confidence()); err == program.ErrEnough {
+		o, err = a.ahead.submit(s, a.ahead.confidence())
+		if err == program.ErrEnough {
 			return o, fatalError{err}
 		}
 		first = cmp.Or(first, err)
 		if a == h.call.walker {
-			h.call.changes, h.call.planned = h.call.changes || o.Changed, h.call.planned || o.Planned
+			h.call.changes = h.call.changes || o.Changed
+			h.call.planned = h.call.planned || o.Planned
 			h.call.outcomeAssumed = o.Speculated
 		}
 	}
@@ -149,7 +160,8 @@ func (h *host) probeAhead(t tasks.Task) {
 // speculateRestOfCall takes a lookahead to the end of the call that the real walk is in.
 func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, changing bool) error {
 	c := h.call
-	a.ahead.certain, a.ahead.from = changing && c.chainCanContinue(true), to
+	a.ahead.certain = changing && c.chainCanContinue(true)
+	a.ahead.from = to
 	if _, err := h.speculate(a, left); isFatal(err) {
 		return err
 	}
@@ -184,15 +196,20 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	ordering := program.Ordering{RemovesRecords: c.recordsToClear()}
 	if editor, ok := soleEditor(ts); ok && c.stepCount == 0 && h.request != nil && h.request.Sole {
-		ordering.Edit, c.isEdit = editor.Edit, true
+		ordering.Edit = editor.Edit
+		c.isEdit = true
 	}
 	if c.isReadOnlyCommand(ts) {
-		ordering.ReadOnlyCommand, ordering.Relookahead = true, c.speculateFromStart
+		ordering.ReadOnlyCommand = true
+		ordering.Relookahead = c.speculateFromStart
 	}
 	if c.hasOtherHosts() {
-		ordering.Position, ordering.Free, ordering.Lockstep = c.placeOf(c.scope), c.free, c.maxFailPercentage != nil
+		ordering.Position = c.placeOf(c.scope)
+		ordering.Free = c.free
+		ordering.Lockstep = c.maxFailPercentage != nil
 	}
-	template.Chains, template.Handles = c.canJoinChain(), c.scope.handler
+	template.Chains = c.canJoinChain()
+	template.Handles = c.scope.handler
 	template.ReadOnly = c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
 	template.Undecided = !isConstant(c.task.ChangedWhen)
@@ -235,16 +252,20 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			}
 		}
 		s := template
-		s.Task, s.ID = wrap(t), c.id
+		s.Task = wrap(t)
+		s.ID = c.id
 		if c.stepCount > 0 {
 			s.ID = fmt.Sprintf("%s[#%d]", c.id, c.stepCount)
 		}
 		if c.bridged != nil { // a saved plan approves all its scripts or none
-			s.ID, s.Bridged, s.Source = c.id, true, c.bridged.Digest
+			s.ID = c.id
+			s.Bridged = true
+			s.Source = c.bridged.Digest
 		}
 		s.Title = c.task.Action
 		if c.isCertain() {
-			s.Title, s.Site = c.title(), new(c.site())
+			s.Title = c.title()
+			s.Site = new(c.site())
 		}
 		if similar, ok := t.(module.Similar); ok {
 			s.Similar = wrap(similar.Similar())
@@ -267,69 +288,4 @@ func soleEditor(ts []tasks.Task) (e module.Editor, ok bool) {
 		e, ok = ts[0].(module.Editor)
 	}
 	return e, ok
-}
-
-func (h *host) Reconnect(within time.Duration) error {
-	c := h.call
-	if to, err := c.connection(); err != nil {
-		return err
-	} else if to.Host.Name != c.host {
-		return invalidError{errors.New("waiting for the connection cannot be delegated")}
-	}
-	to, err := c.locateTarget()
-	if err != nil && !errors.As(err, new(*program.Unreachable)) {
-		return err
-	}
-	if err == nil && c.driver.Pending() {
-		return c.tryLogin(to)
-	}
-	defer c.driver.Expire()
-	return classify(c.driver.Reconnect(within))
-}
-
-func (h *host) Sleep(pause time.Duration) error {
-	c := h.call
-	c.endChain()
-	if pause <= 0 {
-		return nil
-	}
-	_, err := c.sleep(pause, "waiting for "+pause.String())
-	return classify(err)
-}
-
-func (h *host) Find(kind, name string) (string, error) { return h.call.view.FindTree(kind, name) }
-func (h *host) Conceal(secret string)                  { h.call.run.conceal(secret) }
-
-func (h *host) Var(name string) (any, bool, error) {
-	c, view := h.call, h.call.view
-	if to := c.scope.delegate; to != "" && to != c.host && strings.HasPrefix(name, "ansible_") {
-		view = c.run.vars.View(to, c.run.vars.State(to), c.delegateLayers(c.scope, c.locals))
-	}
-	v, defined, err := view.Var(name)
-	if setting, set := c.run.options.Settings.Variables[name]; set && !defined && err == nil {
-		return setting, true, nil
-	}
-	return v, defined, err
-}
-
-func (h *host) Read(path string) ([]byte, bool, error) {
-	return h.call.run.vars.Read(path)
-}
-
-func (h *host) Render(path string, options map[string]any) (string, error) {
-	text, err := h.call.view.Render(path, options)
-	if err != nil {
-		return "", err
-	}
-	return text, h.call.compareRendering(path, options)
-}
-
-func (h *host) Warn(warning string) { h.call.warn(warning) }
-
-// warn shows a warning, and adds it to the call's result.
-func (c *call) warn(warning string) {
-	c.warnings = append(c.warnings, warning)
-	if !c.hasNoLog() {
-		c.notice(c.task.Place.String() + ": " + warning)
-	}
 }

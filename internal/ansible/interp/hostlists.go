@@ -37,12 +37,16 @@ func (b *batch) lists() hostLists {
 		hosts = b.Hosts
 	}
 	hosts = slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return !b.selected(host) })
-	all, healthy, batch, seen := []any{}, []any{}, []any{}, map[string]bool{}
+	all := []any{}
+	healthy := []any{}
+	batch := []any{}
+	seen := map[string]bool{}
 	for _, host := range append(hosts, b.added...) {
 		if seen[host] {
 			continue
 		}
-		all, seen[host] = append(all, host), true
+		all = append(all, host)
+		seen[host] = true
 		b.play.run.with(host, func(h *hostState) {
 			if !h.failed && !b.left[host] {
 				healthy = append(healthy, host)
@@ -56,7 +60,8 @@ func (b *batch) lists() hostLists {
 	}
 	b.hostLists = &hostLists{all, healthy, batch}
 	if b.mayLeave != "" {
-		b.hostLists.healthy, b.hostLists.batch = jinja.Unknown{Cause: b.mayLeave}, jinja.Unknown{Cause: b.mayLeave}
+		b.hostLists.healthy = jinja.Unknown{Cause: b.mayLeave}
+		b.hostLists.batch = jinja.Unknown{Cause: b.mayLeave}
 	}
 	return *b.hostLists
 }
@@ -73,11 +78,13 @@ func (b *batch) follow(stage []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.matched == nil {
-		b.matched, b.hostLists = stage, nil
+		b.matched = stage
+		b.hostLists = nil
 	}
 	for _, host := range b.Failed[b.followed:] {
 		b.play.run.with(host, func(h *hostState) { h.failed = true })
-		b.failed[host], b.hostLists = true, nil
+		b.failed[host] = true
+		b.hostLists = nil
 	}
 	b.followed = len(b.Failed)
 }
@@ -85,7 +92,8 @@ func (b *batch) follow(stage []string) {
 // leave takes a host out of the lists. Unless doubt is empty, a check only knows that it may leave.
 func (b *batch) leave(host, doubt string) {
 	b.changeMembers(func(m *members) {
-		m.left[host], m.mayLeave = m.left[host] || doubt == "", cmp.Or(m.mayLeave, doubt)
+		m.left[host] = m.left[host] || doubt == ""
+		m.mayLeave = cmp.Or(m.mayLeave, doubt)
 	})
 }
 
@@ -95,7 +103,8 @@ func (w *walker) leavesOneByOne(t *project.Task, sc *scope) bool {
 	if t.Module != "meta" || w.free || metaAction(t) != "end_host" {
 		return false
 	}
-	names, view := map[string]bool{}, w.quietVariables(sc, nil)
+	names := map[string]bool{}
+	view := w.quietVariables(sc, nil)
 	for _, n := range sc.keywords.When {
 		view.Mention(names, n, true)
 	}
@@ -121,7 +130,10 @@ func (b *batch) refresh() error {
 	p.mu.Lock()
 	matched := p.matchAgain()
 	p.mu.Unlock()
-	b.changeMembers(func(m *members) { m.matched, m.added = matched, nil })
+	b.changeMembers(func(m *members) {
+		m.matched = matched
+		m.added = nil
+	})
 	return nil
 }
 

@@ -59,5 +59,6 @@ func (r *Run) addFile(g *dataflow.Graph, path string, s *scan) {
 func (r *Run) isIdleFile(g *dataflow.Graph, path string, s *scan) bool {
 	_, lookedUp := r.reads.lookedUp.Load(path)
 	_, readOtherwise := r.reads.files.Load(path)
-	return (lookedUp || s.read[path] != "") && !readOtherwise && !s.direct[path] && g.IdleFile(filepath.Base(path))
+	onlyLookedUp := (lookedUp || s.read[path] != "") && !readOtherwise && !s.direct[path]
+	return onlyLookedUp && g.IdleFile(filepath.Base(path))
 }

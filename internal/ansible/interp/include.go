@@ -71,7 +71,8 @@ func (c *call) include(included *project.Included, public bool) error {
 	if c.task.Apply != nil {
 		sc = sc.enter(c.task.Apply)
 	}
-	sc.params, sc.locals = extendBy(sc.params, c.task.Vars), withLocals(sc.locals, c.locals)
+	sc.params = extendBy(sc.params, c.task.Vars)
+	sc.locals = withLocals(sc.locals, c.locals)
 	sc.localMarks = c.scope.localMarks
 	sc.includes++
 	if sc.includes > maxIncludes {

@@ -102,7 +102,8 @@ func filesBelow(dir string, args *module.Args, level int) (files []string, err e
 	if err != nil {
 		return nil, err
 	}
-	depth, extensions := args.Int("depth", 0), args.Strings("extensions")
+	depth := args.Int("depth", 0)
+	extensions := args.Strings("extensions")
 	if extensions == nil {
 		extensions = []string{"yaml", "yml", "json"}
 	}
@@ -153,10 +154,12 @@ func matches(pattern, text string) (bool, error) {
 
 // unknownFileVariables returns the effect of an include_vars that may or may not happen.
 func (c *call) unknownFileVariables(unknown jinja.Unknown) varChange {
-	k, m := keywords{view: c.view}, c.run.modules["include_vars"]
+	k := keywords{view: c.view}
+	m := c.run.modules["include_vars"]
 	args, err := m.Bind(c.arguments(&k, m, nil))
 	var included value.Node
-	if err = cmp.Or(k.err, err); err == nil {
+	err = cmp.Or(k.err, err)
+	if err == nil {
 		included, _, err = readIncluded(c, args)
 	}
 	return func(s vars.State) vars.State {

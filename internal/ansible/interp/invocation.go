@@ -36,7 +36,9 @@ const invocationResult = "hrun_result"
 func (s Invocation) Tree() *project.Play {
 	t := &project.Task{Action: s.Action, Module: project.ShortName(s.Action), Args: []value.Node{s.Args}, Register: new(vars.Written(invocationResult))}
 	tree := &project.Play{Dir: s.Dir, Tasks: []*project.Task{t}, GatherFacts: new(vars.Written(false)), Strategy: new(vars.Written("free"))}
-	t.Place, tree.Place, tree.Name = s.Place, s.Place, s.Action
+	t.Place = s.Place
+	tree.Place = s.Place
+	tree.Name = s.Action
 	return tree
 }
 
@@ -55,7 +57,8 @@ func (r *Run) Invoke(s Invocation) (*Play, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.single, p.params = &s, []value.Node{s.Vars}
+	p.single = &s
+	p.params = []value.Node{s.Vars}
 	return p, nil
 }
 
@@ -91,6 +94,7 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 	}
 	skipped, _ := whole.Lookup("skipped")
 	text, unknown := jinja.ToJSON(whole)
-	r.Skipped, r.Stdout = skipped == true, text
+	r.Skipped = skipped == true
+	r.Stdout = text
 	return r, unknown == nil, err
 }

@@ -25,7 +25,8 @@ func (k *keywords) value(n *value.Node) any {
 	}
 	var fallback *value.Node
 	if n.Kind == value.List && n.Form == value.Omitted { // from [inherit]
-		n, fallback = &n.Items[0], &n.Items[1]
+		fallback = &n.Items[1]
+		n = &n.Items[0]
 	}
 	v, err := k.view.Value(*n)
 	if err == nil && v == (jinja.Omit{}) {

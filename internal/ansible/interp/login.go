@@ -28,7 +28,8 @@ type target struct {
 // login returns how a host is reached in a scope.
 func (w *walker) login(name string, sc *scope, k *keywords, layers vars.Scope) (vars.Login, error) {
 	k = &keywords{view: k.view.WithoutLoginKeywords(), err: k.err}
-	own, there := &sc.keywords, k
+	own := &sc.keywords
+	there := k
 	if name != w.host {
 		there = &keywords{view: w.run.vars.View(name, w.run.vars.State(name), layers).WithoutLoginKeywords()}
 	}
@@ -61,7 +62,8 @@ func isRoot(h inventory.Host) bool {
 // shellOf returns the shell for a login, and how its scripts get to their user from there.
 // Current is the shell that the host has.
 func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, login program.Login) {
-	shell, b := l.Host, l.Host.Connection.Become
+	shell = l.Host
+	b := l.Host.Connection.Become
 	c := &shell.Connection
 	c.Become = inventory.Become{}
 	setsHome := b.Flags == "" && cmp.Or(b.Method, "sudo") == "sudo" // -H is among Ansible's default flags
@@ -69,7 +71,9 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 	case !l.Become || needsNoMethod(l):
 		return shell, login
 	case l.BecomeUser == "":
-		c.Become, c.Become.User, login.RootHome = b, "", setsHome
+		c.Become = b
+		c.Become.User = ""
+		login.RootHome = setsHome
 		return shell, login
 	case current.Become.User == "" && sameConnection(*c, withoutBecome(current)):
 		c.Become = current.Become // either shell will do, and a lookahead ends at each switch
@@ -139,7 +143,8 @@ func (w *walker) startShell(sc *scope) {
 // connection returns the login of the host that the call runs on.
 func (c *call) connection() (vars.Login, error) {
 	k := &keywords{view: c.view}
-	name, layers := cmp.Or(k.text(c.scope.keywords.DelegateTo), c.host), vars.Scope{}
+	name := cmp.Or(k.text(c.scope.keywords.DelegateTo), c.host)
+	layers := vars.Scope{}
 	if name != c.host {
 		layers = c.delegateLayers(c.scope, c.locals)
 	}
@@ -194,7 +199,8 @@ func (c *call) useLoginShell() error {
 	if err != nil || c.driver == nil {
 		return err
 	}
-	l.Become, c.target = false, nil
+	l.Become = false
+	c.target = nil
 	return c.others.useShell(c.walker, firstShell(l))
 }
 

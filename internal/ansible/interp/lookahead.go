@@ -44,8 +44,11 @@ func (l *lookahead) advance() error {
 }
 
 func (l *lookahead) configureTemplates(w *walker, _ *scope, s *vars.Scope) {
-	s.Ahead, s.Volatile, s.Acts = true, w.endChain, l.end
-	s.Sought, s.Foreign = l.noteSource, w.noteReadOfOtherHosts
+	s.Ahead = true
+	s.Volatile = w.endChain
+	s.Acts = l.end
+	s.Sought = l.noteSource
+	s.Foreign = w.noteReadOfOtherHosts
 }
 
 func (l *lookahead) noteSource(path string) {
@@ -55,14 +58,16 @@ func (l *lookahead) noteSource(path string) {
 }
 
 func (l *lookahead) passesUnknown() bool {
-	l.conditionUnknown, l.certain = true, false
+	l.conditionUnknown = true
+	l.certain = false
 	return true
 }
 
 func (l *lookahead) order(_ *call, _ tasks.Task, o *program.Ordering) { o.Sources = l.sources }
 
 func (l *lookahead) do(h *host, to *target, steps []*program.Step) (module.Outcome, error) {
-	l.certain, l.sources = l.certain && l.sameShell(to), nil
+	l.certain = l.certain && l.sameShell(to)
+	l.sources = nil
 	return h.speculate(h.call.walker, steps)
 }
 
@@ -105,8 +110,11 @@ func (w *walker) pushContinuation(rest func(*walker) error) (done func()) {
 // fork returns a copy of the walker that looks ahead, and can act on nothing.
 func (w *walker) fork(submit program.Speculate) *walker {
 	a := *w
-	a.ahead, a.others, a.check = &lookahead{submit: submit}, isolated{}, nil
-	a.handlers, a.continuations = slices.Clone(w.handlers), nil
+	a.ahead = &lookahead{submit: submit}
+	a.others = isolated{}
+	a.check = nil
+	a.handlers = slices.Clone(w.handlers)
+	a.continuations = nil
 	if w.driver != nil {
 		a.driver = idleDriver{w.driver}
 	}

@@ -71,7 +71,8 @@ func (c *call) executeInvalid(names ...string) *outcome {
 		for _, name := range names {
 			c.locals.Set(name, unknown)
 		}
-		c.name, c.view = c.title(), c.variables(c.scope, c.locals)
+		c.name = c.title()
+		c.view = c.variables(c.scope, c.locals)
 	}
 	return c.execute()
 }
@@ -94,9 +95,12 @@ func itemsOf(t *project.Task, view *vars.View) ([]any, error) {
 
 // run does the items from the i-th on, after those that have the results.
 func (l *loop) run(w *walker, i int, results []any) *outcome {
-	t, sc := l.template.task, l.template.scope
-	all, notifier := &outcome{skipped: true}, w.notifierOf(sc)
-	failed, invalid := false, error(nil) // an error of break_when goes to the next item
+	t := l.template.task
+	sc := l.template.scope
+	all := &outcome{skipped: true}
+	notifier := w.notifierOf(sc)
+	failed := false
+	invalid := error(nil) // an error of break_when goes to the next item
 	defer w.pushContinuation(func(a *walker) error {
 		speculated := &partialResult{Dict: jinja.DictOf("changed", false), cause: t.Name}
 		if a.ahead.certain { // then nothing may be guessed
@@ -114,7 +118,10 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 	var lastResult *jinja.Dict
 	for ; i < len(l.items); i++ {
 		c := l.template
-		c.walker, c.index, c.id, c.locals = w, i, fmt.Sprintf("%s[%d]", c.id, i), l.locals(i)
+		c.walker = w
+		c.index = i
+		c.id = fmt.Sprintf("%s[%d]", c.id, i)
+		c.locals = l.locals(i)
 		c.scope = new(*sc)
 		c.scope.progress = progress{loops: true, done: slices.Clip(results)}
 		c.scope.localMarks = l.marks
@@ -136,18 +143,23 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			return o
 		}
 		if d, complete := o.result.(*jinja.Dict); complete && t.Module == "set_fact" && !o.skipped {
-			lastSet, lastResult = &c, d
+			lastSet = &c
+			lastResult = d
 		}
 		result := l.label(o.result, i)
 		c.observeItem(o, result)
 		w.register(t, c.scope, c.locals, result)
 		c.checkLabel(result)
 		notifier.add(&c, o)
-		results, failed = append(results, result), failed || c.failed
+		results = append(results, result)
+		failed = failed || c.failed
 		l.dropOldFacts(results)
-		all.changed, all.skipped = all.changed || o.changed, all.skipped && o.skipped
-		all.err, all.waits = cmp.Or(all.err, o.err), cmp.Or(all.waits, o.waits)
-		all.varChanges, all.followUps = appendChanges(all.varChanges, o.varChanges), append(all.followUps, o.followUps...)
+		all.changed = all.changed || o.changed
+		all.skipped = all.skipped && o.skipped
+		all.err = cmp.Or(all.err, o.err)
+		all.waits = cmp.Or(all.waits, o.waits)
+		all.varChanges = appendChanges(all.varChanges, o.varChanges)
+		all.followUps = append(all.followUps, o.followUps...)
 		if c.endsCarryover(o) {
 			break
 		}
@@ -229,7 +241,8 @@ func (l *loop) locals(i int) *jinja.Dict {
 	if !l.extended {
 		return d
 	}
-	at, n := int64(i), int64(len(l.items))
+	at := int64(i)
+	n := int64(len(l.items))
 	more := jinja.DictOf("index", at+1, "index0", at, "revindex", n-at, "revindex0", n-at-1, "first", at == 0, "last", at == n-1, "length", n)
 	if l.full {
 		more.Set("allitems", l.items)

@@ -49,8 +49,10 @@ func (c *call) notifiesAnew() bool {
 // finish follows the last item, and adds any error to the loop's outcome.
 func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 	for _, c := range n.unchanged {
+		hasError := failed || all.err != nil || all.fatal != nil
+		mayHaveChanged := all.changed || all.waits != nil
 		switch {
-		case failed || !all.changed && all.waits == nil || all.err != nil || all.fatal != nil:
+		case hasError || !mayHaveChanged:
 		case c.missingHandler != nil && all.changed:
 			all.err = w.driver.Report(program.Verdict{
 				ID: c.scope.id(), Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Rescued: c.scope.rescuable,
@@ -67,9 +69,12 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 	for i, before := range n.before {
 		switch h := &w.handlers[i]; {
 		case failed: // see [walker.dropWithdrawn]
-			h.notified, h.maybe, h.inherited = before.notified, before.maybe, before.inherited
+			h.notified = before.notified
+			h.maybe = before.maybe
+			h.inherited = before.inherited
 		case n.mayFail != nil && h.notified && !before.notified:
-			h.notified, h.maybe = false, cmp.Or(h.maybe, n.mayFail)
+			h.notified = false
+			h.maybe = cmp.Or(h.maybe, n.mayFail)
 		}
 	}
 }

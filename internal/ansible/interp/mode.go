@@ -91,7 +91,9 @@ func (applying) do(h *host, to *target, steps []*program.Step) (module.Outcome, 
 }
 
 func (applying) report(c *call, v program.Verdict, o *outcome) {
-	v.Title, v.Site, v.Leftover = c.title(), c.site(), c.scope.leftover()
+	v.Title = c.title()
+	v.Site = c.site()
+	v.Leftover = c.scope.leftover()
 	v.Unchecked, v.Harmless = c.unchecked()
 	if reported := c.driver.Report(v); o.err != nil {
 		o.err = reported

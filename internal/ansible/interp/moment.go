@@ -23,7 +23,8 @@ func (m *moments) join(host string, position []int) *vars.Moment {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.latest == nil || m.joined[host] || !slices.Equal(m.position, position) {
-		m.position, m.latest = position, &vars.Moment{}
+		m.position = position
+		m.latest = &vars.Moment{}
 		clear(m.joined)
 	}
 	if m.joined == nil {

@@ -36,14 +36,18 @@ func (p *Play) mayWriteLocally(v foundTask) bool {
 	} else if t.Block != nil || !p.connects(t) {
 		return false
 	}
-	to, how := v.scope.keywords.DelegateTo, v.scope.keywords.Connection
-	return to != nil && (to.HasTemplate() || p.run.isLocal(to.Text)) || how != nil && (how.HasTemplate() || project.ShortName(how.Text) == "local")
+	to := v.scope.keywords.DelegateTo
+	how := v.scope.keywords.Connection
+	mayDelegateLocally := to != nil && (to.HasTemplate() || p.run.isLocal(to.Text))
+	mayConnectLocally := how != nil && (how.HasTemplate() || project.ShortName(how.Text) == "local")
+	return mayDelegateLocally || mayConnectLocally
 }
 
 func (r *Run) isLocal(host string) bool { return r.vars.Host(host).Connection.Kind == inventory.Local }
 
 func (s *scan) play(p *Play, loader *project.Loader) {
-	label, dir := fmt.Sprint("play ", p.number), p.tree.Dir
+	label := fmt.Sprint("play ", p.number)
+	dir := p.tree.Dir
 	if p.tree.Hosts != nil { // the directory of a Go recipe has other things
 		s.below(label, dir, append(contentDirs(), "group_vars", "host_vars", "collections")...)
 	}
@@ -60,7 +64,8 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 	p.forEachTask(loader, func(v foundTask) {
 		t := v.task
 		if p.mayWriteLocally(v) {
-			s.writes, s.produces = true, s.produces || !v.opaque
+			s.writes = true
+			s.produces = s.produces || !v.opaque
 		}
 		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
 		if t.Loop != nil {
@@ -151,7 +156,8 @@ var (
 func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
 	for _, n := range nodes {
 		for _, match := range fileLookup().FindAllStringSubmatch(n.Text, -1) {
-			kind, name := "files", match[2]
+			kind := "files"
+			name := match[2]
 			switch match[1] {
 			case "template":
 				kind = "templates"

@@ -79,9 +79,12 @@ func (w *walker) usageOf(h *handler) *usage {
 		return u
 	}
 	u.work = map[string]bool{}
-	all, own := map[string]bool{}, []string{}
+	all := map[string]bool{}
+	own := []string{}
 	v := &visitor{play: w.Play, loader: w.run.quietLoader(nil), visit: func(found foundTask) {
-		t, k, view := found.task, &found.scope.keywords, w.quietVariables(found.scope, nil)
+		t := found.task
+		k := &found.scope.keywords
+		view := w.quietVariables(found.scope, nil)
 		nodes := slices.Concat(t.Args, k.Environment, k.Notify, []value.Node{{Kind: value.Text, Text: t.Name + t.Action}})
 		nodes = extendBy(extendBy(nodes, k.DelegateTo), k.BecomeUser)
 		if t.Loop != nil {
@@ -129,7 +132,8 @@ func (w *walker) usageOf(h *handler) *usage {
 // instanceOf returns digests of the variables that tell apart the uses of a handler's definition.
 // It leaves out secrets, and switches such as -e debug=true.
 func (w *walker) instanceOf(h *handler) map[string]string {
-	u, sc := w.usageOf(h), h.scope
+	u := w.usageOf(h)
+	sc := h.scope
 	if len(u.work) == 0 {
 		return nil
 	}
@@ -138,18 +142,23 @@ func (w *walker) instanceOf(h *handler) map[string]string {
 	for _, name := range append([]string{renderedName}, u.names...) {
 		_, set := w.state.Set(name)
 		_, local := sc.locals.Lookup(name)
+		fromUse := local || hasKey(sc.params, name) || !set && hasKey(sc.vars, name)
 		switch {
 		case name == renderedName && jinja.IsTemplate(h.task.Name):
 		case !u.work[name]:
 			continue
-		case view.Extra(name) || local || hasKey(sc.params, name) || !set && hasKey(sc.vars, name):
+		case fromUse || view.Extra(name):
 		default:
 			continue
 		}
 		v, err := instanceValue(view, h, name)
 		text, _ := jinja.String(v)
 		_, isSwitch := value.ParseBool(text)
-		if err == nil && v != nil && !isSwitch && !secret.IsCoreName(name) && !w.isSecret(text) && (!view.Extra(name) || !handlerHasNoLog(h)) {
+		if err != nil || v == nil || isSwitch {
+			continue
+		}
+		mayBeSecret := secret.IsCoreName(name) || w.isSecret(text) || view.Extra(name) && handlerHasNoLog(h)
+		if !mayBeSecret {
 			digests[name] = memento.Digest(v)
 		}
 	}
@@ -208,11 +217,13 @@ func (c *call) notification(i int) notification {
 
 // noteValues notes the variables that tasks have set, and whether the handler's condition holds.
 func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
-	u, sc := w.usageOf(h), h.scope.enter(&h.task.Keywords)
+	u := w.usageOf(h)
+	sc := h.scope.enter(&h.task.Keywords)
 	assumed = withLocals(h.inherited, assumed)
 	k := keywords{view: w.quietVariables(sc, assumed)}
 	holds, _ := k.all(sc.keywords.When)
-	n.note.Held, n.note.Values = holds && len(sc.keywords.When) > 0 && h.task.Loop == nil, map[string]any{}
+	n.note.Held = holds && len(sc.keywords.When) > 0 && h.task.Loop == nil
+	n.note.Values = map[string]any{}
 	n.note.Repeatable = nil
 	for _, name := range u.names {
 		v, set := assumed.Lookup(name)
@@ -232,7 +243,8 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 		hidden := handlerHasNoLog(h)
 		w.run.with(w.host, func(s *hostState) { hidden = hidden || s.hidden[name] })
 		keeper := memento.Keeper{Reads: u.has, Secret: func(text string) bool { return hidden || w.isSecret(text) }}
-		n.note.Values[name], n.varies = keeper.Keep(name, v), true
+		n.note.Values[name] = keeper.Keep(name, v)
+		n.varies = true
 		if !isAssumed && w.isRepeatable(name, w.assignments) {
 			n.note.Repeatable = append(n.note.Repeatable, name)
 		}
@@ -368,8 +380,12 @@ func (w *walker) recordsAfter(i int, done notifications) (rewrite, remove []prog
 // status may decide whether that has succeeded.
 func (c *call) recordsToClear() []program.Record {
 	h := c.scope.lastRun
-	if h == nil || h.task != c.task || c.task.Loop != nil || len(c.scope.keywords.Notify) > 0 || c.run.worker ||
-		!c.run.modules[c.task.Module].Chains || !c.chainCanContinue(true) || c.readsResult() {
+	if h == nil || c.run.worker {
+		return nil
+	}
+	isWholeHandler := h.task == c.task && c.task.Loop == nil && len(c.scope.keywords.Notify) == 0
+	statusDecides := c.run.modules[c.task.Module].Chains && c.chainCanContinue(true) && !c.readsResult()
+	if !isWholeHandler || !statusDecides {
 		return nil
 	}
 	return h.records

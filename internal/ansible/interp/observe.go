@@ -45,7 +45,8 @@ func (p *Play) listedPatterns() (patterns []string) {
 
 func (p *Play) listedTags(tag value.Node) []string {
 	if strings.Contains(tag.Text, "{") {
-		k, sc := keywords{view: p.view()}, &scope{}
+		k := keywords{view: p.view()}
+		sc := &scope{}
 		sc.keywords.Tags = []value.Node{tag}
 		if tags := k.tags(sc); k.err == nil {
 			return tags
@@ -139,7 +140,9 @@ func (c *call) displayOptions() observe.Result {
 }
 
 func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) observe.Result {
-	r.Skipped, r.Fails, r.Hidden = o.skipped, o.err != nil || o.fatal != nil, r.Hidden || o.noLog
+	r.Skipped = o.skipped
+	r.Fails = o.err != nil || o.fatal != nil
+	r.Hidden = r.Hidden || o.noLog
 	known, _ := result.(*jinja.Dict)
 	if p, ok := result.(*partialResult); ok {
 		known = p.Dict
@@ -177,7 +180,8 @@ func (c *call) observedLabel() string {
 	if c.hasNoLog() {
 		return observe.HiddenLabel
 	}
-	item, k := *c.item, keywords{view: c.view}
+	item := *c.item
+	k := keywords{view: c.view}
 	if c.task.Loop.Label != nil {
 		item = k.value(c.task.Loop.Label)
 	}

@@ -97,11 +97,11 @@ func (local) lead(w *walker, once *onceTask, changes []varChange) {
 func (local) failTogether(w *walker, key string, sc *scope, o *outcome) {
 	if o.err != nil {
 		w.batch.firstFailure(key, o.err)
-	} else {
-		o.fatal = w.wait(sc.below(0), true)
-		if o.fatal == nil {
-			o.err = w.batch.firstFailure(key, nil)
-		}
+		return
+	}
+	o.fatal = w.wait(sc.below(0), true)
+	if o.fatal == nil {
+		o.err = w.batch.firstFailure(key, nil)
 	}
 }
 

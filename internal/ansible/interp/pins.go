@@ -120,7 +120,8 @@ func (r *Run) Pin(in *pin.Inputs) {
 		}
 	}
 	if r.UsesGo() { // its source does not spell out the names that it reads
-		m.indirect, m.words["groups"] = true, true
+		m.indirect = true
+		m.words["groups"] = true
 	}
 	flow := r.dataflow(files, s)
 	for _, path := range files {
@@ -129,11 +130,13 @@ func (r *Run) Pin(in *pin.Inputs) {
 	r.pinInventory(in, m, flow)
 	r.pinSettings(in)
 	for pair := range r.reads.env.Range {
-		name, text := pair.([2]string)[0], pair.([2]string)[1]
+		name := pair.([2]string)[0]
+		text := pair.([2]string)[1]
 		in.Unless(flow.IdleEnv(name)).Add("environment variable "+name, text)
 	}
 	for pair := range r.reads.answers.Range {
-		name, text := pair.([2]string)[0], pair.([2]string)[1]
+		name := pair.([2]string)[0]
+		text := pair.([2]string)[1]
 		in.Unless(flow.IdleVariable(name)).Add("the answer for "+name, text)
 	}
 }
@@ -204,12 +207,18 @@ func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
 	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
 	local, _ := all.Host(o.Localhost.Name)
 	hosts := append(slices.Clip(o.Inventory.Hosts()), *local)
-	variables, read := pin.VariablesOf(all, hosts), map[string]bool{}
+	variables := pin.VariablesOf(all, hosts)
+	read := map[string]bool{}
 	for more := true; more; {
 		more = false
 		for name, byHost := range variables {
-			if !read[name] && (m.words[name] || strings.HasPrefix(name, "ansible_") || m.indirect && !variables.Generated(name)) {
-				read[name], more = true, true
+			if read[name] {
+				continue
+			}
+			isNamed := m.words[name] || strings.HasPrefix(name, "ansible_")
+			if isNamed || m.indirect && !variables.Generated(name) {
+				read[name] = true
+				more = true
 				m.nodes(slices.Collect(maps.Values(byHost))...)
 			}
 		}

@@ -91,43 +91,6 @@ func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
 	return p, k.err
 }
 
-// gathering returns the task that gathers a play's facts.
-func gathering(tree *project.Play) *project.Task {
-	args := value.Node{Kind: value.Mapping, Place: tree.Place}
-	for i, n := range []*value.Node{tree.GatherSubset, tree.GatherTimeout, tree.FactPath} {
-		if n != nil {
-			args.Pairs = append(args.Pairs, value.Pair(n.Place, [...]string{"gather_subset", "gather_timeout", "fact_path"}[i], *n))
-		}
-	}
-	t := &project.Task{Action: "setup", Module: "setup", Args: []value.Node{args}}
-	t.Place, t.Name = tree.Place, "Gathering Facts"
-	t.RunOnce = new(vars.Written(false)) // whatever the play says
-	if len(tree.Tags) == 0 {
-		t.Tags = []value.Node{{Kind: value.Text, Text: "always"}}
-	}
-	return t
-}
-
-// gathers reports whether the host starts the play by gathering facts.
-func (w *walker) gathers() bool {
-	return w.gather != nil && !(w.run.options.Settings.SmartGathering && w.state.Gathered())
-}
-
-// gathersOtherwise reports whether the call gathers facts with other modules than setup, as for
-// a network device. Only ansible-core knows which.
-func (c *call) gathersOtherwise() bool {
-	if c.task != c.gather && c.task.Module != "gather_facts" {
-		return false
-	}
-	modules := c.run.options.Settings.FactModules
-	if listed, defined, _ := c.view.Var("ansible_facts_modules"); defined {
-		k := keywords{view: c.view}
-		modules = k.strings(new(vars.Written(listed)))
-	}
-	system, _, _ := c.view.Var("ansible_network_os")
-	return system != nil && system != "" || slices.ContainsFunc(modules, func(name string) bool { return name != "smart" && project.ShortName(name) != "setup" })
-}
-
 // view returns the variables that the play has without a host.
 func (p *Play) view() *vars.View {
 	w := &walker{Play: p, public: p.tree.Public}
@@ -161,7 +124,8 @@ func (p *Play) Pattern() string {
 
 func (p *Play) match() ([]string, error) {
 	k := keywords{view: p.view()}
-	pattern, order := strings.Join(k.strings(p.tree.Hosts), ","), k.text(p.tree.Order)
+	pattern := strings.Join(k.strings(p.tree.Hosts), ",")
+	order := k.text(p.tree.Order)
 	if _, unknown := errors.AsType[jinja.Unknown](k.err); unknown {
 		p.run.warn(warning.PlaybookCheck.Labelf("%s: the hosts of this play are not checked: %v", p.tree.Place, k.err))
 		return nil, nil
@@ -184,7 +148,8 @@ func (p *Play) match() ([]string, error) {
 		p.run.warn(warning.NoMatch.Labelf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
 	}
 	p.mu.Lock()
-	p.pattern, p.matched = pattern, names
+	p.pattern = pattern
+	p.matched = names
 	p.mu.Unlock()
 	names = slices.Clone(names)
 	switch order {
@@ -224,36 +189,13 @@ func (p *Play) Flow() program.Flow {
 	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.hostsAtStart, Sharing: p, Source: p.run.source, WhyNoHosts: p.whyNoHosts}
 }
 
-// first returns the steps that gather a host's facts, if they will run as the shell's user.
-func (p *Play) first(host string) []*program.Step {
-	w, l, err := p.before(host)
-	if err != nil {
-		return nil
-	}
-	return w.firstSteps(p.scope(), l)
-}
-
-func (w *walker) firstSteps(sc *scope, l vars.Login) (steps []*program.Step) {
-	if !w.gathers() || l.Become && l.BecomeUser != "" {
-		return nil
-	}
-	w = w.fork(func(s *program.Step, _ program.Confidence) (program.Outcome, error) {
-		steps = append(steps, s)
-		return program.Outcome{}, program.ErrEnough
-	})
-	sc = sc.below(0).enter(&w.gather.Keywords)
-	if c := (&call{walker: w, task: w.gather, scope: sc, view: w.variables(sc, nil)}); !c.gathersOtherwise() {
-		_, _ = c.invoke() // peek ends it
-	}
-	return steps
-}
-
 // Role is like Flow, for a play that is part of the work of a Go recipe's stage. That chooses
 // the hosts, and says when to stop. The parameters apply to all tasks.
 func (p *Play) Role(params value.Node) program.Flow {
 	p.params = []value.Node{params}
 	f := p.Flow()
-	f.Name, f.Roster = "role "+p.Name, nil
+	f.Name = "role " + p.Name
+	f.Roster = nil
 	return f
 }
 
@@ -349,49 +291,4 @@ func (w *walker) sections(sc *scope, i int) error {
 func (w *walker) forcesHandlers(sc *scope) bool {
 	k := keywords{view: w.variables(sc, nil)}
 	return k.bool(w.tree.ForceHandlers, w.run.options.ForceHandlers)
-}
-
-// readVarsFiles reads as many of the play's vars_files as it can.
-func (w *walker) readVarsFiles(sc *scope) (err error) {
-	w.files = nil
-	for _, entry := range w.tree.VarsFiles {
-		err = cmp.Or(err, w.readVarsFile(sc, entry))
-	}
-	w.compareVarsFiles(sc)
-	return err
-}
-
-func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
-	k := keywords{view: w.variables(sc, nil)}
-	var found string
-	var missing error
-	for _, name := range k.strings(&entry) {
-		found, missing = k.view.Find("vars", name)
-		if missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
-			break
-		}
-	}
-	if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
-		w.changeVars(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
-		return nil
-	}
-	if k.err != nil || missing != nil {
-		return cmp.Or(k.err, entry.Place.Errorf("%w", missing))
-	}
-	w.run.reads.varsFiles.Store(found, true)
-	read, err := w.run.readVariables(found)
-	w.files = append(slices.Clip(w.files), read)
-	return err
-}
-
-// readVariables returns the mapping in a file, which may be empty.
-func (r *Run) readVariables(path string) (value.Node, error) {
-	n, err := r.vars.ReadYAML(path)
-	if err != nil || n.Kind == value.Null {
-		return value.Node{Kind: value.Mapping}, err
-	}
-	if n.Kind != value.Mapping {
-		return value.Node{Kind: value.Mapping}, n.Place.Errorf("variables must be a mapping, not %s", n.Kind)
-	}
-	return n, nil
 }

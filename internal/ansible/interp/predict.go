@@ -30,7 +30,8 @@ func (c *call) predictEffects() (opaque bool) {
 		return false
 	}
 	predicted := *c
-	predicted.attemptState, predicted.view = attemptState{}, c.quietView()
+	predicted.attemptState = attemptState{}
+	predicted.view = c.quietView()
 	k := keywords{view: predicted.view}
 	action := k.title(c.task.Action, c.task.Place)
 	m := c.run.modules[project.ShortName(action)]
@@ -68,7 +69,8 @@ func (c *call) predictEffects() (opaque bool) {
 // quietVariables returns a view that warns of nothing, and runs no lookup with effects.
 func (w *walker) quietVariables(sc *scope, locals *jinja.Dict) *vars.View {
 	layers := w.layers(sc, locals)
-	layers.Ahead, layers.Record = true, nil
+	layers.Ahead = true
+	layers.Record = nil
 	return w.run.vars.View(w.host, w.state, layers)
 }
 
@@ -112,7 +114,8 @@ func (c *call) predictTask(t tasks.Task, local, certain bool) (opaque bool) {
 
 // argumentsWithWildcards returns the arguments with wildcards, and those that need none.
 func (c *call) argumentsWithWildcards(m module.Module) (all, known *jinja.Dict) {
-	all, known = &jinja.Dict{}, &jinja.Dict{}
+	all = &jinja.Dict{}
+	known = &jinja.Dict{}
 	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, m), c.task.Args) {
 		if args.Kind != value.Mapping {
 			(&keywords{view: c.view}).merge(known, args, nil)

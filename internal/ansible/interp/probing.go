@@ -18,7 +18,8 @@ func (h *host) probing(t tasks.Task) (p program.Probing) {
 	p.Outbound = p.Outbound || m.Server != "" && c.bridged == nil && effects.IsOtherMachine(h.args.String(m.Server))
 	p.Value = h.readOnly || m.Reports && c.task != c.gather
 	if pair, ok := t.(module.Paired); ok && pair.Paired() {
-		p.Paired, p.Outbound = true, true
+		p.Paired = true
+		p.Outbound = true
 	}
 	_, p.Awaits = t.(module.Wait)
 	return p

@@ -31,7 +31,8 @@ func (p *Play) prompt() ([]value.Node, error) {
 	if len(p.tree.Prompts) == 0 {
 		return nil, nil
 	}
-	answers, view := &jinja.Dict{}, p.view()
+	answers := &jinja.Dict{}
+	view := p.view()
 	for _, q := range p.tree.Prompts {
 		if _, given, _ := p.run.vars.View("", vars.State{}, vars.Scope{}).Var(q.Name); given {
 			continue
@@ -46,7 +47,9 @@ func (p *Play) prompt() ([]value.Node, error) {
 }
 
 func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
-	question, fallback, private := cmp.Or(k.text(q.Text), "input for "+q.Name), k.text(q.Default), k.bool(q.Private, true)
+	question := cmp.Or(k.text(q.Text), "input for "+q.Name)
+	fallback := k.text(q.Default)
+	private := k.bool(q.Private, true)
 	if fallback != "" && !private {
 		question += " [" + fallback + "]"
 	}

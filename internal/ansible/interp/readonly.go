@@ -13,14 +13,18 @@ import (
 
 // isReadOnlyCommand reports whether the tasks of the call are an audit.
 func (c *call) isReadOnlyCommand(ts []tasks.Task) bool {
-	return c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult() && c.canJoinChain() && !c.hasChainLimit(lastInChain) &&
-		c.stepCount == 0 && len(ts) == 1 && ts[0].Probe() == ""
+	onlyReads := c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult()
+	if !onlyReads || !c.canJoinChain() || c.hasChainLimit(lastInChain) {
+		return false
+	}
+	return c.stepCount == 0 && len(ts) == 1 && ts[0].Probe() == ""
 }
 
 // speculateFromStart implements [program.Ordering.Relookahead] for the call that the real walk is in.
 func (c *call) speculateFromStart(submit program.Speculate) {
 	c.lookAhead(submit, func(a *walker) error {
-		a.ahead.certain, a.ahead.from = true, c.target
+		a.ahead.certain = true
+		a.ahead.from = c.target
 		again := *c
 		again.walker = a
 		again.newView()

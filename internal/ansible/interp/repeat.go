@@ -65,8 +65,9 @@ func (c *call) withdraw() {
 // withdrawUnshown follows a waiting call. A plan has nothing of it, unless that is a step, the digest of a
 // bridged module, or a title with values.
 func (c *call) withdrawUnshown() {
-	shown := c.changes || c.planned || c.bridged != nil || c.task.Loop != nil || jinja.IsTemplate(c.task.Name)
-	if !shown {
+	hasSteps := c.changes || c.planned || c.bridged != nil
+	titleHasValues := c.task.Loop != nil || jinja.IsTemplate(c.task.Name)
+	if !hasSteps && !titleHasValues {
 		c.withdraw()
 	}
 }

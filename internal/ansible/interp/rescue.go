@@ -74,9 +74,11 @@ func (w *walker) markUnknown(names []string, cause string) {
 func (w *walker) mayRescue(b *project.Block, sc *scope, calls []blockCall, risk string) error {
 	v := program.Verdict{ID: sc.id(), Title: sc.qualified("rescue"), Source: w.source}
 	if risk != "" {
-		v.Waits, v.Provisional = fmt.Errorf("it runs only if %s or an earlier task of its block fails", risk), true
+		v.Waits = fmt.Errorf("it runs only if %s or an earlier task of its block fails", risk)
+		v.Provisional = true
 	} else if slices.ContainsFunc(calls, func(t blockCall) bool { return len(t.steps) > 0 }) {
-		v.Message, v.Contingent = "it runs only if a planned change fails", true
+		v.Message = "it runs only if a planned change fails"
+		v.Contingent = true
 	} else {
 		return nil
 	}
@@ -89,7 +91,8 @@ func (w *walker) mayRescue(b *project.Block, sc *scope, calls []blockCall, risk 
 	unknown := jinja.Unknown{Cause: risk}
 	for _, t := range calls[slices.IndexFunc(calls, func(t blockCall) bool { return t.risk != "" }):] {
 		for _, i := range t.notified {
-			w.handlers[i].notified, w.handlers[i].maybe = false, unknown
+			w.handlers[i].notified = false
+			w.handlers[i].maybe = unknown
 		}
 	}
 	predicted := sc.onlyIf(unknown, sc.keywords.Place)
@@ -99,7 +102,8 @@ func (w *walker) mayRescue(b *project.Block, sc *scope, calls []blockCall, risk 
 
 // withUnknown returns a copy of the scope in which some variables are not known.
 func (sc *scope) withUnknown(names []string, cause string) *scope {
-	inner, unknown := *sc, &jinja.Dict{}
+	inner := *sc
+	unknown := &jinja.Dict{}
 	for _, name := range names {
 		unknown.Set(name, jinja.Unknown{Cause: cause})
 	}

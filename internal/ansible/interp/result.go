@@ -28,7 +28,9 @@ func (p *partialResult) Get(key any) (any, error) {
 	if v, ok := p.Lookup(name); ok {
 		return v, nil
 	}
-	if _, reached := p.Lookup("changed"); name == "results" && !p.loops || name == "unreachable" || reached && name == "skipped" {
+	_, reached := p.Lookup("changed")
+	switch {
+	case name == "results" && !p.loops, name == "unreachable", name == "skipped" && reached:
 		return jinja.Undefined{}, nil
 	}
 	return nil, jinja.Unknown{Cause: p.cause}

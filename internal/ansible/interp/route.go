@@ -28,17 +28,22 @@ func (h *host) Route() (r module.Route, err error) {
 		r.DelegateLocal = l.Host.Connection.Kind == inventory.Local
 	}
 	l, err := c.login(c.host, c.scope, k, vars.Scope{})
-	r.Name, r.Connection, r.Become, r.BecomeUser = c.host, l.Host.Connection, l.Become, l.BecomeUser
+	r.Name = c.host
+	r.Connection = l.Host.Connection
+	r.Become = l.Become
+	r.BecomeUser = l.BecomeUser
 	r.Sudo = l.BecomeMethod == "" || l.BecomeMethod == "sudo"
 	return r, err
 }
 
 func (h *host) Reroute(own, become bool) {
 	c := h.call
-	c.target, c.asLoginUser = nil, !become
+	c.target = nil
+	c.asLoginUser = !become
 	if own {
 		sc := *c.scope
-		sc.delegate, sc.keywords.DelegateTo = "", nil
+		sc.delegate = ""
+		sc.keywords.DelegateTo = nil
 		c.scope = &sc
 	}
 }

@@ -137,7 +137,8 @@ func New(o Options) *Run {
 	r := &Run{options: o, modules: map[string]module.Module{}, actions: goActions(), hosts: map[string]*hostState{}, stepping: o.Step, sources: map[string]bool{}, handlers: map[string]int{}}
 	r.workDir, _ = os.Getwd()
 	r.observeLoad()
-	r.source, r.files = sync.OnceValue(r.digestSources), sync.OnceValues(r.scanFiles)
+	r.source = sync.OnceValue(r.digestSources)
+	r.files = sync.OnceValues(r.scanFiles)
 	r.worker = o.Context != nil && remote.WorkerOf(o.Context) != nil
 	if o.Context != nil {
 		r.book = pin.Enlist(o.Context, r)

@@ -48,7 +48,8 @@ type scope struct {
 
 func (p *Play) scope() *scope {
 	k := p.tree.Keywords
-	k.Vars, k.Name = nil, ""
+	k.Vars = nil
+	k.Name = ""
 	return &scope{position: []int{p.number}, keywords: k, params: p.params}
 }
 
@@ -70,7 +71,8 @@ func (sc *scope) id() string {
 
 // enter returns a copy of the scope with the keywords of a block or a task.
 func (sc *scope) enter(own *project.Keywords) *scope {
-	inner, outer := *sc, &sc.keywords
+	inner := *sc
+	outer := &sc.keywords
 	inner.keywords = project.Keywords{
 		Place: own.Place, Name: own.Name,
 		When: extend(outer.When, own.When...), Tags: extend(outer.Tags, own.Tags...), Notify: outer.Notify,
@@ -117,7 +119,8 @@ func checkMode(own, outer *value.Node) *value.Node {
 func (sc *scope) enterBlock(t *project.Task) *scope {
 	inner := sc.enter(&t.Keywords)
 	if t.Role != nil {
-		inner.roles, inner.params = extend(sc.roles, t.Role), extendBy(sc.params, t.Role.Params)
+		inner.roles = extend(sc.roles, t.Role)
+		inner.params = extendBy(sc.params, t.Role.Params)
 	}
 	return inner
 }
@@ -195,7 +198,8 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
-	l.NoLog, l.LocalMarks = sc.keywords.NoLog, sc.localMarks
+	l.NoLog = sc.keywords.NoLog
+	l.LocalMarks = sc.localMarks
 	w.mode().configureTemplates(w, sc, &l)
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)
@@ -215,14 +219,16 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		}
 	}
 	if s := sc.single; s != nil {
-		l.Defaults, l.Play = append(l.Defaults, s.Vars.Defaults), append(l.Play, s.Vars.Vars)
+		l.Defaults = append(l.Defaults, s.Vars.Defaults)
+		l.Play = append(l.Play, s.Vars.Vars)
 	}
 	for _, r := range sc.roles {
 		withDependencies(r, add)
 	}
 	for _, s := range sc.steps {
 		if s.own != nil {
-			l.Defaults, l.Play = append(l.Defaults, s.own.Defaults), append(l.Play, s.own.Vars)
+			l.Defaults = append(l.Defaults, s.own.Defaults)
+			l.Play = append(l.Play, s.own.Vars)
 		}
 	}
 	l.Play = append(l.Play, sc.vars...)

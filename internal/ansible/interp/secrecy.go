@@ -40,15 +40,19 @@ func (r *Run) drive(d program.Driver) {
 	for _, line := range r.inferred {
 		d.Infer(line)
 	}
-	r.driver, r.inferred = d, nil
+	r.driver = d
+	r.inferred = nil
 }
 
 // inferResult searches the result of a call for secrets, before anything of it is shown.
 func inferResult(c *call, result *jinja.Dict, hidden bool, parts int) (marks vars.Marks) {
-	v, t := c.run.vars, c.task
-	ofResult, ofVariables := secret.NoEvidence, secret.NoEvidence
+	v := c.run.vars
+	t := c.task
+	ofResult := secret.NoEvidence
+	ofVariables := secret.NoEvidence
 	if hidden || t.Register != nil && v.IsSecretName(t.Register.Text) {
-		ofResult, ofVariables = secret.Incidental, secret.Unlogged
+		ofResult = secret.Incidental
+		ofVariables = secret.Unlogged
 	}
 	if hidden && t.Module == "include_vars" { // they are evaluated when they are read
 		for _, name := range c.defined {
@@ -107,7 +111,8 @@ func (s *Analysis) IsSecretName(name string) bool { return s.run.vars.IsSecretNa
 // analyzeOptions is what [validateArguments] does about secrets, for an [Analysis].
 func analyzeOptions(c *call) {
 	arguments, _ := c.knownArguments() // a run reports the error
-	spec, given := dictAt(arguments, "argument_spec"), &jinja.Dict{}
+	spec := dictAt(arguments, "argument_spec")
+	given := &jinja.Dict{}
 	suspectOptions(c.run.vars, spec)
 	for name, rules := range spec.All {
 		if rule, _ := rules.(*jinja.Dict); hasNoLogRule(rule) || hasNoLogBelow(rule) {

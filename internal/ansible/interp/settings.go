@@ -69,9 +69,12 @@ func (r *Run) CheckSettings(hostsOf func(*Play) []inventory.Host) error {
 func (p *Play) checkSettings(guard *lacking.Guard, hosts []inventory.Host) (refused error) {
 	overSSH := slices.ContainsFunc(hosts, func(h inventory.Host) bool { return p.firstLogin(h.Name).Connection.Kind == inventory.SSH })
 	judge := func(v foundTask) {
-		t, k := v.task, &v.scope.keywords
+		t := v.task
+		k := &v.scope.keywords
 		guard.Declare(t)
-		maySkip := !v.selected || len(k.When) > 0 || t.Loop != nil || v.scope.handler || len(v.scope.followedIncludes) > 0 || p.run.options.StartAt != ""
+		isConditional := len(k.When) > 0 || t.Loop != nil
+		mayNotBeReached := v.scope.handler || len(v.scope.followedIncludes) > 0 || p.run.options.StartAt != ""
+		maySkip := !v.selected || isConditional || mayNotBeReached
 		c := p.describeCall(v.task, v.scope)
 		if maySkip {
 			c = lacking.Call{Task: t, Condition: k.When, Search: c.Search}
@@ -89,7 +92,8 @@ func (p *Play) checkSettings(guard *lacking.Guard, hosts []inventory.Host) (refu
 func (p *Play) describeCall(t *project.Task, sc *scope) lacking.Call {
 	m, native := p.run.modules[t.Module]
 	c := lacking.Call{Task: t, Search: (&walker{Play: p}).layers(sc, nil).Search, Condition: sc.keywords.When}
-	c.Connects, c.Program = p.connects(t), m.Command || !native
+	c.Connects = p.connects(t)
+	c.Program = m.Command || !native
 	for _, args := range t.Args {
 		c.Relative = c.Relative || slices.ContainsFunc(args.Pairs, func(e value.Entry) bool {
 			param, _ := m.Param(e.Key)

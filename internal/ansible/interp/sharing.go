@@ -59,14 +59,18 @@ func (p *Play) Receive(d program.Driver, message []byte) error {
 
 // read returns what a message from the walker's host does, or nil for an unknown kind.
 func (w *walker) read(kind int, m *decoder) func() {
-	switch r, b := w.run, w.batch; kind {
+	r := w.run
+	b := w.batch
+	switch kind {
 	case sentGreeting:
 		return func() {}
 	case sentVariables:
-		host, changes := m.text(), m.varChanges()
+		host := m.text()
+		changes := m.varChanges()
 		return func() { r.changeVarsOfAll([]string{host}, changes) }
 	case sentMarks:
-		names, marks := m.texts(), vars.Marks(m.number())
+		names := m.texts()
+		marks := vars.Marks(m.number())
 		return func() {
 			for _, name := range names {
 				r.vars.Mark(name, marks)
@@ -84,7 +88,9 @@ func (w *walker) read(kind int, m *decoder) func() {
 		key := m.text()
 		return func() { b.arrive(key, w.host) }
 	case sentOutcome:
-		key, o, given := m.text(), m.outcome(), m.varChanges()
+		key := m.text()
+		o := m.outcome()
+		given := m.varChanges()
 		return func() {
 			once := b.arrive(key, w.host)
 			once.outcome = o
@@ -106,7 +112,8 @@ func (w *walker) read(kind int, m *decoder) func() {
 			r.hostsPending.CompareAndSwap(false, hosts)
 		}
 	case sentAddition:
-		id, a := m.text(), &addition{by: w.host, host: m.text(), groups: m.texts(), group: m.text()}
+		id := m.text()
+		a := &addition{by: w.host, host: m.text(), groups: m.texts(), group: m.text()}
 		a.variables, _ = m.value().(*jinja.Dict)
 		return func() { b.propose(id, a) }
 	case sentCommit:
@@ -130,7 +137,8 @@ func (r *Run) inventoryReadsHostVars() bool {
 		name string
 		at   value.Place
 	}
-	all, seen := roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)), map[definition]bool{}
+	all := roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost))
+	seen := map[definition]bool{}
 	for _, h := range append(r.options.Inventory.Hosts(), r.vars.Host("localhost")) {
 		for name := range h.Vars {
 			n, _ := all.Variable(&h, name)

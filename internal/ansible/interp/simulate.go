@@ -49,7 +49,8 @@ func (s StandIn) Sample() (before, after string) { return "", program.StoodIn }
 // Plan implements [tasks.Task].
 func (s StandIn) Plan(got string) (c tasks.Change, err error) {
 	if !s.Reads && (s.Always || got == "") {
-		c.Steps, c.Always = []tasks.Step{{Field: "arguments", Was: "absent", Want: s.Args, Op: tasks.Run, Do: ":"}}, s.Always
+		c.Steps = []tasks.Step{{Field: "arguments", Was: "absent", Want: s.Args, Op: tasks.Run, Do: ":"}}
+		c.Always = s.Always
 	}
 	return c, nil
 }
@@ -59,23 +60,28 @@ func (in *recipePosition) simulates() bool { return in != nil && in.output != ni
 
 // simulate is [call.dispatch] for a simulated host.
 func (c *call) simulate(action string) (module.Result, error) {
-	name, k := project.ShortName(action), keywords{view: c.view}
+	name := project.ShortName(action)
+	k := keywords{view: c.view}
 	given := c.arguments(&k, c.run.modules[name], nil)
 	if k.err != nil {
 		return nil, invalidError{k.err}
 	}
-	stand, output := c.run.StandInFor(name), c.inRecipe.output(c.host, c.title())
-	stand.Title, c.simulated = c.title(), true
+	stand := c.run.StandInFor(name)
+	output := c.inRecipe.output(c.host, c.title())
+	stand.Title = c.title()
+	c.simulated = true
 	stand.Args, _ = jinja.ToJSON(given) // they are final values
 	stand.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(name+stand.Args)))
 	_, creates := given.Lookup("creates")
 	_, removes := given.Lookup("removes")
 	undecided := !isConstant(c.task.ChangedWhen)
 	stand.Always = stand.Always && !creates && !removes && !undecided
-	stand.Reads = stand.Reads || isFalse(c.task.ChangedWhen) || undecided && output != "" || k.bool(c.scope.keywords.CheckMode, false)
+	changedWhenDecides := isFalse(c.task.ChangedWhen) || undecided && output != ""
+	stand.Reads = stand.Reads || changedWhenDecides || k.bool(c.scope.keywords.CheckMode, false)
 	if output == "" { // nothing to judge by
 		c.task = new(*c.task)
-		c.task.FailedWhen, c.task.Until = constantOnly(c.task.FailedWhen), nil
+		c.task.FailedWhen = constantOnly(c.task.FailedWhen)
+		c.task.Until = nil
 		if undecided {
 			c.task.ChangedWhen = nil
 		}
@@ -90,7 +96,8 @@ func (c *call) simulate(action string) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	steps[0].Task, steps[0].Chains = stand, false
+	steps[0].Task = stand
+	steps[0].Chains = false
 	if _, err := c.mode().do(h, to, steps); err != nil {
 		return nil, err
 	}
@@ -146,7 +153,9 @@ func (s simulating) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
 
 func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
 	o := c.unknownOutcome(jinja.DictOf("changed", c.changes))
-	o.waits, o.changed, v.Changed = nil, c.changes, c.changes
+	o.waits = nil
+	o.changed = c.changes
+	v.Changed = c.changes
 	if c.stepCount > 0 {
 		o.fatal = c.notifyHandlers(o)
 		c.mode().report(c, v, o)

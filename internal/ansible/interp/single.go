@@ -72,7 +72,8 @@ func (w *walker) runSingle(s *Single, step *program.Step) error {
 // scopeOf returns the scope around a task or a handler.
 func (w *walker) scopeOf(s *Single) *scope {
 	sc := w.inRecipe.scope(w.Play)
-	sc.single, sc.locals = s, s.Vars.Locals
+	sc.single = s
+	sc.locals = s.Vars.Locals
 	if s.Role != nil {
 		sc.roles = []*project.Role{s.Role}
 	}
@@ -81,12 +82,14 @@ func (w *walker) scopeOf(s *Single) *scope {
 
 // withOptions returns the task with the keywords that stand for a step's options, and its scope.
 func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *scope, error) {
-	t, sc := s.Task, w.scopeOf(s)
+	t := s.Task
+	sc := w.scopeOf(s)
 	if step.Timeout > 0 {
 		sc.keywords.Timeout = new(vars.Written(int64(math.Ceil(step.Timeout.Seconds()))))
 	}
 	if step.On != nil {
-		sc.keywords.DelegateTo, sc.keywords.Become = new(vars.Written(step.On.Name)), nil
+		sc.keywords.DelegateTo = new(vars.Written(step.On.Name))
+		sc.keywords.Become = nil
 	}
 	if step.User != "" { // the inventory would override a keyword
 		sc.params = append(slices.Clip(sc.params), vars.Written(jinja.DictOf("ansible_become", true, "ansible_become_user", step.User)))
@@ -96,7 +99,8 @@ func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *sco
 			return t, sc, t.Place.Errorf("Retry needs a task that calls one module, and has neither until nor retries")
 		}
 		t = new(*t)
-		t.Retries, t.Delay = new(vars.Written(step.Attempts-1)), new(vars.Written(1))
+		t.Retries = new(vars.Written(step.Attempts - 1))
+		t.Delay = new(vars.Written(1))
 		if step.Delay > 0 {
 			t.Delay = new(vars.Written(step.Delay.Seconds()))
 		}
@@ -111,7 +115,8 @@ func (w *walker) assign(s *Single) {
 	had := w.inRecipe.assigned
 	for _, e := range s.Vars.Included.Pairs {
 		if old, ok := had.Included.Get(e.Key); !ok || fingerprint(old) != fingerprint(e.Value) {
-			news.Included.Kind, news.Included.Pairs = value.Mapping, append(news.Included.Pairs, e)
+			news.Included.Kind = value.Mapping
+			news.Included.Pairs = append(news.Included.Pairs, e)
 		}
 	}
 	for name, v := range s.Vars.Set.All {

@@ -35,22 +35,30 @@ func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 		return t
 	}
 	if all.byKey == nil {
-		all.order, all.byKey = map[int][]*syncPoint{}, map[syncPointKey]*syncPoint{}
+		all.order = map[int][]*syncPoint{}
+		all.byKey = map[syncPointKey]*syncPoint{}
 	}
-	t, order, at := &syncPoint{syncPointKey: key}, all.order[key.stage], 0
+	t := &syncPoint{syncPointKey: key}
+	order := all.order[key.stage]
+	at := 0
 	if last != nil {
 		at = last.rank
 	}
 	// It follows what other hosts do in an earlier branch of the same condition.
-	for at < len(order) && order[at].place.File == key.place.File && order[at].place.Line < key.place.Line && order[at].time == key.time &&
-		(last == nil || last.place.File != key.place.File || last.place.Line < order[at].place.Line) {
+	inEarlierBranch := func(other *syncPoint) bool {
+		isAbove := other.place.File == key.place.File && other.place.Line < key.place.Line
+		followsLast := last == nil || last.place.File != key.place.File || last.place.Line < other.place.Line
+		return isAbove && followsLast && other.time == key.time
+	}
+	for at < len(order) && inEarlierBranch(order[at]) {
 		at++
 	}
 	order = slices.Insert(order, at, t)
 	for i := at; i < len(order); i++ {
 		order[i].rank = i + 1
 	}
-	all.order[key.stage], all.byKey[key] = order, t
+	all.order[key.stage] = order
+	all.byKey[key] = t
 	return t
 }
 

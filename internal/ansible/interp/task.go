@@ -78,7 +78,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		o = w.performAndCompare(t, outer, sc, k.err)
 	case once.leader == w.host:
 		o = w.performAndCompare(t, outer, sc, k.err)
-		once.outcome, once.role = o, sc.role()
+		once.outcome = o
+		once.role = sc.role()
 		w.share(once, t, sc)
 	default:
 		o = w.follow(once, t, sc)
@@ -242,7 +243,8 @@ func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 // describe returns the value of ansible_failed_task. An argument that cannot be evaluated, such as
 // one with a loop's item, is as it is written. Those that no_log hides are left out.
 func describe(t *project.Task, sc *scope, view *vars.View) *jinja.Dict {
-	k, args := keywords{view: view}, &jinja.Dict{}
+	k := keywords{view: view}
+	args := &jinja.Dict{}
 	if hidden := k.bool(sc.keywords.NoLog, false); !hidden && k.err == nil {
 		for _, n := range t.Args {
 			if n.Kind != value.Mapping {

@@ -14,7 +14,8 @@ import (
 // unknownDefinitions returns the effect of a call that may or may not define variables, or nil.
 func (c *call) unknownDefinitions(unknown jinja.Unknown) varChange {
 	anything := func(s vars.State) vars.State { return s.WithUnknownNames(unknown.Cause) }
-	m, a := c.run.modules[c.task.Module], c.run.actions[c.task.Module]
+	m := c.run.modules[c.task.Module]
+	a := c.run.actions[c.task.Module]
 	switch readsFile := a.defines && m.Sources.Dir != ""; {
 	case readsFile && c.driver.Check():
 		return c.unknownFileVariables(unknown)

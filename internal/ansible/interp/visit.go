@@ -24,7 +24,8 @@ type visitor struct {
 
 // forEachTask visits the play's tasks and handlers, and those of the includes with constant names.
 func (p *Play) forEachTask(loader *project.Loader, visit func(foundTask)) {
-	s, t := &visitor{play: p, loader: loader, visit: visit}, p.tree
+	s := &visitor{play: p, loader: loader, visit: visit}
+	t := p.tree
 	s.tasks(slices.Concat(t.PreTasks, t.Roles, t.Tasks, t.PostTasks), p.scope(), true)
 	s.handlers(t.Handlers, p.scope(), true)
 }
@@ -92,7 +93,8 @@ func (s *visitor) include(v foundTask, outer *scope) {
 	if t.Apply != nil {
 		sc = sc.enter(t.Apply)
 	}
-	sc.params, sc.followedIncludes = extendBy(sc.params, t.Vars), extend(sc.followedIncludes, t.Place)
+	sc.params = extendBy(sc.params, t.Vars)
+	sc.followedIncludes = extend(sc.followedIncludes, t.Place)
 	s.tasks(included.Tasks, sc, v.selected)
 	s.handlers(included.Handlers, sc, v.selected)
 }

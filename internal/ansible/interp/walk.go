@@ -111,10 +111,14 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 }
 
 func (w *walker) block(b *project.Block, sc *scope) error {
-	body, rescue, always := sc.below(1), sc.below(2), sc.below(3)
+	body := sc.below(1)
+	rescue := sc.below(2)
+	always := sc.below(3)
 	body.rescuable = sc.rescuable || len(b.Rescue) > 0
-	body.inBlock, rescue.inBlock = true, true
-	start, executed := len(w.checked().blockCalls), w.executed
+	body.inBlock = true
+	rescue.inBlock = true
+	start := len(w.checked().blockCalls)
+	executed := w.executed
 
 	done := w.pushContinuation(func(a *walker) error { a.endChainIfOtherHosts(); return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)

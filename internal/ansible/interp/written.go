@@ -72,7 +72,8 @@ func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
 	}
 	p.inspect(w)
 	if tree := w.Tree(p.tree.Dir, handler); !late {
-		p.tree.Tasks, p.tree.Handlers = append(p.tree.Tasks, tree.Tasks...), append(p.tree.Handlers, tree.Handlers...)
+		p.tree.Tasks = append(p.tree.Tasks, tree.Tasks...)
+		p.tree.Handlers = append(p.tree.Handlers, tree.Handlers...)
 	}
 	return w, nil
 }
@@ -99,10 +100,13 @@ func (w *Written) Tree(dir string, handler bool) *project.Play {
 
 // inspect records what is known about a task before the run.
 func (p *Play) inspect(w *Written) {
-	sc, templated := p.scope(), false
-	sc.single, sc.roles = &Single{Written: w}, []*project.Role{w.Role}
+	sc := p.scope()
+	templated := false
+	sc.single = &Single{Written: w}
+	sc.roles = []*project.Role{w.Role}
 	v := &visitor{play: p, loader: p.run.quietLoader(nil), visit: func(found foundTask) {
-		t, k := found.task, &found.scope.keywords
+		t := found.task
+		k := &found.scope.keywords
 		w.includes = w.includes || p.includes(t)
 		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
 		w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope))
@@ -123,7 +127,8 @@ func (p *Play) inspect(w *Written) {
 	}}
 	v.tasks([]*project.Task{w.Task}, sc, true)
 	if templated {
-		w.tags, w.includes = nil, true
+		w.tags = nil
+		w.includes = true
 	}
 }
 

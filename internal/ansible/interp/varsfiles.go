@@ -1,0 +1,56 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// readVarsFiles reads as many of the play's vars_files as it can.
+func (w *walker) readVarsFiles(sc *scope) (err error) {
+	w.files = nil
+	for _, entry := range w.tree.VarsFiles {
+		err = cmp.Or(err, w.readVarsFile(sc, entry))
+	}
+	w.compareVarsFiles(sc)
+	return err
+}
+
+func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
+	k := keywords{view: w.variables(sc, nil)}
+	var found string
+	var missing error
+	for _, name := range k.strings(&entry) {
+		found, missing = k.view.Find("vars", name)
+		if missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
+			break
+		}
+	}
+	if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
+		w.changeVars(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
+		return nil
+	}
+	if k.err != nil || missing != nil {
+		return cmp.Or(k.err, entry.Place.Errorf("%w", missing))
+	}
+	w.run.reads.varsFiles.Store(found, true)
+	read, err := w.run.readVariables(found)
+	w.files = append(slices.Clip(w.files), read)
+	return err
+}
+
+// readVariables returns the mapping in a file, which may be empty.
+func (r *Run) readVariables(path string) (value.Node, error) {
+	n, err := r.vars.ReadYAML(path)
+	if err != nil || n.Kind == value.Null {
+		return value.Node{Kind: value.Mapping}, err
+	}
+	if n.Kind != value.Mapping {
+		return value.Node{Kind: value.Mapping}, n.Place.Errorf("variables must be a mapping, not %s", n.Kind)
+	}
+	return n, nil
+}
