@@ -61,7 +61,7 @@ func soakWalks() (tutorial, cluster, lab walk) {
 		walk{
 			name:   "lab",
 			before: []string{"../README.md#two-commands", "lab.md#start-the-lab"},
-			pages:  []string{"lab.md#look-around", "operations.md", "troubleshooting.md", "stolen.md"},
+			pages:  []string{"lab.md#look-around", "operations.md", "cluster-troubleshooting.md", "troubleshooting.md", "stolen.md"},
 			after:  []string{"lab.md#remove-the-lab"},
 		}
 }

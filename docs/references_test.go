@@ -36,15 +36,33 @@ func TestLinks(t *testing.T) {
 	}
 }
 
+// A page should have about 2,000 words at most. The manual as a whole has no limit.
+func TestPagesAreShort(t *testing.T) {
+	const limit = 2200
+	// The first is an outline of the whole program, and the second is not part of the manual.
+	exempt := []string{"design.md", "../SECURITY.md"}
+	word := regexp.MustCompile(`\S*\w\S*`)
+	for _, name := range pageNames(t) {
+		if slices.Contains(exempt, name) || strings.HasPrefix(name, "reference/") {
+			continue
+		}
+		words := len(word.FindAllString(readPage(t, name).prose, -1))
+		if words > limit {
+			t.Errorf("%s has %d words, want at most %d: move a subject to a page of its own, but do not compress sentences", name, words, limit)
+		}
+	}
+}
+
 func TestMessages(t *testing.T) {
 	source := stringLiterals(t)
-	quotes := regexp.MustCompile("\\*\\*`([^`]+)`\\*\\*").FindAllStringSubmatch(readPage(t, "troubleshooting.md").prose, -1)
+	prose := readPage(t, "troubleshooting.md").prose + readPage(t, "cluster-troubleshooting.md").prose
+	quotes := regexp.MustCompile("\\*\\*`([^`]+)`\\*\\*").FindAllStringSubmatch(prose, -1)
 	if len(quotes) < 20 {
 		t.Errorf("found only %d messages", len(quotes))
 	}
 	for _, quote := range quotes {
 		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(quote[1]), `\.\.\.`, ".*")).MatchString(source) {
-			t.Errorf("troubleshooting.md quotes %q, which is not in the source", quote[1])
+			t.Errorf("a troubleshooting page quotes %q, which is not in the source", quote[1])
 		}
 	}
 	for _, name := range regexp.MustCompile(`docs/[\w/-]+\.md`).FindAllString(source, -1) {
