@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -144,14 +145,14 @@ func (s *Analysis) play(p *Play) error {
 // hostsOf returns the hosts of a play. If the analysis's own may or may not be among them, it is
 // included, and there is a guard.
 func (s *Analysis) hostsOf(p *Play) ([]string, *guard) {
-	k := keywords{view: p.view()}
-	pattern := strings.Join(k.strings(p.tree.Hosts), ",")
+	k := keyword.Evaluator{View: p.view()}
+	pattern := strings.Join(k.Strings(p.tree.Hosts), ",")
 	hosts, err := p.match()
 	if err != nil {
 		s.gap(p.tree.Place, "the play", err)
 		return nil, nil
 	}
-	cause := causeOf(k.err)
+	cause := causeOf(k.Err)
 	for _, group := range strings.FieldsFunc(pattern, func(c rune) bool { return strings.ContainsRune(",:&![] ", c) }) {
 		if group != s.host && (group != "all" || !slices.Contains(hosts, s.host)) {
 			cause = cmp.Or(cause, s.Regrouping(group))
@@ -197,8 +198,8 @@ func (s *Analysis) begin(at guardedScope) {
 }
 
 func (s *Analysis) selects(sc *scope) bool {
-	k := keywords{view: s.view(s.w, guardedScope{sc: sc}, nil, nil)}
-	return sc.handler || s.filter.Selects(k.tags(sc)) || k.err != nil
+	k := keyword.Evaluator{View: s.view(s.w, guardedScope{sc: sc}, nil, nil)}
+	return sc.handler || s.filter.Selects(k.Tags(sc.keywords.Tags)) || k.Err != nil
 }
 
 // labelRole names the setter of a role's variables.

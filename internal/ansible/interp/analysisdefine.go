@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -90,7 +91,7 @@ func (c *collector) set(_ *walker, host string, e varChange) {
 // define follows a task that sets variables or gathers facts.
 func (s *Analysis) define(t *project.Task, at guardedScope) {
 	general := s.call(s.w, t, at, at.anyItem(), s.assumed(at))
-	k := keywords{view: general.view}
+	k := keyword.Evaluator{View: general.view}
 	setter := vars.Setter{Level: t.Module, Place: t.Place, Hidden: general.hasNoLog()}
 	if t.Module == "set_fact" {
 		setter.View = s.call(s.w, t, at, general.locals, s.assumed(at)).view
@@ -99,8 +100,8 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 		setter.Loop = &t.Loop.Items
 		setter.Items = at.loop.names()
 	}
-	once := k.bool(at.sc.keywords.RunOnce, false)
-	delegated := k.bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
+	once := k.Bool(at.sc.keywords.RunOnce, false)
+	delegated := k.Bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
 	actors := []string{s.w.host}
 	if once && (s.w.Serial == nil || s.w.host == s.hosts[0]) {
 		actors = s.hosts[:1]
@@ -155,11 +156,11 @@ func (s *Analysis) definitions(c *call, exact bool) []definition {
 	t := c.task
 	found := &collector{}
 	c.others = found
-	k := keywords{view: c.view}
-	if k.bool(c.scope.keywords.DelegateFacts, false) {
-		k.text(c.scope.keywords.DelegateTo)
-		if k.err != nil {
-			s.gap(t.Place, t.Module, k.err)
+	k := keyword.Evaluator{View: c.view}
+	if k.Bool(c.scope.keywords.DelegateFacts, false) {
+		k.Text(c.scope.keywords.DelegateTo)
+		if k.Err != nil {
+			s.gap(t.Place, t.Module, k.Err)
 			return nil
 		}
 	}
@@ -206,11 +207,11 @@ func (c *call) perform(given *jinja.Dict) error {
 // knownArguments evaluates each argument separately, and leaves out those that fail.
 func (c *call) knownArguments() (given *jinja.Dict, err error) {
 	given = &jinja.Dict{}
-	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, c.run.modules[c.task.Module]), c.task.Args) {
+	for _, args := range slices.Concat(c.defaults(&keyword.Evaluator{View: c.view}, c.run.modules[c.task.Module]), c.task.Args) {
 		for _, part := range eachArgument(args) {
-			k := keywords{view: c.view}
-			k.merge(given, part, nil)
-			err = cmp.Or(err, k.err)
+			k := keyword.Evaluator{View: c.view}
+			k.MergeArguments(given, part, nil)
+			err = cmp.Or(err, k.Err)
 		}
 	}
 	return given, err
@@ -236,28 +237,28 @@ func (c *call) analyzeSetFact(exact bool) (written map[string]value.Entry, err e
 	written = map[string]value.Entry{}
 	for _, args := range c.task.Args {
 		for _, part := range eachArgument(args) {
-			k := keywords{view: c.view}
+			k := keyword.Evaluator{View: c.view}
 			if part.Kind != value.Mapping {
-				k.merge(given, part, nil)
-				err = cmp.Or(err, k.err)
+				k.MergeArguments(given, part, nil)
+				err = cmp.Or(err, k.Err)
 				continue
 			}
 			e := part.Pairs[0]
-			name := k.text(&value.Node{Place: e.Place, Kind: value.Text, Text: e.Key})
-			if k.err != nil {
-				err = cmp.Or(err, k.err)
+			name := k.Text(&value.Node{Place: e.Place, Kind: value.Text, Text: e.Key})
+			if k.Err != nil {
+				err = cmp.Or(err, k.Err)
 				continue
 			}
 			written[name] = e
 			if exact || name == "cacheable" {
-				k.merge(given, part, nil)
+				k.MergeArguments(given, part, nil)
 			} else {
 				given.Set(name, jinja.Unknown{Cause: theOtherHost})
 			}
-			if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok && name != "cacheable" {
+			if unknown, ok := errors.AsType[jinja.Unknown](k.Err); ok && name != "cacheable" {
 				given.Set(name, unknown)
-			} else if k.err != nil && name != "cacheable" {
-				given.Set(name, jinja.Undefined{Reason: "set_fact fails: " + k.err.Error()})
+			} else if k.Err != nil && name != "cacheable" {
+				given.Set(name, jinja.Undefined{Reason: "set_fact fails: " + k.Err.Error()})
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -125,10 +126,10 @@ func (s *Analysis) looping(t *project.Task, at guardedScope) guardedScope {
 		return at
 	}
 	c := s.call(s.w, t, at, nil, s.assumed(at))
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	at.loop = &loop{
-		name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),
-		extended: k.bool(t.Loop.Extended, false), full: k.bool(t.Loop.ExtendedAllItems, true),
+		name: cmp.Or(k.Text(t.Loop.Var), "item"), index: k.Text(t.Loop.IndexVar),
+		extended: k.Bool(t.Loop.Extended, false), full: k.Bool(t.Loop.ExtendedAllItems, true),
 	}
 	setter := &vars.Setter{Level: "loop", Place: t.Loop.Items.Place, Hidden: c.hasNoLog(), View: c.view, Loop: &t.Loop.Items}
 	loops := map[string]*vars.Setter{}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -152,7 +153,7 @@ func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 		s.roleNotRun = false
 	}
 	if c := s.call(w, t, at, locals, nil); runs {
-		handlers, _ := c.handlersToNotify(&keywords{view: c.view})
+		handlers, _ := c.handlersToNotify(&keyword.Evaluator{View: c.view})
 		for _, i := range handlers {
 			s.notified[i] = true
 		}

@@ -1,24 +1,21 @@
 package interp
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/argspec"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-// validateArguments checks variables against the argument spec of a role. As in Ansible, it
-// neither converts values nor fills in defaults.
+// validateArguments is the action validate_argument_spec, which checks variables against the spec of a role.
 func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Require("argument_spec")
 	spec := args.Dict("argument_spec")
 	given := &jinja.Dict{}
-	suspectOptions(c.run.vars, spec)
+	argspec.SuspectVariables(c.run.vars, spec)
 	for name := range spec.All {
 		v, defined, err := c.view.Var(fmt.Sprint(name))
 		if err != nil {
@@ -29,8 +26,8 @@ func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result
 		}
 	}
 	given = withLocals(given, args.Dict("provided_arguments"))
-	inferOptions(c.run.vars, spec, given)
-	faults := checkOptions(spec, given, "")
+	argspec.InferSecrets(c.run.vars, spec, given)
+	faults := argspec.Check(spec, given)
 	result := module.Result{"validate_args_context": orElse(args.Value("validate_args_context"), &jinja.Dict{})}
 	if len(faults) == 0 {
 		result["msg"] = "The arg spec validation passed"
@@ -41,91 +38,17 @@ func validateArguments(c *call, args *module.Args, _ *jinja.Dict) (module.Result
 	return result, errors.New("invalid arguments: " + strings.Join(faults, "; "))
 }
 
-// checkOptions returns what is wrong with a mapping. It quotes no values, which may be secret.
-func checkOptions(spec, given *jinja.Dict, prefix string) (faults []string) {
-	var known []any
-	var missing []string
+// analyzeOptions is what [validateArguments] does about secrets, for an [Analysis].
+func analyzeOptions(c *call) {
+	arguments, _ := c.knownArguments() // a run reports the error
+	spec := dictAt(arguments, "argument_spec")
+	given := &jinja.Dict{}
+	argspec.SuspectVariables(c.run.vars, spec)
 	for name, rules := range spec.All {
-		rule, _ := rules.(*jinja.Dict)
-		aliases, _ := field(rule, "aliases").([]any)
-		var v any
-		defined := false
-		for _, alias := range append([]any{name}, aliases...) {
-			own, has := given.Lookup(fmt.Sprint(alias))
-			known = append(known, alias)
-			v = orElse(v, own)
-			defined = defined || has
-		}
-		if required, _ := module.Bool(field(rule, "required")); !defined && required {
-			missing = append(missing, prefix+fmt.Sprint(name))
-		} else if v != nil || required {
-			faults = append(faults, checkOption(rule, v, prefix+fmt.Sprint(name))...)
+		if rule, _ := rules.(*jinja.Dict); argspec.HasSecret(rule) {
+			v, _, _ := c.view.Var(fmt.Sprint(name)) // one that is not known has nothing to hide
+			given.Set(name, v)
 		}
 	}
-	slices.Sort(missing)
-	if missing != nil {
-		faults = slices.Insert(faults, 0, "missing required arguments: "+strings.Join(missing, ", "))
-	}
-	for name := range given.All {
-		if !slices.Contains(known, name) {
-			faults = append(faults, fmt.Sprintf("%s%v is not a supported argument", prefix, name))
-		}
-	}
-	return faults
-}
-
-func checkOption(rule *jinja.Dict, v any, name string) (faults []string) {
-	kind, _ := field(rule, "type").(string)
-	if !fits(cmp.Or(kind, "str"), v) {
-		return []string{fmt.Sprintf("argument %s cannot be converted to %s", name, kind)}
-	}
-	items, isList := v.([]any)
-	if elements, _ := field(rule, "elements").(string); !isList || kind != "list" {
-		items = []any{v}
-	} else if slices.ContainsFunc(items, func(item any) bool { return !fits(elements, item) }) {
-		return []string{fmt.Sprintf("an element of %s cannot be converted to %s", name, elements)}
-	}
-	choices, _ := field(rule, "choices").([]any)
-	options, _ := field(rule, "options").(*jinja.Dict)
-	for _, item := range items {
-		if choices != nil && !slices.ContainsFunc(choices, func(choice any) bool { return sameChoice(choice, item) }) {
-			listed, _ := jinja.String(choices)
-			faults = append(faults, fmt.Sprintf("%s must be one of: %s", name, listed))
-		}
-		if d, ok := item.(*jinja.Dict); ok && options != nil {
-			faults = append(faults, checkOptions(options, d, name+".")...)
-		}
-	}
-	return faults
-}
-
-func sameChoice(choice, v any) bool {
-	a, isBool := module.Bool(choice)
-	b, alsoBool := module.Bool(v)
-	return fmt.Sprint(choice) == fmt.Sprint(v) || isBool && alsoBool && a == b
-}
-
-// fits reports whether Ansible could convert a value to a type.
-func fits(kind string, v any) bool {
-	_, isMapping := v.(jinja.Mapping)
-	switch text := strings.TrimSpace(fmt.Sprint(v)); kind {
-	case "bool":
-		_, ok := module.Bool(v)
-		return ok
-	case "int", "float":
-		f, err := strconv.ParseFloat(text, 64)
-		_, isBool := v.(bool)
-		return isBool || err == nil && (kind == "float" || f == float64(int64(f)))
-	case "list":
-		return !isMapping && v != nil
-	case "dict":
-		_, isText := v.(string)
-		return isMapping || isText && (strings.HasPrefix(text, "{") || strings.Contains(text, "="))
-	}
-	return true
-}
-
-func field(d *jinja.Dict, key string) any {
-	v, _ := d.Lookup(key)
-	return v
+	argspec.InferSecrets(c.run.vars, spec, withLocals(given, dictAt(arguments, "provided_arguments")))
 }

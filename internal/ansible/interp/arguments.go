@@ -1,11 +1,11 @@
 package interp
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -20,46 +20,12 @@ func (r *Run) Constant(n value.Node) (any, error) {
 
 // arguments evaluates the task's arguments over the defaults of its module. The values of
 // the parameters in raw stay as they are written, as a [value.Node].
-func (c *call) arguments(k *keywords, m module.Module, raw []string) *jinja.Dict {
+func (c *call) arguments(k *keyword.Evaluator, m module.Module, raw []string) *jinja.Dict {
 	given := &jinja.Dict{}
 	for _, n := range slices.Concat(c.defaults(k, m), c.task.Args) {
-		k.merge(given, n, raw)
+		k.MergeArguments(given, n, raw)
 	}
 	return given
-}
-
-func (k *keywords) merge(into *jinja.Dict, args value.Node, raw []string) {
-	if args.Kind == value.Mapping && len(raw) > 0 {
-		args.Pairs = slices.DeleteFunc(slices.Clone(args.Pairs), func(e value.Entry) bool {
-			if slices.Contains(raw, e.Key) {
-				into.Set(e.Key, e.Value)
-			}
-			return slices.Contains(raw, e.Key)
-		})
-	}
-	for _, e := range args.Pairs { // omit cancels a default too
-		into.Delete(e.Key)
-	}
-	for key, v := range k.arguments(args).All {
-		if name, _ := key.(string); slices.Contains(raw, name) { // it may come from a host
-			v = vars.Written(v)
-		}
-		into.Set(key, v)
-	}
-}
-
-// arguments evaluates a mapping of arguments, or a template of one. The result may be nil.
-func (k *keywords) arguments(n value.Node) *jinja.Dict {
-	if !n.IsTemplate() {
-		return k.mapping(&n)
-	}
-	v, err := k.view.Arguments(n)
-	d, ok := asMapping(v)
-	if err == nil && !ok {
-		err = n.Place.Errorf("a template of all arguments must resolve to a 'dict'; this module does not support raw params")
-	}
-	k.err = cmp.Or(k.err, err)
-	return d
 }
 
 // tolerateEmpty returns the arguments with empty text for the templates that print nothing, as up

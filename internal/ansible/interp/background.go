@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
@@ -9,8 +10,8 @@ import (
 // for each of its steps, so it cannot be left alone on a host.
 func (c *call) startBridgedJob(action string, given *jinja.Dict) (module.Result, error) {
 	result, err := c.handOver(action, given, module.NoBackground(action))
-	k := keywords{view: c.view}
-	if err != nil || c.check == nil || k.bool(c.scope.keywords.CheckMode, false) {
+	k := keyword.Evaluator{View: c.view}
+	if err != nil || c.check == nil || k.Bool(c.scope.keywords.CheckMode, false) {
 		return result, err
 	}
 	// Starting a job always counts as a change, and its ID is not known yet.

@@ -151,7 +151,7 @@ func (w *walker) hasEnded() (bool, error) {
 		if !ended() {
 			return nil
 		}
-		return w.run.message(sentValue).data
+		return w.run.message(sentValue).Bytes()
 	})
 	return recorded != nil, err
 }

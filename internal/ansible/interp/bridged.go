@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -77,7 +78,7 @@ func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Res
 // have been evaluated.
 func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result, error) {
 	b := c.run.bridge
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	name := project.ShortName(action)
 	if err := b.Available(action, c.task.Collections); errors.Is(err, plugins.ErrUnknown) {
 		nearest := spelling.Nearest(name, slices.Sorted(maps.Keys(c.run.modules)))
@@ -126,7 +127,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if isFatal(err) || isUnknown(err) {
 		return result, err
 	}
-	isPrediction := t.Check && checking && !k.bool(c.scope.keywords.CheckMode, false)
+	isPrediction := t.Check && checking && !k.Bool(c.scope.keywords.CheckMode, false)
 	if !isPrediction {
 		return result, err
 	}
@@ -141,24 +142,24 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		c.mayFailInRun = true
 		c.effectsUnknown = c.predictBridged(action, given, true)
 	}
-	if c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
+	if c.planned && t.Target.Local && !keyword.IsFalse(c.task.ChangedWhen) {
 		c.others.setPending(c.walker, &c.run.localPending)
 	}
 	return result, err
 }
 
 // bridgedTask returns the call as the bridge needs it.
-func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict, checking bool) (bridge.Task, error) {
+func (c *call) bridgedTask(k *keyword.Evaluator, action string, given *jinja.Dict, checking bool) (bridge.Task, error) {
 	own := &c.scope.keywords
-	readOnly := isFalse(c.task.ChangedWhen) && !k.bool(own.CheckMode, true)
+	readOnly := keyword.IsFalse(c.task.ChangedWhen) && !k.Bool(own.CheckMode, true)
 	t := bridge.Task{
 		Name: action, Collections: c.task.Collections, Arguments: given,
-		Check: checking && !readOnly || k.bool(own.CheckMode, false),
-		Diff:  k.bool(own.Diff, c.run.options.Diff), NoLog: c.hasNoLog(), Timeout: k.seconds(own.Timeout, 0),
+		Check: checking && !readOnly || k.Bool(own.CheckMode, false),
+		Diff:  k.Bool(own.Diff, c.run.options.Diff), NoLog: c.hasNoLog(), Timeout: k.Seconds(own.Timeout, 0),
 	}
 	t.Probes = t.Check || checking
-	limit := k.seconds(c.task.Async, 0)
-	poll := k.number(c.task.Poll, module.DefaultPoll)
+	limit := k.Seconds(c.task.Async, 0)
+	poll := k.Number(c.task.Poll, module.DefaultPoll)
 	if poll != 0 {
 		t.Timeout = cmp.Or(t.Timeout, module.JobLimit(limit, poll))
 	} else if !t.Probes {
@@ -167,8 +168,8 @@ func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict, checki
 	if r := c.scope.role(); r != nil {
 		t.Role = roleDir(r)
 	}
-	if k.err != nil {
-		return t, invalidError{k.err}
+	if k.Err != nil {
+		return t, invalidError{k.Err}
 	}
 	l, err := c.connection()
 	_, listed := roster.Unwrap(c.run.options.Inventory.Roster(c.run.options.Localhost)).Host(l.Host.Name)

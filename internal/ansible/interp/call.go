@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -83,8 +84,8 @@ func (c *call) newView() { c.view = c.variables(c.scope, c.locals) }
 
 // hasNoLog reports whether the call has no_log, or may have.
 func (c *call) hasNoLog() bool {
-	k := keywords{view: c.view}
-	return c.noLog || k.bool(c.scope.keywords.NoLog, false) || k.err != nil
+	k := keyword.Evaluator{View: c.view}
+	return c.noLog || k.Bool(c.scope.keywords.NoLog, false) || k.Err != nil
 }
 
 func (c *call) title() string {
@@ -96,9 +97,9 @@ func (c *call) title() string {
 		return c.name
 	}
 	item := *c.item
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	if c.task.Loop.Label != nil {
-		item = k.value(c.task.Loop.Label)
+		item = k.Value(c.task.Loop.Label)
 	}
 	label, _ := show(item)
 	if runes := []rune(c.driver.Shown(label)); len(runes) > maxLabel { // masked first, so that no part of a secret shows
@@ -110,27 +111,27 @@ func (c *call) title() string {
 
 // execute evaluates the task's conditions, and runs its module until that succeeds.
 func (c *call) execute() *outcome {
-	k := keywords{view: c.view}
-	holds, because := k.all(c.scope.keywords.When)
-	if isUnknown(k.err) {
+	k := keyword.Evaluator{View: c.view}
+	holds, because := k.Conditions(c.scope.keywords.When)
+	if isUnknown(k.Err) {
 		because = c.ruledOut(because, &k)
-	} else if k.err == nil && c.run.options.ForPlan {
-		k.err = c.awaitConditions(holds)
+	} else if k.Err == nil && c.run.options.ForPlan {
+		k.Err = c.awaitConditions(holds)
 	}
-	if !holds && k.err == nil {
+	if !holds && k.Err == nil {
 		c.mode().skip(c, because)
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
-	if isUnknown(k.err) && !c.controlsFlow() && c.mode().passesUnknown() {
-		k.err = nil
+	if isUnknown(k.Err) && !c.controlsFlow() && c.mode().passesUnknown() {
+		k.Err = nil
 	}
-	cause := cmp.Or(c.keywordErr, k.err, c.scope.notifyUnknown, c.checked().mayHaveEnded)
-	k.bool(c.scope.keywords.NoLog, false) // only to find errors
-	k.bool(c.scope.keywords.DelegateFacts, false)
+	cause := cmp.Or(c.keywordErr, k.Err, c.scope.notifyUnknown, c.checked().mayHaveEnded)
+	k.Bool(c.scope.keywords.NoLog, false) // only to find errors
+	k.Bool(c.scope.keywords.DelegateFacts, false)
 	c.notify, c.missingHandler = c.handlersToNotify(&k)
 	retries, delay := c.retries(&k)
-	if err := cmp.Or(cause, k.err); err != nil {
+	if err := cmp.Or(cause, k.Err); err != nil {
 		return c.settle(jinja.DictOf("changed", false), err, 0)
 	}
 
@@ -176,14 +177,14 @@ func (c *call) execute() *outcome {
 
 // ruledOut looks past a condition that is not known. If a later one is false, the task is skipped either
 // way: it clears the error, and returns that condition.
-func (c *call) ruledOut(unknown *value.Node, k *keywords) *value.Node {
+func (c *call) ruledOut(unknown *value.Node, k *keyword.Evaluator) *value.Node {
 	conditions := c.scope.keywords.When
 	view := c.quietView()
 	past := false
 	for i := range conditions {
 		if past {
 			if holds, err := view.Condition(conditions[i]); err == nil && !holds {
-				k.err = nil
+				k.Err = nil
 				return &conditions[i]
 			}
 		}
@@ -193,24 +194,24 @@ func (c *call) ruledOut(unknown *value.Node, k *keywords) *value.Node {
 }
 
 // retries returns how often the task is run again, or -1 if it has no such keyword.
-func (c *call) retries(k *keywords) (int, time.Duration) {
+func (c *call) retries(k *keyword.Evaluator) (int, time.Duration) {
 	if len(c.task.Until) == 0 && c.task.Retries == nil {
 		return -1, 0
 	}
-	return max(int(k.number(c.task.Retries, 3)), 0), k.seconds(c.task.Delay, 5)
+	return max(int(k.Number(c.task.Retries, 3)), 0), k.Seconds(c.task.Delay, 5)
 }
 
 // keywordsAfter returns the keywords as they are once the task has this result.
-func (c *call) keywordsAfter(result *jinja.Dict) *keywords {
+func (c *call) keywordsAfter(result *jinja.Dict) *keyword.Evaluator {
 	c.register(c.task, c.scope, c.locals, c.visibleResult(result))
-	return &keywords{view: c.variables(c.scope.having(c.visibleResult(result)), c.locals)}
+	return &keyword.Evaluator{View: c.variables(c.scope.having(c.visibleResult(result)), c.locals)}
 }
 
 // visibleResult returns a copy of the result as templates see it.
 func (c *call) visibleResult(result *jinja.Dict) jinja.Mapping {
 	copied := withLocals(&jinja.Dict{}, result)
 	if c.planned || c.simulated {
-		return &partialResult{Dict: copied, cause: c.mention()}
+		return &vars.Partial{Dict: copied, Cause: c.mention()}
 	}
 	return copied
 }
@@ -222,15 +223,15 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	}
 	if len(c.task.ChangedWhen) > 0 {
 		k := c.keywordsAfter(result)
-		changed, _ := k.all(c.task.ChangedWhen)
-		unknown, isUnknown := errors.AsType[jinja.Unknown](k.err)
+		changed, _ := k.Conditions(c.task.ChangedWhen)
+		unknown, isUnknown := errors.AsType[jinja.Unknown](k.Err)
 		switch {
 		case isUnknown:
 			result.Set("changed", unknown)
-		case k.err != nil:
+		case k.Err != nil:
 			result.Set("changed", changed)
-			result.Set("changed_when_result", k.err.Error())
-			return k.err
+			result.Set("changed_when_result", k.Err.Error())
+			return k.Err
 		default:
 			result.Set("changed", changed)
 		}
@@ -239,24 +240,24 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 		return failed
 	}
 	k := c.keywordsAfter(result)
-	fails, _ := k.all(c.task.FailedWhen)
-	if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok {
+	fails, _ := k.Conditions(c.task.FailedWhen)
+	if unknown, ok := errors.AsType[jinja.Unknown](k.Err); ok {
 		c.endChain()
 		result.Set("failed", unknown)
 		if c.planned {
 			return nil
 		}
 	}
-	if k.err != nil {
-		result.Set("failed_when_result", k.err.Error())
-		return k.err
+	if k.Err != nil {
+		result.Set("failed_when_result", k.Err.Error())
+		return k.Err
 	}
 	result.Set("failed", fails)
 	result.Set("failed_when_result", fails)
 	if !fails {
 		return nil
 	}
-	c.decision = decision{"failed_when", c.task.FailedWhen, k.view}
+	c.decision = decision{"failed_when", c.task.FailedWhen, k.View}
 	return cmp.Or(failed, c.task.FailedWhen[0].Place.Errorf("failed_when holds: %s", c.task.FailedWhen[0].Text))
 }
 
@@ -269,11 +270,11 @@ func (c *call) stopsRetrying(result *jinja.Dict, failed error) (bool, error) {
 	if len(c.task.Until) > 0 {
 		k := c.keywordsAfter(result)
 		var because *value.Node
-		done, because = k.all(c.task.Until)
-		if k.err != nil {
-			return true, k.err
+		done, because = k.Conditions(c.task.Until)
+		if k.Err != nil {
+			return true, k.Err
 		} else if !done {
-			c.decision = decision{"until", []value.Node{*because}, k.view}
+			c.decision = decision{"until", []value.Node{*because}, k.View}
 		}
 	}
 	if !done && c.driver.Pending() {

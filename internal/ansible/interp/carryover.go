@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -171,9 +172,9 @@ func (w *walker) recall(h handler, e earlierRun) *carryover {
 // allows reports whether the condition of a carryover holds, or may.
 func (w *walker) allows(carry *carryover) bool {
 	sc := carry.scope.enter(&carry.task.Keywords)
-	k := keywords{view: w.quietVariables(sc, carry.values)}
-	holds, _ := k.all(sc.keywords.When)
-	return holds || isUnknown(k.err)
+	k := keyword.Evaluator{View: w.quietVariables(sc, carry.values)}
+	holds, _ := k.Conditions(sc.keywords.When)
+	return holds || isUnknown(k.Err)
 }
 
 // restore gives a carryover the values of its note. With latest, all that this run has set replaces them.
@@ -317,7 +318,7 @@ func (c *call) leavesPending(err error) bool {
 	if hasWorked || !lacksVariable {
 		return false
 	}
-	if k := (keywords{view: c.view}); k.bool(c.scope.keywords.IgnoreErrors, false) {
+	if k := (keyword.Evaluator{View: c.view}); k.Bool(c.scope.keywords.IgnoreErrors, false) {
 		return false
 	}
 	if c.ahead == nil {

@@ -4,7 +4,6 @@ import (
 	"reflect"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // A lookahead that starts at a command or an edit is certain as long as the real walk is sure to do the
@@ -70,15 +69,6 @@ func (c *call) chainCanContinue(runs bool) bool {
 		return c.run.actions[t.Module].pure
 	}
 	return true
-}
-
-// isConstant reports whether conditions are missing, or say true or false.
-func isConstant(conditions []value.Node) bool {
-	if len(conditions) != 1 {
-		return len(conditions) == 0
-	}
-	_, ok := value.ParseBool(conditions[0].Text)
-	return ok
 }
 
 // sameShell reports whether a step of the lookahead would run in the shell that is open now.

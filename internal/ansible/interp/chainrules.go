@@ -1,6 +1,9 @@
 package interp
 
-import "github.com/hrun-dev/hrun/internal/jinja"
+import (
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
 
 // A limit says how a keyword restricts a chain of changes.
 type chainLimit int
@@ -27,8 +30,8 @@ var chainRules = [...]chainRule{
 	{"Keywords.IgnoreUnreachable", runsAlone, func(c *call) bool { return c.scope.keywords.IgnoreUnreachable != nil }},
 
 	// The result decides what follows.
-	{"Task.ChangedWhen", lastIfItRuns, func(c *call) bool { return !isConstant(c.task.ChangedWhen) }},
-	{"Task.FailedWhen", lastIfItRuns, func(c *call) bool { return len(c.task.FailedWhen) > 0 && !isFalse(c.task.FailedWhen) }},
+	{"Task.ChangedWhen", lastIfItRuns, func(c *call) bool { return !keyword.IsConstant(c.task.ChangedWhen) }},
+	{"Task.FailedWhen", lastIfItRuns, func(c *call) bool { return len(c.task.FailedWhen) > 0 && !keyword.IsFalse(c.task.FailedWhen) }},
 	{"Keywords.Notify", lastIfItRuns, func(c *call) bool { return c.missingHandler != nil }},
 	{"Task.Until Task.Retries Task.Delay", lastInChain, func(c *call) bool { return len(c.task.Until) > 0 || c.task.Retries != nil }},
 

@@ -67,7 +67,7 @@ func (*check) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 // unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown.
 func (c *call) unknownOutcome(known *jinja.Dict) *outcome {
 	unknown := jinja.Unknown{Cause: c.mention()}
-	o := &outcome{waits: unknown, result: &partialResult{Dict: known, cause: c.mention(), loops: c.task.Loop != nil && c.item == nil}, varChanges: c.varChanges}
+	o := &outcome{waits: unknown, result: &vars.Partial{Dict: known, Cause: c.mention(), OfLoop: c.task.Loop != nil && c.item == nil}, varChanges: c.varChanges}
 	if makeUnknown := c.unknownDefinitions(unknown); makeUnknown != nil {
 		c.changeVars(makeUnknown)
 		o.varChanges = append(o.varChanges, makeUnknown)

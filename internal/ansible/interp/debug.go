@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/pyyaml"
@@ -123,10 +124,10 @@ func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 			conditions = list
 		}
 	}
-	k := keywords{view: c.view}
-	holds, because := k.all(conditions)
-	if k.err != nil {
-		return nil, invalidError{k.err}
+	k := keyword.Evaluator{View: c.view}
+	holds, because := k.Conditions(conditions)
+	if k.Err != nil {
+		return nil, invalidError{k.Err}
 	}
 	if holds {
 		if args.Has("success_msg") && !args.Bool("quiet", false) {

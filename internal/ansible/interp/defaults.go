@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -14,7 +15,7 @@ import (
 // defaults returns the entries of module_defaults for a module, the weakest first: those of its
 // action groups, of its aliases, and of the name that the task uses. Of two entries with one
 // name, only the inner one counts.
-func (c *call) defaults(k *keywords, m module.Module) []value.Node {
+func (c *call) defaults(k *keyword.Evaluator, m module.Module) []value.Node {
 	if len(c.scope.keywords.ModuleDefaults) == 0 {
 		return nil
 	}
@@ -23,7 +24,7 @@ func (c *call) defaults(k *keywords, m module.Module) []value.Node {
 	identify, names := c.identity(k, m)
 	for _, all := range slices.Backward(c.scope.keywords.ModuleDefaults) {
 		if all.Kind != value.Mapping {
-			all = vars.Written(k.mapping(&all))
+			all = vars.Written(k.Mapping(&all))
 		}
 		for _, e := range slices.Backward(all.Pairs) {
 			group, isGroup := strings.CutPrefix(e.Key, "group/")
@@ -34,7 +35,7 @@ func (c *call) defaults(k *keywords, m module.Module) []value.Node {
 				var err error
 				members, err = c.run.bridge.Group(group)
 				if err != nil {
-					k.err = cmp.Or(k.err, e.Place.Errorf("module_defaults: %w", err))
+					k.Err = cmp.Or(k.Err, e.Place.Errorf("module_defaults: %w", err))
 				}
 			} else {
 				name = identify(e.Key)
@@ -55,8 +56,8 @@ func (c *call) defaults(k *keywords, m module.Module) []value.Node {
 
 // identity returns what makes the names of modules comparable, and the names of the call's
 // module in that form. The first is the one that the task uses.
-func (c *call) identity(k *keywords, m module.Module) (identify func(string) string, names []string) {
-	action := k.title(c.task.Action, c.task.Place)
+func (c *call) identity(k *keyword.Evaluator, m module.Module) (identify func(string) string, names []string) {
+	action := k.Title(c.task.Action, c.task.Place)
 	used := project.ShortName(action)
 	switch {
 	case c.task == c.gather:

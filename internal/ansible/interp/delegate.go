@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/inventory"
@@ -9,9 +10,9 @@ import (
 // chooseDelegate evaluates delegate_to once for the call, since it may be random. If that
 // fails, it fails again when the task needs its delegate.
 func (c *call) chooseDelegate() {
-	k := keywords{view: c.view}
-	name := k.text(c.scope.keywords.DelegateTo)
-	if name == "" || k.err != nil {
+	k := keyword.Evaluator{View: c.view}
+	name := k.Text(c.scope.keywords.DelegateTo)
+	if name == "" || k.Err != nil {
 		return
 	}
 	sc := *c.scope

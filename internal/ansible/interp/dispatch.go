@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -20,8 +21,8 @@ func (c *call) dispatch() (module.Result, error) {
 	if isGo {
 		return result, err
 	}
-	k := keywords{view: c.view}
-	action := k.title(c.task.Action, c.task.Place)
+	k := keyword.Evaluator{View: c.view}
+	action := k.Title(c.task.Action, c.task.Place)
 	name := project.ShortName(action)
 	switch {
 	case c.inRecipe.simulates() && c.run.actions[name].run == nil:
@@ -39,8 +40,8 @@ func (c *call) dispatch() (module.Result, error) {
 // to need ansible-core, for an argument or a case that hrun lacks.
 type nativeCall struct {
 	call    *call
-	keys    keywords // the call's, with the first error among them
-	written string   // the module's name as the task has it
+	keys    keyword.Evaluator // the call's, with the first error among them
+	written string            // the module's name as the task has it
 	module  module.Module
 	action  action // zero for a module that works on a host
 
@@ -100,15 +101,15 @@ func (n *nativeCall) evaluate() error {
 	c := n.call
 	k := &n.keys
 	n.given = c.arguments(k, n.module, n.action.raw)
-	n.async = k.seconds(c.task.Async, 0)
-	n.poll = k.number(c.task.Poll, module.DefaultPoll)
+	n.async = k.Seconds(c.task.Async, 0)
+	n.poll = k.Number(c.task.Poll, module.DefaultPoll)
 	n.checking = c.driver != nil && c.driver.Check()
 	n.readOnly = n.checking && c.declaredReadOnly(k, n.module)
-	if k.err != nil {
-		if !n.isAction() && isUnknown(k.err) && c.mode().passesUnknown() {
+	if k.Err != nil {
+		if !n.isAction() && isUnknown(k.Err) && c.mode().passesUnknown() {
 			c.speculateModule(n.module)
 		}
-		return invalidError{k.err}
+		return invalidError{k.Err}
 	}
 	n.given = c.tolerateEmpty(n.module, n.given)
 	if n.module.Command {
@@ -163,35 +164,35 @@ func (n *nativeCall) request(args *module.Args) *module.Call {
 	if c.ahead != nil {
 		request.Expect = h.probeAhead
 	}
-	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)
+	request.Diff = c.task.Register != nil && k.Bool(c.scope.keywords.Diff, c.run.options.Diff)
 	request.Kept = c.readsResult()
-	request.DryRun = k.bool(c.scope.keywords.CheckMode, false)
+	request.DryRun = k.Bool(c.scope.keywords.CheckMode, false)
 	isApply := c.driver != nil && !n.checking
 	request.Direct = isApply && !request.DryRun && !c.driver.Reviewed()
 	request.PlanAge = c.run.options.PlanAge
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
 		defaults := &jinja.Dict{}
 		for _, entry := range c.defaults(k, other) {
-			k.merge(defaults, entry, nil)
+			k.MergeArguments(defaults, entry, nil)
 		}
-		return defaults, k.err
+		return defaults, k.Err
 	}
 	return request
 }
 
 // declaredReadOnly reports whether the playbook says that the task changes nothing. It takes more
 // than changed_when, which often only hides a change.
-func (c *call) declaredReadOnly(k *keywords, m module.Module) bool {
+func (c *call) declaredReadOnly(k *keyword.Evaluator, m module.Module) bool {
 	switch {
-	case !isFalse(c.task.ChangedWhen):
+	case !keyword.IsFalse(c.task.ChangedWhen):
 		return false
-	case !k.bool(c.scope.keywords.CheckMode, true):
+	case !k.Bool(c.scope.keywords.CheckMode, true):
 		return true
-	case !m.Command || k.bool(c.scope.keywords.CheckMode, false):
+	case !m.Command || k.Bool(c.scope.keywords.CheckMode, false):
 		return false
 	}
 	setting, err := c.view.Setting("hrun_check_commands")
-	k.err = cmp.Or(k.err, err)
+	k.Err = cmp.Or(k.Err, err)
 	on, _ := module.Bool(setting)
 	return on || c.run.options.CheckCommands
 }

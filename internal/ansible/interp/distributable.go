@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -123,12 +124,12 @@ func (d *placement) checkPlay() {
 		}
 	}
 	for i, n := range []*value.Node{t.Hosts, t.Order, t.Serial, t.MaxFailPercentage} {
-		keyword := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i]
+		name := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i]
 		w := d.previewWalker("")
-		k := keywords{view: w.variables(d.scope(), nil)}
-		if v := k.value(n); !w.ahead.certain {
-			d.add(n.Place.Errorf("%s depends on a random value, the clock or a lookup, so workers may disagree on it; pass the value with -e", keyword))
-		} else if keyword == "order" && v == "shuffle" {
+		k := keyword.Evaluator{View: w.variables(d.scope(), nil)}
+		if v := k.Value(n); !w.ahead.certain {
+			d.add(n.Place.Errorf("%s depends on a random value, the clock or a lookup, so workers may disagree on it; pass the value with -e", name))
+		} else if name == "order" && v == "shuffle" {
 			d.add(n.Place.Errorf("order: shuffle cannot be used on workers, because each would choose its own order; use inventory or sorted"))
 		}
 	}
@@ -165,12 +166,12 @@ func (p *Play) refusal(t *project.Task, sc *scope, s distribution) error {
 		return t.Place.Errorf("clear_host_errors cannot be used with several queues; use a block with rescue, or ignore_errors")
 	case s.several && action == "refresh_inventory":
 		return t.Place.Errorf("refresh_inventory cannot be used with several queues, because workers may read different inventories; use add_host, or start a second run")
-	case s.spans && t.Module == project.GoRole && once != nil && !isFalse([]value.Node{*once}):
+	case s.spans && t.Module == project.GoRole && once != nil && !keyword.IsFalse([]value.Node{*once}):
 		return once.Place.Errorf("run_once cannot be used on a Go role if the hosts are in several queues, because other workers cannot " +
 			"know which tasks its code chooses; give the role a play for one host")
 	case s.spans && p.free && (action == "end_play" || action == "end_batch"):
 		return errFree(t.Place, action)
-	case s.spans && p.free && fatal != nil && !isFalse([]value.Node{*fatal}):
+	case s.spans && p.free && fatal != nil && !keyword.IsFalse([]value.Node{*fatal}):
 		return errFree(fatal.Place, "any_errors_fatal")
 	}
 	return nil
@@ -225,24 +226,24 @@ func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
 
 // delegates returns a task's delegate for each item, and whether that is certain.
 func (w *walker) delegates(t *project.Task, sc *scope) (names []string, known bool) {
-	k := keywords{view: w.variables(sc, nil)}
-	if name := k.text(sc.keywords.DelegateTo); t.Loop == nil {
-		return []string{name}, k.err == nil && w.ahead.certain
+	k := keyword.Evaluator{View: w.variables(sc, nil)}
+	if name := k.Text(sc.keywords.DelegateTo); t.Loop == nil {
+		return []string{name}, k.Err == nil && w.ahead.certain
 	}
-	k.err = nil
-	l := &loop{name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar)}
+	k.Err = nil
+	l := &loop{name: cmp.Or(k.Text(t.Loop.Var), "item"), index: k.Text(t.Loop.IndexVar)}
 	certain := w.ahead.certain
-	items, err := itemsOf(t, k.view)
+	items, err := itemsOf(t, k.View)
 	l.items = items
 	if err != nil || !w.ahead.certain { // the delegate need not depend on them
 		l.items = []any{jinja.Unknown{}}
 		w.ahead.certain = certain
 	}
 	for i := range l.items {
-		k.view = w.variables(sc, l.locals(i))
-		names = append(names, k.text(sc.keywords.DelegateTo))
+		k.View = w.variables(sc, l.locals(i))
+		names = append(names, k.Text(sc.keywords.DelegateTo))
 	}
-	return names, k.err == nil && w.ahead.certain
+	return names, k.Err == nil && w.ahead.certain
 }
 
 // connects reports whether a task may need a connection.
@@ -251,7 +252,7 @@ func (p *Play) connects(t *project.Task) bool { return p.run.actions[t.Module].r
 // delegatesFacts reports whether several hosts may set the facts of a delegate at once.
 func delegatesFacts(sc *scope) bool {
 	facts := sc.keywords.DelegateFacts
-	return !runsOnceForSure(sc) && facts != nil && !isFalse([]value.Node{*facts})
+	return !runsOnceForSure(sc) && facts != nil && !keyword.IsFalse([]value.Node{*facts})
 }
 
 // runsOnceForSure reports whether run_once is true, and not a template.

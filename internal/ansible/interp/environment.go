@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -15,27 +16,27 @@ import (
 )
 
 // exports returns the script that sets the task's environment.
-func (h *host) exports(k *keywords) (script sh.Script) {
+func (h *host) exports(k *keyword.Evaluator) (script sh.Script) {
 	c := h.call
 	for _, n := range c.environment() {
-		own := keywords{view: k.view}
-		pairs := own.mapping(&n)
-		if c.task == c.gather && errors.As(own.err, new(jinja.Undefined)) { // it may refer to the facts
+		own := keyword.Evaluator{View: k.View}
+		pairs := own.Mapping(&n)
+		if c.task == c.gather && errors.As(own.Err, new(jinja.Undefined)) { // it may refer to the facts
 			continue
 		}
 		for key, v := range pairs.All {
 			if v == nil {
 				v = "None" // as Python prints it
 			}
-			if name := own.print(key); name == "HOME" && h.expandsHomeFirst() {
+			if name := own.Print(key); name == "HOME" && h.expandsHomeFirst() {
 				continue
 			} else if identifier().MatchString(name) {
-				script += login.Export(name, own.print(v))
+				script += login.Export(name, own.Print(v))
 			} else {
-				own.err = n.Place.Errorf("%q is not the name of an environment variable", name)
+				own.Err = n.Place.Errorf("%q is not the name of an environment variable", name)
 			}
 		}
-		k.err = cmp.Or(k.err, own.err)
+		k.Err = cmp.Or(k.Err, own.Err)
 	}
 	return script
 }

@@ -3,6 +3,7 @@ package interp
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -40,8 +41,8 @@ func (c *call) gathersOtherwise() bool {
 	}
 	modules := c.run.options.Settings.FactModules
 	if listed, defined, _ := c.view.Var("ansible_facts_modules"); defined {
-		k := keywords{view: c.view}
-		modules = k.strings(new(vars.Written(listed)))
+		k := keyword.Evaluator{View: c.view}
+		modules = k.Strings(new(vars.Written(listed)))
 	}
 	system, _, _ := c.view.Var("ansible_network_os")
 	return system != nil && system != "" || slices.ContainsFunc(modules, func(name string) bool { return name != "smart" && project.ShortName(name) != "setup" })

@@ -3,15 +3,16 @@ package interp
 import (
 	"cmp"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // refusesForeignLinks reports whether the call must not follow the symbolic links of other users.
-func (h *host) refusesForeignLinks(k *keywords) bool {
+func (h *host) refusesForeignLinks(k *keyword.Evaluator) bool {
 	setting, err := h.call.view.Setting("hrun_refuse_foreign_links")
-	k.err = cmp.Or(k.err, err)
+	k.Err = cmp.Or(k.Err, err)
 	on, valid := module.Bool(setting)
 	return on || !valid && setting != nil // a misspelled value must not turn a protection off
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -104,7 +105,7 @@ func (f *Frame) Open() program.Flow {
 	flow.First = func(host string) []*program.Step {
 		w := &walker{Play: f.play, host: host, inRecipe: &recipePosition{frame: f, around: &program.Surroundings{}, position: []int{0}}}
 		sc := w.inRecipe.scope(f.play)
-		l, err := w.login(host, sc, &keywords{view: w.variables(sc, nil)}, vars.Scope{})
+		l, err := w.login(host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{})
 		if _, simulated := program.Simulated(f.play.run.options.Context); err != nil || simulated {
 			return nil
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -130,9 +131,9 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 		w := p.previewWalker(host)
 		w.state = h.state
 		layers, complete := w.early(sc)
-		k := keywords{view: p.run.vars.View(host, w.state, layers)}
-		if holds, _ := k.all(sc.keywords.When); !holds || k.err != nil || !complete || !w.ahead.certain {
-			doubts = doubts || k.err != nil || !complete || !w.ahead.certain
+		k := keyword.Evaluator{View: p.run.vars.View(host, w.state, layers)}
+		if holds, _ := k.Conditions(sc.keywords.When); !holds || k.Err != nil || !complete || !w.ahead.certain {
+			doubts = doubts || k.Err != nil || !complete || !w.ahead.certain
 			continue
 		}
 		work, err := w.build(sc, w.arrival(sc, layers))

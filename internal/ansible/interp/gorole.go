@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -259,8 +260,8 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 
 // selectsGoRole reports whether a Go role has a task that the run selects. Its tasks may have tags of their
 // own, and a role that is left out must not fail because a variable is missing.
-func (w *walker) selectsGoRole(sc *scope, k *keywords) bool {
-	if w.started && w.filter.Selects(k.tags(sc)) {
+func (w *walker) selectsGoRole(sc *scope, k *keyword.Evaluator) bool {
+	if w.started && w.filter.Selects(k.Tags(sc.keywords.Tags)) {
 		return true
 	}
 	work, err := w.buildLeniently(sc)
@@ -285,6 +286,6 @@ func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {
 		if b := t.Block; b != nil {
 			return w.selectsAny(slices.Concat(b.Tasks, b.Rescue, b.Always), sc)
 		}
-		return w.selects(t, sc, &keywords{view: w.quietVariables(sc, nil)})
+		return w.selects(t, sc, &keyword.Evaluator{View: w.quietVariables(sc, nil)})
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -48,7 +49,7 @@ type translator struct {
 }
 
 func (w *walker) translator(work *GoWork, sc *scope) *translator {
-	inherited := (&keywords{view: w.quietVariables(sc, nil)}).tags(sc)
+	inherited := (&keyword.Evaluator{View: w.quietVariables(sc, nil)}).Tags(sc.keywords.Tags)
 	filter := w.filter
 	return &translator{
 		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]int{},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -117,17 +118,17 @@ func (p *Play) countHandlers(tasks []*project.Task) {
 
 // handlersToNotify returns the handlers that the call notifies if it changes something, and an error
 // for a name that none has.
-func (c *call) handlersToNotify(k *keywords) (all []int, missing error) {
+func (c *call) handlersToNotify(k *keyword.Evaluator) (all []int, missing error) {
 	for _, n := range c.scope.keywords.Notify {
-		own := keywords{view: k.view}
-		for _, name := range own.strings(&n) {
+		own := keyword.Evaluator{View: k.View}
+		for _, name := range own.Strings(&n) {
 			found, names := c.handlersFor(name)
 			all = append(all, found...)
 			if len(found) == 0 {
 				missing = n.Place.Errorf("no handler has the name or the topic %q%s", name, spelling.Suggestion(spelling.Nearest(name, names)))
 			}
 		}
-		k.err = cmp.Or(k.err, own.err)
+		k.Err = cmp.Or(k.Err, own.Err)
 	}
 	if missing != nil && c.run.options.Settings.MissingHandlersWarn {
 		if !c.hasNoLog() {
@@ -146,8 +147,8 @@ func (w *walker) handlersFor(name string) (found []int, names []string) {
 	for i, h := range w.handlers {
 		own := h.task.Name
 		if jinja.IsTemplate(own) {
-			k := keywords{view: w.variables(h.scope.enter(&h.task.Keywords), nil)}
-			own = k.title(own, h.task.Place)
+			k := keyword.Evaluator{View: w.variables(h.scope.enter(&h.task.Keywords), nil)}
+			own = k.Title(own, h.task.Place)
 		}
 		names = append(names, own)
 		if own != "" && h.answers(name, own) && replaces(i, named) {
@@ -186,7 +187,7 @@ func (c *call) notifyHandlers(o *outcome) error {
 	changed := o.changed && !c.failed
 	goesOn := o.err == nil || c.scope.rescuable
 	waits := o.waits
-	if changed && c.mayFailInRun && c.ignoresErrors() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
+	if changed && c.mayFailInRun && c.ignoresErrors() && !keyword.IsFalse(c.task.FailedWhen) { // a failure would notify nothing
 		changed = false
 		waits = jinja.Unknown{Cause: c.mention()}
 	}
@@ -199,7 +200,7 @@ func (c *call) notifyHandlers(o *outcome) error {
 			first = append(first, i)
 		}
 		switch {
-		case waits != nil && isFalse(c.task.ChangedWhen):
+		case waits != nil && keyword.IsFalse(c.task.ChangedWhen):
 		case waits != nil:
 			h.maybe = cmp.Or(h.maybe, waits)
 		case c.ahead != nil:

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -13,7 +14,7 @@ import (
 // neverChanges reports whether a task can never report a change. Tasks that it includes do not count.
 func (r *Run) neverChanges(t *project.Task) bool {
 	if len(t.ChangedWhen) > 0 {
-		return isFalse(t.ChangedWhen)
+		return keyword.IsFalse(t.ChangedWhen)
 	}
 	m := r.modules[t.Module]
 	a := r.actions[t.Module]

@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -166,7 +168,7 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 		return err
 	}
 	speculated := &jinja.Dict{}
-	changed := (changing || c.changes) && !isFalse(c.task.ChangedWhen)
+	changed := (changing || c.changes) && !keyword.IsFalse(c.task.ChangedWhen)
 	if !a.driver.Check() && !(a.ahead.certain && c.isEdit && a.hasOtherHosts()) { // see [lookahead.finish]
 		speculated.Set("changed", changed)
 	}
@@ -179,21 +181,21 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 		}
 		a.changeVars(makeUnknown)
 	}
-	a.register(c.task, c.scope, c.locals, &partialResult{Dict: speculated, cause: c.mention()})
+	a.register(c.task, c.scope, c.locals, &vars.Partial{Dict: speculated, Cause: c.mention()})
 	return nil
 }
 
 // steps returns the tasks with the keywords of the call.
 func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err error) {
 	c := h.call
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	template := program.Step{
 		On: to.on, Exclusive: to.on != nil, User: to.login.Become.User,
-		Hidden: c.hasNoLog(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
-		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
+		Hidden: c.hasNoLog(), Source: c.source, Harmless: keyword.IsFalse(c.task.ChangedWhen), DryRun: k.Bool(c.scope.keywords.CheckMode, false),
+		Timeout: cmp.Or(k.Seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
 	template.Login = &to.login
-	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
+	template.Optional = to.on != nil && k.Bool(c.scope.keywords.IgnoreUnreachable, false)
 	ordering := program.Ordering{RemovesRecords: c.recordsToClear()}
 	if editor, ok := soleEditor(ts); ok && c.stepCount == 0 && h.request != nil && h.request.Sole {
 		ordering.Edit = editor.Edit
@@ -211,12 +213,12 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	template.Chains = c.canJoinChain()
 	template.Handles = c.scope.handler
 	template.ReadOnly = c.declaredReadOnly(&k, c.run.modules[c.task.Module])
-	template.Terse = !k.bool(c.scope.keywords.Diff, true)
-	template.Undecided = !isConstant(c.task.ChangedWhen)
-	k.checkTimeout(c.scope.keywords.Timeout)
+	template.Terse = !k.Bool(c.scope.keywords.Diff, true)
+	template.Undecided = !keyword.IsConstant(c.task.ChangedWhen)
+	k.CheckTimeout(c.scope.keywords.Timeout)
 	exports := h.exports(&k)
 	strict := h.refusesForeignLinks(&k)
-	if err := cmp.Or(h.args.Err(), k.err); err != nil {
+	if err := cmp.Or(h.args.Err(), k.Err); err != nil {
 		return nil, invalidError{err}
 	}
 	if !template.Harmless && !template.DryRun {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -154,11 +155,11 @@ func matches(pattern, text string) (bool, error) {
 
 // unknownFileVariables returns the effect of an include_vars that may or may not happen.
 func (c *call) unknownFileVariables(unknown jinja.Unknown) varChange {
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	m := c.run.modules["include_vars"]
 	args, err := m.Bind(c.arguments(&k, m, nil))
 	var included value.Node
-	err = cmp.Or(k.err, err)
+	err = cmp.Or(k.Err, err)
 	if err == nil {
 		included, _, err = readIncluded(c, args)
 	}

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -81,9 +82,9 @@ func (c *call) ignoresErrors() bool { return c.scope.keywords.IgnoreErrors != ni
 
 // define changes the variables of the host or, with delegate_facts, of its delegate.
 func (c *call) define(e varChange) {
-	k := keywords{view: c.view}
-	switch delegate := k.text(c.scope.keywords.DelegateTo); {
-	case delegate == "" || !k.bool(c.scope.keywords.DelegateFacts, false):
+	k := keyword.Evaluator{View: c.view}
+	switch delegate := k.Text(c.scope.keywords.DelegateTo); {
+	case delegate == "" || !k.Bool(c.scope.keywords.DelegateFacts, false):
 		c.changeVars(e)
 		c.varChanges = append(c.varChanges, e)
 	case delegate == c.host: // and no other host, even if the task runs once for all

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -26,26 +27,26 @@ type target struct {
 }
 
 // login returns how a host is reached in a scope.
-func (w *walker) login(name string, sc *scope, k *keywords, layers vars.Scope) (vars.Login, error) {
-	k = &keywords{view: k.view.WithoutLoginKeywords(), err: k.err}
+func (w *walker) login(name string, sc *scope, k *keyword.Evaluator, layers vars.Scope) (vars.Login, error) {
+	k = &keyword.Evaluator{View: k.View.WithoutLoginKeywords(), Err: k.Err}
 	own := &sc.keywords
 	there := k
 	if name != w.host {
-		there = &keywords{view: w.run.vars.View(name, w.run.vars.State(name), layers).WithoutLoginKeywords()}
+		there = &keyword.Evaluator{View: w.run.vars.View(name, w.run.vars.State(name), layers).WithoutLoginKeywords()}
 	}
 	written := vars.LoginKeywords{
-		Connection: k.text(own.Connection), Port: int(k.number(own.Port, 0)),
-		BecomeUser: k.text(own.BecomeUser), BecomeMethod: k.text(own.BecomeMethod),
-		BecomeExe: k.text(own.BecomeExe), BecomeFlags: k.text(own.BecomeFlags),
+		Connection: k.Text(own.Connection), Port: int(k.Number(own.Port, 0)),
+		BecomeUser: k.Text(own.BecomeUser), BecomeMethod: k.Text(own.BecomeMethod),
+		BecomeExe: k.Text(own.BecomeExe), BecomeFlags: k.Text(own.BecomeFlags),
 	}
-	if k.value(own.Become) != nil {
-		written.Become = new(k.bool(own.Become, false))
+	if k.Value(own.Become) != nil {
+		written.Become = new(k.Bool(own.Become, false))
 	}
-	written.RemoteUser = there.text(own.RemoteUser) // Ansible evaluates only this keyword for the delegate
-	if err := cmp.Or(k.err, there.err); err != nil {
+	written.RemoteUser = there.Text(own.RemoteUser) // Ansible evaluates only this keyword for the delegate
+	if err := cmp.Or(k.Err, there.Err); err != nil {
 		return vars.Login{}, err
 	}
-	l, err := there.view.Login(written)
+	l, err := there.View.Login(written)
 	if c := &l.Host.Connection; c.Kind == inventory.Local && c.State == "" { // all names of the control node share a lock
 		c.Scope = w.run.options.Localhost.Connection.Scope
 	}
@@ -120,7 +121,7 @@ func (p *Play) before(host string) (*walker, vars.Login, error) {
 	w := &walker{Play: p, host: host, public: p.tree.Public, state: p.run.vars.State(host)}
 	sc := p.scope()
 	_ = w.readVarsFiles(sc) // the play reports what is wrong with them
-	l, err := w.login(host, sc, &keywords{view: w.variables(sc, nil)}, vars.Scope{})
+	l, err := w.login(host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{})
 	return w, l, err
 }
 
@@ -135,15 +136,15 @@ func (p *Play) firstLogin(name string) inventory.Host {
 
 // startShell notes the shell that the play starts with.
 func (w *walker) startShell(sc *scope) {
-	if l, err := w.login(w.host, sc, &keywords{view: w.variables(sc, nil)}, vars.Scope{}); err == nil {
+	if l, err := w.login(w.host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{}); err == nil {
 		w.run.with(w.host, func(h *hostState) { h.shell = firstShell(l).Connection })
 	}
 }
 
 // connection returns the login of the host that the call runs on.
 func (c *call) connection() (vars.Login, error) {
-	k := &keywords{view: c.view}
-	name := cmp.Or(k.text(c.scope.keywords.DelegateTo), c.host)
+	k := &keyword.Evaluator{View: c.view}
+	name := cmp.Or(k.Text(c.scope.keywords.DelegateTo), c.host)
 	layers := vars.Scope{}
 	if name != c.host {
 		layers = c.delegateLayers(c.scope, c.locals)
@@ -195,7 +196,7 @@ func (c *call) locateTarget() (*target, error) {
 // useLoginShell is for work on the control node, if that is the call's own host. It is never
 // done as another user.
 func (c *call) useLoginShell() error {
-	l, err := c.login(c.host, c.scope, &keywords{view: c.view}, vars.Scope{})
+	l, err := c.login(c.host, c.scope, &keyword.Evaluator{View: c.view}, vars.Scope{})
 	if err != nil || c.driver == nil {
 		return err
 	}

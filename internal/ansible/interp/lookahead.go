@@ -3,6 +3,7 @@ package interp
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -97,8 +98,8 @@ func (l *lookahead) finish(w *walker, t *project.Task, sc *scope, o *outcome) er
 	return nil
 }
 
-func unknownResult(t *project.Task) *partialResult {
-	return &partialResult{Dict: &jinja.Dict{}, cause: t.Name, loops: t.Loop != nil}
+func unknownResult(t *project.Task) *vars.Partial {
+	return &vars.Partial{Dict: &jinja.Dict{}, Cause: t.Name, OfLoop: t.Loop != nil}
 }
 
 // pushContinuation says what follows the work that the walker starts now, until done is called.
@@ -143,11 +144,11 @@ func (c *call) speculateModule(m module.Module) {
 		return
 	}
 	given := &jinja.Dict{}
-	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, m), c.task.Args) {
+	for _, args := range slices.Concat(c.defaults(&keyword.Evaluator{View: c.view}, m), c.task.Args) {
 		for _, e := range args.Pairs {
-			k := keywords{view: c.view}
-			k.merge(given, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
-			if k.err != nil && !isUnknown(k.err) || m.Accepts(e.Key) != nil {
+			k := keyword.Evaluator{View: c.view}
+			k.MergeArguments(given, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
+			if k.Err != nil && !isUnknown(k.Err) || m.Accepts(e.Key) != nil {
 				return
 			}
 		}

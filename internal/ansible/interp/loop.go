@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -33,15 +34,15 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 		return c.executeInvalid()
 	}
 	c.view = c.view.WithoutLoginKeywords()
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	l := &loop{
-		template: c, name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),
-		extended: k.bool(t.Loop.Extended, false), full: k.bool(t.Loop.ExtendedAllItems, true),
+		template: c, name: cmp.Or(k.Text(t.Loop.Var), "item"), index: k.Text(t.Loop.IndexVar),
+		extended: k.Bool(t.Loop.Extended, false), full: k.Bool(t.Loop.ExtendedAllItems, true),
 	}
 	if c.keywordErr == nil {
 		l.items, c.keywordErr = itemsOf(t, c.view)
 	}
-	c.keywordErr = cmp.Or(c.keywordErr, k.err)
+	c.keywordErr = cmp.Or(c.keywordErr, k.Err)
 	if c.keywordErr != nil {
 		return c.executeInvalid(l.name, l.index, "ansible_loop")
 	}
@@ -60,10 +61,10 @@ func (c *call) executeInvalid(names ...string) *outcome {
 		c.endChain()
 	}
 	if c.check != nil && !isUnknown(c.keywordErr) {
-		k := keywords{view: c.view}
-		k.all(c.scope.keywords.When)
-		if isUnknown(k.err) {
-			c.keywordErr = k.err
+		k := keyword.Evaluator{View: c.view}
+		k.Conditions(c.scope.keywords.When)
+		if isUnknown(k.Err) {
+			c.keywordErr = k.Err
 		}
 	}
 	if unknown, ok := errors.AsType[jinja.Unknown](c.keywordErr); ok && len(names) > 0 {
@@ -102,7 +103,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 	failed := false
 	invalid := error(nil) // an error of break_when goes to the next item
 	defer w.pushContinuation(func(a *walker) error {
-		speculated := &partialResult{Dict: jinja.DictOf("changed", false), cause: t.Name}
+		speculated := &vars.Partial{Dict: jinja.DictOf("changed", false), Cause: t.Name}
 		if a.ahead.certain { // then nothing may be guessed
 			speculated.Delete("changed")
 		}
@@ -128,16 +129,16 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.item = &l.items[i]
 		c.newView()
 		c.chooseDelegate()
-		k := keywords{view: c.view}
+		k := keyword.Evaluator{View: c.view}
 		if c.hasChainLimit(betweenItems) {
 			w.endChain()
 		}
-		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 {
+		if pause := k.Seconds(t.Loop.Pause, 0); pause > 0 && i > 0 {
 			if _, err := c.sleep(pause, "pausing between items"); err != nil {
 				return &outcome{fatal: err}
 			}
 		}
-		c.keywordErr = cmp.Or(k.err, invalid)
+		c.keywordErr = cmp.Or(k.Err, invalid)
 		o := c.execute()
 		if o.fatal != nil {
 			return o
@@ -164,12 +165,12 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			break
 		}
 		if len(t.Loop.BreakWhen) > 0 {
-			k.view = w.variables(c.scope.having(result), c.locals)
-			stop, _ := k.all(t.Loop.BreakWhen)
+			k.View = w.variables(c.scope.having(result), c.locals)
+			stop, _ := k.Conditions(t.Loop.BreakWhen)
 			if stop || invalid != nil && !isUnknown(invalid) {
 				break
 			}
-			invalid = cmp.Or(invalid, k.err)
+			invalid = cmp.Or(invalid, k.Err)
 		}
 	}
 	if lastSet != nil && w.ahead == nil {
@@ -186,10 +187,10 @@ func (c *call) checkLabel(result jinja.Mapping) {
 	if c.task.Loop.Label == nil || c.ahead != nil || !complete {
 		return
 	}
-	k := keywords{view: c.variables(c.scope, c.locals)}
-	k.value(c.task.Loop.Label)
-	if k.err != nil && !isUnknown(k.err) {
-		c.warn("the label cannot be shown: " + k.err.Error())
+	k := keyword.Evaluator{View: c.variables(c.scope, c.locals)}
+	k.Value(c.task.Loop.Label)
+	if k.Err != nil && !isUnknown(k.Err) {
+		c.warn("the label cannot be shown: " + k.Err.Error())
 		d.Set("warnings", c.warnings)
 	}
 }
@@ -259,8 +260,8 @@ func (l *loop) locals(i int) *jinja.Dict {
 
 // label adds the variables of the i-th item to its result.
 func (l *loop) label(result jinja.Mapping, i int) jinja.Mapping {
-	if p, ok := result.(*partialResult); ok {
-		return &partialResult{Dict: withLocals(p.Dict, l.locals(i)), cause: p.cause}
+	if p, ok := result.(*vars.Partial); ok {
+		return &vars.Partial{Dict: withLocals(p.Dict, l.locals(i)), Cause: p.Cause}
 	}
 	return withLocals(result.(*jinja.Dict), l.locals(i))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 )
@@ -34,7 +35,7 @@ func (n *loopNotifier) add(c *call, o *outcome) {
 		n.missing = true
 		c.endChain()
 	}
-	if (c.mayFailInRun || o.waits != nil) && c.ignoresErrors() && !isFalse(c.task.FailedWhen) {
+	if (c.mayFailInRun || o.waits != nil) && c.ignoresErrors() && !keyword.IsFalse(c.task.FailedWhen) {
 		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.mention()})
 	}
 	if !o.changed && o.waits == nil && (c.missingHandler != nil || c.notifiesAnew()) {

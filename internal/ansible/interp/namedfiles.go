@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
@@ -129,7 +130,7 @@ func (r *Run) sourcesOf(t *project.Task) (kind string, names []value.Node) {
 	m := r.modules[t.Module]
 	for _, args := range t.Args {
 		there, remote := args.Get("remote_src")
-		if mode, _ := args.Get("mode"); remote && !isFalse([]value.Node{there}) || mode.Text == "pull" {
+		if mode, _ := args.Get("mode"); remote && !keyword.IsFalse([]value.Node{there}) || mode.Text == "pull" {
 			return "", nil
 		}
 		for _, key := range m.Sources.Params {

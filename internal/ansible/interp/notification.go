@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -110,7 +111,7 @@ func (w *walker) usageOf(h *handler) *usage {
 			own = append(own, t.Register.Text)
 		}
 		for _, n := range k.Notify {
-			for _, name := range (&keywords{view: view}).strings(&n) {
+			for _, name := range (&keyword.Evaluator{View: view}).Strings(&n) {
 				next, _ := w.handlersFor(name)
 				for _, i := range next {
 					for _, name := range w.usageOf(&w.handlers[i]).names {
@@ -220,8 +221,8 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 	u := w.usageOf(h)
 	sc := h.scope.enter(&h.task.Keywords)
 	assumed = withLocals(h.inherited, assumed)
-	k := keywords{view: w.quietVariables(sc, assumed)}
-	holds, _ := k.all(sc.keywords.When)
+	k := keyword.Evaluator{View: w.quietVariables(sc, assumed)}
+	holds, _ := k.Conditions(sc.keywords.When)
 	n.note.Held = holds && len(sc.keywords.When) > 0 && h.task.Loop == nil
 	n.note.Values = map[string]any{}
 	n.note.Repeatable = nil
@@ -231,8 +232,8 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 		if !set {
 			v, set = w.state.Set(name)
 		}
-		if k.view.Extra(name) { // a switch that has allowed the handler is part of its condition
-			v, _, _ = k.view.Var(name)
+		if k.View.Extra(name) { // a switch that has allowed the handler is part of its condition
+			v, _, _ = k.View.Var(name)
 			text, _ := jinja.String(v)
 			v, set = value.ParseBool(text)
 			set = set && n.note.Held && !u.work[name]

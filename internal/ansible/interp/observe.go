@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -24,9 +26,9 @@ func (p *Play) listedPatterns() (patterns []string) {
 	if written == nil {
 		return nil
 	}
-	k := keywords{view: p.view()}
+	k := keyword.Evaluator{View: p.view()}
 	for _, n := range append([]value.Node{*written}, written.Items...) {
-		switch evaluated, err := k.view.Value(n); {
+		switch evaluated, err := k.View.Value(n); {
 		case n.Kind == value.List:
 		case err != nil:
 			patterns = append(patterns, n.Text)
@@ -36,7 +38,7 @@ func (p *Play) listedPatterns() (patterns []string) {
 				items = []any{evaluated}
 			}
 			for _, item := range items {
-				patterns = append(patterns, k.print(item))
+				patterns = append(patterns, k.Print(item))
 			}
 		}
 	}
@@ -45,10 +47,10 @@ func (p *Play) listedPatterns() (patterns []string) {
 
 func (p *Play) listedTags(tag value.Node) []string {
 	if strings.Contains(tag.Text, "{") {
-		k := keywords{view: p.view()}
+		k := keyword.Evaluator{View: p.view()}
 		sc := &scope{}
 		sc.keywords.Tags = []value.Node{tag}
-		if tags := k.tags(sc); k.err == nil {
+		if tags := k.Tags(sc.keywords.Tags); k.Err == nil {
 			return tags
 		}
 	}
@@ -101,8 +103,8 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 	}
 	title := titleOf(t, sc, c.view)
 	if t.Module == "include_role" && t.Name == "" { // it is named after the role that it includes
-		k := keywords{view: c.view}
-		title = t.Action + " : " + k.title(t.Target().Text, t.Place)
+		k := keyword.Evaluator{View: c.view}
+		title = t.Action + " : " + k.Title(t.Target().Text, t.Place)
 	}
 	observer.Start(observe.Task{
 		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
@@ -118,18 +120,18 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 
 // displayOptions returns how the call's result is to be shown.
 func (c *call) displayOptions() observe.Result {
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	r := observe.Result{
-		Hidden: c.hasNoLog(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
+		Hidden: c.hasNoLog(), Diff: k.Bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
 		Speaks: c.run.actions[c.task.Module].showsResult,
 	}
 	for _, args := range c.task.Args {
 		if quiet, ok := args.Get("quiet"); ok && c.task.Module == "assert" {
-			r.Speaks = !k.bool(&quiet, false)
+			r.Speaks = !k.Bool(&quiet, false)
 		}
 		for _, param := range []string{"path", "dest"} {
 			if path, ok := args.Get(param); ok && r.Diff && !r.Hidden {
-				r.Path = c.driver.Shown(k.text(&path))
+				r.Path = c.driver.Shown(k.Text(&path))
 			}
 		}
 	}
@@ -144,7 +146,7 @@ func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) o
 	r.Fails = o.err != nil || o.fatal != nil
 	r.Hidden = r.Hidden || o.noLog
 	known, _ := result.(*jinja.Dict)
-	if p, ok := result.(*partialResult); ok {
+	if p, ok := result.(*vars.Partial); ok {
 		known = p.Dict
 		r.Skipped = r.Skipped || !o.changed && c.run.modules[c.task.Module].Asks
 	}
@@ -181,9 +183,9 @@ func (c *call) observedLabel() string {
 		return observe.HiddenLabel
 	}
 	item := *c.item
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	if c.task.Loop.Label != nil {
-		item = k.value(c.task.Loop.Label)
+		item = k.Value(c.task.Loop.Label)
 	}
 	label, err := jinja.String(item)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -68,27 +69,27 @@ func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
 	p.namesakes = map[string]int{}
 	p.countHandlers(tree.Handlers)
 	p.prompted = sync.OnceValues(p.prompt)
-	k := keywords{view: p.view()}
-	p.Name = k.title(tree.Name, tree.Place)
+	k := keyword.Evaluator{View: p.view()}
+	p.Name = k.Title(tree.Name, tree.Place)
 	if p.Name == "" && tree.Hosts != nil {
 		p.Name = cmp.Or(tree.Hosts.Text, "play "+strconv.Itoa(p.number))
 	}
-	p.Serial = k.strings(tree.Serial)
-	switch strategy := project.ShortName(k.text(tree.Strategy)); strategy {
+	p.Serial = k.Strings(tree.Serial)
+	switch strategy := project.ShortName(k.Text(tree.Strategy)); strategy {
 	case "", "linear", "mitogen_linear":
 	case "free", "host_pinned", "mitogen_free", "mitogen_host_pinned":
 		p.free = true
 	default:
 		return nil, tree.Strategy.Place.Errorf("the strategy %s is not supported; use linear, free or host_pinned", strategy)
 	}
-	if k.text(tree.MaxFailPercentage) != "" {
-		p.maxFailPercentage = new(k.number(tree.MaxFailPercentage, 0))
+	if k.Text(tree.MaxFailPercentage) != "" {
+		p.maxFailPercentage = new(k.Number(tree.MaxFailPercentage, 0))
 	}
-	if k.bool(tree.GatherFacts, true) {
+	if k.Bool(tree.GatherFacts, true) {
 		p.gather = gathering(tree)
 	}
 	p.observeRead()
-	return p, k.err
+	return p, k.Err
 }
 
 // view returns the variables that the play has without a host.
@@ -123,14 +124,14 @@ func (p *Play) Pattern() string {
 }
 
 func (p *Play) match() ([]string, error) {
-	k := keywords{view: p.view()}
-	pattern := strings.Join(k.strings(p.tree.Hosts), ",")
-	order := k.text(p.tree.Order)
-	if _, unknown := errors.AsType[jinja.Unknown](k.err); unknown {
-		p.run.warn(warning.PlaybookCheck.Labelf("%s: the hosts of this play are not checked: %v", p.tree.Place, k.err))
+	k := keyword.Evaluator{View: p.view()}
+	pattern := strings.Join(k.Strings(p.tree.Hosts), ",")
+	order := k.Text(p.tree.Order)
+	if _, unknown := errors.AsType[jinja.Unknown](k.Err); unknown {
+		p.run.warn(warning.PlaybookCheck.Labelf("%s: the hosts of this play are not checked: %v", p.tree.Place, k.Err))
 		return nil, nil
-	} else if k.err != nil {
-		return nil, k.err
+	} else if k.Err != nil {
+		return nil, k.Err
 	}
 	early := p.number > 1 && p.run.engine() == nil || p.run.hostsPending.Load() // an earlier play may add the hosts
 	if p.run.options.Settings.PatternsMustMatch && !early {
@@ -289,6 +290,6 @@ func (w *walker) sections(sc *scope, i int) error {
 }
 
 func (w *walker) forcesHandlers(sc *scope) bool {
-	k := keywords{view: w.variables(sc, nil)}
-	return k.bool(w.tree.ForceHandlers, w.run.options.ForceHandlers)
+	k := keyword.Evaluator{View: w.variables(sc, nil)}
+	return k.Bool(w.tree.ForceHandlers, w.run.options.ForceHandlers)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -32,8 +33,8 @@ func (c *call) predictEffects() (opaque bool) {
 	predicted := *c
 	predicted.attemptState = attemptState{}
 	predicted.view = c.quietView()
-	k := keywords{view: predicted.view}
-	action := k.title(c.task.Action, c.task.Place)
+	k := keyword.Evaluator{View: predicted.view}
+	action := k.Title(c.task.Action, c.task.Place)
 	m := c.run.modules[project.ShortName(action)]
 	if c.bridged != nil || c.bridges(action) {
 		all, _ := predicted.argumentsWithWildcards(module.Module{Names: []string{project.ShortName(action)}})
@@ -99,8 +100,8 @@ func pathsIn(given *jinja.Dict) (paths []string) {
 func (c *call) predictTask(t tasks.Task, local, certain bool) (opaque bool) {
 	predicted := *c
 	predicted.view = c.quietView()
-	k := keywords{view: predicted.view}
-	s := &program.Step{ID: c.id, Title: c.title(), Site: new(c.site()), Task: t, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false)}
+	k := keyword.Evaluator{View: predicted.view}
+	s := &program.Step{ID: c.id, Title: c.title(), Site: new(c.site()), Task: t, Harmless: keyword.IsFalse(c.task.ChangedWhen), DryRun: k.Bool(c.scope.keywords.CheckMode, false)}
 	switch l, err := predicted.connection(); {
 	case local:
 		s.On = &c.run.options.Localhost
@@ -116,15 +117,15 @@ func (c *call) predictTask(t tasks.Task, local, certain bool) (opaque bool) {
 func (c *call) argumentsWithWildcards(m module.Module) (all, known *jinja.Dict) {
 	all = &jinja.Dict{}
 	known = &jinja.Dict{}
-	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, m), c.task.Args) {
+	for _, args := range slices.Concat(c.defaults(&keyword.Evaluator{View: c.view}, m), c.task.Args) {
 		if args.Kind != value.Mapping {
-			(&keywords{view: c.view}).merge(known, args, nil)
+			(&keyword.Evaluator{View: c.view}).MergeArguments(known, args, nil)
 		}
 		for _, e := range args.Pairs {
-			k := keywords{view: c.view}
-			k.merge(known, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
+			k := keyword.Evaluator{View: c.view}
+			k.MergeArguments(known, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
 			all.Delete(e.Key)
-			if k.err != nil {
+			if k.Err != nil {
 				all.Set(e.Key, withWildcards(c.view, e.Value))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -37,7 +38,7 @@ func (p *Play) prompt() ([]value.Node, error) {
 		if _, given, _ := p.run.vars.View("", vars.State{}, vars.Scope{}).Var(q.Name); given {
 			continue
 		}
-		answer, err := p.answer(q, &keywords{view: view})
+		answer, err := p.answer(q, &keyword.Evaluator{View: view})
 		if err != nil {
 			return nil, q.Place.Errorf("vars_prompt %s: %w", q.Name, err)
 		}
@@ -46,17 +47,17 @@ func (p *Play) prompt() ([]value.Node, error) {
 	return []value.Node{vars.Written(answers)}, nil
 }
 
-func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
-	question := cmp.Or(k.text(q.Text), "input for "+q.Name)
-	fallback := k.text(q.Default)
-	private := k.bool(q.Private, true)
+func (p *Play) answer(q project.Prompt, k *keyword.Evaluator) (any, error) {
+	question := cmp.Or(k.Text(q.Text), "input for "+q.Name)
+	fallback := k.Text(q.Default)
+	private := k.Bool(q.Private, true)
 	if fallback != "" && !private {
 		question += " [" + fallback + "]"
 	}
 	key := fmt.Sprintf("%d %d %s %s", p.run.options.FirstStage, p.number, q.Name, question)
 	answer, err := program.AskOnce(cmp.Or(p.run.options.Context, context.Background()), key, func() (string, error) {
 		answer, err := p.run.ask(question, private)
-		if err != nil || !k.bool(q.Confirm, false) {
+		if err != nil || !k.Bool(q.Confirm, false) {
 			return answer, err
 		}
 		again, err := p.run.ask("confirm "+question, private)
@@ -78,12 +79,12 @@ func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
 	}
 	answer = cmp.Or(answer, fallback)
 	if q.Encrypt == nil {
-		return answer, k.err
+		return answer, k.Err
 	}
-	locals := jinja.DictOf("answer", answer, "scheme", k.text(q.Encrypt), "salt", k.value(q.Salt), "size", k.value(q.SaltSize))
+	locals := jinja.DictOf("answer", answer, "scheme", k.Text(q.Encrypt), "salt", k.Value(q.Salt), "size", k.Value(q.SaltSize))
 	hash := value.Node{Place: q.Place, Kind: value.Text, Text: "answer | password_hash(scheme, salt, size)"}
 	hashed, err := p.run.vars.View("", vars.State{}, vars.Scope{Locals: locals, Repeat: (&walker{Play: p}).repeater(p.scope())}).Expression(hash)
-	return hashed, cmp.Or(k.err, err)
+	return hashed, cmp.Or(k.Err, err)
 }
 
 // confirmed asks, for Options.Step, whether to run a task. The first host asks for all.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 )
 
@@ -15,7 +16,7 @@ type published struct {
 	announced []*atomic.Bool // that they have been told of
 }
 
-func (w *walker) publish(m *encoder) { w.driver.Publish(m.data) }
+func (w *walker) publish(m *message.Encoder) { w.driver.Publish(m.Bytes()) }
 
 // join introduces a host to the other workers.
 func (w *walker) join() *published {
@@ -34,7 +35,7 @@ func (w *walker) join() *published {
 // registers its result several times.
 func (p *published) publishEdits(w *walker) {
 	if len(p.edits) > 0 {
-		w.publish(w.run.message(sentVariables).text(w.host).edits(p.edits))
+		w.publish(w.run.message(sentVariables).Text(w.host).Edits(p.edits))
 		p.edits = nil
 	}
 }
@@ -47,7 +48,7 @@ func (p *published) wait(w *walker, sc *scope, must bool) error {
 func (p *published) set(w *walker, host string, e varChange) {
 	p.local.set(w, host, e)
 	if host != w.host {
-		w.publish(w.run.message(sentVariables).text(host).varChanges(e))
+		w.publish(w.run.message(sentVariables).Text(host).Changes(e))
 	} else if p.exposed {
 		p.edits = vars.Record(p.edits, e)
 	}
@@ -61,14 +62,15 @@ func (p *published) revert(w *walker, undo varChange) {
 
 func (p *published) arrive(w *walker, key string) *onceTask {
 	once := p.local.arrive(w, key)
-	w.publish(w.run.message(sentArrival).text(key))
+	w.publish(w.run.message(sentArrival).Text(key))
 	return once
 }
 
 func (p *published) lead(w *walker, once *onceTask, changes []varChange) {
 	p.local.lead(w, once, changes)
 	if w.batch.spans || len(changes) > 0 {
-		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).varChanges(changes...))
+		m := w.run.message(sentOutcome).Text(once.key)
+		w.publish(once.outcome.encode(m).Changes(changes...))
 	}
 }
 
@@ -81,7 +83,7 @@ func (p *published) failTogether(w *walker, key string, sc *scope, o *outcome) {
 	failed := o.err != nil
 	p.local.failTogether(w, key, sc, o)
 	if failed && w.batch.spans {
-		w.publish(w.run.message(sentRescue).text(key))
+		w.publish(w.run.message(sentRescue).Text(key))
 	}
 }
 
@@ -92,18 +94,18 @@ func (p *published) start(w *walker) {
 
 func (p *published) leave(w *walker, doubt string) {
 	p.local.leave(w, doubt)
-	w.publish(w.run.message(sentLeaving).text(doubt))
+	w.publish(w.run.message(sentLeaving).Text(doubt))
 }
 
 func (p *published) end(w *walker, play bool) {
 	p.local.end(w, play)
-	w.publish(w.run.message(sentEnd).flags(play))
+	w.publish(w.run.message(sentEnd).Flags(play))
 }
 
 func (p *published) setPending(w *walker, flag *atomic.Bool) {
 	p.local.setPending(w, flag)
 	if r := w.run; !slices.Contains(p.announced, flag) {
 		p.announced = append(p.announced, flag)
-		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
+		w.publish(r.message(sentPending).Flags(flag == &r.localPending, flag == &r.hostsPending))
 	}
 }

@@ -3,6 +3,7 @@ package interp
 import (
 	"maps"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -13,7 +14,7 @@ import (
 
 // isReadOnlyCommand reports whether the tasks of the call are an audit.
 func (c *call) isReadOnlyCommand(ts []tasks.Task) bool {
-	onlyReads := c.run.modules[c.task.Module].Command && isFalse(c.task.ChangedWhen) && c.readsResult()
+	onlyReads := c.run.modules[c.task.Module].Command && keyword.IsFalse(c.task.ChangedWhen) && c.readsResult()
 	if !onlyReads || !c.canJoinChain() || c.hasChainLimit(lastInChain) {
 		return false
 	}

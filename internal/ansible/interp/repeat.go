@@ -6,6 +6,7 @@ import (
 	mathrand "math/rand/v2"
 	"path/filepath"
 
+	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
@@ -36,15 +37,15 @@ func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, erro
 			if failed != nil {
 				return nil
 			}
-			return w.run.message(sentValue).value(v).data
+			return w.run.message(sentValue).Value(v).Bytes()
 		})
 		if !repeated {
 			return v, failed
 		}
-		_, m := w.run.open(data)
-		v = m.value()
-		if m.err != nil {
-			return nil, fmt.Errorf("the plan has a value that this hrun cannot read: %w", m.err)
+		_, m := message.Open(data, w.run.vars)
+		v = m.Value()
+		if m.Err() != nil {
+			return nil, fmt.Errorf("the plan has a value that this hrun cannot read: %w", m.Err())
 		}
 		return v, nil
 	}

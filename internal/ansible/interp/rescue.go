@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -39,7 +40,7 @@ func (ck *check) remember(c *call, o *outcome, notified []int) {
 			}
 		}
 	}
-	if k := (keywords{view: c.view}); (c.mayFailInRun || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
+	if k := (keyword.Evaluator{View: c.view}); (c.mayFailInRun || o.waits != nil) && !keyword.IsFalse(c.task.FailedWhen) && !k.Bool(c.scope.keywords.IgnoreErrors, false) {
 		t.risk = c.title()
 	}
 	ck.blockCalls = append(ck.blockCalls, t)

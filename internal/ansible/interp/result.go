@@ -9,32 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
-
-// partialResult is the result of a task that has not run. The keys that it lacks are unknown.
-type partialResult struct {
-	*jinja.Dict
-	cause string
-	loops bool // it is that of a whole loop
-}
-
-func (p *partialResult) Keys() ([]any, error) { return nil, jinja.Unknown{Cause: p.cause} }
-
-func (p *partialResult) Get(key any) (any, error) {
-	name, _ := key.(string)
-	if v, ok := p.Lookup(name); ok {
-		return v, nil
-	}
-	_, reached := p.Lookup("changed")
-	switch {
-	case name == "results" && !p.loops, name == "unreachable", name == "skipped" && reached:
-		return jinja.Undefined{}, nil
-	}
-	return nil, jinja.Unknown{Cause: p.cause}
-}
 
 // addCause adds the keys by which a playbook tells kinds of failure apart.
 func addCause(result *jinja.Dict, err error) {
@@ -50,7 +29,7 @@ func addCause(result *jinja.Dict, err error) {
 // addJob adds the keys of a finished job to the result of a task that has async and is polled.
 // No file has its ID, as in Ansible once the job is over.
 func (c *call) addJob(result *jinja.Dict) {
-	if k := (keywords{view: c.view}); k.seconds(c.task.Async, 0) > 0 && k.number(c.task.Poll, 1) != 0 {
+	if k := (keyword.Evaluator{View: c.view}); k.Seconds(c.task.Async, 0) > 0 && k.Number(c.task.Poll, 1) != 0 {
 		result.Set("started", true)
 		result.Set("finished", true)
 		result.Set("ansible_job_id", fmt.Sprintf("j%d.%d", crc32.ChecksumIEEE([]byte(c.host+c.id)), os.Getpid()))

@@ -3,6 +3,7 @@ package interp
 import (
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	effects "github.com/hrun-dev/hrun/internal/effect"
@@ -18,8 +19,8 @@ func (h *host) Route() (r module.Route, err error) {
 	if c.run.vars.Confined() {
 		return r, fmt.Errorf("%s runs a program on the control node: %w", c.task.Module, source.ErrConfined)
 	}
-	k := &keywords{view: c.view}
-	r.Delegate = k.text(c.scope.keywords.DelegateTo)
+	k := &keyword.Evaluator{View: c.view}
+	r.Delegate = k.Text(c.scope.keywords.DelegateTo)
 	if r.Delegate != "" {
 		l, err := c.connection()
 		if err != nil {

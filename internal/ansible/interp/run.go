@@ -246,8 +246,8 @@ func (r *Run) with(host string, f func(*hostState)) {
 	f(r.hosts[host])
 }
 
-// varChange is a change to a host's variables.
-type varChange func(vars.State) vars.State
+// varChange is a change to a host's variables. It must not read them, so that [vars.Record] can tell what it does.
+type varChange = func(vars.State) vars.State
 
 func (r *Run) changeVars(host string, e varChange) (s vars.State) {
 	r.with(host, func(*hostState) {

@@ -98,7 +98,7 @@ func (sc *scope) enter(own *project.Keywords) *scope {
 }
 
 // inherit returns a keyword's own value, or else the outer one. A template may turn out to be
-// omit, so it keeps the outer one as its fallback; see [keywords.value].
+// omit, so it keeps the outer one as its fallback; see [keyword.Evaluator.Value].
 func inherit(own, outer *value.Node) *value.Node {
 	if own == nil || outer == nil || !own.IsTemplate() {
 		return cmp.Or(own, outer)

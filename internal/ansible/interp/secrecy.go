@@ -5,7 +5,6 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -84,83 +83,8 @@ func searchedParts(c *call) int {
 	return vars.Whole
 }
 
-// inferOptions takes the values of the options with no_log for secrets, at any depth of an argument spec.
-func inferOptions(v *vars.Run, spec *jinja.Dict, given any) {
-	if items, isList := jinja.List(given); isList {
-		for _, item := range items {
-			inferOptions(v, spec, item)
-		}
-		return
-	}
-	values, _ := given.(*jinja.Dict)
-	for name, rules := range spec.All {
-		rule, _ := rules.(*jinja.Dict)
-		for _, alias := range optionNames(name, rule) {
-			if hasNoLogRule(rule) {
-				v.Infer(field(values, alias), secret.Named, vars.Whole)
-			} else if inner, ok := field(rule, "options").(*jinja.Dict); ok {
-				inferOptions(v, inner, field(values, alias))
-			}
-		}
-	}
-}
-
 // IsSecretName is [vars.Run.IsSecretName], given the tasks so far.
 func (s *Analysis) IsSecretName(name string) bool { return s.run.vars.IsSecretName(name) }
-
-// analyzeOptions is what [validateArguments] does about secrets, for an [Analysis].
-func analyzeOptions(c *call) {
-	arguments, _ := c.knownArguments() // a run reports the error
-	spec := dictAt(arguments, "argument_spec")
-	given := &jinja.Dict{}
-	suspectOptions(c.run.vars, spec)
-	for name, rules := range spec.All {
-		if rule, _ := rules.(*jinja.Dict); hasNoLogRule(rule) || hasNoLogBelow(rule) {
-			v, _, _ := c.view.Var(fmt.Sprint(name)) // one that is not known has nothing to hide
-			given.Set(name, v)
-		}
-	}
-	inferOptions(c.run.vars, spec, withLocals(given, dictAt(arguments, "provided_arguments")))
-}
-
-// suspectOptions is like [inferOptions] for the variables of those options, whatever they are set to later.
-func suspectOptions(v *vars.Run, spec *jinja.Dict) {
-	for name, rules := range spec.All {
-		rule, _ := rules.(*jinja.Dict)
-		for _, alias := range optionNames(name, rule) {
-			if hasNoLogRule(rule) {
-				v.Suspect(alias, secret.Named)
-				v.Mark(alias, vars.Withheld)
-			} else if hasNoLogBelow(rule) {
-				v.Mark(alias, vars.Password)
-			}
-		}
-	}
-}
-
-func optionNames(name any, rule *jinja.Dict) []string {
-	names := []string{fmt.Sprint(name)}
-	aliases, _ := field(rule, "aliases").([]any)
-	for _, alias := range aliases {
-		names = append(names, fmt.Sprint(alias))
-	}
-	return names
-}
-
-func hasNoLogRule(rule *jinja.Dict) bool {
-	on, _ := module.Bool(field(rule, "no_log"))
-	return on
-}
-
-func hasNoLogBelow(rule *jinja.Dict) bool {
-	inner, _ := field(rule, "options").(*jinja.Dict)
-	for _, rules := range inner.All {
-		if rule, _ := rules.(*jinja.Dict); hasNoLogRule(rule) || hasNoLogBelow(rule) {
-			return true
-		}
-	}
-	return false
-}
 
 // withMarks returns the marks of some local variables, with others for some names. It does not modify them.
 func withMarks(outer map[string]vars.Marks, marks vars.Marks, names ...string) map[string]vars.Marks {
@@ -194,7 +118,7 @@ func markDefined(c *call, result *jinja.Dict, marks vars.Marks) {
 		c.run.vars.Mark(name, marks)
 	}
 	if len(names) > 0 && marks.Has(vars.Withheld) && c.onWorker() {
-		c.publish(c.run.message(sentMarks).texts(names).number(int(marks)))
+		c.publish(c.run.message(sentMarks).Texts(names).Number(int(marks)))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -14,7 +15,7 @@ import (
 // that the walker goes on with.
 type settlement struct {
 	call   *call
-	keys   keywords // the call's, with the first error among them
+	keys   keyword.Evaluator // the call's, with the first error among them
 	result *jinja.Dict
 	err    error // nil unless the call has failed or has to wait
 
@@ -25,7 +26,7 @@ type settlement struct {
 // settle reports how the call has turned out, and notifies its handlers.
 func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	s := settlement{
-		call: c, keys: keywords{view: c.view}, result: result,
+		call: c, keys: keyword.Evaluator{View: c.view}, result: result,
 		outcome: &outcome{varChanges: c.varChanges, noLog: c.noLog},
 	}
 	s.verdict = program.Verdict{
@@ -51,7 +52,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 func (s *settlement) triageError() *outcome {
 	c := s.call
 	switch {
-	case errors.As(s.err, new(*program.Unreachable)) && s.keys.bool(c.scope.keywords.IgnoreUnreachable, false):
+	case errors.As(s.err, new(*program.Unreachable)) && s.keys.Bool(c.scope.keywords.IgnoreUnreachable, false):
 		s.result = jinja.DictOf("unreachable", true, "changed", false, "msg", s.err.Error())
 		s.verdict.Err = errors.New(s.err.Error())
 		s.verdict.Rescued = true
@@ -102,8 +103,8 @@ func (s *settlement) decideFailed() {
 	if !c.failed {
 		return
 	}
-	ignored := s.keys.bool(c.scope.keywords.IgnoreErrors, false)
-	s.verdict.Err = withPlace(cmp.Or(s.keys.err, s.err), c.task.Place)
+	ignored := s.keys.Bool(c.scope.keywords.IgnoreErrors, false)
+	s.verdict.Err = withPlace(cmp.Or(s.keys.Err, s.err), c.task.Place)
 	s.verdict.Rescued = ignored || c.scope.rescuable
 	s.verdict.Place = c.task.Place.String()
 	if _, has := s.result.Lookup("msg"); !has {
@@ -140,7 +141,7 @@ func (s *settlement) report() {
 	case !c.failed && skippedByModule:
 		c.mode().reportSkip(c, skipReason(s.result))
 	default:
-		c.mode().explain(c, &s.verdict, s.result, cmp.Or(s.keys.err, s.err))
+		c.mode().explain(c, &s.verdict, s.result, cmp.Or(s.keys.Err, s.err))
 		c.mode().report(c, s.verdict, s.outcome)
 	}
 }

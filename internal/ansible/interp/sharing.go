@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -39,38 +40,41 @@ const (
 	sentMarks                // of variables; see [markDefined]
 )
 
+// message starts a message of one of those kinds.
+func (r *Run) message(kind int) *message.Encoder { return message.New(kind, r.vars) }
+
 var _ program.Sharing = (*Play)(nil)
 
 // Receive repeats what a host of another worker has done.
-func (p *Play) Receive(d program.Driver, message []byte) error {
+func (p *Play) Receive(d program.Driver, data []byte) error {
 	r := p.run
 	r.drive(cmp.Or(r.engine(), d))
 	w := &walker{Play: p, driver: d, host: d.Host(), batch: p.batchOf(d)}
-	kind, m := r.open(message)
+	kind, m := message.Open(data, r.vars)
 	repeat := w.read(kind, m)
-	if repeat == nil || len(m.data) > 0 {
-		m.fail(errDamaged)
+	if repeat == nil || m.HasMore() {
+		m.Reject()
 	}
-	if m.err == nil {
+	if m.Err() == nil {
 		repeat()
 	}
-	return m.err
+	return m.Err()
 }
 
 // read returns what a message from the walker's host does, or nil for an unknown kind.
-func (w *walker) read(kind int, m *decoder) func() {
+func (w *walker) read(kind int, m *message.Decoder) func() {
 	r := w.run
 	b := w.batch
 	switch kind {
 	case sentGreeting:
 		return func() {}
 	case sentVariables:
-		host := m.text()
-		changes := m.varChanges()
+		host := m.Text()
+		changes := m.Changes()
 		return func() { r.changeVarsOfAll([]string{host}, changes) }
 	case sentMarks:
-		names := m.texts()
-		marks := vars.Marks(m.number())
+		names := m.Texts()
+		marks := vars.Marks(m.Number())
 		return func() {
 			for _, name := range names {
 				r.vars.Mark(name, marks)
@@ -79,18 +83,18 @@ func (w *walker) read(kind int, m *decoder) func() {
 	case sentFailure:
 		return func() { local{}.fail(w) }
 	case sentLeaving:
-		doubt := m.text()
+		doubt := m.Text()
 		return func() { b.leave(w.host, doubt) }
 	case sentRescue:
-		key := m.text()
+		key := m.Text()
 		return func() { b.firstFailure(key, fmt.Errorf("the task has failed on %s", w.host)) }
 	case sentArrival:
-		key := m.text()
+		key := m.Text()
 		return func() { b.arrive(key, w.host) }
 	case sentOutcome:
-		key := m.text()
-		o := m.outcome()
-		given := m.varChanges()
+		key := m.Text()
+		o := decodeOutcome(m)
+		given := m.Changes()
 		return func() {
 			once := b.arrive(key, w.host)
 			once.outcome = o
@@ -100,24 +104,24 @@ func (w *walker) read(kind int, m *decoder) func() {
 		}
 	case sentEnd:
 		var play bool
-		m.flags(&play)
+		m.Flags(&play)
 		return func() { b.end(play, nil) }
 	case sentStart:
 		return func() { local{}.start(w) }
 	case sentPending:
 		var local, hosts bool
-		m.flags(&local, &hosts)
+		m.Flags(&local, &hosts)
 		return func() {
 			r.localPending.CompareAndSwap(false, local)
 			r.hostsPending.CompareAndSwap(false, hosts)
 		}
 	case sentAddition:
-		id := m.text()
-		a := &addition{by: w.host, host: m.text(), groups: m.texts(), group: m.text()}
-		a.variables, _ = m.value().(*jinja.Dict)
+		id := m.Text()
+		a := &addition{by: w.host, host: m.Text(), groups: m.Texts(), group: m.Text()}
+		a.variables, _ = m.Value().(*jinja.Dict)
 		return func() { b.propose(id, a) }
 	case sentCommit:
-		id := m.text()
+		id := m.Text()
 		return func() { b.commit(id) }
 	}
 	return nil
@@ -172,24 +176,25 @@ func (r *Run) checkCreatable() error {
 	return errors.New("each worker would generate a different password; put the file on all workers first, or use ansible-vault")
 }
 
-// outcome writes what [walker.follow] reads of an outcome.
-func (e *encoder) outcome(o *outcome) *encoder {
+// encode writes what [walker.follow] reads of an outcome.
+func (o *outcome) encode(m *message.Encoder) *message.Encoder {
 	waits, _ := errors.AsType[jinja.Unknown](o.waits)
-	return e.flags(o.skipped, o.err != nil || o.fatal != nil, o.waits != nil).text(waits.Cause).value(o.result).varChanges(o.varChanges...)
+	failed := o.err != nil || o.fatal != nil
+	return m.Flags(o.skipped, failed, o.waits != nil).Text(waits.Cause).Value(o.result).Changes(o.varChanges...)
 }
 
-func (d *decoder) outcome() *outcome {
+func decodeOutcome(d *message.Decoder) *outcome {
 	var failed, waits bool
 	o := &outcome{}
-	d.flags(&o.skipped, &failed, &waits)
-	if cause := d.text(); waits {
+	d.Flags(&o.skipped, &failed, &waits)
+	if cause := d.Text(); waits {
 		o.waits = jinja.Unknown{Cause: cause}
 	}
 	if failed {
 		o.err = errors.New("it has failed on another worker")
 	}
-	o.result, _ = d.value().(jinja.Mapping)
-	o.varChanges = d.varChanges()
+	o.result, _ = d.Value().(jinja.Mapping)
+	o.varChanges = d.Changes()
 	return o
 }
 
@@ -232,14 +237,14 @@ func (a *addition) apply(to *vars.Run) {
 func (c *call) addInOrder(a *addition) (changed bool, err error) {
 	a.by = c.host
 	c.batch.propose(c.id, a)
-	c.publish(c.run.message(sentAddition).text(c.id).text(a.host).texts(a.groups).text(a.group).value(a.variables))
+	c.publish(c.run.message(sentAddition).Text(c.id).Text(a.host).Texts(a.groups).Text(a.group).Value(a.variables))
 	at := c.scope.below(-2, len(c.batch.Hosts), c.index) // after any throttle, and before the hosts that follow this one
 	at.cleansUp = true
 	if err := c.wait(at, true); err != nil {
 		return false, fatalError{err}
 	}
 	c.batch.commit(c.id)
-	c.publish(c.run.message(sentCommit).text(c.id))
+	c.publish(c.run.message(sentCommit).Text(c.id))
 	return a.changed, a.err
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -61,10 +62,10 @@ func (in *recipePosition) simulates() bool { return in != nil && in.output != ni
 // simulate is [call.dispatch] for a simulated host.
 func (c *call) simulate(action string) (module.Result, error) {
 	name := project.ShortName(action)
-	k := keywords{view: c.view}
+	k := keyword.Evaluator{View: c.view}
 	given := c.arguments(&k, c.run.modules[name], nil)
-	if k.err != nil {
-		return nil, invalidError{k.err}
+	if k.Err != nil {
+		return nil, invalidError{k.Err}
 	}
 	stand := c.run.StandInFor(name)
 	output := c.inRecipe.output(c.host, c.title())
@@ -74,10 +75,10 @@ func (c *call) simulate(action string) (module.Result, error) {
 	stand.Key = fmt.Sprintf("%x", sha256.Sum256([]byte(name+stand.Args)))
 	_, creates := given.Lookup("creates")
 	_, removes := given.Lookup("removes")
-	undecided := !isConstant(c.task.ChangedWhen)
+	undecided := !keyword.IsConstant(c.task.ChangedWhen)
 	stand.Always = stand.Always && !creates && !removes && !undecided
-	changedWhenDecides := isFalse(c.task.ChangedWhen) || undecided && output != ""
-	stand.Reads = stand.Reads || changedWhenDecides || k.bool(c.scope.keywords.CheckMode, false)
+	changedWhenDecides := keyword.IsFalse(c.task.ChangedWhen) || undecided && output != ""
+	stand.Reads = stand.Reads || changedWhenDecides || k.Bool(c.scope.keywords.CheckMode, false)
 	if output == "" { // nothing to judge by
 		c.task = new(*c.task)
 		c.task.FailedWhen = constantOnly(c.task.FailedWhen)
@@ -111,7 +112,7 @@ func (c *call) simulate(action string) (module.Result, error) {
 }
 
 func constantOnly(conditions []value.Node) []value.Node {
-	if isConstant(conditions) {
+	if keyword.IsConstant(conditions) {
 		return conditions
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -33,8 +34,8 @@ type outcome struct {
 // task runs a call of a module, with its loop.
 func (w *walker) task(t *project.Task, outer *scope) error {
 	sc := outer.enter(&t.Keywords)
-	k := keywords{view: w.variables(sc, nil)}
-	if !w.selects(t, sc, &k) && k.err == nil {
+	k := keyword.Evaluator{View: w.variables(sc, nil)}
+	if !w.selects(t, sc, &k) && k.Err == nil {
 		w.compareTags(t, outer, sc)
 		return nil
 	}
@@ -49,7 +50,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if err := w.wait(sc, once != nil); err != nil {
 		return err
 	}
-	atOnce := int(k.number(sc.keywords.Throttle, 0))
+	atOnce := int(k.Number(sc.keywords.Throttle, 0))
 	if w.leavesOneByOne(t, sc) {
 		atOnce = 1
 	}
@@ -62,7 +63,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		}
 	}
 
-	fatal := k.bool(sc.keywords.AnyErrorsFatal, false)
+	fatal := k.Bool(sc.keywords.AnyErrorsFatal, false)
 	if fatal || atOnce > 0 || forAll {
 		w.endChainIfOtherHosts()
 		defer w.pushContinuation(func(a *walker) error { a.endChainIfOtherHosts(); return nil })()
@@ -75,9 +76,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	var o *outcome
 	switch {
 	case once == nil:
-		o = w.performAndCompare(t, outer, sc, k.err)
+		o = w.performAndCompare(t, outer, sc, k.Err)
 	case once.leader == w.host:
-		o = w.performAndCompare(t, outer, sc, k.err)
+		o = w.performAndCompare(t, outer, sc, k.Err)
 		once.outcome = o
 		once.role = sc.role()
 		w.share(once, t, sc)
@@ -92,9 +93,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 
 // runsOnce reports whether the first host runs the task for all, so that only its conditions
 // count. The action of meta decides that, whatever run_once says.
-func (w *walker) runsOnce(t *project.Task, sc *scope, k *keywords) bool {
+func (w *walker) runsOnce(t *project.Task, sc *scope, k *keyword.Evaluator) bool {
 	if t.Module != "meta" {
-		return k.bool(sc.keywords.RunOnce, false) || w.run.actions[t.Module].once
+		return k.Bool(sc.keywords.RunOnce, false) || w.run.actions[t.Module].once
 	}
 	return !w.free && slices.Contains([]string{"end_play", "end_batch", "clear_facts", "clear_host_errors", "refresh_inventory"}, metaAction(t))
 }
@@ -109,7 +110,7 @@ func metaAction(t *project.Task) string {
 }
 
 // selects reports whether the run's tags and its first task let the task run.
-func (w *walker) selects(t *project.Task, sc *scope, k *keywords) bool {
+func (w *walker) selects(t *project.Task, sc *scope, k *keyword.Evaluator) bool {
 	if t.Module == project.GoRole && sc.role() != nil {
 		return w.selectsGoRole(sc, k)
 	}
@@ -125,18 +126,7 @@ func (w *walker) selects(t *project.Task, sc *scope, k *keywords) bool {
 	if sc.handler {
 		return true
 	}
-	return w.filter.Selects(k.tags(sc))
-}
-
-func (k *keywords) tags(sc *scope) (tags []string) {
-	for i := range sc.keywords.Tags {
-		for _, list := range k.strings(&sc.keywords.Tags[i]) {
-			for tag := range strings.SplitSeq(list, ",") {
-				tags = append(tags, strings.TrimSpace(tag))
-			}
-		}
-	}
-	return tags
+	return w.filter.Selects(k.Tags(sc.keywords.Tags))
 }
 
 // throttle lets n hosts at a time go on, or all if n is 0.
@@ -190,15 +180,15 @@ func (w *walker) follow(once *onceTask, t *project.Task, sc *scope) *outcome {
 
 // conclude registers the outcome of a task, and does what follows from it.
 func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
-	k := keywords{}
+	k := keyword.Evaluator{}
 	if o.fatal != nil {
 		w.moment = nil
 		if !errors.As(o.fatal, new(*program.Unreachable)) {
 			return o.fatal
 		}
 		w.register(t, sc, nil, jinja.DictOf("unreachable", true, "changed", false, "msg", o.fatal.Error())) // for other hosts to see
-		k.view = w.variables(sc, nil)
-		if k.bool(sc.keywords.AnyErrorsFatal, false) {
+		k.View = w.variables(sc, nil)
+		if k.Bool(sc.keywords.AnyErrorsFatal, false) {
 			w.driver.Stop()
 		}
 		return o.fatal
@@ -229,11 +219,11 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 }
 
 func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
-	k := keywords{view: w.variables(sc, nil)}
-	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.view)}
+	k := keyword.Evaluator{View: w.variables(sc, nil)}
+	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.View)}
 	if !sc.rescuable {
 		w.countFailure(f)
-		if k.bool(sc.keywords.AnyErrorsFatal, false) {
+		if k.Bool(sc.keywords.AnyErrorsFatal, false) {
 			w.driver.Stop()
 		}
 	}
@@ -243,12 +233,12 @@ func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 // describe returns the value of ansible_failed_task. An argument that cannot be evaluated, such as
 // one with a loop's item, is as it is written. Those that no_log hides are left out.
 func describe(t *project.Task, sc *scope, view *vars.View) *jinja.Dict {
-	k := keywords{view: view}
+	k := keyword.Evaluator{View: view}
 	args := &jinja.Dict{}
-	if hidden := k.bool(sc.keywords.NoLog, false); !hidden && k.err == nil {
+	if hidden := k.Bool(sc.keywords.NoLog, false); !hidden && k.Err == nil {
 		for _, n := range t.Args {
 			if n.Kind != value.Mapping {
-				args = withLocals(args, k.mapping(&n))
+				args = withLocals(args, k.Mapping(&n))
 			}
 			for _, e := range n.Pairs {
 				v, err := view.Value(e.Value)
@@ -261,11 +251,11 @@ func describe(t *project.Task, sc *scope, view *vars.View) *jinja.Dict {
 			}
 		}
 	}
-	return jinja.DictOf("name", k.title(t.Name, t.Place), "action", t.Action, "args", args, "tags", jinja.FromGo(k.tags(sc)))
+	return jinja.DictOf("name", k.Title(t.Name, t.Place), "action", t.Action, "args", args, "tags", jinja.FromGo(k.Tags(sc.keywords.Tags)))
 }
 
 // titleOf returns the name of a task as Ansible shows it.
 func titleOf(t *project.Task, sc *scope, view *vars.View) string {
-	k := keywords{view: view}
-	return sc.qualified(cmp.Or(k.title(t.Name, t.Place), t.Action))
+	k := keyword.Evaluator{View: view}
+	return sc.qualified(cmp.Or(k.Title(t.Name, t.Place), t.Action))
 }

@@ -3,6 +3,7 @@ package interp
 import (
 	"errors"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 )
 
@@ -11,7 +12,7 @@ var errTruncated = errors.New("the task has printed more than 16 MiB, which is a
 // readsResult reports whether the playbook can see the call's result.
 func (c *call) readsResult() bool {
 	t := c.task
-	return t.Register != nil || len(t.Until) > 0 || !isConstant(t.ChangedWhen) || !isConstant(t.FailedWhen)
+	return t.Register != nil || len(t.Until) > 0 || !keyword.IsConstant(t.ChangedWhen) || !keyword.IsConstant(t.FailedWhen)
 }
 
 // refuseTruncated keeps a part of an output from passing for all of it. Only a command whose result

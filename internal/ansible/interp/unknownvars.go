@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -51,9 +52,9 @@ func (c *call) unknownFacts(m module.Module, unknown jinja.Unknown) *jinja.Dict 
 	facts := &jinja.Dict{}
 	for _, name := range m.Facts {
 		if prefix, param, ok := strings.Cut(strings.TrimSuffix(name, "}"), "{"); ok {
-			k := keywords{view: c.view}
+			k := keyword.Evaluator{View: c.view}
 			given, _ := c.arguments(&k, m, nil).Lookup(param)
-			name = prefix + k.print(given)
+			name = prefix + k.Print(given)
 		}
 		facts.Set(name, unknown)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -21,11 +22,11 @@ func (w *walker) readVarsFiles(sc *scope) (err error) {
 }
 
 func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
-	k := keywords{view: w.variables(sc, nil)}
+	k := keyword.Evaluator{View: w.variables(sc, nil)}
 	var found string
 	var missing error
-	for _, name := range k.strings(&entry) {
-		found, missing = k.view.Find("vars", name)
+	for _, name := range k.Strings(&entry) {
+		found, missing = k.View.Find("vars", name)
 		if missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
 			break
 		}
@@ -34,8 +35,8 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 		w.changeVars(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
 		return nil
 	}
-	if k.err != nil || missing != nil {
-		return cmp.Or(k.err, entry.Place.Errorf("%w", missing))
+	if k.Err != nil || missing != nil {
+		return cmp.Or(k.Err, entry.Place.Errorf("%w", missing))
 	}
 	w.run.reads.varsFiles.Store(found, true)
 	read, err := w.run.readVariables(found)

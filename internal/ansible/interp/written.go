@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -110,7 +111,7 @@ func (p *Play) inspect(w *Written) {
 		w.includes = w.includes || p.includes(t)
 		w.stopsOthers = w.stopsOthers || found.opaque || k.AnyErrorsFatal != nil
 		w.refusal = cmp.Or(w.refusal, refusalInRecipe(t, found.scope))
-		if k.RunOnce != nil && !isFalse([]value.Node{*k.RunOnce}) {
+		if k.RunOnce != nil && !keyword.IsFalse([]value.Node{*k.RunOnce}) {
 			w.once = cmp.Or(w.once, k.RunOnce.Place.Errorf("run_once cannot be used in a function of After, since hosts cannot tell which of them get there"))
 		}
 		if t.Block != nil || len(found.scope.followedIncludes) > 0 { // an include decides for its tasks
