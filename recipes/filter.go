@@ -37,9 +37,11 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 	if ctx == nil {
 		ctx = context.Background()
 	}
-	if program.Listing(ctx) {
-		assumed := false
-		if p, err := f.build(program.WithAssumptions(ctx, &assumed), known, inv, secrets, rs); err == nil || !assumed {
+	if program.BuildOf(ctx).Listing {
+		var assumed program.Assumptions
+		assuming := program.WithBuild(ctx, func(b *program.Build) { b.Assumptions = &assumed })
+		p, err := f.build(assuming, known, inv, secrets, rs)
+		if err == nil || !assumed.Made() {
 			return p, err
 		}
 		// The recipe may only have refused the made-up facts.
@@ -48,7 +50,7 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 }
 
 func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
-	p := &Play{ctx: program.WithBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
+	p := &Play{ctx: program.StartBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
 	defer program.EndBuild(p.ctx)
 	if err := p.build(rs); err != nil {
 		return nil, err

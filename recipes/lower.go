@@ -30,7 +30,7 @@ func (s *Stage) lower() []program.Segment {
 	}
 	var tags program.StepTags
 	if s.play != nil {
-		tags = program.StepTagsOf(s.play.Context())
+		tags = program.BuildOf(s.play.Context()).StepTags
 	}
 	for _, h := range s.Hosts {
 		l := lowering{stage: s, host: h, working: working, tags: tags}

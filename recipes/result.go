@@ -108,7 +108,7 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 	}
 	hosts, includes, selected := []*Host{s.host}, func(string) bool { return true }, false
 	if stage := p.onceStage(s); stage != nil {
-		hosts, includes = stage.Hosts, program.Selection(p.Context())
+		hosts, includes = stage.Hosts, program.BuildOf(p.Context()).Selects
 	}
 	for _, h := range hosts {
 		step, has := s.counterpart(h)

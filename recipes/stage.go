@@ -105,7 +105,7 @@ func (p *Play) checkHost(s *Stage, h *Host) {
 	}
 	h.checkHandlers()
 	p.know(h)
-	if h.dropConsequences() && !program.Listing(p.Context()) {
+	if h.dropConsequences() && !program.BuildOf(p.Context()).Listing {
 		h.Work = nil // it has made-up values
 	}
 	for _, err := range h.errs {

@@ -16,16 +16,17 @@ import (
 
 // distribute hands a run to workers, and follows it. Consented has the losses that the user
 // has agreed to; a worker refuses any other.
-func (j *Job) distribute(ctx context.Context, check bool, consented []string, out report.Reporter) (Result, error) {
+func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, out report.Reporter) (Result, error) {
 	defer j.cleanups.Run()
-	req, err := j.describe(check, consented)
+	req, err := j.describe(pass.check, consented)
+	req.Preview = pass.beforeConsent
 	var run remote.Run
 	if err == nil {
 		run, err = remote.ClientOf(ctx).Start(ctx, req)
 	}
 	j.warnOfNewCAs()
 	if err != nil {
-		return Result{Check: check}, j.request.abort(err)
+		return Result{Check: pass.check}, j.request.abort(err)
 	}
 	return follow(ctx, run, req, j.request.warnings, out)
 }
@@ -56,14 +57,14 @@ func (j *Job) describe(check bool, consented []string) (req remote.Request, err 
 func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result, error) {
 	losses := j.losses(j.hasHosts)
 	if losses != nil {
-		previewing := remote.WithPreview(ctx)
-		if result, err := j.review(previewing, out, func() checked { return j.precheck(previewing, out) }); errors.Is(err, remote.ErrDetached) {
+		preview := jobPass{check: true, beforeConsent: true, build: j.build}
+		if result, err := j.review(ctx, out, func() checked { return j.precheckAs(ctx, preview, out) }); errors.Is(err, remote.ErrDetached) {
 			return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
 		} else if err != nil {
 			return result, err
 		}
 	}
-	return j.distribute(ctx, false, losses, out)
+	return j.distribute(ctx, jobPass{}, losses, out)
 }
 
 var errDistributedPlan = errors.New("a saved plan cannot be applied by workers: apply it with hrun, or apply its recipes instead")

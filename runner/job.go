@@ -117,7 +117,7 @@ func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}
-	return j.run(ctx, jobPass{check: true, drift: !program.ForPlan(ctx), build: j.build}, j.request.reporter(also))
+	return j.run(ctx, jobPass{check: true, drift: !program.BuildOf(ctx).ForPlan, build: j.build}, j.request.reporter(also))
 }
 
 func isRecorder(r report.Reporter) bool {
@@ -133,7 +133,7 @@ func isRecorder(r report.Reporter) bool {
 func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Result, error) {
 	filter := j.request.options.Filter
 	made := plan.Plan{
-		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.CheckCommands(ctx),
+		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.BuildOf(ctx).CheckCommands,
 		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages,
 	}
 	for _, h := range j.request.inv.Hosts() {
@@ -186,10 +186,10 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return Result{}, err
 	}
 	if made.CheckCommands {
-		ctx = program.WithCheckCommands(ctx)
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.CheckCommands = true })
 	}
 	if !made.Made.IsZero() {
-		ctx = program.WithPlanAge(ctx, max(time.Since(made.Made), 0))
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.PlanAge = max(time.Since(made.Made), 0) })
 	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
@@ -231,12 +231,14 @@ type jobPass struct {
 	drift   bool // the check only looks for that
 	build   jobBuild
 	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
+
+	beforeConsent bool // workers check before a question about destructive changes
 }
 
 // run hands the job to the engine.
 func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Result, error) {
 	if remote.ClientOf(ctx) != nil { // for a check; see [Job.applyDistributed]
-		return j.distribute(ctx, pass.check, nil, out)
+		return j.distribute(ctx, pass, nil, out)
 	}
 	defer j.cleanups.Run()
 	var warnings inbox[string]
@@ -264,7 +266,11 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
-	building := program.WithSelection(j.book.Building(j.answers.In(j.cleanups.In(ctx))), j.request.includes)
+	building := program.WithBuild(j.book.Building(ctx), func(b *program.Build) {
+		b.Limit = j.request.includes
+		b.Answers = &j.answers
+		b.Cleanups = j.cleanups
+	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known

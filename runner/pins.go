@@ -138,7 +138,7 @@ func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sou
 				in.AddVariable(name, byHost)
 			}
 		}
-		in.AddCode(ctx)
+		in.AddCode(program.BuildOf(ctx).CodeDirs)
 	}
 	digests, known := map[string]string{}, j.Secrets()
 	for name, sum := range in.All {

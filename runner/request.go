@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -61,7 +61,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		q.mask.AddHost(h)
 	}
 	q.mask.FollowSet(secret.Of(c.inv))
-	if oneoff.From(ctx).MaskStore {
+	if program.BuildOf(ctx).AdHoc {
 		q.secrets.ReadAll(ctx)
 	}
 	if c.options.Limit == "" {

@@ -2,38 +2,10 @@
 // transports beyond their exported API.
 package oneoff
 
-import (
-	"context"
-	"errors"
-)
+import "errors"
 
 // ErrCut is the error of a raw command whose output is incomplete.
 var ErrCut = errors.New("the output exceeds 16 MiB, so none of it is printed")
-
-// Options adjust the runs of a context. The zero value changes nothing.
-type Options struct {
-	// MaskStore masks the store's secrets in a play as they are masked for a command, even
-	// those that the play does not read.
-	MaskStore bool
-
-	// Raw leaves a command's standard output unmasked, and makes it an error if it is cut.
-	Raw bool
-
-	// AdHoc says that the play is one module from the command line. A setting that hrun lacks
-	// only warns then.
-	AdHoc bool
-}
-
-type key struct{}
-
-// With returns a context that carries the options.
-func With(ctx context.Context, o Options) context.Context { return context.WithValue(ctx, key{}, o) }
-
-// From returns the options of the context.
-func From(ctx context.Context) Options {
-	o, _ := ctx.Value(key{}).(Options)
-	return o
-}
 
 // Session describes a program to start on a connection of a built-in transport. Those have
 // the method

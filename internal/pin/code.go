@@ -1,23 +1,14 @@
 package pin
 
 import (
-	"context"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
-type codeKey struct{}
-
-// WithCode returns a context for a job whose recipes were compiled from these directories.
-func WithCode(ctx context.Context, dirs []string) context.Context {
-	return context.WithValue(ctx, codeKey{}, dirs)
-}
-
-// AddCode adds the Go files in the directories of [WithCode], and the files that they embed.
-func (in *Inputs) AddCode(ctx context.Context) {
-	dirs, _ := ctx.Value(codeKey{}).([]string)
+// AddCode adds the Go files in the directories, and the files that they embed.
+func (in *Inputs) AddCode(dirs []string) {
 	for _, dir := range dirs {
 		for _, name := range CodeFiles(dir) {
 			in.AddFile(filepath.Join(".", name), filepath.Join(dir, name))

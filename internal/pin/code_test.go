@@ -17,7 +17,7 @@ func TestCodeIsTheGoFilesAndWhatTheyEmbed(t *testing.T) {
 		t.Fatal(err)
 	}
 	var in Inputs
-	in.AddCode(WithCode(t.Context(), []string{dir}))
+	in.AddCode([]string{dir})
 	names := slices.Sorted(maps.Keys(maps.Collect(in.All)))
 	if want := []string{"file app.conf", "file site.go", "file templates/a/b.tmpl"}; !slices.Equal(names, want) {
 		t.Errorf("got %q", names)

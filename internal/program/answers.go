@@ -13,17 +13,10 @@ type Answers struct {
 	given map[string]string
 }
 
-type answersKey struct{}
-
-// In returns a context for building a play, through which [AskOnce] finds the answers.
-func (a *Answers) In(ctx context.Context) context.Context {
-	return context.WithValue(ctx, answersKey{}, a)
-}
-
 // AskOnce calls ask, unless the context has an answer under the key. A failure is not kept.
 func AskOnce(ctx context.Context, key string, ask func() (string, error)) (string, error) {
-	a, ok := ctx.Value(answersKey{}).(*Answers)
-	if !ok {
+	a := BuildOf(ctx).Answers
+	if a == nil {
 		return ask()
 	}
 	a.mu.Lock()

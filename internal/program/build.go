@@ -1,82 +1,54 @@
 package program
 
-import (
-	"context"
-	"errors"
-	"fmt"
-	"sync"
-)
+import "context"
 
-// ErrIncomplete is recorded for a host whose role has used a value that depends on an unknown
-// fact. The build drops it with the host's work, and with the later errors that may follow from it.
-var ErrIncomplete = errors.New("a fact has yet to be gathered; return this error as it is, or wrap it with %w")
+// Build is all that building and running a play depend on, besides the inventory, the facts and
+// the secrets. Only a context can pass through a user's recipe, so that carries it, under one key.
+// To add an option, add a field to [Options].
+type Build struct {
+	Options
 
-// ErrGuessed is an [ErrIncomplete] after which the role has continued with a zero value. Any later
-// error may follow from that, and so may a panic.
-var ErrGuessed = fmt.Errorf("%w", ErrIncomplete)
+	// A job sets these for each build. Any may be nil.
+	Limit    func(host string) bool // see [Build.Selects]
+	Answers  *Answers               // see [AskOnce]
+	Cleanups *Cleanups              // see [AtEnd]
 
-// InputError is an error in a variable or a template, which [ErrIncomplete] cannot have caused.
-type InputError struct{ Err error }
+	// Simulation is zero if the run is real.
+	Simulation Simulation
 
-func (e *InputError) Error() string { return e.Err.Error() }
-func (e *InputError) Unwrap() error { return e.Err }
+	// StepTags, if not nil, is filled when the stages are lowered.
+	StepTags StepTags
+
+	// Assumptions, if not nil, lets a listing make up the facts that it lacks.
+	Assumptions *Assumptions
+}
 
 type buildKey struct{}
 
-// WithBuild returns a context for one build of a play, in which [PerBuild] keeps its values.
-func WithBuild(ctx context.Context) context.Context {
-	return context.WithValue(ctx, buildKey{}, &sync.Map{})
+// BuildOf returns the build that a context carries, or the zero value. The context may be nil.
+func BuildOf(ctx context.Context) Build {
+	if ctx == nil {
+		return Build{}
+	}
+	b, _ := ctx.Value(buildKey{}).(Build)
+	return b
 }
 
-type builtKey struct{}
-
-// EndBuild notes that the play is built, so that all further work is added during its run.
-func EndBuild(ctx context.Context) {
-	if all, ok := ctx.Value(buildKey{}).(*sync.Map); ok {
-		all.Store(builtKey{}, true)
-	}
+// WithBuild returns a context that carries a changed copy of the build of ctx.
+func WithBuild(ctx context.Context, change func(*Build)) context.Context {
+	b := BuildOf(ctx)
+	change(&b)
+	return context.WithValue(ctx, buildKey{}, b)
 }
 
-// Built reports whether [EndBuild] was called.
-func Built(ctx context.Context) (built bool) {
-	if all, ok := ctx.Value(buildKey{}).(*sync.Map); ok {
-		_, built = all.Load(builtKey{})
+// WithPlan returns a context whose build has ForPlan set. If ctx is one, it is returned itself, by
+// which a job knows that the play that it has prepared need not be built again.
+func WithPlan(ctx context.Context) context.Context {
+	if BuildOf(ctx).ForPlan {
+		return ctx
 	}
-	return built
+	return WithBuild(ctx, func(b *Build) { b.ForPlan = true })
 }
 
-type reopenedKey struct{ host any }
-
-// Reopen lets a host take more work after [EndBuild], until done is called.
-func Reopen[H any](ctx context.Context, host *H) (done func()) {
-	all, ok := ctx.Value(buildKey{}).(*sync.Map)
-	if !ok {
-		return func() {}
-	}
-	all.Store(reopenedKey{host}, true)
-	return func() { all.Delete(reopenedKey{host}) }
-}
-
-// Closed reports whether a host takes no more work, so that its errors and secrets would be lost.
-func Closed[H any](ctx context.Context, host *H) bool {
-	if !Built(ctx) {
-		return false
-	}
-	_, reopened := ctx.Value(buildKey{}).(*sync.Map).Load(reopenedKey{host})
-	return !reopened
-}
-
-// PerBuild returns the value of type T that a build has for a key, and creates it on first use.
-// It lets the hosts share what is costly to set up.
-func PerBuild[T any, K comparable](ctx context.Context, key K, create func() T) T {
-	all, ok := ctx.Value(buildKey{}).(*sync.Map)
-	if !ok {
-		return create()
-	}
-	type typed struct {
-		key K
-		_   *T
-	}
-	get, _ := all.LoadOrStore(typed{key: key}, sync.OnceValue(create))
-	return get.(func() T)()
-}
+// Selects reports whether the run's limit lets a host through.
+func (b Build) Selects(host string) bool { return b.Limit == nil || b.Limit(host) }

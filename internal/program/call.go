@@ -97,16 +97,3 @@ type Notice struct {
 
 // StoodIn is what the probe of a module's stand-in prints once that has run.
 const StoodIn = "called"
-
-type outputsKey struct{}
-
-// WithOutputs returns the context of a simulation, in which a [Call] prints what the function returns.
-func WithOutputs(ctx context.Context, output func(host, title string) string) context.Context {
-	return context.WithValue(ctx, outputsKey{}, output)
-}
-
-// Outputs returns the function of [WithOutputs], or nil if the run is real.
-func Outputs(ctx context.Context) func(host, title string) string {
-	output, _ := ctx.Value(outputsKey{}).(func(host, title string) string)
-	return output
-}

@@ -12,13 +12,6 @@ type Cleanups struct {
 	all []func()
 }
 
-type cleanupsKey struct{}
-
-// In returns a context for building a play, through which [AtEnd] adds to the cleanups.
-func (c *Cleanups) In(ctx context.Context) context.Context {
-	return context.WithValue(ctx, cleanupsKey{}, c)
-}
-
 // Run calls the functions that were added, and forgets them. It reports whether there were any.
 func (c *Cleanups) Run() bool {
 	c.mu.Lock()
@@ -34,8 +27,8 @@ func (c *Cleanups) Run() bool {
 // AtEnd has f called when the run ends whose play was built with the context, or else when
 // the context is done.
 func AtEnd(ctx context.Context, f func()) {
-	c, ok := ctx.Value(cleanupsKey{}).(*Cleanups)
-	if !ok {
+	c := BuildOf(ctx).Cleanups
+	if c == nil {
 		context.AfterFunc(ctx, f)
 		return
 	}

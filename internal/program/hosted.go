@@ -1,8 +1,6 @@
 package program
 
 import (
-	"context"
-
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -22,36 +20,10 @@ func (PlaybookHandler) Paid() sh.Script { return "" }
 // StepTags has the tags of each call that has added a step.
 type StepTags map[*Step][][]string
 
-type stepTagsKey struct{}
-
-// In returns a context for building a play whose stages add to the map when they are lowered.
-func (t StepTags) In(ctx context.Context) context.Context {
-	return context.WithValue(ctx, stepTagsKey{}, t)
-}
-
-// StepTagsOf returns the map of [StepTags.In], or nil.
-func StepTagsOf(ctx context.Context) StepTags {
-	t, _ := ctx.Value(stepTagsKey{}).(StepTags)
-	return t
-}
-
 // CompiledRole is a Go role that is part of the program.
 type CompiledRole struct {
 	Dir     string     // absolute, without symbolic links
 	Package string     // its import path
 	New     func() any // returns a recipes.Role with its defaults
 	Digest  string     // empty unless hrun has compiled it
-}
-
-type rolesKey struct{}
-
-// WithRoles returns a context for building a play whose playbooks can call the roles.
-func WithRoles(ctx context.Context, roles []CompiledRole) context.Context {
-	return context.WithValue(ctx, rolesKey{}, roles)
-}
-
-// CompiledRoles returns those of [WithRoles].
-func CompiledRoles(ctx context.Context) []CompiledRole {
-	roles, _ := ctx.Value(rolesKey{}).([]CompiledRole)
-	return roles
 }

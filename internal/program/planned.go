@@ -1,8 +1,6 @@
 package program
 
 import (
-	"context"
-
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -32,17 +30,4 @@ type Planned struct {
 type PlannedFile struct {
 	effect.File
 	Content effect.Content // of a regular file; zero if it cannot be read
-}
-
-type plannedKey struct{}
-
-// WithPlanned returns a context whose checks tell f what they plan. Hosts call it concurrently.
-func WithPlanned(ctx context.Context, f func(Planned)) context.Context {
-	return context.WithValue(ctx, plannedKey{}, f)
-}
-
-// OnPlanned returns the function of [WithPlanned], or nil.
-func OnPlanned(ctx context.Context) func(Planned) {
-	f, _ := ctx.Value(plannedKey{}).(func(Planned))
-	return f
 }

@@ -14,7 +14,7 @@ import (
 // SourceDir returns the directory of a recipe's Go file, which -trimpath names by its import path,
 // or else that of the executable. The inventory, which may be nil, knows where the project is.
 func SourceDir(ctx context.Context, inv *inventory.Inventory, source string) string {
-	for _, r := range CompiledRoles(ctx) { // it may have no go.mod
+	for _, r := range BuildOf(ctx).Roles { // it may have no go.mod
 		if r.Package == path.Dir(withoutVersion(source)) {
 			return r.Dir
 		}

@@ -32,6 +32,10 @@ type Request struct {
 	// Manifests list the client's files, by the digest of the playbooks that may read them. A
 	// worker without them verifies only what that digest covers.
 	Manifests map[string][]byte
+
+	// Preview tells [Client.Start] that this is the check before a question about destructive changes.
+	// The real run only starts if this one is followed to its end. Workers do not get the field.
+	Preview bool
 }
 
 // Page is an entry of a journal.

@@ -13,7 +13,9 @@ func (f Fact[T]) assumed(p *recipes.Play) (value T, ok bool) {
 	if p == nil {
 		return value, false
 	}
-	if typical, builtIn := typicalValue(f.Name).(T); builtIn && program.Assume(p.Context()) {
+	assumptions := program.BuildOf(p.Context()).Assumptions
+	typical, builtIn := typicalValue(f.Name).(T)
+	if builtIn && assumptions.Make() {
 		return typical, true
 	}
 	return value, false

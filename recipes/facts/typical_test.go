@@ -41,7 +41,7 @@ func TestOnlyAListingAssumesFacts(t *testing.T) {
 	} {
 		ctx := t.Context()
 		if c.listing {
-			ctx = program.WithListing(ctx)
+			ctx = program.WithBuild(ctx, func(b *program.Build) { b.Listing = true })
 		}
 		play, err := recipes.BuildContext(ctx, nil, inv, nil, byRelease{c.refuses})
 		if err != nil {

@@ -94,7 +94,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 	}
 	play.Assign(h.Name)
 	run := func(ctx context.Context, d program.Driver, around *program.Surroundings) (program.Result, bool, error) {
-		if output := program.Outputs(ctx); output != nil {
+		if output := program.BuildOf(ctx).Simulation.Output; output != nil {
 			return simulate(stand, d, around.Step, output(d.Host(), around.Step.Title))
 		}
 		return play.Call(ctx, d, &h.Host, around)

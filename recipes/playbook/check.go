@@ -50,7 +50,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 		play.Adopt(flow.Filter, selected)
 		f.filter, f.walker.Selects = flow.Filter, flow.Filter.Selects
 		if selected {
-			includes := program.Selection(p.Context())
+			includes := program.BuildOf(p.Context()).Selects
 			f.hosts[tree] = slices.DeleteFunc(slices.Clone(hosts), func(h inventory.Host) bool { return !includes(h.Name) })
 		}
 		outline := f.walker.Outline(tree)
@@ -77,11 +77,11 @@ func (f *preflight) hostsOf(play *interp.Play) []inventory.Host {
 
 // faults returns what is certain to fail, and warns of what may.
 func (f *preflight) faults(p *recipes.Play, startAt string) error {
-	_, simulated := program.Simulated(p.Context())
+	build := program.BuildOf(p.Context())
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	doubts, err := lint.Report(lint.Checker{
 		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
-		Constant: f.run.Constant, Listing: program.Listing(p.Context()), Simulated: simulated,
+		Constant: f.run.Constant, Listing: build.Listing, Simulated: build.Simulation.Active,
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
 		// Without any hosts, this can only be a check of the syntax.
 		Runs: func(tree *project.Play) bool { return startAt == "" && (hostless || len(f.hosts[tree]) > 0) },
@@ -101,7 +101,7 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 		return err
 	}
 	err := f.faults(p, startAt)
-	if program.SyntaxCheck(p.Context()) {
+	if program.BuildOf(p.Context()).SyntaxCheck {
 		for _, mistake := range (lint.Reviewer{
 			Walker: f.walker, Modules: f.run.Modules(), Constant: f.run.Constant, Partial: startAt != "",
 			Roster:  roster.Unwrap(p.Inventory.Roster(localhost(p.Inventory))),

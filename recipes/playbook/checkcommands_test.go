@@ -20,7 +20,7 @@ func TestCheckCommandsReachRolesWithinRecipes(t *testing.T) {
 	l.expect(l.read("a/log"), "")
 	l.check(on(playbook.Role{Name: "web", Dir: l.dir, CheckCommands: true}))
 	l.expect(l.read("a/log"), "read")
-	if _, err := l.client().Check(program.WithCheckCommands(t.Context()), on(playbook.Role{Name: "web", Dir: l.dir})); err != nil {
+	if _, err := l.client().Check(program.WithBuild(t.Context(), func(b *program.Build) { b.CheckCommands = true }), on(playbook.Role{Name: "web", Dir: l.dir})); err != nil {
 		t.Fatal(err)
 	}
 	l.expect(l.read("a/log"), "read read")

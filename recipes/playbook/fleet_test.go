@@ -53,7 +53,7 @@ func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report
 	if err != nil {
 		return runner.Result{}, err
 	}
-	ctx = program.WithRoles(ctx, f.roles)
+	ctx = program.WithBuild(ctx, func(b *program.Build) { b.Roles = f.roles })
 	client := runner.New(inv, runner.Options{Reporter: report.Func(reporter)})
 	if f.check && checkout == "client" { // a worker does what the request says
 		return client.Check(ctx, f.recipe(dir))

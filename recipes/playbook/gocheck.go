@@ -18,7 +18,7 @@ func (f *preflight) rehearse(p *recipes.Play, startAt string) (err error) {
 	for _, tree := range f.plays {
 		err = errors.Join(err, f.run.MissingGoRoles(tree))
 	}
-	if err != nil || startAt != "" || program.Listing(p.Context()) {
+	if err != nil || startAt != "" || program.BuildOf(p.Context()).Listing {
 		return err
 	}
 	var rehearsal interp.Rehearsal

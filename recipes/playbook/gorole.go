@@ -36,7 +36,7 @@ func Notified(h *recipes.Host, name string) *recipes.Handler {
 		return h.Handlers[i]
 	}
 	if p := program.PlayOf(h); p != nil && hosting(h) == nil {
-		if _, simulated := program.Simulated(p.Context()); !simulated {
+		if !program.BuildOf(p.Context()).Simulation.Active {
 			h.AddError(fmt.Errorf("the handler %q belongs to a playbook, but none has called the role; declare it before the role", name))
 		}
 	}
@@ -57,7 +57,7 @@ type goRole struct {
 func goRoles(p *recipes.Play) map[string]interp.GoRole {
 	return program.PerBuild(p.Context(), p, func() map[string]interp.GoRole {
 		all, running := map[string]interp.GoRole{}, &sync.Mutex{}
-		for _, compiled := range program.CompiledRoles(p.Context()) {
+		for _, compiled := range program.BuildOf(p.Context()).Roles {
 			r := &goRole{CompiledRole: compiled, outer: p, running: running}
 			r.declare()
 			all[r.Dir] = r
@@ -136,10 +136,11 @@ func (f recipeFunc) Build(p *recipes.Play) error { return f(p) }
 // run builds a play of one stage and one host. Secrets may be nil.
 func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secrets) (faults []error) {
 	b.arrival, b.tags, b.written = a, program.StepTags{}, map[any]*interp.GoYAML{}
-	ctx := context.WithValue(b.tags.In(b.walk.In(b.role.outer.Context())), buildingKey{}, b)
-	if a.Lenient {
-		ctx = program.WithListing(ctx)
-	}
+	ctx := context.WithValue(b.walk.In(b.role.outer.Context()), buildingKey{}, b)
+	ctx = program.WithBuild(ctx, func(build *program.Build) {
+		build.StepTags = b.tags
+		build.Listing = build.Listing || a.Lenient
+	})
 	everything := recipes.Filter{Tags: []string{"all", recipes.Never}} // the play selects the tasks
 	_, err := everything.Build(ctx, recipes.Facts{a.Host.Name: a.Facts}, b.role.outer.Inventory, secrets, recipeFunc(func(p *recipes.Play) error {
 		b.play = p

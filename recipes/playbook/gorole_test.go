@@ -19,7 +19,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func (l *lab) Context() context.Context { return program.WithRoles(l.T.Context(), l.roles) }
+func (l *lab) Context() context.Context {
+	return program.WithBuild(l.T.Context(), func(b *program.Build) { b.Roles = l.roles })
+}
 
 // app is a Go role whose work a test chooses.
 type app struct {

@@ -64,7 +64,7 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 			if started := l.read("made") != ""; started == c.early {
 				t.Errorf("the first task has run: %t", started)
 			}
-			_, err := l.client().Prepare(program.WithListing(l.Context()), book)
+			_, err := l.client().Prepare(program.WithBuild(l.Context(), func(b *program.Build) { b.Listing = true }), book)
 			l.must(err)
 		})
 	}

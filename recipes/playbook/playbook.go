@@ -16,7 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -61,7 +60,7 @@ func (b Playbook) Build(p *recipes.Play) error {
 	if len(b.Files) == 0 {
 		return errors.New("no playbook is named")
 	}
-	b.Diff = b.Diff || program.ForPlan(p.Context())
+	b.Diff = b.Diff || program.BuildOf(p.Context()).ForPlan
 	run := b.start(p, b.guard(p))
 	var trees []*project.Play
 	var faults error
@@ -100,7 +99,8 @@ func (b Playbook) Build(p *recipes.Play) error {
 // guard returns what stops the run where a setting that hrun lacks would matter. It is nil for
 // a listing and for "hrun exec".
 func (b Playbook) guard(p *recipes.Play) *lacking.Guard {
-	if program.Listing(p.Context()) || oneoff.From(p.Context()).AdHoc {
+	build := program.BuildOf(p.Context())
+	if build.Listing || build.AdHoc {
 		return nil
 	}
 	_, config := roster.Unwrap(p.Inventory.Roster(inventory.Host{})).Config()
@@ -127,14 +127,15 @@ func (b Playbook) start(p *recipes.Play, guard *lacking.Guard) *interp.Run {
 	if b.ForceHandlers {
 		settings.Keywords = slices.DeleteFunc(slices.Clone(settings.Keywords), func(e value.Entry) bool { return e.Key == "force_handlers" })
 	}
+	build := program.BuildOf(p.Context())
 	return interp.New(interp.Options{
 		Context: guard.In(p.Context()), Inventory: p.Inventory, Localhost: localhost(p.Inventory),
 		RolesPath: b.RolesPath, CollectionsPath: b.CollectionsPath, Settings: settings, FlushCache: b.FlushCache,
 		GoRoles: goRoles(p), StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
-		CheckCommands: b.CheckCommands || program.CheckCommands(p.Context()), FirstStage: len(p.Stages),
-		PlanAge: program.PlanAge(p.Context()), ForPlan: program.ForPlan(p.Context()),
-		Reviewed: program.SyntaxCheck(p.Context()) && len(p.Inventory.Hosts()) > 0,
+		CheckCommands: b.CheckCommands || build.CheckCommands, FirstStage: len(p.Stages),
+		PlanAge: build.PlanAge, ForPlan: build.ForPlan,
+		Reviewed: build.SyntaxCheck && len(p.Inventory.Hosts()) > 0,
 		Warn:     func(warning string) { p.Warn("%s", warning) },
 		Conceal:  func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})

@@ -73,7 +73,10 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	w := work{play.Role(params)}
 	return func(h *recipes.Host) error {
 		play.Assign(h.Name)
-		if _, listed := p.Inventory.Host(h.Name); listed && run.UsesGo() && !program.Listing(p.Context()) && program.Selection(p.Context())(h.Name) && !p.Filtered() {
+		build := program.BuildOf(p.Context())
+		_, listed := p.Inventory.Host(h.Name)
+		runsWhole := listed && build.Selects(h.Name) && !build.Listing && !p.Filtered()
+		if runsWhole && run.UsesGo() {
 			var rehearsal interp.Rehearsal
 			rehearsal.Play(play, []string{h.Name})
 			h.AddError(rehearsal.Err())

@@ -155,7 +155,7 @@ func (at source) read(h *recipes.Host) (*interp.Frame, *interp.Written, error) {
 		return got
 	})
 	frame := program.PerBuild(p.Context(), h, func() *interp.Frame { return in.play.Frame(&h.Host, len(p.Stages)) })
-	if known, _ := program.Simulated(p.Context()); frame.Facts == nil && known[h.Name][scope.FactName] != "" {
+	if known := program.BuildOf(p.Context()).Simulation.Facts; frame.Facts == nil && known[h.Name][scope.FactName] != "" {
 		frame.Facts, err = sc.Facts()
 	}
 	return frame, got.written, errors.Join(got.err, err)

@@ -51,7 +51,10 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 				}
 			}
 		}
-		play, err := recipes.BuildContext(program.WithSimulated(program.WithRebuild(context.Background(), build), known), all, inv, Secrets(), rs...)
+		ctx := program.WithBuild(context.Background(), func(b *program.Build) {
+			b.Simulation = program.Simulation{Active: true, Facts: known, Rebuild: build}
+		})
+		play, err := recipes.BuildContext(ctx, all, inv, Secrets(), rs...)
 		if err != nil {
 			return nil, err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
 )
@@ -48,7 +49,7 @@ func (w *World) run(h *hosts) string {
 	h.story.heldBack = map[string]bool{}
 	ctx := context.Background()
 	if w.rebuild != nil {
-		ctx = program.WithRebuild(ctx, w.extend)
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
 	}
 	if err := simulation.Run(ctx, w.play, h, h.check, h); err != nil {
 		w.t.Fatal(err)

@@ -72,7 +72,7 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
 	if len(play.Needs()) > 0 {
-		w.rebuild = program.RebuildOf[*recipes.Play](play.Context())
+		w.rebuild = program.RebuildOf[*recipes.Play](program.BuildOf(play.Context()))
 	}
 	w.adopt(play)
 	return w

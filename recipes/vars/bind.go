@@ -39,7 +39,7 @@ func Bind(h *recipes.Host, into Struct) error {
 		return &program.InputError{Err: err}
 	case !s.Incomplete:
 		return nil
-	case program.Listing(program.PlayOf(h).Context()):
+	case program.BuildOf(program.PlayOf(h).Context()).Listing:
 		s.Guess()
 		return nil
 	}

@@ -75,7 +75,7 @@ func (f *fixture) build(t *testing.T) (*recipes.Play, error) {
 	t.Helper()
 	ctx := t.Context()
 	if f.listing {
-		ctx = program.WithListing(ctx)
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Listing = true })
 	}
 	inv := recipestest.Inventory(t, "all:\n  hosts: {a: , b: , c: , d: }\n  vars: {"+f.variables+"}\n")
 	return recipes.BuildContext(ctx, f.known, inv, nil, f)

@@ -83,15 +83,16 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 	cfg.Open = func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} }
 	cfg.Events, cfg.Timing, cfg.FallbackPlan = events, session.Timing{MaxPause: 1}, hosts.Assume
 	cfg.Forks, cfg.Sequential = 1, true
-	ctx = program.WithOutputs(ctx, func(host, title string) string {
+	output := func(host, title string) string {
 		if printer, ok := hosts.(Printer); ok {
 			return printer.Output(Task{Host: host, Owner: host, Name: title})
 		}
 		return ""
-	})
+	}
+	ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Output = output })
 	fleet := converge.NewFleet(cfg)
 	scheduler := &schedule.Scheduler{Fleet: fleet}
-	if rebuild := program.RebuildOf[*recipes.Play](ctx); rebuild == nil {
+	if rebuild := program.RebuildOf[*recipes.Play](program.BuildOf(ctx)); rebuild == nil {
 		scheduler.Run(ctx, play.Stages, nil)
 	} else if err := engine.RunOn(ctx, scheduler, events, func(results recipes.Facts) (*recipes.Play, error) { return rebuild(results) }); err != nil {
 		return err

@@ -121,7 +121,7 @@ func (r *Run) scanFiles() (projectFiles, error) {
 			s.entries[sum] = true
 		}
 	}
-	if inline := r.caller().Play; inline != nil {
+	if inline := r.caller().InlinePlay; inline != nil {
 		s.node(*inline)
 	}
 	for path, entries := range s.files {

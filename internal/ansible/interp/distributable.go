@@ -72,11 +72,8 @@ func (p *Play) candidates() []string {
 			hosts = append(hosts, h.Name)
 		}
 	}
-	if ctx := p.run.options.Context; ctx != nil {
-		selected := program.Selection(ctx)
-		hosts = slices.DeleteFunc(hosts, func(host string) bool { return !selected(host) })
-	}
-	return hosts
+	build := program.BuildOf(p.run.options.Context)
+	return slices.DeleteFunc(hosts, func(host string) bool { return !build.Selects(host) })
 }
 
 // HostsMayChange reports whether an earlier play may decide which hosts this one gets.

@@ -106,7 +106,7 @@ func (f *Frame) Open() program.Flow {
 		w := &walker{Play: f.play, host: host, inRecipe: &recipePosition{frame: f, around: &program.Surroundings{}, position: []int{0}}}
 		sc := w.inRecipe.scope(f.play)
 		l, err := w.login(host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{})
-		if _, simulated := program.Simulated(f.play.run.options.Context); err != nil || simulated {
+		if err != nil || program.BuildOf(f.play.run.options.Context).Simulation.Active {
 			return nil
 		}
 		return w.firstSteps(sc, l)
@@ -140,7 +140,7 @@ func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surr
 	}
 	var handled error
 	err := f.play.walk(ctx, d, func(w *walker) error {
-		w.inRecipe = &recipePosition{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.saved.assigned, output: program.Outputs(ctx)}
+		w.inRecipe = &recipePosition{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.saved.assigned, output: program.BuildOf(ctx).Simulation.Output}
 		err := f.resume(w, work)
 		if failed, ok := err.(*failure); ok && around.Handled {
 			w.noteFailed(failed)

@@ -73,7 +73,7 @@ func (p *Play) observeRead() {
 func (p *Play) hostsAtStart() ([]inventory.Host, error) {
 	hosts, err := p.Hosts()
 	if o := observe.From(p.run.options.Context); o != nil && err == nil {
-		selected := program.Selection(p.run.options.Context)
+		selected := program.BuildOf(p.run.options.Context).Selects
 		o.Play(p.observed(), slices.ContainsFunc(hosts, func(h inventory.Host) bool { return selected(h.Name) }))
 	}
 	return hosts, err

@@ -223,7 +223,7 @@ func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
 			}
 		}
 	}
-	selected := program.Selection(o.Context)
+	selected := program.BuildOf(o.Context).Selects
 	others := slices.DeleteFunc(hosts, func(h inventory.Host) bool { return m.words[vars.HostVars] || selected(h.Name) })
 	for name := range read {
 		for _, h := range others {

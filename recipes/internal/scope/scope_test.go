@@ -40,7 +40,8 @@ func TestPluginsAndLookupsOfTheRole(t *testing.T) {
 	var cleanups program.Cleanups
 	defer cleanups.Run()
 	var got []string
-	_, err := recipes.BuildContext(cleanups.In(t.Context()), nil, recipestest.Inventory(t, "a\n"), nil, onAll(func(h *recipes.Host) error {
+	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Cleanups = &cleanups })
+	_, err := recipes.BuildContext(ctx, nil, recipestest.Inventory(t, "a\n"), nil, onAll(func(h *recipes.Host) error {
 		s, err := scope.Of(h)
 		if err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 // notifyPlanned passes on a plan that is empty or in the forecast, if the caller of the check has asked for that.
 func (p plan) notifyPlanned(ctx context.Context, result report.Result) {
 	it := p.item
-	tell := program.OnPlanned(ctx)
+	tell := program.BuildOf(ctx).OnPlanned
 	if tell == nil || it.task == nil || it.silent() || it.housekeeping() || it.step.DryRun {
 		return
 	}

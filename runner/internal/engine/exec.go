@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -38,7 +39,7 @@ func (e Engine) Exec(ctx context.Context, on []inventory.Host, command sh.Script
 	r.fleet.Each(converge.Forks, distinct(hosts), func(h *converge.Host) {
 		res, m := execOn(ctx, h, command), &r.events.Mask
 		res.Stderr, res.Err = m.Text(res.Stderr), m.Error(res.Err)
-		if !oneoff.From(ctx).Raw {
+		if !program.BuildOf(ctx).RawOutput {
 			res.Stdout = m.Text(res.Stdout)
 		}
 		r.results.Call(func() { each(res) })
@@ -60,7 +61,7 @@ func execOn(ctx context.Context, h *converge.Host, command sh.Script) ExecResult
 			timeout.Line = ""
 		}
 	}
-	if r.Cut && oneoff.From(ctx).Raw {
+	if r.Cut && program.BuildOf(ctx).RawOutput {
 		r.Stdout, r.Stderr, err = "", "", cmp.Or(err, oneoff.ErrCut)
 	} else if r.Cut {
 		r.Stderr += "\nhrun: only the first 16 MiB of the output are kept\n"

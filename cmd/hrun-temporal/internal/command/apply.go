@@ -91,7 +91,7 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 		}
 	}
 	id := s.id
-	if remote.IsPreview(ctx) {
+	if request.Preview {
 		id += ".check"
 	} else {
 		s.started++
@@ -101,14 +101,14 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 	}
 	run, err := runs.Start(ctx, s.conn, journal.Spec{
 		ID: id, Args: s.args, Request: request, Failover: s.failover, Limits: supervisor.DefaultLimits(),
-		Replaces: remote.IsPreview(ctx), // the user may have declined the last time
+		Replaces: request.Preview, // the user may have declined the last time
 	})
 	if err != nil {
 		return nil, err
 	}
 	s.runs = append(s.runs, run)
 	s.conn.Notify("Run ID: %s", id)
-	if s.detach && !remote.IsPreview(ctx) && run.AwaitWorkers(ctx) == nil {
+	if s.detach && !request.Preview && run.AwaitWorkers(ctx) == nil {
 		return nil, remote.ErrDetached
 	}
 	return run, nil // despite --detach, the command cancels it, or shows why a queue has no worker

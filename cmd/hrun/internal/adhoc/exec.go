@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -133,7 +134,8 @@ func runScript(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 	}
 	var out output.AdHoc
 	if f.raw {
-		ctx, out = oneoff.With(ctx, oneoff.Options{Raw: true}), newRawOutput(in, hosts.Hosts())
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.RawOutput = true })
+		out = newRawOutput(in, hosts.Hosts())
 	} else {
 		out = f.output.AdHoc(in, hosts.Hosts())
 	}

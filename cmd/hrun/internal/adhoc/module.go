@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -53,7 +53,7 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 	o.Limit, o.LockWait, o.TaskTimeout = f.limit, f.lockWait, cmp.Or(f.taskTimeout, -1)
 	o.StrictCheck = f.exitCode.Strict
 	out := &results{in: in, module: project.ShortName(f.module), json: f.output.JSON()}
-	ctx = observe.With(interp.WithCaller(ctx, interp.Caller{Play: &play}), out)
+	ctx = observe.With(ctx, out)
 	book := playbook.Playbook{Files: []string{f.module}, Diff: f.diff, Verbosity: f.output.Verbosity(), CheckCommands: f.checkCommands}
 	if in.OnTerminal() {
 		book.Ask = func(question string, private bool) (string, error) {
@@ -63,7 +63,10 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 			return in.AskLine(ctx, strings.TrimRight(in.Masked(question), ": ")+": ")
 		}
 	}
-	ctx = oneoff.With(ctx, oneoff.Options{MaskStore: true, AdHoc: true}) // a module, too, may print a file that a recipe has written
+	ctx = program.WithBuild(ctx, func(b *program.Build) {
+		b.AdHoc = true
+		b.InlinePlay = &play
+	})
 	client := runner.New(inv, in.Config.Adjust(o))
 	prepare := client.Prepare
 	if f.check {

@@ -63,7 +63,7 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	out := callback.New(display(in, line, settings, log))
 	ctx = observe.With(ctx, out)
 	if line.lists() != (callback.Lists{}) {
-		ctx = program.WithListing(ctx)
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Listing = true })
 	}
 	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {
 	case cmderr.Is[*runner.NoHostError](err):

@@ -71,7 +71,7 @@ func printTasks(in *invocation.Invocation, play *recipes.Play, limit func(string
 	for _, n := range play.Needs() {
 		fmt.Fprintf(&b, "# incomplete until a run gathers the fact %s\n", n)
 	}
-	if program.Assumed(play.Context()) {
+	if program.BuildOf(play.Context()).Assumptions.Made() {
 		b.WriteString("# the list assumes the facts of a typical Debian server\n")
 	}
 	_, err := fmt.Fprint(in.Stdout, human.Clean(in.Masked(b.String())))

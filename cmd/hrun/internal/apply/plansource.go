@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
 
@@ -47,7 +47,8 @@ func plannedRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlag
 // withCode lets a plan pin the source of the recipes that hrun has compiled.
 func withCode(ctx context.Context, in *invocation.Invocation, names []string) context.Context {
 	c := in.Config.Catalog
-	return pin.WithCode(ctx, c.SourceDirs(slices.DeleteFunc(slices.Clone(names), c.IsPlaybook)))
+	dirs := c.SourceDirs(slices.DeleteFunc(slices.Clone(names), c.IsPlaybook))
+	return program.WithBuild(ctx, func(b *program.Build) { b.CodeDirs = dirs })
 }
 
 // locateRecipes resolves a plan's names, and describes the code that they would run, if any.

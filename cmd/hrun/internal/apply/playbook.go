@@ -29,16 +29,16 @@ func addPlaybookFlags(cmd *cobra.Command, f *applyFlags) {
 // building returns the context for the job. It carries --check-commands, so that the flag also
 // reaches the Ansible roles within recipes.
 func (f *applyFlags) building(ctx context.Context) context.Context {
-	if f.listHosts || f.listTasks || f.listTags {
-		return program.WithListing(ctx)
-	}
-	if f.syntaxCheck {
-		return program.WithSyntaxCheck(ctx)
-	}
-	if f.checkCommands {
-		return program.WithCheckCommands(ctx)
-	}
-	return ctx
+	return program.WithBuild(ctx, func(b *program.Build) {
+		switch {
+		case f.listHosts || f.listTasks || f.listTags:
+			b.Listing = true
+		case f.syntaxCheck:
+			b.SyntaxCheck = true
+		case f.checkCommands:
+			b.CheckCommands = true
+		}
+	})
 }
 
 // checkPlaybookFlags refuses flags that would have no effect, or not on everything named.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -33,10 +33,11 @@ func maskByName(ctx context.Context, in *invocation.Invocation, recipes, extra [
 	}
 	untyped := secret.Convert(n.values(extra), sh.NewSecret)
 	in.Mask(func() []sh.Secret { return untyped })
-	return interp.WithCaller(ctx, interp.Caller{Secrets: func() []string {
+	secrets := func() []string {
 		n.ansible.Store(true)
 		return n.values(extra)
-	}}), n
+	}
+	return program.WithBuild(ctx, func(b *program.Build) { b.ExtraSecrets = secrets }), n
 }
 
 // has reports whether the text that the keys lead to is a secret. A switch, such as

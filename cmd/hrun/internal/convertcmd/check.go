@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
-	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -28,8 +27,9 @@ import (
 // side is the original or the port.
 type side struct {
 	name    string // "role", "playbook" or "port"
-	caller  interp.Caller
 	recipes []recipes.Recipe
+	play    *value.Node       // that calls the role; nil for a playbook
+	replace map[string]string // the directory of the port, by that of the role
 
 	job      *runner.Job
 	check    plans.Check
@@ -66,11 +66,11 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 		return err
 	}
 	if f.checkCommands {
-		ctx = program.WithCheckCommands(ctx)
+		ctx = program.WithBuild(ctx, func(b *program.Build) { b.CheckCommands = true })
 	}
 	client := runner.New(inv, in.Config.Adjust(o))
 	for _, s := range sides { // both, before any host is contacted
-		s.job, err = client.Preview(interp.WithCaller(ctx, s.caller), s.recipes...)
+		s.job, err = client.Preview(program.WithBuild(ctx, s.setOptions), s.recipes...)
 		if err != nil {
 			return in.SwitchForRoles(ctx, err)
 		}
@@ -101,14 +101,21 @@ func (f *convertFlags) sides(in *invocation.Invocation, inv *inventory.Inventory
 		value.Pair(value.Place{}, "hosts", value.Node{Kind: value.Text, Text: "all"}),
 		value.Pair(value.Place{}, "roles", value.Node{Kind: value.List, Items: []value.Node{{Kind: value.Text, Text: src.name}}}),
 	}}
-	original.caller = interp.Caller{Play: &play}
-	port.caller = interp.Caller{Play: &play, Replace: map[string]string{src.dir: paths.Real(f.dir)}}
+	original.play = &play
+	port.play = &play
+	port.replace = map[string]string{src.dir: paths.Real(f.dir)}
 	return [2]*side{original, port}, nil
+}
+
+func (s *side) setOptions(b *program.Build) {
+	b.InlinePlay = s.play
+	b.ReplaceRoles = s.replace
+	b.OnPlanned = s.check.Add
 }
 
 // run checks the side, and keeps the events that explain a failure.
 func (s *side) run(ctx context.Context, in *invocation.Invocation) error {
-	ctx = program.WithPlanned(interp.WithCaller(ctx, s.caller), s.check.Add)
+	ctx = program.WithBuild(ctx, s.setOptions)
 	_, err := s.job.Check(ctx, &s.check, report.Func(func(e report.Event) {
 		switch {
 		case e.Kind == report.Warning:

@@ -86,7 +86,8 @@ type contextKey struct{}
 
 // Attach returns a context in which [Action] finds the invocation.
 func (in *Invocation) Attach(ctx context.Context) context.Context {
-	return context.WithValue(program.WithRoles(ctx, in.Config.Catalog.Roles), contextKey{}, in)
+	ctx = program.WithBuild(ctx, func(b *program.Build) { b.Roles = in.Config.Catalog.Roles })
+	return context.WithValue(ctx, contextKey{}, in)
 }
 
 // Action adapts the body of a command to cobra. The command's context must come from

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Check collects one check: pass it as a reporter, and Add to [program.WithPlanned].
+// Check collects one check: pass it as a reporter, and Add as OnPlanned in [program.Options].
 type Check struct {
 	mu     sync.Mutex
 	hosts  map[string]*plan

@@ -126,7 +126,7 @@ func checkedRecipe(t *testing.T, r recipes.Recipe) *Check {
 	inv, err := inventory.New(inventory.Host{Name: "web", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}})
 	must(t, err)
 	c := new(Check)
-	_, err = runner.New(inv, runner.Options{Reporter: c}).Check(program.WithPlanned(t.Context(), c.Add), r)
+	_, err = runner.New(inv, runner.Options{Reporter: c}).Check(program.WithBuild(t.Context(), func(b *program.Build) { b.OnPlanned = c.Add }), r)
 	must(t, err)
 	return c
 }
