@@ -235,3 +235,24 @@ func TestReferenceStatesEachFlagOnce(t *testing.T) {
 		})
 	}
 }
+
+// A task whose comment compares it with Ansible has a twin with hrun's rules, and readers need to be told which.
+func TestTasksForPortsNameAnAlternative(t *testing.T) {
+	all := documentedTasks(t)
+	groups := map[string]doccmd.Group{}
+	for _, task := range all {
+		groups[task.Name] = task.Group
+	}
+	for _, task := range all {
+		if task.Group != doccmd.ForPorts {
+			if task.Listed && strings.Contains(task.Summary, "Ansible") {
+				t.Errorf("%s is missing from the tasks for ports in docs/tasks.md", task.Name)
+			}
+			continue
+		}
+		group, exists := groups[task.Prefer]
+		if !exists || group == doccmd.ForPorts {
+			t.Errorf("docs/tasks.md prefers %q to %s, want a task that is not for ports", task.Prefer, task.Name)
+		}
+	}
+}

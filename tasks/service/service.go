@@ -26,6 +26,9 @@ const (
 )
 
 // Service starts, stops, enables or masks a service. A zero field leaves that property alone.
+//
+// It works with systemd, OpenRC and System V scripts, so it also suits a role that must run on several
+// init systems. Unlike systemd.Unit, it does not notice a service that fails right after its start.
 type Service struct {
 	Name    string
 	State   State

@@ -15,7 +15,8 @@ import (
 
 // Unit ensures that a unit is started or stopped, enabled or disabled, and
 // masked or unmasked. The zero value of each field leaves that property
-// unchanged.
+// unchanged. It is the task to use on hosts with systemd; a role that must also
+// run on other init systems can use service.Service.
 //
 // A unit that is not installed counts as stopped, disabled and unmasked; to
 // start or enable it is an [UnknownError]. It can be masked, which stops a

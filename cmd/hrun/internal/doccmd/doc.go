@@ -89,29 +89,6 @@ func (x index) names(like string) (names []string) {
 	return names
 }
 
-func (x index) list() string {
-	text := "Task types, for Go recipes:\n" + x.listTasks("") + "\nModules, for playbooks and \"hrun exec -m\":\n"
-	for _, m := range x.modules {
-		text += listRow(m.Names[0], m.Summary)
-	}
-	text += "\nTopics:\n" + listRow("recipes.Host", "What a role in Go can do: tasks, handlers and variables")
-	for _, t := range topics() {
-		text += listRow(t.name, t.summary)
-	}
-	return text
-}
-
-func (x index) listTasks(prefix string) (text string) {
-	for _, t := range x.tasks {
-		if t.Listed && strings.HasPrefix(t.Name, prefix) {
-			text += listRow(t.Name, t.Summary)
-		}
-	}
-	return text
-}
-
-func listRow(name, summary string) string { return fmt.Sprintf("  %-23s %s\n", name, summary) }
-
 // task returns the entry of a Go name, or the zero value.
 func (x index) task(name string) Task {
 	if i := slices.IndexFunc(x.tasks, func(t Task) bool { return strings.EqualFold(t.Name, name) }); i >= 0 {
@@ -137,7 +114,7 @@ func (x index) explain(written string) (string, error) {
 	if i := slices.IndexFunc(x.modules, func(m moduledoc.Doc) bool { return slices.Contains(m.Names, name) }); i >= 0 {
 		pages = append(pages, modulePage(x.modules[i]))
 	}
-	if rows := x.listTasks(name + "."); rows != "" && (pages == nil || name == written) {
+	if rows := x.listPackage(name); rows != "" && (pages == nil || name == written) {
 		pages = append(pages, "Task types in package "+name+", for Go recipes:\n"+rows)
 	}
 	if note := pluginNote(written); pages == nil && note != "" {
@@ -185,13 +162,18 @@ func table(rows []moduledoc.Param) (text string) {
 		}
 	}
 	for _, p := range rows {
-		if lines := wrap(p.Text, strings.Repeat(" ", column+4)); len(p.Name) > column {
-			text += wrap(p.Name, "  ") + lines
-		} else {
-			text += fmt.Sprintf("  %-*s  %s", column, p.Name, strings.TrimLeft(lines, " "))
-		}
+		text += row(p, column)
 	}
 	return text
+}
+
+// row returns a name and its wrapped text. A name that is wider than its column takes a line of its own.
+func row(p moduledoc.Param, column int) string {
+	lines := wrap(p.Text, strings.Repeat(" ", column+4))
+	if len(p.Name) > column {
+		return wrap(p.Name, "  ") + lines
+	}
+	return fmt.Sprintf("  %-*s  %s", column, p.Name, strings.TrimLeft(lines, " "))
 }
 
 // wrap breaks lines only at spaces, because names may contain hyphens.

@@ -16,6 +16,9 @@ type Task struct {
 	Name      string  `json:"name"` // such as file.Content
 	Import    string  `json:"import"`
 	Listed    bool    `json:"listed,omitempty"` // recipes use it as a task, a handler or a condition
+	Group     Group   `json:"group,omitempty"`
+	Module    string  `json:"module,omitempty"` // for a port: the Ansible module whose rules it follows
+	Prefer    string  `json:"prefer,omitempty"` // for a port: the task to use in new code
 	Summary   string  `json:"summary"`
 	Doc       string  `json:"doc"`                 // wrapped
 	Signature string  `json:"signature,omitempty"` // unless it is a struct
@@ -24,6 +27,17 @@ type Task struct {
 	Constants string  `json:"constants,omitempty"` // of the type and of its fields' types, as Go
 	Example   string  `json:"example,omitempty"`   // Go statements
 }
+
+// Group is the part of the list that a task type is in.
+type Group string
+
+// The groups, in the order of the list.
+const (
+	Everyday    Group = "everyday" // most recipes need no others
+	Other       Group = ""
+	ForPorts    Group = "ports"       // follows the rules of an Ansible module, for converted roles
+	Unsupported Group = "unsupported" // its package is meant only for hrun's own recipes
+)
 
 // Field is a line of a struct, which may declare several names.
 type Field struct {
@@ -39,6 +53,7 @@ func builtinTasks() (all []Task, err error) {
 
 func (t Task) page() string {
 	text := t.Name + ", in " + t.Import + "\n\n" + t.Doc
+	text += t.advice()
 	if t.Signature != "" {
 		text += "\n" + indent(t.Signature, "  ")
 	}
@@ -50,6 +65,17 @@ func (t Task) page() string {
 		text += "\nExample, in a role with h *recipes.Host:\n" + indent(t.Example, "  ")
 	}
 	return text
+}
+
+// advice returns a paragraph for a task type that new code should not normally use, and otherwise "".
+func (t Task) advice() string {
+	switch t.Group {
+	case ForPorts:
+		return "\n" + wrap("This task exists for ports of Ansible roles. In new code, prefer "+t.Prefer+".", "")
+	case Unsupported:
+		return "\nThis task exists for hrun's own recipes. Do not use it in new code.\n"
+	}
+	return ""
 }
 
 func members(heading string, all []Field) (text string) {

@@ -25,10 +25,11 @@ const usageFiles = "cmd/hrun/internal/doccmd/usage_*_test.go"
 // Tasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
 // and of what else a role needs. It lists the types with a plan, and all that docs/tasks.md names.
 func Tasks(root string) (all []doccmd.Task, err error) {
-	overview, err := os.ReadFile(filepath.Join(root, "docs", "tasks.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "tasks.md"))
 	if err != nil {
 		return nil, err
 	}
+	page := overview(text)
 	usages, err := readUsages(os.DirFS(root))
 	if err != nil {
 		return nil, err
@@ -55,7 +56,11 @@ func Tasks(root string) (all []doccmd.Task, err error) {
 			if isDeprecated(t.Doc) || dir == "recipes" && usages[t.Name] == "" {
 				continue
 			}
-			t.Listed = strings.HasPrefix(dir, "tasks/") && (t.Listed || strings.Contains(string(overview), "`"+t.Name+"`"))
+			t.Listed = strings.HasPrefix(dir, "tasks/") && (t.Listed || page.names(t.Name))
+			page.classify(&t)
+			if strings.Contains(p.Doc, "\nUnsupported:") {
+				t.Group = doccmd.Unsupported
+			}
 			t.Example = exampleOf(t.Name, usages)
 			all = append(all, t)
 		}
