@@ -57,12 +57,12 @@ type comparisonObject struct {
 }
 
 type findingObject struct {
-	Type     string      `json:"type"`
-	Name     string      `json:"name"`
-	Aspect   string      `json:"aspect,omitempty"`
-	Original *sideObject `json:"original,omitempty"`
-	Port     *sideObject `json:"port,omitempty"`
-	Diff     string      `json:"diff,omitempty"`
+	Type      string      `json:"type"`
+	Name      string      `json:"name"`
+	Attribute string      `json:"aspect,omitempty"`
+	Original  *sideObject `json:"original,omitempty"`
+	Port      *sideObject `json:"port,omitempty"`
+	Diff      string      `json:"diff,omitempty"`
 }
 
 type sideObject struct {
@@ -141,7 +141,7 @@ func (c comparison) findings(all []plans.Finding) []findingObject {
 			}
 			return &sideObject{c.maskedCode(s.Value), redact.Message(c.masked(s.Task)), describe.Source(s.Place), s.Why}
 		}
-		o := findingObject{Type: f.Kind, Name: c.maskedCode(f.Name), Aspect: c.masked(f.Aspect), Original: side(f.Sides[0]), Port: side(f.Sides[1])}
+		o := findingObject{Type: f.Kind, Name: c.maskedCode(f.Name), Attribute: c.masked(f.Attribute), Original: side(f.Sides[0]), Port: side(f.Sides[1])}
 		if a, b := f.Sides[0].Text, f.Sides[1].Text; c.flags.diff && a != nil && b != nil {
 			original, port := redact.Sides(c.masked(*a), c.masked(*b))
 			o.Diff = cmp.Or(udiff.Unified(c.sides[0].name, c.sides[1].name, original, port), "(only secrets differ)\n")
@@ -214,8 +214,8 @@ func (c comparison) section(o comparisonObject) string {
 
 func (f findingObject) title() string {
 	title := f.Type + " " + f.Name
-	if f.Aspect != "" && f.Aspect != "change" {
-		title += " (" + f.Aspect + ")"
+	if f.Attribute != "" && f.Attribute != "change" {
+		title += " (" + f.Attribute + ")"
 	}
 	return title
 }

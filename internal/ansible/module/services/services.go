@@ -150,3 +150,9 @@ func readToggle(c *module.Call, name string) initsys.Toggle {
 func daemon(s initsys.Service, verb string) tasks.Task {
 	return work{Name: "systemd", Verb: verb, Script: s.Systemctl("daemon-" + verb)}
 }
+
+// IsDaemonReload reports whether a task is that of daemon_reload.
+func IsDaemonReload(t tasks.Task) bool {
+	w, ok := t.(work)
+	return ok && w.Name == "systemd" && w.Verb == "reload"
+}

@@ -65,16 +65,16 @@ func (r reader) command(p process) {
 	if p.shell != "" && p.shell != "/bin/sh" {
 		how += " with " + p.shell
 	}
-	t := r.thing(subject{commandKind, canonical(p.line)})
+	res := r.resource(subject{commandKind, canonical(p.line)})
 	environment := slices.Compact(slices.Sorted(strings.Lines(string(r.exports + p.exports))))
 	for name, text := range map[string]string{"environment": strings.Join(environment, ""), "input": p.input} {
 		if text != "" {
-			t.aspects[name] = aspect{value: t.aspects[name].value + effect.Text(text).SHA256, secret: true}
+			res.attributes[name] = attribute{value: res.attributes[name].value + effect.Text(text).SHA256, secret: true}
 		}
 	}
-	t.then(change, how)
+	res.then(change, how)
 	if r.Waiting {
-		t.doubt(whyWaits)
+		res.doubt(whyWaits)
 	}
 }
 

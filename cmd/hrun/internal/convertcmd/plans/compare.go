@@ -23,7 +23,7 @@ type Result struct {
 // texts may hold secrets.
 type Finding struct {
 	Kind, Name string
-	Aspect     string // such as "mode"; empty for the whole
+	Attribute  string // such as "mode"; empty for the whole
 	Sides      [2]Side
 }
 
@@ -41,21 +41,21 @@ func Compare(first, second *Check, host string) Result {
 	if c.plans[0].broken || c.plans[1].broken {
 		return Result{Broken: true}
 	}
-	subjects := union(c.plans[0].things, c.plans[1].things, compareSubjects)
+	subjects := union(c.plans[0].resources, c.plans[1].resources, compareSubjects)
 	for _, s := range subjects {
-		if things := c.things(s); things[0] != nil && things[1] != nil {
-			c.shared(s, things)
+		if resources := c.resources(s); resources[0] != nil && resources[1] != nil {
+			c.shared(s, resources)
 		}
 	}
 	c.compareOrder()
 	for _, s := range subjects {
-		switch things := c.things(s); {
-		case things[0] == nil:
+		switch resources := c.resources(s); {
+		case resources[0] == nil:
 			c.oneSided(s, 1)
-		case things[1] == nil:
+		case resources[1] == nil:
 			c.oneSided(s, 0)
 		case c.same[s]:
-			c.Same = append(c.Same, finding(s, "", things))
+			c.Same = append(c.Same, finding(s, "", resources))
 		}
 	}
 	c.unsteadyTasks()
@@ -73,9 +73,9 @@ type comparison struct {
 	landmarks []pair // the changes that both sides make in the same order
 }
 
-// things returns what each side does to a subject. Either may be nil.
-func (c *comparison) things(s subject) [2]*thing {
-	return [2]*thing{cmp.Or(c.plans[0].things[s], c.plans[0].idle[s]), cmp.Or(c.plans[1].things[s], c.plans[1].idle[s])}
+// resources returns what each side does to a subject. Either may be nil.
+func (c *comparison) resources(s subject) [2]*resource {
+	return [2]*resource{cmp.Or(c.plans[0].resources[s], c.plans[0].idle[s]), cmp.Or(c.plans[1].resources[s], c.plans[1].idle[s])}
 }
 
 func compareSubjects(a, b subject) int {
@@ -91,28 +91,28 @@ func union[K comparable, V any](a, b map[K]V, compare func(K, K) int) []K {
 // notShown stands for the values of a task with no_log.
 const notShown = "(not shown)"
 
-// finding returns one about an aspect, or about the whole of things, either of which may be nil.
-func finding(s subject, name string, things [2]*thing) Finding {
-	f := Finding{Kind: s.kind, Name: s.name, Aspect: name}
-	some := func(is func(*thing) bool) bool {
-		return slices.ContainsFunc(things[:], func(t *thing) bool { return t != nil && is(t) })
+// finding returns one about an attribute, or about the whole of resources, either of which may be nil.
+func finding(s subject, name string, resources [2]*resource) Finding {
+	f := Finding{Kind: s.kind, Name: s.name, Attribute: name}
+	some := func(is func(*resource) bool) bool {
+		return slices.ContainsFunc(resources[:], func(res *resource) bool { return res != nil && is(res) })
 	}
-	hidden, private := some(func(t *thing) bool { return t.hidden }), some(func(t *thing) bool { return t.private })
-	if hidden && (s.kind == commandKind || s.kind == taskKind) || some(func(t *thing) bool { return t.unnamed }) {
+	hidden, private := some(func(res *resource) bool { return res.hidden }), some(func(res *resource) bool { return res.private })
+	if hidden && (s.kind == commandKind || s.kind == taskKind) || some(func(res *resource) bool { return res.unnamed }) {
 		f.Name = notShown
 	}
-	for i, t := range things {
-		if t == nil {
+	for i, res := range resources {
+		if res == nil {
 			continue
 		}
 		side := &f.Sides[i]
-		side.Source, side.Why = t.Source, t.why
-		switch a, has := t.aspects[name]; {
-		case t.vague || name != "" && !has:
+		side.Source, side.Why = res.Source, res.why
+		switch a, has := res.attributes[name]; {
+		case res.vague || name != "" && !has:
 		case hidden:
 			side.Value = notShown
 		case name == "":
-			side.Value = t.summary()
+			side.Value = res.summary()
 		case !a.isDigest(name):
 			side.Value = a.value
 		case private || a.secret:
@@ -126,13 +126,13 @@ func finding(s subject, name string, things [2]*thing) Finding {
 	return f
 }
 
-func (a aspect) isDigest(name string) bool { return name == content || a.text != nil || a.secret }
+func (a attribute) isDigest(name string) bool { return name == content || a.text != nil || a.secret }
 
-// summary lists the aspects, with the values that are short and no secret.
-func (t *thing) summary() string {
+// summary lists the attributes, with the values that are short and no secret.
+func (res *resource) summary() string {
 	var first, rest []string
-	for _, name := range slices.Sorted(maps.Keys(t.aspects)) {
-		switch a := t.aspects[name]; {
+	for _, name := range slices.Sorted(maps.Keys(res.attributes)) {
+		switch a := res.attributes[name]; {
 		case name == change || name == "type" || name == state:
 			first = append(first, a.value)
 		case a.isDigest(name):
@@ -145,28 +145,28 @@ func (t *thing) summary() string {
 }
 
 // shared compares what both sides change.
-func (c *comparison) shared(s subject, things [2]*thing) {
-	a, b := things[0], things[1]
+func (c *comparison) shared(s subject, resources [2]*resource) {
+	a, b := resources[0], resources[1]
 	if a.why != "" || b.why != "" {
-		c.Unknown = append(c.Unknown, finding(s, "", things))
+		c.Unknown = append(c.Unknown, finding(s, "", resources))
 		return
 	}
-	names := union(a.aspects, b.aspects, strings.Compare)
-	if _, typed := a.aspects["type"]; typed && b.aspects["type"].value != "" && a.aspects["type"] != b.aspects["type"] {
+	names := union(a.attributes, b.attributes, strings.Compare)
+	if _, typed := a.attributes["type"]; typed && b.attributes["type"].value != "" && a.attributes["type"] != b.attributes["type"] {
 		names = []string{"type"} // the rest follows from it
 	}
 	before := len(c.Differences) + len(c.Unknown)
 	for _, name := range names {
-		x, inA := a.aspects[name]
-		y, inB := b.aspects[name]
-		f, why := finding(s, name, things), ""
+		x, inA := a.attributes[name]
+		y, inB := b.attributes[name]
+		f, why := finding(s, name, resources), ""
 		switch {
 		case x.value == sh.Masked && y.value == sh.Masked:
 			why = "does not show a secret"
 		case inA && inB && x.value == y.value:
 			continue
 		case inA && inB && (x.ownWords || y.ownWords) && x.dialect != y.dialect, !inA && a.mayOmit(y), !inB && b.mayOmit(x):
-			why = "describes its change in other terms"
+			why = whyOtherTerms
 		default:
 			c.Differences = append(c.Differences, f)
 			continue
@@ -180,14 +180,14 @@ func (c *comparison) shared(s subject, things [2]*thing) {
 	c.same[s] = len(c.Differences)+len(c.Unknown) == before
 }
 
-// mayOmit reports whether t may have the effect of an aspect that it lacks.
-func (t *thing) mayOmit(other aspect) bool {
+// mayOmit reports whether res may have the effect of an attribute that it lacks.
+func (res *resource) mayOmit(other attribute) bool {
 	sameTask, ownWords := false, false
-	for _, a := range t.aspects {
+	for _, a := range res.attributes {
 		sameTask, ownWords = sameTask || a.dialect == other.dialect, ownWords || a.ownWords
 	}
 	if other.dialect == "" {
-		_, isFile := t.aspects[content]
+		_, isFile := res.attributes[content]
 		return ownWords && isFile // its steps have only what differs, and the other side has a whole file
 	}
 	return !sameTask

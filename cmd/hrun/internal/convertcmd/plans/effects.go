@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/services"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/initsys"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -19,9 +19,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// The aspects that need a name in the code.
+// The attributes that need a name in the code.
 const (
-	change  = "change" // of a thing that has no properties
+	change  = "change" // of a resource that has no properties
 	content = "content"
 	state   = "state"
 )
@@ -73,7 +73,7 @@ func (p *plan) add(task program.Planned) bool {
 	case task.Waiting:
 		subjects := r.subjects()
 		for _, s := range subjects {
-			r.thing(s).doubt(whyWaits)
+			r.resource(s).doubt(whyWaits)
 		}
 		return len(subjects) > 0
 	default:
@@ -100,7 +100,7 @@ func (r reader) name() {
 	}
 	if r.Provisional && r.Step.Marker == nil && !r.onlyRereads() {
 		for _, s := range subjects {
-			r.plan.unsteady[r.placed(s)] = r.hide(&thing{Source: r.source(), vague: true})
+			r.plan.unsteady[r.placed(s)] = r.hide(&resource{Source: r.source(), vague: true})
 		}
 	}
 }
@@ -117,18 +117,25 @@ func (r reader) source() Source {
 	return Source{Task: bare(r.Step.Title), Place: cmp.Or(r.Step.Where().Place, r.Step.Caller.String())}
 }
 
-func (r reader) hide(t *thing) *thing {
-	t.hidden, t.unnamed = t.hidden || r.Step.Hidden || r.Step.Terse, t.unnamed || r.Step.Hidden
-	return t
+func (r reader) hide(res *resource) *resource {
+	res.hidden = res.hidden || r.Step.Hidden || r.Step.Terse
+	res.unnamed = res.unnamed || r.Step.Hidden
+	return res
 }
 
-func (r reader) thing(s subject) *thing { return r.hide(r.plan.thing(r.placed(s), r.source())) }
+func (r reader) resource(s subject) *resource {
+	return r.hide(r.plan.resource(r.placed(s), r.source()))
+}
 
 // onlyRereads reports whether the task only refreshes the package lists, or has systemd read its
 // files again. Typed tasks do both only if it is needed.
 func (r reader) onlyRereads() bool {
-	return r.Task.String() == "reload systemd" ||
-		len(r.Alters) > 0 && !slices.ContainsFunc(r.Alters, func(a effect.Resource) bool { return a.Kind != effect.PackageLists })
+	_, reloads := r.Task.(service.DaemonReload)
+	if reloads || services.IsDaemonReload(r.Task) {
+		return true
+	}
+	altersMore := slices.ContainsFunc(r.Alters, func(a effect.Resource) bool { return a.Kind != effect.PackageLists })
+	return len(r.Alters) > 0 && !altersMore
 }
 
 // subjects returns what the task names. It leaves out the files of an account, a unit or a package,
@@ -170,16 +177,16 @@ func (r reader) files() {
 	for _, f := range r.Files {
 		s := subject{string(effect.Path), f.Path}
 		if f.Type == effect.Absent {
-			maps.DeleteFunc(r.plan.things, func(other subject, _ *thing) bool { return s.holds(other) })
+			maps.DeleteFunc(r.plan.resources, func(other subject, _ *resource) bool { return s.holds(other) })
 		}
-		t := r.thing(s)
+		res := r.resource(s)
 		if !r.Waiting {
-			t.maybe = ""
-		} else if len(t.aspects) == 0 {
-			t.maybe = whyWaits
+			res.maybe = ""
+		} else if len(res.attributes) == 0 {
+			res.maybe = whyWaits
 		}
-		t.aspects, t.private = map[string]aspect{}, t.private || f.Type == effect.Regular && f.Mode&0o044 == 0
-		set := func(name, value string) { t.aspects[name] = aspect{value: value} }
+		res.attributes, res.private = map[string]attribute{}, res.private || f.Type == effect.Regular && f.Mode&0o044 == 0
+		set := func(name, value string) { res.attributes[name] = attribute{value: value} }
 		set("type", map[effect.Type]string{
 			effect.Absent: "absent", effect.Regular: "file", effect.Directory: "directory", effect.Link: "link to " + f.Target, effect.Special: "special file",
 		}[f.Type])
@@ -193,9 +200,9 @@ func (r reader) files() {
 		switch c := f.Content; {
 		case f.Type != effect.Regular:
 		case c.SHA256 == "":
-			t.doubt("leaves content that cannot be read")
+			res.doubt("leaves content that cannot be read")
 		case c.HasText:
-			t.aspects[content] = aspect{value: c.SHA256, text: &c.Text}
+			res.attributes[content] = attribute{value: c.SHA256, text: &c.Text}
 		default:
 			set(content, c.SHA256)
 		}
@@ -215,118 +222,52 @@ func (r reader) step(step tasks.Step) {
 	if s.kind == string(effect.Unit) && step.Field == "unit files" {
 		return // see onlyRereads
 	}
-	t := r.thing(s)
-	t.private = t.private || step.Private
-	earlier := t.aspects[step.Field]
+	res := r.resource(s)
+	res.private = res.private || step.Private
+	earlier := res.attributes[step.Field]
 	if earlier.dialect == "" { // the forecast's, from which this step was planned
-		earlier = aspect{}
+		earlier = attribute{}
 	}
 	switch kind := effect.Kind(s.kind); {
 	case kind == effect.Unit && step.Field == state:
-		t.then(state, r.unitState(step))
+		res.then(state, r.unitState(step))
 	case kind == effect.Unit && (step.Field == "boot" || step.Field == "mask"):
-		t.aspects[step.Field] = aspect{value: step.Want}
+		res.attributes[step.Field] = attribute{value: step.Want}
 	case kind == effect.User || kind == effect.Group:
-		t.account(step, dialect)
+		res.account(r.Task, step, dialect)
 	case outlet.IsContent(step.Field, step.Was, step.Want) || earlier.text != nil:
 		text := step.Want
 		if earlier.text != nil { // this step was planned without that one, so it does not replace it
 			text = *earlier.text + text
 		}
-		t.aspects[step.Field] = aspect{value: effect.Text(earlier.value + step.Want).SHA256, text: &text, dialect: dialect, ownWords: true}
+		res.attributes[step.Field] = attribute{value: effect.Text(earlier.value + step.Want).SHA256, text: &text, dialect: dialect, ownWords: true}
 	default:
-		t.then(step.Field, step.Want)
-		t.aspects[step.Field] = aspect{value: t.aspects[step.Field].value, dialect: dialect, ownWords: true}
+		res.then(step.Field, step.Want)
+		res.attributes[step.Field] = attribute{value: res.attributes[step.Field].value, dialect: dialect, ownWords: true}
 	}
 	if strings.Contains(step.Want, sh.Masked) || earlier.value == sh.Masked {
-		t.aspects[step.Field] = aspect{value: sh.Masked, dialect: dialect, ownWords: true}
+		res.attributes[step.Field] = attribute{value: sh.Masked, dialect: dialect, ownWords: true}
 	}
 }
 
 // unitState returns the state that the task asks for. A step only says what that comes to now,
 // whereas the action of a handler does not look.
 func (r reader) unitState(step tasks.Step) string {
-	switch t := r.Task.(type) {
+	switch task := r.Task.(type) {
 	case initsys.Service:
-		return t.State
+		return task.State
 	case service.Service:
-		return string(t.State)
+		return string(task.State)
 	}
 	return cmp.Or(map[string]string{"active": "started", "inactive": "stopped"}[step.Want], step.Want)
 }
 
-// then adds to an aspect that is a series of events.
-func (t *thing) then(name, event string) {
-	if before, ok := t.aspects[name]; ok {
+// then adds to an attribute that is a series of events.
+func (res *resource) then(name, event string) {
+	if before, ok := res.attributes[name]; ok {
 		event = before.value + ", then " + event
 	}
-	t.aspects[name] = aspect{value: event}
-}
-
-// The options of package managers that change what else is installed or removed.
-var (
-	installOptions = lazyregexp.New(`--(no-)?install-recommends|install_weak_deps=\w+`)
-	removalOptions = lazyregexp.New(`\bpurge\b`)
-)
-
-// packages reads a step that has a line for each package: its name, and its state or version.
-func (r reader) packages(step tasks.Step) {
-	const absent = "not-installed"
-	for line := range strings.SplitSeq(step.Want, "\n") {
-		name, want, _ := strings.Cut(line, " ")
-		verb := "upgrade"
-		switch {
-		case want == absent:
-			verb = "remove"
-		case want == "installed" || slices.Contains(strings.Split(step.Was, "\n"), name+" "+absent):
-			verb = "install"
-		}
-		if strings.Contains(string(step.Do), name+"="+want) { // otherwise it is only today's version
-			verb += " " + want
-		}
-		t := r.thing(subject{string(effect.Package), name})
-		options := installOptions
-		t.then(change, verb)
-		if want == absent {
-			options = removalOptions
-		}
-		if given := options().FindString(string(step.Do)); given != "" { // the host may have it as its default
-			t.aspects["options"] = aspect{value: strings.TrimPrefix(given, "--"), dialect: "options"}
-		}
-	}
-}
-
-// account reads a step of a user or a group. That of a new one is "present, NAME VALUE, ...".
-func (t *thing) account(step tasks.Step, dialect string) {
-	set := func(name, value string) {
-		switch name {
-		case "groups":
-			names := strings.FieldsFunc(value, func(c rune) bool { return c == ',' || c == ' ' })
-			slices.Sort(names)
-			t.aspects[name] = aspect{value: strings.Join(names, " ")}
-		case change, "uid", "gid", "comment":
-			t.aspects[name] = aspect{value: value}
-		case "group", "home", "shell": // one task may spell out the default
-			t.aspects[name] = aspect{value: value, dialect: dialect}
-		default:
-			t.aspects[name] = aspect{value: value, dialect: dialect, ownWords: true}
-		}
-	}
-	switch {
-	case step.Want == "absent":
-		set(change, "remove")
-	case step.Was == "absent" && (step.Field == "user" || step.Field == "group"):
-		set(change, "create")
-		details, rest, _ := strings.Cut(step.Want, ", comment ") // which may hold anything
-		comment, expires, _ := strings.Cut(rest, ", expires ")
-		for _, detail := range append(strings.Split(details, ", ")[1:], "comment "+comment, "expires "+expires) {
-			if name, value, _ := strings.Cut(detail, " "); value != "" {
-				set(name, value)
-			}
-		}
-	default:
-		set(step.Field, step.Want)
-	}
+	res.attributes[name] = attribute{value: event}
 }
 
 // handler notes the action of a typed handler. Its name comes with its event.
@@ -338,7 +279,7 @@ func (r reader) handler(action tasks.Action) bool {
 		r.command(c)
 		return true
 	}
-	var t *thing
+	var res *resource
 	switch a := action.(type) {
 	case systemd.DaemonReload:
 		return true
@@ -346,24 +287,24 @@ func (r reader) handler(action tasks.Action) bool {
 		if a.State == "" {
 			return true
 		}
-		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: a.Name}))
-		t.then(state, string(a.State))
+		res = r.resource(subjectOf(effect.Resource{Kind: effect.Unit, Name: a.Name}))
+		res.then(state, string(a.State))
 		if a.State == service.Started || a.State == service.Stopped {
-			t.maybe = "only looks at the unit when it runs"
+			res.maybe = "only looks at the unit when it runs"
 		}
 	case systemd.Restart:
-		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
-		t.then(state, "restarted")
+		res = r.resource(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
+		res.then(state, "restarted")
 	case systemd.Reload:
-		t = r.thing(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
-		t.then(state, "reloaded")
+		res = r.resource(subjectOf(effect.Resource{Kind: effect.Unit, Name: string(a)}))
+		res.then(state, "reloaded")
 	default:
-		t = r.thing(subject{taskKind, r.Task.String()})
-		t.aspects[change] = aspect{value: "run", dialect: fmt.Sprintf("%T", action)}
-		t.why = "does not say what it would do"
+		res = r.resource(subject{taskKind, r.Task.String()})
+		res.attributes[change] = attribute{value: "run", dialect: fmt.Sprintf("%T", action)}
+		res.why = "does not say what it would do"
 	}
 	if r.Waiting {
-		t.doubt(whyWaits)
+		res.doubt(whyWaits)
 	}
 	return true
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 )
 
-// order is the aspect of a finding about when a subject changes.
+// order is the attribute of a finding about when a subject changes.
 const order = "order"
 
 // moment is a change to a subject. Those of one task have the same time.
@@ -26,9 +26,9 @@ func (p *plan) tick() {
 	slices.SortFunc(p.touched, compareSubjects)
 	for _, s := range slices.Compact(p.touched) {
 		m := moment{subject: s, time: p.clock}
-		if t := p.things[s]; t != nil && s.isPath() {
-			for _, name := range slices.Sorted(maps.Keys(t.aspects)) {
-				m.state += name + " " + t.aspects[name].value + "\n"
+		if res := p.resources[s]; res != nil && s.isPath() {
+			for _, name := range slices.Sorted(maps.Keys(res.attributes)) {
+				m.state += name + " " + res.attributes[name].value + "\n"
 			}
 		}
 		p.history = append(p.history, m)
@@ -46,7 +46,7 @@ func (p *plan) moments(other *plan) map[subject][]moment {
 	var previous subject
 	observed := -1 // the time of the last change to something else than a path
 	for _, m := range p.history {
-		if m.kind == handlerKind || p.things[m.subject] == nil || other.things[m.subject] == nil { // a handler shows in what it does
+		if m.kind == handlerKind || p.resources[m.subject] == nil || other.resources[m.subject] == nil { // a handler shows in what it does
 			continue
 		}
 		own := all[m.subject]
@@ -128,7 +128,7 @@ func (c *comparison) moved(p pair) {
 		return cmp.Compare(p.times[0], l.times[0])*cmp.Compare(p.times[1], l.times[1]) < 0
 	})
 	landmark := c.landmarks[i] // or the sequence would not be the longest
-	named, f := finding(landmark.subject, "", c.things(landmark.subject)), c.orderFinding(p.subject)
+	named, f := finding(landmark.subject, "", c.resources(landmark.subject)), c.orderFinding(p.subject)
 	for side := range f.Sides {
 		word := "after"
 		if p.times[side] < landmark.times[side] {
@@ -162,7 +162,7 @@ func (c *comparison) inBetween(s subject, steps ...int) {
 }
 
 func (c *comparison) orderFinding(s subject) Finding {
-	f := finding(s, order, c.things(s))
+	f := finding(s, order, c.resources(s))
 	f.Sides[0].Why, f.Sides[1].Why = "", ""
 	return f
 }

@@ -1,6 +1,7 @@
-// Package plans compares two checks by what they would do to each host. Titles and the words
-// in which a task describes its steps do not count, so a module and a typed task with the same effect
-// are equal.
+// Package plans compares two checks by what they would do to each host. It goes by the forecast,
+// by the fields of tasks, and by the values that their steps set. Titles and descriptions do not count,
+// so a module and a typed task with the same effect are equal. A task of which nothing more is known is
+// compared step by step, and only with one of its own type.
 package plans
 
 import (
@@ -22,15 +23,15 @@ type Check struct {
 
 // plan is what a check has found on one host.
 type plan struct {
-	things map[subject]*thing
-	blind  []Source           // tasks that may change anything
-	seen   map[string]bool    // the places or titles of the waiting tasks whose subjects are known, until their events
-	idle   map[subject]*thing // handlers that have run, but report no change
-	broken bool               // the check has not come to its end
+	resources map[subject]*resource
+	blind     []Source              // tasks that may change anything
+	seen      map[string]bool       // the places or titles of the waiting tasks whose subjects are known, until their events
+	idle      map[subject]*resource // handlers that have run, but report no change
+	broken    bool                  // the check has not come to its end
 
-	named    map[subject]bool   // what any task concerns, even one that is in sync
-	trees    []subject          // the paths that they concern with all that is below
-	unsteady map[subject]*thing // what is in sync, unless an earlier change reaches it
+	named    map[subject]bool      // what any task concerns, even one that is in sync
+	trees    []subject             // the paths that they concern with all that is below
+	unsteady map[subject]*resource // what is in sync, unless an earlier change reaches it
 
 	clock    int       // counts the tasks
 	touched  []subject // by the current one
@@ -38,7 +39,7 @@ type plan struct {
 	reported int // how much of the history has had its event
 }
 
-// subject is what a task changes.
+// subject identifies what a task changes.
 type subject struct{ kind, name string }
 
 // The kinds of subject, besides those of package effect.
@@ -48,25 +49,25 @@ const (
 	taskKind    = "task" // the fallback
 )
 
-// thing is what will become of a subject.
-type thing struct {
+// resource is the planned state of a subject, such as a file, a unit or a package.
+type resource struct {
 	Source
-	aspects map[string]aspect
-	maybe   string // why the other side need not have it, if so
-	vague   bool   // its aspects are not all known
-	hidden  bool   // its values, by no_log or the keyword diff
-	unnamed bool   // by no_log, since its name is an argument too
-	private bool   // only its owner may read it
-	handled bool   // a handler changes it
+	attributes map[string]attribute
+	maybe      string // why the other side need not have it, if so
+	vague      bool   // its attributes are not all known
+	hidden     bool   // its values, by no_log or the keyword diff
+	unnamed    bool   // by no_log, since its name is an argument too
+	private    bool   // only its owner may read it
+	handled    bool   // a handler changes it
 }
 
-// aspect is one property of a thing, such as its mode.
-type aspect struct {
+// attribute is one property of a resource, such as its mode.
+type attribute struct {
 	value  string
 	text   *string // of which the value is the digest; may be nil
 	secret bool    // the value is a digest, and is never shown
 
-	// dialect is the type of the task, if another type may leave the aspect out. With ownWords,
+	// dialect is the type of the task, if another type may leave the attribute out. With ownWords,
 	// that may also have another value for the same.
 	dialect  string
 	ownWords bool
@@ -86,27 +87,30 @@ func (c *Check) host(name string) *plan {
 	}
 	if c.hosts[name] == nil {
 		c.hosts[name] = &plan{
-			things: map[subject]*thing{}, seen: map[string]bool{}, idle: map[subject]*thing{}, named: map[subject]bool{}, unsteady: map[subject]*thing{},
+			resources: map[subject]*resource{}, seen: map[string]bool{}, idle: map[subject]*resource{}, named: map[subject]bool{}, unsteady: map[subject]*resource{},
 		}
 	}
 	return c.hosts[name]
 }
 
-// thing returns what becomes of a subject, of which a task is the last cause.
-func (p *plan) thing(s subject, by Source) *thing {
-	if p.things[s] == nil {
-		p.things[s] = &thing{aspects: map[string]aspect{}}
+// resource returns what becomes of a subject, of which a task is the last cause.
+func (p *plan) resource(s subject, by Source) *resource {
+	if p.resources[s] == nil {
+		p.resources[s] = &resource{attributes: map[string]attribute{}}
 	}
-	t := p.things[s]
+	res := p.resources[s]
 	p.touched = append(p.touched, s)
-	if !t.vague {
-		t.Source = by
+	if !res.vague {
+		res.Source = by
 	}
-	return t
+	return res
 }
 
 // doubt notes that a task makes the result unknown.
-func (t *thing) doubt(why string) { t.vague, t.why = true, cmp.Or(t.why, why) }
+func (res *resource) doubt(why string) {
+	res.vague = true
+	res.why = cmp.Or(res.why, why)
+}
 
 // Add takes a task that is planned, waiting or in sync.
 func (c *Check) Add(task program.Planned) {
@@ -130,10 +134,11 @@ func (c *Check) Masked(text string) string {
 
 // Why a task cannot be compared.
 const (
-	whyWaits   = "waits for an earlier change"
-	whyBridged = "runs in Ansible, which does not say what it would do"
-	whySkipped = "is not run in a check"
-	whyUnsure  = "is in sync, unless an earlier change alters that"
+	whyWaits      = "waits for an earlier change"
+	whyBridged    = "runs in Ansible, which does not say what it would do"
+	whySkipped    = "is not run in a check"
+	whyOtherTerms = "describes its change in other terms"
+	whyUnsure     = "is in sync, unless an earlier change alters that"
 )
 
 // Report implements [report.Reporter].
@@ -149,28 +154,28 @@ func (c *Check) Report(e report.Event) {
 	case e.Kind == report.Host, e.Result == report.Failed:
 		p.broken = true
 	case e.Type == report.TypeHandler && (e.Result == report.Planned || e.Result == report.Waiting):
-		t := p.thing(subject{handlerKind, strings.TrimPrefix(by.Task, "handler ")}, by)
-		t.aspects[change] = (aspect{value: "run"})
+		res := p.resource(subject{handlerKind, strings.TrimPrefix(by.Task, "handler ")}, by)
+		res.attributes[change] = attribute{value: "run"}
 		if e.Result == report.Waiting {
-			t.doubt(whyWaits)
+			res.doubt(whyWaits)
 		}
 	case e.Type == report.TypeHandler && e.Result == report.OK && e.Playbook:
-		p.idle[subject{handlerKind, by.Task}] = &thing{Source: by, aspects: map[string]aspect{change: {value: "run"}}}
+		p.idle[subject{handlerKind, by.Task}] = &resource{Source: by, attributes: map[string]attribute{change: {value: "run"}}}
 	}
 	switch {
 	case e.Unchecked: // a command that only reads, which the other side may have run
 		known := false
-		for s, t := range p.things {
-			if s.kind == commandKind && t.Place == e.Place {
-				t.maybe, known = whySkipped, true
+		for s, res := range p.resources {
+			if s.kind == commandKind && res.Place == e.Place {
+				res.maybe, known = whySkipped, true
 			}
 		}
 		if !known {
 			p.addBlind(by, whySkipped)
 		}
 	case e.Bridged && e.Result == report.Planned:
-		t := p.thing(subject{taskKind, by.Task}, by)
-		t.aspects[change], t.why = aspect{value: "run", dialect: "bridge"}, whyBridged
+		res := p.resource(subject{taskKind, by.Task}, by)
+		res.attributes[change], res.why = attribute{value: "run", dialect: "bridge"}, whyBridged
 	case e.Result == report.Waiting && !p.seen[cmp.Or(e.Place, e.Task)]:
 		p.addBlind(by, whyWaits)
 	}
@@ -180,8 +185,8 @@ func (c *Check) Report(e report.Event) {
 func (p *plan) conclude(e report.Event) {
 	p.tick()
 	for _, m := range p.history[p.reported:] {
-		if t := p.things[m.subject]; t != nil && e.Type == report.TypeHandler {
-			t.handled = true
+		if res := p.resources[m.subject]; res != nil && e.Type == report.TypeHandler {
+			res.handled = true
 		}
 	}
 	p.reported = len(p.history)

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/service"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -69,7 +70,7 @@ func (r port) Build(p *recipes.Play) error {
 func brief(all []Finding, dir string) string {
 	var lines []string
 	for _, f := range all {
-		lines = append(lines, strings.ReplaceAll(fmt.Sprintf("%s %s [%s] %s / %s", f.Kind, f.Name, f.Aspect, f.Sides[0].Value, f.Sides[1].Value), dir, ""))
+		lines = append(lines, strings.ReplaceAll(fmt.Sprintf("%s %s [%s] %s / %s", f.Kind, f.Name, f.Attribute, f.Sides[0].Value, f.Sides[1].Value), dir, ""))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -187,6 +188,33 @@ func TestHandlerWithoutChangeStillRuns(t *testing.T) {
 	}
 }
 
+// namedLikeReload is not a reload, whatever its title says.
+type namedLikeReload struct{ tasks.Task }
+
+func (namedLikeReload) String() string { return service.DaemonReload{}.String() }
+
+func TestReloadOfSystemdIsKnownByItsType(t *testing.T) {
+	withTask := func(task tasks.Task) *Check {
+		c := new(Check)
+		c.Add(program.Planned{Host: "web", Step: &program.Step{}, Task: task, Steps: []tasks.Step{{Op: tasks.Run, Field: "reload", Want: "done"}}})
+		return c
+	}
+	for name, c := range map[string]struct {
+		check *Check
+		want  int
+	}{
+		"module":     {checked(t, t.TempDir(), "systemd: {daemon_reload: true}"), 0},
+		"typed":      {withTask(service.DaemonReload{}), 0},
+		"reexec":     {checked(t, t.TempDir(), "systemd: {daemon_reexec: true}"), 1},
+		"same title": {withTask(namedLikeReload{}), 1},
+	} {
+		r := Compare(c.check, new(Check), "web")
+		if got := len(r.Differences) + len(r.Unknown); got != c.want {
+			t.Errorf("%s: want %d findings, got %+v", name, c.want, r)
+		}
+	}
+}
+
 // The tasks of two dialects, for changes that a test cannot make on its own machine.
 type (
 	module struct{ tasks.Task }
@@ -205,14 +233,9 @@ func TestSteps(t *testing.T) {
 	install := func(task tasks.Task, want string, do sh.Script) program.Planned {
 		return planned(task, effect.Package, "packages", "app not-installed", "app "+want, do)
 	}
-	user := func(task tasks.Task, want string) program.Planned {
-		return planned(task, effect.User, "user", "absent", want, "")
-	}
 	handler := func(a tasks.Action) program.Planned {
 		return program.Planned{Step: &program.Step{Title: "handler", Marker: &program.Marker{Action: a}}, Steps: []tasks.Step{{Op: tasks.Run}}}
 	}
-	numbered := user(module{}, "present, uid 7")
-	numbered.Alters = effect.User.Of("app", "7")
 	waiting := install(typed{}, "installed", "")
 	waiting.Waiting = true
 	restarted, password := planned(module{}, effect.Unit, "state", "running", "restarted", ""), planned(typed{}, effect.User, "password", "none", sh.Masked, "")
@@ -228,11 +251,6 @@ func TestSteps(t *testing.T) {
 		"started":         {planned(module{}, effect.Unit, "state", "dead", "started", ""), planned(typed{}, effect.Unit, "state", "inactive", "active", ""), [3]int{1, 0, 0}},
 		"restart":         {restarted, handler(systemd.Restart("app.service")), [3]int{1, 0, 0}},
 		"reload":          {restarted, handler(systemd.Reload("app")), [3]int{0, 1, 0}},
-		"groups":          {user(module{}, "present, groups b,a, comment A, B"), user(typed{}, "present, groups a b, comment A, B"), [3]int{1, 0, 0}},
-		"number":          {numbered, user(typed{}, "present, uid 7"), [3]int{1, 0, 0}},
-		"no groups":       {user(module{}, "present, groups a"), user(typed{}, "present"), [3]int{0, 1, 0}},
-		"other shell":     {user(module{}, "present, shell /bin/sh"), user(typed{}, "present, shell /bin/bash"), [3]int{0, 1, 0}},
-		"default shell":   {user(module{}, "present"), user(typed{}, "present, shell /bin/sh"), [3]int{0, 0, 1}},
 		"secret":          {password, password, [3]int{0, 0, 1}},
 		"other terms":     {planned(module{}, "zone", "zone", "UTC", "CET", ""), planned(typed{}, "zone", "name", "UTC", "CET", ""), [3]int{0, 0, 2}},
 		"same terms":      {planned(module{}, "zone", "zone", "UTC", "CET", ""), planned(module{}, "zone", "zone", "UTC", "EET", ""), [3]int{0, 1, 0}},

@@ -8,20 +8,20 @@ import (
 
 // oneSided judges what only one side changes.
 func (c *comparison) oneSided(s subject, side int) {
-	var things [2]*thing
-	things[side] = c.plans[side].things[s]
-	t, f := things[side], finding(s, "", things)
-	why := cmp.Or(t.why, t.maybe)
+	var resources [2]*resource
+	resources[side] = c.plans[side].resources[s]
+	res, f := resources[side], finding(s, "", resources)
+	why := cmp.Or(res.why, res.maybe)
 	// A task that waits may turn out to be in sync, but a side without any task for its subject lacks it.
-	lacking := why == whyWaits && !t.handled && !c.plans[1-side].concerns(s)
+	lacking := why == whyWaits && !res.handled && !c.plans[1-side].concerns(s)
 	switch cause, excused := c.mayAlsoChange(s, 1-side); {
-	case (t.vague || t.maybe != "") && !lacking:
+	case (res.vague || res.maybe != "") && !lacking:
 		f.Sides[side].Why = why
 	case excused:
 		f.Sides[side].Why, f.Sides[1-side] = why, Side{Source: cause, Why: cause.why}
 	default:
 		f.Sides[side].Why = ""
-		if t.vague {
+		if res.vague {
 			f.Sides[side].Value = "a task that " + why
 		}
 		c.Differences = append(c.Differences, f)
@@ -37,7 +37,7 @@ func (c *comparison) unmatched(f Finding) {
 
 // concerns reports whether the side has any task for a subject, even one that is in sync.
 func (p *plan) concerns(s subject) bool {
-	return p.named[s] || p.things[s] != nil || slices.ContainsFunc(p.trees, func(tree subject) bool { return tree.holds(s) })
+	return p.named[s] || p.resources[s] != nil || slices.ContainsFunc(p.trees, func(tree subject) bool { return tree.holds(s) })
 }
 
 // mayAlsoChange returns a task of one side that may change a subject without naming it. A task
@@ -45,27 +45,27 @@ func (p *plan) concerns(s subject) bool {
 func (c *comparison) mayAlsoChange(s subject, side int) (cause Source, found bool) {
 	p, other := c.plans[side], c.plans[1-side]
 	for _, task := range p.blind {
-		mayNotify := other.things[s].handled
+		mayNotify := other.resources[s].handled
 		if len(p.blindNamed(task.Task)) > len(other.blindNamed(task.Task)) && (mayNotify || c.inPlace(s, 1-side, task.time)) {
 			return task, true
 		}
 	}
-	for _, own := range slices.SortedFunc(maps.Keys(p.things), compareSubjects) {
-		t := p.things[own]
-		cause = t.Source
-		_, whole := t.aspects["type"]
+	for _, own := range slices.SortedFunc(maps.Keys(p.resources), compareSubjects) {
+		res := p.resources[own]
+		cause = res.Source
+		_, whole := res.attributes["type"]
 		inPlace := func() bool {
 			return slices.ContainsFunc(p.history, func(m moment) bool { return m.subject == own && c.inPlace(s, 1-side, m.time) })
 		}
 		switch {
-		case own.holds(s) && t.vague && slices.Contains(p.trees, own):
-		case s.holds(own) && t.vague && other.things[own] != nil && !other.things[own].vague: // it may create its parents
-		case other.things[own] != nil:
+		case own.holds(s) && res.vague && slices.Contains(p.trees, own):
+		case s.holds(own) && res.vague && other.resources[own] != nil && !other.resources[own].vague: // it may create its parents
+		case other.resources[own] != nil:
 			continue
-		case (own.holds(s) || s.holds(own)) && (t.vague || !whole):
-		case s.kind == handlerKind && t.vague: // it may notify that
+		case (own.holds(s) || s.holds(own)) && (res.vague || !whole):
+		case s.kind == handlerKind && res.vague: // it may notify that
 		case (own.kind == taskKind || s.kind == taskKind) && s.kind != handlerKind && own.kind != handlerKind &&
-			!maps.Equal(t.dialects(), other.things[s].dialects()) && inPlace():
+			!maps.Equal(res.dialects(), other.resources[s].dialects()) && inPlace():
 		default:
 			continue
 		}
@@ -75,9 +75,9 @@ func (c *comparison) mayAlsoChange(s subject, side int) (cause Source, found boo
 	return Source{}, false
 }
 
-func (t *thing) dialects() map[string]bool {
+func (res *resource) dialects() map[string]bool {
 	all := map[string]bool{}
-	for _, a := range t.aspects {
+	for _, a := range res.attributes {
 		all[a.dialect] = true
 	}
 	return all
@@ -87,10 +87,10 @@ func (t *thing) dialects() map[string]bool {
 func (c *comparison) unsteadyTasks() {
 	for side, p := range c.plans {
 		for _, s := range slices.SortedFunc(maps.Keys(p.unsteady), compareSubjects) {
-			if p.things[s] == nil && !c.plans[1-side].concerns(s) {
-				var things [2]*thing
-				things[side] = p.unsteady[s]
-				f := finding(s, "", things)
+			if p.resources[s] == nil && !c.plans[1-side].concerns(s) {
+				var resources [2]*resource
+				resources[side] = p.unsteady[s]
+				f := finding(s, "", resources)
 				f.Sides[side].Why = whyUnsure
 				c.unmatched(f)
 			}
