@@ -197,6 +197,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return Result{}, j.request.abort(err)
 	}
 	defer j.book.Values().Rest()
+	saved := made.Tasks
 	result, err := j.review(ctx, out, func() (s checked) {
 		ctx, s = j.verify(ctx, made, out)
 		made.Tasks = s.tasks // the same, and with what older plans lack
@@ -205,7 +206,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if err != nil {
 		return result, err
 	}
-	return j.runPlan(ctx, made, out)
+	return j.runPlan(ctx, made, saved, out)
 }
 
 func (j *Job) readyToApply(ctx context.Context) error {

@@ -84,6 +84,10 @@ type Options struct {
 	// host is left half done. It is not asked about a plan that is out of date from the start.
 	BeyondPlan func(ctx context.Context, surprise *plan.StaleError) bool
 
+	// StrictPlan treats every change that the plan does not show as such a difference. By default, a task
+	// that was waiting or provisional makes the change that it needs, which a warning then lists.
+	StrictPlan bool
+
 	// Signers and HostKeys replace key files and known_hosts; see [sshx.Dialer].
 	Signers  func(context.Context, inventory.Host) ([]ssh.Signer, error)
 	HostKeys func(context.Context, inventory.Host) ([]ssh.PublicKey, error)

@@ -95,15 +95,22 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 }
 
 // runPlan applies a plan that the hosts have just been compared with. Before the summary, it lists
-// what went beyond the plan and, if the run has succeeded, the planned tasks that got no result.
-func (j *Job) runPlan(ctx context.Context, made plan.Plan, out report.Reporter) (Result, error) {
+// what went beyond the plan or its review and, if the run has succeeded, the planned tasks that got no
+// result. Saved are the tasks as they were reviewed.
+func (j *Job) runPlan(ctx context.Context, made plan.Plan, saved []plan.Task, out report.Reporter) (Result, error) {
 	tracker := reach.New(made.Tasks)
-	gate := surprise.NewGate(ctx, made, j.request.options.BeyondPlan, j.request.options.audience())
+	gate := surprise.NewGate(ctx, made, surprise.Options{
+		Reviewed: surprise.Reviewed(made.Tasks, saved),
+		Strict:   j.request.options.StrictPlan,
+		Ask:      j.request.options.BeyondPlan,
+		Audience: j.request.options.audience(),
+	})
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
 	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: gate.Approve}
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		tracker.Report(e)
+		gate.Report(e)
 		if e.Kind != report.Done {
 			out.Report(e)
 			return
@@ -114,7 +121,11 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, out report.Reporter) 
 				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(name)})
 			}
 		}
-		var beyond, missed []taskNote
+		var unreviewed, beyond, missed []taskNote
+		for _, s := range gate.Unreviewed() {
+			unreviewed = append(unreviewed, taskNote{s.Task, s.Lines})
+		}
+		warn(warning.UnreviewedChange, unreviewed, "%s made a change on %s that the plan did not show: %s")
 		for _, s := range gate.Accepted() {
 			beyond = append(beyond, taskNote{s.Task, s.Lines})
 		}

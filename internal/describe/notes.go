@@ -18,6 +18,12 @@ type Notes struct {
 	unrun             bool // it has left out a command that does not count as a change
 }
 
+// IsProvisional reports whether a task of a check has a result that an earlier change may alter. One that
+// waits has no result yet.
+func IsProvisional(e report.Event) bool {
+	return e.Provisional && (e.Result == report.OK || e.Result == report.Planned || e.Result == report.Rescued)
+}
+
 // Add takes note of an event.
 func (n *Notes) Add(e report.Event) {
 	runs := func(s report.Step) bool { return s.Op == tasks.Run && s.Field == "command" }

@@ -29,6 +29,9 @@ func VerdictOf(s *report.Summary) Verdict {
 		all.OK, all.Changed, all.Planned, all.Waiting = all.OK+c.OK, all.Changed+c.Changed, all.Planned+c.Planned, all.Waiting+c.Waiting
 		all.Failed, all.Rescued, all.Skipped = all.Failed+c.Failed, all.Rescued+c.Rescued, all.Skipped+c.Skipped
 		all.Unchecked += c.Unchecked
+		all.Harmless += c.Harmless
+		all.Provisional += c.Provisional
+		all.Accepted += c.Accepted
 		switch {
 		case c.Failed > 0, c.BecomeFailed:
 			failing++
@@ -55,6 +58,10 @@ func VerdictOf(s *report.Summary) Verdict {
 		add(all.Unchecked, "task", "not checked")
 	}
 	add(all.Rescued, "failure", "rescued")
+	add(all.Provisional, "result", "provisional")
+	counts := strings.Join(words, ", ")
+	add(all.Accepted, "finding", "accepted")
+	findings := all.Planned + all.Waiting + all.Unchecked - all.Harmless
 
 	text := strings.Join(words, ", ")
 	switch quiet := all.Changed+all.Planned+all.Waiting == 0; {
@@ -63,6 +70,8 @@ func VerdictOf(s *report.Summary) Verdict {
 	case broken && failing+held+away == 0:
 		text = strings.TrimSuffix("Stopped by an error: "+text, ": ")
 	case broken:
+	case all.Accepted > 0 && all.Accepted == findings && held+away == 0:
+		text = "Only accepted findings: " + counts
 	case inconclusive(s):
 		text = "Could not tell whether anything would change: " + text
 	case quiet && s.ReadOnly:

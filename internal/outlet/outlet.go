@@ -90,7 +90,8 @@ func (p Policy) Message(s string) string { return p.hide(s, redact.Message) }
 // Warning is like Message for a warning of some name. One about a change beyond a plan ends with the lines
 // that differ, which are a diff.
 func (p Policy) Warning(text, name string) string {
-	if name == string(warning.BeyondPlan) && !p.Diffs && !p.Verbatim {
+	hasLines := name == string(warning.BeyondPlan) || name == string(warning.UnreviewedChange)
+	if hasLines && !p.Diffs && !p.Verbatim {
 		text, _, _ = strings.Cut(text, "; planned: ")
 		text, _, _ = strings.Cut(text, "; needed: ")
 	}

@@ -77,7 +77,9 @@ const (
 	UnkilledScript       Name = "unkilled-script"
 	UnreachableAccount   Name = "unreachable-account"
 	UnreachedTask        Name = "unreached-task"
+	UnreviewedChange     Name = "unreviewed-change"
 	UnselectedResult     Name = "unselected-result"
+	UnusedAcceptance     Name = "unused-acceptance"
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
 	UnwritableState      Name = "unwritable-state"
@@ -94,7 +96,7 @@ func Names() []Name {
 		NoMatch, NoStandby, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
-		UnselectedResult, UnusedCASetting, UnusedVariable, UnwritableState, WorkerLost,
+		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, WorkerLost,
 	}
 }
 

@@ -34,7 +34,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 		now := of(planned)
 		now.Task = names.of(now)
 		then := all[now.key()]
-		exact := slices.DeleteFunc(slices.Clone(then), func(t *Task) bool { return t.ID != now.ID })
+		exact := withID(then, now.ID)
 		switch {
 		case len(exact) > 0:
 			then = exact
@@ -44,12 +44,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 			return &StaleError{Differences: []Difference{{nil, &now}}, Underway: true}
 		}
 		for _, t := range then {
-			now := now
-			// The plan has this change under another result: it has changed_when: false, or its failure was rescued.
-			if (t.Result == report.OK || t.Result == report.Rescued) && t.Digest != "" {
-				now.Result = t.Result
-			}
-			if t.Result == report.Waiting || t.Provisional || t.Ran || t.same(now) || t.moved(t.alike(now)) {
+			if t.Result == report.Waiting || t.Provisional || t.shows(now) {
 				return nil
 			}
 		}

@@ -18,6 +18,8 @@ func (d Difference) lines() []string {
 	switch {
 	case d.Then == nil:
 		then = []string{"no such task"}
+	case d.Then.Result == report.Waiting && len(d.Then.Steps) == 0:
+		then = []string{"not known, as the task was waiting"}
 	case d.Then.Digest == "" && len(d.Then.Steps) == 0:
 		then = []string{"no change"}
 	}

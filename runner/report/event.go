@@ -81,6 +81,10 @@ type Event struct {
 	// no bearing on [Summary.Drift]. A strict check never sets it.
 	Harmless bool
 
+	// Accepted is set by the command line for a finding of a check that the project has accepted. It is
+	// the reason that the project gives.
+	Accepted string
+
 	// Leftover is set in Task events of a handler, or of a task with IfChanged, that runs only because an
 	// earlier run has left it pending.
 	Leftover *Leftover
@@ -187,6 +191,9 @@ type Counts struct {
 	Inapplicable int // the tasks with a [Skip] event; Skipped does not include them
 
 	BecomeFailed bool // it is Unreachable because sudo, su or doas has refused
+
+	Provisional int // the tasks among OK, Planned and Rescued whose result an earlier change may alter
+	Accepted    int // the tasks among Planned, Waiting and Unchecked that have [Event.Accepted]
 }
 
 // Reporter receives the events of a run, one at a time and in order.

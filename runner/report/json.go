@@ -104,6 +104,8 @@ type task struct {
 	Unchecked   bool `json:"unchecked,omitempty"`
 	Harmless    bool `json:"harmless,omitempty"`
 
+	Accepted string `json:"accepted,omitempty"`
+
 	Cause     string     `json:"cause,omitempty"`
 	Command   *command   `json:"command,omitempty"`
 	Condition *condition `json:"condition,omitempty"`
@@ -177,6 +179,7 @@ func newTask(e Event) task {
 		Cause: cause(f), Command: (*command)(f.Command), Condition: newCondition(f.Condition), Quote: (*quote)(f.Quote), YAML: e.YAML,
 	}
 	t.Place, t.Role, t.Leftover = e.Place, e.Role, e.Leftover
+	t.Accepted = e.Accepted
 	if e.Tries > 1 {
 		t.Tries = e.Tries
 	}
@@ -267,6 +270,9 @@ type counts struct {
 	Inapplicable int `json:"inapplicable,omitempty"`
 
 	BecomeFailed bool `json:"become_failed,omitempty"`
+
+	Provisional int `json:"provisional,omitempty"`
+	Accepted    int `json:"accepted,omitempty"`
 }
 
 func newSummary(e Event) summary {

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -18,39 +17,79 @@ import (
 // Surprise is a change that went beyond the plan.
 type Surprise struct {
 	Task  plan.Task
-	Lines string // those that differ, on one line
+	Lines string // how it differs, on one line
+}
+
+// Options say what a [Gate] lets through.
+type Options struct {
+	Reviewed []plan.Task // see [Reviewed]
+
+	Strict   bool                                         // runner.Options.StrictPlan
+	Ask      func(context.Context, *plan.StaleError) bool // runner.Options.BeyondPlan; may be nil
+	Audience fault.Audience
 }
 
 // Gate approves the changes of one run. It is safe for concurrent use.
 type Gate struct {
 	planned  func(report.Event) error
+	review   func(report.Event) (d plan.Difference, shown bool)
+	strict   bool
 	ask      func(*plan.StaleError) bool
 	audience fault.Audience
 
 	mu       sync.Mutex // also held while a person decides
 	known    map[change]bool
 	accepted []Surprise
+
+	// These have their own lock, so that other hosts can go on while a person decides.
+	approvals struct {
+		sync.Mutex
+		last       map[place]approval
+		unreviewed []Surprise
+	}
 }
 
 // change identifies what was accepted, so that another try of it raises no new question.
 type change struct{ host, stage, id, task, digest string }
 
-// NewGate returns the gate for a plan. Ask is runner.Options.BeyondPlan, and may be nil.
-func NewGate(ctx context.Context, p plan.Plan, ask func(context.Context, *plan.StaleError) bool, a fault.Audience) *Gate {
-	return &Gate{
-		planned: p.Approver(), audience: a, known: map[change]bool{},
-		ask: func(e *plan.StaleError) bool { return ask != nil && ctx.Err() == nil && ask(ctx, e) },
+// NewGate returns the gate for a plan.
+func NewGate(ctx context.Context, p plan.Plan, o Options) *Gate {
+	g := &Gate{
+		planned: p.Approver(), review: plan.Plan{Tasks: o.Reviewed}.Reviewer(),
+		strict: o.Strict, audience: o.Audience, known: map[change]bool{},
+		ask: func(e *plan.StaleError) bool { return o.Ask != nil && ctx.Err() == nil && o.Ask(ctx, e) },
 	}
+	g.approvals.last = map[place]approval{}
+	return g
 }
 
-// Approve returns nil for a change that the plan has, or that is accepted now. It asks only about a host's
+// Approve returns nil for a change that the plan allows, or that is accepted now. It asks only about a host's
 // next change: a later one may look different once those before it are made.
+//
+// A step that leaves the host as it is, such as a wait, is Harmless. It needs no review.
 func (g *Gate) Approve(e report.Event, next bool) error {
+	var a approval
+	a.Difference, a.shown = g.review(e)
+	a.shown = a.shown || e.Harmless
 	err := g.planned(e)
-	stale, ok := errors.AsType[*plan.StaleError](err)
-	if !ok || !next {
+	if err == nil && g.strict && !a.shown {
+		err = refusalOf(a.Difference)
+	}
+	if stale, ok := errors.AsType[*plan.StaleError](err); ok && next {
+		err = g.consent(e, stale)
+		a.consented = true
+	}
+	if err != nil {
 		return err
 	}
+	g.approvals.Lock()
+	defer g.approvals.Unlock()
+	g.approvals.last[placeOf(e)] = a
+	return nil
+}
+
+// consent returns nil if the change is accepted, now or for an earlier try.
+func (g *Gate) consent(e report.Event, stale *plan.StaleError) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	c := change{e.Host, e.Stage, e.ID, e.Task, e.Digest}
@@ -58,11 +97,10 @@ func (g *Gate) Approve(e report.Event, next bool) error {
 		return nil
 	}
 	if !g.ask(stale) {
-		return refusal{stale, g.audience}
+		return refusal{stale, g.audience, g.strict}
 	}
 	g.known[c] = true
-	_, lines, _ := strings.Cut(stale.Error(), "\n")
-	g.accepted = append(g.accepted, Surprise{*stale.Differences[0].Now, strings.ReplaceAll(lines, "\n", "; ")})
+	g.accepted = append(g.accepted, Surprise{*stale.Differences[0].Now, linesOf(stale)})
 	return nil
 }
 
@@ -77,12 +115,18 @@ func (g *Gate) Accepted() []Surprise {
 type refusal struct {
 	error
 	audience fault.Audience
+	strict   bool
 }
 
 func (r refusal) Unwrap() error { return r.error }
 
 func (r refusal) Hint() string {
+	if r.strict {
+		return r.audience.Setting(
+			"--strict-plan allows only the changes that the plan shows",
+			"Options.StrictPlan allows only the changes that the plan shows")
+	}
 	return r.audience.Setting(
-		"to finish, apply without the plan; next time, --finish goes on after such a difference",
-		"to finish, call Job.Apply; Options.BeyondPlan lets a run go on after such a difference")
+		"next time, --finish goes on after such a difference",
+		"Options.BeyondPlan lets a run go on after such a difference")
 }

@@ -64,6 +64,7 @@ type Reporter struct {
 	problems    describe.Problems
 	unannounced []unannounced
 	notes       describe.Notes
+	unlisted    unlisted
 
 	// Already printed.
 	warnings   describe.Warnings

@@ -53,6 +53,7 @@ func (r *Reporter) totals(s *report.Summary) (all []total) {
 			continue
 		}
 		c.Trips = 0
+		c.Provisional, c.Accepted = 0, 0 // only the verdict counts those
 		same[c] = append(same[c], host)
 	}
 	for c, hosts := range same {
@@ -76,7 +77,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 			cells = append(cells, r.styles.quiet.Render(string(result)+"=0"))
 		}
 	}
-	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked, Harmless: c.Harmless, Inapplicable: c.Inapplicable}
+	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked, Harmless: c.Harmless, Inapplicable: c.Inapplicable, Provisional: c.Provisional, Accepted: c.Accepted}
 	add(report.OK, c.OK, false)
 	add(report.Changed, c.Changed, inSync && !check)
 	add(report.Planned, c.Planned, inSync && check)

@@ -41,6 +41,12 @@ func (r *Reporter) summary(e report.Event) string {
 	if e.Ran {
 		text += " (ran)"
 	}
+	if describe.IsProvisional(e) {
+		text += " (provisional)"
+	}
+	if e.Accepted != "" {
+		text += " (accepted: " + e.Accepted + ")"
+	}
 	if e.Tries > 1 {
 		text += fmt.Sprintf(" (%d tries)", e.Tries)
 	}

@@ -16,6 +16,9 @@ func (r *Reporter) task(e report.Event) string { return r.tasks(e, nil) }
 // tasks is like task for a result that stands for the named tasks.
 func (r *Reporter) tasks(e report.Event, names []string) string {
 	if routine(e) && !r.options.Verbose {
+		if describe.IsProvisional(e) {
+			r.unlisted.add(e.Title())
+		}
 		if describe.EndsUpdate(e) && len(e.Steps) > 0 { // see rolled
 			return r.rows(r.folder.takeHost(e.Host))
 		}

@@ -1,6 +1,9 @@
 package human
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -9,6 +12,35 @@ import (
 func (r *Reporter) remarks(s *report.Summary) (text string) {
 	for _, note := range r.notes.Remarks(s) {
 		text += r.paragraph("", "  ", r.styles.quiet, note)
+	}
+	if titles := r.unlisted.String(); titles != "" {
+		text += r.paragraph("", "  ", r.styles.quiet, "In sync now, but provisional: "+titles)
+	}
+	return text
+}
+
+// unlisted are the provisional tasks that have no line of their own, because they are in sync.
+type unlisted struct {
+	titles []string
+	seen   map[string]bool
+}
+
+func (u *unlisted) add(title string) {
+	if u.seen == nil {
+		u.seen = map[string]bool{}
+	}
+	if !u.seen[title] {
+		u.seen[title] = true
+		u.titles = append(u.titles, title)
+	}
+}
+
+// String names the first of the tasks, and counts the others.
+func (u *unlisted) String() string {
+	const most = 8
+	text := describe.Line(strings.Join(u.titles[:min(most, len(u.titles))], "; "))
+	if more := len(u.titles) - most; more > 0 {
+		text += fmt.Sprintf("; and %d more, which -v shows", more)
 	}
 	return text
 }

@@ -18,7 +18,7 @@ type waiting struct {
 
 // hold adds a waiting task to its host's series, and reports whether it did.
 func (r *Reporter) hold(e report.Event) bool {
-	if e.Kind != report.Task || e.Result != report.Waiting || len(e.Steps) > 0 || r.options.Verbose || r.urgent {
+	if e.Kind != report.Task || !onlyWaits(e) || r.options.Verbose || r.urgent {
 		return false
 	}
 	if i := r.held(e.Host); i >= 0 {
@@ -27,6 +27,11 @@ func (r *Reporter) hold(e report.Event) bool {
 	}
 	r.waiting = append(r.waiting, waiting{e, []string{e.Title()}, time.Now()})
 	return true
+}
+
+// onlyWaits reports whether there is no more to say about a task than why it waits.
+func onlyWaits(e report.Event) bool {
+	return e.Result == report.Waiting && len(e.Steps) == 0 && e.Accepted == ""
 }
 
 // held returns the index of the host's waiting tasks, or -1.
@@ -66,7 +71,7 @@ func (r *Reporter) releaseAll() string {
 
 // includes reports whether the event's task waits for the same reason.
 func (w waiting) includes(e report.Event) bool {
-	return e.Result == report.Waiting && len(e.Steps) == 0 && e.Err != nil && w.first.Err != nil && e.Err.Error() == w.first.Err.Error()
+	return onlyWaits(e) && e.Err != nil && w.first.Err != nil && e.Err.Error() == w.first.Err.Error()
 }
 
 // waits reports the tasks as one result.

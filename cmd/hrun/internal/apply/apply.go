@@ -30,6 +30,7 @@ type applyFlags struct {
 	check, diff      bool
 	checkCommands    bool
 	exitCode         flags.ExitCode
+	accept           string // the file of accepted findings
 	assertIdempotent bool
 	listHosts        bool
 	listTasks        bool
@@ -37,6 +38,7 @@ type applyFlags struct {
 	yes              bool
 	unsigned         bool
 	finish           bool
+	strictPlan       bool
 	lockWait         time.Duration
 	retries          flags.Retries
 	taskTimeout      time.Duration
@@ -68,9 +70,10 @@ func command(compiles bool, f *applyFlags) *cobra.Command {
 Given a file from "hrun plan -o", apply runs that plan with its original
 inventory and parameters. It checks all hosts first, and changes nothing if
 any has drifted. Waiting and provisional tasks may make any change that they
-need. If another task differs later, apply shows how, and asks whether to
-finish. Without a terminal or --finish, the host stops half done, and apply
-prints a command that finishes the work.
+need, and apply lists those afterwards; with --strict-plan it asks first. If
+another task differs later, apply shows how, and asks whether to finish.
+Without a terminal or --finish, the host stops half done, and apply says what
+is left and how to finish it.
 
 Plans are signed with the inventory's secret "plan-key", and rejected if
 they were altered. Pass -i if the inventory has moved. If the secret does
@@ -101,6 +104,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVarP(&f.check, "check", "C", false, "print what would change, without changing anything")
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs")
 	f.exitCode.Register(cmd, "with --check, ")
+	addAccept(cmd, f, "with --check, ")
 	fs.BoolVar(&f.assertIdempotent, "assert-idempotent", false, "exit 3 if a second run would change something")
 	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
 	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
@@ -113,6 +117,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
 	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
 	fs.BoolVar(&f.finish, "finish", false, "if a task differs from the saved plan once the run is underway, make its change anyway and list it")
+	fs.BoolVar(&f.strictPlan, "strict-plan", false, "ask before any change that the saved plan does not show, even of a waiting or provisional task; without a terminal, refuse it")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
 	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
@@ -126,11 +131,19 @@ not exist, pass -i and repeat each -e.
 	return cmd
 }
 
+// addAccept adds --accept. When starts its help.
+func addAccept(cmd *cobra.Command, f *applyFlags, when string) {
+	cmd.Flags().StringVar(&f.accept, "accept", "", when+"keep the known findings that this YAML `file` lists from affecting the exit code")
+	_ = cmd.MarkFlagFilename("accept", "yml", "yaml")
+}
+
 // validate returns an error for conflicting or out-of-range flags.
 func (f *applyFlags) validate() error {
 	switch {
 	case f.check && f.assertIdempotent:
 		return cmderr.Usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
+	case f.finish && f.strictPlan:
+		return cmderr.Usagef("choose one of --finish and --strict-plan")
 	case f.listHosts && f.listTasks:
 		return cmderr.Usagef("choose one of --list-hosts and --list-tasks")
 	case f.listTags && (f.listHosts || f.listTasks || f.output.JSON()):
@@ -141,6 +154,8 @@ func (f *applyFlags) validate() error {
 		return cmderr.Usagef("%s requires --check; use --assert-idempotent to test a run that makes changes", f.exitCode.Given())
 	case f.exitCode.Strict && !f.check:
 		return cmderr.Usagef("--strict-check requires --check")
+	case f.accept != "" && !f.check:
+		return cmderr.Usagef("--accept requires --check")
 	case f.checkCommands && !f.check && !f.assertIdempotent:
 		return cmderr.Usagef("--check-commands requires --check or --assert-idempotent")
 	case f.output.JSON() && (f.listHosts || f.listTasks):
@@ -166,6 +181,9 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	}
 	if f.finish {
 		return cmderr.Usagef("--finish requires a plan file, and %s is not one", names[0])
+	}
+	if f.strictPlan {
+		return cmderr.Usagef("--strict-plan requires a plan file, and %s is not one", names[0])
 	}
 	if err := in.SwitchProgram(ctx, names); err != nil {
 		return err
@@ -208,7 +226,7 @@ func (w *work) run(ctx context.Context, f *applyFlags) (err error) {
 	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
 		_, err = w.Apply(ctx)
 	case f.check:
-		result, err = w.Check(ctx, w.out)
+		result, err = w.Check(ctx, w.accepted.Before(w.out))
 	case f.assertIdempotent:
 		result, err = applyAndCheck(ctx, w.Job, w.out)
 	default:
@@ -220,5 +238,5 @@ func (w *work) run(ctx context.Context, f *applyFlags) (err error) {
 	if hosts := result.Pending(); hosts != nil && f.assertIdempotent {
 		return &cmderr.PendingError{Hosts: hosts, Second: true}
 	}
-	return f.exitCode.Err(result)
+	return f.exitCode.Err(w.accepted.Without(result))
 }

@@ -67,6 +67,9 @@ func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err 
 			return err
 		}
 	}
+	if f.accept != "" { // its host patterns need the inventory
+		in.Warn("--accept has no effect after attaching, so every finding counts for the exit code")
+	}
 	result, err := runner.New(nil, runner.Options{Reporter: out}).Apply(ctx)
 	if err == nil {
 		err = f.exitCode.Err(result)

@@ -63,6 +63,7 @@ are saved, encrypted, and apply repeats them.
 	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
 	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
 	f.exitCode.Register(cmd, "")
+	addAccept(cmd, &f, "")
 	addPlaybookFlags(cmd, &f)
 	addFilter(cmd, &f.filter)
 	f.connection.Register(cmd)
@@ -97,11 +98,11 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		return w.run(ctx, f)
 	}
 	w.draft = nil // the job builds its play again, and both may be large
-	saved, result, err := w.Plan(ctx, w.out)
+	saved, result, err := w.Plan(ctx, w.accepted.Before(w.out))
 	if err = errors.Join(err, w.out.Close()); err != nil {
 		return err
 	}
-	err = f.exitCode.Err(result)
+	err = f.exitCode.Err(w.accepted.Without(result))
 	saved.Hrun, saved.Recipes = gotool.Version(), savedNames(in.Config.Catalog, names, f.inventory.Files)
 	saved.Limit, saved.Verbosity = limitOf(w, f.limit), f.output.Verbosity()
 	var failed error

@@ -89,7 +89,7 @@ var withPlan = []string{
 	"output", "verbose", "no-color", "diff", "report", "slowest",
 	"extra-vars", // those that the plan withholds or already has
 	"inventory",  // it may have moved
-	"unsigned", "finish",
+	"unsigned", "finish", "strict-plan",
 	"connection", "flush-cache", "force-handlers", "legacy-values", "list-differences", // a plan that they alter is stale
 }
 

@@ -75,7 +75,7 @@ func repeatedFlags(given *pflag.FlagSet, moves bool) (args []string) {
 		}
 		for _, value := range values {
 			switch flag.Name {
-			case "inventory", "extra-vars", "verbose", "unsigned", "finish", "report":
+			case "inventory", "extra-vars", "verbose", "unsigned", "finish", "strict-plan", "report":
 				return
 			case "become-password-file", "private-key", "ssh-config", "vault-password-file":
 				value = absoluteIf(moves, value)

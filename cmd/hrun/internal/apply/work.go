@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/accept"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
@@ -25,6 +26,7 @@ type work struct {
 	inv         *inventory.Inventory
 	recipes     []recipes.Recipe
 	out         *output.Display
+	accepted    *accept.Findings // nil without --accept
 }
 
 // prepare reads the inventory and builds the recipes. A preview stores no secret.
@@ -47,11 +49,18 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		return nil, cmderr.Usagef("workers cannot prompt for a vault password; use --vault-password-file, with a file that each worker has")
 	}
 	w := &work{inv: inv, names: compiled, out: newDisplay(in, f.check)}
+	if f.accept != "" && remote.WorkerOf(ctx) == nil { // the client decides the exit code
+		w.accepted, err = accept.Read(ctx, f.accept, inv)
+		if err != nil {
+			return nil, err
+		}
+	}
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
 	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, confirm(in, w.out)
 	o.StrictCheck = f.exitCode.Strict
 	o.BeyondPlan = beyondPlan(in, f, w.out)
+	o.StrictPlan = f.strictPlan
 	o = in.Config.Adjust(o)
 	all, err := w.decode(ctx, in, f, names, o.Limit)
 	if err != nil {

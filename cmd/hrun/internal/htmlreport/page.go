@@ -22,6 +22,7 @@ type page struct {
 	Rankings      []describe.Ranking
 	Sections      []section
 	Timeline      timeline
+	LastSections  []section
 }
 
 // tone is the color of a result, and what the filter selects it by.
@@ -105,7 +106,8 @@ func (p problem) Fields() (all []describe.Field) {
 }
 
 func newPage(run *record.Run) page {
-	p := page{Run: run, Notes: run.Caveats(), Sections: sections(run), Timeline: newTimeline(run), Rankings: describe.Rankings(run.Slowest)}
+	p := page{Run: run, Notes: run.Caveats(), Timeline: newTimeline(run), Rankings: describe.Rankings(run.Slowest)}
+	p.Sections, p.LastSections = sections(run)
 	p.Verdict, p.Size = run.Verdict()
 	switch run.Result() {
 	case "ok":

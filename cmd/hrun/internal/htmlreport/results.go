@@ -44,25 +44,33 @@ type variant struct {
 // Hosts abbreviates the names of the hosts.
 func (v *variant) Hosts() string { return describe.Hosts(v.hosts) }
 
-func sections(run *record.Run) []section {
-	all := []section{{Title: "Started, without a result"}, {Title: "Output"}, {Title: "Changes"}, {Title: "Findings"}, {Title: "Skipped"}}
+// sections returns the cards that a reader needs first, and those that follow the timelines.
+func sections(run *record.Run) (first, last []section) {
+	started := section{Title: "Started, without a result"}
+	output := section{Title: "Output"}
+	changes := section{Title: "Changes"}
+	findings := section{Title: "Findings"}
+	provisional := section{Title: "In sync now, but provisional"}
+	skips := section{Title: "Skipped"}
 	if run.Check {
-		all[2].Title = "Planned changes"
+		changes.Title = "Planned changes"
 	}
 	cards, keys := map[[3]string]*card{}, map[int]string{}
 	for _, e := range slices.Concat(run.Unfinished, run.Entries) {
 		var in *section
 		switch t := toneOf(e); {
 		case t == unknown:
-			in = &all[0]
+			in = &started
 		case e.Kind == record.Exec:
-			in = &all[1]
+			in = &output
 		case t == changed || t == planned:
-			in = &all[2]
+			in = &changes
 		case t == unchanged && (e.Found != "" || e.Leftover != nil || e.Command != nil):
-			in = &all[3]
+			in = &findings
+		case describe.IsProvisional(e.Event):
+			in = &provisional
 		case e.Kind == report.Skip:
-			in = &all[4]
+			in = &skips
 		default:
 			continue
 		}
@@ -72,11 +80,15 @@ func sections(run *record.Run) []section {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
+			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, e.Accepted, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
-	slices.SortStableFunc(all[1].Cards, func(a, b *card) int { return slices.Index(tones(), a.Tone) - slices.Index(tones(), b.Tone) })
+	slices.SortStableFunc(output.Cards, func(a, b *card) int { return slices.Index(tones(), a.Tone) - slices.Index(tones(), b.Tone) })
+	return withCards(started, output, changes, findings), withCards(provisional, skips)
+}
+
+func withCards(all ...section) []section {
 	return slices.DeleteFunc(all, func(s section) bool { return s.Cards == nil })
 }
 
@@ -109,6 +121,9 @@ func newVariant(e record.Entry) *variant {
 		v.Stdout, e.Found = strings.TrimRight(e.YAML, "\n"), ""
 	}
 	v.Notes = describe.Paths(e.Event)
+	if e.Accepted != "" {
+		v.Notes = append(v.Notes, "accepted: "+e.Accepted)
+	}
 	words := describe.Changes(e.Event)
 	for _, s := range e.Steps {
 		switch diff := s.Diff(); {
@@ -129,6 +144,9 @@ func newVariant(e record.Entry) *variant {
 func label(e record.Entry) string {
 	if e.Kind == record.Exec && e.Err == nil {
 		return fmt.Sprintf("exit %d", e.Status)
+	}
+	if describe.IsProvisional(e.Event) {
+		return string(e.Result) + ", provisional"
 	}
 	return string(cmp.Or(e.Result, report.Result("started")))
 }

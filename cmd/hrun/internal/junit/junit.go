@@ -100,6 +100,9 @@ func newCase(e record.Entry) testCase {
 		c.Name, c.Class, c.Error = "connection", text(e.Host), problem
 	case e.Result == report.Failed:
 		c.Failure = problem
+	case e.Accepted != "":
+		problem.Message = text("accepted: " + e.Accepted)
+		c.Skipped = problem
 	case e.Result == report.Planned:
 		c.pending = problem
 	case e.Harmless:

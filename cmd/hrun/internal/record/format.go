@@ -74,6 +74,7 @@ type event struct {
 	Ran         bool          `json:"ran,omitempty"`
 	Unchecked   bool          `json:"unchecked,omitempty"`
 	Harmless    bool          `json:"harmless,omitempty"`
+	Accepted    string        `json:"accepted,omitempty"`
 	Locked      bool          `json:"locked,omitempty"`
 	Warning     string        `json:"warning,omitempty"`
 	WarningName string        `json:"warning_name,omitempty"`
@@ -180,6 +181,9 @@ type counts struct {
 	Inapplicable int `json:"inapplicable,omitempty"`
 
 	BecomeFailed bool `json:"become_failed,omitempty"`
+
+	Provisional int `json:"provisional,omitempty"`
+	Accepted    int `json:"accepted,omitempty"`
 }
 
 // tally counts the results of a task that are not kept one by one.
@@ -201,7 +205,7 @@ func store(e Entry) event {
 		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked, Harmless: e.Harmless,
-		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML,
+		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML, Accepted: e.Accepted,
 	}
 	if c := e.Condition; c != nil {
 		s.Condition = &condition{Keyword: c.Keyword, Text: c.Text}
@@ -225,7 +229,7 @@ func (s event) load() Entry {
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
 		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked, Harmless: s.Harmless,
-		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML,
+		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML, Accepted: s.Accepted,
 	}}
 	if c := s.Condition; c != nil {
 		e.Condition = &report.Condition{Keyword: c.Keyword, Text: c.Text}

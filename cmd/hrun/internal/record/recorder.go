@@ -162,6 +162,7 @@ func (r *Recorder) add(e Entry) {
 		t.Periods.add(periodOf(e.Event, at, began, ran))
 		switch {
 		case ran, e.Unchecked, e.Leftover != nil, e.Command != nil:
+		case describe.IsProvisional(e.Event) && r.seen < maxSeen/2: // it must not crowd out a change
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -21,7 +22,7 @@ type Run struct {
 	Elapsed time.Duration // until the end, or else the last entry
 
 	Hosts   []Host
-	Entries []Entry // in order, without tasks that were in sync, or skipped after a failure
+	Entries []Entry // in order, without tasks that were certainly in sync, or skipped after a failure
 	Tasks   []Task  // in order of their first result; only if the run has ended
 	Omitted int     // entries for which the record had no room
 
@@ -183,6 +184,12 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 	h.To = e.Time
 	if h.From.IsZero() {
 		h.From = e.Began
+	}
+	if describe.IsProvisional(e.Event) {
+		h.Counts.Provisional++
+	}
+	if e.Accepted != "" {
+		h.Counts.Accepted++
 	}
 	switch c := &h.Counts; e.Result {
 	case report.OK:

@@ -1,0 +1,118 @@
+// Package accept lets a project accept findings that its checks always have, such as a role that writes
+// its run date to a file. They are still reported, but no longer decide the exit code.
+package accept
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// maxFileSize is in bytes.
+const maxFileSize = 1 << 20
+
+// The results that an entry can accept.
+const (
+	planned   = "planned"
+	waiting   = "waiting"
+	unchecked = "unchecked"
+)
+
+// entry is one accepted finding.
+type entry struct {
+	place  value.Place
+	task   string         // as it is written
+	name   *regexp.Regexp // of the task, with or without a loop's item
+	result string
+	reason string
+	hosts  map[string]bool // nil means all
+
+	occurred bool
+}
+
+// Read reads a file of accepted findings, whose host patterns refer to the inventory.
+func Read(ctx context.Context, file string, inv *inventory.Inventory) (*Findings, error) {
+	data, err := input.File(ctx, file, maxFileSize)
+	if err != nil {
+		return nil, fmt.Errorf("--accept: %w", err)
+	}
+	root, err := value.ParseYAML(input.Text(data), value.Place{File: file})
+	if err != nil {
+		return nil, err
+	}
+	if root.Kind != value.List && root.Kind != value.Null {
+		return nil, root.Place.Errorf("expected a list of findings, each with task, result and reason; found %s", root.Kind)
+	}
+	f := &Findings{inventory: inv, accepted: map[string]tally{}}
+	for _, item := range root.Items {
+		e, err := readEntry(item, inv)
+		if err != nil {
+			return nil, err
+		}
+		f.entries = append(f.entries, e)
+	}
+	return f, nil
+}
+
+func readEntry(item value.Node, inv *inventory.Inventory) (*entry, error) {
+	texts, err := readKeys(item)
+	if err != nil {
+		return nil, err
+	}
+	e := &entry{place: item.Place, task: texts["task"], result: texts["result"], reason: texts["reason"]}
+	if !slices.Contains([]string{planned, waiting, unchecked}, e.result) {
+		return nil, item.Place.Errorf("result is %q; expected planned, waiting or unchecked", e.result)
+	}
+	name := strings.ReplaceAll(regexp.QuoteMeta(e.task), `\*`, ".*")
+	e.name, err = regexp.Compile(`(?s)^` + name + `( \(item=.*\))?$`)
+	if err != nil {
+		return nil, item.Place.Errorf("task: %w", err)
+	}
+	if texts["hosts"] == "" {
+		return e, nil
+	}
+	hosts, err := inv.Match(texts["hosts"])
+	if err != nil { // not wrapped: its exit code is for a pattern on the command line
+		return nil, item.Place.Errorf("hosts: %v", err)
+	}
+	e.hosts = map[string]bool{}
+	for _, h := range hosts {
+		e.hosts[h.Name] = true
+	}
+	return e, nil
+}
+
+// readKeys returns the values of an entry, each on one line.
+func readKeys(item value.Node) (map[string]string, error) {
+	if item.Kind != value.Mapping {
+		return nil, item.Place.Errorf("expected a finding with task, result and reason; found %s", item.Kind)
+	}
+	required := []string{"task", "result", "reason"}
+	known := slices.Concat(required, []string{"hosts"})
+	texts := map[string]string{}
+	for _, pair := range item.Pairs {
+		text := strings.TrimSpace(pair.Value.Text)
+		switch kind := pair.Value.Kind; {
+		case !slices.Contains(known, pair.Key):
+			return nil, pair.Place.Errorf("unknown key %q%s", pair.Key, spelling.Suggestion(spelling.Nearest(pair.Key, known)))
+		case kind == value.List || kind == value.Mapping || kind == value.Vault:
+			return nil, pair.Place.Errorf("%s must be text; found %s", pair.Key, kind)
+		case kind == value.Null || text == "":
+			return nil, pair.Place.Errorf("%s is empty", pair.Key)
+		}
+		texts[pair.Key] = strings.ReplaceAll(text, "\n", " ")
+	}
+	for _, key := range required {
+		if texts[key] == "" {
+			return nil, item.Place.Errorf("the finding has no %s", key)
+		}
+	}
+	return texts, nil
+}
