@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/lint"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -21,7 +22,7 @@ import (
 
 // preflight reads plays before any host is contacted.
 type preflight struct {
-	walker   lint.Walker
+	walker   walk.Walker
 	run      *interp.Run
 	filter   program.Filter
 	plays    []*project.Play
@@ -36,7 +37,7 @@ type preflight struct {
 // newPreflight uses a loader of its own, because a task may yet write what is included.
 func newPreflight(run *interp.Run) *preflight {
 	return &preflight{
-		walker: lint.Walker{Loader: run.NewLoader(nil)}, run: run,
+		walker: walk.Walker{Loader: run.NewLoader(nil)}, run: run,
 		hosts: map[*project.Play][]inventory.Host{}, patterns: map[*project.Play]string{},
 	}
 }
@@ -53,7 +54,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 			includes := program.BuildOf(p.Context()).Selects
 			f.hosts[tree] = slices.DeleteFunc(slices.Clone(hosts), func(h inventory.Host) bool { return !includes(h.Name) })
 		}
-		outline := f.walker.Outline(tree)
+		outline := lint.OutlineOf(f.walker, tree)
 		f.tags, f.opaque, flow.Tags = append(f.tags, outline.Tags...), f.opaque || outline.Opaque, outline.Tags
 		for _, t := range outline.Tasks {
 			_, bare, _ := strings.Cut(t.Name, " : ")

@@ -32,7 +32,7 @@ func (f *preflight) rehearse(p *recipes.Play, startAt string) (err error) {
 	return rehearsal.Err()
 }
 
-// goTasks implements [lint.Walker.Go].
+// goTasks implements [walk.Walker.Go].
 func (f *preflight) goTasks(tree *project.Play, role *project.Role, handlers bool) []*project.Task {
 	if i := slices.Index(f.plays, tree); i >= 0 && i < len(f.running) {
 		return f.running[i].GoTasks(role, handlers)

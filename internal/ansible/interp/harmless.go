@@ -50,11 +50,10 @@ func (r *Run) areHarmless(tasks []foundTask) bool {
 // withIncluded returns the call's task, and those that it includes as far as they can be read. Handlers are
 // left out, since only a change runs them.
 func (c *call) withIncluded() (all []foundTask) {
-	v := &visitor{play: c.Play, loader: c.run.quietLoader(nil), visit: func(found foundTask) {
+	c.forEachWithin(c.task, c.outer, func(found foundTask) {
 		if found.scope.handler == c.scope.handler {
 			all = append(all, found)
 		}
-	}}
-	v.tasks([]*project.Task{c.task}, c.outer, true)
+	})
 	return all
 }

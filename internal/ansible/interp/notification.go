@@ -82,7 +82,7 @@ func (w *walker) usageOf(h *handler) *usage {
 	u.work = map[string]bool{}
 	all := map[string]bool{}
 	own := []string{}
-	v := &visitor{play: w.Play, loader: w.run.quietLoader(nil), visit: func(found foundTask) {
+	w.forEachWithin(h.task, h.scope, func(found foundTask) {
 		t := found.task
 		k := &found.scope.keywords
 		view := w.quietVariables(found.scope, nil)
@@ -120,8 +120,7 @@ func (w *walker) usageOf(h *handler) *usage {
 				}
 			}
 		}
-	}}
-	v.tasks([]*project.Task{h.task}, h.scope, true)
+	})
 	maps.Copy(all, u.work)
 	for _, name := range own {
 		delete(all, name)

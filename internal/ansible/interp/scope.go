@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -72,47 +71,10 @@ func (sc *scope) id() string {
 // enter returns a copy of the scope with the keywords of a block or a task.
 func (sc *scope) enter(own *project.Keywords) *scope {
 	inner := *sc
-	outer := &sc.keywords
-	inner.keywords = project.Keywords{
-		Place: own.Place, Name: own.Name,
-		When: extend(outer.When, own.When...), Tags: extend(outer.Tags, own.Tags...), Notify: outer.Notify,
-		Environment: extend(outer.Environment, own.Environment...), ModuleDefaults: extend(outer.ModuleDefaults, own.ModuleDefaults...),
-
-		Become: inherit(own.Become, outer.Become), BecomeUser: inherit(own.BecomeUser, outer.BecomeUser),
-		BecomeMethod: inherit(own.BecomeMethod, outer.BecomeMethod), BecomeFlags: inherit(own.BecomeFlags, outer.BecomeFlags),
-		BecomeExe: inherit(own.BecomeExe, outer.BecomeExe), Connection: inherit(own.Connection, outer.Connection),
-		RemoteUser: inherit(own.RemoteUser, outer.RemoteUser), Port: inherit(own.Port, outer.Port),
-		DelegateTo: inherit(own.DelegateTo, outer.DelegateTo), DelegateFacts: inherit(own.DelegateFacts, outer.DelegateFacts),
-		RunOnce: inherit(own.RunOnce, outer.RunOnce), Throttle: inherit(own.Throttle, outer.Throttle),
-		Timeout: inherit(own.Timeout, outer.Timeout), CheckMode: checkMode(own.CheckMode, outer.CheckMode),
-		Diff: inherit(own.Diff, outer.Diff), NoLog: inherit(own.NoLog, outer.NoLog),
-		IgnoreErrors: inherit(own.IgnoreErrors, outer.IgnoreErrors), IgnoreUnreachable: inherit(own.IgnoreUnreachable, outer.IgnoreUnreachable),
-		AnyErrorsFatal: inherit(own.AnyErrorsFatal, outer.AnyErrorsFatal),
-	}
-	if len(own.Notify) > 0 {
-		inner.keywords.Notify = own.Notify
-	}
+	inner.keywords = own.Within(&sc.keywords)
 	inner.vars = extendBy(sc.vars, own.Vars)
 	inner.enterStep(own)
 	return &inner
-}
-
-// inherit returns a keyword's own value, or else the outer one. A template may turn out to be
-// omit, so it keeps the outer one as its fallback; see [keyword.Evaluator.Value].
-func inherit(own, outer *value.Node) *value.Node {
-	if own == nil || outer == nil || !own.IsTemplate() {
-		return cmp.Or(own, outer)
-	}
-	return &value.Node{Place: own.Place, Kind: value.List, Form: value.Omitted, Items: []value.Node{*own, *outer}}
-}
-
-// checkMode is like inherit, but drops a keyword that only repeats the mode of the run. A check
-// would otherwise take the task for one that never changes anything.
-func checkMode(own, outer *value.Node) *value.Node {
-	if outer == nil && own != nil && strings.Join(strings.Fields(own.Text), "") == "{{ansible_check_mode}}" {
-		return nil
-	}
-	return inherit(own, outer)
 }
 
 // enterBlock is like enter, for a block, an import or a role.

@@ -105,7 +105,7 @@ func (p *Play) inspect(w *Written) {
 	templated := false
 	sc.single = &Single{Written: w}
 	sc.roles = []*project.Role{w.Role}
-	v := &visitor{play: p, loader: p.run.quietLoader(nil), visit: func(found foundTask) {
+	p.forEachWithin(w.Task, sc, func(found foundTask) {
 		t := found.task
 		k := &found.scope.keywords
 		w.includes = w.includes || p.includes(t)
@@ -125,8 +125,7 @@ func (p *Play) inspect(w *Written) {
 		if !slices.ContainsFunc(w.tags, func(other []string) bool { return slices.Equal(other, tags) }) {
 			w.tags = append(w.tags, tags)
 		}
-	}}
-	v.tasks([]*project.Task{w.Task}, sc, true)
+	})
 	if templated {
 		w.tags = nil
 		w.includes = true

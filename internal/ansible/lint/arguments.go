@@ -8,13 +8,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // arguments checks a call of one of hrun's own modules.
-func (k *check) arguments(v Visit, m module.Module, certain bool) {
+func (k *check) arguments(v walk.Visit, m module.Module, certain bool) {
 	for _, args := range v.Args {
 		for _, e := range args.Pairs {
 			if err := k.nameError(v.Task, m, e.Key); err != nil {
@@ -81,9 +82,9 @@ type constants struct {
 
 // addDefaults adds the entries of module_defaults that may apply to a call. Only the innermost one
 // with the name that the task uses is certain to.
-func (c *constants) addDefaults(v Visit) {
+func (c *constants) addDefaults(v walk.Visit) {
 	var own *value.Node
-	for _, all := range v.Defaults {
+	for _, all := range v.Inherited.ModuleDefaults {
 		if all.Kind != value.Mapping {
 			c.forget(module.Any)
 			own = nil

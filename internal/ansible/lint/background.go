@@ -1,9 +1,12 @@
 package lint
 
-import "github.com/hrun-dev/hrun/internal/ansible/module"
+import (
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
+)
 
 // background finds a call with poll: 0 that neither hrun's module nor the bridge can start.
-func (k *check) background(v Visit, m module.Module, certain bool) {
+func (k *check) background(v walk.Visit, m module.Module, certain bool) {
 	_, native := m.Param(module.Background)
 	if native || m.Run == nil || k.Bridge == nil || v.Async == nil || v.Poll == nil || k.lacksOriginal(v.Task) {
 		return

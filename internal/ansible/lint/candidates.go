@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -68,7 +69,7 @@ func literalItems(l *project.Loop) []value.Node {
 }
 
 // expand returns the patterns for a name, one for each item of the task's loop if that is known.
-func (k *review) expand(v Visit, n value.Node) (patterns []string, exact bool) {
+func (k *review) expand(v walk.Visit, n value.Node) (patterns []string, exact bool) {
 	if n.Text == "" || n.Place.Sealed {
 		return nil, false
 	}
@@ -103,10 +104,10 @@ func (k *review) expand(v Visit, n value.Node) (patterns []string, exact bool) {
 
 // find returns the file that a task finds by a name, or all that may match a pattern. It looks where
 // the run does, and then in more directories.
-func (k *review) find(v Visit, kind, pattern string, more ...string) (files []string) {
+func (k *review) find(v walk.Visit, kind, pattern string, more ...string) (files []string) {
 	pattern, _ = value.Place{}.Resolve(pattern) // ~
 	var dirs []string
-	for _, r := range slices.Backward(v.roles) {
+	for _, r := range slices.Backward(v.Roles) {
 		dirs = append(dirs, r.Dir)
 	}
 	for _, dir := range slices.Concat(dirs, []string{filepath.Dir(v.Place.File), k.play.Dir}, more) {
@@ -148,7 +149,7 @@ func glob(pattern string, deep bool) (files []string) {
 }
 
 // includable returns what an include with a template may name, and whether it names exactly that.
-func (k *review) includable(v Visit) (names []string, exact bool) {
+func (k *review) includable(v walk.Visit) (names []string, exact bool) {
 	patterns, exact := k.expand(v, v.Target())
 	if exact {
 		return patterns, true

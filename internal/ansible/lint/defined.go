@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -193,9 +194,9 @@ func (k *review) scan(p *project.Play) {
 		k.define(prompt.Name, definition{from: fromTask})
 	}
 	for _, names := range p.VarsFiles {
-		k.defineFiles(Visit{Task: &project.Task{Keywords: p.Keywords}}, names)
+		k.defineFiles(walk.Visit{Task: &project.Task{Keywords: p.Keywords}}, names)
 	}
-	k.Walk(p, func(v Visit) {
+	k.Walk(p, func(v walk.Visit) {
 		k.defineAll(fromPlay, v.Vars)
 		if r := v.Role; r != nil {
 			k.defineAll(fromDefaults, r.Defaults)
@@ -229,8 +230,8 @@ func loopVariables(l *project.Loop) []string {
 	return names
 }
 
-func (k *review) scanCall(v Visit) {
-	if v.isGo() && v.In.Defaults != nil { // its struct reads them
+func (k *review) scanCall(v walk.Visit) {
+	if v.IsGo() && v.In.Defaults != nil { // its struct reads them
 		for _, e := range v.In.Defaults.Pairs {
 			k.read[e.Key] = true
 		}
@@ -270,7 +271,7 @@ func (k *review) scanCall(v Visit) {
 }
 
 // argument returns the first of a call's arguments with one of the names, or null.
-func argument(v Visit, names ...string) value.Node {
+func argument(v walk.Visit, names ...string) value.Node {
 	for _, args := range slices.Backward(v.Args) {
 		for _, name := range names {
 			if n, ok := args.Get(name); ok {
@@ -282,7 +283,7 @@ func argument(v Visit, names ...string) value.Node {
 }
 
 // includeVars defines the variables that a call may read, and reports whether those are all.
-func (k *review) includeVars(v Visit) bool {
+func (k *review) includeVars(v walk.Visit) bool {
 	files := argument(v, "file", project.FreeForm)
 	if dir := argument(v, "dir"); dir.Text != "" {
 		files = value.Node{Place: dir.Place, Text: dir.Text + "/{{ any }}"}
@@ -296,13 +297,13 @@ func (k *review) includeVars(v Visit) bool {
 	return wildcards(name) != "*"
 }
 
-func (k *review) defineFiles(v Visit, names value.Node) (complete bool) {
+func (k *review) defineFiles(v walk.Visit, names value.Node) (complete bool) {
 	return k.readVariables(v, names, func(root value.Node) { k.defineAll(fromPlay, &root) })
 }
 
 // readVariables reads the files that a name, or a list of names, may stand for.
 // It reports whether those are all.
-func (k *review) readVariables(v Visit, names value.Node, found func(value.Node)) (complete bool) {
+func (k *review) readVariables(v walk.Visit, names value.Node, found func(value.Node)) (complete bool) {
 	complete = true
 	var files []string
 	for _, n := range append([]value.Node{names}, names.Items...) {

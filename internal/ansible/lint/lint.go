@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/quote/mark"
@@ -34,7 +35,7 @@ func (f Finding) Unwrap() error { return f.Place.Quoting(mark.Within(0, errors.N
 
 // Checker finds what hrun does not support.
 type Checker struct {
-	Walker
+	walk.Walker
 
 	Modules []module.Module
 	Lookup  func(name string) bool // reports whether a lookup plugin exists
@@ -67,7 +68,7 @@ func (c Checker) Check(plays []*project.Play) []Finding {
 		}
 	}
 	for _, play := range plays {
-		k.Walk(play, func(Visit) {}) // loads the roles, whose plugins serve all tasks
+		k.Walk(play, func(walk.Visit) {}) // loads the roles, whose plugins serve all tasks
 	}
 	for _, play := range plays {
 		k.play(play)
@@ -136,7 +137,7 @@ func (k *check) play(p *project.Play) {
 	k.keywords(p.Keywords, false)
 	k.values(runs, p.Hosts, p.Serial)
 	k.list(false, p.VarsFiles)
-	k.Walk(p, func(v Visit) {
+	k.Walk(p, func(v walk.Visit) {
 		v.Reached = v.Reached && runs
 		if v.Err != nil {
 			k.add(v.Place, v.Certain() && !k.written, "%s", strings.ReplaceAll(v.Err.Error(), "\n", "; "))
@@ -174,7 +175,7 @@ func (k *check) choice(what string, n *value.Node, supported []string) {
 	}
 }
 
-func (k *check) call(v Visit) {
+func (k *check) call(v walk.Visit) {
 	certain := v.Certain()
 	k.module(v, certain)
 	k.keywords(v.Keywords, certain)
@@ -205,9 +206,9 @@ func (k *check) call(v Visit) {
 	}
 }
 
-func (k *check) module(v Visit, certain bool) {
+func (k *check) module(v walk.Visit, certain bool) {
 	t := v.Task
-	if jinja.IsTemplate(t.Module) || t.Module == "include_tasks" || t.Module == "include_role" || v.isGo() || v.isTyped() {
+	if jinja.IsTemplate(t.Module) || t.Module == "include_tasks" || t.Module == "include_role" || v.IsGo() || v.IsTyped() {
 		return
 	}
 	m, ok := k.modules[t.Module]

@@ -8,21 +8,21 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/rogpeppe/go-internal/txtar"
-
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/rogpeppe/go-internal/txtar"
 )
 
 // load returns the plays of site.yml in an archive, for a run that skips the tag skipped.
-func load(t *testing.T, archive string) (Walker, []*project.Play) {
+func load(t *testing.T, archive string) (walk.Walker, []*project.Play) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if err := txtar.Write(txtar.Parse([]byte(archive)), "."); err != nil {
 		t.Fatal(err)
 	}
-	w := Walker{Loader: project.NewLoader(project.Options{}), Selects: func(tags []string) bool { return !slices.Contains(tags, "skipped") }}
+	w := walk.Walker{Loader: project.NewLoader(project.Options{}), Selects: func(tags []string) bool { return !slices.Contains(tags, "skipped") }}
 	plays, err := w.Loader.Playbook("site.yml")
 	if err != nil {
 		t.Fatal(err)
@@ -169,10 +169,10 @@ func TestOutline(t *testing.T) {
 		{Name: "included", Tags: []string{"applied", "play"}},
 		{Name: "web : restart", Tags: []string{"play", "role"}, Handler: true},
 	}}
-	if diff := cmp.Diff(want, w.Outline(plays[0])); diff != "" {
+	if diff := cmp.Diff(want, OutlineOf(w, plays[0])); diff != "" {
 		t.Error(diff)
 	}
-	if got := w.Outline(plays[1]); !got.Become || !got.Opaque || !got.Tasks[0].Opaque {
+	if got := OutlineOf(w, plays[1]); !got.Become || !got.Opaque || !got.Tasks[0].Opaque {
 		t.Errorf("got %+v", got)
 	}
 }

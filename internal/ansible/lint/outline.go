@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 )
 
 // Outline is what a play consists of.
@@ -25,21 +26,21 @@ type Entry struct {
 	Opaque  bool // an include whose tasks are not listed
 }
 
-// Outline lists the tasks and tags of a play.
-func (w Walker) Outline(play *project.Play) Outline {
+// OutlineOf lists the tasks and tags of a play.
+func OutlineOf(w walk.Walker, play *project.Play) Outline {
 	o := Outline{Become: becomes(play.Keywords)}
 	tags, handlers := map[string]bool{}, map[string]bool{}
 	for _, tag := range play.Tags {
 		tags[tag.Text] = true
 	}
-	w.Walk(play, func(v Visit) {
+	w.Walk(play, func(v walk.Visit) {
 		o.Become = o.Become || becomes(v.Keywords) || v.Apply != nil && becomes(*v.Apply)
 		o.Opaque = o.Opaque || v.Opaque
 		for _, tag := range v.AllTags {
 			tags[tag] = true
 		}
 		key := fmt.Sprint(v.Place, v.Name)
-		if v.Block != nil || !v.Selected || v.Handler && (handlers[key] || v.isGo()) {
+		if v.Block != nil || !v.Selected || v.Handler && (handlers[key] || v.IsGo()) {
 			return
 		}
 		handlers[key] = v.Handler
@@ -47,7 +48,7 @@ func (w Walker) Outline(play *project.Play) Outline {
 		if v.Name == "" && (v.Module == "include_tasks" || v.Module == "include_role" || v.Module == "meta") {
 			name += " " + v.Target().Text
 		}
-		if v.isGo() {
+		if v.IsGo() {
 			name, v.Opaque = "Go role (a host may have other tasks than these)", false
 		}
 		if v.In != nil {
@@ -62,8 +63,8 @@ func (w Walker) Outline(play *project.Play) Outline {
 func becomes(k project.Keywords) bool {
 	if k.Vars != nil {
 		if n, ok := k.Vars.Get("ansible_become"); ok {
-			return mayBeTrue(&n)
+			return walk.MayBeTrue(&n)
 		}
 	}
-	return mayBeTrue(k.Become)
+	return walk.MayBeTrue(k.Become)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -23,7 +24,7 @@ import (
 // Working projects have many such names, in the parts that a user has to switch on and configure. So
 // a name is only reported if the run is sure to need it, or if it looks like a slip for one that exists.
 type Reviewer struct {
-	Walker
+	walk.Walker
 
 	Modules []module.Module
 	Roster  roster.Roster[inventory.Host]
@@ -111,7 +112,7 @@ func newReview(r Reviewer) *review {
 		}
 	}
 	_, config := r.Roster.Config()
-	k.unlisted, k.gathered, k.guess = config.Playbook.FactCache.Enabled, config.Playbook.FactCache.Enabled, k.includable
+	k.unlisted, k.gathered, k.Candidates = config.Playbook.FactCache.Enabled, config.Playbook.FactCache.Enabled, k.includable
 	k.readInventory()
 	return k
 }
@@ -129,12 +130,12 @@ func (k *review) report(kind warning.Name, at value.Place, nearest, format strin
 }
 
 func (k *review) examine(p *project.Play) {
-	k.play, k.holds = p, k.alwaysHolds
+	k.play, k.Holds = p, k.alwaysHolds
 	k.pattern(p)
-	k.gathered = k.gathered || p.GatherFacts == nil || mayBeTrue(p.GatherFacts)
+	k.gathered = k.gathered || p.GatherFacts == nil || walk.MayBeTrue(p.GatherFacts)
 	runs := len(k.Hosts(p)) > 0 && !k.Partial
 	local := slices.ContainsFunc(k.Hosts(p), func(h inventory.Host) bool { return h.Connection.Kind == inventory.Local })
-	top := site{Visit: Visit{Task: &project.Task{Keywords: p.Keywords}}}
+	top := site{Visit: walk.Visit{Task: &project.Task{Keywords: p.Keywords}}}
 	k.values(top, p.Hosts, p.Serial)
 	k.conditions(top, p.When)
 	k.keywords(top, p.Keywords)
@@ -143,7 +144,7 @@ func (k *review) examine(p *project.Play) {
 	}
 	h := handlers{complete: true, due: map[string]bool{}}
 	h.notify(p.Notify, top)
-	k.Walk(p, func(v Visit) {
+	k.Walk(p, func(v walk.Visit) {
 		h.visit(v)
 		s := site{Visit: v, sure: runs && (v.Reached || h.isDue(v))}
 		k.task(s)
@@ -166,12 +167,12 @@ func (k *review) examine(p *project.Play) {
 }
 
 // after notes what a call may have done for the later ones.
-func (k *review) after(v Visit, local bool) {
+func (k *review) after(v walk.Visit, local bool) {
 	m, native := k.modules[v.Module]
 	switch {
-	case v.isTyped():
+	case v.IsTyped():
 	case v.Opaque:
-		if candidates, exact := k.includable(v); exact || len(candidates) == 0 || v.Module == "include_role" || v.isGo() {
+		if candidates, exact := k.includable(v); exact || len(candidates) == 0 || v.Module == "include_role" || v.IsGo() {
 			k.unlisted, k.gathered = true, true
 		}
 	case v.Module == "include_vars":
@@ -185,7 +186,7 @@ func (k *review) after(v Visit, local bool) {
 	case !native && (strings.Contains(v.Module, "fact") || !strings.Contains(v.Module, ".")): // it may be the project's own
 		k.unlisted, k.gathered = true, true
 	}
-	if local || v.delegated || m.WritesLocally {
+	if local || v.Delegated || m.WritesLocally {
 		k.creates = k.creates || !native || m.Command || slices.Contains([]string{"git", "synchronize", "unarchive"}, v.Module)
 		for _, args := range v.Args {
 			for _, e := range args.Pairs {
@@ -211,8 +212,8 @@ type notification struct {
 	guessed bool
 }
 
-func (h *handlers) visit(v Visit) {
-	h.complete = h.complete && !(v.Opaque && v.Module == "include_role") && !v.isGo()
+func (h *handlers) visit(v walk.Visit) {
+	h.complete = h.complete && !(v.Opaque && v.Module == "include_role") && !v.IsGo()
 	if !v.Handler {
 		return
 	}
@@ -231,13 +232,13 @@ func (h *handlers) visit(v Visit) {
 func (h *handlers) notify(names []value.Node, s site) {
 	for _, n := range names {
 		if n.Text != "" && !n.IsTemplate() {
-			h.notified, h.due[n.Text] = append(h.notified, notification{n, s.guessed}), h.due[n.Text] || s.sure
+			h.notified, h.due[n.Text] = append(h.notified, notification{n, s.Guessed}), h.due[n.Text] || s.sure
 		}
 	}
 }
 
-func (h *handlers) isDue(v Visit) bool {
-	return v.Handler && !v.conditional && (h.due[v.Name] || slices.ContainsFunc(v.Listen, func(n value.Node) bool { return h.due[n.Text] }))
+func (h *handlers) isDue(v walk.Visit) bool {
+	return v.Handler && !v.Conditional && (h.due[v.Name] || slices.ContainsFunc(v.Listen, func(n value.Node) bool { return h.due[n.Text] }))
 }
 
 // pattern checks the hosts of a play. A group that the project also names elsewhere is an optional one.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -116,7 +117,7 @@ func (k *check) conditions(certain bool, conditions []value.Node) {
 
 // templateFile checks the source of the template module, if it is in one of the usual places
 // and has the usual delimiters.
-func (k *check) templateFile(v Visit, certain bool) {
+func (k *check) templateFile(v walk.Visit, certain bool) {
 	var src value.Node
 	for _, args := range v.Args {
 		if args.IsTemplate() || slices.ContainsFunc(args.Pairs, func(e value.Entry) bool { return strings.HasSuffix(e.Key, "_string") }) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/facts"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -21,7 +22,7 @@ const factPrefix = "ansible_"
 
 // site is where something is evaluated.
 type site struct {
-	Visit
+	walk.Visit
 	sure   bool     // the run gets there
 	locals []string // of the templates around it
 	dir    string   // of the template file that the task renders
@@ -58,7 +59,7 @@ func (k *review) task(s site) {
 	inside := s.inside()
 	if l := s.Loop; l != nil {
 		around := s
-		around.sure, around.loops = s.sure && len(s.When) == 0, s.loops[:len(s.loops)-1]
+		around.sure, around.Loops = s.sure && len(s.When) == 0, s.Loops[:len(s.Loops)-1]
 		if project.ShortName(l.Lookup) != "first_found" { // which skips undefined names
 			k.values(around, &l.Items)
 		}
@@ -195,8 +196,8 @@ func (k *review) evaluate(s site, u *jinja.Uses, place func(jinja.Use) value.Pla
 
 // isNew reports whether something has not been followed from a site like this one.
 func (k *review) isNew(name string, s site) bool {
-	key := followed{name: name, sure: s.sure, loops: fmt.Sprint(s.guessed, s.Handler, k.gathered)}
-	for _, l := range s.loops {
+	key := followed{name: name, sure: s.sure, loops: fmt.Sprint(s.Guessed, s.Handler, k.gathered)}
+	for _, l := range s.Loops {
 		key.loops += fmt.Sprint(loopVariables(l))
 	}
 	isNew := !k.followed[key]
@@ -238,7 +239,7 @@ func (k *review) variable(s site, use jinja.Use, place func(jinja.Use) value.Pla
 	all := k.variables[name]
 	fact, isOwn := strings.CutPrefix(name, factPrefix)
 	switch {
-	case slices.ContainsFunc(s.loops, func(l *project.Loop) bool { return matchesAny(patternsOf(loopVariables(l)), name) }):
+	case slices.ContainsFunc(s.Loops, func(l *project.Loop) bool { return matchesAny(patternsOf(loopVariables(l)), name) }):
 		return
 	case slices.ContainsFunc(all, func(d definition) bool { return d.from != fromLoop }):
 		k.follow(s, name, all)
@@ -246,7 +247,7 @@ func (k *review) variable(s site, use jinja.Use, place func(jinja.Use) value.Pla
 	case slices.Contains(special(), name) || matchesAny(k.patterns, name):
 		return
 	case len(all) > 0 || name == "item":
-		if s.guessed || s.Handler && name != "item" || s.depth > 1 && !s.sure {
+		if s.Guessed || s.Handler && name != "item" || s.depth > 1 && !s.sure {
 			return
 		}
 		reason, s.sure = name+" is only defined in a loop, and this task is not in one that sets it", s.sure || name == "item" && !k.optional[name]
@@ -261,7 +262,7 @@ func (k *review) variable(s site, use jinja.Use, place func(jinja.Use) value.Pla
 	u := k.undefined[name]
 	if u == nil {
 		u = &undefined{mistake: &mistake{kind: warning.PlaybookCheck}, locals: s.locals, reason: reason}
-		for _, l := range s.loops {
+		for _, l := range s.Loops {
 			u.locals = slices.Concat(u.locals, loopVariables(l))
 		}
 		k.undefined[name], k.mistakes = u, append(k.mistakes, u.mistake)
@@ -346,7 +347,7 @@ func (k *review) slip(name string, locals, known, own []string) string {
 func (k *review) template(s site) {
 	src := argument(s.Visit, "src")
 	patterns, exact := k.expand(s.Visit, src)
-	delimiters := slices.ContainsFunc(slices.Concat(s.Args, s.Defaults), func(args value.Node) bool {
+	delimiters := slices.ContainsFunc(slices.Concat(s.Args, s.Inherited.ModuleDefaults), func(args value.Node) bool {
 		return args.IsTemplate() || hasDelimiters(args)
 	})
 	for _, pattern := range patterns {
@@ -356,7 +357,7 @@ func (k *review) template(s site) {
 		}
 		for _, file := range files {
 			inner := s
-			inner.sure, inner.guessed = s.sure && exact, s.guessed || !exact
+			inner.sure, inner.Guessed = s.sure && exact, s.Guessed || !exact
 			if !delimiters && (exact || filepath.Ext(file) == ".j2" || strings.Contains(file, "/templates/")) {
 				k.render(inner, file)
 			}
