@@ -2,7 +2,6 @@ package interp
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
@@ -46,15 +45,17 @@ func (p *Play) listedPatterns() (patterns []string) {
 }
 
 func (p *Play) listedTags(tag value.Node) []string {
-	if strings.Contains(tag.Text, "{") {
-		k := keyword.Evaluator{View: p.view()}
-		sc := &scope{}
-		sc.keywords.Tags = []value.Node{tag}
-		if tags := k.Tags(sc.keywords.Tags); k.Err == nil {
-			return tags
-		}
+	tags := []value.Node{tag}
+	written, known := project.TagNames(tags, nil)
+	if known {
+		return written
 	}
-	return []string{tag.Text}
+	k := keyword.Evaluator{View: p.view()}
+	evaluated := k.Tags(tags)
+	if k.Err != nil { // it may need a host
+		return written
+	}
+	return evaluated
 }
 
 func (r *Run) observeLoad() {

@@ -117,11 +117,8 @@ func (p *Play) inspect(w *Written) {
 		if t.Block != nil || len(found.scope.followedIncludes) > 0 { // an include decides for its tasks
 			return
 		}
-		var tags []string
-		for _, n := range k.Tags {
-			templated = templated || n.IsTemplate()
-			tags = append(tags, trimmed(strings.Split(n.Text, ","))...)
-		}
+		tags, known := project.TagNames(k.Tags, nil)
+		templated = templated || !known
 		if !slices.ContainsFunc(w.tags, func(other []string) bool { return slices.Equal(other, tags) }) {
 			w.tags = append(w.tags, tags)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -205,15 +206,9 @@ func (k *Evaluator) arguments(n value.Node) *jinja.Dict {
 }
 
 // Tags returns the names that the nodes of the keyword tags stand for.
-func (k *Evaluator) Tags(nodes []value.Node) (tags []string) {
-	for i := range nodes {
-		for _, list := range k.Strings(&nodes[i]) {
-			for tag := range strings.SplitSeq(list, ",") {
-				tags = append(tags, strings.TrimSpace(tag))
-			}
-		}
-	}
-	return tags
+func (k *Evaluator) Tags(nodes []value.Node) []string {
+	names, _ := project.TagNames(nodes, k.Strings)
+	return names
 }
 
 // IsConstant reports whether conditions are missing, or say true or false.

@@ -30,8 +30,9 @@ type Entry struct {
 func OutlineOf(w walk.Walker, play *project.Play) Outline {
 	o := Outline{Become: becomes(play.Keywords)}
 	tags, handlers := map[string]bool{}, map[string]bool{}
-	for _, tag := range play.Tags {
-		tags[tag.Text] = true
+	ofPlay, _ := project.TagNames(play.Tags, nil)
+	for _, tag := range ofPlay {
+		tags[tag] = true
 	}
 	w.Walk(play, func(v walk.Visit) {
 		o.Become = o.Become || becomes(v.Keywords) || v.Apply != nil && becomes(*v.Apply)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -139,27 +138,6 @@ func (ld *load) conditions(field *[]value.Node) func(value.Entry) {
 			}
 		}
 	}
-}
-
-// tags flattens lists, and splits a single text at its commas.
-func (ld *load) tags(n value.Node) (tags []value.Node) {
-	if isText(n) && !n.IsTemplate() {
-		for tag := range strings.SplitSeq(n.Text, ",") {
-			tags = append(tags, value.Node{Place: n.Place, Kind: n.Kind, Text: strings.TrimSpace(tag)})
-		}
-		return slices.Clip(tags)
-	}
-	for _, tag := range items(n) {
-		switch tag.Kind {
-		case value.List:
-			tags = append(tags, ld.tags(tag)...)
-		case value.Mapping:
-			ld.fail(tag.Place, "a tag must be text, not a mapping")
-		default:
-			tags = append(tags, tag)
-		}
-	}
-	return slices.Clip(tags)
 }
 
 // vars returns a mapping. Older playbooks have a list of them.

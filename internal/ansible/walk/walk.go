@@ -150,12 +150,10 @@ func (s *state) describe(t *project.Task, outer frame) Visit {
 	if t.Loop != nil {
 		v.Loops = append(slices.Clip(v.Loops), t.Loop)
 	}
-	for _, tag := range v.Inherited.Tags {
-		v.AllTags = append(v.AllTags, tag.Text)
-	}
-	slices.Sort(v.AllTags)
-	v.AllTags = slices.Compact(v.AllTags)
-	ignoresTags := v.Handler || s.Selects == nil || slices.ContainsFunc(v.Inherited.Tags, value.Node.IsTemplate)
+	tags, known := project.TagNames(v.Inherited.Tags, nil)
+	slices.Sort(tags)
+	v.AllTags = slices.Compact(tags)
+	ignoresTags := v.Handler || s.Selects == nil || !known
 	v.Selected = f.selected && (ignoresTags || s.Selects(v.AllTags))
 	v.Reached = f.certain && v.Selected && !s.mayEnd
 	return v

@@ -1,0 +1,173 @@
+package interp
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/ansible/lint"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// taggedRun is the driver of a run with tags. It notes the titles of the tasks that run.
+type taggedRun struct {
+	pacer
+	filter program.Filter
+	titles []string
+}
+
+func (d *taggedRun) Filter() program.Filter { return d.filter }
+
+func (d *taggedRun) Report(v program.Verdict) error {
+	d.titles = append(d.titles, v.Title)
+	return v.Err
+}
+
+// listAndRun returns the calls of debug in a project's play: those that are listed, and those that run.
+func listAndRun(t *testing.T, content files, only, skip []string) (listed, ran []string) {
+	t.Helper()
+	filter := program.Filter{Tags: only, SkipTags: skip, Selects: func(tags []string) bool { return program.Selects(only, skip, tags) }}
+	run := newCheckout(t, content).run
+	play := run.plays[0]
+	for _, entry := range lint.OutlineOf(walk.Walker{Loader: run.NewLoader(nil), Selects: filter.Selects}, play.tree).Tasks {
+		if !strings.Contains(entry.Name, "include_") {
+			listed = append(listed, entry.Name)
+		}
+	}
+	d := &taggedRun{filter: filter, pacer: pacer{
+		host: "a1", batch: &program.Batch{Hosts: []string{"a1"}, Size: 1}, pause: func([]int) bool { return true },
+	}}
+	if err := play.Flow().Run(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
+	return listed, d.titles
+}
+
+// The expected tasks are those that ansible-core 2.20 runs.
+func TestOnlyASingleTextIsSplitIntoTags(t *testing.T) {
+	const play = `- hosts: a1
+  gather_facts: false
+  tasks:
+  - {name: item, debug: , tags: [never, "reset,wipe"]}
+  - {name: spaced, debug: , tags: ["config, firewall"]}
+  - {name: text, debug: , tags: "config, firewall"}
+`
+	for _, c := range []struct{ only, skip, want string }{
+		{only: "reset"},
+		{only: "firewall", want: "text"},
+		{skip: "firewall", want: "spaced"},
+	} {
+		listed, ran := listAndRun(t, files{"site.yml": play}, strings.Fields(c.only), strings.Fields(c.skip))
+		if want := strings.Fields(c.want); !slices.Equal(listed, want) || !slices.Equal(ran, want) {
+			t.Errorf("--tags %q --skip-tags %q: listed %q and ran %q, want %q", c.only, c.skip, listed, ran, want)
+		}
+	}
+}
+
+func TestTaskWithATemplatedTagIsListedAndItsValueIsNotSplit(t *testing.T) {
+	const play = `- hosts: a1
+  gather_facts: false
+  vars: {one: web, joined: "web,db", both: [web, db]}
+  tasks:
+  - {name: one, debug: , tags: "{{ one }}"}
+  - {name: joined, debug: , tags: "{{ joined }}"}
+  - {name: both, debug: , tags: ["{{ both }}"]}
+`
+	listed, ran := listAndRun(t, files{"site.yml": play}, []string{"web"}, nil)
+	if want := []string{"one", "joined", "both"}; !slices.Equal(listed, want) {
+		t.Errorf("listed %q, want all that may run: %q", listed, want)
+	}
+	if want := []string{"one", "both"}; !slices.Equal(ran, want) {
+		t.Errorf("ran %q, want %q", ran, want)
+	}
+}
+
+// taggedProject writes a random project without conditions.
+type taggedProject struct {
+	*rand.Rand
+	content files
+	names   int
+}
+
+const randomRoles = 3
+
+// tags returns the keyword in one of its forms, after a comma, or nothing.
+func (p *taggedProject) tags() string {
+	forms := []string{`a`, `b`, `[a, c]`, `"b, c"`, `["a,b"]`, `[never, "a, c"]`, `[[b], c]`, `[" a"]`, `[yes]`, `[010]`, `always`, `never`}
+	if p.IntN(2) == 0 {
+		return ""
+	}
+	return ", tags: " + forms[p.IntN(len(forms))]
+}
+
+// tasks returns a list of tasks, which may use the roles from firstRole on.
+func (p *taggedProject) tasks(depth, firstRole int) string {
+	var all []string
+	for range 1 + p.IntN(3) {
+		all = append(all, "{"+p.task(depth, firstRole)+p.tags()+"}")
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+func (p *taggedProject) task(depth, firstRole int) string {
+	p.names++
+	name := fmt.Sprint("t", p.names)
+	switch kind := p.IntN(8); {
+	case depth == 0:
+	case kind == 0:
+		return "block: " + p.tasks(depth-1, firstRole) + ", always: " + p.tasks(0, firstRole)
+	case kind == 1:
+		p.content[name+".yml"] = p.tasks(depth-1, firstRole)
+		return "import_tasks: " + name + ".yml"
+	case kind == 2:
+		p.content[name+".yml"] = p.tasks(depth-1, firstRole)
+		return "include_tasks: {file: " + name + ".yml, apply: {diff: false" + p.tags() + "}}"
+	case kind <= 4 && firstRole < randomRoles:
+		action := []string{"import_role", "include_role"}[kind-3]
+		return fmt.Sprintf("%s: {name: r%d, allow_duplicates: %t}", action, firstRole+p.IntN(randomRoles-firstRole), p.IntN(2) == 0)
+	}
+	return "name: " + name + ", debug: {}"
+}
+
+// roles returns a list of roles from firstRole on, which may have duplicates.
+func (p *taggedProject) roles(firstRole int) string {
+	var all []string
+	for n := p.IntN(3); n > 0 && firstRole < randomRoles; n-- {
+		all = append(all, fmt.Sprintf("{role: r%d%s}", firstRole+p.IntN(randomRoles-firstRole), p.tags()))
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+func (p *taggedProject) selection() (tags []string) {
+	all := []string{"a", "b", "c", "a,b", "yes", "010", "never", "always", "tagged", "untagged", "all"}
+	for range p.IntN(3) {
+		tags = append(tags, all[p.IntN(len(all))])
+	}
+	return tags
+}
+
+func TestListHasExactlyTheTasksThatRun(t *testing.T) {
+	const seeds = 100
+	tasks := 0
+	for seed := range uint64(seeds) {
+		p := &taggedProject{Rand: rand.New(rand.NewPCG(seed, 0)), content: files{}}
+		for i := range randomRoles {
+			p.content[fmt.Sprintf("roles/r%d/tasks/main.yml", i)] = p.tasks(1, i+1)
+			p.content[fmt.Sprintf("roles/r%d/meta/main.yml", i)] = fmt.Sprintf("{dependencies: %s, allow_duplicates: %t}", p.roles(i+1), p.IntN(4) == 0)
+		}
+		p.content["site.yml"] = "- {hosts: a1, gather_facts: false, roles: " + p.roles(0) + ", tasks: " + p.tasks(2, 0) + p.tags() + "}"
+		only := p.selection()
+		skip := p.selection()
+		listed, ran := listAndRun(t, p.content, only, skip)
+		if !slices.Equal(listed, ran) {
+			t.Fatalf("seed %d, --tags %q --skip-tags %q:\nlisted %q\nran    %q\n%v", seed, only, skip, listed, ran, p.content)
+		}
+		tasks += len(ran)
+	}
+	if tasks < seeds {
+		t.Errorf("only %d tasks have run, so the projects test little", tasks)
+	}
+}
