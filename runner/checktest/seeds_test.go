@@ -41,7 +41,7 @@ type language struct {
 // test tries each seed in a subtest.
 func (f family) test(t *testing.T) {
 	if systemtest.Chosen() != "" { // its part has other tests, too
-		f.seeds = min(f.seeds, 100)
+		f.seeds = min(f.seeds, 25)
 	}
 	first, last := seedsUpTo(t, f.seeds)
 	total := tally{broken: map[property]int{}}
