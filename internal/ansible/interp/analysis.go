@@ -182,7 +182,7 @@ func (s *Analysis) begin(at guardedScope) {
 	}
 	w.answers = []value.Node{answers}
 	s.Label(&answers, vars.Setter{Level: "vars_prompt"})
-	w.addHandlers(tree.Handlers, at.sc)
+	w.handlers.add(w.Play, tree.Handlers, at.sc)
 	if w.gather != nil && s.selects(at.sc.enter(&w.gather.Keywords)) {
 		smart := s.run.options.Settings.SmartGathering
 		s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State {

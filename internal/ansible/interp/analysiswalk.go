@@ -153,8 +153,7 @@ func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 		s.roleNotRun = false
 	}
 	if c := s.call(w, t, at, locals, nil); runs {
-		handlers, _ := c.handlersToNotify(&keyword.Evaluator{View: c.view})
-		for _, i := range handlers {
+		for _, i := range newNotifier(c, &keyword.Evaluator{View: c.view}).handlers {
 			s.notified[i] = true
 		}
 	}

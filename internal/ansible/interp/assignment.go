@@ -66,9 +66,9 @@ func (w *walker) noteAssignment(t *project.Task, sc *scope) {
 
 // isRepeatable reports whether a later run sets a variable to the same effect, so that its value can
 // replace this run's. That is not so if the value tells what this run has changed, or which use of a
-// role it is in. Only the assignments in the list count.
-func (w *walker) isRepeatable(name string, list *assignment) bool {
-	a := list.find(name)
+// role it is in. Only this assignment and the earlier ones count.
+func (a *assignment) isRepeatable(w *walker, name string) bool {
+	a = a.find(name)
 	if a == nil {
 		return false
 	}
@@ -92,7 +92,7 @@ func (w *walker) isRepeatable(name string, list *assignment) bool {
 			return false
 		}
 		_, set := w.state.Set(other)
-		if set && other != name && !w.isRepeatable(other, a.earlier) {
+		if set && other != name && !a.earlier.isRepeatable(w, other) {
 			return false
 		}
 	}

@@ -33,12 +33,9 @@ type call struct {
 
 	keywordErr error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
-	name           string // see [call.title]
-	notify         []int  // the handlers that a change notifies
-	missingHandler error  // a name of notify that no handler has
-	failed         bool   // even if that is ignored
-
-	notifications map[int]notification // by handler; see [call.notification]
+	name     string // see [call.title]
+	notifier notifier
+	failed   bool // even if that is ignored
 
 	attemptState
 }
@@ -129,7 +126,7 @@ func (c *call) execute() *outcome {
 	cause := cmp.Or(c.keywordErr, k.Err, c.scope.notifyUnknown, c.checked().mayHaveEnded)
 	k.Bool(c.scope.keywords.NoLog, false) // only to find errors
 	k.Bool(c.scope.keywords.DelegateFacts, false)
-	c.notify, c.missingHandler = c.handlersToNotify(&k)
+	c.notifier = newNotifier(c, &k)
 	retries, delay := c.retries(&k)
 	if err := cmp.Or(cause, k.Err); err != nil {
 		return c.settle(jinja.DictOf("changed", false), err, 0)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
@@ -55,75 +54,11 @@ func (sc *scope) leftover() *program.Record {
 // isPlain reports whether it runs with today's values.
 func (carry *carryover) isPlain() bool { return carry.values == nil && carry.missing == nil }
 
-// claim takes the records that earlier runs have left of a handler, as its variables are now.
-func (w *walker) claim(i int) {
-	h := &w.handlers[i]
-	if h.script != nil { // see [Frame.takeNotices]
-		return
-	}
-	for _, r := range w.driver.Claim(h.marker, func(r program.Record) bool { return w.belongs(r, h) }) {
-		if len(r.Notes) == 0 {
-			r.Notes = []string{""}
-		}
-		for _, line := range r.Notes {
-			same := func(e earlierRun) bool { return e.record == r.Name && e.line == line }
-			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.keptPending, same) {
-				h.earlier = extend(h.earlier, earlierRun{r.Name, &r, line, h.scope})
-			}
-		}
-	}
-}
-
-// belongs reports whether a record is that of the handler's present instance.
-func (w *walker) belongs(r program.Record, h *handler) bool {
-	if r.Name != h.marker && !strings.HasPrefix(r.Name, h.marker+instanceMark) {
-		return false
-	}
-	if len(r.Notes) == 0 { // from an older release
-		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !w.isShadowed(h))
-	}
-	now := w.instanceOf(h)
-	view := w.quietVariables(h.scope.enter(&h.task.Keywords), nil)
-	return slices.ContainsFunc(r.Notes, func(line string) bool {
-		then, ok := parseNote(line)
-		for name, digest := range then.Instance {
-			if got, err := instanceValue(view, h, name); !isUnknown(err) && memento.Digest(got) != digest {
-				return false
-			}
-		}
-		for name := range now { // -e may replace only what that run has set, or has lacked
-			if _, set := then.Values[name]; then.Instance[name] == "" && !set && !view.OnlyExtra(name) {
-				return false
-			}
-		}
-		return ok
-	})
-}
-
-// hasOtherInstance reports whether the play has a handler for another use of the same definition.
-func (w *walker) hasOtherInstance(h *handler) bool {
-	own := w.instanceOf(h)
-	return slices.ContainsFunc(w.handlers, func(other handler) bool {
-		return other.marker == h.marker && !maps.Equal(w.instanceOf(&other), own)
-	})
-}
-
-// isShadowed reports whether another use of a handler's role gets the notifications for its name.
-func (w *walker) isShadowed(h *handler) bool {
-	var notified *handler
-	for i, other := range w.handlers {
-		if other.marker == h.marker && (notified == nil || other.group > notified.group) {
-			notified = &w.handlers[i]
-		}
-	}
-	return notified.task != h.task && w.hasOtherInstance(h)
-}
-
 // carryovers returns the earlier runs for which the handler has to run. Those whose values are today's are
 // covered instead if this run has notified the handler too.
-func (w *walker) carryovers(h handler) (all, covered []*carryover) {
+func (h *handler) carryovers(w *walker) (all, covered []*carryover) {
 	for _, e := range h.earlier {
-		carry := w.recall(h, e)
+		carry := h.recall(w, e)
 		same := slices.IndexFunc(all, func(other *carryover) bool {
 			return carry.missing == nil && other.missing == nil && other.record == e.record && sameValues(carry.values, other.values)
 		})
@@ -142,11 +77,11 @@ func (w *walker) carryovers(h handler) (all, covered []*carryover) {
 func sameValues(a, b *jinja.Dict) bool { return a == b || a != nil && b != nil && jinja.Equal(a, b) }
 
 // recall restores the variables of an earlier run.
-func (w *walker) recall(h handler, e earlierRun) *carryover {
+func (h *handler) recall(w *walker, e earlierRun) *carryover {
 	carry := &carryover{earlierRun: e, task: h.task, mayBeNotified: h.maybe != nil}
 	if e.line == "" { // nothing tells what the condition was
-		carry.mustRun = slices.ContainsFunc(w.usageOf(&h).names, func(name string) bool { _, set := w.state.Set(name); return set })
-		if jinja.IsTemplate(h.task.Name) && w.hasOtherInstance(&h) {
+		carry.mustRun = slices.ContainsFunc(h.reads(w).names, func(name string) bool { _, set := w.state.Set(name); return set })
+		if jinja.IsTemplate(h.task.Name) && w.handlers.hasOtherInstance(w, h) {
 			carry.missing = errNoInstance
 		}
 		return carry
@@ -157,20 +92,20 @@ func (w *walker) recall(h handler, e earlierRun) *carryover {
 		return carry
 	}
 	latest := *carry
-	w.restore(h, then, carry, false)
+	carry.restore(w, h, then, false)
 	if then.Held || h.task.Loop != nil || len(h.task.When)+len(e.scope.keywords.When) == 0 {
 		return carry
 	}
 	// The earlier values must not rule out what this run's allow.
-	w.restore(h, then, &latest, true)
-	if !w.allows(carry) && w.allows(&latest) {
+	latest.restore(w, h, then, true)
+	if !carry.mayRun(w) && latest.mayRun(w) {
 		return &latest
 	}
 	return carry
 }
 
-// allows reports whether the condition of a carryover holds, or may.
-func (w *walker) allows(carry *carryover) bool {
+// mayRun reports whether the condition of the carryover holds, or may.
+func (carry *carryover) mayRun(w *walker) bool {
 	sc := carry.scope.enter(&carry.task.Keywords)
 	k := keyword.Evaluator{View: w.quietVariables(sc, carry.values)}
 	holds, _ := k.Conditions(sc.keywords.When)
@@ -178,8 +113,8 @@ func (w *walker) allows(carry *carryover) bool {
 }
 
 // restore gives a carryover the values of its note. With latest, all that this run has set replaces them.
-func (w *walker) restore(h handler, then note, carry *carryover, latest bool) {
-	u := w.usageOf(&h)
+func (carry *carryover) restore(w *walker, h *handler, then note, latest bool) {
+	u := h.reads(w)
 	view := w.quietVariables(carry.scope.enter(&h.task.Keywords), nil)
 	restorer := memento.Restorer{Literals: w.literals, Again: h.notified, Latest: latest}
 	var undecided, failing, unrecorded bool
@@ -254,15 +189,8 @@ func (w *walker) literals(f func(any)) {
 	w.quietVariables(w.scope(), nil).Literals(f)
 }
 
-// noteWork follows a task that has run.
-func (w *walker) noteWork(t *project.Task, sc *scope) {
-	if sc.carryover != nil && w.ahead == nil && !w.includes(t) && t.Module != "meta" {
-		sc.carryover.worked = true
-	}
-}
-
-// settleCarryover keeps a carryover pending, with a warning, unless it is done.
-func (w *walker) settleCarryover(i int, carry *carryover, at *scope, ran bool) {
+// settle keeps the carryover of the i-th handler pending, with a warning, unless it is done.
+func (carry *carryover) settle(w *walker, i int, at *scope, ran bool) {
 	includedNothing := ran && !carry.worked && w.includes(carry.task)
 	why := "its condition is false in this run, so it stays pending"
 	switch {
@@ -277,7 +205,7 @@ func (w *walker) settleCarryover(i int, carry *carryover, at *scope, ran bool) {
 		return
 	}
 	w.handlers[i].keptPending = extend(w.handlers[i].keptPending, carry.earlierRun)
-	reportPending(w, carry, at, why)
+	carry.reportPending(w, at, why)
 }
 
 // reportUnreached follows a play that has ended early, before the handlers whose records it has claimed.
@@ -285,14 +213,14 @@ func reportUnreached(w *walker) {
 	for i, h := range w.handlers {
 		if h.due() && len(h.earlier) > 0 {
 			at := w.scope().below(len(sectionNames)*2+2, i+1)
-			reportPending(w, w.recall(h, h.earlier[0]), at, "the play has ended before its handlers, so it stays pending")
+			h.recall(w, h.earlier[0]).reportPending(w, at, "the play has ended before its handlers, so it stays pending")
 		}
 	}
 }
 
 // reportPending warns of a carryover that is not done, and keeps a check from finding the host in sync.
-func reportPending(w *walker, carry *carryover, at *scope, why string) {
-	w.warnOfCarryover(carry, why)
+func (carry *carryover) reportPending(w *walker, at *scope, why string) {
+	carry.warn(w, why)
 	if w.check != nil {
 		sc := carry.scope.enter(&carry.task.Keywords)
 		sc.carryover = carry
@@ -301,15 +229,14 @@ func reportPending(w *walker, carry *carryover, at *scope, why string) {
 	}
 }
 
-func (w *walker) warnOfCarryover(carry *carryover, why string) {
+func (carry *carryover) warn(w *walker, why string) {
 	w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending, but %s; to drop it, %s",
 		w.host, carry.scope.qualified(handlerName(carry.task)), why, cmp.Or(carry.claimed.Drop, "remove "+carry.claimed.Path)))
 }
 
-// leavesPending reports whether the call is a [carryover] that fails for an undefined variable before
-// it has done anything, and does not ignore errors. If so, it records the error there.
-func (c *call) leavesPending(err error) bool {
-	carry := c.scope.carryover
+// staysPending reports whether a call is the carryover's handler, and has failed for an undefined variable
+// before it has done anything. If so, it records the error. The carryover may be nil.
+func (carry *carryover) staysPending(c *call, err error) bool {
 	if carry == nil || carry.task != c.task || carry.mayBeNotified {
 		return false
 	}
@@ -327,13 +254,19 @@ func (c *call) leavesPending(err error) bool {
 	return true
 }
 
-// endsCarryover records the outcome of an item of a [carryover], and reports whether the handler
-// stays pending. Then no other item may run, because every later run would repeat it.
-func (c *call) endsCarryover(o *outcome) bool {
-	carry := c.scope.carryover
+// endsLoop records the outcome of an item, and reports whether the handler stays pending. Then no other
+// item may run, because every later run would repeat it. The carryover may be nil.
+func (carry *carryover) endsLoop(c *call, o *outcome) bool {
 	if carry == nil || carry.task != c.task || c.ahead != nil {
 		return false
 	}
 	carry.begun = carry.begun || !o.skipped
 	return carry.missing != nil
+}
+
+// noteWork follows a task that has run for the carryover, which may be nil.
+func (carry *carryover) noteWork(w *walker, t *project.Task) {
+	if carry != nil && w.ahead == nil && !w.includes(t) && t.Module != "meta" {
+		carry.worked = true
+	}
 }

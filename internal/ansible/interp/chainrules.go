@@ -32,7 +32,7 @@ var chainRules = [...]chainRule{
 	// The result decides what follows.
 	{"Task.ChangedWhen", lastIfItRuns, func(c *call) bool { return !keyword.IsConstant(c.task.ChangedWhen) }},
 	{"Task.FailedWhen", lastIfItRuns, func(c *call) bool { return len(c.task.FailedWhen) > 0 && !keyword.IsFalse(c.task.FailedWhen) }},
-	{"Keywords.Notify", lastIfItRuns, func(c *call) bool { return c.missingHandler != nil }},
+	{"Keywords.Notify", lastIfItRuns, func(c *call) bool { return c.notifier.missing != nil }},
 	{"Task.Until Task.Retries Task.Delay", lastInChain, func(c *call) bool { return len(c.task.Until) > 0 || c.task.Retries != nil }},
 
 	{"Keywords.DelegateTo Keywords.DelegateFacts", lastInChain, func(c *call) bool { return c.scope.keywords.DelegateTo != nil }},

@@ -83,7 +83,7 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 		why = waiting.Why
 	}
 	o := c.unknownOutcome(&jinja.Dict{})
-	o.fatal = c.notifyHandlers(o)
+	o.fatal = c.notifier.notify(c, o)
 	v.Title = c.title()
 	v.Site = c.site()
 	v.Waits = why

@@ -42,7 +42,7 @@ type Frame struct {
 type walkerState struct {
 	public       []*project.Role
 	finished     []string
-	handlers     []handler
+	handlers     handlerSet
 	mayHaveEnded error
 	assigned     vars.Ranked
 	opened       bool

@@ -99,7 +99,7 @@ func (f *Frame) giveNotices(w *walker) {
 	}
 }
 
-// dropWithdrawn is like [walker.dropWithdrawn] for the handlers in Go, which the engine would run.
+// dropWithdrawn is like [handlerSet.dropWithdrawn] for the handlers in Go, which the engine would run.
 func (f *Frame) dropWithdrawn(w *walker) error {
 	for i := range w.handlers {
 		if h := &w.handlers[i]; h.script != nil && !h.notified && len(h.own) > 0 {
@@ -112,7 +112,10 @@ func (f *Frame) dropWithdrawn(w *walker) error {
 }
 
 // runScript runs a handler in Go.
-func (w *walker) runScript(h handler, at *scope) error {
+func (r *handlerRun) runScript() error {
+	w := r.walker
+	h := r.handler
+	at := r.at
 	m := h.script.Marker
 	v := program.Verdict{ID: at.id(), Title: m.String(), Handler: true, Rescued: at.rescuable}
 	if !h.notified {
@@ -177,7 +180,7 @@ func (l flush) Handler(name string) program.Flow {
 	flow := l.frame.flow(m.String(), l.place(s.syncPoint.rank), func(w *walker) error {
 		i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.marker == name })
 		if l.last {
-			w.claim(i)
+			w.handlers.claim(w, i)
 		}
 		return w.runHandler(i, w.inRecipe.scope(w.Play))
 	})

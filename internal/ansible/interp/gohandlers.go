@@ -53,10 +53,10 @@ func (t *translator) condition(s *program.Step) *project.Task {
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets
 // another, or the earlier one would take what a failed run has left pending for it.
-func (w *walker) useName(r *project.Role) string {
+func (hs handlerSet) useName(r *project.Role) string {
 	taken := func(name string) bool {
 		prefix := plain(program.ConditionMarker(name + ": ").Name)
-		return slices.ContainsFunc(w.handlers, func(h handler) bool { return h.isCondition() && strings.HasPrefix(h.task.Name, prefix) })
+		return slices.ContainsFunc(hs, func(h handler) bool { return h.isCondition() && strings.HasPrefix(h.task.Name, prefix) })
 	}
 	base := filepath.Base(r.Dir)
 	name := base
@@ -115,25 +115,25 @@ func (a actionTask) Secrets() []sh.Secret {
 }
 
 // declare gives the stand-in of a role its handlers. One that it has by that name stays notified.
-func (w *walker) declare(role *project.Role, list []*project.Task) {
-	at := slices.IndexFunc(w.handlers, func(h handler) bool { return h.isStandIn() && h.scope.role() == role })
-	w.handlers[at].declared = true
-	standIn := w.handlers[at]
+func (hs *handlerSet) declare(w *walker, role *project.Role, list []*project.Task) {
+	at := slices.IndexFunc(*hs, func(h handler) bool { return h.isStandIn() && h.scope.role() == role })
+	(*hs)[at].declared = true
+	standIn := (*hs)[at]
 	for _, t := range list {
 		h := handler{task: t, scope: standIn.scope, group: standIn.group, marker: w.markerOf(t, standIn.scope), usage: &usage{}, owner: standIn.task}
-		i := slices.IndexFunc(w.handlers, func(other handler) bool { return other.owner == h.owner && other.marker == h.marker })
+		i := slices.IndexFunc(*hs, func(other handler) bool { return other.owner == h.owner && other.marker == h.marker })
 		if i < 0 {
-			w.handlers = append(w.handlers, h)
+			*hs = append(*hs, h)
 			continue
 		}
-		old := w.handlers[i]
+		old := (*hs)[i]
 		replacesAction := actionOf(old.task) != actionOf(t)
 		if old.notified && old.task.Module == goTask && replacesAction {
 			w.notice(warning.PlaybookTask.Labelf("%s: the role %s has replaced its notified handler %q with a different one, and as in Ansible only that "+
 				"one runs; give each use of the role its own name for it", t.Place, fullName(role), t.Name))
 		}
 		h.notifications = old.notifications
-		w.handlers[i] = h
+		(*hs)[i] = h
 	}
 }
 
@@ -149,7 +149,7 @@ func actionOf(t *project.Task) sh.Script {
 // and a Go role is unlikely to mean another role's.
 func (c *call) warnOfNamesakes(s *program.Step) {
 	for _, m := range s.Notify {
-		found, _ := c.handlersFor(plain(m.Name))
+		found, _ := c.handlers.find(c.walker, plain(m.Name))
 		_, own := program.UserOf(m.Action)
 		for _, i := range found {
 			h := c.handlers[i]
@@ -173,7 +173,7 @@ func (w *walker) addGoHandlerNames() {
 				list[j].Name = handlerName(t)
 				list[j].Code = t.Code
 			}
-			w.declare(sc.role(), list)
+			w.handlers.declare(w, sc.role(), list)
 		}
 	}
 }
@@ -224,7 +224,7 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 		return nil
 	}
 	w.endChain()
-	w.claim(i)
+	w.handlers.claim(w, i)
 	h := w.handlers[i]
 	task := *t
 	step := *code.Step
@@ -244,5 +244,5 @@ func (w *walker) ifChanged(t *project.Task, code *goStep, sc *scope) error {
 		return err
 	}
 	w.handlers[i].notifications = notifications{}
-	return w.clearRecords(i, h.notifications)
+	return w.handlers.clearRecords(w.driver, i, h.notifications)
 }

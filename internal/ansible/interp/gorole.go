@@ -36,7 +36,7 @@ type GoRole interface {
 
 // Arrival is the place where a host has reached a Go role.
 type Arrival struct {
-	Name  string // of this use of the role; see [walker.useName]
+	Name  string // of this use of the role; see [handlerSet.useName]
 	Host  inventory.Host
 	Vars  *vars.Run
 	View  func(own vars.Ranked) *vars.View // with the role's own variables
@@ -94,7 +94,7 @@ func (r *Run) goVariables(dir string) (defaults, vars *value.Node) {
 
 // arrival returns the host's place in a scope. Layers is [walker.layers], or like it.
 func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
-	a := Arrival{Name: w.useName(sc.role()), Host: w.run.vars.Host(w.host), Vars: w.run.vars}
+	a := Arrival{Name: w.handlers.useName(sc.role()), Host: w.run.vars.Host(w.host), Vars: w.run.vars}
 	a.Host.Connection.Become.Enabled = false // so that it shows if the role asks for it
 	w.run.with(w.host, func(h *hostState) { a.Facts = maps.Clone(h.goFacts) })
 	state := w.state
@@ -168,7 +168,7 @@ func (c *call) buildKnowing() (*GoWork, error) {
 func (c *call) gatherFor(work *GoWork, known map[string]string) (map[string]string, error) {
 	own := *c
 	own.scope = c.scope.enter(&project.Keywords{Place: c.task.Place, Become: becomes(work)})
-	own.notify = nil
+	own.notifier.handlers = nil
 	own.target = nil
 	own.scope.keywords.DelegateTo = nil
 	own.scope.keywords.Environment = nil
@@ -235,7 +235,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	}
 	run := c.followUp
 	c.followUp = func(w *walker) error {
-		w.declare(role, extend(handlers, t.conditions...))
+		w.handlers.declare(w, role, extend(handlers, t.conditions...))
 		assign := func(w *walker) error {
 			if edits := vars.Record(nil, work.Assigned.Assign); doubt == nil && len(edits) > 0 {
 				w.changeVars(work.Assigned.Assign)

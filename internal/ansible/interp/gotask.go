@@ -197,7 +197,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	}
 	run := c.followUp
 	c.followUp = func(w *walker) error {
-		w.declare(t.role, t.conditions)
+		w.handlers.declare(w, t.role, t.conditions)
 		for i := range w.handlers {
 			if h := &w.handlers[i]; guesses && h.owner != nil && h.scope.role() == t.role && h.maybe == nil { // another result may notify any
 				h.maybe = *c.outer.reachUnknown

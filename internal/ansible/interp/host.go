@@ -172,7 +172,7 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 	if !a.driver.Check() && !(a.ahead.certain && c.isEdit && a.hasOtherHosts()) { // see [lookahead.finish]
 		speculated.Set("changed", changed)
 	}
-	for _, i := range c.notify {
+	for _, i := range c.notifier.handlers {
 		a.handlers[i].notified = a.handlers[i].notified || changed
 	}
 	if makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: c.mention()}); makeUnknown != nil {
@@ -196,7 +196,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.Bool(c.scope.keywords.IgnoreUnreachable, false)
-	ordering := program.Ordering{RemovesRecords: c.recordsToClear()}
+	ordering := program.Ordering{RemovesRecords: c.scope.lastRun.removedBy(c)}
 	if editor, ok := soleEditor(ts); ok && c.stepCount == 0 && h.request != nil && h.request.Sole {
 		ordering.Edit = editor.Edit
 		c.isEdit = true
@@ -222,9 +222,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		return nil, invalidError{err}
 	}
 	if !template.Harmless && !template.DryRun {
-		for _, i := range c.notify {
-			n := c.notification(i)
-			template.Notify = append(template.Notify, c.recordOf(&c.handlers[i], n).Marker())
+		for _, i := range c.notifier.handlers {
+			n := c.notifier.notification(c, i)
+			template.Notify = append(template.Notify, c.notifier.record(c, i, n).Marker())
 			template.Chains = template.Chains && !n.varies // a lookahead would write another record
 		}
 	}

@@ -89,7 +89,7 @@ func (c *call) include(included *project.Included, public bool) error {
 		}
 		handlers := *sc
 		handlers.keywords.When = nil
-		w.addHandlers(included.Handlers, &handlers)
+		w.handlers.add(w.Play, included.Handlers, &handlers)
 		if w.onInclude != nil {
 			return w.onInclude(included.Tasks, sc)
 		}

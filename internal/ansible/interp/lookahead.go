@@ -80,7 +80,7 @@ func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 		known.Set("changed", false)
 		o.waits = nil
 	}
-	o.fatal = c.notifyHandlers(o)
+	o.fatal = c.notifier.notify(c, o)
 	return o
 }
 

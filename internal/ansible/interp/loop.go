@@ -161,7 +161,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		all.waits = cmp.Or(all.waits, o.waits)
 		all.varChanges = appendChanges(all.varChanges, o.varChanges)
 		all.followUps = append(all.followUps, o.followUps...)
-		if c.endsCarryover(o) {
+		if c.scope.carryover.endsLoop(&c, o) {
 			break
 		}
 		if len(t.Loop.BreakWhen) > 0 {

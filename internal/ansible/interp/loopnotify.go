@@ -13,7 +13,7 @@ import (
 // item that has run, and for none if any has failed. An item that changes still writes its
 // records first, so that they survive the end of the run.
 type loopNotifier struct {
-	before    []handler // nil if the task notifies nothing
+	before    handlerSet // nil if the task notifies nothing
 	unchanged []*call
 	missing   bool  // an item names a handler that does not exist
 	mayFail   error // check mode: an item may, and the play would go on
@@ -31,20 +31,16 @@ func (n *loopNotifier) add(c *call, o *outcome) {
 	if len(c.scope.keywords.Notify) == 0 {
 		return
 	}
-	if c.missingHandler != nil { // the loop fails if any item changes
+	if c.notifier.missing != nil { // the loop fails if any item changes
 		n.missing = true
 		c.endChain()
 	}
 	if (c.mayFailInRun || o.waits != nil) && c.ignoresErrors() && !keyword.IsFalse(c.task.FailedWhen) {
 		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.mention()})
 	}
-	if !o.changed && o.waits == nil && (c.missingHandler != nil || c.notifiesAnew()) {
+	if !o.changed && o.waits == nil && (c.notifier.missing != nil || c.notifier.hasNew(c.handlers)) {
 		n.unchanged = append(n.unchanged, c)
 	}
-}
-
-func (c *call) notifiesAnew() bool {
-	return slices.ContainsFunc(c.notify, func(i int) bool { return !c.handlers[i].notified })
 }
 
 // finish follows the last item, and adds any error to the loop's outcome.
@@ -54,22 +50,22 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 		mayHaveChanged := all.changed || all.waits != nil
 		switch {
 		case hasError || !mayHaveChanged:
-		case c.missingHandler != nil && all.changed:
+		case c.notifier.missing != nil && all.changed:
 			all.err = w.driver.Report(program.Verdict{
 				ID: c.scope.id(), Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Rescued: c.scope.rescuable,
-				Place: c.task.Place.String(), Err: c.missingHandler,
+				Place: c.task.Place.String(), Err: c.notifier.missing,
 			})
-		case !c.notifiesAnew():
+		case !c.notifier.hasNew(c.handlers):
 		case all.changed:
 			c.handlersRecorded = false
-			all.fatal = c.notifyHandlers(&outcome{changed: true, result: all.result})
+			all.fatal = c.notifier.notify(c, &outcome{changed: true, result: all.result})
 		default:
-			all.fatal = c.notifyHandlers(&outcome{waits: all.waits, result: all.result})
+			all.fatal = c.notifier.notify(c, &outcome{waits: all.waits, result: all.result})
 		}
 	}
 	for i, before := range n.before {
 		switch h := &w.handlers[i]; {
-		case failed: // see [walker.dropWithdrawn]
+		case failed: // see [handlerSet.dropWithdrawn]
 			h.notified = before.notified
 			h.maybe = before.maybe
 			h.inherited = before.inherited
@@ -78,21 +74,4 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 			h.maybe = cmp.Or(h.maybe, n.mayFail)
 		}
 	}
-}
-
-// dropWithdrawn removes the records of the items that have changed in a failed loop. They are kept
-// up to the end of the play, so that a run that stops leaves their handlers pending.
-func (w *walker) dropWithdrawn() error {
-	for i := range w.handlers {
-		h := &w.handlers[i]
-		if h.script != nil { // see [Frame.dropWithdrawn]
-			continue
-		}
-		done := notifications{own: h.own}
-		h.own = nil
-		if err := w.clearRecords(i, done); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -103,7 +103,7 @@ func (applying) report(c *call, v program.Verdict, o *outcome) {
 func (applying) reportSkip(c *call, reason string) { c.reportSkip(nil, reason) }
 
 func (applying) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
-	if err := w.updateRecords(t, sc, o); o.err == nil {
+	if err := w.handlers.updateRecords(w, t, sc, o); o.err == nil {
 		return err
 	}
 	return w.fail(t, sc, o)

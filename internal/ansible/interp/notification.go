@@ -1,20 +1,13 @@
 package interp
 
 import (
-	"cmp"
 	"encoding/json"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
-	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -37,7 +30,7 @@ type note struct {
 	Values   map[string]any    `json:"values,omitempty"`
 	Held     bool              `json:"held,omitempty"` // the handler has a condition, and it was true
 
-	Repeatable []string `json:"repeatable,omitempty"` // of Values; see [walker.isRepeatable]
+	Repeatable []string `json:"repeatable,omitempty"` // of Values; see [assignment.isRepeatable]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -62,162 +55,16 @@ func (n notification) line() string {
 	return string(line)
 }
 
-// usage says which variables and keys a handler may read.
-type usage struct {
-	names []string        // sorted
-	work  map[string]bool // those that are not only in its condition; nil until they are known
-}
-
-func (u *usage) has(name string) bool {
-	_, found := slices.BinarySearch(u.names, name)
-	return found
-}
-
-// usageOf includes what the handler includes, and the handlers that it notifies.
-func (w *walker) usageOf(h *handler) *usage {
-	u := h.usage
-	if u.work != nil {
-		return u
-	}
-	u.work = map[string]bool{}
-	all := map[string]bool{}
-	own := []string{}
-	w.forEachWithin(h.task, h.scope, func(found foundTask) {
-		t := found.task
-		k := &found.scope.keywords
-		view := w.quietVariables(found.scope, nil)
-		nodes := slices.Concat(t.Args, k.Environment, k.Notify, []value.Node{{Kind: value.Text, Text: t.Name + t.Action}})
-		nodes = extendBy(extendBy(nodes, k.DelegateTo), k.BecomeUser)
-		if t.Loop != nil {
-			nodes = append(nodes, t.Loop.Items)
-		}
-		for _, n := range nodes {
-			view.Mention(u.work, n, false)
-		}
-		for _, key := range []string{"var", "that"} { // of debug and assert
-			for _, args := range t.Args {
-				n, _ := args.Get(key)
-				view.Mention(u.work, n, true)
-			}
-		}
-		for _, n := range k.When {
-			if t == h.task {
-				view.Mention(all, n, true)
-			} else {
-				view.Mention(u.work, n, true)
-			}
-		}
-		if t.Register != nil {
-			own = append(own, t.Register.Text)
-		}
-		for _, n := range k.Notify {
-			for _, name := range (&keyword.Evaluator{View: view}).Strings(&n) {
-				next, _ := w.handlersFor(name)
-				for _, i := range next {
-					for _, name := range w.usageOf(&w.handlers[i]).names {
-						all[name] = true
-					}
-				}
-			}
-		}
-	})
-	maps.Copy(all, u.work)
-	for _, name := range own {
-		delete(all, name)
-	}
-	u.names = slices.Sorted(maps.Keys(all))
-	return u
-}
-
-// instanceOf returns digests of the variables that tell apart the uses of a handler's definition.
-// It leaves out secrets, and switches such as -e debug=true.
-func (w *walker) instanceOf(h *handler) map[string]string {
-	u := w.usageOf(h)
-	sc := h.scope
-	if len(u.work) == 0 {
-		return nil
-	}
-	view := w.quietVariables(sc.enter(&h.task.Keywords), nil)
-	digests := map[string]string{}
-	for _, name := range append([]string{renderedName}, u.names...) {
-		_, set := w.state.Set(name)
-		_, local := sc.locals.Lookup(name)
-		fromUse := local || hasKey(sc.params, name) || !set && hasKey(sc.vars, name)
-		switch {
-		case name == renderedName && jinja.IsTemplate(h.task.Name):
-		case !u.work[name]:
-			continue
-		case fromUse || view.Extra(name):
-		default:
-			continue
-		}
-		v, err := instanceValue(view, h, name)
-		text, _ := jinja.String(v)
-		_, isSwitch := value.ParseBool(text)
-		if err != nil || v == nil || isSwitch {
-			continue
-		}
-		mayBeSecret := secret.IsCoreName(name) || w.isSecret(text) || view.Extra(name) && handlerHasNoLog(h)
-		if !mayBeSecret {
-			digests[name] = memento.Digest(v)
-		}
-	}
-	return digests
-}
-
-func instanceValue(view *vars.View, h *handler, name string) (any, error) {
-	if name == renderedName {
-		return view.Text(value.Node{Place: h.task.Place, Kind: value.Text, Text: h.task.Name})
-	}
-	v, _, err := view.Var(name)
-	v, _ = memento.WithoutSecrets(v)
-	return v, err
-}
-
-func handlerHasNoLog(h *handler) bool { return h.task.NoLog != nil || h.scope.keywords.NoLog != nil }
+func (h *handler) hasNoLog() bool { return h.task.NoLog != nil || h.scope.keywords.NoLog != nil }
 
 // isSecret also finds the secrets that are too short to be masked, since a digest would reveal them.
 func (w *walker) isSecret(text string) bool {
 	return w.driver.Mask(text) != text || w.run.vars.HoldsSecret(text)
 }
 
-// notification returns what the call records of a handler. That is before its change, so it
-// assumes the result.
-func (c *call) notification(i int) notification {
-	h := &c.handlers[i]
-	if n, ok := c.notifications[i]; ok {
-		return n
-	}
-	n := notification{name: h.marker}
-	if !c.isCertain() || len(c.usageOf(h).names) == 0 {
-		return n
-	}
-	n.note = note{Version: noteVersion, Instance: c.instanceOf(h)}
-	if len(n.note.Instance) > 0 {
-		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance))[:6]
-	}
-	var assumed *jinja.Dict
-	if r := c.task.Register; r != nil && r.Kind != value.Mapping {
-		result := jinja.DictOf("changed", true)
-		if c.item != nil {
-			result = jinja.DictOf("changed", true, "results", extend(c.scope.progress.done, any(withLocals(result, c.locals))))
-		}
-		assumed = jinja.DictOf(r.Text, result)
-		if c.hasNoLog() {
-			c.hide(r.Text)
-		}
-	}
-	c.noteValues(h, &n, assumed)
-	if c.notifications == nil {
-		c.notifications = map[int]notification{}
-	}
-	c.notifications[i] = n
-	return n
-}
-
 // noteValues notes the variables that tasks have set, and whether the handler's condition holds.
-func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
-	u := w.usageOf(h)
+func (h *handler) noteValues(w *walker, n *notification, assumed *jinja.Dict) {
+	u := h.reads(w)
 	sc := h.scope.enter(&h.task.Keywords)
 	assumed = withLocals(h.inherited, assumed)
 	k := keyword.Evaluator{View: w.quietVariables(sc, assumed)}
@@ -240,12 +87,12 @@ func (w *walker) noteValues(h *handler, n *notification, assumed *jinja.Dict) {
 		if !set {
 			continue
 		}
-		hidden := handlerHasNoLog(h)
+		hidden := h.hasNoLog()
 		w.run.with(w.host, func(s *hostState) { hidden = hidden || s.hidden[name] })
 		keeper := memento.Keeper{Reads: u.has, Secret: func(text string) bool { return hidden || w.isSecret(text) }}
 		n.note.Values[name] = keeper.Keep(name, v)
 		n.varies = true
-		if !isAssumed && w.isRepeatable(name, w.assignments) {
+		if !isAssumed && w.assignments.isRepeatable(w, name) {
 			n.note.Repeatable = append(n.note.Repeatable, name)
 		}
 	}
@@ -261,39 +108,6 @@ func (w *walker) hide(names ...string) {
 			s.hidden[name] = true
 		}
 	})
-}
-
-// updateRecords follows a task that may have set variables of the handlers that are notified.
-func (w *walker) updateRecords(t *project.Task, sc *scope, o *outcome) error {
-	if t.Register == nil && len(o.varChanges) == 0 {
-		return nil
-	}
-	if sc.keywords.NoLog != nil || o.noLog {
-		if t.Register != nil {
-			w.hide(t.Register.Text)
-			for _, e := range t.Register.Pairs {
-				w.hide(e.Key)
-			}
-		}
-		for _, e := range o.varChanges {
-			for _, edit := range vars.Record(nil, e) {
-				w.hide(edit.Name)
-			}
-		}
-	}
-	var stale []program.Record
-	for i := range w.handlers {
-		h := &w.handlers[i]
-		if len(h.own) == 0 || h.own[len(h.own)-1].note.Version == 0 {
-			continue
-		}
-		n := h.own[len(h.own)-1]
-		w.noteValues(h, &n, nil)
-		if h.add(n) {
-			stale = append(stale, h.record(n.name, n.line()))
-		}
-	}
-	return w.driver.Mark(true, stale...)
 }
 
 // add makes a notification the latest, and reports whether the host needs to be told.
@@ -323,14 +137,6 @@ func (ns *notifications) record(name, line string) program.Record {
 	return r
 }
 
-// recordOf returns the record by which the call notifies a handler. It names the task as it is written,
-// since its values may be secret.
-func (c *call) recordOf(h *handler, n notification) program.Record {
-	r := h.record(n.name, n.line())
-	r.Origin = program.Origin{Task: c.scope.qualified(cmp.Or(c.task.Name, c.task.Action)), Source: c.task.Place.String()}
-	return r
-}
-
 // current returns a record as it should be on the host, and whether it is needed at all.
 func (ns *notifications) current(name string) (program.Record, bool) {
 	for _, n := range ns.own {
@@ -339,60 +145,4 @@ func (ns *notifications) current(name string) (program.Record, bool) {
 		}
 	}
 	return ns.record(name, ""), slices.ContainsFunc(slices.Concat(ns.keptPending, ns.earlier), func(e earlierRun) bool { return e.record == name })
-}
-
-// clearRecords removes from the host what a handler has just done.
-func (w *walker) clearRecords(i int, done notifications) error {
-	rewrite, remove := w.recordsAfter(i, done)
-	if err := w.driver.Mark(true, rewrite...); err != nil {
-		return err
-	}
-	return w.driver.Mark(false, remove...)
-}
-
-// recordsAfter returns what becomes of a handler's records once it has run for some notifications.
-func (w *walker) recordsAfter(i int, done notifications) (rewrite, remove []program.Record) {
-	var names []string
-	for _, n := range done.own {
-		names = append(names, n.name)
-	}
-	for _, e := range done.earlier {
-		names = append(names, e.record)
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		r, needed := w.handlers[i].current(name)
-		for j := 0; j < len(w.handlers) && !needed; j++ { // handlers of one name share a record
-			if strings.HasPrefix(name, w.handlers[j].marker) {
-				r, needed = w.handlers[j].current(name)
-			}
-		}
-		if !needed {
-			remove = append(remove, r)
-		} else if len(r.Notes) > 0 || done.has(name) && len(done.earlier) > 0 {
-			rewrite = append(rewrite, r)
-		}
-	}
-	return rewrite, remove
-}
-
-// recordsToClear implements [program.Ordering.RemovesRecords]. The call must be all that a handler does, and only its exit
-// status may decide whether that has succeeded.
-func (c *call) recordsToClear() []program.Record {
-	h := c.scope.lastRun
-	if h == nil || c.run.worker {
-		return nil
-	}
-	isWholeHandler := h.task == c.task && c.task.Loop == nil && len(c.scope.keywords.Notify) == 0
-	statusDecides := c.run.modules[c.task.Module].Chains && c.chainCanContinue(true) && !c.readsResult()
-	if !isWholeHandler || !statusDecides {
-		return nil
-	}
-	return h.records
-}
-
-// lastRun is the run of a handler after which its records are removed.
-type lastRun struct {
-	task    *project.Task
-	records []program.Record
 }

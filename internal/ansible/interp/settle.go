@@ -32,7 +32,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	s.verdict = program.Verdict{
 		ID: c.id, Handler: c.scope.handler, Hidden: c.hasNoLog(), Source: c.source, Message: c.message, Tries: attempts,
 		Bridged: c.bridged, Opaque: c.effectsUnknown, Ran: c.ranInCheck,
-		Kept: c.task.Register != nil || len(c.varChanges) > 0 || len(c.notify) > 0,
+		Kept: c.task.Register != nil || len(c.varChanges) > 0 || len(c.notifier.handlers) > 0,
 	}
 	s.err = c.inRecipe.missingPluginAsUnknown(err)
 	early := s.triageError()
@@ -42,7 +42,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	s.decideChanged()
 	s.decideFailed()
 	s.completeOutcome()
-	s.outcome.fatal = c.notifyHandlers(s.outcome)
+	s.outcome.fatal = c.notifier.notify(c, s.outcome)
 	s.report()
 	return s.outcome
 }
@@ -68,7 +68,7 @@ func (s *settlement) triageError() *outcome {
 	case c.failureIsProvisional(s.err):
 		why := errors.New("it may depend on the earlier change of " + c.driver.ProvisionalCause())
 		return c.check.postpone(c, s.verdict, &program.Waiting{Why: why})
-	case c.leavesPending(s.err):
+	case c.scope.carryover.staysPending(c, s.err):
 		c.endChain()
 		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}
 	}
@@ -97,7 +97,7 @@ func (s *settlement) decideChanged() {
 func (s *settlement) decideFailed() {
 	c := s.call
 	if s.err == nil && s.outcome.changed {
-		s.err = c.missingHandler
+		s.err = c.notifier.missing
 	}
 	c.failed = s.err != nil
 	if !c.failed {

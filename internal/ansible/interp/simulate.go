@@ -158,7 +158,7 @@ func (simulating) postpone(c *call, v program.Verdict, why error) *outcome {
 	o.changed = c.changes
 	v.Changed = c.changes
 	if c.stepCount > 0 {
-		o.fatal = c.notifyHandlers(o)
+		o.fatal = c.notifier.notify(c, o)
 		c.mode().report(c, v, o)
 	} else if !c.controlsFlow() {
 		c.reportSkip(nil, why.Error())

@@ -144,7 +144,7 @@ func (w *walker) addImports(s *Single) {
 		}
 	}
 	if len(s.handlers) > 0 {
-		w.addHandlers(s.handlers, w.scopeOf(s))
+		w.handlers.add(w.Play, s.handlers, w.scopeOf(s))
 	}
 }
 

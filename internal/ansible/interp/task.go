@@ -196,7 +196,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	if !o.skipped {
 		w.executed++
 		w.noteAssignment(t, sc)
-		w.noteWork(t, sc)
+		sc.carryover.noteWork(w, t)
 	}
 	w.register(t, sc, nil, o.result)
 	for _, e := range o.inRun {

@@ -28,7 +28,7 @@ type walker struct {
 	answers, files []value.Node    // of vars_prompt and vars_files
 	public         []*project.Role // whose variables all tasks see
 	finished       []string        // the keys of the roles that have run
-	handlers       []handler
+	handlers       handlerSet
 	results        *stepResult // of the steps of Go roles, the latest first
 	assignments    *assignment
 	included       []*project.Role // by include_role, public or not

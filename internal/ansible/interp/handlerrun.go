@@ -1,0 +1,156 @@
+package interp
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// handlerRun is one turn of a handler that is due.
+type handlerRun struct {
+	walker  *walker
+	index   int
+	handler handler // as it was when its turn came; what notifies it from then on is for the next turn
+	at      *scope  // of the flush, with the handler's position
+}
+
+// runHandler runs the i-th handler if it is due.
+func (w *walker) runHandler(i int, at *scope) error {
+	r := handlerRun{walker: w, index: i, handler: w.handlers[i], at: at}
+	if !r.handler.due() {
+		return nil
+	}
+	w.handlers[i].notifications = notifications{keptPending: r.handler.keptPending}
+	if r.handler.script != nil {
+		return r.runScript()
+	}
+	return r.runTask()
+}
+
+// runTask runs a handler in YAML: for each earlier run whose values differ, and then for this one.
+func (r *handlerRun) runTask() error {
+	w := r.walker
+	h := &r.handler
+	carried, covered := h.carryovers(w)
+	forThisRun := h.notified || h.maybe != nil && !slices.ContainsFunc(carried, (*carryover).isPlain)
+	for n, carry := range carried {
+		at := r.at
+		if forThisRun || n < len(carried)-1 { // the last of all has the handler's own position
+			at = r.at.below(0, n+1)
+		}
+		if err := r.forEarlierRun(carry, at); err != nil {
+			return err
+		}
+	}
+	before := w.executed
+	if forThisRun {
+		if err := r.forThisRun(); err != nil {
+			return err
+		}
+	}
+	for _, carry := range covered {
+		carry.worked = true // as far as this run's values ask for
+		carry.settle(w, r.index, r.at, w.executed > before)
+	}
+	return w.handlers.clearRecords(w.driver, r.index, h.notifications)
+}
+
+func (r *handlerRun) forEarlierRun(carry *carryover, at *scope) error {
+	w := r.walker
+	before := w.executed
+	if carry.missing == nil {
+		t := r.handler.task
+		sc := carry.scope.runningAt(at, carry.values)
+		sc.carryover = carry
+		if carry.conditionWaived {
+			t = new(*t)
+			t.When = nil
+			sc.keywords.When = nil
+			carry.task = t
+		}
+		if err := w.task(t, sc); err != nil {
+			return err
+		}
+	}
+	carry.settle(w, r.index, at, w.executed > before)
+	return nil
+}
+
+func (r *handlerRun) forThisRun() error {
+	h := &r.handler
+	sc := h.scope.runningAt(r.at, h.inherited)
+	if !h.notified {
+		sc.notifyUnknown = &program.Waiting{Why: h.maybe}
+	}
+	_, remove := r.walker.handlers.recordsAfter(r.index, h.notifications)
+	sc.lastRun = &lastRun{h.task, remove}
+	return r.walker.task(h.task, sc)
+}
+
+// runningAt returns a copy of a handler's scope for a flush, with some values that may be nil. The handler
+// keeps the variables and keywords of its definition, but fails as a task would in the place of the flush.
+func (sc *scope) runningAt(flush *scope, values *jinja.Dict) *scope {
+	inner := *sc
+	inner.position = flush.position
+	inner.cleansUp = flush.cleansUp
+	inner.rescuable = flush.rescuable
+	inner.inBlock = flush.inBlock
+	inner.carryover = nil
+	inner.locals = withLocals(sc.locals, values)
+	return &inner
+}
+
+// lastRun is the run of a handler after which its records are removed.
+type lastRun struct {
+	task    *project.Task
+	records []program.Record
+}
+
+// removedBy implements [program.Ordering.RemovesRecords]. The call must be all that the handler does, and only
+// its exit status may decide whether that has succeeded. The run may be nil.
+func (run *lastRun) removedBy(c *call) []program.Record {
+	if run == nil || c.run.worker {
+		return nil
+	}
+	isWholeHandler := run.task == c.task && c.task.Loop == nil && len(c.scope.keywords.Notify) == 0
+	statusDecides := c.run.modules[c.task.Module].Chains && c.chainCanContinue(true) && !c.readsResult()
+	if !isWholeHandler || !statusDecides {
+		return nil
+	}
+	return run.records
+}
+
+// maxPasses is how often handlers may notify earlier ones in one flush.
+const maxPasses = 100
+
+// flush runs the notified handlers in the order of their definition. The last flush of a
+// whole play also runs those that an earlier run has left pending.
+func (w *walker) flush(sc *scope, last bool) error {
+	w.endChain() // only the real walk knows what earlier runs have left pending
+	if last && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
+		w.addGoHandlerNames()
+		for i := range w.handlers {
+			if h := w.handlers[i]; !h.isStandIn() && !h.isCondition() {
+				w.handlers.claim(w, i)
+			}
+		}
+	}
+	defer w.pushContinuation(func(a *walker) error { return a.flush(sc, false) })()
+	for pass := 1; slices.ContainsFunc(w.handlers, handler.due); pass++ {
+		if pass > maxPasses {
+			return errors.New("the handlers keep notifying each other")
+		}
+		for i := 0; i < len(w.handlers); i++ {
+			if err := w.runInPlace(i, sc.below(pass, i+1)); err != nil {
+				return err
+			}
+		}
+	}
+	if last {
+		return w.handlers.dropWithdrawn(w.driver)
+	}
+	return nil
+}

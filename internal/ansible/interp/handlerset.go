@@ -1,0 +1,238 @@
+package interp
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/memento"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// handlerSet is the handlers that one host has so far, in the order in which they run. An include may
+// add more, but none is ever removed, so an index identifies a handler for the rest of the play.
+//
+// A lookahead has a copy, made by [slices.Clone], and so can notify handlers without the real walk noticing.
+type handlerSet []handler
+
+// add adds handlers that are defined in a scope. Those of a role that is used again get its new variables.
+func (hs *handlerSet) add(p *Play, tasks []*project.Task, sc *scope) {
+	group := len(*hs)
+	for _, t := range tasks {
+		if t.Block != nil {
+			hs.add(p, slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc.enterBlock(t))
+			group = len(*hs)
+			continue
+		}
+		i := slices.IndexFunc(*hs, func(h handler) bool { return h.task == t })
+		if i < 0 {
+			i = len(*hs)
+			*hs = append(*hs, handler{task: t, marker: p.markerOf(t, sc)})
+		}
+		h := &(*hs)[i]
+		h.scope = sc.forHandler()
+		h.group = group
+		h.usage = &usage{}
+	}
+}
+
+// forHandler returns the scope of a handler that is defined in this one. It runs later, and elsewhere,
+// so nothing that only concerns the present place applies to it.
+func (sc *scope) forHandler() *scope {
+	own := *sc
+	own.handler = true
+	own.rescuable = false
+	own.keywords.Notify = nil
+	own.reachUnknown = nil
+	own.unreported = false
+	own.carryover = nil
+	own.steps = nil
+	return &own
+}
+
+// find returns the handlers that a notification means: the one of that name, and those that listen to it.
+// It also returns all names, for a suggestion. A name may be a template, which the walker evaluates.
+func (hs handlerSet) find(w *walker, name string) (found []int, names []string) {
+	named := -1
+	listeners := map[string]int{}
+	replaces := func(i, other int) bool { return other < 0 || hs[i].group > hs[other].group }
+	for i, h := range hs {
+		own := h.task.Name
+		if jinja.IsTemplate(own) {
+			k := keyword.Evaluator{View: w.variables(h.scope.enter(&h.task.Keywords), nil)}
+			own = k.Title(own, h.task.Place)
+		}
+		names = append(names, own)
+		if own != "" && h.answers(name, own) && replaces(i, named) {
+			named = i
+		}
+		for _, topic := range h.task.Listen { // never a template
+			key := cmp.Or(own, h.task.Place.String())
+			if other, ok := listeners[key]; h.answers(name, topic.Text) && (!ok || replaces(i, other)) {
+				listeners[key] = i
+			}
+		}
+	}
+	for _, i := range listeners {
+		found = append(found, i)
+	}
+	if named >= 0 {
+		found = append(found, named)
+	}
+	slices.Sort(found)
+	return slices.Compact(found), names
+}
+
+// claim takes the records that earlier runs have left of a handler, as its variables are now.
+func (hs handlerSet) claim(w *walker, i int) {
+	h := &hs[i]
+	if h.script != nil { // see [Frame.takeNotices]
+		return
+	}
+	for _, r := range w.driver.Claim(h.marker, func(r program.Record) bool { return hs.belongs(w, r, h) }) {
+		if len(r.Notes) == 0 {
+			r.Notes = []string{""}
+		}
+		for _, line := range r.Notes {
+			same := func(e earlierRun) bool { return e.record == r.Name && e.line == line }
+			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.keptPending, same) {
+				h.earlier = extend(h.earlier, earlierRun{r.Name, &r, line, h.scope})
+			}
+		}
+	}
+}
+
+// belongs reports whether a record is that of the handler's present instance.
+func (hs handlerSet) belongs(w *walker, r program.Record, h *handler) bool {
+	if r.Name != h.marker && !strings.HasPrefix(r.Name, h.marker+instanceMark) {
+		return false
+	}
+	if len(r.Notes) == 0 { // from an older release
+		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !hs.isShadowed(w, h))
+	}
+	now := h.instance(w)
+	view := w.quietVariables(h.scope.enter(&h.task.Keywords), nil)
+	return slices.ContainsFunc(r.Notes, func(line string) bool {
+		then, ok := parseNote(line)
+		for name, digest := range then.Instance {
+			if got, err := instanceValue(view, h, name); !isUnknown(err) && memento.Digest(got) != digest {
+				return false
+			}
+		}
+		for name := range now { // -e may replace only what that run has set, or has lacked
+			if _, set := then.Values[name]; then.Instance[name] == "" && !set && !view.OnlyExtra(name) {
+				return false
+			}
+		}
+		return ok
+	})
+}
+
+// hasOtherInstance reports whether the play has a handler for another use of the same definition.
+func (hs handlerSet) hasOtherInstance(w *walker, h *handler) bool {
+	own := h.instance(w)
+	return slices.ContainsFunc(hs, func(other handler) bool {
+		return other.marker == h.marker && !maps.Equal(other.instance(w), own)
+	})
+}
+
+// isShadowed reports whether another use of a handler's role gets the notifications for its name.
+func (hs handlerSet) isShadowed(w *walker, h *handler) bool {
+	var notified *handler
+	for i, other := range hs {
+		if other.marker == h.marker && (notified == nil || other.group > notified.group) {
+			notified = &hs[i]
+		}
+	}
+	return notified.task != h.task && hs.hasOtherInstance(w, h)
+}
+
+// updateRecords follows a task that may have set variables of the handlers that are notified.
+func (hs handlerSet) updateRecords(w *walker, t *project.Task, sc *scope, o *outcome) error {
+	if t.Register == nil && len(o.varChanges) == 0 {
+		return nil
+	}
+	if sc.keywords.NoLog != nil || o.noLog {
+		if t.Register != nil {
+			w.hide(t.Register.Text)
+			for _, e := range t.Register.Pairs {
+				w.hide(e.Key)
+			}
+		}
+		for _, e := range o.varChanges {
+			for _, edit := range vars.Record(nil, e) {
+				w.hide(edit.Name)
+			}
+		}
+	}
+	var stale []program.Record
+	for i := range hs {
+		h := &hs[i]
+		if len(h.own) == 0 || h.own[len(h.own)-1].note.Version == 0 {
+			continue
+		}
+		n := h.own[len(h.own)-1]
+		h.noteValues(w, &n, nil)
+		if h.add(n) {
+			stale = append(stale, h.record(n.name, n.line()))
+		}
+	}
+	return w.driver.Mark(true, stale...)
+}
+
+// clearRecords removes from the host what a handler has just done.
+func (hs handlerSet) clearRecords(d program.Driver, i int, done notifications) error {
+	rewrite, remove := hs.recordsAfter(i, done)
+	if err := d.Mark(true, rewrite...); err != nil {
+		return err
+	}
+	return d.Mark(false, remove...)
+}
+
+// recordsAfter returns what becomes of a handler's records once it has run for some notifications.
+func (hs handlerSet) recordsAfter(i int, done notifications) (rewrite, remove []program.Record) {
+	var names []string
+	for _, n := range done.own {
+		names = append(names, n.name)
+	}
+	for _, e := range done.earlier {
+		names = append(names, e.record)
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		r, needed := hs[i].current(name)
+		for j := 0; j < len(hs) && !needed; j++ { // handlers of one name share a record
+			if strings.HasPrefix(name, hs[j].marker) {
+				r, needed = hs[j].current(name)
+			}
+		}
+		if !needed {
+			remove = append(remove, r)
+		} else if len(r.Notes) > 0 || done.has(name) && len(done.earlier) > 0 {
+			rewrite = append(rewrite, r)
+		}
+	}
+	return rewrite, remove
+}
+
+// dropWithdrawn removes the records of the items that have changed in a failed loop. They are kept
+// up to the end of the play, so that a run that stops leaves their handlers pending.
+func (hs handlerSet) dropWithdrawn(d program.Driver) error {
+	for i := range hs {
+		h := &hs[i]
+		if h.script != nil { // see [Frame.dropWithdrawn]
+			continue
+		}
+		done := notifications{own: h.own}
+		h.own = nil
+		if err := hs.clearRecords(d, i, done); err != nil {
+			return err
+		}
+	}
+	return nil
+}

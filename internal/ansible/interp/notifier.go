@@ -1,0 +1,148 @@
+package interp
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/memento"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
+)
+
+// notifier is what the keyword notify means for one call. The zero value notifies nothing.
+type notifier struct {
+	handlers []int // those that a change notifies, as indexes into the walker's [handlerSet]
+	missing  error // for a name that no handler has; it fails the call only if that changes something
+
+	// recorded has the notification of each handler once it is known. The record that is written
+	// before a change and any correction after it must have the same name.
+	recorded map[int]notification
+}
+
+// newNotifier evaluates the call's keyword. K gets the errors of its templates.
+func newNotifier(c *call, k *keyword.Evaluator) (nf notifier) {
+	nf.recorded = c.notifier.recorded // a lookahead may repeat a call that has begun
+	for _, n := range c.scope.keywords.Notify {
+		own := keyword.Evaluator{View: k.View}
+		for _, name := range own.Strings(&n) {
+			found, names := c.handlers.find(c.walker, name)
+			nf.handlers = append(nf.handlers, found...)
+			if len(found) == 0 {
+				nf.missing = n.Place.Errorf("no handler has the name or the topic %q%s", name, spelling.Suggestion(spelling.Nearest(name, names)))
+			}
+		}
+		k.Err = cmp.Or(k.Err, own.Err)
+	}
+	if nf.missing != nil && c.run.options.Settings.MissingHandlersWarn {
+		if !c.hasNoLog() {
+			c.notice(warning.MissingHandler.Label(nf.missing.Error()))
+		}
+		nf.missing = nil
+	}
+	return nf
+}
+
+// hasNew reports whether one of the handlers is not notified yet.
+func (nf *notifier) hasNew(hs handlerSet) bool {
+	return slices.ContainsFunc(nf.handlers, func(i int) bool { return !hs[i].notified })
+}
+
+// notify notifies the handlers if the call has changed something, and brings the records on the host
+// in line with that. A handler that an earlier run has left pending is due from the task that notifies
+// it, changed or not. A call that has failed notifies none, but leaves them pending if the host stops there.
+func (nf *notifier) notify(c *call, o *outcome) error {
+	changed := o.changed && !c.failed
+	waits := o.waits
+	mayFailUnnoticed := c.mayFailInRun && c.ignoresErrors() && !keyword.IsFalse(c.task.FailedWhen)
+	if changed && mayFailUnnoticed { // a failure would notify nothing
+		changed = false
+		waits = jinja.Unknown{Cause: c.mention()}
+	}
+	goesOn := o.err == nil || c.scope.rescuable
+	isRecorded := c.handlersRecorded && !c.failedStep
+
+	var write, remove []program.Record
+	var first []int // the handlers that no earlier call has notified
+	for _, i := range nf.handlers {
+		h := &c.handlers[i]
+		if o.err == nil {
+			c.handlers.claim(c.walker, i)
+		}
+		if changed && !h.notified {
+			first = append(first, i)
+		}
+		switch {
+		case waits != nil && keyword.IsFalse(c.task.ChangedWhen):
+		case waits != nil:
+			h.maybe = cmp.Or(h.maybe, waits)
+		case c.ahead != nil: // it writes no records
+		case changed:
+			n := nf.notification(c, i)
+			isNew := h.add(n)
+			if isNew && !isRecorded {
+				write = append(write, nf.record(c, i, n))
+			}
+		case c.handlersRecorded && goesOn: // a step has written a record, but the call is no change after all
+			r, needed := h.current(nf.notification(c, i).name)
+			if !needed {
+				remove = append(remove, r)
+			} else if len(r.Notes) > 0 {
+				write = append(write, r)
+			}
+		}
+		if carry := c.scope.carryover; changed && carry != nil {
+			h.inherited = withLocals(h.inherited, carry.values)
+		}
+		h.notified = h.notified || changed
+	}
+	c.mode().remember(c, o, first)
+	writeErr := c.driver.Mark(true, write...)
+	removeErr := c.driver.Mark(false, remove...)
+	return cmp.Or(writeErr, removeErr)
+}
+
+// notification returns what the call records of the i-th handler. The record is written before the
+// change, so it has the result that the call will register if it changes something.
+func (nf *notifier) notification(c *call, i int) notification {
+	if n, ok := nf.recorded[i]; ok {
+		return n
+	}
+	h := &c.handlers[i]
+	n := notification{name: h.marker}
+	if !c.isCertain() || len(h.reads(c.walker).names) == 0 {
+		return n
+	}
+	n.note = note{Version: noteVersion, Instance: h.instance(c.walker)}
+	if len(n.note.Instance) > 0 {
+		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance))[:6]
+	}
+	var registered *jinja.Dict
+	if r := c.task.Register; r != nil && r.Kind != value.Mapping {
+		result := jinja.DictOf("changed", true)
+		if c.item != nil {
+			result = jinja.DictOf("changed", true, "results", extend(c.scope.progress.done, any(withLocals(result, c.locals))))
+		}
+		registered = jinja.DictOf(r.Text, result)
+		if c.hasNoLog() {
+			c.hide(r.Text)
+		}
+	}
+	h.noteValues(c.walker, &n, registered)
+	if nf.recorded == nil {
+		nf.recorded = map[int]notification{}
+	}
+	nf.recorded[i] = n
+	return n
+}
+
+// record returns the record of a notification. It names the task as it is written, since its values may be secret.
+func (*notifier) record(c *call, i int, n notification) program.Record {
+	r := c.handlers[i].record(n.name, n.line())
+	r.Origin = program.Origin{Task: c.scope.qualified(cmp.Or(c.task.Name, c.task.Action)), Source: c.task.Place.String()}
+	return r
+}
