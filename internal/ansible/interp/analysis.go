@@ -118,7 +118,7 @@ func (s *Analysis) play(p *Play) error {
 		s.member[host] = true
 	}
 	d := idleDriver{unstartedRun{host: hosts[0], batch: &program.Batch{Hosts: hosts, Size: len(hosts)}, filter: s.filter}}
-	s.w = &walker{Play: p, host: hosts[0], driver: d, others: isolated{}, ahead: &lookahead{}, batch: p.batchOf(d), filter: s.filter, public: p.tree.Public}
+	s.w = &walker{Play: p, host: hosts[0], driver: d, others: isolated{}, ahead: &lookahead{}, batch: p.batchOf(d), filter: s.filter, roles: roleSet{public: p.tree.Public}}
 	if s.member[s.host] {
 		s.w.host = s.host
 	}

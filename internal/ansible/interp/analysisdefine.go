@@ -272,7 +272,7 @@ func (s *Analysis) includeVars(c *call, found *collector, exact bool) error {
 	if err == nil && (exact || !file.IsTemplate()) {
 		return c.perform(given)
 	}
-	files := c.candidates("vars", file, exact)
+	files := newNameMatcher(c, exact).files("vars", file)
 	if len(files) == 0 || exact && !isUnknown(err) {
 		return err
 	}
@@ -296,7 +296,7 @@ func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 		s.Label(&w.files[len(w.files)-1], vars.Setter{Level: "vars_files"})
 		return
 	}
-	files := s.call(w, &project.Task{}, at, nil, nil).candidates("vars", entry, true)
+	files := newNameMatcher(s.call(w, &project.Task{}, at, nil, nil), true).files("vars", entry)
 	if len(files) == 0 || !isUnknown(err) {
 		s.gap(entry.Place, "this entry of vars_files", err)
 		return

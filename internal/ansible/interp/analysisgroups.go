@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -60,14 +59,14 @@ func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, e
 		s.gap(t.Place, t.Module, cmp.Or[error](err, jinja.Unknown{Cause: cause}))
 		s.MayRegroup("all", cause)
 	}
-	for _, pattern := range c.groupPatterns("groups", "group", "groupname") {
+	for _, pattern := range newNameMatcher(c, true).groups("groups", "group", "groupname") {
 		s.MayRegroup(pattern, cause)
 	}
 	if t.Module == "add_host" {
 		return
 	}
 	_, known := given.Lookup("key")
-	for _, pattern := range c.groupPatterns("key", "parents") {
+	for _, pattern := range newNameMatcher(c, true).groups("key", "parents") {
 		groups, read := s.groupVars[pattern]
 		if !read {
 			groups, err = s.GroupVars(pattern)
@@ -94,21 +93,4 @@ func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, e
 func (s *Analysis) mayJoin(host, pattern, cause string) {
 	s.MayRegroup(pattern, cause)
 	s.apply(host, &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownGroups(pattern, cause) })
-}
-
-// groupPatterns returns patterns for the groups that some arguments name.
-func (c *call) groupPatterns(params ...string) (patterns []string) {
-	for _, args := range c.task.Args {
-		for _, e := range args.Pairs {
-			if !slices.Contains(params, e.Key) {
-				continue
-			}
-			for _, n := range texts(e.Value) {
-				for name := range strings.SplitSeq(c.pattern(n, true), ",") {
-					patterns = append(patterns, strings.ReplaceAll(strings.TrimSpace(name), " ", "-"))
-				}
-			}
-		}
-	}
-	return patterns
 }

@@ -1,16 +1,11 @@
 package interp
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -83,7 +78,7 @@ func (s *Analysis) follow(c *call, at guardedScope, inDoubt bool) error {
 	c.outer.followedIncludes = extend(at.sc.followedIncludes, t.Place)
 	var files []string
 	if t.Module == "include_tasks" && (isUnknown(err) || at.others && t.Target().IsTemplate()) {
-		files = c.candidates("tasks", t.Target(), !at.others)
+		files = newNameMatcher(c, !at.others).files("tasks", t.Target())
 	}
 	if len(files) == 0 {
 		if err == nil {
@@ -127,14 +122,14 @@ func (s *Analysis) allowFor(r *project.Role) {
 // enter goes through the tasks that a call has included.
 func (s *Analysis) enter(c *call, at guardedScope) error {
 	w := s.w
-	public := w.public
-	included := w.included
+	public := w.roles.public
+	included := w.roles.included
 	handlers := w.handlers
 	if at.others {
 		w.handlers = slices.Clone(handlers)
 		defer func() {
-			w.public = public
-			w.included = included
+			w.roles.public = public
+			w.roles.included = included
 			w.handlers = handlers
 		}()
 	}
@@ -143,7 +138,7 @@ func (s *Analysis) enter(c *call, at guardedScope) error {
 			return nil
 		}
 		s.followed[tasks[0]] = true
-		if added := w.public[len(public):]; len(added) > 0 && !at.others {
+		if added := w.roles.public[len(public):]; len(added) > 0 && !at.others {
 			doubts, _ := s.judge(w, at, nil)
 			for _, r := range added {
 				if !slices.ContainsFunc(public, func(other *project.Role) bool { return other.Dir == r.Dir && !s.maybePublic[r.Dir] }) {
@@ -169,99 +164,4 @@ func fileArgument(t *project.Task) (file value.Node) {
 		}
 	}
 	return file
-}
-
-// candidates returns the absolute paths of the files that a name may stand for, once a run has
-// evaluated it. Kind is the subdirectory of a role that has such files.
-func (c *call) candidates(kind string, name value.Node, exact bool) (files []string) {
-	var patterns []string
-	for _, n := range texts(name) {
-		patterns = append(patterns, c.pattern(n, exact))
-	}
-	if l := c.task.Loop; l != nil && slices.Equal(patterns, []string{"*"}) && l.Items.Kind == value.List {
-		patterns = nil
-		for _, item := range l.Items.Items {
-			patterns = append(patterns, c.itemPatterns(item, exact)...)
-		}
-	}
-	search := c.layers(c.scope, nil).Search
-	for _, pattern := range patterns {
-		for _, path := range glob(pattern, kind, search) {
-			isMain := strings.Contains(pattern, "*") && strings.HasPrefix(filepath.Base(path), "main.")
-			if !isMain && path != paths.Abs(c.task.Place.File) && !slices.Contains(files, path) {
-				files = append(files, path)
-			}
-		}
-	}
-	return files
-}
-
-// itemPatterns returns the files that an item of a loop names. For with_first_found, it may
-// have files and paths.
-func (c *call) itemPatterns(item value.Node, exact bool) (patterns []string) {
-	files := item
-	dirs := []value.Node{{}}
-	if item.Kind == value.Mapping {
-		files, _ = item.Get("files")
-		if listed, ok := item.Get("paths"); ok {
-			dirs = texts(listed)
-		}
-	}
-	for _, file := range texts(files) {
-		for _, dir := range dirs {
-			patterns = append(patterns, filepath.Join(c.pattern(dir, true), c.pattern(file, exact)))
-		}
-	}
-	return patterns
-}
-
-// glob returns the YAML and JSON files that match a pattern, in the first directory that has any.
-func glob(pattern, kind string, search []string) []string {
-	var tried []string
-	for _, dir := range search {
-		tried = append(tried, filepath.Join(dir, kind, pattern))
-		if !strings.HasPrefix(pattern, "*") || kind == "tasks" { // or else it matches all that is next to the playbook
-			tried = append(tried, filepath.Join(dir, pattern))
-		}
-	}
-	if filepath.IsAbs(pattern) {
-		tried = []string{pattern}
-	}
-	for _, pattern := range tried {
-		found, _ := filepath.Glob(paths.Abs(pattern)) // a malformed pattern matches nothing
-		found = slices.DeleteFunc(found, func(path string) bool {
-			info, err := os.Stat(path)
-			return err != nil || !info.Mode().IsRegular() || !slices.Contains([]string{".yml", ".yaml", ".json", ""}, filepath.Ext(path))
-		})
-		if len(found) > 0 {
-			return found
-		}
-	}
-	return nil
-}
-
-var expressions = lazyregexp.New(`(?s)\{%.*%\}|\{\{.*?\}\}`)
-
-// pattern returns a name with an asterisk for each expression that is not known. Unless it is
-// exact, only the directories of the role and the playbook are.
-func (c *call) pattern(name value.Node, exact bool) string {
-	return expressions().ReplaceAllStringFunc(strings.TrimSpace(name.Text), func(code string) string {
-		if exact || slices.Contains([]string{"role_path", "playbook_dir"}, jinja.Reference(code)) {
-			if text, err := c.view.Text(value.Node{Place: name.Place, Kind: value.Text, Text: code}); err == nil {
-				return text
-			}
-		}
-		return "*"
-	})
-}
-
-// texts returns a text, or those of a list.
-func texts(n value.Node) (all []value.Node) {
-	if n.Kind == value.Text {
-		return []value.Node{n}
-	}
-	for _, item := range n.Items {
-		all = append(all, texts(item)...)
-	}
-	return all
 }

@@ -57,7 +57,7 @@ func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 // role is like [walker.role]. One that only may have run is analyzed again.
 func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	w := s.w
-	if slices.Contains(w.finished, t.Role.Key) && !t.Role.Repeats {
+	if slices.Contains(w.roles.finished, t.Role.Key) && !t.Role.Repeats {
 		return nil
 	}
 	s.labelRole(t.Role, nil)
@@ -66,7 +66,7 @@ func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	s.roleNotRun = true
 	err := s.list(t.Block.Tasks, at)
 	if w.executed > before {
-		w.finished = extend(w.finished, t.Role.Key)
+		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
 	s.endings = append(s.endings[:endings:endings], slices.DeleteFunc(slices.Clone(s.endings[endings:]), func(g *guard) bool { return g.endsRole })...)
 	if err == errEndRole {

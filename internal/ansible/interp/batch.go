@@ -1,11 +1,9 @@
 package interp
 
 import (
-	"cmp"
 	"slices"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
@@ -34,16 +32,6 @@ type batch struct {
 
 	adding    sync.Mutex
 	additions map[string][]*addition // by the ID of their call; see [call.addInOrder]
-}
-
-// onceTask is a task that runs once for the batch.
-type onceTask struct {
-	key     string
-	leader  string
-	at      []int // its position, if that may differ between hosts
-	arrived map[string]bool
-	outcome *outcome      // nil until the leader has finished
-	role    *project.Role // of the leader's task, if that is on this worker; may be nil
 }
 
 func (p *Play) batchOf(d program.Driver) *batch {
@@ -154,31 +142,6 @@ func (w *walker) hasEnded() (bool, error) {
 		return w.run.message(sentValue).Bytes()
 	})
 	return recorded != nil, err
-}
-
-// arrive registers a host for a task that runs once. The first of those that arrive leads.
-func (b *batch) arrive(arrival, host string) *onceTask {
-	key, position := splitArrival(arrival)
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	s := b.onceTasks[key]
-	if s == nil {
-		s = &onceTask{key: key, leader: host, at: position, arrived: map[string]bool{}}
-		b.onceTasks[key] = s
-	}
-	s.arrived[host] = true
-	if s.outcome == nil && cmp.Or(slices.Compare(position, s.at), b.rank[host]-b.rank[s.leader]) < 0 {
-		s.leader = host
-		s.at = position
-	}
-	return s
-}
-
-// absent returns the healthy hosts that have not reached a task that runs once.
-func (b *batch) absent(s *onceTask) []string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(b.Hosts), func(host string) bool { return s.arrived[host] || b.failed[host] })
 }
 
 // firstFailure returns the first error of a task on any host, including err, which may be nil.

@@ -164,7 +164,7 @@ func (c *call) execute() *outcome {
 		case attempt > retries:
 			return c.settle(result, cmp.Or(err, fmt.Errorf("the condition of until is still false after %d attempts", attempt)), attempt)
 		}
-		c.observeRetry(retries + 1 - attempt)
+		observationOf(c).retry(retries + 1 - attempt)
 		if err := c.driver.Sleep(delay, c.title(), fmt.Sprintf("attempt %d of %d has failed", attempt, retries+1)); err != nil {
 			return &outcome{fatal: err}
 		}
@@ -295,3 +295,5 @@ func isFatal(err error) bool { return errors.As(err, new(fatalError)) }
 func isUnknown(err error) bool {
 	return err != nil && (errors.As(err, new(jinja.Unknown)) || errors.As(err, new(*program.Waiting)))
 }
+
+func (c *call) quietView() *vars.View { return c.quietVariables(c.scope, c.locals) }

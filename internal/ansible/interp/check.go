@@ -22,7 +22,7 @@ type check struct {
 	blockCalls   []blockCall // the calls in the blocks that it is in
 	mayHaveEnded error       // why the play may have ended for the host
 
-	inRunChanges []varChange // see [call.markUnknownInRun]
+	inRunChanges []varChange // see [check.markUnknownInRun]
 }
 
 // mayEnd makes the rest of the play wait.
@@ -88,7 +88,7 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	v.Site = c.site()
 	v.Waits = why
 	v.Changed = c.changes
-	v.Opaque = c.predictEffects()
+	v.Opaque = predict(c).remainingEffects()
 	c.withdrawUnshown()
 	c.traceReads()
 	if !c.scope.unreported {
@@ -135,7 +135,7 @@ func (c *call) mayInclude(o *outcome) {
 	predicted.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
 	predicted.outer.followedIncludes = extend(c.outer.followedIncludes, c.task.Place)
 	_, err := predicted.dispatch()
-	if err != nil || c.comparesModes() && c.argumentsDiffer() {
+	if err != nil || c.comparesModes() && compareModes(c).argumentsDiffer() {
 		c.changeVars(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
 		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
 		c.addGoHandlerNames()
@@ -146,15 +146,15 @@ func (c *call) mayInclude(o *outcome) {
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.others.setPending(c.walker, &c.run.localPending)
-		c.predictTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
+		predict(c).task(program.Declaration{Alters: effects.Anything.All()}, false, false)
 		return
 	}
 	o.followUps = append(o.followUps, func(w *walker) error {
-		public := w.public
-		finished := w.finished
+		public := w.roles.public
+		finished := w.roles.finished
 		err := predicted.followUp(w)
-		w.markRolesUnknown(w.public[len(public):], unknown)
-		w.finished = finished
+		w.markRolesUnknown(w.roles.public[len(public):], unknown)
+		w.roles.finished = finished
 		return err
 	})
 }

@@ -16,82 +16,10 @@ import (
 // the playbook, as Ansible does, and also evaluates each task as a run would. If the two differ, the task is
 // not checked, or waiting if the check is for a plan. What it defines is then unknown to that second evaluation.
 
-// dependsOnMode reports whether the error of an evaluation with [vars.UnknownMode] may be due to that. A lookup
-// with effects may end the evaluation before it gets to the variable, so its text counts too.
-func dependsOnMode(err error, text string) bool {
-	unknown, stopped := errors.AsType[jinja.Unknown](err)
-	return stopped && (unknown.Cause == vars.CheckMode || strings.Contains(text, vars.CheckMode))
-}
-
-// differs reports whether ansible_check_mode may give an evaluation another result in a run. Text is its source.
-func (c *call) differs(text string, evaluate func(*vars.View) (any, error)) bool {
-	_, err := evaluate(c.quietView().InUnknownMode(false))
-	if !dependsOnMode(err, text) {
-		return false
-	}
-	inCheck, checkErr := evaluate(c.quietView())
-	inRun, runErr := evaluate(c.quietView().InRun())
-	return checkErr != nil || runErr != nil || !jinja.Equal(inCheck, inRun)
-}
-
-// valuesDiffer is [call.differs] for nodes, or any part of them.
-func (c *call) valuesDiffer(nodes ...value.Node) bool {
-	return slices.ContainsFunc(nodes, func(n value.Node) bool {
-		if n.IsTemplate() {
-			return c.differs(n.Text, func(v *vars.View) (any, error) { return v.Value(n) })
-		}
-		return c.valuesDiffer(n.Items...) || slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return c.valuesDiffer(e.Value) })
-	})
-}
-
-// conditionsDiffer is [call.differs] for conditions. Holds is their result in the check.
-func (c *call) conditionsDiffer(conditions []value.Node, holds bool) bool {
-	if len(conditions) == 0 || !readMode(c.quietView().InUnknownMode(false), conditions) {
-		return false
-	}
-	inRun, known := holdIn(c.quietView().InRun(), conditions)
-	return !known || inRun != holds
-}
-
-// readMode reports whether conditions get to a [vars.UnknownMode] before one of them is false.
-func readMode(view *vars.View, conditions []value.Node) bool {
-	for _, n := range conditions {
-		met, err := view.Condition(n)
-		if dependsOnMode(err, n.Text) {
-			return true
-		}
-		if err == nil && !met {
-			break
-		}
-	}
-	return false
-}
-
-// holdIn evaluates conditions, of which a false one decides even after one that has no result.
-func holdIn(view *vars.View, conditions []value.Node) (holds, known bool) {
-	known = true
-	for _, n := range conditions {
-		met, err := view.Condition(n)
-		if err == nil && !met {
-			return false, true
-		}
-		known = known && err == nil
-	}
-	return known, known
-}
-
-// differsInRun returns why a check cannot go by the call's conditions, or nil. Holds is their result in the check.
-func (c *call) differsInRun(holds bool) error {
-	if !c.driver.Check() || !c.conditionsDiffer(c.scope.keywords.When, holds) {
-		return nil
-	}
-	return &program.Waiting{Why: errors.New("its condition depends on " + vars.CheckMode)}
-}
-
 // awaitConditions returns why a plan cannot go by the call's conditions, or nil. A plan need not have a task
 // that only reads or defines variables. It has one that names ansible_check_mode, as earlier plans do.
 func (c *call) awaitConditions(holds bool) error {
-	why := c.differsInRun(holds)
+	why := compareModes(c).whenDiffers(holds)
 	if why == nil || c.check == nil {
 		return why
 	}
@@ -99,15 +27,8 @@ func (c *call) awaitConditions(holds bool) error {
 	if !needsNoApproval || !c.isHarmless() || readMode(c.quietView().InUnknownMode(true), c.scope.keywords.When) {
 		return why
 	}
-	c.markUnknownInRun(c.withIncluded())
+	c.check.markUnknownInRun(c, c.withIncluded())
 	return nil
-}
-
-// argumentsDiffer reports whether the call would do other work in a run, or do it elsewhere.
-func (c *call) argumentsDiffer() bool {
-	k := &c.scope.keywords
-	nodes := slices.Concat(c.task.Args, k.ModuleDefaults, k.Environment, []value.Node{{Place: c.task.Place, Kind: value.Text, Text: c.task.Action}})
-	return c.valuesDiffer(extendBy(extendBy(extendBy(nodes, k.DelegateTo), k.Become), k.BecomeUser)...)
 }
 
 const argumentsDepend = "its arguments depend on " + vars.CheckMode
@@ -117,7 +38,7 @@ func (w *walker) comparesModes() bool { return w.check != nil && w.run.readsMode
 
 // awaitRun returns why a plan cannot have the call, or nil.
 func (c *call) awaitRun() error {
-	if c.check == nil || !c.run.options.ForPlan || !c.argumentsDiffer() || c.isHarmless() {
+	if c.check == nil || !c.run.options.ForPlan || !compareModes(c).argumentsDiffer() || c.isHarmless() {
 		return nil
 	}
 	return &program.Waiting{Why: errors.New(argumentsDepend)}
@@ -132,12 +53,13 @@ func (c *call) compareWithRun(before vars.State) {
 	start := *c
 	w.state = before
 	start.walker = &w
-	condition := start.differsInRun(true)
+	atStart := compareModes(&start)
+	condition := atStart.whenDiffers(true)
 	if condition == nil && start.setInRun() {
 		return
 	}
 	switch {
-	case start.argumentsDiffer(), c.commandSkipped && start.valuesDiffer(extendBy(nil, c.scope.keywords.CheckMode)...):
+	case atStart.argumentsDiffer(), c.commandSkipped && atStart.valuesDiffer(extendBy(nil, c.scope.keywords.CheckMode)...):
 		c.runDifference = argumentsDepend
 	case condition != nil:
 		c.runDifference = condition.Error()
@@ -150,7 +72,7 @@ func (c *call) compareWithRun(before vars.State) {
 		c.runDifference = "the rest of the play depends on " + vars.CheckMode
 		affected = c.restOfPlay()
 	}
-	start.markUnknownInRun(affected)
+	c.check.markUnknownInRun(&start, affected)
 	if c.controlsFlow() || c.commandSkipped { // it has no result of its own
 		harmless := c.run.areHarmless(affected) && !c.scope.rescuable && c.runDifference != argumentsDepend
 		c.reportUnchecked(c.runDifference, harmless)
@@ -167,7 +89,7 @@ func (c *call) setInRun() bool {
 		return false
 	}
 	for _, e := range args.Pairs {
-		if !c.valuesDiffer(e.Value) {
+		if !compareModes(c).valuesDiffer(e.Value) {
 			continue
 		}
 		v, err := c.quietView().InRun().Value(e.Value)
@@ -198,7 +120,7 @@ func (c *call) restOfPlay() (rest []foundTask) {
 // compareRendering follows the rendering of a template file. It returns why a plan cannot have the result, or nil.
 func (c *call) compareRendering(path string, options map[string]any) error {
 	render := func(v *vars.View) (any, error) { return v.Render(path, options) }
-	if !c.comparesModes() || !c.differs("", render) {
+	if !c.comparesModes() || !compareModes(c).differs("", render) {
 		return nil
 	}
 	c.runDifference = "its template depends on " + vars.CheckMode
@@ -208,55 +130,24 @@ func (c *call) compareRendering(path string, options map[string]any) error {
 	return nil
 }
 
-// verdictDiffers returns why a run may judge the call's result otherwise, or "".
-func (c *call) verdictDiffers() string {
-	if !c.comparesModes() {
-		return ""
-	}
-	if changed, known := holdIn(c.quietView(), c.task.ChangedWhen); known && c.conditionsDiffer(c.task.ChangedWhen, changed) {
-		return "changed_when depends on " + vars.CheckMode
-	}
-	if c.failed && c.valuesDiffer(extendBy(nil, c.scope.keywords.IgnoreErrors)...) {
-		return "ignore_errors depends on " + vars.CheckMode
-	}
-	return ""
-}
-
 // performAndCompare is [walker.perform]. A check also compares the task's loop with that of a run.
 func (w *walker) performAndCompare(t *project.Task, outer, sc *scope, invalid error) *outcome {
 	if w.check == nil {
 		return w.perform(t, outer, sc, invalid)
 	}
 	start := &call{walker: new(*w), task: t, outer: outer, scope: sc, id: sc.id()}
-	if invalid == nil && w.run.options.ForPlan && start.loopDiffers() && !start.isHarmless() {
+	if invalid == nil && w.run.options.ForPlan && compareModes(start).loopDiffers() && !start.isHarmless() {
 		invalid = vars.UnknownMode()
 	}
 	o := w.perform(t, outer, sc, invalid)
-	if invalid == nil && o.fatal == nil && w.comparesModes() && start.loopDiffers() {
+	if invalid == nil && o.fatal == nil && w.comparesModes() && compareModes(start).loopDiffers() {
 		start.view = start.quietView()
-		start.markUnknownInRun(start.withIncluded())
+		w.check.markUnknownInRun(start, start.withIncluded())
 		start.reportUnchecked("its loop depends on "+vars.CheckMode, start.isHarmless())
 	}
 	o.inRun = w.check.inRunChanges
 	w.check.inRunChanges = nil
 	return o
-}
-
-// loopDiffers reports whether a run may call the task for other items.
-func (c *call) loopDiffers() bool {
-	if c.task.Loop == nil || !c.valuesDiffer(c.task.Loop.Items) && !c.mayBreakOtherwise() {
-		return false
-	}
-	holds, known := holdIn(c.quietView().InRun(), c.scope.keywords.When)
-	return holds || !known
-}
-
-func (c *call) mayBreakOtherwise() bool {
-	read := map[string]bool{}
-	for _, n := range c.task.Loop.BreakWhen {
-		c.quietView().Mention(read, n, true)
-	}
-	return read[vars.CheckMode]
 }
 
 // compareTags follows a task that the tags of a check leave out.
@@ -265,22 +156,22 @@ func (w *walker) compareTags(t *project.Task, outer, sc *scope) {
 		return
 	}
 	c := &call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), view: w.quietVariables(sc, nil)}
-	if c.valuesDiffer(sc.keywords.Tags...) {
+	if compareModes(c).valuesDiffer(sc.keywords.Tags...) {
 		c.reportUnchecked("its tags depend on "+vars.CheckMode, c.isHarmless())
 	}
 }
 
 // compareVarsFiles follows the reading of the play's vars_files.
 func (w *walker) compareVarsFiles(sc *scope) {
-	c := &call{walker: w, scope: sc}
-	if w.comparesModes() && c.valuesDiffer(w.tree.VarsFiles...) {
+	play := modeComparison{walker: w, scope: sc}
+	if w.comparesModes() && play.valuesDiffer(w.tree.VarsFiles...) {
 		w.changeVars(inRun(func(s vars.State) vars.State { return s.WithUnknownFile(vars.CheckMode) }))
 	}
 }
 
-// markUnknownInRun notes that a run may get other variables from tasks than the check does. That takes effect
-// when the current task has ended, and has set its own.
-func (c *call) markUnknownInRun(tasks []foundTask) {
+// markUnknownInRun notes that a run may get other variables from some tasks than the check does. That takes
+// effect when the task of the call has ended, and has set its own.
+func (ck *check) markUnknownInRun(c *call, tasks []foundTask) {
 	for _, found := range tasks {
 		t := found.task
 		other := *c
@@ -289,10 +180,10 @@ func (c *call) markUnknownInRun(tasks []foundTask) {
 		}
 		regathers := t.Module == "setup" && c.state.Gathered()
 		if makeUnknown := other.unknownDefinitions(vars.UnknownMode()); makeUnknown != nil && !regathers {
-			c.check.inRunChanges = append(c.check.inRunChanges, inRun(makeUnknown))
+			ck.inRunChanges = append(ck.inRunChanges, inRun(makeUnknown))
 		}
 		if t.Register != nil {
-			c.check.inRunChanges = append(c.check.inRunChanges, inRun(unknownRegistered(*t.Register)))
+			ck.inRunChanges = append(ck.inRunChanges, inRun(unknownRegistered(*t.Register)))
 		}
 	}
 }

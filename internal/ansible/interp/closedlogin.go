@@ -19,60 +19,71 @@ func among(all []inventory.Connection, c inventory.Connection) bool {
 	return slices.ContainsFunc(all, func(other inventory.Connection) bool { return sameConnection(c, other) })
 }
 
-// withLogins calls f, in check mode, for the host that a target is on.
-func (c *call) withLogins(to *target, f func(*logins)) {
-	if !c.driver.Check() {
-		return
-	}
-	name := c.host
-	if to.on != nil {
-		name = to.on.Name
-	}
-	c.run.with(name, func(h *hostState) { f(&h.logins) })
+// loginTrial uses one way to reach a host, and in a check notes whether it works.
+type loginTrial struct {
+	run    *Run
+	driver program.Driver
+	host   string // the call's own, or its delegate
+	shell  inventory.Connection
 }
 
-// awaitsLogin returns why a target cannot be reached before the planned changes are made, or nil.
-func (c *call) awaitsLogin(to *target) error {
+func newLoginTrial(w *walker, to *target) loginTrial {
+	t := loginTrial{run: w.run, driver: w.driver, host: w.host, shell: to.shell}
+	if to.on != nil {
+		t.host = to.on.Name
+	}
+	return t
+}
+
+// withLogins calls f for the host, but only in a check.
+func (t loginTrial) withLogins(f func(*logins)) {
+	if t.driver.Check() {
+		t.run.with(t.host, func(h *hostState) { f(&h.logins) })
+	}
+}
+
+// waiting returns why the host cannot be reached this way before the planned changes are made, or nil.
+func (t loginTrial) waiting() error {
 	closed := false
-	c.withLogins(to, func(l *logins) { closed = among(l.closed, to.shell) })
+	t.withLogins(func(l *logins) { closed = among(l.closed, t.shell) })
 	if !closed {
 		return nil
 	}
 	return &program.Waiting{Why: errors.New("it needs a login that may only work after the planned changes")}
 }
 
-// doStep is [program.Driver.Do] for a login that a planned change may have yet to open. That is
-// only assumed of a host that has been reached in another way.
-func (c *call) doStep(to *target, s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
-	if err := c.awaitsLogin(to); err != nil {
+// do is [program.Driver.Do] for a login that a planned change may have yet to open. That is
+// only considered for a host that has been reached in another way.
+func (t loginTrial) do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
+	if err := t.waiting(); err != nil {
 		return program.Outcome{}, err
 	}
-	o, err := c.driver.Do(s, ahead)
+	o, err := t.driver.Do(s, ahead)
 	unreachable := errors.As(err, new(*program.Unreachable))
-	c.withLogins(to, func(l *logins) {
+	t.withLogins(func(l *logins) {
 		switch {
-		case among(l.open, to.shell):
+		case among(l.open, t.shell):
 		case !unreachable:
-			l.open = append(l.open, to.shell)
-		case len(l.open) > 0 && c.driver.Pending():
-			l.closed = append(l.closed, to.shell)
+			l.open = append(l.open, t.shell)
+		case len(l.open) > 0 && t.driver.Pending():
+			l.closed = append(l.closed, t.shell)
 		}
 	})
-	if waiting := c.awaitsLogin(to); waiting != nil {
+	if waiting := t.waiting(); waiting != nil {
 		return o, waiting
 	}
 	return o, asRefusal(err)
 }
 
-// tryLogin stands for waiting for the connection while changes are only planned.
-func (c *call) tryLogin(to *target) error {
-	if err := c.awaitsLogin(to); err != nil {
+// connectOnce stands for waiting for the connection while changes are only planned.
+func (t loginTrial) connectOnce() error {
+	if err := t.waiting(); err != nil {
 		return err
 	}
-	err := c.driver.Reconnect(time.Nanosecond) // enough for one attempt
+	err := t.driver.Reconnect(time.Nanosecond) // enough for one attempt
 	if !errors.As(err, new(*program.Failure)) {
 		return classify(err)
 	}
-	c.withLogins(to, func(l *logins) { l.closed = append(l.closed, to.shell) })
-	return c.awaitsLogin(to)
+	t.withLogins(func(l *logins) { l.closed = append(l.closed, t.shell) })
+	return t.waiting()
 }

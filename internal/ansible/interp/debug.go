@@ -67,22 +67,22 @@ type printed struct {
 	value any
 }
 
-// asYAML returns a list or a mapping in block style, below its name unless that is empty. For other
-// values, and empty ones, it returns "".
-func (c *call) asYAML(name string, v any) string {
-	doc := c.forYAML(v, 0)
+// asYAML returns a list or a mapping in block style, below its name if it has one. For other values,
+// and empty ones, it returns "".
+func (p printed) asYAML(mask func(string) string) string {
+	doc := forYAML(p.value, mask, 0)
 	list, _ := doc.([]any)
 	if pairs, _ := doc.(pyyaml.Map); len(list)+len(pairs) == 0 {
 		return ""
 	}
-	if name != "" {
-		doc = pyyaml.Map{{Key: name, Value: doc}}
+	if p.name != "" {
+		doc = pyyaml.Map{{Key: p.name, Value: doc}}
 	}
 	return pyyaml.Dump(doc, pyyaml.Options{Width: -1, Flow: new(false), Blocks: true})
 }
 
 // forYAML converts a final value. It masks each text before YAML escapes it.
-func (c *call) forYAML(v any, depth int) any {
+func forYAML(v any, mask func(string) string, depth int) any {
 	if depth > value.MaxDepth {
 		return "..."
 	}
@@ -91,26 +91,26 @@ func (c *call) forYAML(v any, depth int) any {
 		return v
 	case int64, float64, jinja.BigInt:
 		text, _ := jinja.String(v)
-		if masked := c.driver.Shown(text); masked != text {
+		if masked := mask(text); masked != text {
 			return masked
 		}
 		return pyyaml.Digits(text)
 	case *jinja.Dict:
 		pairs := pyyaml.Map{}
 		for key, item := range v.All {
-			pairs = append(pairs, pyyaml.Pair{Key: c.forYAML(key, depth+1), Value: c.forYAML(item, depth+1)})
+			pairs = append(pairs, pyyaml.Pair{Key: forYAML(key, mask, depth+1), Value: forYAML(item, mask, depth+1)})
 		}
 		return pairs
 	}
 	if items, ok := jinja.List(v); ok {
 		list := make([]any, len(items))
 		for i, item := range items {
-			list[i] = c.forYAML(item, depth+1)
+			list[i] = forYAML(item, mask, depth+1)
 		}
 		return list
 	}
 	text, _ := jinja.String(v)
-	return c.driver.Shown(text)
+	return mask(text)
 }
 
 func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {

@@ -28,9 +28,9 @@ func (c *call) dispatch() (module.Result, error) {
 	case c.inRecipe.simulates() && c.run.actions[name].run == nil:
 		return c.simulate(action)
 	case c.gathersOtherwise():
-		return c.dispatchBridged("gather_facts", nil)
+		return newBridgedCall(c, "gather_facts", nil).run()
 	case c.bridges(action):
-		return c.dispatchBridged(action, nil)
+		return newBridgedCall(c, action, nil).run()
 	}
 	native := &nativeCall{call: c, keys: k, written: action, module: c.run.modules[name], action: c.run.actions[name]}
 	return native.run()
@@ -82,7 +82,7 @@ func (n *nativeCall) run() (module.Result, error) {
 	case n.isAction():
 		result, err = n.action.run(c, args, n.given)
 	case isDetached && !runsInBackground:
-		return c.startBridgedJob(n.written, n.given)
+		return n.bridged().startJob()
 	case isDetached:
 		request.Async = n.async
 		result, err = n.module.Run(request)
@@ -124,8 +124,8 @@ func (n *nativeCall) bridgeOrRefuse(why error) (module.Result, error) {
 	switch {
 	case n.module.Run == nil:
 		return nil, invalidError{why}
-	case c.bridgesArguments(n.written, n.module, n.given):
-		return c.dispatchBridged(n.written, n.given)
+	case n.bridged().accepts(n.module):
+		return n.bridged().run()
 	}
 	return nil, invalidError{c.run.bridge.Advise(n.written, c.task.Collections, why)}
 }
@@ -133,7 +133,7 @@ func (n *nativeCall) bridgeOrRefuse(why error) (module.Result, error) {
 // bridgeIfUnsupported passes on what the module has returned, unless that says that hrun cannot handle the case.
 func (n *nativeCall) bridgeIfUnsupported(result module.Result, err error) (module.Result, error) {
 	if module.IsUnsupported(err) && !n.isAction() {
-		return n.call.handOver(n.written, n.given, err)
+		return n.bridged().takeOver(err)
 	}
 	return result, err
 }
@@ -196,3 +196,6 @@ func (c *call) declaredReadOnly(k *keyword.Evaluator, m module.Module) bool {
 	on, _ := module.Bool(setting)
 	return on || c.run.options.CheckCommands
 }
+
+// bridged returns the same attempt for ansible-core.
+func (n *nativeCall) bridged() *bridgedCall { return newBridgedCall(n.call, n.written, n.given) }

@@ -138,7 +138,7 @@ func (d *placement) checkPlay() {
 // previewWalker returns a walker that evaluates templates without effects. It is no longer certain
 // after one whose value may differ the next time.
 func (p *Play) previewWalker(host string) *walker {
-	w := (&walker{Play: p, host: host, public: p.tree.Public}).fork(nil)
+	w := (&walker{Play: p, host: host, roles: roleSet{public: p.tree.Public}}).fork(nil)
 	_ = w.readVarsFiles(p.scope()) // the play reports what is wrong with them
 	w.ahead.certain = true
 	return w

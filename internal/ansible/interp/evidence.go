@@ -24,8 +24,8 @@ type decision struct {
 	view       *vars.View
 }
 
-// condition returns the decision as it is shown, or nil.
-func (c *call) condition(d decision) *program.Condition {
+// shown returns the decision as it is shown, or nil. The marks are those of the call's item.
+func (d decision) shown(mask func(string) string, itemMarks vars.Marks) *program.Condition {
 	var texts []string
 	for _, n := range d.conditions {
 		if n.Place.Sealed || n.Kind == value.List {
@@ -40,8 +40,8 @@ func (c *call) condition(d decision) *program.Condition {
 	if len(texts) > 1 {
 		text = "(" + strings.Join(texts, ") and (") + ")"
 	}
-	marks := c.marks(d.view)
-	values := d.view.Values(c.driver.Shown, marks, d.conditions...)
+	marks := itemMarks | d.view.Marks()
+	values := d.view.Values(mask, marks, d.conditions...)
 	if marks.Has(vars.Withheld) {
 		for i := range values {
 			values[i].Text = withheld
@@ -52,9 +52,6 @@ func (c *call) condition(d decision) *program.Condition {
 
 // withheld stands for what may be made of the result of a task with no_log.
 const withheld = "(hidden by no_log)"
-
-// marks returns those of the call's item, and of what one of its views has read.
-func (c *call) marks(view *vars.View) vars.Marks { return c.itemMarks | view.Marks() }
 
 // reportSkip reports a call that does not apply: because of a false condition, or else for a reason.
 func (c *call) reportSkip(because *value.Node, reason string) {
@@ -81,7 +78,7 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 		v.Message = "the reason is hidden, because the task has no_log"
 		markDefined(c, nil, vars.Withheld)
 	} else if because != nil {
-		v.Condition = c.condition(decision{"when", []value.Node{*because}, c.view})
+		v.Condition = decision{"when", []value.Node{*because}, c.view}.shown(c.driver.Shown, c.itemMarks)
 		if v.Condition == nil {
 			v.Message = "a condition is false"
 		}
@@ -108,7 +105,7 @@ func dictAt(result *jinja.Dict, key string) *jinja.Dict {
 }
 
 func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed error) {
-	marks := c.marks(c.view)
+	marks := c.itemMarks | c.view.Marks()
 	defined := marks&^vars.Output | inferResult(c, result, v.Hidden, searchedParts(c))
 	if v.Hidden {
 		defined |= vars.Withheld
@@ -122,7 +119,7 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	if v.Hidden {
 		return
 	}
-	v.YAML = c.asYAML(c.printed.name, c.printed.value)
+	v.YAML = c.printed.asYAML(c.driver.Shown)
 	v.Path = c.path
 	command := program.Command{Line: c.commandLine, Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")
@@ -143,7 +140,7 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	if failed == nil {
 		return
 	}
-	v.Condition = c.condition(c.decision)
+	v.Condition = c.decision.shown(c.driver.Shown, c.itemMarks)
 	if source, line := quote.Of(failed); line != "" && !c.run.vars.HoldsSecret(line) {
 		v.Quote = &program.Quote{Source: source, Text: line}
 	}

@@ -54,7 +54,7 @@ type recipePosition struct {
 	around          *program.Surroundings
 	position, place []int                           // from the step's ID, and among the other hosts
 	shell           inventory.Connection            // that stands for the recipe's
-	assigned        vars.Ranked                     // see [walker.assign]
+	assigned        vars.Ranked                     // see [recipePosition.assign]
 	output          func(host, title string) string // nil unless the host is simulated
 }
 
@@ -159,14 +159,14 @@ func (f *Frame) resume(w *walker, work func(*walker) error) (err error) {
 	sc := w.inRecipe.scope(w.Play)
 	w.startShell(sc)
 	w.run.with(w.host, func(h *hostState) { w.inRecipe.shell = h.shell })
-	w.public = f.saved.public
-	w.finished = f.saved.finished
+	w.roles.public = f.saved.public
+	w.roles.finished = f.saved.finished
 	w.handlers = f.saved.handlers
 	if f.saved.mayHaveEnded != nil {
 		w.check.mayEnd(f.saved.mayHaveEnded)
 	}
 	defer func() {
-		f.saved = walkerState{w.public, w.finished, w.handlers, w.checked().mayHaveEnded, w.inRecipe.assigned, true}
+		f.saved = walkerState{w.roles.public, w.roles.finished, w.handlers, w.checked().mayHaveEnded, w.inRecipe.assigned, true}
 	}()
 	defer w.pushContinuation((*walker).speculateLaterSteps)()
 	if !f.saved.opened && w.recipe != nil {
@@ -193,7 +193,7 @@ func (f *Frame) open(w *walker, sc *scope) error {
 	}
 	f.addHandlers(w)
 	for _, s := range f.singles {
-		w.addImports(s)
+		s.addImports(w)
 	}
 	if w.inRecipe.simulates() {
 		w.changeVars(func(s vars.State) vars.State { return s.WithFacts(f.Facts).WithSomeFacts(simulatedHost) })
@@ -219,7 +219,7 @@ func (w *walker) speculateLaterSteps() error {
 		w.inRecipe = new(*w.inRecipe)
 		w.filter = step.Flow.Filter
 		w.inRecipe.position = positionOf(step)
-		if err := w.runSingle(s, step); err != nil {
+		if err := s.runOn(w, step); err != nil {
 			return err
 		}
 	}

@@ -42,7 +42,7 @@ func (f *Frame) addHandlers(w *walker) {
 		h := handler{marker: declared.Name, usage: &usage{}}
 		if s := f.declared[declared.Name]; s != nil {
 			h.task = s.Task
-			h.scope = w.scopeOf(s)
+			h.scope = s.scope(w)
 			// No task may have passed on what the role has assigned.
 			h.scope.locals = withLocals(s.Vars.Set, s.Vars.Locals)
 			h.scope.params = extend(h.scope.params, s.Vars.Included)

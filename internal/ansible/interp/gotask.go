@@ -135,10 +135,11 @@ func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
 	w.noteResult(sc, r)
 }
 
-// resultOf combines the results of a step's tasks. The output is that of the last one that has run.
-func (w *walker) resultOf(work *GoWork, name string) (all program.Result, unknown error) {
+// combined returns the result of a step from those of its tasks in the list, which may be nil. The output
+// is that of the last one that has run.
+func (r *stepResult) combined(work *GoWork, name string) (all program.Result, unknown error) {
 	all.Skipped = true
-	for r := w.results; r != nil; r = r.earlier {
+	for ; r != nil; r = r.earlier {
 		switch {
 		case r.of != work || r.name != name:
 		case r.unknown != nil:
@@ -156,7 +157,7 @@ func (w *walker) resultOf(work *GoWork, name string) (all program.Result, unknow
 // includes what the usual ones would lead to.
 func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	code := c.task.Code.(*goStep)
-	result, unknown := c.resultOf(code.of.work, code.Branch.Of)
+	result, unknown := c.results.combined(code.of.work, code.Branch.Of)
 	results := []program.Result{result}
 	guesses := c.outer.reachUnknown != nil
 	switch {

@@ -60,7 +60,7 @@ func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
 	c := h.call
 	for i, s := range steps {
-		o, err = c.doStep(to, s, func(changing bool, submit program.Speculate) {
+		o, err = newLoginTrial(c.walker, to).do(s, func(changing bool, submit program.Speculate) {
 			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
 		c.changes = c.changes || o.Changed

@@ -20,7 +20,7 @@ func (h *host) Reconnect(within time.Duration) error {
 		return err
 	}
 	if err == nil && c.driver.Pending() {
-		return c.tryLogin(to)
+		return newLoginTrial(c.walker, to).connectOnce()
 	}
 	defer c.driver.Expire()
 	return classify(c.driver.Reconnect(within))

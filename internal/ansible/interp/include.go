@@ -27,7 +27,7 @@ func includeTasks(c *call, args *module.Args, _ *jinja.Dict) (module.Result, err
 	if err := c.view.Unaltered(effects.Path, included.File); err != nil {
 		return nil, err
 	}
-	c.observeInclude(included.File)
+	observationOf(c).include(included.File)
 	return module.Result{"include": file}, c.include(included, true)
 }
 
@@ -53,7 +53,7 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 		}
 	}
 	private := c.run.options.Settings.PrivateRoleVars
-	c.observeInclude(args.String("name"))
+	observationOf(c).include(args.String("name"))
 	return nil, c.include(included, args.Bool("public", private != nil && !*private))
 }
 
@@ -79,14 +79,7 @@ func (c *call) include(included *project.Included, public bool) error {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
 	}
 	c.followUp = func(w *walker) error {
-		for _, r := range included.Public {
-			if !slices.Contains(w.included, r) {
-				w.included = extend(w.included, r)
-			}
-			if public && !slices.Contains(w.public, r) {
-				w.public = extend(w.public, r)
-			}
-		}
+		w.roles.include(included.Public, public)
 		handlers := *sc
 		handlers.keywords.When = nil
 		w.handlers.add(w.Play, included.Handlers, &handlers)

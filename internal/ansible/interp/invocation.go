@@ -80,7 +80,7 @@ func (p *Play) Call(ctx context.Context, d program.Driver, host *inventory.Host,
 	var result any
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
 		w.changeVars(func(s vars.State) vars.State { return s.WithSet(invocationResult, nil).WithFacts(p.single.Facts) })
-		err := w.runSingle(s, around.Step)
+		err := s.runOn(w, around.Step)
 		result, _ = w.state.Set(invocationResult)
 		return err
 	})

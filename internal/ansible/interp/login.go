@@ -118,7 +118,7 @@ func firstShell(l vars.Login) inventory.Host {
 
 // before returns a walker for a host on which the play has yet to start, and its login.
 func (p *Play) before(host string) (*walker, vars.Login, error) {
-	w := &walker{Play: p, host: host, public: p.tree.Public, state: p.run.vars.State(host)}
+	w := &walker{Play: p, host: host, roles: roleSet{public: p.tree.Public}, state: p.run.vars.State(host)}
 	sc := p.scope()
 	_ = w.readVarsFiles(sc) // the play reports what is wrong with them
 	l, err := w.login(host, sc, &keyword.Evaluator{View: w.variables(sc, nil)}, vars.Scope{})

@@ -148,7 +148,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			lastResult = d
 		}
 		result := l.label(o.result, i)
-		c.observeItem(o, result)
+		observationOf(&c).item(o, result)
 		w.register(t, c.scope, c.locals, result)
 		c.checkLabel(result)
 		notifier.add(&c, o)

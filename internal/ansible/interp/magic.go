@@ -69,11 +69,11 @@ func (m magic) get(name string) (any, bool) {
 	case "ansible_verbosity":
 		return int64(w.run.options.Verbosity), true
 	case "role_names", "ansible_play_role_names":
-		return roleList(w.roles(false), fullName), true
+		return roleList(w.roles.filter(false), fullName), true
 	case "ansible_dependent_role_names":
-		return distinct(roleList(w.roles(true), fullName)), true
+		return distinct(roleList(w.roles.filter(true), fullName)), true
 	case "ansible_role_names":
-		return distinct(roleList(w.allRoles(), fullName)), true
+		return distinct(roleList(w.roles.all(), fullName)), true
 	}
 	if v, ok := m.ofRole(name); ok {
 		return v, true
@@ -138,20 +138,6 @@ func (m magic) ofRun(name string) (any, bool) {
 		return w.batch.lists().batch, true
 	}
 	return nil, false
-}
-
-// allRoles returns the roles of the play, and those that the host has included so far.
-func (w *walker) allRoles() []*project.Role {
-	static := slices.DeleteFunc(slices.Clone(w.public), func(r *project.Role) bool { return slices.Contains(w.included, r) })
-	return append(static, w.included...)
-}
-
-// roles returns the roles that are, or are not, dependencies of others.
-func (w *walker) roles(dependent bool) []*project.Role {
-	all := w.allRoles()
-	return slices.DeleteFunc(slices.Clone(all), func(r *project.Role) bool {
-		return dependent != slices.ContainsFunc(all, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
-	})
 }
 
 // includers returns those of nested roles that include or import the next, innermost first.

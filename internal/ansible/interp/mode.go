@@ -67,7 +67,7 @@ func (w *walker) mode() mode {
 type applying struct{}
 
 func (applying) configureTemplates(w *walker, sc *scope, l *vars.Scope) {
-	l.Repeat = w.repeater(sc)
+	l.Repeat = repeater(w, sc)
 	if w.onWorker() {
 		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
 			return w.recorded(sc.id(), name, optional, compute)

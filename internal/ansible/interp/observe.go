@@ -6,15 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
-
-// observer returns the run's observer, or nil if it has none or the walker only looks ahead.
-func (w *walker) observer() observe.Observer { return w.others.observer(w) }
 
 func (p *Play) observed() observe.Play {
 	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns, GoTasks: p.GoTasks}
@@ -84,130 +80,5 @@ func (p *Play) hostsAtStart() ([]inventory.Host, error) {
 func (p *Play) observeBatch() {
 	if o := observe.From(p.run.options.Context); o != nil && len(p.batches) > 0 {
 		o.Play(p.observed(), true)
-	}
-}
-
-// observedLoop is [walker.loop], between the observer's Start and Result.
-func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) *outcome {
-	observer := w.observer()
-	if observer == nil || sc.unreported {
-		return w.loop(t, outer, sc, invalid)
-	}
-	c := &call{walker: w, task: t, scope: sc, view: w.variables(sc, nil)}
-	if w.isGoInclude(t) { // the playbook has no such task, so it shows only if it is skipped; a failure has its event
-		o := w.loop(t, outer, sc, invalid)
-		if o.skipped {
-			observer.Start(observe.Task{Host: w.host, ID: sc.below(0).id(), Title: w.driver.Shown(titleOf(t, sc, c.view)), Place: t.Place, Handler: sc.handler})
-			observer.Result(w.host, c.withOutcome(c.displayOptions(), o, o.result))
-		}
-		return o
-	}
-	title := titleOf(t, sc, c.view)
-	if t.Module == "include_role" && t.Name == "" { // it is named after the role that it includes
-		k := keyword.Evaluator{View: c.view}
-		title = t.Action + " : " + k.Title(t.Target().Text, t.Place)
-	}
-	observer.Start(observe.Task{
-		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
-	})
-	if t.Loop == nil && invalid == nil {
-		c.chooseDelegate() // only once, because its template may be random
-	}
-	r := c.displayOptions() // before the task changes the variables
-	o := w.loop(t, outer, c.scope, invalid)
-	observer.Result(w.host, c.withOutcome(r, o, o.result))
-	return o
-}
-
-// displayOptions returns how the call's result is to be shown.
-func (c *call) displayOptions() observe.Result {
-	k := keyword.Evaluator{View: c.view}
-	r := observe.Result{
-		Hidden: c.hasNoLog(), Diff: k.Bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Shown(c.scope.delegate),
-		Speaks: c.run.actions[c.task.Module].showsResult,
-	}
-	for _, args := range c.task.Args {
-		if quiet, ok := args.Get("quiet"); ok && c.task.Module == "assert" {
-			r.Speaks = !k.Bool(&quiet, false)
-		}
-		for _, param := range []string{"path", "dest"} {
-			if path, ok := args.Get(param); ok && r.Diff && !r.Hidden {
-				r.Path = c.driver.Shown(k.Text(&path))
-			}
-		}
-	}
-	if r.Hidden && c.item != nil { // an item may name it
-		r.Delegate = ""
-	}
-	return r
-}
-
-func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) observe.Result {
-	r.Skipped = o.skipped
-	r.Fails = o.err != nil || o.fatal != nil
-	r.Hidden = r.Hidden || o.noLog
-	known, _ := result.(*jinja.Dict)
-	if p, ok := result.(*vars.Partial); ok {
-		known = p.Dict
-		r.Skipped = r.Skipped || !o.changed && c.run.modules[c.task.Module].Asks
-	}
-	if c.run.modules[c.task.Module].Waits && c.driver.Check() {
-		r.Skipped = true
-	}
-	switch {
-	case known == nil:
-	case r.Hidden:
-		r.Values = map[string]any{"changed": o.changed}
-	default:
-		if c.task.Loop != nil && c.item == nil { // each item has its own no_log
-			known = withLocals(&jinja.Dict{}, known)
-			known.Delete("results")
-		}
-		r.Values = observe.Values(known, c.driver.Shown)
-	}
-	return r
-}
-
-func (c *call) observeItem(o *outcome, result jinja.Mapping) {
-	if observer := c.observer(); observer != nil {
-		r := c.displayOptions()
-		r.Label = c.observedLabel()
-		if terse, ok := observer.(observe.Terse); ok && terse.Terse() && c.task.Module == "set_fact" && !c.failed {
-			result = withoutFacts(result)
-		}
-		observer.Item(c.host, c.withOutcome(r, o, result))
-	}
-}
-
-func (c *call) observedLabel() string {
-	if c.hasNoLog() {
-		return observe.HiddenLabel
-	}
-	item := *c.item
-	k := keyword.Evaluator{View: c.view}
-	if c.task.Loop.Label != nil {
-		item = k.Value(c.task.Loop.Label)
-	}
-	label, err := jinja.String(item)
-	if err != nil {
-		label = err.Error()
-	}
-	return c.driver.Shown(label)
-}
-
-func (c *call) observeRetry(left int) {
-	if observer := c.observer(); observer != nil {
-		observer.Retry(c.host, left)
-	}
-}
-
-// observeInclude reports the name of a role, or the path of a file.
-func (c *call) observeInclude(name string) {
-	if observer := c.observer(); observer != nil {
-		i := observe.Include{Name: c.driver.Shown(name)}
-		if c.item != nil {
-			i.Label = new(c.observedLabel())
-		}
-		observer.Include(c.host, i)
 	}
 }

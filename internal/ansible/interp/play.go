@@ -94,7 +94,7 @@ func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
 
 // view returns the variables that the play has without a host.
 func (p *Play) view() *vars.View {
-	w := &walker{Play: p, public: p.tree.Public}
+	w := &walker{Play: p, roles: roleSet{public: p.tree.Public}}
 	sc := p.scope()
 	_ = w.readVarsFiles(sc) // the name of one may need a host
 	return w.variables(sc, nil)
@@ -207,7 +207,7 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 
 // walk gives work a walker for the driver's host.
 func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) error) error {
-	w := &walker{Play: p, ctx: ctx, driver: d, others: local{}, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), public: p.tree.Public}
+	w := &walker{Play: p, ctx: ctx, driver: d, others: local{}, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), roles: roleSet{public: p.tree.Public}}
 	p.run.drive(d)
 	p.run.with(w.host, func(h *hostState) {
 		w.started = p.run.options.StartAt == "" || p.run.startedIn != 0 && p.run.startedIn < p.number

@@ -22,31 +22,47 @@ import (
 // known, its module runs on a host that only collects tasks. Each part of an argument that is not
 // known is a wildcard.
 
-// predictEffects adds what a waiting call may alter to the forecast, besides the steps that it has done. It
+// prediction tells the forecast what a call of a check may alter, although it has no plan.
+type prediction struct {
+	call *call
+
+	// quiet is a copy of the call that has done nothing yet. Its templates warn of nothing, and run
+	// no lookup with effects, since the run may never get here.
+	quiet *call
+}
+
+func predict(c *call) prediction {
+	quiet := *c
+	quiet.attemptState = attemptState{asLoginUser: c.asLoginUser}
+	quiet.view = c.quietView()
+	return prediction{call: c, quiet: &quiet}
+}
+
+// remainingEffects declares what a waiting call may alter, besides the steps that it has done. It
 // reports whether that includes a command.
-func (c *call) predictEffects() (opaque bool) {
+func (p prediction) remainingEffects() (opaque bool) {
+	c := p.call
 	if s := c.typedStep(); s != nil {
-		return c.stepsReached == 0 && c.predictTask(s.Task, false, false)
-	} else if c.isGoInclude(c.task) {
+		return c.stepsReached == 0 && p.task(s.Task, false, false)
+	}
+	if c.isGoInclude(c.task) {
 		return false
 	}
-	predicted := *c
-	predicted.attemptState = attemptState{}
-	predicted.view = c.quietView()
-	k := keyword.Evaluator{View: predicted.view}
+	k := keyword.Evaluator{View: p.quiet.view}
 	action := k.Title(c.task.Action, c.task.Place)
 	m := c.run.modules[project.ShortName(action)]
 	if c.bridged != nil || c.bridges(action) {
-		all, _ := predicted.argumentsWithWildcards(module.Module{Names: []string{project.ShortName(action)}})
-		return c.predictBridged(action, all, false)
-	} else if m.Run == nil {
+		all, _ := p.arguments(module.Module{Names: []string{project.ShortName(action)}})
+		return p.bridged(action, all, false)
+	}
+	if m.Run == nil {
 		return false
 	}
-	all, known := predicted.argumentsWithWildcards(m)
+	all, known := p.arguments(m)
 	var steps []module.Collected
-	for _, given := range []*jinja.Dict{all, known} {
+	for _, given := range []*jinja.Dict{all, known} { // a wildcard may not be a valid argument
 		if args, err := m.Bind(given); err == nil && len(steps) == 0 {
-			steps = predicted.collect(m, args)
+			steps = p.collect(m, args)
 		}
 	}
 	alters := func(s module.Collected) bool {
@@ -57,32 +73,41 @@ func (c *call) predictEffects() (opaque bool) {
 	switch name, _ := dest.(string); {
 	case slices.ContainsFunc(steps, alters):
 	case name != "":
-		return c.predictTask(program.Declaration{Alters: effects.Tree.Of(name)}, false, false)
+		return p.task(program.Declaration{Alters: effects.Tree.Of(name)}, false, false)
 	case len(steps) == 0 && c.stepCount == 0:
-		return c.predictTask(program.Declaration{Alters: effects.Path.All()}, false, false)
+		return p.task(program.Declaration{Alters: effects.Path.All()}, false, false)
 	}
 	for _, s := range steps[min(c.stepsReached, len(steps)):] {
-		opaque = c.predictTask(s.Task, s.Local, false) || opaque
+		opaque = p.task(s.Task, s.Local, false) || opaque
 	}
 	return opaque
 }
 
-// quietVariables returns a view that warns of nothing, and runs no lookup with effects.
-func (w *walker) quietVariables(sc *scope, locals *jinja.Dict) *vars.View {
-	layers := w.layers(sc, locals)
-	layers.Ahead = true
-	layers.Record = nil
-	return w.run.vars.View(w.host, w.state, layers)
+// task declares the effects of a task, on the control node if local is set. Certain says that it will run.
+func (p prediction) task(t tasks.Task, local, certain bool) (opaque bool) {
+	c := p.call
+	k := keyword.Evaluator{View: p.quiet.view}
+	s := &program.Step{
+		ID: c.id, Title: c.title(), Site: new(c.site()), Task: t,
+		Harmless: keyword.IsFalse(c.task.ChangedWhen), DryRun: k.Bool(c.scope.keywords.CheckMode, false),
+	}
+	switch l, err := p.quiet.connection(); {
+	case local:
+		s.On = &c.run.options.Localhost
+	case err != nil && c.scope.keywords.DelegateTo != nil: // it is not known where
+		s.Task = program.Declaration{Alters: effects.Path.All()}
+	case err == nil && (l.Host.Name != c.host || l.Host.Connection.Kind == inventory.Local):
+		s.On = &l.Host
+	}
+	return c.driver.DeclareEffects(s, certain)
 }
 
-func (c *call) quietView() *vars.View { return c.quietVariables(c.scope, c.locals) }
-
-// predictBridged takes a module that hrun does not know for a command that names its arguments.
-func (c *call) predictBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
+// bridged takes a module that hrun does not know for a command that names its arguments.
+func (p prediction) bridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
 	if strings.HasSuffix(action, "_facts") || strings.HasSuffix(action, "_info") {
 		return false
 	}
-	return c.predictTask(program.Declaration{Alters: append(effects.Mentioned.Of(pathsIn(given)...), effects.Anything.All()...)}, false, certain)
+	return p.task(program.Declaration{Alters: append(effects.Mentioned.Of(pathsIn(given)...), effects.Anything.All()...)}, false, certain)
 }
 
 // pathsIn returns the arguments by which modules usually name what they work on, if they are absolute paths.
@@ -96,25 +121,9 @@ func pathsIn(given *jinja.Dict) (paths []string) {
 	return paths
 }
 
-// predictTask hands the engine a task of the call, on the control node if local is set.
-func (c *call) predictTask(t tasks.Task, local, certain bool) (opaque bool) {
-	predicted := *c
-	predicted.view = c.quietView()
-	k := keyword.Evaluator{View: predicted.view}
-	s := &program.Step{ID: c.id, Title: c.title(), Site: new(c.site()), Task: t, Harmless: keyword.IsFalse(c.task.ChangedWhen), DryRun: k.Bool(c.scope.keywords.CheckMode, false)}
-	switch l, err := predicted.connection(); {
-	case local:
-		s.On = &c.run.options.Localhost
-	case err != nil && c.scope.keywords.DelegateTo != nil: // it is not known where
-		s.Task = program.Declaration{Alters: effects.Path.All()}
-	case err == nil && (l.Host.Name != c.host || l.Host.Connection.Kind == inventory.Local):
-		s.On = &l.Host
-	}
-	return c.driver.DeclareEffects(s, certain)
-}
-
-// argumentsWithWildcards returns the arguments with wildcards, and those that need none.
-func (c *call) argumentsWithWildcards(m module.Module) (all, known *jinja.Dict) {
+// arguments returns the arguments with wildcards, and those that need none.
+func (p prediction) arguments(m module.Module) (all, known *jinja.Dict) {
+	c := p.quiet
 	all = &jinja.Dict{}
 	known = &jinja.Dict{}
 	for _, args := range slices.Concat(c.defaults(&keyword.Evaluator{View: c.view}, m), c.task.Args) {
@@ -163,11 +172,13 @@ func withWildcards(view *vars.View, n value.Node) any {
 
 // collect returns the tasks that a module asks for if each of them is planned. If the module panics,
 // the call is taken for one that declares nothing, so no later result is certain.
-func (c *call) collect(m module.Module, args *module.Args) []module.Collected {
+func (p prediction) collect(m module.Module, args *module.Args) []module.Collected {
+	c := new(*p.quiet) // the module starts afresh, and may reroute its call
+	c.asLoginUser = false
 	steps, err := m.Collect(&host{call: c, args: args}, args)
 	if err != nil { // it is not shown, since it may quote a value of a task with no_log
 		c.run.warn(c.task.Place.String() + ": because of a bug in hrun, the check cannot tell what " + m.Names[0] + " will alter")
-		c.predictTask(program.Declaration{Alters: effects.Undeclared.Of(m.Names[0])}, false, false)
+		p.task(program.Declaration{Alters: effects.Undeclared.Of(m.Names[0])}, false, false)
 	}
 	return steps
 }

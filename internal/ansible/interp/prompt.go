@@ -83,7 +83,7 @@ func (p *Play) answer(q project.Prompt, k *keyword.Evaluator) (any, error) {
 	}
 	locals := jinja.DictOf("answer", answer, "scheme", k.Text(q.Encrypt), "salt", k.Value(q.Salt), "size", k.Value(q.SaltSize))
 	hash := value.Node{Place: q.Place, Kind: value.Text, Text: "answer | password_hash(scheme, salt, size)"}
-	hashed, err := p.run.vars.View("", vars.State{}, vars.Scope{Locals: locals, Repeat: (&walker{Play: p}).repeater(p.scope())}).Expression(hash)
+	hashed, err := p.run.vars.View("", vars.State{}, vars.Scope{Locals: locals, Repeat: repeater(&walker{Play: p}, p.scope())}).Expression(hash)
 	return hashed, cmp.Or(k.Err, err)
 }
 

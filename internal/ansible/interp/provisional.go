@@ -41,7 +41,7 @@ const inventoryKind effects.Kind = "inventory"
 
 // mayRegroup accounts for a waiting call that may add hosts or groups. A group may bring variables.
 func (c *call) mayRegroup() {
-	c.predictTask(program.Declaration{Alters: inventoryKind.All()}, true, false)
+	predict(c).task(program.Declaration{Alters: inventoryKind.All()}, true, false)
 	c.run.mayDefine.Store(c.host, true)
 }
 

@@ -2,66 +2,15 @@ package interp
 
 import (
 	"crypto/rand"
-	"fmt"
 	mathrand "math/rand/v2"
-	"path/filepath"
 
-	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // The run of a saved plan repeats the readings of the clock and the random values of the plan's check.
 // The two evaluate templates a different number of times, so a value is found by where it is used.
-
-// repeater returns [vars.Scope.Repeat] for one view, or nil if no plan is made or applied.
-func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, error)) (any, error) {
-	if !w.run.book.Values().Active() {
-		return nil
-	}
-	var counts map[string]int
-	return func(name string, at value.Place, compute func() (any, error)) (v any, failed error) {
-		user := w.valueUser(sc)
-		if w.check == nil && w.run.book.Values().IsWithdrawn(user) {
-			return compute()
-		}
-		key := fmt.Sprintf("%s, %s, %s:%d", name, user, filepath.Base(at.File), at.Line)
-		if counts == nil {
-			counts = map[string]int{}
-		}
-		counts[key]++
-		data, repeated := w.run.book.Values().Get(fmt.Sprint(key, " ", counts[key]), func() []byte {
-			v, failed = compute()
-			if failed != nil {
-				return nil
-			}
-			return w.run.message(sentValue).Value(v).Bytes()
-		})
-		if !repeated {
-			return v, failed
-		}
-		_, m := message.Open(data, w.run.vars)
-		v = m.Value()
-		if m.Err() != nil {
-			return nil, fmt.Errorf("the plan has a value that this hrun cannot read: %w", m.Err())
-		}
-		return v, nil
-	}
-}
-
-// valueUser identifies a call in the keys of a plan's values.
-func (w *walker) valueUser(sc *scope) string {
-	return fmt.Sprintf("%s, %s %s %t %d", w.identity(), w.host, sc.id(), sc.progress.loops, len(sc.progress.done))
-}
-
-// withdraw keeps the values that the call has in a plan's check out of the plan's run.
-func (c *call) withdraw() {
-	if values := c.run.book.Values(); values.Active() {
-		values.Withdraw(c.valueUser(c.scope))
-	}
-}
 
 // withdrawUnshown follows a waiting call. A plan has nothing of it, unless that is a step, the digest of a
 // bridged module, or a title with values.
@@ -69,13 +18,8 @@ func (c *call) withdrawUnshown() {
 	hasSteps := c.changes || c.planned || c.bridged != nil
 	titleHasValues := c.task.Loop != nil || jinja.IsTemplate(c.task.Name)
 	if !hasSteps && !titleHasValues {
-		c.withdraw()
+		(&planValues{walker: c.walker, scope: c.scope}).withdraw()
 	}
-}
-
-// identity tells the play from the others of its job, such as one role with other parameters.
-func (p *Play) identity() string {
-	return fmt.Sprintf("%d %d %.16s", p.run.options.FirstStage, p.number, fingerprint(value.Node{Kind: value.List, Items: p.params}))
 }
 
 // repeatDateTime gives facts that were just gathered the time of the plan, and returns the effect that they
@@ -87,7 +31,7 @@ func (c *call) repeatDateTime(facts *jinja.Dict) (present varChange) {
 		return nil
 	}
 	if c.reliesOnProvisional() {
-		c.withdraw()
+		(&planValues{walker: c.walker, scope: c.scope}).withdraw()
 	}
 	gathered := &jinja.Dict{}
 	for _, name := range []string{"date_time", "ansible_date_time"} {

@@ -56,7 +56,7 @@ func (h *host) Expose(local bool, altered []effects.Resource) {
 	}
 	own := *c
 	(&host{call: &own}).Reroute(true, true)
-	own.predictTask(program.Declaration{Alters: altered}, local, true)
+	predict(&own).task(program.Declaration{Alters: altered}, local, true)
 	if local {
 		c.others.setPending(c.walker, &c.run.localPending)
 	}

@@ -175,7 +175,7 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 			l.Play = append(l.Play, *r.Vars)
 		}
 	}
-	for _, r := range w.public {
+	for _, r := range w.roles.public {
 		if !r.Private {
 			add(r)
 		}
@@ -209,4 +209,12 @@ func withDependencies(r *project.Role, visit func(*project.Role)) {
 		withDependencies(dependency, visit)
 	}
 	visit(r)
+}
+
+// quietVariables returns a view that warns of nothing, and runs no lookup with effects.
+func (w *walker) quietVariables(sc *scope, locals *jinja.Dict) *vars.View {
+	layers := w.layers(sc, locals)
+	layers.Ahead = true
+	layers.Record = nil
+	return w.run.vars.View(w.host, w.state, layers)
 }

@@ -176,7 +176,7 @@ func (r *Run) checkCreatable() error {
 	return errors.New("each worker would generate a different password; put the file on all workers first, or use ansible-vault")
 }
 
-// encode writes what [walker.follow] reads of an outcome.
+// encode writes what [onceTask.follow] reads of an outcome.
 func (o *outcome) encode(m *message.Encoder) *message.Encoder {
 	waits, _ := errors.AsType[jinja.Unknown](o.waits)
 	failed := o.err != nil || o.fatal != nil

@@ -33,7 +33,7 @@ func (s *Single) Flow() program.Flow {
 func (s *Single) run(ctx context.Context, d program.Driver, around *program.Surroundings) (r program.Result, known bool, err error) {
 	err = s.frame.walk(ctx, d, around, s.place(), func(w *walker) error {
 		defer func() { r.Skipped = w.executed == 0 }()
-		return w.runSingle(s, around.Step)
+		return s.runOn(w, around.Step)
 	})
 	return r, true, err
 }
@@ -48,14 +48,14 @@ func (s *Single) place() []int {
 	return []int{0}
 }
 
-// runSingle runs the task of a step.
-func (w *walker) runSingle(s *Single, step *program.Step) error {
-	t, sc, err := w.withOptions(s, step)
+// runOn runs the task as a step of a recipe.
+func (s *Single) runOn(w *walker, step *program.Step) error {
+	t, sc, err := s.withOptions(w, step)
 	if err != nil {
 		return w.driver.Report(program.Verdict{ID: step.ID, Title: step.Title, Place: t.Place.String(), Err: err})
 	}
-	w.assign(s)
-	w.addImports(s)
+	w.inRecipe.assign(w, s)
+	s.addImports(w)
 	err = w.node(t, sc)
 	if err == errEndRole { // only in a simulation
 		err = nil
@@ -69,8 +69,8 @@ func (w *walker) runSingle(s *Single, step *program.Step) error {
 	return err
 }
 
-// scopeOf returns the scope around a task or a handler.
-func (w *walker) scopeOf(s *Single) *scope {
+// scope returns the scope around the task or the handler.
+func (s *Single) scope(w *walker) *scope {
 	sc := w.inRecipe.scope(w.Play)
 	sc.single = s
 	sc.locals = s.Vars.Locals
@@ -81,9 +81,9 @@ func (w *walker) scopeOf(s *Single) *scope {
 }
 
 // withOptions returns the task with the keywords that stand for a step's options, and its scope.
-func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *scope, error) {
+func (s *Single) withOptions(w *walker, step *program.Step) (*project.Task, *scope, error) {
 	t := s.Task
-	sc := w.scopeOf(s)
+	sc := s.scope(w)
 	if step.Timeout > 0 {
 		sc.keywords.Timeout = new(vars.Written(int64(math.Ceil(step.Timeout.Seconds()))))
 	}
@@ -110,9 +110,9 @@ func (w *walker) withOptions(s *Single, step *program.Step) (*project.Task, *sco
 
 // assign gives the host what the recipe has assigned since its previous task. The rest may have been
 // set again by a task.
-func (w *walker) assign(s *Single) {
+func (in *recipePosition) assign(w *walker, s *Single) {
 	var news vars.Ranked
-	had := w.inRecipe.assigned
+	had := in.assigned
 	for _, e := range s.Vars.Included.Pairs {
 		if old, ok := had.Included.Get(e.Key); !ok || fingerprint(old) != fingerprint(e.Value) {
 			news.Included.Kind = value.Mapping
@@ -133,18 +133,14 @@ func (w *walker) assign(s *Single) {
 		_, replaced := news.Included.Get(e.Key)
 		return replaced
 	}))}
-	w.inRecipe.assigned = had
+	in.assigned = had
 }
 
-// addImports adds the handlers and the variables of the roles that a task imports.
-func (w *walker) addImports(s *Single) {
-	for _, r := range s.public {
-		if !slices.Contains(w.public, r) {
-			w.public = extend(w.public, r)
-		}
-	}
+// addImports gives a walker the handlers and the variables of the roles that the task imports.
+func (s *Single) addImports(w *walker) {
+	w.roles.publish(s.public)
 	if len(s.handlers) > 0 {
-		w.handlers.add(w.Play, s.handlers, w.scopeOf(s))
+		w.handlers.add(w.Play, s.handlers, s.scope(w))
 	}
 }
 

@@ -3,9 +3,7 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -20,7 +18,7 @@ import (
 type outcome struct {
 	result     jinja.Mapping // what register stores
 	varChanges []varChange   // on the variables of the host; they have been applied
-	inRun      []varChange   // check mode: see [call.markUnknownInRun]
+	inRun      []varChange   // check mode: see [check.markUnknownInRun]
 
 	changed, skipped bool
 	noLog            bool  // an action plugin has asked for no_log
@@ -81,23 +79,14 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		o = w.performAndCompare(t, outer, sc, k.Err)
 		once.outcome = o
 		once.role = sc.role()
-		w.share(once, t, sc)
+		once.share(w, t, sc)
 	default:
-		o = w.follow(once, t, sc)
+		o = once.follow(w, t, sc)
 	}
 	if sc.rescuable && !w.free && o.fatal == nil && fatal {
 		w.others.failTogether(w, w.taskKey(t, sc), sc, o)
 	}
 	return w.conclude(t, sc, o)
-}
-
-// runsOnce reports whether the first host runs the task for all, so that only its conditions
-// count. The action of meta decides that, whatever run_once says.
-func (w *walker) runsOnce(t *project.Task, sc *scope, k *keyword.Evaluator) bool {
-	if t.Module != "meta" {
-		return k.Bool(sc.keywords.RunOnce, false) || w.run.actions[t.Module].once
-	}
-	return !w.free && slices.Contains([]string{"end_play", "end_batch", "clear_facts", "clear_host_errors", "refresh_inventory"}, metaAction(t))
 }
 
 func metaAction(t *project.Task) string {
@@ -135,47 +124,6 @@ func (w *walker) throttle(sc *scope, n int) error {
 		return nil
 	}
 	return w.wait(sc.below(-2, w.batch.rank[w.host]/n), true)
-}
-
-// share gives what a task that runs once has defined to the hosts that do not reach it, such
-// as those outside its include.
-func (w *walker) share(once *onceTask, t *project.Task, sc *scope) {
-	var changes []varChange
-	if len(w.batch.absent(once)) > 0 && t.Module != "meta" {
-		changes = extend(once.outcome.varChanges, w.registered(t, sc, nil, once.outcome.result)...)
-	}
-	w.others.lead(w, once, changes)
-}
-
-// follow waits for the host that runs a task for all, and takes over its outcome.
-func (w *walker) follow(once *onceTask, t *project.Task, sc *scope) *outcome {
-	after := sc.below(-1)
-	after.cleansUp = true
-	if err := w.wait(after, true); err != nil {
-		return &outcome{fatal: err}
-	}
-	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
-	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
-	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
-		o.followUps = led.followUps
-	}
-	if (&call{scope: sc, view: w.quietVariables(sc, nil)}).hasNoLog() { // the leader may be on another worker
-		w.withholdResult(t)
-	}
-	if t.Module == "meta" && led.waits != nil {
-		w.check.mayEnd(led.waits)
-	}
-	for _, e := range led.varChanges {
-		w.changeVars(e)
-	}
-	if led.err != nil || led.fatal != nil {
-		o.result = cmp.Or[jinja.Mapping](o.result, jinja.DictOf("failed", true, "changed", false))
-		o.err = w.driver.Report(program.Verdict{
-			ID: sc.id(), Title: titleOf(t, sc, w.variables(sc, nil)), Site: w.run.siteOf(t, sc), Rescued: sc.rescuable, Place: t.Place.String(),
-			Err: fmt.Errorf("the task runs once for all hosts, and has failed on %s", once.leader),
-		})
-	}
-	return o
 }
 
 // conclude registers the outcome of a task, and does what follows from it.

@@ -11,11 +11,11 @@ import (
 // reportLeftOut reports a call whose conditions are false, if they may hold in a run. Only a check that
 // is not for a plan skips such a task, as Ansible does.
 func (c *call) reportLeftOut() (reported bool) {
-	why := c.differsInRun(false)
+	why := compareModes(c).whenDiffers(false)
 	if why == nil {
 		return false
 	}
-	c.markUnknownInRun(c.withIncluded())
+	c.check.markUnknownInRun(c, c.withIncluded())
 	if c.onlyPrints() {
 		return false
 	}
@@ -38,7 +38,7 @@ func (c *call) reportUnchecked(why string, harmless bool) {
 // unchecked returns why a check cannot vouch for the call, or "". It matters if the call does not count as a change.
 func (c *call) unchecked() (why string, harmless bool) {
 	m := c.run.modules[c.task.Module]
-	differs := cmp.Or(c.runDifference, c.verdictDiffers())
+	differs := cmp.Or(c.runDifference, compareModes(c).verdictDiffers(c.failed))
 	switch {
 	case c.check != nil && c.scope.carryover != nil:
 		return "an earlier run has left it pending", false

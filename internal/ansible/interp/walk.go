@@ -25,14 +25,12 @@ type walker struct {
 	source string // see [program.Verdict.Source]
 
 	state          vars.State
-	answers, files []value.Node    // of vars_prompt and vars_files
-	public         []*project.Role // whose variables all tasks see
-	finished       []string        // the keys of the roles that have run
+	answers, files []value.Node // of vars_prompt and vars_files
+	roles          roleSet
 	handlers       handlerSet
 	results        *stepResult // of the steps of Go roles, the latest first
 	assignments    *assignment
-	included       []*project.Role // by include_role, public or not
-	moment         *vars.Moment    // before the current task; may be nil
+	moment         *vars.Moment // before the current task; may be nil
 
 	started  bool  // it has reached Options.StartAt
 	at       []int // the position of its latest wait
@@ -93,7 +91,7 @@ func (w *walker) node(t *project.Task, sc *scope) error {
 
 // role runs a role, unless it has run with the same parameters.
 func (w *walker) role(t *project.Task, sc *scope) error {
-	again := slices.Contains(w.finished, t.Role.Key)
+	again := slices.Contains(w.roles.finished, t.Role.Key)
 	if again && !t.Role.Repeats {
 		return nil
 	}
@@ -102,7 +100,7 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 	err := w.list(t.Block.Tasks, sc, 0)
 	done()
 	if !again && w.executed > before {
-		w.finished = extend(w.finished, t.Role.Key)
+		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
 	if err == errEndRole {
 		return nil

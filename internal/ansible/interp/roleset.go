@@ -1,0 +1,49 @@
+package interp
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+)
+
+// roleSet is the roles that a host has met in a play. Lookaheads share its lists, so they are only extended.
+type roleSet struct {
+	public   []*project.Role // all tasks of the play see their variables
+	included []*project.Role // by include_role, public or not
+	finished []string        // the keys of the roles that have run
+}
+
+// include adds the roles of a dynamic include.
+func (rs *roleSet) include(roles []*project.Role, public bool) {
+	for _, r := range roles {
+		if !slices.Contains(rs.included, r) {
+			rs.included = extend(rs.included, r)
+		}
+	}
+	if public {
+		rs.publish(roles)
+	}
+}
+
+// publish lets all later tasks see the variables of some roles.
+func (rs *roleSet) publish(roles []*project.Role) {
+	for _, r := range roles {
+		if !slices.Contains(rs.public, r) {
+			rs.public = extend(rs.public, r)
+		}
+	}
+}
+
+// all returns the roles of the play, and then those that the host has included so far.
+func (rs *roleSet) all() []*project.Role {
+	static := slices.DeleteFunc(slices.Clone(rs.public), func(r *project.Role) bool { return slices.Contains(rs.included, r) })
+	return append(static, rs.included...)
+}
+
+// filter returns the roles that are, or are not, dependencies of others.
+func (rs *roleSet) filter(dependent bool) []*project.Role {
+	all := rs.all()
+	return slices.DeleteFunc(slices.Clone(all), func(r *project.Role) bool {
+		return dependent != slices.ContainsFunc(all, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
+	})
+}
