@@ -111,7 +111,12 @@ func (h *Host) noteLeftover(l leftover) {
 		h.listed = append(h.listed, h.inventory)
 	}
 	for _, file := range l.files {
-		if m, ok := program.MarkerOf(file); ok && len(h.notePending(h.inventory, []program.Marker{m})) > 0 {
+		m, ok := program.MarkerOf(file)
+		if !ok {
+			continue
+		}
+		added := h.notePending(h.inventory, []program.Marker{m})
+		if len(added) > 0 {
 			known := h.unclaimed[file]
 			set(&h.unclaimed, file, program.Record{
 				Name: m.Name, Notes: slices.Concat(known.Notes, l.notes[file]), Origin: cmp.Or(known.Origin, l.origins[file]), Path: l.path + "/" + file,
@@ -222,7 +227,8 @@ func (p plan) recordRemoval() *session.FollowUp {
 	s := p.item.step
 	h := p.item.host
 	records := s.Ordering().RemovesRecords
-	if len(records) == 0 || !p.change.Always || len(p.item.notify) > 0 || s.On != nil || hasOwnShell(s) { // such a shell has other records
+	inOtherShell := s.On != nil || hasOwnShell(s) // which has other records
+	if len(records) == 0 || !p.change.Always || len(p.item.notify) > 0 || inOtherShell {
 		return nil
 	}
 	var commands []string

@@ -19,7 +19,8 @@ func (f *Fleet) reviewed() bool { return f.cfg.Planned != nil || f.cfg.Approve !
 // Clearing a handler that is no longer needed takes no approval.
 func (p plan) approve(seen string, next bool) (err error) {
 	h := p.item.host
-	if !h.fleet.reviewed() || p.change.Empty() || p.item.silent() || p.item.marker() != nil && seen == program.Satisfied {
+	obsoleteHandler := p.item.marker() != nil && seen == program.Satisfied
+	if !h.fleet.reviewed() || p.change.Empty() || p.item.silent() || obsoleteHandler {
 		return nil
 	}
 	e := p.event(report.Planned)

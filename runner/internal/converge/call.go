@@ -33,7 +33,7 @@ func (it *item) startsFlow() bool {
 	case it.when == nil || it.host.replays(): // if it was skipped, it has that verdict
 		return true
 	}
-	return it.when.seen != nil && it.when.seen.Err == nil && it.due(it.host.markers)
+	return it.when.probed() && it.due(it.host.markers)
 }
 
 // replays reports whether the journal has answers for the host's next flow.
@@ -51,7 +51,8 @@ func (d *driver) run() error {
 	var idle []program.Marker
 	if len(it.notify) > 0 && !d.Check() && !replayed {
 		var err error
-		if idle, err = d.idleMarkers(); err != nil {
+		idle, err = d.idleMarkers()
+		if err != nil {
 			return err
 		}
 	}
@@ -72,14 +73,7 @@ func (d *driver) run() error {
 	d.adopt(notices, around.Notices)
 	switch {
 	case d.Check():
-		it.result = result
-		it.unknown = it.unknown || !known && err == nil
-		if result.Changed || it.unknown {
-			h.markers.add(it)
-			if len(it.notify) > 0 {
-				h.markPending()
-			}
-		}
+		it.predictCall(result, !known && err == nil)
 	case err != nil: // the handlers stay pending, unless the change has had no effect
 		h.noteUncertain(it.notify)
 	case it.frames():
@@ -97,6 +91,18 @@ func (d *driver) run() error {
 		return d.Mark(false, recordsOf(idle)...)
 	}
 	return err
+}
+
+// predictCall records the result of a call in a check, and what that means for its handlers.
+func (it *item) predictCall(result program.Result, unknown bool) {
+	it.result = result
+	it.unknown = it.unknown || unknown
+	if result.Changed || it.unknown {
+		it.host.markers.add(it)
+		if len(it.notify) > 0 {
+			it.host.markPending()
+		}
+	}
 }
 
 // later implements [program.Surroundings.Later].

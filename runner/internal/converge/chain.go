@@ -140,11 +140,15 @@ func (c *chain) interrupted(ctx context.Context, err error) error {
 	if session.Unsent(err) {
 		return err
 	}
-	lost, ok := errors.AsType[*fault.HostError](err)
-	if ok && lost.Lost && !c.ended && c.failure == nil && c.abandon(ctx.Err() != nil) {
-		return &unrepeatable{lost}
+	hostErr, ok := errors.AsType[*fault.HostError](err)
+	lost := ok && hostErr.Lost
+	if lost && !c.ended && c.failure == nil {
+		mayHaveRun := c.abandon(ctx.Err() != nil)
+		if mayHaveRun {
+			return &unrepeatable{hostErr}
+		}
 	}
-	if it := c.host.applying.Load(); it != nil && ok && lost.Lost && ctx.Err() == nil {
+	if it := c.host.applying.Load(); it != nil && lost && ctx.Err() == nil {
 		p := c.plans[c.position[it.id]]
 		it.started = cmp.Or(it.started, &p)
 		if p.change.Reboots > 0 {

@@ -65,9 +65,11 @@ func (c *connection) connect(ctx context.Context, attempts int) error {
 func (c *connection) reach(ctx context.Context) error {
 	h := c.host
 	deadline := time.Now().Add(c.policy.Wait())
-	for attempt, pause := 1, time.Second; ; attempt, pause = attempt+1, min(2*pause, 30*time.Second) {
+	pause := time.Second
+	for attempt := 1; ; attempt++ {
 		err := c.connect(ctx, redials)
-		if err == nil || ctx.Err() != nil || session.Stalled(err) || session.Refused(err) || fault.Is[*transport.UnknownHostError](err) {
+		permanent := session.Stalled(err) || session.Refused(err) || fault.Is[*transport.UnknownHostError](err)
+		if err == nil || ctx.Err() != nil || permanent {
 			return err
 		}
 		left := time.Until(deadline)
@@ -81,6 +83,7 @@ func (c *connection) reach(ctx context.Context) error {
 		if h.fleet.cfg.Timing.Sleep(ctx, min(pause, left)) != nil {
 			return err
 		}
+		pause = min(2*pause, 30*time.Second)
 	}
 }
 

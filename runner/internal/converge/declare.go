@@ -16,7 +16,7 @@ func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 		return false
 	}
 	record := func() { it.declareEffects(certain) }
-	if !h.seen.primed || s.On != nil || h.recovered() && len(h.mirror.past.Calls) > 0 {
+	if !h.seen.primed || s.On != nil || h.replays() {
 		record()
 	} else if err := it.online(d.ctx, record); fault.Is[*fault.HostError](err) {
 		h.session.Recover() // the next step connects again

@@ -75,7 +75,11 @@ func (it *item) takeShortcut(ctx context.Context) error {
 func firstChanging(h *Host, sources []inventory.Host) string {
 	for _, in := range sources {
 		src := h.fleet.Lookup(in.Name)
-		if src == h && h.Outcome.changing() || src != nil && src != h && src.atBarrier.changing {
+		changing := src != nil && src.atBarrier.changing
+		if src == h { // no other goroutine works on it, so its present state can be read
+			changing = h.Outcome.changing()
+		}
+		if changing {
 			return in.Name
 		}
 	}

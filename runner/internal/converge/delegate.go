@@ -74,7 +74,8 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 			defer h.pause(pause{why: delegated})
 		}
 		if del.whileDelegated != nil { // nobody uses the owner's shell now
-			defer del.whileDelegated()()
+			wait := del.whileDelegated()
+			defer wait()
 		}
 	} else if entry != nil {
 		d.shells.join(entry, d.inJob)
@@ -96,38 +97,54 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 	remote := del.remote
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
-	if d.isExtraShell {
+	previous := d.inventory
+	if switchBack := it.switchAccount(d); switchBack {
+		defer d.redirect(previous)
+	}
+	if d.isExtraShell || it.held != nil {
 		defer d.unlist(remote)
-	} else if it.held != nil {
+	}
+	it.updateRemote(d)
+	defer h.seen.include(&d.seen)
+	return work(remote)
+}
+
+// switchAccount has the delegate d connect as the item's step asks. It reports whether d has to return
+// to its previous account afterwards.
+func (it *item) switchAccount(d *Host) (switchBack bool) {
+	to := *it.step.On
+	switch {
+	case d.isExtraShell: // it was opened in that account
+	case it.held != nil:
 		own := d.inventory
-		to := *it.step.On
 		if hasOwnShell(it.step) && d.refuses(to) {
 			to = asLogin(to)
 		}
 		d.redirect(to)
-		if session.SameLogin(own.Connection, d.inventory.Connection) {
-			defer d.redirect(own) // both shells stay open
-		}
-		defer d.unlist(remote)
-	} else if d.inOtherAccount() { // it waits among its tasks in YAML
-		defer d.redirect(d.inventory)
+		return session.SameLogin(own.Connection, d.inventory.Connection) // then both shells stay open
+	case d.inOtherAccount(): // it waits among its tasks in YAML
 		d.redirect(*d.recipeAccount)
-	} else if !h.fleet.staged[d.Name] && d.differsInBecome(*it.step.On) { // that was for another stage
-		d.redirect(*it.step.On)
+		return true
+	case !d.fleet.staged[d.Name] && d.differsInBecome(to): // that was for another stage
+		d.redirect(to)
 	}
+	return false
+}
+
+// updateRemote passes on what the owner has learned since the delegate d last worked on the task.
+func (it *item) updateRemote(d *Host) {
+	remote := it.delegation.remote
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
 		remote.task = it.task
 		remote.changing = it.changing
 		remote.revision = it.revision
 	}
-	if del.outdated {
+	if it.delegation.outdated {
 		d.seen.drop(remote)
+		it.delegation.outdated = false
 	}
-	del.outdated = false
 	remote.quiet = it.quiet
-	d.pending = h.pending || it.step.Exclusive && d.pending
-	defer h.seen.include(&d.seen)
-	return work(remote)
+	d.pending = it.host.pending || it.step.Exclusive && d.pending
 }
 
 // delegate converges the task on the host that it is delegated to.
@@ -160,7 +177,9 @@ func (it *item) delegate(ctx context.Context) error {
 		}
 		var fresh []program.Marker
 		if differs && p.mayCount() && !h.fleet.cfg.Check {
-			if fresh, err = it.notifyNow(ctx, it.held == nil && uncounted.Judged(p.change.Script())); err != nil {
+			judged := it.held == nil && uncounted.Judged(p.change.Script())
+			fresh, err = it.notifyNow(ctx, judged)
+			if err != nil {
 				return err
 			}
 		}
@@ -184,97 +203,6 @@ func (it *item) delegate(ctx context.Context) error {
 		}
 		return nil
 	})
-}
-
-// work returns how a host probes the remote item, and how it then converges it.
-func (del *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
-	observeDelegated := func(ctx context.Context, items []*item) error { return d.observeDelegated(ctx, items, del.began) }
-	entry := del.entry
-	if entry == nil {
-		return observeDelegated, d.converge
-	}
-	observed := false
-	observe = func(ctx context.Context, items []*item) (err error) {
-		switch {
-		case !entry.takesLock() || d.Lock.held(): // lanes need a shell that has the lock
-		case entry.step.Probing == program.Probing{}:
-			err = observeDelegated(ctx, items)
-		default: // the probe may take long
-			_, err = d.run(ctx)
-		}
-		if err != nil {
-			return err
-		}
-		if entry.takesLock() {
-			entry.delegate.shells.shareLogin(entry)
-		}
-		observed = true
-		return observeDelegated(ctx, items)
-	}
-	converge = func(ctx context.Context, items []*item) error {
-		defer entry.awaitFiles()()
-		if observed { // the changes of other steps do not require another probe; the chain has a guard
-			observed = false
-			if err := d.convergeOnce(ctx, items, nil); err != nil {
-				return err
-			}
-		}
-		return d.converge(ctx, items)
-	}
-	return observe, converge
-}
-
-// observeDelegated is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
-// That trip finds a lost connection while nothing can have run, and the work of any host may have broken it. So
-// the shell must have answered after all other work, or since the visit began.
-func (h *Host) observeDelegated(ctx context.Context, items []*item, began time.Time) error {
-	s := h.session.Status()
-	alive := h.responsive() && (s.Answered.After(began) || s.Latest && h.fleet.peers == nil)
-	for _, it := range items {
-		if it.held == nil || it.task.Probe() != "" {
-			continue
-		}
-		if !alive && h.seen.primed { // unlike a probe, an empty batch starts no process
-			if _, err := h.run(ctx); err != nil {
-				return err
-			}
-			alive = true
-		}
-		if alive {
-			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id}, h.seen.now())
-		}
-	}
-	return h.observe(ctx, items)
-}
-
-// serve calls work for a remote item. A failed task only concerns its owner; a failed
-// connection also fails the item's host.
-func (it *item) serve(ctx context.Context, work func(context.Context, []*item) error) error {
-	h := it.host
-	switch {
-	case h.Outcome.absent != nil:
-		return h.Outcome.absent
-	case it.step.Optional && fault.Is[*fault.HostError](h.Outcome.err):
-		return h.Outcome.err
-	case h.Failed() && (it.held == nil || h.Outcome.counts.Unreachable): // a flow only needs it to be up
-		return fmt.Errorf("it failed earlier: %v", fault.WithoutHost(h.Outcome.err))
-	}
-	h.seen.resume(h.seen.now())
-	err := h.conn.retry(ctx, func() error { return work(ctx, []*item{it}) })
-	if _, panicked := err.(*fault.PanicError); panicked || fault.Is[*fault.TaskError](err) || err == nil && ctx.Err() == nil {
-		return err
-	}
-	if it.survives(err) && h.applying.Load() == nil {
-		h.Outcome.unreached = false
-		return err
-	}
-	h.Fail(ctx, it.stage, err)
-	return h.Outcome.err
-}
-
-// survives reports whether the flow that has delegated the item expects an error of the other host.
-func (it *item) survives(err error) bool {
-	return it.step.Optional && fault.Is[*fault.HostError](err) || it.held != nil && accountRefused(err)
 }
 
 // delegationError fails the task. The result wraps no [*fault.HostError], which would
@@ -342,13 +270,4 @@ func (it *item) observeRemote(ctx context.Context) error {
 		it.delegation.plan.item = it
 		return nil
 	})
-}
-
-// unlist frees the ID of the step that the host has just done for a flow, since many hosts may
-// delegate to one. The next visit has another revision.
-func (h *Host) unlist(it *item) {
-	it.held = nil
-	if it.reported && it.id == len(h.items)-1 {
-		h.items = h.items[:it.id]
-	}
 }

@@ -109,13 +109,7 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		p.provisionalCause = new(p.uncertainty())
-		e.Digest = p.digest()
-		e.Provisional = p.contingent || *p.provisionalCause != ""
-		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {
-			it.owner.relyOn(*p.provisionalCause)
-		}
-		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
+		p.addCertainty(&e)
 	}
 	p.countAsOK(&e)
 	explain(h, &e)
@@ -138,23 +132,49 @@ func (p plan) report(r report.Result) {
 	h.events.Emit(e)
 }
 
+// addCertainty says in the event of a check how far its result can be relied on.
+func (p *plan) addCertainty(e *report.Event) {
+	it := p.item
+	p.provisionalCause = new(p.uncertainty())
+	e.Digest = p.digest()
+	e.Provisional = p.contingent || *p.provisionalCause != ""
+	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0
+	if it.held == nil && resultIsUsed && !it.unknown {
+		it.owner.relyOn(*p.provisionalCause)
+	}
+	e.Opaque = (e.Result == report.Planned || e.Result == report.Waiting) && p.opaque()
+}
+
 // countAsOK makes a result ok if its steps leave the host as it is: they have waited for
 // something, or only maintain hrun's own records, such as that of a handler that is no
 // longer needed. The event keeps the steps.
 func (p plan) countAsOK(e *report.Event) {
 	it := p.item
-	obsolete := it.marker() != nil && p.from == program.Satisfied
-	switch {
-	case it.held != nil: // the flow decides
-	case e.Result == report.Planned && (obsolete || it.housekeeping() || p.needless() || !p.counts()),
-		e.Result == report.Changed && (it.housekeeping() || !p.counts()),
-		e.Result == report.Changed && (obsolete || it.endsUpdate() || p.change.Waits && len(it.step.Notify) == 0):
-		e.Result = report.OK
-		it.owner.Outcome.discounted++
-		if it.resumed { // it may be all that the run does
-			e.Found = "resumed from an earlier run"
-		}
+	if it.held != nil || !p.leavesHostAsIs(e.Result) { // a flow decides that for its own steps
+		return
 	}
+	e.Result = report.OK
+	it.owner.Outcome.discounted++
+	if it.resumed { // it may be all that the run does
+		e.Found = "resumed from an earlier run"
+	}
+}
+
+// leavesHostAsIs reports whether a result is planned or changed, but its steps do not count as a change.
+func (p plan) leavesHostAsIs(r report.Result) bool {
+	it := p.item
+	if r != report.Planned && r != report.Changed {
+		return false
+	}
+	obsoleteHandler := it.marker() != nil && p.from == program.Satisfied
+	if obsoleteHandler || it.housekeeping() || !p.counts() {
+		return true
+	}
+	if r == report.Planned {
+		return p.needless()
+	}
+	onlyWaits := p.change.Waits && len(it.step.Notify) == 0
+	return onlyWaits || it.endsUpdate()
 }
 
 // account returns the user that the item's scripts run as, or "" if that is not known.
@@ -260,7 +280,7 @@ func (p plan) fail(err error) error {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	p.err = err
-	rescuable := !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
+	rescuable := isRescuable(err)
 	result := report.Failed
 	if rescuable && p.item.handled {
 		result = report.Rescued
@@ -268,6 +288,11 @@ func (p plan) fail(err error) error {
 	p.report(result)
 	p.item.rescuable = rescuable
 	return p.item.failWith(err)
+}
+
+// isRescuable reports whether a recipe may go on after a task's error.
+func isRescuable(err error) bool {
+	return !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
 }
 
 // failWith makes err the result of an item that is reported, and returns it as a task's error.

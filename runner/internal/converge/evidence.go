@@ -26,7 +26,9 @@ func (p plan) path() (path string, named bool) {
 	}
 	var altered []string
 	for _, r := range p.item.effects(p.from).Alters {
-		if (r.Kind == effect.Path || r.Kind == effect.Tree) && r.Name != "" && !strings.Contains(r.Name, effect.Wildcard) && !slices.Contains(altered, r.Name) {
+		isPath := r.Kind == effect.Path || r.Kind == effect.Tree
+		literal := r.Name != "" && !strings.Contains(r.Name, effect.Wildcard)
+		if isPath && literal && !slices.Contains(altered, r.Name) {
 			altered = append(altered, r.Name)
 		}
 	}

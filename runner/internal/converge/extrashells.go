@@ -102,7 +102,8 @@ func (l *delegateShells) choose(entry *queueEntry) *Host {
 	if p.users == 0 {
 		l.closeIdle(p, func(shell *Host) bool { return shell.Failed() || !shell.session.Status().Open })
 	}
-	if !entry.delegateBusy && !l.ownInUse && (l.ownUsedBy == nil || l.ownUsedBy == p || l.ownUsedBy.users == 0) {
+	loginInUse := l.ownUsedBy != nil && l.ownUsedBy != p && l.ownUsedBy.users > 0 // by the shells of another account
+	if !entry.delegateBusy && !l.ownInUse && !loginInUse {
 		l.ownInUse = true
 		l.ownUsedBy = p
 		return entry.delegate

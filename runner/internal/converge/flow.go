@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -71,14 +70,17 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 	if it.step.Flow.Roster == nil && h.recipeAccount == nil { // other work follows
 		h.recipeAccount = new(h.inventory)
 	}
-	d := &driver{ctx: ctx, host: h, flow: it, work: work, startAccount: *cmp.Or(h.recipeAccount, &h.inventory), clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
+	d := &driver{
+		ctx: ctx, host: h, flow: it, work: work,
+		startAccount: *cmp.Or(h.recipeAccount, &h.inventory),
+		clock:        taskClock{since: time.Now(), scripts: h.scriptTime},
+	}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
 		err = unreachable.Err
 	}
-	if err != nil && ctx.Err() == nil && !fault.Is[*fault.TaskError](err) && !fault.Is[*fault.StoppedError](err) &&
-		!fault.Is[*fault.HostError](err) && !fault.Is[*fault.LockedError](err) && !h.Failed() {
+	if err != nil && ctx.Err() == nil && !fromEngine(err) && !h.Failed() {
 		err = it.fail(err)
 	}
 	it.reported = true
@@ -94,11 +96,21 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 		h.Outcome.HoldBack(err)
 	case ctx.Err() == nil && fault.Is[*fault.TaskError](err):
 		it.result.Err = err
-		it.rescuable = !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
+		it.rescuable = isRescuable(err)
 	default:
 		h.Fail(ctx, it.stage, err)
 	}
 }
+
+// fromEngine reports whether a flow has ended with an error that its driver gave it. Any other
+// error is the flow's own, and has yet to be reported.
+func fromEngine(err error) bool {
+	return fault.Is[*fault.TaskError](err) || fault.Is[*fault.StoppedError](err) ||
+		fault.Is[*fault.HostError](err) || fault.Is[*fault.LockedError](err)
+}
+
+// alone reports whether no other host works on the flow's batch.
+func (d *driver) alone() bool { return len(d.Batch().Hosts) <= 1 }
 
 func (d *driver) Host() string              { return d.host.Name }
 func (d *driver) Batch() *program.Batch     { return d.host.member.batch }
@@ -117,7 +129,11 @@ func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 
 func (d *driver) Login(in inventory.Host) {
-	if s, b, c := d.flow.step, d.startAccount.Connection.Become, d.flow.call(); c == nil || c.Frame != nil || s.User == "root" && (!b.Enabled || b.User != "") {
+	call := d.flow.call()
+	become := d.startAccount.Connection.Become
+	choosesAccount := call == nil || call.Frame != nil
+	needsRoot := d.flow.step.User == "root" && (!become.Enabled || become.User != "")
+	if choosesAccount || needsRoot {
 		d.host.redirect(in)
 	}
 }
@@ -132,161 +148,6 @@ func (d *driver) ClearFailures(host string, clears bool) { d.host.fleet.toClear.
 // Record stores nothing, because a run in one process is never taken over; see [recorder].
 func (d *driver) Record(_ string, _ bool, compute func() []byte) ([]byte, bool, error) {
 	return compute(), false, nil
-}
-
-func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
-	h := d.host
-	it := d.flow.child(s)
-	if h.Failed() { // it was lost while it worked for another host
-		return program.Outcome{}, h.Outcome.err
-	}
-	if done := d.takeDone(it); done != nil {
-		return d.conclude(done, *done.held, done.result.Err)
-	}
-	h.events.Mask.AddTask(s.Task)
-	if err := h.inAccountOf(s, func(bool) error { return d.awaitGuard(it) }); err != nil {
-		return program.Outcome{}, err
-	}
-	got := &held{}
-	chained := len(d.done)
-	it.held = got
-	ahead, finish := d.prepareProbe(it, ahead)
-	err := h.inAccountOf(s, func(asLoginUser bool) error {
-		if s.On != nil {
-			return d.delegate(it, ahead)
-		}
-		h.hold(it)
-		if asLoginUser { // the later steps expect the other account
-			ahead = nil
-		}
-		return d.converge(it, ahead)
-	})
-	finish()
-	it.held = nil
-	if it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
-		err = nil // a later link of the chain has failed
-	} else if err == nil && it.reply != nil {
-		err = it.result.Err
-	}
-	if it.reported && (d.ctx.Err() != nil || fault.Is[*fault.HostError](err) && s.Chains) {
-		it.held = got
-		d.done = slices.Insert(d.done, chained, it) // the flow ends without reporting it
-	}
-	switch {
-	case d.ctx.Err() != nil:
-		return program.Outcome{}, d.ctx.Err()
-	case fault.Is[*fault.HostError](err):
-		it.reported = it.reported || accountRefused(err) // or the next account would probe it
-		return program.Outcome{}, &program.Unreachable{Err: err}
-	case !it.reported:
-		return program.Outcome{}, err
-	}
-	return d.conclude(it, *got, err)
-}
-
-// conclude returns what the flow learns of an item that is done.
-func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error) {
-	s := it.step
-	d.held = append(d.held, got)
-	d.acted = d.acted || got.outcome.Changed && !got.outcome.Planned
-	if it.delegation == nil {
-		d.replies.learn(it, got.outcome)
-		d.clock.own += got.event.Spent
-	}
-	switch e := got.event; {
-	case err != nil && !it.rescuable:
-		return got.outcome, d.Report(program.Verdict{ID: s.ID, Title: s.Title, Site: s.Where(), Hidden: s.Hidden, Err: e.Err})
-	case err != nil:
-		failure := &program.Failure{Err: e.Err}
-		if timeout, ok := errors.AsType[*fault.TimeoutError](e.Err); ok {
-			failure.Timeout = timeout.Limit
-		}
-		return got.outcome, failure
-	case e.Result == report.Waiting:
-		return got.outcome, &program.Waiting{Why: e.Err}
-	}
-	return got.outcome, nil
-}
-
-func (d *driver) delegate(it *item, ahead program.Lookahead) error {
-	h := d.host
-	if len(it.notify) > 0 && !d.Check() { // the handlers are recorded on this host
-		if err := h.conn.retry(d.ctx, func() error { return d.prime() }); err != nil {
-			return err
-		}
-		h.notePending(h.inventory, it.notify)
-	}
-	h.addDelegation(it)
-	it.delegation.whileDelegated = func() func() { return d.probeNextInBackground(it, ahead) }
-	defer d.afterChain([]*item{it})
-	return it.delegate(d.ctx)
-}
-
-// converge does one task on the flow's own host.
-func (d *driver) converge(it *item, ahead program.Lookahead) error {
-	h := d.host
-	d.window.used++
-	h.Outcome.unreached = false
-	var listed []*item
-	defer func() { d.keepDone(listed) }()
-	var reserved *reservation
-	first := true
-	work := func() error {
-		for reserved = nil; !it.reported && !d.inSyncBySimilar(it); {
-			it.fromOutdated = first && d.reuseOutdated(it)
-			first = false
-			if !it.fromOutdated {
-				if err := d.observe(it, ahead); err != nil {
-					return err
-				}
-			}
-			p := it.plan()
-			if it.step.DryRun && !d.Check() && p.err == nil && !p.change.Empty() {
-				p.report(report.Planned)
-				break
-			}
-			if r := d.reserve(p, ahead); r != nil && it.fromOutdated { // other hosts rely on an offer
-				continue
-			} else {
-				reserved = r
-				if r != nil {
-					break
-				}
-			}
-			if !it.fromOutdated {
-				if err := d.beforeChange(p); err != nil {
-					return err
-				}
-			}
-			chain := d.chainAfter(p)
-			beyond := d.listChain(chain, d.afterChange(p, ahead, chain))
-			listed = append(listed, chain.items...)
-			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
-			h.reviewSources(chain)
-			if len(d.Batch().Hosts) > 1 { // other hosts are changing, too
-				for _, probed := range beyond {
-					h.seen.outdate(probed)
-				}
-			}
-			if it.fromOutdated && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
-				h.notePending(h.inventory, it.notify)
-			}
-			d.afterChain(chain.items)
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	err := h.conn.retry(d.ctx, work)
-	if err == nil && reserved != nil {
-		d.awaitGrant(reserved)
-		err = h.conn.retry(d.ctx, work)
-	}
-	if _, ok := err.(*fault.PanicError); ok {
-		return it.fail(err)
-	}
-	return err
 }
 
 func (d *driver) Sleep(pause time.Duration, title, why string) error {
@@ -304,7 +165,7 @@ func (d *driver) Sleep(pause time.Duration, title, why string) error {
 func (d *driver) Wait(position []int) error {
 	defer d.clock.exclude(time.Now())
 	h := d.host
-	if len(h.member.batch.Hosts) > 1 && position != nil {
+	if !d.alone() && position != nil {
 		_ = h.pause(pause{why: inStep, position: position}) // only barriers fail
 	} else {
 		h.member.stop = h.stopped(0)

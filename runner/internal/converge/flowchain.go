@@ -46,7 +46,12 @@ type flowChain struct {
 // chainAfter returns the chain that starts with a plan.
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
-	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksInStartAccount: d.lacksInStartAccount, writesSources: d.host.mayHaveSources()}
+	c := &flowChain{
+		open:                !d.Check() && p.chains(),
+		position:            s.Ordering().Position,
+		lacksInStartAccount: d.lacksInStartAccount,
+		writesSources:       d.host.mayHaveSources(),
+	}
 	p.item.edit = nil
 	p.item.reply = nil
 	if !c.open {
@@ -68,8 +73,10 @@ func (d *driver) chainAfter(p plan) *flowChain {
 // of a chain, and a takeover would be in doubt about it.
 func (p plan) chains() bool {
 	it := p.item
-	return p.err == nil && (p.change.Always || it.step.Ordering().Edit != nil && !p.change.Empty()) &&
-		it.step.Chains && !it.step.DryRun && it.tries() == 1 && it.owner.mirror == nil
+	isEdit := it.step.Ordering().Edit != nil && !p.change.Empty()
+	hostVerifies := p.err == nil && (p.change.Always || isEdit)
+	runsOnce := !it.step.DryRun && it.tries() == 1
+	return hostVerifies && runsOnce && it.step.Chains && it.owner.mirror == nil
 }
 
 func (p plan) edit() (e program.Edit, ok bool) {
@@ -107,7 +114,7 @@ func (c *flowChain) outdates(e program.Edit) bool {
 
 // expected returns the plan that a step will have once the chain has created its directory.
 func (c *flowChain) expected(p plan) plan {
-	if e, ok := p.edit(); ok && c.open && p.fixable() && p.change.Expected != "" && c.edited.all[path.Dir(e.Path)] {
+	if e, ok := p.edit(); ok && c.open && p.hasExpected() && c.edited.all[path.Dir(e.Path)] {
 		return p.item.planFrom(p.change.Expected)
 	}
 	return p
@@ -144,10 +151,18 @@ func (c *flowChain) admits(p plan) bool {
 		return false
 	case len(c.sources) > 0 && !p.onlyReads():
 		return false
-	case len(s.Ordering().Sources) > 0 && (c.altered.concern(s.Ordering().Sources) || c.wide && !c.watch(p)):
+	case c.altered.concern(s.Ordering().Sources):
 		return false
+	case len(s.Ordering().Sources) > 0 && c.wide:
+		watched := c.watch(p)
+		if !watched {
+			return false
+		}
 	}
-	return slices.Equal(s.Ordering().Position, c.position) || ok && c.runsAhead != nil && !e.Wide && c.runsAhead(s, e)
+	if slices.Equal(s.Ordering().Position, c.position) {
+		return true
+	}
+	return ok && c.runsAhead != nil && !e.Wide && c.runsAhead(s, e)
 }
 
 // listChain makes the items of a chain ready to run, and returns the other items that are to be probed after it.

@@ -70,11 +70,14 @@ func inspect(ctx context.Context, p *Part, items []*item) (more []*item) {
 			it.report(report.Waiting, dependsOn(source.step.Title))
 		case source != nil && source.result.Err != nil && !source.step.IgnoreFailure:
 			it.report(report.Skipped, nil)
-		case it.expand(source.outcome()).err != nil:
-			h.note(plan{item: it, err: it.expansion.err})
 		default:
+			e := it.expand(source.outcome())
+			if e.err != nil {
+				h.note(plan{item: it, err: e.err})
+				continue
+			}
 			it.take()
-			more = append(more, it.expansion.items...)
+			more = append(more, e.items...)
 		}
 	}
 	return more

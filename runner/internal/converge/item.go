@@ -202,6 +202,9 @@ func (h *Host) unless(q *program.Query) tasks.Task {
 // local reports whether the task can be probed on the item's host.
 func (it *item) local() bool { return it.task != nil && it.delegation == nil }
 
+// probed reports whether the item has an observation, valid or not, whose probe has succeeded.
+func (it *item) probed() bool { return it.seen != nil && it.seen.Err == nil }
+
 // marker returns the marker whose work the item does, or nil.
 func (it *item) marker() *program.Marker { return it.step.Marker }
 

@@ -1,10 +1,7 @@
 package converge
 
 import (
-	"errors"
-
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -55,6 +52,14 @@ func (h *Host) hold(it *item) {
 	h.enqueue(it)
 }
 
+// enqueueAhead lists an item that only the lookahead has reached. It just holds an observation, so it
+// counts as reported.
+func (h *Host) enqueueAhead(it *item) {
+	h.events.Mask.AddTask(it.task)
+	it.reported = true
+	h.enqueue(it)
+}
+
 func (h *Host) enqueue(it *item) {
 	h.list(it)
 	h.probes[it.probeKey()] = append(h.probes[it.probeKey()], it.id)
@@ -75,8 +80,10 @@ func (h *Host) invalidateValue(it *item) {
 // prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
 // the lookahead to use, and a function to call once the step is done.
 func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookahead, func()) {
-	switch how, local := it.step.Probing, it.step.On == nil; {
-	case how.Awaits && local && len(d.Batch().Hosts) <= 1: // the probes that share its trip run after it
+	how := it.step.Probing
+	local := it.step.On == nil
+	switch {
+	case how.Awaits && local && d.alone(): // the probes that share its trip run after it
 		d.Expire()
 	case how.Awaits:
 		return nil, d.Expire
@@ -131,11 +138,14 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	})
 }
 
-// inSyncBySimilar reports the item as in sync if it has no observation of its own, and that
+// reportIfSimilarInSync reports the item as in sync if it has no observation of its own, and that
 // of a similar task shows it.
-func (d *driver) inSyncBySimilar(it *item) bool {
+func (d *driver) reportIfSimilarInSync(it *item) bool {
 	h := d.host
-	if it.step.Similar == nil || h.seen.valid(it) || d.Check() && (h.pending || !h.forecast().Empty()) {
+	if it.step.Similar == nil || h.seen.valid(it) {
+		return false
+	}
+	if d.Check() && (h.pending || !h.forecast().Empty()) { // a planned change may alter it
 		return false
 	}
 	similar := h.holder(d.flow.child(standIn(it.step)), 0)
@@ -159,20 +169,21 @@ func standIn(s *program.Step) *program.Step {
 	return &similar
 }
 
-// afterChange fills the chain that applies a plan, and returns the items to probe after it.
+// fillChain fills the chain that applies a plan, and returns the items to probe after it.
 // With other hosts in step, those are only what a [nextTaskProbes] finds.
-func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) []*item {
-	switch alone := len(d.Batch().Hosts) <= 1; {
-	case d.Check() || p.err != nil || p.change.Empty() || p.change.Reboots > 0:
-	case alone:
-		return d.extendPastReadOnly(p, ahead, chain, d.lookAhead(p.item, ahead, true, chain))
+func (d *driver) fillChain(p plan, ahead program.Lookahead, chain *flowChain) []*item {
+	switch {
+	case d.Check() || !p.changes() || p.change.Reboots > 0:
+	case d.alone():
+		due := d.lookAhead(p.item, ahead, true, chain)
+		return d.extendPastReadOnly(p, ahead, chain, due)
 	case ahead != nil:
-		return d.afterChangeInStep(p.item, ahead, chain)
+		return d.fillChainInStep(p.item, ahead, chain)
 	}
 	return nil
 }
 
-func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flowChain) []*item {
+func (d *driver) fillChainInStep(it *item, ahead program.Lookahead, chain *flowChain) []*item {
 	next := d.newNextTaskProbes(it)
 	if !chain.open && next == nil {
 		return nil
@@ -181,7 +192,8 @@ func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flo
 		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
 			chain.open = chain.open && how == program.Certain
 			if chain.open {
-				if o, err := speculate(s, how); chain.open {
+				o, err := speculate(s, how)
+				if chain.open { // the step has joined it
 					return o, err
 				}
 			}
@@ -195,112 +207,4 @@ func (d *driver) afterChangeInStep(it *item, ahead program.Lookahead, chain *flo
 		return nil
 	}
 	return next.due
-}
-
-// lookAhead returns the items after the current one that have to be probed, up to the next
-// change. If the host is about to change, that is all of them. Past a change that may start a chain,
-// it goes on while they have never been probed, because a chain needs an observation for each link. Past
-// read-only commands, it looks for all such items.
-func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool, chain *flowChain) (due []*item) {
-	h := d.host
-	if ahead == nil || h.fleet.cfg.NoLookahead {
-		return nil
-	}
-	left := d.window.size
-	listed := map[int]bool{current.id: true}
-	if chain.replies == nil { // or else this is the second look from one step
-		left = d.window.next()
-	}
-	queued := map[probeKey]int{current.probeKey(): 1}
-	pastChange := false
-	pastWrite := false
-	speculate := func(it *item, how program.Confidence) (program.Outcome, error) {
-		links := len(chain.items)
-		o, p, err := d.speculateOutcome(it, how, chain)
-		if chain.replies != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
-			due = nil
-			listed = map[int]bool{current.id: true}
-			queued = map[probeKey]int{}
-			if speculated, ok := chain.speculateReply(it); ok {
-				return speculated, nil
-			}
-		}
-		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
-			pastChange = true
-			pastWrite = pastWrite || !p.onlyReads()
-			o = p.outcome(true)
-			err = nil
-		}
-		return o, err
-	}
-	_ = fault.Protect(func() error { // the step that panics will do so again
-		ahead(changing, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
-			left--
-			if left < 0 {
-				return program.Outcome{}, program.ErrEnough
-			}
-			if s.Probing.Outbound {
-				chain.open = false
-				if s.Similar == nil {
-					return program.Outcome{}, &program.Waiting{Why: errNotObserved}
-				}
-				s = standIn(s)
-			}
-			it := d.flow.child(s)
-			if it.probeKey().probe == "" {
-				it.seen = &session.Result{}
-				return speculate(it, how)
-			}
-			index := 0
-			if s.Probing.Value {
-				index = queued[it.probeKey()]
-				queued[it.probeKey()]++
-			}
-			holder := h.holder(it, index)
-			known := pastChange && holder != nil && holder.seen != nil && !listed[holder.id]
-			if known && pastWrite {
-				return program.Outcome{}, program.ErrEnough
-			}
-			if holder == nil {
-				h.events.Mask.AddTask(s.Task)
-				holder = it
-				it.reported = true
-				h.enqueue(it)
-			}
-			if !known && !listed[holder.id] && !holder.lazy && (changing || !h.seen.valid(holder)) {
-				due = append(due, holder)
-				listed[holder.id] = true
-			}
-			it.seen = holder.seen
-			it.resume(holder)
-			return speculate(it, how)
-		})
-		return nil
-	})
-	for _, it := range d.passed[:min(len(d.passed), max(left, 0))] {
-		if !h.inOtherAccount() && !listed[it.id] && (changing || !h.seen.valid(it)) {
-			due = append(due, it)
-			listed[it.id] = true
-		}
-	}
-	d.passed = nil
-	return due
-}
-
-var errNotObserved = errors.New("it is not probed yet")
-
-// speculateOutcome returns the outcome and the plan that the item's last observation suggests.
-func (d *driver) speculateOutcome(it *item, how program.Confidence, chain *flowChain) (program.Outcome, plan, error) {
-	if it.seen == nil {
-		chain.open = false
-		return program.Outcome{}, plan{}, &program.Waiting{Why: errNotObserved}
-	}
-	p := chain.expected(it.planTask())
-	switch chained := chain.add(p, how); {
-	case p.err != nil:
-		return program.Outcome{}, p, &program.Waiting{Why: p.err}
-	case !p.change.Empty() && how != program.Speculative && !chained && !d.Check() && !it.step.DryRun:
-		return program.Outcome{}, p, program.ErrEnough
-	}
-	return p.outcome(!p.change.Empty()), p, nil
 }

@@ -171,7 +171,7 @@ func (it *item) view() *forecast.View { return it.forecast().For(it.step.Mention
 // expectedFiles returns the resources of the tasks that have been probed since the last call.
 func (h *Host) expectedFiles(user string) (all []effect.Resource) {
 	for _, it := range h.items {
-		if it.expected || !it.local() || it.seen == nil || it.seen.Err != nil || it.step.User != user {
+		if it.expected || !it.local() || !it.probed() || it.step.User != user {
 			continue
 		}
 		it.expected = true
@@ -183,7 +183,14 @@ func (h *Host) expectedFiles(user string) (all []effect.Resource) {
 
 // effects returns what the item's task declares. Work that is not known, or panics, may alter any path.
 func (it *item) effects(got string) (e effect.Effects) {
-	if it.task == nil || fault.Protect(func() error { e, _ = effect.Of(it.task, got); return nil }) != nil {
+	if it.task == nil {
+		return effect.Effects{Alters: effect.Path.All()}
+	}
+	panicked := fault.Protect(func() error {
+		e, _ = effect.Of(it.task, got)
+		return nil
+	})
+	if panicked != nil {
 		return effect.Effects{Alters: effect.Path.All()}
 	}
 	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.FallbackPlan != nil { // a simulated host has no files to plan from

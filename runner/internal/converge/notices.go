@@ -71,13 +71,13 @@ func (d *driver) learnMarkers(markers []program.Marker) error {
 		files := parseLeftover(results[0].Stdout).files
 		for file := range h.uncertain {
 			m, _ := program.MarkerOf(file)
-			if _, old := h.unclaimed[file]; !slices.Contains(files, file) {
+			if !slices.Contains(files, file) {
 				h.forgetMarker(m)
-			} else {
-				h.notePending(h.inventory, []program.Marker{m})
-				if !old {
-					set(&h.notified, file, true)
-				}
+				continue
+			}
+			h.notePending(h.inventory, []program.Marker{m})
+			if _, old := h.unclaimed[file]; !old {
+				set(&h.notified, file, true)
 			}
 		}
 		clear(h.uncertain)

@@ -35,8 +35,9 @@ func onlyRefreshes(c tasks.Change) bool {
 func (p plan) restsOnOldLists() bool {
 	it := p.item
 	h := p.item.host
-	if h.forecasts.lists.refresh == "" && p.change.Found != pkglists.Old || !h.fleet.cfg.DriftOnly ||
-		!p.inSync() || p.skipped || !it.local() || p.change.Found == pkglists.Unknown {
+	wouldRefresh := h.forecasts.lists.refresh != "" || p.change.Found == pkglists.Old
+	foundNothing := p.inSync() && !p.skipped && p.change.Found != pkglists.Unknown
+	if !h.fleet.cfg.DriftOnly || !wouldRefresh || !foundNothing || !it.local() {
 		return false
 	}
 	reads := it.effects(p.from).Reads

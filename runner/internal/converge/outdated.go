@@ -19,12 +19,14 @@ const maxSpeculativeScript = 32 << 10
 // calls for one. The guard of the chain then confirms that observation, or else replaces it.
 func (d *driver) reuseOutdated(it *item) bool {
 	h := d.host
-	if it.seen == nil || it.seen.Err != nil || it.started != nil || h.seen.valid(it) || it.step.Probing != (program.Probing{}) ||
-		!d.mayReuseOutdated() || d.lacksInStartAccount(it.notify) {
+	if !it.probed() || h.seen.valid(it) || !hasPlainProbe(it.step) {
+		return false
+	}
+	if it.started != nil || !d.mayReuseOutdated() || d.lacksInStartAccount(it.notify) {
 		return false
 	}
 	p := it.plan()
-	if p.fixable() && p.change.Expected != "" { // an earlier task has probably created its directory
+	if p.hasExpected() { // an earlier task has probably created its directory
 		p = it.planFrom(p.change.Expected)
 	}
 	if p.from == "" || !p.chains() || p.change.Upload() != nil || len(p.change.Script()) > maxSpeculativeScript {
@@ -34,9 +36,14 @@ func (d *driver) reuseOutdated(it *item) bool {
 	return true
 }
 
+// hasPlainProbe reports whether a step's probe only reads the host's state, and so can be sent at any time.
+func hasPlainProbe(s *program.Step) bool { return s.Probing == program.Probing{} }
+
+// mayReuseOutdated is false where changes need approval, which has to be given for what the host really has.
 func (d *driver) mayReuseOutdated() bool {
 	h := d.host
-	return h.seen.primed && !d.Check() && !d.Reviewed() && !h.fleet.cfg.NoLookahead && h.responsive()
+	allowed := !d.Check() && !d.Reviewed() && !h.fleet.cfg.NoLookahead
+	return allowed && h.seen.primed && h.responsive()
 }
 
 // nextTaskProbes collects the edits of the next task that have no observation to presume from.
@@ -50,7 +57,9 @@ type nextTaskProbes struct {
 // newNextTaskProbes returns nil if the next task is better probed when it is due, along with those after it.
 func (d *driver) newNextTaskProbes(current *item) *nextTaskProbes {
 	h := d.host
-	if o := current.step.Ordering(); o.Position == nil || o.Free || !o.Lockstep && d.mayRunAhead() || !d.mayReuseOutdated() || h.mirror != nil {
+	o := current.step.Ordering()
+	waitsAtEachTask := o.Position != nil && !o.Free && (o.Lockstep || !d.mayRunAhead())
+	if !waitsAtEachTask || !d.mayReuseOutdated() || h.mirror != nil {
 		return nil
 	}
 	return &nextTaskProbes{driver: d, current: current}
@@ -63,17 +72,17 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 	if next.position == nil {
 		next.position = at
 	}
-	if !slices.Equal(at, next.position) || slices.Equal(at, next.current.step.Ordering().Position) || len(next.due) == leastWindow ||
-		s.Ordering().Edit == nil || !s.Chains || s.Probing != (program.Probing{}) || s.User != "" { // another user would need a shell
+	inNextTask := slices.Equal(at, next.position) && !slices.Equal(at, next.current.step.Ordering().Position)
+	plainEdit := s.Ordering().Edit != nil && s.Chains && hasPlainProbe(s)
+	needsOtherShell := s.User != ""
+	if !inNextTask || !plainEdit || needsOtherShell || len(next.due) == leastWindow {
 		return program.Outcome{}, program.ErrEnough
 	}
 	it := next.flow.child(s)
 	holder := h.holder(it, 0)
 	if holder == nil {
-		h.events.Mask.AddTask(s.Task)
 		holder = it
-		it.reported = true
-		h.enqueue(it)
+		h.enqueueAhead(it)
 	}
 	it.seen = holder.seen
 	if it.seen != nil {
@@ -95,7 +104,7 @@ func (d *driver) probeNextInBackground(current *item, ahead program.Lookahead) (
 	if next == nil || ahead == nil || len(current.notify) > 0 {
 		return func() {}
 	}
-	_ = fault.Protect(func() error { ahead(false, next.speculate); return nil }) // the step that panics will do so again
+	runLookahead(ahead, false, next.speculate)
 	if len(next.due) == 0 {
 		return func() {}
 	}

@@ -88,8 +88,14 @@ func (a *alterations) concerns(source string) bool {
 		return missing == nil || a.created.all[filepath.Base(source)] || a.onTheWay(source)
 	}
 	resolved, err := filepath.EvalSymlinks(source)
-	return err != nil || !info.Mode().IsRegular() || slices.ContainsFunc(a.shared, func(f priorFile) bool { return f.mayBe(source) }) ||
-		a.onTheWay(source) || resolved != source && (a.relinked || a.onTheWay(resolved))
+	if err != nil || !info.Mode().IsRegular() {
+		return true
+	}
+	hardLinked := slices.ContainsFunc(a.shared, func(f priorFile) bool { return f.mayBe(source) })
+	if hardLinked || a.onTheWay(source) {
+		return true
+	}
+	return resolved != source && (a.relinked || a.onTheWay(resolved))
 }
 
 func (a *alterations) onTheWay(source string) bool {

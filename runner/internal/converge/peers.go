@@ -95,12 +95,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	if restored { // work commits nothing if earlier workers have done all of it
 		f.machines.commit()
 	}
-	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
-	if last := f.machines.last; f.machines.fresh {
-		mine.PlannedTask = f.cfg.Events.Mask.Text(last.title)
-		mine.PlannedHost = last.host
-	}
-	mine.Doubts = f.machines.ofRound.published(f.cfg.Events.Mask.Text)
+	mine := p.arrival(digest)
 	mine.Slept = f.sleeps.Load() > sleeps
 	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
 	p.arrive(mine, earlier)
@@ -118,6 +113,18 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 			}
 		}
 	}
+}
+
+// arrival returns what the other workers learn of this one at the end of a round.
+func (p *peers) arrival(digest string) journal.Arrival {
+	f := p.fleet
+	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
+	if last := f.machines.last; f.machines.fresh {
+		mine.PlannedTask = f.cfg.Events.Mask.Text(last.title)
+		mine.PlannedHost = last.host
+	}
+	mine.Doubts = f.machines.ofRound.published(f.cfg.Events.Mask.Text)
+	return mine
 }
 
 // arrive publishes what the round has left to say, unless an earlier worker has.
@@ -153,12 +160,15 @@ func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival,
 	}
 	worked := ownWork(theirs)
 	for _, k := range due {
-		if h := k.host; h.Elsewhere() && worked[h.Name] == nil {
+		h := k.host
+		if !h.Elsewhere() {
+			continue
+		}
+		if worked[h.Name] == nil {
 			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{h.mirror.queue, p.Queue}))}
-		} else if h.Elsewhere() {
-			if err := k.follow(worked[h.Name]); err != nil {
-				return err
-			}
+		}
+		if err := k.follow(worked[h.Name]); err != nil {
+			return err
 		}
 	}
 	return nil

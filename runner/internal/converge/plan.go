@@ -93,7 +93,15 @@ func differ(items []*item) bool {
 	return slices.ContainsFunc(items, func(it *item) bool { return !it.plan().settled() })
 }
 
+// inSync reports whether the task could be planned, and has nothing to do.
 func (p plan) inSync() bool { return p.err == nil && p.change.Empty() }
+
+// changes reports whether the task could be planned, and has something to do.
+func (p plan) changes() bool { return p.err == nil && !p.change.Empty() }
+
+// hasExpected reports whether the task cannot be planned yet, but knows what its probe will print once
+// an earlier task has supplied what it lacks, such as its directory.
+func (p plan) hasExpected() bool { return p.fixable() && p.change.Expected != "" }
 
 // tentative returns, in check mode, why a task that is in sync may yet have work to do because of
 // its place in the recipe.

@@ -12,7 +12,10 @@ import (
 func (p plan) notifyPlanned(ctx context.Context, result report.Result) {
 	it := p.item
 	tell := program.BuildOf(ctx).OnPlanned
-	if tell == nil || it.task == nil || it.silent() || it.housekeeping() || it.step.DryRun {
+	if tell == nil || it.task == nil || it.step.DryRun {
+		return
+	}
+	if it.silent() || it.housekeeping() { // hrun's own records
 		return
 	}
 	effects := it.effects(p.from)

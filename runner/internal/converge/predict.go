@@ -34,7 +34,8 @@ const (
 
 // planOnline returns the item's plan in check mode, and reads what the forecast needs for that.
 func (it *item) planOnline(ctx context.Context) (p plan, err error) {
-	if p, err = it.planWithForecast(ctx); err != nil || !p.restsOnOldLists() {
+	p, err = it.planWithForecast(ctx)
+	if err != nil || !p.restsOnOldLists() {
 		return p, err
 	}
 	if err := it.readNewLists(ctx); err != nil {
@@ -231,9 +232,10 @@ func (p plan) record(ctx context.Context, planned bool) error {
 	if it.step.DryRun {
 		return nil
 	}
+	failsNow := !planned && errors.Unwrap(p.err) != nil
 	c := forecast.Change{
 		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
-		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && (planned || errors.Unwrap(p.err) == nil),
+		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && !failsNow,
 		Certain:   planned && !(it.step.Undecided && p.opaque()),
 	}
 	if p.change.Waits || it.housekeeping() {
@@ -256,7 +258,7 @@ func (p plan) hidesContent() bool {
 // otherwise it may not even run.
 func (it *item) declareEffects(certain bool) {
 	got := ""
-	if it.seen != nil && it.seen.Err == nil && it.delegation == nil {
+	if it.probed() && it.delegation == nil {
 		got = it.seen.Stdout
 	}
 	view := it.view()
@@ -275,7 +277,11 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		c.Effects = effect.Effects{}
 	}
 	var s forecast.Summary
-	if fault.Protect(func() error { s = view.Record(c); return nil }) != nil {
+	panicked := fault.Protect(func() error {
+		s = view.Record(c)
+		return nil
+	})
+	if panicked != nil {
 		// Its model has panicked halfway, so no later result is certain.
 		c.Effects = effect.Effects{Alters: slices.Concat(c.Effects.Alters, ofHost(h.Name, effect.Undeclared.Of(it.step.Mention())))}
 		s = view.Record(c)

@@ -36,7 +36,7 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 	p.maskSecrets()
 	replaying := map[string]*member{}
 	for _, k := range due {
-		if h := k.host; k.resume != nil || h.recovered() && len(h.mirror.past.Calls) > 0 && h.mirror.past.Calls[0].Job == p.job {
+		if h := k.host; k.resume != nil || h.replays() && h.mirror.past.Calls[0].Job == p.job {
 			replaying[h.Name] = k
 		}
 	}
@@ -180,9 +180,7 @@ func (it *item) restore() {
 		return // a flow is replayed, unless its condition was not met
 	}
 	if !ok {
-		if source := it.sourceIfBranch(); source != nil && source.restored && !source.unknown && it.expand(source.outcome()).err == nil {
-			it.take()
-		}
+		it.restoreBranch()
 		return
 	}
 	it.restored = true
@@ -195,6 +193,18 @@ func (it *item) restore() {
 	if it.differs {
 		h.markers.add(it)
 		h.fleet.peers.restoreIn(v.Round, it)
+	}
+}
+
+// restoreBranch takes a branch whose source has a restored result. It ignores other items.
+func (it *item) restoreBranch() {
+	source := it.sourceIfBranch()
+	if source == nil || !source.restored || source.unknown {
+		return
+	}
+	e := it.expand(source.outcome())
+	if e.err == nil {
+		it.take()
 	}
 }
 
@@ -371,7 +381,8 @@ func recordIntents(ctx context.Context, plans []plan, links []session.Link) erro
 			starting = append(starting, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
 		}
 	}
-	if !owner.fleet.peers.Log.Announce(ctx, progress, open, starting) {
+	stored := owner.fleet.peers.Log.Announce(ctx, progress, open, starting)
+	if !stored {
 		<-ctx.Done() // the log has failed, or will once the worker has stopped, and that cancels the run
 		return ctx.Err()
 	}

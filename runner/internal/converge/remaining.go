@@ -81,9 +81,9 @@ func (w *remainingWork) add(it *item) {
 func (w *remainingWork) stopAt(items []*item) {
 	if w.next == nil {
 		w.next = items[0]
-		w.chain = leading(items, func(it *item) bool {
-			return it == w.next || it.deferred() && it.delegation == nil && it.when == nil && !it.contained() && !w.next.contained() && w.next.delegation == nil
-		})
+		plain := func(it *item) bool { return it.delegation == nil && !it.contained() }
+		joins := func(it *item) bool { return it.deferred() && it.when == nil && plain(it) && plain(w.next) }
+		w.chain = leading(items, func(it *item) bool { return it == w.next || joins(it) })
 	}
 	w.ended = true
 }
@@ -134,7 +134,8 @@ func (w *remainingWork) branch(it *item) []*item {
 		return nil
 	}
 	p := source.plan()
-	if guarded := chained && !check && source.when == nil && w.host.seen.valid(source) && p.settled(); !guarded {
+	guarded := chained && !check && source.when == nil // the chain will verify its observation
+	if !guarded || !w.host.seen.valid(source) || !p.settled() {
 		w.cut = true
 	}
 	switch {

@@ -30,7 +30,7 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 	h := r.host
 	p := r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
-	if h.recovered() && len(h.mirror.past.Calls) > 0 {
+	if h.replays() {
 		past := h.mirror.past
 		was := past.Calls[0]
 		past.Calls = past.Calls[1:]
@@ -169,7 +169,7 @@ func (r recorder) Report(v program.Verdict) error {
 // Skip is recorded, so that a successor counts it once. Older journals lack such calls.
 func (r recorder) Skip(v program.Verdict) {
 	h := r.host
-	recorded := h.recovered() && len(h.mirror.past.Calls) > 0 && h.mirror.past.Calls[0].Method == journal.CallSkip
+	recorded := h.replays() && h.mirror.past.Calls[0].Method == journal.CallSkip
 	if recorded || !r.replaying() {
 		_, _ = r.call(journal.CallSkip, v.ID, func(*journal.Call) error { r.driver.Skip(v); return nil }) // the next call fails, too
 	}
@@ -177,7 +177,7 @@ func (r recorder) Skip(v program.Verdict) {
 
 func (r recorder) replaying() bool {
 	h := r.host
-	return h.recovered() && len(h.mirror.past.Calls) > 0 || h.member.recorded != nil
+	return h.replays() || h.member.recorded != nil
 }
 
 // Wait pauses in a replay, too, since that is where the rounds end.

@@ -40,7 +40,9 @@ func (a *replyHistory) learn(it *item, o program.Outcome) {
 	}
 	got := &program.Reply{Status: o.Status, Stdout: o.Stdout}
 	place := it.step.Where().Place
-	if last, known := a.last[place]; o.Stderr != "" || len(o.Stdout) > maxReply || known && (last == nil || *last != *got) {
+	last, known := a.last[place]
+	varies := known && (last == nil || *last != *got)
+	if varies || o.Stderr != "" || len(o.Stdout) > maxReply {
 		got = nil
 	}
 	set(&a.last, place, got)
@@ -71,7 +73,8 @@ func (c *flowChain) speculateReply(it *item) (o program.Outcome, ok bool) {
 func (d *driver) extendPastReadOnly(p plan, ahead program.Lookahead, chain *flowChain, due []*item) []*item {
 	head := p.item
 	hasExpectedReply := func(it *item) bool { return d.replies.expected(it.step) != nil }
-	if ahead == nil || !p.chains() || !hasExpectedReply(head) && !slices.ContainsFunc(chain.items, hasExpectedReply) || !d.host.responsive() {
+	anyExpected := hasExpectedReply(head) || slices.ContainsFunc(chain.items, hasExpectedReply)
+	if !anyExpected || ahead == nil || !p.chains() || !d.host.responsive() {
 		return due
 	}
 	longer := d.chainAfter(p)
@@ -88,7 +91,8 @@ func (d *driver) extendPastReadOnly(p plan, ahead program.Lookahead, chain *flow
 	before := head
 	speculative := false
 	for i, it := range longer.items {
-		speculative = speculative || i == len(chain.items) || it.step.ID != chain.items[i].step.ID || before.reply != nil && before.reply.Status != 0
+		afterFailure := before.reply != nil && before.reply.Status != 0
+		speculative = speculative || afterFailure || i == len(chain.items) || it.step.ID != chain.items[i].step.ID
 		it.speculative = speculative
 		before = it
 		if !speculative {

@@ -34,10 +34,12 @@ func (c *connection) retry(ctx context.Context, work func() error) (err error) {
 	c.addWork(1)
 	defer c.addWork(-1)
 	for err == nil {
-		if err = c.reach(ctx); err != nil || ctx.Err() != nil {
+		err = c.reach(ctx)
+		if err != nil || ctx.Err() != nil {
 			break
 		}
-		if err = work(); err == nil {
+		err = work()
+		if err == nil {
 			break
 		}
 		err = c.resume(ctx, err)
@@ -58,7 +60,9 @@ func (c *connection) resume(ctx context.Context, err error) error {
 	case *fault.LockedError:
 		e.Lost = c.losses > 0
 	case *fault.HostError:
-		if ctx.Err() == nil && !session.Garbled(e) && !session.Stalled(e) && (e.Lost || c.policy.Wait() > 0 && session.Exited(e)) {
+		shellMisbehaves := session.Garbled(e) || session.Stalled(e)
+		mayBeRebooting := c.policy.Wait() > 0 && session.Exited(e)
+		if ctx.Err() == nil && !shellMisbehaves && (e.Lost || mayBeRebooting) {
 			return c.resumeAfterLoss(ctx, e)
 		}
 	}
@@ -122,6 +126,7 @@ func (f *failedTry) backOff(ctx context.Context) error {
 
 // retriable reports whether another try may succeed. Errors of Plan would recur.
 func retriable(err error) bool {
-	return fault.Is[*fault.ScriptError](err) || fault.Is[*fault.DriftError](err) || fault.Is[*fault.TimeoutError](err) ||
-		fault.Is[*fault.UploadError](err) && !fault.Is[*fault.ChangedFileError](err) || errors.Is(err, errLost)
+	scriptFailed := fault.Is[*fault.ScriptError](err) || fault.Is[*fault.DriftError](err) || fault.Is[*fault.TimeoutError](err)
+	uploadFailed := fault.Is[*fault.UploadError](err) && !fault.Is[*fault.ChangedFileError](err)
+	return scriptFailed || uploadFailed || errors.Is(err, errLost)
 }

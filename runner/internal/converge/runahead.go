@@ -1,11 +1,9 @@
 package converge
 
 import (
-	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
 // Hosts that are in step do each task before any does the next. A chain may still pass on to later tasks
@@ -43,63 +41,89 @@ func (d *driver) mayRunAhead() bool {
 
 // reserve returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
 func (d *driver) reserve(p plan, ahead program.Lookahead) *reservation {
-	h := d.host
+	if ahead == nil || !d.shouldReserve(p) {
+		return nil
+	}
 	at := p.item.step.Ordering().Position
-	if at == nil || p.item.step.Ordering().Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.askedToReserve {
-		return nil
-	}
-	if last := d.granted; last != nil && (slices.Equal(at, last.from) || slices.Compare(at, last.limit) < 0) || !d.mayRunAhead() {
-		return nil
-	}
 	r := &reservation{from: at, limit: at, changes: p.chains()}
-	var earlier footprint
-	var current []reservedEdit
-	add := func(p plan) bool {
-		s := p.item.step
-		if !slices.Equal(s.Ordering().Position, r.limit) {
-			if !earlier.extend(current, 1) { // the horizon will be before that task
-				return false
-			}
-			r.limit = s.Ordering().Position
-			current = nil
-		}
-		e, ok := p.edit()
-		if !ok || e.Wide || p.err != nil {
-			return false
-		}
-		c := reservedEdit{e, r, s.Ordering().Position, s.Ordering().Sources}
-		current = append(current, c)
-		set(&r.edits, s.ID, c)
-		return len(r.edits) < d.reserveWindow.size
-	}
-	d.reserveWindow.next()
-	if !add(p) {
+	b := &reservationBuilder{reservation: r, maxEdits: d.reserveWindow.next()}
+	if !b.add(p) {
 		return nil
 	}
-	_ = fault.Protect(func() error { // the step that panics will do so again
-		ahead(true, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
-			if how != program.Certain {
-				return program.Outcome{}, program.ErrEnough
-			}
-			p := plan{item: d.flow.child(s), err: errNotObserved}
-			if holder := h.holder(p.item, 0); s.Ordering().Edit != nil && holder != nil && holder.seen != nil {
-				p.item.seen = holder.seen
-				p = p.item.planTask()
-			}
-			if p.fixable() && p.change.Expected != "" {
-				p = p.item.planFrom(p.change.Expected)
-			}
-			if !add(p) {
-				return program.Outcome{}, program.ErrEnough
-			}
-			return p.outcome(!p.change.Empty()), nil
-		})
-		return nil
+	runLookahead(ahead, true, func(s *program.Step, how program.Confidence) (program.Outcome, error) {
+		if how != program.Certain {
+			return program.Outcome{}, program.ErrEnough
+		}
+		p := d.planEdit(s)
+		if !b.add(p) {
+			return program.Outcome{}, program.ErrEnough
+		}
+		return p.outcome(!p.change.Empty()), nil
 	})
 	if slices.Equal(r.limit, at) {
 		return nil
 	}
 	return r
+}
+
+// shouldReserve reports whether a reservation at the plan's step may let some host run ahead.
+func (d *driver) shouldReserve(p plan) bool {
+	h := d.host
+	at := p.item.step.Ordering().Position
+	inStep := at != nil && !p.item.step.Ordering().Free
+	allowed := !h.fleet.cfg.NoLookahead && !d.Check() && h.mirror == nil
+	if !inStep || !allowed {
+		return false
+	}
+	wanted := p.chains() || h.member.askedToReserve
+	last := d.granted
+	hasGrant := last != nil && (slices.Equal(at, last.from) || slices.Compare(at, last.limit) < 0)
+	return wanted && !hasGrant && d.mayRunAhead()
+}
+
+// planEdit plans a later step from its last observation. The plan has an error unless the step is an
+// edit that has been probed.
+func (d *driver) planEdit(s *program.Step) plan {
+	it := d.flow.child(s)
+	p := plan{item: it, err: errNotObserved}
+	if holder := d.host.holder(it, 0); s.Ordering().Edit != nil && holder != nil && holder.seen != nil {
+		it.seen = holder.seen
+		p = it.planTask()
+	}
+	if p.hasExpected() {
+		p = it.planFrom(p.change.Expected)
+	}
+	return p
+}
+
+// reservationBuilder extends a reservation, one step at a time.
+type reservationBuilder struct {
+	*reservation
+	maxEdits int
+	earlier  footprint      // the paths of the tasks before the limit
+	current  []reservedEdit // the edits of the task at the limit
+}
+
+// add reserves the path of the next step, and reports whether further steps may follow.
+func (b *reservationBuilder) add(p plan) bool {
+	s := p.item.step
+	position := s.Ordering().Position
+	if !slices.Equal(position, b.limit) {
+		independent := b.earlier.extend(b.current, 1)
+		if !independent { // the grant will end before that task anyway
+			return false
+		}
+		b.limit = position
+		b.current = nil
+	}
+	e, ok := p.edit()
+	if !ok || e.Wide || p.err != nil {
+		return false
+	}
+	edit := reservedEdit{Edit: e, of: b.reservation, position: position, sources: s.Ordering().Sources}
+	b.current = append(b.current, edit)
+	set(&b.edits, s.ID, edit)
+	return len(b.edits) < b.maxEdits
 }
 
 // awaitGrant returns once an offer has its horizon.
@@ -145,118 +169,4 @@ func grantReservations(members, due []*member) {
 	for _, r := range reservations {
 		r.limit = limit
 	}
-}
-
-// conflictFreeLimit returns the last position up to a horizon before a claim may concern one of an earlier task.
-func conflictFreeLimit(reservations []*reservation, limit []int) []int {
-	var edits []reservedEdit
-	for _, r := range reservations {
-		for _, c := range r.edits {
-			if slices.Compare(c.position, limit) <= 0 {
-				edits = append(edits, c)
-			}
-		}
-	}
-	slices.SortFunc(edits, func(a, b reservedEdit) int { return slices.Compare(a.position, b.position) })
-	var paths footprint
-	var sources sourceReads
-	for reached := reservations[0].from; len(edits) > 0; {
-		n := 1
-		for n < len(edits) && slices.Equal(edits[n].position, edits[0].position) {
-			n++
-		}
-		if !paths.extend(edits[:n], len(reservations)) || !sources.extend(edits[:n]) {
-			return reached
-		}
-		reached = edits[0].position
-		edits = edits[n:]
-	}
-	return limit
-}
-
-// sourceReads keeps the edits of some tasks apart from what other tasks read on the control node.
-type sourceReads struct {
-	altered alterations
-	sources map[string][]string // by each of their components
-}
-
-// extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
-func (r *sourceReads) extend(task []reservedEdit) bool {
-	var own alterations
-	var read []string
-	for _, c := range task {
-		own.add(c.Edit)
-		read = append(read, c.sources...)
-	}
-	slices.Sort(read)
-	read = slices.Compact(read)
-	if r.altered.concern(read) {
-		return false
-	}
-	for name := range own.byName {
-		if own.concern(r.sources[name]) {
-			return false
-		}
-	}
-	for _, source := range read {
-		for _, name := range components(source) {
-			set(&r.sources, name, append(r.sources[name], source))
-		}
-	}
-	for _, c := range task {
-		r.altered.add(c.Edit)
-	}
-	return true
-}
-
-// footprint is the paths of some tasks on all hosts. Those may be one machine, or share a file system. Where
-// they all have a path in common, they are taken to mean the same by it. Otherwise a file may have another path
-// on each host, and only its name counts.
-type footprint struct{ common, commonNames, otherNames pathSet }
-
-// extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
-// What is below a directory does not depend on other hosts if each makes that directory the same.
-func (f *footprint) extend(task []reservedEdit, hosts int) bool {
-	type key struct{ name, status string }
-	claimants := map[key]map[*reservation]bool{}
-	note := func(k key, c reservedEdit) {
-		of := claimants[k]
-		set(&of, c.of, true)
-		claimants[k] = of
-	}
-	for _, c := range task {
-		for _, name := range c.Names {
-			note(key{name: name}, c)
-			if c.Directory && c.Status != "" {
-				note(key{path.Base(name), c.Status}, c)
-			}
-		}
-	}
-	common := func(name string) bool { return len(claimants[key{name: name}]) == hosts }
-	for _, c := range task {
-		if slices.ContainsFunc(c.Names, func(name string) bool { return f.overlaps(name, common(name)) }) {
-			return false
-		}
-	}
-	for _, c := range task {
-		for _, name := range c.Names {
-			f.add(name, common(name), !c.Directory || len(claimants[key{path.Base(name), c.Status}]) < hosts)
-		}
-	}
-	return true
-}
-
-// add says with whole that all below the path counts, too.
-func (f *footprint) add(name string, common, whole bool) {
-	if common {
-		f.common.add(ancestry(name), whole)
-		f.commonNames.add(components(name), whole)
-	} else {
-		f.otherNames.add(components(name), whole)
-	}
-}
-
-func (f *footprint) overlaps(name string, common bool) bool {
-	names := components(name)
-	return f.otherNames.overlaps(names) || common && f.common.overlaps(ancestry(name)) || !common && f.commonNames.overlaps(names)
 }

@@ -57,8 +57,10 @@ func (c *chain) noteDeclined() {
 // the end of the chain, it may have written any of the others too.
 func (c *chain) leaveUnverified() {
 	for i := range c.plans {
-		switch it := c.plans[i].item; {
-		case it.reported || !c.links[i].InSeries() && (c.links[i].Edit == nil || c.plans[i].change.Always):
+		it := c.plans[i].item
+		editsFile := c.links[i].InSeries() || c.links[i].Edit != nil && !c.plans[i].change.Always
+		switch {
+		case it.reported || !editsFile:
 		case c.written[i]:
 			it.lastErr = cmp.Or(it.lastErr, errUnverified)
 		case !c.ended && c.failure == nil:

@@ -110,12 +110,20 @@ func (u *Update) collect(ctx context.Context, items []*item) (complete bool, err
 
 func (u *Update) collectTask(ctx context.Context, it *item) (known bool, err error) {
 	needed, err := it.needed(ctx)
-	switch {
-	case err != nil:
+	if err != nil {
 		return false, err
-	case needed && it.deferred() && it.resolve(ask(ctx, u.host, []*item{it})[0]) != nil,
-		needed && it.delegation != nil && it.observeRemote(ctx) != nil:
-		return false, nil
+	}
+	// An error only makes the task count as a change. It comes up again when the task is due.
+	if needed && it.deferred() {
+		answers := ask(ctx, u.host, []*item{it})
+		if err := it.resolve(answers[0]); err != nil {
+			return false, nil
+		}
+	}
+	if needed && it.delegation != nil {
+		if err := it.observeRemote(ctx); err != nil {
+			return false, nil
+		}
 	}
 	u.known = append(u.known, it)
 	return true, nil
@@ -131,11 +139,15 @@ func (u *Update) collectBranch(ctx context.Context, it *item) (complete bool, er
 	if slices.Contains(u.known, source) {
 		result = source.plan().expected()
 	}
-	if source != nil && source.unknown || it.expand(result).err != nil {
+	if source != nil && source.unknown {
+		return false, nil
+	}
+	e := it.expand(result)
+	if e.err != nil {
 		return false, nil
 	}
 	u.passed = append(u.passed, it)
-	return u.collect(ctx, it.expansion.items)
+	return u.collect(ctx, e.items)
 }
 
 func (u *Update) askRank(ctx context.Context) error {
@@ -146,7 +158,9 @@ func (u *Update) askRank(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	switch r, word := results[0], strings.TrimSpace(results[0].Stdout); {
+	r := results[0]
+	word := strings.TrimSpace(r.Stdout)
+	switch {
 	case r.Err != nil && (u.Resumed || u.host.pending): // the outstanding work may be the fix
 	case r.Err != nil:
 		return u.part.first().fail(r.Err)
@@ -163,8 +177,13 @@ func (u *Update) askRank(ctx context.Context) error {
 
 // Apply updates a host that is in service: Before, the work, After and Gate.
 func (u *Update) Apply(ctx context.Context) {
-	if !u.confirm(ctx) || u.Changes && !u.drain(ctx) {
+	if due := u.confirm(ctx); !due {
 		return
+	}
+	if u.Changes {
+		if drained := u.drain(ctx); !drained {
+			return
+		}
 	}
 	u.host.do(ctx, u.part.work)
 	u.finish(ctx)

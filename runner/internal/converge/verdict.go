@@ -58,9 +58,9 @@ var errHidden = errors.New("the reason is hidden, because the task has no_log")
 
 // Report emits one event for each step that differs, or else one for all.
 func (d *driver) Report(v program.Verdict) error {
+	h := d.host
 	// A bridged module that has skipped its task is not reported.
 	d.held = slices.DeleteFunc(d.held, func(s held) bool { return s.event.Bridged && s.event.ID != v.ID })
-	h := d.host
 	events := d.events(v)
 	if v.Kept && v.Waits == nil {
 		h.relyOn(d.heldProvisionalCause())
@@ -70,6 +70,20 @@ func (d *driver) Report(v program.Verdict) error {
 		v.Err = errHidden
 	}
 	last := &events[len(events)-1]
+	d.applyVerdict(last, v)
+	d.markUnchecked(last, v)
+	if !v.Hidden {
+		addEvidence(last, v)
+	}
+	d.emit(events, v)
+	if v.Err == nil {
+		return nil
+	}
+	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: d.flow.stage, Task: v.Title, Err: v.Err})
+}
+
+// applyVerdict gives the last event of a task the result that the flow has decided on.
+func (d *driver) applyVerdict(last *report.Event, v program.Verdict) {
 	last.Found = cmp.Or(v.Message, last.Found)
 	last.Tries = max(v.Tries, last.Tries)
 	switch {
@@ -80,7 +94,7 @@ func (d *driver) Report(v program.Verdict) error {
 			last.Result = report.Rescued
 		}
 		last.Source = v.Place
-		explain(h, last)
+		explain(d.host, last)
 	case v.Contingent:
 		last.Digest = v.Source
 	case v.Waits != nil:
@@ -95,36 +109,45 @@ func (d *driver) Report(v program.Verdict) error {
 			last.Digest = v.Bridged.Digest
 		}
 	}
+	last.Opaque = last.Opaque || v.Opaque
+	last.Provisional = last.Provisional || v.Provisional
+	last.Ran = v.Ran
+}
+
+// markUnchecked marks and counts a task that a check has not looked at.
+func (d *driver) markUnchecked(last *report.Event, v program.Verdict) {
+	h := d.host
 	// A failure that the play handles tells no more about drift than a task that was left out.
 	unchecked := v.Unchecked != "" && (last.Result == report.OK || last.Result == report.Rescued && !v.Harmless)
 	if unchecked {
 		last.Found = "not checked: " + v.Unchecked
 	}
 	last.Unchecked = unchecked || last.Result == report.OK && last.Found == pkglists.Unknown
-	if last.Unchecked {
-		if v.Skipped {
-			last.Result = report.Skipped
-		}
-		h.Outcome.counts.Unchecked++
-		last.Harmless = v.Harmless && !h.fleet.cfg.StrictCheck
-		if last.Harmless {
-			h.Outcome.counts.Harmless++
-		}
+	if !last.Unchecked {
+		return
 	}
-	last.Opaque = last.Opaque || v.Opaque
-	last.Provisional = last.Provisional || v.Provisional
-	last.Ran = v.Ran
-	if !v.Hidden {
-		addEvidence(last, v)
+	if v.Skipped {
+		last.Result = report.Skipped
 	}
+	h.Outcome.counts.Unchecked++
+	last.Harmless = v.Harmless && !h.fleet.cfg.StrictCheck
+	if last.Harmless {
+		h.Outcome.counts.Harmless++
+	}
+}
+
+// emit counts and emits the events of one task.
+func (d *driver) emit(events []report.Event, v program.Verdict) {
+	h := d.host
+	last := len(events) - 1
 	for i, e := range events {
 		e.Playbook = true
-		e.Continued = i+1 < len(events) && events[i+1].Result == e.Result
+		e.Continued = i < last && events[i+1].Result == e.Result
 		e.Place = v.Site.Place
 		e.Role = v.Site.Role
 		e.Unnamed = v.Site.Unnamed
 		e.Spent = 0
-		if i == len(events)-1 {
+		if i == last {
 			e.Spent = d.clock.lap(h)
 		}
 		e.Type = report.TypeTask
@@ -132,29 +155,33 @@ func (d *driver) Report(v program.Verdict) error {
 			e.Type = report.TypeHandler
 		}
 		if v.Hidden {
-			e.Stdout, e.Stderr = "", ""
-		}
-		if v.Hidden && !e.Unchecked {
-			e.Found = ""
-		}
-		if v.Hidden && !fault.Is[*fault.RefusedError](e.Err) {
-			e.Hint = ""
-		}
-		if v.Hidden && e.Result == report.Waiting {
-			e.Err = errHidden
+			hide(&e)
 		}
 		h.labelLeftover(&e, v.Leftover)
 		d.result.Changed = d.result.Changed || e.Result == report.Changed || e.Result == report.Planned
+
 		// The steps are one task, which is not also ok if it fails or waits.
-		if (i == 0 || e.Result != events[i-1].Result) && (e.Result != report.OK || last.Result == report.OK) {
+		repeated := i > 0 && e.Result == events[i-1].Result
+		overruled := e.Result == report.OK && events[last].Result != report.OK
+		if !repeated && !overruled {
 			h.Outcome.count(e.Result)
 		}
 		h.events.Emit(e)
 	}
-	if v.Err == nil {
-		return nil
+}
+
+// hide removes what an event of a task with no_log must not show.
+func hide(e *report.Event) {
+	e.Stdout, e.Stderr = "", ""
+	if !e.Unchecked {
+		e.Found = ""
 	}
-	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: d.flow.stage, Task: v.Title, Err: v.Err})
+	if !fault.Is[*fault.RefusedError](e.Err) {
+		e.Hint = ""
+	}
+	if e.Result == report.Waiting {
+		e.Err = errHidden
+	}
 }
 
 // events returns the events of the unreported steps, at least one. The verdict decides whether
