@@ -75,13 +75,13 @@ func (d *driver) run() error {
 	case d.Check():
 		it.predictCall(result, !known && err == nil)
 	case err != nil: // the handlers stay pending, unless the change has had no effect
-		h.noteUncertain(it.notify)
+		h.handlers.noteUncertain(it.notify)
 	case it.frames():
 		return d.dropCopies()
 	case result.Changed && h.mirror != nil && it.call().Frame != nil: // a replay cannot tell whether a step has recorded them
 		it.noteNotified()
 		if replayed { // the journal may answer in the host's place, so its records are listed again
-			h.noteUncertain(it.notify)
+			h.handlers.noteUncertain(it.notify)
 		}
 		return own.Mark(true, recordsOf(it.notify)...)
 	case replayed:
@@ -131,10 +131,10 @@ func (d *driver) later(yield func(*program.Step) bool) {
 
 // idleMarkers returns those that the call notifies and that are not pending yet.
 func (d *driver) idleMarkers() ([]program.Marker, error) {
-	if err := d.learnMarkers(d.flow.notify); err != nil {
+	if err := d.store.learnMarkers(d.flow.notify); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(d.flow.notify), d.pendingInStartAccount), nil
+	return slices.DeleteFunc(slices.Clone(d.flow.notify), d.store.pendingInStartAccount), nil
 }
 
 func recordsOf(markers []program.Marker) []program.Record {

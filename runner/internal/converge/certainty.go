@@ -49,17 +49,17 @@ func (e lastChanges) notOn(machine string) change {
 }
 
 // titleOf returns the first of the changes as the host refers to it, or "".
-func (h *Host) titleOf(changes ...change) string {
+func (f *hostForecasts) titleOf(changes ...change) string {
 	c := cmp.Or(changes...)
-	if c.host == h.Name {
+	if c.host == f.host {
 		return c.title
 	}
 	return c.String()
 }
 
 // noteReach says that the host has added a change to the forecast of a machine.
-func (h *Host) noteReach(title, machine string, s forecast.Summary) {
-	c := change{title: title, host: h.Name, machine: machine}
+func (f *hostForecasts) noteReach(title, machine string, s forecast.Summary) {
+	c := change{title: title, host: f.host, machine: machine}
 	d := wideChanges{}
 	if s.Alters {
 		d.altered.add(c)
@@ -68,34 +68,34 @@ func (h *Host) noteReach(title, machine string, s forecast.Summary) {
 	if s.Reach == effect.Network || s.Reach == effect.Machine && machine == controlNode {
 		d.global = c
 	}
-	h.addWideChanges(d)
+	f.addWideChanges(d)
 }
 
-func (h *Host) addWideChanges(d wideChanges) {
+func (f *hostForecasts) addWideChanges(d wideChanges) {
 	if d != (wideChanges{}) {
-		h.forecasts.wide.add(d)
-		h.forecasts.unshared.add(d)
-		h.markDirty()
+		f.wide.add(d)
+		f.unshared.add(d)
+		f.markDirty()
 	}
 }
 
 // relyOn says that the play goes by the result of a task, which a change may falsify. Cause may be empty.
 // Variables and facts can take that result to any host.
-func (h *Host) relyOn(cause string) {
-	if cause != "" && h.forecasts.wide.reliedOn.host == "" {
-		h.addWideChanges(wideChanges{reliedOn: change{title: cause, host: h.Name}})
+func (f *hostForecasts) relyOn(cause string) {
+	if cause != "" && f.wide.reliedOn.host == "" {
+		f.addWideChanges(wideChanges{reliedOn: change{title: cause, host: f.host}})
 	}
 }
 
 // reliedOnChange returns the title of a change that may falsify a result which the play has used, or "".
-func (h *Host) reliedOnChange() string {
-	return h.titleOf(h.forecasts.wide.reliedOn, h.fleet.machines.wide.reliedOn)
+func (f *hostForecasts) reliedOnChange() string {
+	return f.titleOf(f.wide.reliedOn, f.shared.wide.reliedOn)
 }
 
 // uncertainty returns the title of a change that leaves none of the host's results on a machine
 // certain, or "".
-func (h *Host) uncertainty(f *forecast.Forecast) string {
-	return cmp.Or(f.LastSpill(), h.titleOf(h.forecasts.wide.global, h.fleet.machines.wide.global), h.reliedOnChange())
+func (f *hostForecasts) uncertainty(fc *forecast.Forecast) string {
+	return cmp.Or(fc.LastSpill(), f.titleOf(f.wide.global, f.shared.wide.global), f.reliedOnChange())
 }
 
 // uncertainty returns the title of a change that may reach the task unforeseen, or "". Got is the
@@ -103,12 +103,12 @@ func (h *Host) uncertainty(f *forecast.Forecast) string {
 func (it *item) uncertainty(got string) string {
 	h := it.owner
 	f := it.forecast()
-	if cause := h.uncertainty(f); cause != "" || it.marker() != nil || it.task == nil {
+	if cause := h.forecasts.uncertainty(f); cause != "" || it.marker() != nil || it.task == nil {
 		return cause
 	}
 	machine := it.host.machine()
 	here := f.LastChange()
-	there := h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.wide.altered.notOn(machine))
+	there := h.forecasts.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.wide.altered.notOn(machine))
 	if here == "" && there == "" {
 		return ""
 	}
@@ -127,7 +127,7 @@ func (it *item) uncertainty(got string) string {
 func (it *item) changeElsewhere() string {
 	h := it.owner
 	machine := it.host.machine()
-	return h.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.beforeStage.notOn(machine))
+	return h.forecasts.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.beforeStage.notOn(machine))
 }
 
 // uncertainty is that of the plan's task, before its own change was recorded.
@@ -147,5 +147,5 @@ func (d *driver) heldProvisionalCause() string {
 }
 
 func (d *driver) ProvisionalCause() string {
-	return cmp.Or(d.heldProvisionalCause(), d.host.reliedOnChange())
+	return cmp.Or(d.heldProvisionalCause(), d.host.forecasts.reliedOnChange())
 }

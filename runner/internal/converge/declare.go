@@ -24,15 +24,15 @@ func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 	return plan{item: it}.opaque()
 }
 
-func (d *driver) Earlier() string { return d.host.lastChange() }
+func (d *driver) Earlier() string { return d.host.forecasts.lastChange() }
 
 func (d *driver) AlteredLocally(r effect.Resource) (cause string) {
 	h := d.host
-	if !d.Check() || h.forecastOf(controlNode).Empty() {
+	if !d.Check() || h.forecasts.of(controlNode).Empty() {
 		return ""
 	}
 	local := inventory.Host{Connection: inventory.Connection{Kind: inventory.Local}}
-	return h.viewOf(local, "").Cause([]effect.Resource{r})
+	return h.forecasts.viewOf(local, "").Cause([]effect.Resource{r})
 }
 
 // AlteredLocally keeps its answers for a takeover, which has only a rough forecast.

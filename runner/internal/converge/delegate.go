@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
@@ -17,6 +18,7 @@ import (
 // delegation links a delegated task on its owner to the item that does the work on the
 // other host. The owner may touch that item only in [item.onDelegate].
 type delegation struct {
+	item     *item // on the owner
 	remote   *item // of a task that is added during the run: nil until the first visit
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
@@ -28,17 +30,35 @@ type delegation struct {
 	whileDelegated func() (wait func()) // starts work on the owner for the time of a visit; may be nil
 }
 
+// delegations is a host's state as the delegate of other hosts. The zero value has had no work.
+type delegations struct {
+	mu     sync.Mutex // held while the host works for another one
+	steps  int        // how many steps of other hosts' flows it has been given
+	shells delegateShells
+
+	inJob        bool // the host is a member of the current job, and so may need its shell itself
+	isExtraShell bool // this [Host] is only a further shell of the host of that name
+}
+
+// nextRevision counts a step of another host's flow, and returns the revision of its probe. Such steps
+// reuse their IDs, so the shell tells them apart by that.
+func (d *delegations) nextRevision() int {
+	d.steps++
+	return d.steps
+}
+
 func (h *Host) addDelegation(it *item) {
-	it.delegation = &delegation{}
+	it.delegation = &delegation{item: it}
 	h.pauses = h.pauses || it.step.Exclusive
 	if !it.dynamic {
-		it.addRemote(h.fleet.Host(*it.step.On))
+		it.delegation.addRemote(h.fleet.Host(*it.step.On))
 	}
 	it.lazy = true
 }
 
 // addRemote adds the task to the other host, which must not be at work.
-func (it *item) addRemote(d *Host) {
+func (del *delegation) addRemote(d *Host) {
+	it := del.item
 	d.Lock.Cover(it.step.On.Connection.Scope)
 	remote := &item{step: it.step, scope: it.scope, task: it.task, host: d, owner: it.host, held: it.held}
 	remote.notify = nil // see notifyNow
@@ -47,10 +67,9 @@ func (it *item) addRemote(d *Host) {
 	}
 	d.list(remote)
 	if it.held != nil {
-		d.delegatedSteps++
-		remote.revision = d.delegatedSteps
+		remote.revision = d.delegations.nextRevision()
 	}
-	it.delegation.remote = remote
+	del.remote = remote
 }
 
 // onDelegate calls work while the other host, or a lane of it, does nothing else. Delegated work never
@@ -65,56 +84,57 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 		}
 	}
 	var entry *queueEntry
-	if h.queues(it.step) && it.held != nil {
+	if h.member.queues(it.step) && it.held != nil {
 		entry = newQueueEntry(d, it.step)
 	}
-	if h.pausesFor(it.step) || it.step.Exclusive && entry == nil {
-		_ = h.pause(pause{why: delegating, entry: entry}) // only barriers fail
-		if h.mirror == nil || it.held == nil {            // see [recorder.Do]
-			defer h.pause(pause{why: delegated})
+	if h.member.pausesFor(it.step) || it.step.Exclusive && entry == nil {
+		_ = h.member.pause(pause{why: delegating, entry: entry}) // only barriers fail
+		if h.mirror == nil || it.held == nil {                   // see [recorder.Do]
+			defer h.member.pause(pause{why: delegated})
 		}
 		if del.whileDelegated != nil { // nobody uses the owner's shell now
 			wait := del.whileDelegated()
 			defer wait()
 		}
 	} else if entry != nil {
-		d.shells.join(entry, d.inJob)
+		d.delegations.shells.join(entry, d.delegations.inJob)
 		defer func() { h.seen.resume(h.seen.now()) }() // the step may have waited for any host
 	}
 	d.noteDelegatedWork()
 	del.began = time.Now()
 	del.entry = entry
 	if entry != nil {
-		defer d.shells.leave(entry)
-		d = d.shells.take(ctx, entry)
+		defer d.delegations.shells.leave(entry)
+		d = d.delegations.shells.take(ctx, entry)
 	}
 	if del.remote == nil {
-		it.addRemote(d)
+		del.addRemote(d)
 		if !it.independent && (entry == nil || entry.takesLock()) {
 			d.Lock.Require(true)
 		}
 	}
 	remote := del.remote
-	d.delegation.Lock()
-	defer d.delegation.Unlock()
+	d.delegations.mu.Lock()
+	defer d.delegations.mu.Unlock()
 	previous := d.inventory
-	if switchBack := it.switchAccount(d); switchBack {
+	if switchBack := del.switchAccount(d); switchBack {
 		defer d.redirect(previous)
 	}
-	if d.isExtraShell || it.held != nil {
+	if d.delegations.isExtraShell || it.held != nil {
 		defer d.unlist(remote)
 	}
-	it.updateRemote(d)
+	del.updateRemote(d)
 	defer h.seen.include(&d.seen)
 	return work(remote)
 }
 
 // switchAccount has the delegate d connect as the item's step asks. It reports whether d has to return
 // to its previous account afterwards.
-func (it *item) switchAccount(d *Host) (switchBack bool) {
+func (del *delegation) switchAccount(d *Host) (switchBack bool) {
+	it := del.item
 	to := *it.step.On
 	switch {
-	case d.isExtraShell: // it was opened in that account
+	case d.delegations.isExtraShell: // it was opened in that account
 	case it.held != nil:
 		own := d.inventory
 		if hasOwnShell(it.step) && d.refuses(to) {
@@ -132,16 +152,17 @@ func (it *item) switchAccount(d *Host) (switchBack bool) {
 }
 
 // updateRemote passes on what the owner has learned since the delegate d last worked on the task.
-func (it *item) updateRemote(d *Host) {
-	remote := it.delegation.remote
+func (del *delegation) updateRemote(d *Host) {
+	it := del.item
+	remote := del.remote
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
 		remote.task = it.task
 		remote.changing = it.changing
 		remote.revision = it.revision
 	}
-	if it.delegation.outdated {
+	if del.outdated {
 		d.seen.drop(remote)
-		it.delegation.outdated = false
+		del.outdated = false
 	}
 	remote.quiet = it.quiet
 	d.pending = it.host.pending || it.step.Exclusive && d.pending
@@ -167,7 +188,7 @@ func (it *item) delegate(ctx context.Context) error {
 			it.postpone(err)
 			return nil
 		case err != nil:
-			return it.delegationError(ctx, err)
+			return it.delegation.fail(ctx, err)
 		}
 		p := remote.plan()
 		differs := !p.inSync()
@@ -178,7 +199,7 @@ func (it *item) delegate(ctx context.Context) error {
 		var fresh []program.Marker
 		if differs && p.mayCount() && !h.fleet.cfg.Check {
 			judged := it.held == nil && uncounted.Judged(p.change.Script())
-			fresh, err = it.notifyNow(ctx, judged)
+			fresh, err = it.delegation.notifyNow(ctx, judged)
 			if err != nil {
 				return err
 			}
@@ -187,10 +208,10 @@ func (it *item) delegate(ctx context.Context) error {
 			if differs && it.contained() { // the host goes on, and its markers have changed
 				h.seen.touch()
 			}
-			return it.delegationError(ctx, err)
+			return it.delegation.fail(ctx, err)
 		}
 		if fresh != nil && !remote.result.Changed {
-			return it.retract(ctx, fresh)
+			return it.delegation.retract(ctx, fresh)
 		}
 		if differs && h.fleet.cfg.Check {
 			it.verdict = remote.verdict
@@ -205,13 +226,14 @@ func (it *item) delegate(ctx context.Context) error {
 	})
 }
 
-// delegationError fails the task. The result wraps no [*fault.HostError], which would
+// fail fails the task. The result wraps no [*fault.HostError], which would
 // be mistaken for the owner's, unless the flow expects one.
-func (it *item) delegationError(ctx context.Context, err error) error {
+func (del *delegation) fail(ctx context.Context, err error) error {
+	it := del.item
 	if fault.Is[*fault.TaskError](err) || ctx.Err() != nil || it.survives(err) {
 		return err
 	}
-	remote := it.delegation.remote
+	remote := del.remote
 	err = fmt.Errorf("%s: %w", remote.host.Name, fault.WithoutHost(err))
 	if remote.reported { // the host was lost while applying it
 		return remote.failWith(err)
@@ -221,7 +243,8 @@ func (it *item) delegationError(ctx context.Context, err error) error {
 
 // notifyNow records the task's handlers as pending before another host is changed. For work that is judged
 // by its output, and so may turn out not to count, it returns those that were not pending before.
-func (it *item) notifyNow(ctx context.Context, judged bool) (fresh []program.Marker, err error) {
+func (del *delegation) notifyNow(ctx context.Context, judged bool) (fresh []program.Marker, err error) {
+	it := del.item
 	if len(it.notify) == 0 {
 		return nil, nil
 	}
@@ -248,7 +271,8 @@ func (it *item) notifyNow(ctx context.Context, judged bool) (fresh []program.Mar
 }
 
 // retract removes the markers of work that has not counted. If that fails, their handlers just run needlessly.
-func (it *item) retract(ctx context.Context, markers []program.Marker) error {
+func (del *delegation) retract(ctx context.Context, markers []program.Marker) error {
+	it := del.item
 	h := it.host
 	script := session.Script{Purpose: session.Notification, Timeout: h.fleet.cfg.TaskTimeout}
 	for _, m := range markers {

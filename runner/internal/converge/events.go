@@ -98,7 +98,7 @@ func (p plan) report(r report.Result) {
 		h.events.WarnOf(it.owner.Name, p.change.Warning)
 	}
 	if h.fleet.cfg.Check && r == report.OK {
-		p.noteOldLists()
+		h.forecasts.lists.noteInSync(&p)
 	}
 	e := p.event(r)
 	e.Tries = it.failures
@@ -118,7 +118,7 @@ func (p plan) report(r report.Result) {
 		return
 	}
 	if len(e.Steps) > 0 || failed {
-		it.owner.labelLeftover(&e, it.leftBehind())
+		it.owner.handlers.labelLeftover(&e, it.leftBehind())
 	}
 	if (r == report.Changed || r == report.Planned) && p.counts() {
 		it.noteNotified()
@@ -140,7 +140,7 @@ func (p *plan) addCertainty(e *report.Event) {
 	e.Provisional = p.contingent || *p.provisionalCause != ""
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0
 	if it.held == nil && resultIsUsed && !it.unknown {
-		it.owner.relyOn(*p.provisionalCause)
+		it.owner.forecasts.relyOn(*p.provisionalCause)
 	}
 	e.Opaque = (e.Result == report.Planned || e.Result == report.Waiting) && p.opaque()
 }

@@ -176,7 +176,7 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 func (l *delegateShells) discardShell(entry *queueEntry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	entry.pool.refused = entry.pool.refused || entry.shell.delegatedSteps == 0
+	entry.pool.refused = entry.pool.refused || entry.shell.delegations.steps == 0
 	l.closedTrips += entry.shell.session.Status().Trips
 	l.releaseShell(entry)
 }
@@ -189,7 +189,7 @@ func (l *delegateShells) leave(entry *queueEntry) {
 	switch {
 	case entry.shell == nil:
 		return
-	case entry.shell.isExtraShell:
+	case entry.shell.delegations.isExtraShell:
 		entry.pool.idle = append(entry.pool.idle, entry.shell)
 		entry.delegate.seen.noteExtraShell()
 	default:
@@ -246,7 +246,7 @@ func (l *delegateShells) trips() int {
 
 func newExtraShell(f *Fleet, in inventory.Host, s Session) *Host {
 	shell := hostWith(f, in, s)
-	shell.isExtraShell = true
+	shell.delegations.isExtraShell = true
 	shell.seen.primed = true
 	return shell
 }

@@ -55,7 +55,7 @@ func (h *Host) failHost(stage, task string, err error) {
 		o.tolerated = true
 		e.Hint = "the recipe allows this host to be down; it is not counted as failed"
 	}
-	if !h.isExtraShell { // only its task fails; whether the host is lost shows in its own shell
+	if !h.delegations.isExtraShell { // only its task fails; whether the host is lost shows in its own shell
 		h.events.Emit(e)
 	}
 }

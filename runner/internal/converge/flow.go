@@ -16,10 +16,11 @@ import (
 
 // driver does the steps of a flow. It implements [program.Driver].
 type driver struct {
-	ctx          context.Context
-	host         *Host
-	flow         *item
-	startAccount inventory.Host // the account that it starts in
+	ctx  context.Context
+	host *Host
+	flow *item
+
+	store markerStore
 
 	work   []*item // that the flow is part of
 	passed []*item // of that work, the tasks that a lookahead has passed
@@ -38,8 +39,8 @@ type driver struct {
 
 func (h *Host) addFlow(it *item) {
 	h.pauses = true
-	if h.probes == nil {
-		h.probes = map[probeKey][]int{}
+	if !h.hasFlow() {
+		h.probes = &probeIndex{host: h, ids: map[probeKey][]int{}}
 	}
 	if it.step.Name != "" {
 		h.named[it.step.Name] = it
@@ -51,8 +52,8 @@ func (h *Host) addFlow(it *item) {
 		return
 	}
 	for _, s := range it.step.Flow.First(h.Name) {
-		if first := it.child(s); h.holder(first, 0) == nil {
-			h.hold(first)
+		if first := it.child(s); h.probes.holder(first, 0) == nil {
+			h.probes.hold(first)
 		}
 	}
 }
@@ -72,8 +73,8 @@ func (h *Host) runFlow(ctx context.Context, it *item, work []*item) {
 	}
 	d := &driver{
 		ctx: ctx, host: h, flow: it, work: work,
-		startAccount: *cmp.Or(h.recipeAccount, &h.inventory),
-		clock:        taskClock{since: time.Now(), scripts: h.scriptTime},
+		store: markerStore{ctx: ctx, host: h, startAccount: *cmp.Or(h.recipeAccount, &h.inventory)},
+		clock: taskClock{since: time.Now(), scripts: h.scriptTime},
 	}
 	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
@@ -130,7 +131,7 @@ func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(
 
 func (d *driver) Login(in inventory.Host) {
 	call := d.flow.call()
-	become := d.startAccount.Connection.Become
+	become := d.store.startAccount.Connection.Become
 	choosesAccount := call == nil || call.Frame != nil
 	needsRoot := d.flow.step.User == "root" && (!become.Enabled || become.User != "")
 	if choosesAccount || needsRoot {
@@ -166,7 +167,7 @@ func (d *driver) Wait(position []int) error {
 	defer d.clock.exclude(time.Now())
 	h := d.host
 	if !d.alone() && position != nil {
-		_ = h.pause(pause{why: inStep, position: position}) // only barriers fail
+		_ = h.member.pause(pause{why: inStep, position: position}) // only barriers fail
 	} else {
 		h.member.stop = h.stopped(0)
 	}

@@ -29,7 +29,7 @@ type flowChain struct {
 	position  []int                                  // of the first step
 	runsAhead func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
 
-	lacksInStartAccount func([]program.Marker) bool // see [driver.lacksInStartAccount]
+	lacksInStartAccount func([]program.Marker) bool // see [markerStore.lacksInStartAccount]
 
 	replies    *replyHistory // nil unless it assumes their replies
 	speculated int
@@ -49,7 +49,7 @@ func (d *driver) chainAfter(p plan) *flowChain {
 	c := &flowChain{
 		open:                !d.Check() && p.chains(),
 		position:            s.Ordering().Position,
-		lacksInStartAccount: d.lacksInStartAccount,
+		lacksInStartAccount: d.store.lacksInStartAccount,
 		writesSources:       d.host.mayHaveSources(),
 	}
 	p.item.edit = nil
@@ -177,7 +177,7 @@ func (d *driver) listChain(c *flowChain, due []*item) []*item {
 			h.list(it)
 			continue
 		}
-		h.hold(it)
+		h.probes.hold(it)
 		verified[it.id] = true
 	}
 	return slices.DeleteFunc(due, func(it *item) bool { return verified[it.id] })

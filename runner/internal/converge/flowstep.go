@@ -61,7 +61,7 @@ func (d *driver) dispatch(it *item, ahead program.Lookahead) error {
 		if it.step.On != nil {
 			return d.delegate(it, ahead)
 		}
-		h.hold(it)
+		h.probes.hold(it)
 		if asLoginUser { // the later steps expect the other account
 			ahead = nil
 		}
@@ -98,10 +98,10 @@ func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error
 func (d *driver) delegate(it *item, ahead program.Lookahead) error {
 	h := d.host
 	if len(it.notify) > 0 && !d.Check() { // the handlers are recorded on this host
-		if err := h.conn.retry(d.ctx, func() error { return d.prime() }); err != nil {
+		if err := h.conn.retry(d.ctx, func() error { return h.prime(d.ctx) }); err != nil {
 			return err
 		}
-		h.notePending(h.inventory, it.notify)
+		h.handlers.add(h.inventory, it.notify...)
 	}
 	h.addDelegation(it)
 	it.delegation.whileDelegated = func() func() { return d.probeNextInBackground(it, ahead) }
@@ -204,7 +204,7 @@ func (s *localStep) apply(p plan) error {
 		}
 	}
 	if it.fromOutdated && (it.reported || err != nil) { // otherwise its guard has failed, and nothing is recorded
-		h.notePending(h.inventory, it.notify)
+		h.handlers.add(h.inventory, it.notify...)
 	}
 	d.afterChain(chain.items)
 	return err

@@ -22,10 +22,10 @@ func (d *driver) awaitGuard(it *item) error {
 	var err error
 	guard := it.effects("").Reads
 	if s.On != nil {
-		cause = mayDecide(h.viewOf(*s.On, s.Mention()), guard)
+		cause = mayDecide(h.forecasts.viewOf(*s.On, s.Mention()), guard)
 	} else if !it.forecast().Empty() {
 		err = h.conn.retry(d.ctx, func() error {
-			if err := d.prime(); err != nil {
+			if err := h.prime(d.ctx); err != nil {
 				return err
 			}
 			return it.online(d.ctx, func() { cause = mayDecide(it.view(), guard) })

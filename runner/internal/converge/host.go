@@ -2,11 +2,9 @@ package converge
 
 import (
 	"context"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
@@ -21,50 +19,41 @@ type Host struct {
 	Outcome Outcome
 	Lock    Lock
 
-	fleet     *Fleet
-	events    *event.Emitter
-	inventory inventory.Host
-	session   Session
-	conn      connection
+	fleet   *Fleet
+	events  *event.Emitter
+	session Session
+	conn    connection
 
-	items         []*item            // the tasks and handlers of all stages, indexed by ID
-	named         map[string]*item   // by the name of their result
-	probes        map[probeKey][]int // the IDs of the steps of flows; nil if the host has no flow
-	seen          observations
-	applying      atomic.Pointer[item] // whose apply script is running
-	lastFailed    *item
-	eager         bool          // a stage has given it a task that is worth probing ahead of time
-	noSeries      bool          // a series of files has timed out, so each file gets its own time
-	hasSources    bool          // it has been seen to have files of the control node; see sources.go
-	scriptTime    time.Duration // of the probes and changes of its own items
-	leftover      leftover
-	pendingIn     map[string][]inventory.Host // flows: the accounts that have a marker, by its file
-	unclaimed     map[string]program.Record   // the markers of earlier runs in any account, by file
-	notified      map[string]bool             // recipes: the markers that this run has notified, by file
-	uncertain     map[string]bool             // calls: the markers that a failed change may have left, by file
-	recipeAccount *inventory.Host             // the recipe's account, until [Host.restoreAccount]; may be nil
-	cleared       map[string]bool             // calls: the markers whose work the recipe has done, by file
-	settled       map[string]bool             // flows: see [plan.recordRemoval]
-	listed        []inventory.Host            // the accounts whose markers are known
-	refused       []inventory.Host            // flows: see [Host.refuses]
+	// Its accounts; see accounts.go.
+	inventory     inventory.Host   // how it connects at present
+	recipeAccount *inventory.Host  // what [Host.restoreAccount] returns to; nil unless a flow has run since
+	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
 
-	pauses  bool                    // it may have to wait for others in the middle of its work
-	member  *member                 // if so, while it is at work
-	stopped func(failing int) error // see [Host.Enter]
+	// Its work.
+	items      []*item          // the tasks and handlers of all stages, indexed by ID
+	named      map[string]*item // by the name of their result
+	probes     *probeIndex      // nil if the host has no flow
+	seen       observations
+	handlers   pendingHandlers
+	applying   atomic.Pointer[item] // the item whose apply script is running
+	lastFailed *item
+	eager      bool          // a stage has given it a task that is worth probing ahead of time
+	noSeries   bool          // a series of files has timed out, so each file gets its own time
+	hasSources bool          // it has been seen to have files of the control node; see sources.go
+	scriptTime time.Duration // the total of the probes and changes of its own items
+
+	// Its part in the work of other hosts.
+	pauses      bool                    // it may have to wait for others in the middle of its work
+	member      *member                 // its share of the current job; only set if it pauses
+	stopped     func(failing int) error // see [Host.Enter]
+	delegations delegations
+	atBarrier   struct{ failed, changing bool } // its state at the last barrier, for hosts that query it
+	mirror      *mirror                         // nil unless the run is distributed
 
 	// In check mode:
 	pending   bool // an earlier change is only planned, on this host or on one that it has waited for
 	markers   *markerForecast
 	forecasts hostForecasts
-
-	delegation     sync.Mutex // held while the host works for another one
-	delegatedSteps int        // by the steps of other hosts' flows
-	shells         delegateShells
-	inJob          bool // it is a member of the current job
-	isExtraShell   bool // it is only a further shell of the host of that name
-	atBarrier      struct{ failed, changing bool }
-
-	mirror *mirror // nil unless the run is distributed
 }
 
 func newHost(f *Fleet, in inventory.Host) *Host {
@@ -77,6 +66,8 @@ func newHost(f *Fleet, in inventory.Host) *Host {
 
 func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: s, markers: &markerForecast{}, named: map[string]*item{}}
+	h.handlers = pendingHandlers{host: in.Name, events: h.events}
+	h.forecasts = hostForecasts{host: in.Name, shared: &f.machines}
 	h.conn.host = h
 	h.seen.clock = &f.changes
 	h.seen.expired = &f.expired
@@ -84,10 +75,13 @@ func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 	return h
 }
 
+// hasFlow reports whether any of the host's work is a flow.
+func (h *Host) hasFlow() bool { return h.probes != nil }
+
 func (h *Host) counts() report.Counts {
 	c := h.Outcome.counts
 	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
-		c.Trips = h.session.Status().Trips + h.shells.trips()
+		c.Trips = h.session.Status().Trips + h.delegations.shells.trips()
 		if h.recovered() {
 			c.Trips += m.trips
 		}

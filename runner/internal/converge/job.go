@@ -97,7 +97,7 @@ func newMembers(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*me
 	members := make([]*member, len(hosts))
 	batch := &program.Batch{Size: len(hosts)}
 	for i, h := range hosts {
-		if h.probes != nil && !h.Failed() {
+		if h.hasFlow() && !h.Failed() {
 			batch.Hosts = append(batch.Hosts, h.Name)
 		}
 		k := &member{host: h, batch: batch}
@@ -124,12 +124,12 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 	members := newMembers(hosts, work, failed)
 	for _, k := range members {
 		k.concurrent = !f.cfg.Check && f.width(w) != 1
-		k.host.shells.close()
-		k.host.inJob = true
+		k.host.delegations.shells.close()
+		k.host.delegations.inJob = true
 	}
 	defer func() {
 		for _, h := range hosts {
-			h.inJob = false
+			h.delegations.inJob = false
 		}
 	}()
 	round := func(due []*member) {
@@ -159,7 +159,7 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 			others.exchange("", due, failed, round)
 		}
 		members = slices.DeleteFunc(members, func(k *member) bool {
-			if k.paused.why == finished && k.host.probes != nil && k.host.Failed() {
+			if k.paused.why == finished && k.host.hasFlow() && k.host.Failed() {
 				k.batch.Failed = append(k.batch.Failed, k.host.Name)
 			}
 			return k.paused.why == finished
@@ -258,8 +258,7 @@ func earliest(members []*member) (due []*member) {
 var errBarrierOrder = errors.New("the hosts wait for each other, because they have their barriers in different orders")
 
 // pause returns when [Fleet.release] lets the host go on.
-func (h *Host) pause(p pause) error {
-	k := h.member
+func (k *member) pause(p pause) error {
 	k.yield(p)
 	err := k.err
 	k.err = nil
@@ -267,21 +266,21 @@ func (h *Host) pause(p pause) error {
 }
 
 // waitAtBarrier waits at a barrier, which is one of the items.
-func (h *Host) waitAtBarrier(barrier *item, items []*item) error {
+func (k *member) waitAtBarrier(barrier *item, items []*item) error {
 	p := pause{why: atBarrier, barrier: barrier.step.Title}
 	for _, it := range leaves(items) {
 		if it.step.Kind == program.Barrier && !it.reported && it.step.Title != p.barrier {
 			p.ahead = append(p.ahead, it.step.Title)
 		}
 	}
-	if stop, passed := h.member.passed[p.barrier]; passed {
-		h.member.stop = stop
-	} else if err := h.pause(p); err != nil {
+	if stop, passed := k.passed[p.barrier]; passed {
+		k.stop = stop
+	} else if err := k.pause(p); err != nil {
 		return barrier.fail(err)
 	}
 	barrier.reported = true
 	if !barrier.cleansUp {
-		barrier.result.Err = h.member.stop
+		barrier.result.Err = k.stop
 	}
 	return nil
 }

@@ -54,7 +54,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	known := map[file]bool{}
 	for _, h := range f.hosts {
 		for _, m := range h.Markers() {
-			known[file{h.leftover.dir, m.File()}] = true
+			known[file{h.handlers.leftover.dir, m.File()}] = true
 		}
 	}
 	hosts := map[string][]string{}
@@ -63,10 +63,10 @@ func (f *Fleet) WarnOfLeftovers() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
 		}
-		for _, name := range h.leftover.files {
-			if at := (file{h.leftover.dir, name}); !known[at] && (h.probes == nil || !h.Failed()) { // a flow may have ended early
+		for _, name := range h.handlers.leftover.files {
+			if at := (file{h.handlers.leftover.dir, name}); !known[at] && (!h.hasFlow() || !h.Failed()) { // a flow may have ended early
 				known[at] = true
-				path := h.leftover.path + "/" + name
+				path := h.handlers.leftover.path + "/" + name
 				hosts[path] = append(hosts[path], h.Name)
 				become[path] = become[path] || h.inventory.Connection.Become.Enabled
 				if m, ok := program.MarkerOf(name); ok && f.cfg.Check {

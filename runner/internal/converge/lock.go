@@ -95,7 +95,7 @@ func (l *Lock) Unavailable() bool { return l.published().Unavailable }
 
 // Release gives up the lock, and the observations that were made under it.
 func (l *Lock) Release() {
-	l.host.shells.close()
+	l.host.delegations.shells.close()
 	l.host.session.Release()
 	l.host.seen.reset(l.host.items)
 }
@@ -160,7 +160,7 @@ func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 }
 
 // OnDemand reports whether the host has work only if other hosts change.
-func (h *Host) OnDemand() bool { return h.probes == nil && !h.eager }
+func (h *Host) OnDemand() bool { return !h.hasFlow() && !h.eager }
 
 // Differs reports whether any task that was probed on the host has work to do.
 func (h *Host) Differs() bool {

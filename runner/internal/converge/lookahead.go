@@ -4,78 +4,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A flow decides each step only when it is due. To save round trips, it is asked which
 // steps it expects, and their probes are sent early. An observation is then found by the
 // text of its probe, so a wrong guess costs time and nothing else. Changes are never guessed:
 // see flowchain.go.
-
-// probeKey finds the items that hold the observations of a probe. A state has one. A value has a
-// queue with one for each step that is expected, so that they still share a round trip.
-type probeKey struct {
-	user  string
-	login program.Login
-	probe sh.Script
-	value bool
-}
-
-func (it *item) probeKey() probeKey {
-	if it.key == nil {
-		it.key = &probeKey{user: it.step.User, probe: it.task.Probe(), value: it.step.Probing.Value}
-		if login := it.step.Login; login != nil {
-			it.key.login = *login
-		}
-	}
-	return *it.key
-}
-
-// holder returns the listed item that has the same probe, or nil. Index is its place in the queue.
-func (h *Host) holder(it *item, index int) *item {
-	if ids := h.probes[it.probeKey()]; index < len(ids) {
-		return h.items[ids[index]]
-	}
-	return nil
-}
-
-// hold lists the item. It takes the place and the observation of one with the same probe.
-func (h *Host) hold(it *item) {
-	if old := h.holder(it, 0); old != nil {
-		it.id = old.id
-		it.seen = old.seen
-		it.seenAt = old.seenAt
-		h.items[old.id] = it
-		it.resume(old)
-		return
-	}
-	h.enqueue(it)
-}
-
-// enqueueAhead lists an item that only the lookahead has reached. It just holds an observation, so it
-// counts as reported.
-func (h *Host) enqueueAhead(it *item) {
-	h.events.Mask.AddTask(it.task)
-	it.reported = true
-	h.enqueue(it)
-}
-
-func (h *Host) enqueue(it *item) {
-	h.list(it)
-	h.probes[it.probeKey()] = append(h.probes[it.probeKey()], it.id)
-}
-
-// invalidateValue moves a held value to the end of its queue. The same probe may be held as a state too,
-// as that of facts is, which must not give a later step an earlier answer.
-func (h *Host) invalidateValue(it *item) {
-	key := it.probeKey()
-	h.seen.outdate(it)
-	h.probes[key] = append(h.probes[key][1:], it.id)
-	key.value = false
-	for _, id := range h.probes[key] {
-		h.seen.outdate(h.items[id])
-	}
-}
 
 // prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
 // the lookahead to use, and a function to call once the step is done.
@@ -88,7 +22,7 @@ func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookah
 	case how.Awaits:
 		return nil, d.Expire
 	case how.Value && local:
-		return ahead, func() { d.host.invalidateValue(it) }
+		return ahead, func() { d.host.probes.invalidateValue(it) }
 	}
 	return ahead, func() {}
 }
@@ -112,7 +46,7 @@ func (w *window) next() int {
 // observe makes sure that the item has a valid observation.
 func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	h := d.host
-	if err := d.prime(it); err != nil {
+	if err := h.prime(d.ctx, it); err != nil {
 		return err
 	}
 	h.seen.settleTimeout(it, true)
@@ -148,7 +82,7 @@ func (d *driver) reportIfSimilarInSync(it *item) bool {
 	if d.Check() && (h.pending || !h.forecast().Empty()) { // a planned change may alter it
 		return false
 	}
-	similar := h.holder(d.flow.child(standIn(it.step)), 0)
+	similar := h.probes.holder(d.flow.child(standIn(it.step)), 0)
 	if similar == nil || !h.seen.valid(similar) || similar.seen.Err != nil {
 		return false
 	}

@@ -22,7 +22,7 @@ import (
 type machines struct {
 	mu     sync.Mutex
 	byName map[string]*forecast.Machine
-	dirty  []*Host // that have recorded a change since the last commit
+	dirty  []*hostForecasts // of the hosts that have recorded a change since the last commit
 
 	// As of the last commit:
 	last    change // the last planned change
@@ -43,16 +43,19 @@ func (c change) String() string {
 	return c.title + " on " + c.host
 }
 
-// hostForecasts is a host's part of the forecasts.
+// hostForecasts is a host's part of the forecasts. Other hosts see it only after [machines.commit].
 type hostForecasts struct {
+	host   string
+	shared *machines
+
 	byMachine map[string]*forecast.Forecast
 	disks     map[diskKey]*forecast.Disk
-	remote    string // its machine, unless it connects locally
-	last      string // the title of its last planned change
+	remote    string // the host's machine, unless it connects locally
+	last      string // the title of the host's last planned change
 	lists     oldLists
-	wide      wideChanges
-	unshared  wideChanges // since the last commit
-	dirty     bool
+	wide      wideChanges // all of this host
+	unshared  wideChanges // the host's wide changes since the last commit
+	dirty     bool        // the host has something to commit
 }
 
 type diskKey struct {
@@ -82,60 +85,60 @@ func (h *Host) machine() string {
 	return h.forecasts.remote
 }
 
-// forecastOf returns what the host expects of a machine.
-func (h *Host) forecastOf(machine string) *forecast.Forecast {
-	f := h.forecasts.byMachine[machine]
-	if f == nil {
-		all := &h.fleet.machines
+// of returns what the host expects of a machine.
+func (f *hostForecasts) of(machine string) *forecast.Forecast {
+	fc := f.byMachine[machine]
+	if fc == nil {
+		all := f.shared
 		all.mu.Lock()
 		defer all.mu.Unlock()
 		if all.byName[machine] == nil {
 			set(&all.byName, machine, &forecast.Machine{})
 		}
-		f = forecast.New(all.byName[machine])
-		set(&h.forecasts.byMachine, machine, f)
+		fc = forecast.New(all.byName[machine])
+		set(&f.byMachine, machine, fc)
 	}
-	return f
+	return fc
 }
 
-func (h *Host) forecast() *forecast.Forecast { return h.forecastOf(h.machine()) }
+func (h *Host) forecast() *forecast.Forecast { return h.forecasts.of(h.machine()) }
 
 // forecast returns that of the machine that the item runs on. For a delegated task it is the owner's,
 // so that it does not depend on the order in which hosts reach the delegate.
-func (it *item) forecast() *forecast.Forecast { return it.owner.forecastOf(it.host.machine()) }
+func (it *item) forecast() *forecast.Forecast { return it.owner.forecasts.of(it.host.machine()) }
 
 // noteChange says that the host has added the change of a task to a forecast.
-func (h *Host) noteChange(title string) {
-	h.forecasts.last = title
-	h.markDirty()
+func (f *hostForecasts) noteChange(title string) {
+	f.last = title
+	f.markDirty()
 }
 
 // markDirty says that the host has something to commit.
-func (h *Host) markDirty() {
-	if h.forecasts.dirty {
+func (f *hostForecasts) markDirty() {
+	if f.dirty {
 		return
 	}
-	all := &h.fleet.machines
+	all := f.shared
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	h.forecasts.dirty = true
-	all.dirty = append(all.dirty, h)
+	f.dirty = true
+	all.dirty = append(all.dirty, f)
 }
 
 // commit lets the hosts see each other's planned changes. None may be at work.
 func (m *machines) commit() {
-	slices.SortFunc(m.dirty, func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
-	for _, h := range m.dirty {
-		if h.forecasts.last != "" {
-			m.last = change{title: h.forecasts.last, host: h.Name}
+	slices.SortFunc(m.dirty, func(a, b *hostForecasts) int { return cmp.Compare(a.host, b.host) })
+	for _, f := range m.dirty {
+		if f.last != "" {
+			m.last = change{title: f.last, host: f.host}
 			m.fresh = true
 		}
-		m.wide.add(h.forecasts.unshared)
-		m.ofRound.add(h.forecasts.unshared)
-		h.forecasts.unshared = wideChanges{}
-		h.forecasts.dirty = false
-		for _, f := range h.forecasts.byMachine {
-			f.Commit()
+		m.wide.add(f.unshared)
+		m.ofRound.add(f.unshared)
+		f.unshared = wideChanges{}
+		f.dirty = false
+		for _, fc := range f.byMachine {
+			fc.Commit()
 		}
 	}
 	m.dirty = nil
@@ -246,11 +249,11 @@ func (it *item) online(ctx context.Context, work func()) (err error) {
 }
 
 // viewOf returns the forecast of a machine that the host has no shell on.
-func (h *Host) viewOf(other inventory.Host, title string) *forecast.View {
+func (f *hostForecasts) viewOf(other inventory.Host, title string) *forecast.View {
 	machine := machineOf(other)
 	disk := &forecast.Disk{}
 	if machine == controlNode {
 		disk = forecast.ControlNode()
 	}
-	return h.forecastOf(machine).For(title, disk)
+	return f.of(machine).For(title, disk)
 }

@@ -64,8 +64,8 @@ func (h *Host) noteDelegatedWork() {
 
 // status returns the host's state for the other workers. It is what this one goes by, too.
 func (h *Host) status(delegate bool) journal.Status {
-	h.delegation.Lock()
-	defer h.delegation.Unlock()
+	h.delegations.mu.Lock()
+	defer h.delegations.mu.Unlock()
 	log := h.fleet.peers.Log
 	o := &h.Outcome
 	all := func(errs []error) (packed []*fault.Portable) {
@@ -171,7 +171,8 @@ func (k *member) follow(s *journal.Status) error {
 			continue
 		}
 		it := namesakes[m.Nth]
-		d := &driver{ctx: h.fleet.peers.Context, host: h, flow: it}
+		ctx := h.fleet.peers.Context
+		d := &driver{ctx: ctx, host: h, flow: it, store: markerStore{ctx: ctx, host: h}}
 		if err := fault.Protect(func() error { return it.step.Flow.Sharing.Receive(d, m.Data) }); err != nil {
 			return err
 		}

@@ -7,86 +7,28 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // Calls and the other tasks of a recipe notify the same handlers. So that a call need not ask the
-// host which are pending, [Host.pendingIn] follows the tasks too.
+// host which are pending, [pendingHandlers] follows the tasks too.
 
 // trackMarkers accounts for what a result means for the markers on the host.
 func (it *item) trackMarkers(r report.Result) {
 	h := it.owner
 	switch m := it.marker(); {
-	case h.probes == nil || h.fleet.cfg.Check:
+	case !h.hasFlow() || h.fleet.cfg.Check:
 	case m != nil && (r == report.Changed || r == report.OK):
-		h.forgetMarker(*m)
+		h.handlers.remove(h.inventory, *m)
 		if r == report.Changed {
-			set(&h.cleared, m.File(), true)
+			set(&h.handlers.cleared, m.File(), true)
 		}
 	case it.held != nil: // the flow keeps track of its own
 	case r == report.Failed || r == report.Rescued:
-		h.noteUncertain(it.notify)
+		h.handlers.noteUncertain(it.notify)
 	case r == report.Changed && it.result.Changed: // work that does not count leaves none
-		h.notePending(h.inventory, it.notify)
+		h.handlers.add(h.inventory, it.notify...)
 	}
-}
-
-// forgetMarker notes that the current account does not have a marker.
-func (h *Host) forgetMarker(m program.Marker) {
-	if in := h.pendingIn[m.File()]; len(in) > 0 {
-		h.pendingIn[m.File()] = slices.DeleteFunc(in, func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
-	}
-}
-
-// noteUncertain notes that a failed change may or may not have left markers.
-func (h *Host) noteUncertain(markers []program.Marker) {
-	for _, m := range markers {
-		set(&h.uncertain, m.File(), true)
-	}
-}
-
-// learnMarkers sees to it that [driver.pendingInStartAccount] is right for some markers.
-func (d *driver) learnMarkers(markers []program.Marker) error {
-	h := d.host
-	if len(markers) == 0 {
-		return nil
-	}
-	return h.conn.retry(d.ctx, func() error {
-		uncertain := slices.ContainsFunc(markers, func(m program.Marker) bool { return h.uncertain[m.File()] })
-		if hasAccount(h.listed, d.startAccount) && !uncertain {
-			return nil
-		}
-		h.redirect(d.startAccount)
-		if err := d.prime(); err != nil || !uncertain {
-			return err
-		}
-		results, err := h.run(d.ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
-		if err != nil {
-			return err
-		} else if results[0].Err != nil {
-			return results[0].Err
-		}
-		files := parseLeftover(results[0].Stdout).files
-		for file := range h.uncertain {
-			m, _ := program.MarkerOf(file)
-			if !slices.Contains(files, file) {
-				h.forgetMarker(m)
-				continue
-			}
-			h.notePending(h.inventory, []program.Marker{m})
-			if _, old := h.unclaimed[file]; !old {
-				set(&h.notified, file, true)
-			}
-		}
-		clear(h.uncertain)
-		return nil
-	})
-}
-
-func (d *driver) pendingInStartAccount(m program.Marker) bool {
-	return hasAccount(d.host.pendingIn[m.File()], d.startAccount)
 }
 
 // notices returns [program.Surroundings.Notices]. A replay gets them from the journal.
@@ -101,7 +43,7 @@ func (d *driver) notices(own program.Driver) (all []program.Notice, failed error
 		for i, hd := range handlers {
 			markers[i] = hd.Marker
 		}
-		failed = d.learnMarkers(markers)
+		failed = d.store.learnMarkers(markers)
 		if failed != nil {
 			return nil
 		}
@@ -123,12 +65,12 @@ func (d *driver) notices(own program.Driver) (all []program.Notice, failed error
 func (d *driver) notice(m program.Marker) (n program.Notice) {
 	h := d.host
 	pending, foreseen := h.markers.pending[m.Name]
-	if !foreseen && d.pendingInStartAccount(m) {
-		pending = h.notified[m.File()]
-		n.Earlier = !h.notified[m.File()]
+	if !foreseen && d.store.pendingInStartAccount(m) {
+		pending = h.handlers.notified[m.File()]
+		n.Earlier = !h.handlers.notified[m.File()]
 	}
 	// A lost worker may have removed the record before the journal had the handler's result.
-	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.notified[m.File()] {
+	if _, inYAML := m.Action.(program.Interpreted); inYAML && !foreseen && h.recovered() && h.handlers.notified[m.File()] {
 		pending = true
 	}
 	if why := h.markers.maybe[m.Name]; why != nil {
@@ -146,7 +88,7 @@ func (d *driver) adopt(before, after []program.Notice) {
 		if n == before[i] {
 			continue
 		}
-		set(&h.notified, m.File(), n.Now)
+		h.handlers.setNotified(m, n.Now)
 		if !d.Check() {
 			continue
 		}
@@ -192,7 +134,8 @@ func (d *driver) dropCopies() error {
 	}
 	var done []program.Marker
 	for _, hd := range d.flow.call().Handlers {
-		if d.host.cleared[hd.File()] && len(d.host.pendingIn[hd.File()]) > 0 && !d.pendingInStartAccount(hd.Marker) {
+		onlyElsewhere := len(d.host.handlers.accounts[hd.File()]) > 0 && !d.store.pendingInStartAccount(hd.Marker)
+		if d.host.handlers.cleared[hd.File()] && onlyElsewhere {
 			done = append(done, hd.Marker)
 		}
 	}

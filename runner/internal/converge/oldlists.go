@@ -31,11 +31,11 @@ func onlyRefreshes(c tasks.Change) bool {
 	return c.Found == pkglists.Old || c.Found == pkglists.Unknown
 }
 
-// restsOnOldLists reports whether the task has found no upgrade in lists that a run would have refreshed.
-func (p plan) restsOnOldLists() bool {
+// mayHideUpgrades reports whether the task has found no upgrade in lists that a run would have refreshed.
+func (l *oldLists) mayHideUpgrades(p plan) bool {
 	it := p.item
 	h := p.item.host
-	wouldRefresh := h.forecasts.lists.refresh != "" || p.change.Found == pkglists.Old
+	wouldRefresh := l.refresh != "" || p.change.Found == pkglists.Old
 	foundNothing := p.inSync() && !p.skipped && p.change.Found != pkglists.Unknown
 	if !h.fleet.cfg.DriftOnly || !wouldRefresh || !foundNothing || !it.local() {
 		return false
@@ -44,26 +44,25 @@ func (p plan) restsOnOldLists() bool {
 	return has(reads, effect.PackageLists) && has(reads, effect.Package)
 }
 
-// readNewLists prepares for [plan.byNewLists].
-func (it *item) readNewLists(ctx context.Context) error {
-	lists := &it.host.forecasts.lists
-	if _, asked := lists.outputs[it.probeKey()]; asked {
+// readNewLists prepares for [oldLists.byNewLists].
+func (l *oldLists) readNewLists(ctx context.Context, it *item) error {
+	if _, asked := l.outputs[it.probeKey()]; asked {
 		return nil
 	}
 	return it.online(ctx, func() {
 		exports := sh.Script(effect.PrefixOf(it.effects(it.seen.Stdout)))
 		output, ok := it.disk().Run(pkglists.WithNew(exports, it.task.Probe()))
-		set(&lists.outputs, it.probeKey(), outputWithNewLists{output, ok && it.planFrom(output).err == nil})
+		set(&l.outputs, it.probeKey(), outputWithNewLists{output, ok && it.planFrom(output).err == nil})
 	})
 }
 
 // byNewLists returns the plan for the upgrades that only new lists offer, if there are any.
-func (p plan) byNewLists() plan {
+func (l *oldLists) byNewLists(p plan) plan {
 	it := p.item
-	if !p.restsOnOldLists() || !it.host.forecasts.lists.outputs[it.probeKey()].known {
+	if !l.mayHideUpgrades(p) || !l.outputs[it.probeKey()].known {
 		return p
 	}
-	again := it.planFrom(it.host.forecasts.lists.outputs[it.probeKey()].output)
+	again := it.planFrom(l.outputs[it.probeKey()].output)
 	if again.inSync() {
 		return p
 	}
@@ -75,22 +74,21 @@ func (p plan) byNewLists() plan {
 	return again
 }
 
-// noteOldLists is for a task that a check reports as ok.
-func (p *plan) noteOldLists() {
+// noteInSync is for a task that a check reports as ok.
+func (l *oldLists) noteInSync(p *plan) {
 	it := p.item
-	lists := &p.item.host.forecasts.lists
-	if p.restsOnOldLists() && !lists.outputs[it.probeKey()].known {
+	if l.mayHideUpgrades(*p) && !l.outputs[it.probeKey()].known {
 		p.change.Found = pkglists.Unknown
 	}
 	if onlyRefreshes(p.change) {
-		lists.refresh = it.step.Mention()
+		l.refresh = it.step.Mention()
 	}
 }
 
 // waitForNewLists makes a failed task wait if it reads package lists that a run would have refreshed
 // by then. The forecast lacks that refresh.
-func (p plan) waitForNewLists() plan {
-	cause := p.item.host.forecasts.lists.refresh
+func (l *oldLists) waitForNewLists(p plan) plan {
+	cause := l.refresh
 	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
 		p.err = waitError{overlaps, cause, p.err}
 		p.predicted = false

@@ -22,7 +22,7 @@ func (d *driver) reuseOutdated(it *item) bool {
 	if !it.probed() || h.seen.valid(it) || !hasPlainProbe(it.step) {
 		return false
 	}
-	if it.started != nil || !d.mayReuseOutdated() || d.lacksInStartAccount(it.notify) {
+	if it.started != nil || !d.mayReuseOutdated() || d.store.lacksInStartAccount(it.notify) {
 		return false
 	}
 	p := it.plan()
@@ -79,10 +79,10 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 		return program.Outcome{}, program.ErrEnough
 	}
 	it := next.flow.child(s)
-	holder := h.holder(it, 0)
+	holder := h.probes.holder(it, 0)
 	if holder == nil {
 		holder = it
-		h.enqueueAhead(it)
+		h.probes.enqueueAhead(it)
 	}
 	it.seen = holder.seen
 	if it.seen != nil {

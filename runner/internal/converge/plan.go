@@ -38,7 +38,9 @@ func (it *item) plan() plan {
 	case it.delegation != nil:
 		return it.delegation.plan
 	}
-	return it.planTask().byNewLists().predict().waitForNewLists()
+	lists := &it.host.forecasts.lists
+	p := lists.byNewLists(it.planTask())
+	return lists.waitForNewLists(p.predict())
 }
 
 // planTask plans a local task, whatever its condition and the forecast.

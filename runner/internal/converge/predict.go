@@ -34,11 +34,12 @@ const (
 
 // planOnline returns the item's plan in check mode, and reads what the forecast needs for that.
 func (it *item) planOnline(ctx context.Context) (p plan, err error) {
+	lists := &it.host.forecasts.lists
 	p, err = it.planWithForecast(ctx)
-	if err != nil || !p.restsOnOldLists() {
+	if err != nil || !lists.mayHideUpgrades(p) {
 		return p, err
 	}
-	if err := it.readNewLists(ctx); err != nil {
+	if err := lists.readNewLists(ctx, it); err != nil {
 		return p, err
 	}
 	return it.planWithForecast(ctx)
@@ -173,7 +174,7 @@ func (p plan) whyTentative(e effect.Effects) error {
 	case cause != "":
 		return waitError{why: mayOverlap, step: cause}
 	case h.pending && has(e.Reads, effect.Undeclared):
-		return waitError{why: mayOverlap, step: it.owner.lastChange()}
+		return waitError{why: mayOverlap, step: it.owner.forecasts.lastChange()}
 	}
 	return nil
 }
@@ -199,7 +200,7 @@ func (p plan) waitIfFixable() plan {
 		return p
 	}
 	if !p.predicted && (h.pending || !it.forecast().Empty()) { // a model's task fails only over what it reads
-		cause = it.owner.lastChange()
+		cause = it.owner.forecasts.lastChange()
 	}
 	cause = cmp.Or(cause, it.uncertainty(p.from))
 	if cause != "" {
@@ -214,8 +215,8 @@ func (p plan) waiting() bool {
 }
 
 // lastChange names the planned task that is most likely to matter to the host.
-func (h *Host) lastChange() string {
-	return cmp.Or(h.forecasts.last, h.fleet.machines.last.String(), "another host")
+func (f *hostForecasts) lastChange() string {
+	return cmp.Or(f.last, f.shared.last.String(), "another host")
 }
 
 // harmless reports whether the plan's work does not count as a change of the host.
@@ -264,7 +265,7 @@ func (it *item) declareEffects(certain bool) {
 	view := it.view()
 	machine := it.host.machine()
 	if on := it.step.On; on != nil && it.owner == it.host {
-		view = it.host.viewOf(*on, it.step.Mention())
+		view = it.host.forecasts.viewOf(*on, it.step.Mention())
 		machine = machineOf(*on)
 	}
 	it.addToForecast(view, machine, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
@@ -287,9 +288,9 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		s = view.Record(c)
 	}
 	it.exact = s.Exact
-	it.owner.noteReach(it.step.Mention(), machine, s)
+	it.owner.forecasts.noteReach(it.step.Mention(), machine, s)
 	if len(c.Effects.Alters) > 0 {
-		it.owner.noteChange(it.step.Mention())
+		it.owner.forecasts.noteChange(it.step.Mention())
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
 		it.makesPending = true

@@ -26,7 +26,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	now := h.seen.now()
 	first := h.seen.prime()
 	due := h.unobserved(wanted, later, first && !h.fleet.cfg.NoLookahead)
-	if len(due) == 0 && !(first && h.probes != nil) { // a flow needs to know the pending handlers
+	if len(due) == 0 && !(first && h.hasFlow()) { // a flow needs to know the pending handlers
 		return false, nil
 	}
 	var b session.Batch
@@ -41,7 +41,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	var checked []*item
 	if first {
 		b.Scripts, checked = handlerScripts(h)
-		b.Watch = h.probes != nil
+		b.Watch = h.hasFlow()
 	}
 	h.events.Progress(stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "") // the host may have to wait for others now
@@ -53,13 +53,16 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 		case r.TimedOut():
 			timeout = r.Err
 		case r.ID == 0:
-			h.noteLeftover(parseLeftover(r.Stdout))
+			h.handlers.addLeftover(h.inventory, parseLeftover(r.Stdout))
+			if h.hasFlow() {
+				h.handlers.noteListed(h.inventory)
+			}
 		case r.Err != nil:
 			checked[r.ID-1].unsupported = &tasks.FinalError{Err: errors.New(fault.Reason(r.Stderr))}
 		}
 	})
 	if first && err == nil {
-		h.leftover.dir.boot = h.session.Status().BootID
+		h.handlers.leftover.dir.boot = h.session.Status().BootID
 	}
 	return true, cmp.Or(timeout, err)
 }

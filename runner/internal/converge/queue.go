@@ -97,24 +97,26 @@ func enqueueAll(waiting []*member) (due []*member) {
 	}
 	for _, k := range due {
 		entry := k.paused.entry
-		entry.delegate.shells.join(entry, owners[entry.delegate])
+		entry.delegate.delegations.shells.join(entry, owners[entry.delegate])
 	}
 	return due
 }
 
 // queues reports whether a delegated step of the host's flow goes through a queue. Otherwise it runs
 // while all other hosts are paused.
-func (h *Host) queues(s *program.Step) bool {
-	return s.Exclusive && s.Ordering().Position != nil && h.member.concurrent
+func (k *member) queues(s *program.Step) bool {
+	return s.Exclusive && s.Ordering().Position != nil && k.concurrent
 }
 
 // pausesFor reports whether the host waits for all others before and after a delegated step.
-func (h *Host) pausesFor(s *program.Step) bool {
-	return s.Exclusive && !(h.queues(s) && s.Ordering().Free)
+func (k *member) pausesFor(s *program.Step) bool {
+	return s.Exclusive && !(k.queues(s) && s.Ordering().Free)
 }
 
 // takesLock reports whether the ticket's shell has to take the lock by itself. A further lane copies that.
-func (entry *queueEntry) takesLock() bool { return entry.first || !entry.shell.isExtraShell }
+func (entry *queueEntry) takesLock() bool {
+	return entry.first || !entry.shell.delegations.isExtraShell
+}
 
 // account returns how the step's shell connects.
 func (entry *queueEntry) account() inventory.Host { return *entry.step.On }

@@ -29,7 +29,7 @@ func (del *delegation) work(d *Host) (observe, converge func(context.Context, []
 			return err
 		}
 		if entry.takesLock() {
-			entry.delegate.shells.shareLogin(entry)
+			entry.delegate.delegations.shells.shareLogin(entry)
 		}
 		observed = true
 		return observeDelegated(ctx, items)

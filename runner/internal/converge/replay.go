@@ -107,8 +107,8 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 		c.End = o.End
 		return err
 	})
-	if r.host.pausesFor(s) { // only now, or the result would be lost if the worker stops while others delegate
-		_ = r.host.pause(pause{why: delegated}) // only barriers fail
+	if r.host.member.pausesFor(s) { // only now, or the result would be lost if the worker stops while others delegate
+		_ = r.host.member.pause(pause{why: delegated}) // only barriers fail
 	}
 	if !replayed {
 		return o, err

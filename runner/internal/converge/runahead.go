@@ -86,7 +86,7 @@ func (d *driver) shouldReserve(p plan) bool {
 func (d *driver) planEdit(s *program.Step) plan {
 	it := d.flow.child(s)
 	p := plan{item: it, err: errNotObserved}
-	if holder := d.host.holder(it, 0); s.Ordering().Edit != nil && holder != nil && holder.seen != nil {
+	if holder := d.host.probes.holder(it, 0); s.Ordering().Edit != nil && holder != nil && holder.seen != nil {
 		it.seen = holder.seen
 		p = it.planTask()
 	}
@@ -128,7 +128,7 @@ func (b *reservationBuilder) add(p plan) bool {
 
 // awaitGrant returns once an offer has its horizon.
 func (d *driver) awaitGrant(r *reservation) {
-	_ = d.host.pause(pause{why: inStep, position: r.from, reservation: r}) // only barriers fail
+	_ = d.host.member.pause(pause{why: inStep, position: r.from, reservation: r}) // only barriers fail
 	d.granted = r
 	for _, c := range r.edits {
 		if slices.Compare(c.position, r.limit) <= 0 {

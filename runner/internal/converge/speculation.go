@@ -85,14 +85,14 @@ func (s *speculation) step(step *program.Step, how program.Confidence) (program.
 		index = s.queued[it.probeKey()]
 		s.queued[it.probeKey()]++
 	}
-	holder := h.holder(it, index)
+	holder := h.probes.holder(it, index)
 	probedBefore := holder != nil && holder.seen != nil && !s.listed[holder.id]
 	if probedBefore && s.pastWrite {
 		return program.Outcome{}, program.ErrEnough
 	}
 	if holder == nil {
 		holder = it
-		h.enqueueAhead(it)
+		h.probes.enqueueAhead(it)
 	}
 	usableForLaterChain := probedBefore && s.pastChange
 	if !usableForLaterChain && !holder.lazy {

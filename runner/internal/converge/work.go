@@ -13,7 +13,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 	defer h.restoreAccount()
 	for len(items) > 0 && !h.Failed() && ctx.Err() == nil {
 		var last *remainingWork
-		if h.probes != nil {
+		if h.hasFlow() {
 			w := h.remaining(items)
 			if h.inOtherAccount() && !w.next.choosesAccount() { // that drops the observations
 				h.restoreAccount()
@@ -87,7 +87,7 @@ func (h *Host) advance(ctx context.Context, w *remainingWork, all []*item) error
 	case program.After:
 		return it.settleBranch()
 	case program.Barrier:
-		return h.waitAtBarrier(it, all)
+		return h.member.waitAtBarrier(it, all)
 	}
 	if it.local() {
 		if probed, err := h.observeAhead(ctx, w.chain, w.beyond); err != nil || probed && w.open != nil {

@@ -1,0 +1,153 @@
+package converge
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// markerStore writes, lists and removes the markers of one flow, in all the accounts that need them.
+type markerStore struct {
+	ctx          context.Context
+	host         *Host
+	startAccount inventory.Host // the account that the flow starts in
+}
+
+// writeRecords writes records in the current account and in the one that the flow started in, and
+// updates their copies in any others.
+func (s *markerStore) writeRecords(records []program.Record) error {
+	h := s.host
+	script := session.Script{Body: ":"}
+	for _, r := range records {
+		m := r.Marker()
+		written := h.handlers.toWrite([]program.Marker{m})
+		script.Notify = append(script.Notify, written...)
+		for _, in := range h.handlers.otherAccounts(h.inventory, m) {
+			s.runAs(in, session.Script{Body: ":", Notify: written}, "update the record of handler "+r.Name)
+		}
+	}
+	if err := s.recordInStartAccount(script.Notify); err != nil {
+		return err
+	}
+	err := s.runHere(script)
+	if accountRefused(err) {
+		for _, r := range records {
+			h.handlers.remove(h.inventory, r.Marker())
+		}
+	}
+	return err
+}
+
+// removeRecords removes records from all accounts that have them.
+func (s *markerStore) removeRecords(records []program.Record) (err error) {
+	h := s.host
+	script := session.Script{Body: ":"}
+	for _, r := range records {
+		m := r.Marker()
+		gone := h.handlers.removed[m.File()] && !h.handlers.has(h.inventory, m)
+		if !gone {
+			script.Body = sh.Lines(script.Body, m.Remove())
+			script.Removes = append(script.Removes, m.Name)
+		}
+		delete(h.handlers.removed, m.File())
+		h.handlers.claim(m.File()) // a new shell may have found it
+		for _, in := range h.handlers.otherAccounts(h.inventory, m) {
+			s.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+r.Name)
+		}
+	}
+	if len(script.Removes) > 0 {
+		err = s.runHere(script)
+	}
+	if !accountRefused(err) {
+		for _, r := range records {
+			h.handlers.removeEverywhere(r.Marker())
+		}
+	}
+	return err
+}
+
+// runHere runs a script that writes or removes records in the current account.
+func (s *markerStore) runHere(script session.Script) error {
+	h := s.host
+	script.Purpose = session.Notification
+	script.Timeout = h.fleet.cfg.TaskTimeout
+	return h.conn.retry(s.ctx, func() error {
+		results, err := h.run(s.ctx, script)
+		if err != nil {
+			return err
+		}
+		return results[0].Err
+	})
+}
+
+// runAs only warns of an error: the current account has its own record, and the other one may
+// be gone.
+func (s *markerStore) runAs(in inventory.Host, script session.Script, purpose string) {
+	h := s.host
+	script.Purpose = session.Notification
+	script.Timeout = h.fleet.cfg.TaskTimeout
+	if err := h.session.RunAs(s.ctx, in, script); err != nil && s.ctx.Err() == nil {
+		h.events.Warn(warning.UnreachableAccount.Labelf("%s: cannot %s in another account: %v", h.Name, purpose, fault.WithoutHost(err)))
+	}
+}
+
+// recordInStartAccount goes with recording markers in the current account.
+func (s *markerStore) recordInStartAccount(markers []program.Marker) error {
+	h := s.host
+	h.handlers.add(h.inventory, markers...)
+	if len(markers) == 0 {
+		return nil
+	}
+	if s.lacksInStartAccount(markers) {
+		missing := h.handlers.add(s.startAccount, markers...)
+		s.runAs(s.startAccount, session.Script{Body: ":", Notify: h.handlers.toWrite(missing)}, "record a pending handler")
+	}
+	return s.ctx.Err()
+}
+
+// lacksInStartAccount reports whether one of the markers has yet to be recorded in another account than the current one.
+func (s *markerStore) lacksInStartAccount(markers []program.Marker) bool {
+	h := s.host
+	start := s.startAccount
+	if len(markers) == 0 || sameAccount(start, h.inventory) {
+		return false
+	}
+	reachable := !h.refuses(start) && session.SameLogin(start.Connection, h.inventory.Connection)
+	return reachable && slices.ContainsFunc(markers, func(m program.Marker) bool { return !s.pendingInStartAccount(m) })
+}
+
+func (s *markerStore) pendingInStartAccount(m program.Marker) bool {
+	return s.host.handlers.has(s.startAccount, m)
+}
+
+// learnMarkers sees to it that [markerStore.pendingInStartAccount] is right for some markers.
+func (s *markerStore) learnMarkers(markers []program.Marker) error {
+	h := s.host
+	if len(markers) == 0 {
+		return nil
+	}
+	return h.conn.retry(s.ctx, func() error {
+		uncertain := h.handlers.anyUncertain(markers)
+		if hasAccount(h.handlers.listed, s.startAccount) && !uncertain {
+			return nil
+		}
+		h.redirect(s.startAccount)
+		if err := h.prime(s.ctx); err != nil || !uncertain {
+			return err
+		}
+		results, err := h.run(s.ctx, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
+		if err != nil {
+			return err
+		} else if results[0].Err != nil {
+			return results[0].Err
+		}
+		h.handlers.resolveUncertain(h.inventory, parseLeftover(results[0].Stdout).files)
+		return nil
+	})
+}
