@@ -171,7 +171,7 @@ func TestTurnOnALoadBalancer(t *testing.T) {
 
 // A host that was drained through a delegate and then lost is undrained by the next run, even if it
 // has no other work.
-func TestDrainedElsewhereIsOwedHere(t *testing.T) {
+func TestDelegatedDrainIsUndoneByTheNextRun(t *testing.T) {
 	t.Parallel()
 	l := newBalanced(t)
 	st := func(do sh.Script) *recipes.Stage {

@@ -76,7 +76,7 @@ func TestFlushPaysTheDebtOfAnEarlierRunOnce(t *testing.T) {
 }
 
 // A stage may notify a handler that an earlier stage has run, also in a check.
-func TestDebtPaidInOneStageIsNotOwedInTheNext(t *testing.T) {
+func TestHandlerThatRanInOneStageIsNotPendingInTheNext(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	st := func(name, value string) *recipes.Stage {

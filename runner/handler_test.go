@@ -42,7 +42,7 @@ func TestHandlersRunOnceInDeclaredOrderAndAreNeverForgotten(t *testing.T) {
 	}
 }
 
-func TestDebtThatWasPaidByItselfIsOnlyForgotten(t *testing.T) {
+func TestHandlerThatIsNoLongerNeededIsOnlyCleared(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	started := l.path("a", "started")

@@ -143,7 +143,7 @@ type Driver interface {
 
 	// ClearFailures says whether the failures of a host no longer count once the stage is over, so
 	// that it takes part in the next one.
-	ClearFailures(host string, clear bool)
+	ClearFailures(host string, cleared bool)
 
 	// Claim returns the records that earlier runs have left and that belong to a handler, each only
 	// once. Until then, their notes survive a step that writes the same record. Mark writes
@@ -179,7 +179,7 @@ type Batch struct {
 	Failed []string // the hosts that have ended with a failure; it grows only while no host is at work
 }
 
-// Lookahead calls peek for the steps that probably follow the current one, which is either
+// Lookahead calls speculate for the steps that probably follow the current one, which is either
 // about to be probed or about to change the host.
 type Lookahead func(changing bool, speculate Speculate)
 

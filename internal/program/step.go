@@ -96,11 +96,13 @@ type Ordering struct {
 	Overlaps bool
 	Claims   []effect.Claim
 
-	// ReadOnlyCommand means that the step is a command without a probe that changes nothing, and whose result the flow
-	// reads. A [Speculate] may answer with an [Outcome.Speculated]. Relookahead is a lookahead that starts with the step
-	// itself; it is set if such a step is passed to [Driver.Do].
+	// ReadOnlyCommand means that the step is a command without a probe that changes nothing, and whose
+	// result the flow reads. The engine may speculate on that result; see [Outcome.Speculated].
 	ReadOnlyCommand bool
-	Relookahead     func(Speculate)
+
+	// Relookahead is a lookahead that starts with the step itself. It is set for a ReadOnlyCommand
+	// that is passed to [Driver.Do].
+	Relookahead func(Speculate)
 
 	// RemovesRecords are the records that the flow removes next if the step, which always runs, succeeds. The host
 	// may do that at once.

@@ -57,7 +57,7 @@ func TestNothingFollowsAnAuditThatFails(t *testing.T) {
 }
 
 // A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
-func TestAssumedRepliesChangeNoResult(t *testing.T) {
+func TestSpeculatedRepliesChangeNoResult(t *testing.T) {
 	parts := []string{
 		audit("LOG"), audit("LOG"), audit("LOG; cat {{ dir }}/flag"), audit("LOG; test -e {{ dir }}/flag"), audit("LOG; echo {{ round }}"),
 		audit("LOG; exit {{ round // 4 }}"), audit("LOG; echo 0; exit {{ 1 - round // 4 }}"),

@@ -117,7 +117,7 @@ func TestEditsInStepNeedNoProbeOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestHostsInStepScoutTheirNextTask(t *testing.T) {
+func TestHostsInStepProbeTheirNextTaskEarly(t *testing.T) {
 	l := newSeriesLab(t, "a", "b")
 	got := l.apply(l.play(`
 max_fail_percentage: 0
@@ -135,7 +135,7 @@ tasks:
 	}
 }
 
-func TestScoutedTaskSeesTheChangesOfAllHosts(t *testing.T) {
+func TestTaskProbedEarlySeesTheChangesOfAllHosts(t *testing.T) {
 	for name, keyword := range map[string]string{"own": "", "delegated": ", delegate_to: localhost"} {
 		t.Run(name, func(t *testing.T) {
 			l := newSeriesLab(t, "a", "b")

@@ -12,9 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A flow may work in several accounts of a host, and each has its own state directory. A pending
-// handler is recorded in the account that makes the change, and in the one that the flow starts
-// in, since the next run may never enter the other. It is removed from all.
+// A flow may work in several accounts of a host, and each has its own shell, lock and state directory:
+//
+//	- copy: {src: app.conf, dest: /etc/app.conf}   # as root
+//	  become: true
+//	- command: app reload                          # as the login user
+//
+// Invariant: an observation is only used in the account that made it, so a switch drops them all. A
+// recipe's own tasks always run in the recipe's account, whichever one a flow before them has left.
 
 // BeginStage has the hosts of a recipe's stage connect as it expects. No host may be at work.
 func (f *Fleet) BeginStage(hosts []*recipes.Host) {
@@ -73,8 +78,8 @@ func (h *Host) redirect(in inventory.Host) {
 	h.session.Redirect(in)
 }
 
-// switchWait is how long the host waits for the lock of its next account. Its holder may be waiting
-// for a lock of this run, so it is patient only in one direction: from the login user of a single host.
+// switchWait is how long the host waits for the lock of its next account. The holder of that may be waiting
+// for a lock of this run. So the full wait applies in only one direction: from the login user of a single host.
 func (h *Host) switchWait() time.Duration {
 	if h.fleet.size() > 1 || h.inventory.Connection.Become.Enabled {
 		return LockGrace

@@ -30,8 +30,7 @@ func (it *item) outcome() program.Result {
 	return it.result
 }
 
-// take says that the run has reached the branch, and that its expansion is that of the
-// real result.
+// take says that the run has reached the branch, and that its expansion is that of the real result.
 func (it *item) take() {
 	if e := it.expansion; !e.taken {
 		e.taken = true
@@ -88,7 +87,7 @@ func (it *item) settleBranch() error {
 	return nil
 }
 
-// declareBranchEffects adds the work that the usual results would lead to to the forecast.
+// declareBranchEffects declares the effects of all work that the branch has for a result that is changed, ok or failed.
 func (it *item) declareBranchEffects() {
 	for _, r := range []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}} {
 		var made program.Expansion

@@ -7,9 +7,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// A call is a flow that stands for one task of a recipe; see [program.Call]. Its steps record the
-// task's handlers before they change anything, but only its result tells whether that was a change:
-// a bridged module always runs scripts.
+// A call is a flow that stands for one task of a recipe, such as an Ansible module; see [program.Call].
+//
+// Its steps have to record the task's handlers before they change anything, but only the call's result
+// tells whether there was a change. For example, a bridged module always runs a script, and may then
+// answer "changed: false".
+//
+// Invariant: after a call has succeeded, its handlers are pending if it has changed something or they
+// were pending before, and otherwise not. After a failure, they stay pending.
 
 // call returns the item's call, or nil.
 func (it *item) call() *program.Call {
@@ -39,7 +44,7 @@ func (it *item) startsFlow() bool {
 // replays reports whether the journal has answers for the host's next flow.
 func (h *Host) replays() bool { return h.recovered() && len(h.mirror.past.Calls) > 0 }
 
-// run runs the flow or the call.
+// run runs the flow. For a call, it then makes the markers of its handlers agree with its result.
 func (d *driver) run() error {
 	it := d.flow
 	h := d.host

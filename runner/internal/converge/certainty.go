@@ -8,18 +8,23 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
 )
 
-// No forecast is complete, so a result counts as certain only if no earlier change can reach the task
-// in a way that the forecast does not model; see [effect.Reach]. Otherwise it is provisional, and an
-// error makes the task wait.
+// No forecast is complete, so a check has to say which of its results may be wrong:
+//
+//	- shell: /opt/install.sh                       # planned, and may alter anything
+//	- file: {path: /etc/app, state: directory}     # ok now, but only provisionally
+//
+// Invariant: a result is certain only if no earlier change can reach the task in a way that the forecast
+// does not model; see [effect.Reach]. Otherwise it is provisional, and an error makes the task wait.
+// Package checktest compares such checks with real runs.
 
-// wideChanges are the changes that concern more machines than their own. The zero value has none.
+// wideChanges are the planned changes that may matter beyond their own machine. The zero value has none.
 type wideChanges struct {
-	global   change      // the last one that may alter any machine
-	reliedOn change      // one that may falsify a result which the play has used
-	altered  lastChanges // the last ones of any sort
+	global   change      // the last change that may alter any machine, such as a script
+	reliedOn change      // a change that may falsify a result which the play has used
+	altered  lastChanges // the last changes of any sort
 }
 
-// add takes in later doubts.
+// add takes in later changes.
 func (d *wideChanges) add(later wideChanges) {
 	d.global = cmp.Or(later.global, d.global)
 	d.reliedOn = cmp.Or(later.reliedOn, d.reliedOn)
@@ -98,8 +103,8 @@ func (f *hostForecasts) uncertainty(fc *forecast.Forecast) string {
 	return cmp.Or(fc.LastSpill(), f.titleOf(f.wide.global, f.shared.wide.global), f.reliedOnChange())
 }
 
-// uncertainty returns the title of a change that may reach the task unforeseen, or "". Got is the
-// output of its probe.
+// uncertainty returns the title of a change that may affect the task in a way that the forecast does not
+// model, or "". Got is the output of its probe.
 func (it *item) uncertainty(got string) string {
 	h := it.owner
 	f := it.forecast()

@@ -11,21 +11,32 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
+// Changes share a round trip, although each was planned from a probe that the changes before it may have
+// outdated. So for each link of a chain, the host does this:
+//
+//	probe; stop unless the output is what the plan was made from   (the guard)
+//	run the change
+//	probe again                                                    (the verification)
+//
+// Invariant: a change only runs on the state that it was planned from, and is only reported as done once
+// a plan from the last probe is empty. For work that always runs, the exit status decides instead. See
+// TestChainsMeanTheSameAsOneByOne.
+
 // chain evaluates the results of a chain as they arrive. Indexes refer to plans.
 type chain struct {
 	host     *Host
-	plans    []plan // of the links
+	plans    []plan // one for each link
 	links    []session.Link
-	position map[int]int // by the ID of an item
+	position map[int]int // the index of each item, by its ID
 	then     bool        // the batch has probes that follow even a failure
 
 	next     int            // the first plan without a result
-	applied  session.Result // of the last apply script
+	applied  session.Result // the result of the last apply script
 	ended    bool           // further probes are new observations, not verifications
-	done     int            // how many plans were done by then
-	written  map[int]bool   // by a series
-	declined *item          // whose file a series could not rename
-	failure  *failedTry     // the first one
+	done     int            // how many plans were done when the chain ended
+	written  map[int]bool   // the plans whose files a series has written
+	declined *item          // the item whose file a series could not rename; may be nil
+	failure  *failedTry     // the first failure; may be nil
 }
 
 func (c *chain) handle(r session.Result) {

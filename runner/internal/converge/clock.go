@@ -7,7 +7,7 @@ import "time"
 type taskClock struct {
 	since   time.Time     // the last report, moved forward by each wait for other hosts
 	scripts time.Duration // [Host.scriptTime] at the last report
-	own     time.Duration // of the scripts of the steps since then
+	own     time.Duration // the time of the task's own scripts
 }
 
 // lap returns the time of the task that is being reported.

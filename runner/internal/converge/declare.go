@@ -7,8 +7,17 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
-// The calls by which a flow adds to the forecast, and asks it.
+// A check cannot plan a task that waits, but the tasks after it must not ignore it:
+//
+//	- copy: {src: a.conf, dest: /etc/a.conf}       # waits, since the command has not run
+//	  when: command_result.rc == 0
+//	- lineinfile: {path: /etc/a.conf, line: x}     # has to wait, too
+//
+// So the flow declares the effects of such a step, without probing it.
+//
+// Invariant: what a declared step may alter is unknown in the forecast from then on.
 
+// DeclareEffects implements [program.Driver].
 func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 	h := d.host
 	it := d.flow.child(s)

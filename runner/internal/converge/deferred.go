@@ -9,6 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
+// A deferred task is built from what other hosts print when the run reaches it. For example, a node joins a
+// cluster with the token that the first node prints.
+//
+// Invariant: the task is built only after the host's earlier work, and the secrets among the answers are masked
+// before anything is reported. In a check, it waits if a planned change may supply a missing answer.
+
 // resolveAll builds the tasks of consecutive deferred items. Unless it returns an
 // error, each of them is then resolved or reported.
 func resolveAll(ctx context.Context, h *Host, items []*item) error {

@@ -15,19 +15,28 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// delegation links a delegated task on its owner to the item that does the work on the
-// other host. The owner may touch that item only in [item.onDelegate].
+// A delegated task belongs to one host, its owner, but runs on another, the delegate:
+//
+//	- command: drain {{ inventory_hostname }}      # reported for web1, run on lb1
+//	  delegate_to: lb1
+//
+// So it has two items: one on the owner, and a remote one in the delegate's shell.
+//
+// Invariant: the owner touches the delegate only within [item.onDelegate]. The task's handlers are recorded
+// on the owner before the delegate changes. A task that fails there fails the owner, not the delegate.
+
+// delegation links a delegated task on its owner to the item that does the work on the delegate.
 type delegation struct {
 	item     *item // on the owner
-	remote   *item // of a task that is added during the run: nil until the first visit
+	remote   *item // on the delegate; for a task that is added during the run, nil until its first turn
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
 
-	entry *queueEntry // during a visit through the queue
+	// Of the current or last call of [item.onDelegate]:
+	entry *queueEntry // nil unless the step goes through the delegate's queue
+	began time.Time   // when the other hosts let it start
 
-	began time.Time // when the other hosts let the last visit start
-
-	whileDelegated func() (wait func()) // starts work on the owner for the time of a visit; may be nil
+	whileDelegated func() (wait func()) // starts work on the owner while the delegate is busy; may be nil
 }
 
 // delegations is a host's state as the delegate of other hosts. The zero value has had no work.
@@ -72,8 +81,8 @@ func (del *delegation) addRemote(d *Host) {
 	del.remote = remote
 }
 
-// onDelegate calls work while the other host, or a lane of it, does nothing else. Delegated work never
-// delegates, so holding that host's mutex cannot deadlock.
+// onDelegate waits for the item's turn, and calls work while the delegate, or an extra shell of it, does
+// nothing else. Delegated work never delegates, so holding the delegate's mutex cannot deadlock.
 func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) error {
 	h := it.host
 	del := it.delegation

@@ -10,38 +10,40 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// The steps in a delegate's queue use its shell one at a time. If that keeps them waiting, or the
-// delegate needs the shell itself, they get lanes: further shells, each with a [Host] of its own, so
-// that steps share no state.
+// The steps in a delegate's queue use its shell one at a time. That is too slow if ten hosts each delegate
+// "sleep 5", and impossible while the delegate needs its shell itself. Such steps get extra shells.
+//
+// Invariant: a shell serves one step at a time, and each extra shell has a [Host] of its own, so steps that
+// run together share no state. See TestDelegatedCommandsRunAtTheSameTime.
 
-// extraShellDelay is how long steps wait for one of them to finish before they open lanes. It is about
-// what a new shell costs, so quick commands need none.
+// extraShellDelay is how long steps wait for one of them to finish before they open extra shells. It is
+// about what a new shell costs, so quick commands need none.
 const extraShellDelay = 40 * time.Millisecond
 
-// delegateShells hands out the shells of a delegate. Lanes serve all batches of a play, and last until the
-// delegate is part of a job itself, or gives up its lock. The queue's mutex guards the pools, too.
+// delegateShells hands out the shells of a delegate. Extra shells serve all batches of a play, and last until
+// the delegate is part of a job itself, or gives up its lock. The queue's mutex guards all fields.
 type delegateShells struct {
 	queue
 	pools       []*shellPool
-	closedTrips int // round trips of the lanes that are closed
+	closedTrips int // the round trips of the extra shells that are closed
 
 	ownInUse  bool       // a step has the delegate's own shell
-	ownUsedBy *shellPool // most recently; its lanes may share the delegate's login
+	ownUsedBy *shellPool // the last pool to use the delegate's own shell, whose login its extra shells may share
 }
 
-// shellPool is the shells of one account.
+// shellPool is the shells of one account of a delegate.
 type shellPool struct {
-	sample *program.Step // the first that has used it
+	sample *program.Step // the first step that has used the pool, which stands for its account
 	idle   []*Host
-	users  int
+	users  int // how many steps have a shell
 
 	// These are reset whenever nobody uses the pool.
 	newShell func() *Host // nil until the first user's shell has responded
-	refused  bool         // a lane could not be opened, so no more are tried
+	refused  bool         // an extra shell could not be opened, so no more are tried
 	progress time.Time    // when a step last finished
 }
 
-// join adds a ticket to the end of the queue.
+// join adds an entry to the end of the queue. Busy says that the delegate needs its own shell meanwhile.
 func (l *delegateShells) join(entry *queueEntry, busy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -57,7 +59,7 @@ func (l *delegateShells) join(entry *queueEntry, busy bool) {
 	l.entries = append(l.entries, entry)
 }
 
-// take waits for the ticket's turn, and returns the delegate or one of its lanes.
+// take waits for the entry's turn, and returns the delegate or one of its extra shells.
 func (l *delegateShells) take(ctx context.Context, entry *queueEntry) *Host {
 	for {
 		h := l.next(entry)
@@ -69,7 +71,7 @@ func (l *delegateShells) take(ctx context.Context, entry *queueEntry) *Host {
 	}
 }
 
-// next assigns a shell to the ticket. A lane may not work.
+// next assigns a shell to the entry. An extra shell may turn out not to work.
 func (l *delegateShells) next(entry *queueEntry) *Host {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -88,15 +90,15 @@ func (l *delegateShells) next(entry *queueEntry) *Host {
 	return entry.shell
 }
 
-// isNext reports whether the ticket is the first of its pool that lacks nothing but a shell.
+// isNext reports whether the entry is the first of its pool that lacks nothing but a shell.
 func (l *delegateShells) isNext(entry *queueEntry) bool {
 	blocked := func(entry *queueEntry) bool { return slices.ContainsFunc(l.before(entry), entry.conflicts) }
 	goesFirst := func(other *queueEntry) bool { return other.pool == entry.pool && other.shell == nil && !blocked(other) }
 	return !blocked(entry) && !slices.ContainsFunc(l.before(entry), goesFirst)
 }
 
-// choose returns nil if the ticket has to wait. All but the first user of a pool wait until that one's
-// shell has responded, so a host that is down, locked or refuses the login is not tried by all at once.
+// choose returns a shell for the entry, or nil if it has to wait. All but the first user of a pool wait until
+// that one's shell has responded, so a host that is down, locked or refuses the login is not tried by all at once.
 func (l *delegateShells) choose(entry *queueEntry) *Host {
 	p := entry.pool
 	if p.users == 0 {
@@ -135,7 +137,7 @@ func (l *delegateShells) wake() {
 	l.changed.Broadcast()
 }
 
-// shellWithOwnLogin returns a lane with a login of its own.
+// shellWithOwnLogin returns an extra shell that has a connection of its own.
 func (entry *queueEntry) shellWithOwnLogin() *Host {
 	f := entry.delegate.fleet
 	s := f.cfg.Open(entry.account())
@@ -145,7 +147,7 @@ func (entry *queueEntry) shellWithOwnLogin() *Host {
 	return newExtraShell(f, entry.account(), s)
 }
 
-// shareLogin lets other steps open lanes that share the login of the ticket's shell, which has responded.
+// shareLogin lets other steps open extra shells that share the login of the entry's shell, which has responded.
 func (l *delegateShells) shareLogin(entry *queueEntry) {
 	h := entry.shell
 	s, ok := h.session.(*session.Session)
@@ -172,7 +174,7 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 	l.changed.Broadcast()
 }
 
-// discardShell takes back a lane that does not work. If it has worked before, only its connection is gone.
+// discardShell takes back an extra shell that does not work. If it has never worked, no more are opened.
 func (l *delegateShells) discardShell(entry *queueEntry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -181,7 +183,7 @@ func (l *delegateShells) discardShell(entry *queueEntry) {
 	l.releaseShell(entry)
 }
 
-// leave takes the ticket out of the queue, and its shell back.
+// leave takes the entry out of the queue, and its shell back.
 func (l *delegateShells) leave(entry *queueEntry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -210,7 +212,7 @@ func (l *delegateShells) releaseShell(entry *queueEntry) {
 	l.changed.Broadcast()
 }
 
-// closeIdle needs the mutex.
+// closeIdle closes the idle shells of a pool that match. The caller holds the mutex.
 func (l *delegateShells) closeIdle(p *shellPool, match func(*Host) bool) {
 	p.idle = slices.DeleteFunc(p.idle, func(shell *Host) bool {
 		if !match(shell) {
@@ -222,7 +224,8 @@ func (l *delegateShells) closeIdle(p *shellPool, match func(*Host) bool) {
 	})
 }
 
-// close closes the lanes of the pools that are not in use. In the others, lanes may share a login.
+// close closes the extra shells of the pools that are not in use. In the others, an idle shell may hold
+// the login that a busy one shares.
 func (l *delegateShells) close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -231,7 +234,7 @@ func (l *delegateShells) close() {
 	}
 }
 
-// trips leaves out the lanes that are in use.
+// trips counts the round trips of the extra shells, except those that are in use.
 func (l *delegateShells) trips() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -251,7 +254,7 @@ func newExtraShell(f *Fleet, in inventory.Host, s Session) *Host {
 	return shell
 }
 
-// works reports whether a lane has a shell that responds, and shares the lock.
+// works reports whether an extra shell can be opened, and responds.
 func (h *Host) works(ctx context.Context) bool {
 	h.session.Recover()
 	return h.session.Connect(ctx, 1) == nil && h.session.Do(ctx, session.Batch{}, func(session.Result) {}) == nil

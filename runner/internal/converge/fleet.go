@@ -1,14 +1,3 @@
-// Package converge brings one host to its desired state: it probes the host's tasks,
-// plans them, and then either applies the changes (apply.go) or only reports them
-// (check.go). It retries tasks and records each host's outcome. When a host does
-// which [Part] of its work is up to package schedule.
-//
-// A host's work is a stream (work.go): what comes next may depend on results, so it is
-// worked out again after every round trip (remaining.go).
-//
-// One goroutine at a time works on a host. Others may only query it (query.go), or
-// delegate a task to it (delegate.go) while it is idle or paused (job.go). In a distributed
-// run, some hosts work in other processes (peers.go).
 package converge
 
 import (
@@ -94,11 +83,11 @@ type Config struct {
 // Fleet is the hosts of one run.
 type Fleet struct {
 	cfg     Config
-	mu      sync.RWMutex // for hosts
+	mu      sync.RWMutex // guards hosts
 	hosts   map[string]*Host
 	changes atomic.Int64              // counts apply scripts on all hosts; the clock that dates observations
-	sleeps  atomic.Int64              // how often that clock was advanced without a change
-	resumed atomic.Pointer[time.Time] // when that last happened; see [Host.responsive]
+	sleeps  atomic.Int64              // how often the clock was advanced for a wait, not a change
+	resumed atomic.Pointer[time.Time] // when the last such wait ended; see [Host.responsive]
 	expired atomic.Int64              // see [Fleet.expire]
 	planned atomic.Bool               // check mode: some host would change
 	halted  atomic.Bool               // a flow has stopped the run
@@ -175,7 +164,7 @@ func (f *Fleet) Changed() bool { return f.changes.Load() > f.sleeps.Load() }
 // Halted reports whether a flow has stopped the run.
 func (f *Fleet) Halted() bool { return f.halted.Load() }
 
-// Readmit clears the failures of the hosts that a flow has pardoned. No host may be at work.
+// Readmit clears the failures of the hosts that a flow has asked that for. No host may be at work.
 func (f *Fleet) Readmit() {
 	for name, clears := range f.toClear.Range {
 		if h := f.hosts[name.(string)]; h != nil && clears == true {

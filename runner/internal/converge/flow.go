@@ -14,27 +14,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// driver does the steps of a flow. It implements [program.Driver].
+// driver does the steps of one flow on one host. It implements [program.Driver].
 type driver struct {
-	ctx  context.Context
-	host *Host
-	flow *item
-
+	ctx   context.Context
+	host  *Host
+	flow  *item
 	store markerStore
 
-	work   []*item // that the flow is part of
-	passed []*item // of that work, the tasks that a lookahead has passed
+	work   []*item // the recipe's work that the flow is part of
+	passed []*item // the recipe's own tasks that the current lookahead has passed
 
 	held    []held  // the steps that the flow has not reported yet
-	done    []*item // by a chain, before the flow has reached them
-	window  window
+	done    []*item // the steps that a chain has done before the flow reached them
+	window  window  // limits the lookahead
 	replies replyHistory
 	clock   taskClock
 	result  program.Result // of the whole flow
 	acted   bool           // a step has changed the host, and so has recorded its handlers
 
-	granted       *reservation // the last one; may be nil
-	reserveWindow window       // limits the next one
+	granted       *reservation // the last one that was granted; may be nil
+	reserveWindow window       // limits the size of the next reservation
 }
 
 func (h *Host) addFlow(it *item) {
@@ -129,6 +128,8 @@ func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }
 func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 
+// Login implements [program.Driver]. A call of a single module stays in the recipe's account, unless its
+// task asks for root.
 func (d *driver) Login(in inventory.Host) {
 	call := d.flow.call()
 	become := d.store.startAccount.Connection.Become

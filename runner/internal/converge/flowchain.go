@@ -8,39 +8,47 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// A flow's commands and edits share a round trip if the flow is certain to reach each of them once the
-// earlier ones have succeeded. The tasks between them are in sync, and the chain guards
-// that. The flow then comes to these steps as usual, and finds them done.
+// A flow hands over one step at a time, which would cost a round trip for each change:
+//
+//	- copy: {src: a.conf, dest: /etc/a.conf}
+//	- copy: {src: b.conf, dest: /etc/b.conf}
+//	- command: app validate
+//
+// So the later commands and edits join the chain of the first, if the lookahead is certain that the flow
+// reaches them once the earlier ones have succeeded. An edit is a change to one path. Tasks in between must
+// be in sync, and the chain guards that. The flow then comes to these steps as usual, and finds them done.
+//
+// Invariant: the host runs nothing that the flow would not have run, and every change that it has made is
+// reported, even if the flow ends first. See TestChainsChangeNoResult and TestChainsOfEditsChangeNoResult.
 
-// If a link fails, the rest of its chain is wasted.
+// A chain is limited, since the rest of it is wasted if a link fails.
 const (
 	maxCommands = 64
 	maxBytes    = 8 << 20 // of the scripts
 	maxGuards   = 16      // between two changes; more cost the host more than a round trip saves
 )
 
-// flowChain collects the steps that follow a change in its round trip. The zero value
-// accepts none.
+// flowChain collects the steps that follow a change in its round trip. The zero value accepts none.
 type flowChain struct {
-	open   bool
-	items  []*item // up to the last change
-	guards []*item // after it
+	open   bool    // further steps may join
+	items  []*item // the steps up to the last change
+	guards []*item // the steps in sync since the last change, which only join if another change follows
 
-	position  []int                                  // of the first step
-	runsAhead func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
+	position  []int                                  // that of the chain's first step
+	runsAhead func(*program.Step, program.Edit) bool // whether a step at a later position may join; nil means none
 
 	lacksInStartAccount func([]program.Marker) bool // see [markerStore.lacksInStartAccount]
 
-	replies    *replyHistory // nil unless it assumes their replies
-	speculated int
+	replies    *replyHistory // nil unless the chain speculates on replies; see replies.go
+	speculated int           // how many replies it has speculated on
 
-	commands, bytes int
-	wide            bool // a change may have altered anything
-	edited          pathSet
-	altered         alterations
+	commands, bytes int         // so far; see [maxCommands] and [maxBytes]
+	wide            bool        // a change may have altered anything
+	edited          pathSet     // the paths that it edits on the host
+	altered         alterations // what its edits may alter on the control node
 
-	sources       []source // of the steps that follow a command; see sources.go
-	writesSources bool     // its commands may do so
+	sources       []source // those of the steps that follow a command; see sources.go
+	writesSources bool     // its commands may write files of the control node
 }
 
 // chainAfter returns the chain that starts with a plan.
@@ -195,8 +203,7 @@ func (it *item) resume(old *item) {
 	}
 }
 
-// keepDone remembers which of the enlisted items are done. The others never run, unless the
-// flow asks for them.
+// keepDone remembers which of the chained items are done. The others never run, unless the flow asks for them.
 func (d *driver) keepDone(listed []*item) {
 	for _, it := range listed {
 		switch {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// conflictFreeLimit returns the last position up to a horizon before a claim may concern one of an earlier task.
+// conflictFreeLimit returns the last position, up to limit, at which no edit may concern a file of an earlier task.
 func conflictFreeLimit(reservations []*reservation, limit []int) []int {
 	var edits []reservedEdit
 	for _, r := range reservations {
@@ -39,7 +39,7 @@ type sourceReads struct {
 	sources map[string][]string // by each of their components
 }
 
-// extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
+// extend adds the edits of one more task, and reports whether they are independent of the earlier ones.
 func (r *sourceReads) extend(task []reservedEdit) bool {
 	var own alterations
 	var read []string
@@ -73,7 +73,7 @@ func (r *sourceReads) extend(task []reservedEdit) bool {
 // on each host, and only its name counts.
 type footprint struct{ common, commonNames, otherNames pathSet }
 
-// extend adds the claims of one more task, and reports whether they are independent of the earlier ones.
+// extend adds the edits of one more task, and reports whether they are independent of the earlier ones.
 // What is below a directory does not depend on other hosts if each makes that directory the same.
 func (f *footprint) extend(task []reservedEdit, hosts int) bool {
 	type key struct{ name, status string }

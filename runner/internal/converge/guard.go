@@ -9,6 +9,14 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
 )
 
+// A check may have to run a command, but must not if the real run would skip it:
+//
+//	- copy: {src: done, dest: /etc/done}           # planned
+//	- command: {cmd: setup, creates: /etc/done}    # must wait, although the file is missing now
+//	  check_mode: false
+//
+// Invariant: the forecast is asked before such a command is sent.
+
 // awaitGuard keeps a check from running a command whose creates or removes a planned change may
 // decide. Such a command is part of its probe, so the forecast has to be asked first. The error is
 // one of [driver.Do].

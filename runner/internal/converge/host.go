@@ -44,7 +44,7 @@ type Host struct {
 
 	// Its part in the work of other hosts.
 	pauses      bool                    // it may have to wait for others in the middle of its work
-	member      *member                 // its share of the current job; only set if it pauses
+	member      *member                 // its share of the current job; nil for a host that never pauses
 	stopped     func(failing int) error // see [Host.Enter]
 	delegations delegations
 	atBarrier   struct{ failed, changing bool } // its state at the last barrier, for hosts that query it

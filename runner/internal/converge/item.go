@@ -17,50 +17,51 @@ type item struct {
 
 	id       int        // its index in host.items; only tasks and handlers are listed there
 	revision int        // see [session.Probe]
-	task     tasks.Task // that of the step or, once it is resolved, of its query
+	task     tasks.Task // the step's task or, once a query is resolved, the one that it has built
 	when     *item      // the marker that must be pending for the task to run; may be nil
-	changing string     // check mode: a host that the task was built from, and that has planned changes
 
-	quiet            bool // a branch reads its output, and may only then declare it secret
+	quiet            bool // its output is not shown as progress, since a branch may yet declare that secret
 	restored         bool // it has its verdict from an earlier worker
 	independent      bool // it is evaluated even if others fail, as in a read-only stage
 	resumed          bool // it ends a rolling update that an earlier run began
 	onlyHousekeeping bool // it ends a rolling update whose work is all housekeeping
 
-	body, rescue, always []*item    // of a block
-	expansion            *expansion // of a branch; nil until it is expanded
+	body, rescue, always []*item    // the parts of a block
+	expansion            *expansion // the work of a branch; nil until it is expanded
 
-	host       *Host
-	owner      *Host       // that results are reported for
-	delegation *delegation // on the owner of a delegated task
+	host       *Host       // that it runs on
+	owner      *Host       // that its results are reported for
+	delegation *delegation // nil except on the owner of a delegated task
 
-	seen         *session.Result // the last observation, or nil; only [observations] sets it
-	seenAt       int64
-	unsupported  error // check mode: why the host can never run this handler
-	expected     bool  // check mode: see [Host.expectedFiles]
-	exact        bool  // check mode: the forecast has the whole result of its change
-	makesPending bool  // check mode: its change makes the host pending
-	rebooted     bool  // the change that was started has rebooted the host
+	seen   *session.Result // the last observation, valid or not; may be nil
+	seenAt int64           // the time of the observation; see [observations]
 
+	// In check mode:
+	changing     string // a host that the task was built from, and that has planned changes
+	unsupported  error  // why the host can never run this handler
+	expected     bool   // [Host.expectedFiles] has returned its resources
+	exact        bool   // the forecast has the whole result of its change
+	makesPending bool   // its change makes the host pending
+
+	// Its tries so far:
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
 	failures int             // failed tries
-	applied  time.Duration   // by the apply scripts of all tries
-	lastErr  error           // of the last one
+	applied  time.Duration   // the time of the apply scripts of all tries
+	lastErr  error           // the error of the last failed try
 	started  *plan           // the first change that was started and did not complete
-	output   *session.Result // of its last apply script, if that failed or always runs
+	rebooted bool            // its change has rebooted the host
+	output   *session.Result // the result of its last apply script, if that failed or always runs
 
 	// Only for the steps of a flow:
-	held *held         // takes its result, instead of the reporter
-	key  *probeKey     // see [item.probeKey]
-	edit *program.Edit // of its change, if that is part of a chain
-
-	reply       *program.Reply // that its chain expects; see replies.go
-	speculative bool           // it only runs if the links before it have given theirs
-
-	early        bool // it is chained before the flow has reached it
-	discarded    bool // and has to be done again; see sources.go
-	fromOutdated bool // its plan rests on an outdated observation; see [driver.reuseOutdated]
+	held         *held          // takes its result, instead of the reporter
+	key          *probeKey      // caches [item.probeKey]
+	edit         *program.Edit  // describes its change, if that is part of a chain
+	reply        *program.Reply // the reply that its chain expects of it; see replies.go
+	speculative  bool           // it only runs if the earlier links have given their expected replies
+	early        bool           // it has joined a chain before the flow has reached it
+	discarded    bool           // its result from a chain does not count, because a source has changed; see sources.go
+	fromOutdated bool           // its plan rests on an outdated observation; see outdated.go
 
 	verdict
 }

@@ -9,8 +9,17 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/journal"
 )
 
-// member is a host's share of one call of [Fleet.Each]. If the host may have to wait for
-// others, the work is a coroutine, so that it waits without holding a fork.
+// A job runs many hosts with few forks, although hosts may have to wait for each other. For example, with
+// the linear strategy, no host starts task 2 before all have finished task 1. If a waiting host kept its
+// fork, the others could never catch up.
+//
+// So a host's work is a coroutine, and the job runs in rounds. In each, the hosts that are due work until
+// they pause or finish. Then [Fleet.release] picks the next ones.
+//
+// Invariant: between rounds no host is at work, so the job may read and change the state of any.
+
+// member is a host's share of one job. If the host may have to wait for others, the work is a
+// coroutine, so that it waits without holding a fork.
 type member struct {
 	host  *Host
 	work  func()
@@ -20,30 +29,33 @@ type member struct {
 	yield  func(pause) bool
 	paused pause // the zero value if it has finished
 
-	// For the barrier that it leaves:
-	err, stop error
+	// Set when it is released from a pause:
+	err  error // why the barrier has failed
+	stop error // why the host must not go on
 
-	failed         bool // in this job, if anybody watches
+	failed         bool // it has failed in this job; only set if the caller watches for that
 	concurrent     bool // its delegated steps may run at the same time as those of others
 	askedToReserve bool // see [grantReservations]
 
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
-	recorded *journal.Status // of an earlier worker that has done its work; may be nil
-	latest   *journal.Status // of the host in that round, perhaps as a delegate
+	recorded *journal.Status // what an earlier worker has published for its work; may be nil
+	latest   *journal.Status // the host's last status from an earlier worker, perhaps as a delegate
 
 	passed map[string]error // the barriers that it has left with an earlier worker, and its stop there
 }
 
 // pause is why a host has stopped in the middle of its work.
 type pause struct {
-	why         reason
-	barrier     string
-	ahead       []string     // the barriers that follow
-	position    []int        // in a flow
-	reservation *reservation // may be nil
+	why reason
 
-	entry *queueEntry // of the step that it delegates; nil if that has to run alone
+	barrier string   // the title of the barrier that it waits at
+	ahead   []string // the titles of its later barriers
+
+	position    []int        // where its flow waits for the other hosts
+	reservation *reservation // what it asks to run ahead with; may be nil
+
+	entry *queueEntry // the step that it delegates; nil if that has to run alone
 }
 
 type reason int

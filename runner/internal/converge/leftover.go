@@ -16,7 +16,7 @@ type leftover struct {
 	path    string
 	files   []string
 	notes   map[string][]string       // by file
-	origins map[string]program.Origin // likewise
+	origins map[string]program.Origin // by file
 }
 
 // directory identifies a directory, also among several names of one machine.

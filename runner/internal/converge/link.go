@@ -8,14 +8,13 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// link turns the leading plans into a chain. It ends after a reboot, and before
-// anything that may turn out differently once the links before it are applied: a task
-// that cannot be planned even from the output that it expects, a change that is refused,
-// or a second write to a file. It also ends before an upload, which may take long.
+// link turns the leading plans into a chain. It ends after a reboot, and before anything that may turn out
+// differently once the earlier links are applied: a task that cannot be planned even from the output that it
+// expects, a change that is refused, or a second write to a file. It also ends before an upload, which may take long.
 //
-// The host cannot tell that a change has had the wrong effect, so it would go on after it.
-// Where that matters (see [plan.needsOrder]), such a change is the last one of its chain. The edits
-// of a flow say how the host can tell.
+// The host cannot run Plan, so it would go on after a change that has had the wrong effect. Where that matters
+// (see [plan.needsOrder]), such a change is the last one of its chain. The edits of a flow are an exception: they
+// tell the host which status to verify.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
 	b := chainBuilder{size: len(plans)}
 	for i := range plans {

@@ -6,10 +6,17 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// A flow decides each step only when it is due. To save round trips, it is asked which
-// steps it expects, and their probes are sent early. An observation is then found by the
-// text of its probe, so a wrong guess costs time and nothing else. Changes are never guessed:
-// see flowchain.go.
+// A flow decides each step only when it is due, which would cost a round trip for each probe:
+//
+//	- package: {name: nginx}
+//	- template: {src: site.j2, dest: /etc/nginx/site.conf}
+//	- service: {name: nginx, state: started}
+//
+// So when one step needs a round trip, the lookahead speculates which steps follow, and their probes are
+// sent along. A later step finds its observation by the text of its probe (probeindex.go).
+//
+// Invariant: a probe changes nothing, and an observation is only used while it is valid. So a wrong guess
+// costs time and nothing else. See TestProbesAheadDoNotHideChanges. Changes need certainty: see flowchain.go.
 
 // prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
 // the lookahead to use, and a function to call once the step is done.
@@ -27,8 +34,8 @@ func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookah
 	return ahead, func() {}
 }
 
-// window limits how many steps are probed ahead. Every change makes those probes useless,
-// so it follows how many were used, which keeps their total linear.
+// window limits how many steps are probed ahead. Each change makes those probes useless, so a fixed
+// size would take quadratic time. Instead, the size follows how many of them were used.
 type window struct{ size, used int }
 
 const firstWindow, leastWindow = 1024, 64
@@ -103,8 +110,7 @@ func standIn(s *program.Step) *program.Step {
 	return &similar
 }
 
-// fillChain fills the chain that applies a plan, and returns the items to probe after it.
-// With other hosts in step, those are only what a [nextTaskProbes] finds.
+// fillChain adds later steps to the chain that applies a plan, and returns the items to probe after it.
 func (d *driver) fillChain(p plan, ahead program.Lookahead, chain *flowChain) []*item {
 	switch {
 	case d.Check() || !p.changes() || p.change.Reboots > 0:
@@ -117,6 +123,8 @@ func (d *driver) fillChain(p plan, ahead program.Lookahead, chain *flowChain) []
 	return nil
 }
 
+// fillChainInStep is for a host that works in step with others. Their changes outdate its probes, so
+// after the chain it only probes what [nextTaskProbes] finds.
 func (d *driver) fillChainInStep(it *item, ahead program.Lookahead, chain *flowChain) []*item {
 	next := d.newNextTaskProbes(it)
 	if !chain.open && next == nil {

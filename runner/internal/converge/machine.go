@@ -15,8 +15,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// In check mode, each machine has a forecast. A host is mostly one machine, but a playbook may run
-// some of its tasks on the control node, and several hosts may be names of the same one.
+// In check mode, each machine has a forecast. A host is mostly one machine, but a playbook may run some
+// of its tasks on the control node, and several hosts may be names of the same one. For example, web1 may
+// plan a file with "delegate_to: localhost" that web2 reads in the next task.
+//
+// Invariant: hosts see each other's planned changes only after [machines.commit], which runs between the
+// rounds of a job. So a check does not depend on which host is faster.
 
 // machines is what the hosts of a check share.
 type machines struct {

@@ -12,6 +12,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// A pending handler has to survive a crash, but the next run may never enter the account that notified it:
+//
+//	- copy: {src: app.conf, dest: /etc/app.conf}   # as root; in sync next time
+//	  become: true
+//	  notify: reload app
+//
+// Invariant: a marker is recorded both in the account that makes the change and in the one that the flow
+// starts in, and is removed from all accounts. See TestAccountOfTheStartKnowsOfAnEditBeforeItIsMade.
+
 // markerStore writes, lists and removes the markers of one flow, in all the accounts that need them.
 type markerStore struct {
 	ctx          context.Context
@@ -86,8 +95,8 @@ func (s *markerStore) runHere(script session.Script) error {
 	})
 }
 
-// runAs only warns of an error: the current account has its own record, and the other one may
-// be gone.
+// runAs runs a script in another account. It only warns of an error: the current account has its own
+// record, and the other one may be gone.
 func (s *markerStore) runAs(in inventory.Host, script session.Script, purpose string) {
 	h := s.host
 	script.Purpose = session.Notification
@@ -97,7 +106,8 @@ func (s *markerStore) runAs(in inventory.Host, script session.Script, purpose st
 	}
 }
 
-// recordInStartAccount goes with recording markers in the current account.
+// recordInStartAccount is called when markers are written in the current account. It writes those that
+// the start account lacks there, too.
 func (s *markerStore) recordInStartAccount(markers []program.Marker) error {
 	h := s.host
 	h.handlers.add(h.inventory, markers...)
@@ -126,7 +136,7 @@ func (s *markerStore) pendingInStartAccount(m program.Marker) bool {
 	return s.host.handlers.has(s.startAccount, m)
 }
 
-// learnMarkers sees to it that [markerStore.pendingInStartAccount] is right for some markers.
+// learnMarkers lists the markers of the start account, unless it is known which of these it has.
 func (s *markerStore) learnMarkers(markers []program.Marker) error {
 	h := s.host
 	if len(markers) == 0 {

@@ -28,7 +28,7 @@ type mirror struct {
 	values   journal.Values          // that its flows have recorded
 	begunIn  int                     // see [Host.Resumes]
 	past     *journal.HostPast       // nil unless an earlier worker has worked on it
-	trips    int                     // of earlier workers
+	trips    int                     // the round trips of earlier workers
 }
 
 // join sets up a new host. The fleet's mutex is held.

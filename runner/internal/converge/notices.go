@@ -10,8 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Calls and the other tasks of a recipe notify the same handlers. So that a call need not ask the
-// host which are pending, [pendingHandlers] follows the tasks too.
+// In a Go recipe, calls and ordinary tasks notify the same handlers. For example, a Go task changes a file
+// and notifies "restart app", and a role in YAML then flushes the handlers. That call has to know which are
+// pending, and asking the host would cost a round trip.
+//
+// Invariant: [pendingHandlers] follows the results of both kinds. Only after a failed change, which may or
+// may not have left its markers, are they listed again.
 
 // trackMarkers accounts for what a result means for the markers on the host.
 func (it *item) trackMarkers(r report.Result) {

@@ -18,14 +18,14 @@ type observations struct {
 	primed       bool          // the probes of all stages were sent
 	since        int64         // when the hosts that are now working started
 	touched      int64         // when this host was last changed, or another one on its behalf
-	extraShellAt atomic.Int64  // when one of its lanes last finished a step
+	extraShellAt atomic.Int64  // when one of its extra shells last finished a step
 }
 
 // justTimedOut is the time of an observation whose probe has just timed out. It is
 // valid for the work that asked for it, whatever has changed since.
 const justTimedOut = -1
 
-// outdated is the time of an observation that only serves to predict the next one.
+// outdated is the time of an observation that is never valid. It only suggests what the next one will be.
 const outdated = -2
 
 func (o *observations) now() int64 { return o.clock.Load() }
@@ -36,7 +36,7 @@ func (o *observations) resume(at int64) { o.since = at }
 // touch says that the host is being changed.
 func (o *observations) touch() { o.touched = o.clock.Add(1) }
 
-// noteExtraShell says that a lane may have changed the host. It is safe for concurrent use.
+// noteExtraShell says that an extra shell may have changed the host. It is safe for concurrent use.
 func (o *observations) noteExtraShell() { o.extraShellAt.Store(o.now()) }
 
 // include counts the changes of another host as this one's, since it has made them happen.

@@ -10,9 +10,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A check for drift plans no refresh of package lists, since they grow old on every host. But the run would
-// install the upgrades that new lists offer. So a task that finds none in the old lists is probed again
-// with a temporary copy of new ones. Where that is not possible, it counts as not checked.
+// A check for drift plans no refresh of package lists, since they grow old on every host. But that could
+// hide an upgrade which the run would install:
+//
+//	- apt: {update_cache: true}
+//	- apt: {name: openssl, state: latest}          # in sync, according to the old lists
+//
+// So such a task is probed again with a temporary copy of new lists.
+//
+// Invariant: the host's own lists stay as they are. If new ones cannot be read, the task counts as not checked.
 
 // oldLists is what a check for drift knows of a host's package lists.
 type oldLists struct {

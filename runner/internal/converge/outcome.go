@@ -12,9 +12,9 @@ type Outcome struct {
 	counts     report.Counts
 	err        error                  // why it does no more work
 	findings   []error                // failed tasks of read-only stages
-	later      []error                // failures while it reacted to err
+	later      []error                // further failures, in a rescue or a rollback
 	unreached  bool                   // it was never reached, so nothing was started there
-	tolerated  bool                   // and the recipe does without it
+	tolerated  bool                   // it was never reached, and the recipe allows that
 	discounted int                    // tasks that had steps, but count as ok
 	absent     *fault.NotCreatedError // check mode: a stage would create it first
 }

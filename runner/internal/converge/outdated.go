@@ -8,9 +8,21 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// While hosts are in step, each change outdates the observations of all. An outdated one still tells what a
-// task is likely to change, and the guard of that change is as good as a new probe. So if hosts cannot go
-// ahead, each scouts its next task during the current one, and a change takes one round trip.
+// While hosts are in step and cannot run ahead (runahead.go), each change outdates the observations of
+// all. Every task would then take two round trips, one to probe and one to change:
+//
+//	max_fail_percentage: 0
+//	tasks:
+//	  - copy: {src: a.conf, dest: /etc/a.conf}
+//	  - copy: {src: b.conf, dest: /etc/b.conf}
+//
+// But an outdated observation still tells what a task is likely to change. So that change is sent at once,
+// and its guard serves as the new probe. If the next task has no observation at all, it is probed during
+// the current one.
+//
+// Invariant: an outdated observation never decides a result. The host only applies the change if the probe
+// still prints the same, and a task is never reported as in sync from one. See
+// TestOutdatedObservationDecidesNothing.
 
 // maxSpeculativeScript is the longest script that is sent although it may turn out to be of no use.
 const maxSpeculativeScript = 32 << 10
@@ -46,7 +58,7 @@ func (d *driver) mayReuseOutdated() bool {
 	return allowed && h.seen.primed && h.responsive()
 }
 
-// nextTaskProbes collects the edits of the next task that have no observation to presume from.
+// nextTaskProbes collects the edits of the next task that have no observation to plan from.
 type nextTaskProbes struct {
 	*driver
 	current  *item

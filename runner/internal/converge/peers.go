@@ -37,10 +37,10 @@ type peers struct {
 	Peers
 	fleet *Fleet
 
-	job, round int      // so far
-	caughtUp   bool     // with the earlier workers of the queue
+	job, round int      // how many have started
+	caughtUp   bool     // it has replayed all that the earlier workers of the queue have done
 	concealed  sync.Map // the secrets that the others have been told of
-	inferred   sync.Map // the same for those of [Fleet.infer]
+	inferred   sync.Map // the inferred secrets that the others have been told of
 
 	mu        sync.Mutex
 	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
@@ -192,13 +192,13 @@ func (p *peers) learn(a journal.Arrival) {
 	}
 }
 
-// published returns the doubts as other workers get them.
+// published returns the changes as other workers get them.
 func (d wideChanges) published(mask func(string) string) journal.Doubts {
 	of := func(c change) journal.Change { return journal.Change{Task: mask(c.title), Host: c.host} }
 	return journal.Doubts{Spill: of(d.global), Assumed: of(d.reliedOn), Altered: of(d.altered[0])}
 }
 
-// wideChangesFrom returns the doubts of another worker, whose machines are none of this one's.
+// wideChangesFrom returns the changes of another worker, whose machines are none of this one's.
 func wideChangesFrom(d journal.Doubts) wideChanges {
 	of := func(c journal.Change) change { return change{title: c.Task, host: c.Host} }
 	return wideChanges{global: of(d.Spill), reliedOn: of(d.Assumed), altered: lastChanges{of(d.Altered)}}

@@ -20,9 +20,9 @@ type plan struct {
 	skipped bool          // the task's condition is not met
 
 	// In check mode:
-	previews         []string // by step
-	rejected         error    // by a preview
-	predicted        bool     // from is what the probe will print when the run gets here
+	previews         []string // the output of the preview of each step
+	rejected         error    // why a preview has rejected the change
+	predicted        bool     // the output in from is what the probe will print when the run gets here
 	inSyncNow        bool     // it waits, but has nothing to do at present
 	provisionalCause *string  // see [plan.uncertainty]; nil means as the forecast says now
 	contingent       bool     // it is provisional, whatever comes before it

@@ -13,8 +13,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// A probe cannot see the changes that a check has only planned. So each plan of a check is compared
-// with the forecast: it holds, or is made again from the predicted output, or the task waits.
+// A probe cannot see the changes that a check has only planned:
+//
+//	- file: {path: /etc/app, state: directory}     # planned
+//	- copy: {src: a.conf, dest: /etc/app/a.conf}   # its probe finds no directory
+//
+// So each plan of a check is compared with the forecast. It holds as it is, or is made again from the output
+// that the task's model predicts, or the task waits.
+//
+// Invariant: a task that reads what the forecast marks as unknown waits, unless it runs in any case. An error
+// that a planned change may fix also makes it wait. See TestFileInAPlannedDirectoryIsPlanned.
 
 // waitError is why check mode cannot tell what a step will do.
 type waitError struct {

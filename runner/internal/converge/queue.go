@@ -9,11 +9,20 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// The delegated steps of flows queue at their delegate. A step waits only for earlier ones that
-// it conflicts with, and then gets one of the delegate's shells (extrashells.go). It waits for nothing
-// but other delegated steps, which never delegate further, so there is no cycle.
+// Hosts often delegate to the same host at once. Running their steps one by one is slow, but two edits of
+// one file must not overlap:
+//
+//	- command: drain {{ inventory_hostname }}      # may overlap with those of other hosts
+//	  delegate_to: lb1
+//	- lineinfile: {path: /etc/pool, line: "{{ inventory_hostname }}"}   # must not
+//	  delegate_to: lb1
+//
+// So the delegated steps of flows queue at their delegate, and then get one of its shells (extrashells.go).
+//
+// Invariant: a step waits only for earlier ones that it conflicts with. Those never delegate further, so
+// there is no cycle. See TestDelegatedEditsLoseNoUpdate.
 
-// queueEntry is a step's place in a queue.
+// queueEntry is a delegated step's place in a queue.
 type queueEntry struct {
 	delegate *Host
 	step     *program.Step
@@ -22,10 +31,10 @@ type queueEntry struct {
 
 	// These are set when it joins the queue of its delegate.
 	pool         *shellPool
-	delegateBusy bool // the delegate has work of its own meanwhile, so the step needs a lane
+	delegateBusy bool // the delegate has work of its own meanwhile, so the step needs an extra shell
 
-	shell *Host // the delegate or a lane, once the step has one
-	first bool  // no other shell of the pool was in use then
+	shell *Host // the delegate or an extra shell; nil until the step has one
+	first bool  // no other shell of the pool was in use when the step got its own
 }
 
 func newQueueEntry(delegate *Host, s *program.Step) *queueEntry {
@@ -45,7 +54,7 @@ type queue struct {
 	entries []*queueEntry
 }
 
-// wait needs the mutex, and returns after the next change.
+// wait returns after the next change of the queue. The caller holds the mutex.
 func (q *queue) wait() {
 	if q.changed.L == nil {
 		q.changed.L = &q.mu
@@ -53,12 +62,12 @@ func (q *queue) wait() {
 	q.changed.Wait()
 }
 
-// before needs the mutex, and returns the tickets that have arrived earlier.
+// before returns the entries that have arrived earlier. The caller holds the mutex.
 func (q *queue) before(entry *queueEntry) []*queueEntry {
 	return q.entries[:slices.Index(q.entries, entry)]
 }
 
-// remove needs the mutex.
+// remove takes an entry out of the queue. The caller holds the mutex.
 func (q *queue) remove(entry *queueEntry) {
 	q.entries = slices.DeleteFunc(q.entries, func(other *queueEntry) bool { return other == entry })
 	q.changed.Broadcast()
@@ -113,7 +122,7 @@ func (k *member) pausesFor(s *program.Step) bool {
 	return s.Exclusive && !(k.queues(s) && s.Ordering().Free)
 }
 
-// takesLock reports whether the ticket's shell has to take the lock by itself. A further lane copies that.
+// takesLock reports whether the entry's shell has to take the delegate's lock. Later extra shells share it.
 func (entry *queueEntry) takesLock() bool {
 	return entry.first || !entry.shell.delegations.isExtraShell
 }

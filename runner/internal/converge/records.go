@@ -29,7 +29,8 @@ func (d *driver) beforeChange(p plan) error {
 	return d.store.recordInStartAccount(p.item.notify)
 }
 
-// afterChain is for the tasks that have followed a change. Only now is it known which have run.
+// afterChain records the handlers of the steps that have followed a change in its chain. Only now is it
+// known which of them have run.
 func (d *driver) afterChain(items []*item) {
 	for _, it := range items {
 		if it.reported && it.result.Changed && !d.Check() {

@@ -16,13 +16,18 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// A worker that takes over a queue runs the play from its start. As long as the journal has
-// the statuses of its hosts, it mirrors them like those of other workers. Only flows run
-// again, to rebuild their variables, and the journal answers their calls (replay.go).
+// A worker that takes over a queue runs the play from its start. As long as the journal has the statuses of
+// its hosts, it mirrors them like those of other workers. Only flows run again, to rebuild their variables,
+// and the journal answers their calls (replay.go). Where the statuses end, it does the work itself.
 //
-// Where the statuses end, it does the work itself. Steps with a verdict are done. A change is
-// recorded as an intent before it is sent, so one with an intent and no verdict may have been
-// made: it is probed again, unless it always runs.
+// A change is recorded as an intent before it is sent, and gets a verdict afterwards:
+//
+//	step 1   intent, verdict   done; its result is restored
+//	step 2   intent            may have been made, so it is probed again
+//	step 3                     not started
+//
+// Invariant: a command that may have run is never repeated, unless it is a handler, only reads, or has a
+// guard that asks for it. The host fails instead; see [plan.inDoubt].
 
 // recovered reports whether an earlier worker has done work on the host.
 func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil }
@@ -30,8 +35,8 @@ func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil
 // Resumes reports whether an earlier worker has begun the host's work in the current job.
 func (h *Host) Resumes() bool { return h.mirror != nil && h.mirror.begunIn == h.fleet.peers.job }
 
-// catchUp applies what earlier workers have published in this round, and returns those of the
-// crew that are to run. Note gets the published statuses of the hosts' own work.
+// catchUp applies what earlier workers have published in this round, and returns the members that are
+// to run. Note gets the published statuses of the hosts' own work.
 func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journal.Status)) (run []*member) {
 	p.maskSecrets()
 	replaying := map[string]*member{}

@@ -11,8 +11,15 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// A host that does not let the login user become root is useless to a recipe, but a flow continues
-// with its next step. Only the steps that need root fail.
+// A host that does not let the login user become root is useless to a recipe, but a flow may go on:
+//
+//	- command: id                                  # fails, since sudo refuses
+//	  become: true
+//	  ignore_errors: true
+//	- command: id                                  # runs as the login user
+//
+// Invariant: a refusal fails only the steps that need that account. Work that needs just any shell falls
+// back to that of the login user.
 
 // accountRefused reports whether an error says that the host's own shell has been refused.
 func accountRefused(err error) bool {

@@ -6,8 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// remainingWork is what remains of a host's work, given the results so far. It assumes that all
-// steps succeed, which a chain verifies by stopping otherwise.
+// remainingWork is what remains of a host's work, given the results so far. It expects all
+// steps to succeed, which a chain verifies by stopping otherwise.
+//
+// For example, a recipe runs a migration after a file if that has changed. While the file's step is open,
+// which means without a result, its observation suggests which way the branch will go.
 //
 // Work that depends on an open step is in the chain only if that step is in sync, which
 // its guard verifies. Every other expectation only decides what is probed in advance, and
@@ -19,12 +22,13 @@ type remainingWork struct {
 	skipped []*item // steps of blocks that a failure has passed over
 	failed  []*item // if next is nil: the steps whose failure the recipe has not handled
 
-	host       *Host
-	open       map[*item]bool // the open steps that have a name, and whether they are in the chain
-	cut, ended bool           // nothing more joins the chain; nothing more is of use at all
+	host  *Host
+	open  map[*item]bool // the open steps that have a name, and whether they are in the chain
+	cut   bool           // nothing more joins the chain
+	ended bool           // nothing more is of use at all
 }
 
-// remaining returns the outlook for the items. It does no I/O.
+// remaining returns what is left of the items. It does no I/O.
 func (h *Host) remaining(items []*item) *remainingWork {
 	w := &remainingWork{host: h}
 	w.failed = w.list(items)
@@ -76,7 +80,7 @@ func (w *remainingWork) add(it *item) {
 	w.ended = w.host.fleet.cfg.NoLookahead
 }
 
-// stopAt ends the outlook at the first of the items, which involves other hosts.
+// stopAt ends the search at the first of the items, which involves other hosts.
 // Consecutive deferred tasks ask their hosts together.
 func (w *remainingWork) stopAt(items []*item) {
 	if w.next == nil {

@@ -19,7 +19,7 @@ func (del *delegation) work(d *Host) (observe, converge func(context.Context, []
 	observed := false
 	observe = func(ctx context.Context, items []*item) (err error) {
 		switch {
-		case !entry.takesLock() || d.Lock.held(): // lanes need a shell that has the lock
+		case !entry.takesLock() || d.Lock.held(): // extra shells need a shell that has the lock
 		case hasPlainProbe(entry.step):
 			err = observeDelegated(ctx, items)
 		default: // the probe may take long
@@ -50,7 +50,7 @@ func (del *delegation) work(d *Host) (observe, converge func(context.Context, []
 
 // observeDelegated is like [Host.observe], but saves the round trip for the step of a flow that has no probe.
 // That trip finds a lost connection while nothing can have run, and the work of any host may have broken it. So
-// the shell must have answered after all other work, or since the visit began.
+// the shell must have answered after all other work, or since the step's turn began.
 func (h *Host) observeDelegated(ctx context.Context, items []*item, began time.Time) error {
 	s := h.session.Status()
 	alive := h.responsive() && (s.Answered.After(began) || s.Latest && h.fleet.peers == nil)
@@ -102,7 +102,7 @@ func (it *item) survives(err error) bool {
 }
 
 // unlist frees the ID of the step that the host has just done for a flow, since many hosts may
-// delegate to one. The next visit has another revision.
+// delegate to one. The next step has another revision.
 func (h *Host) unlist(it *item) {
 	it.held = nil
 	if it.reported && it.id == len(h.items)-1 {

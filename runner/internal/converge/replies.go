@@ -6,22 +6,32 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// A chain ends where the flow needs the result of a command. But an audit, which changes nothing, mostly
-// finds nothing, or the same as last time. So a second lookahead assumes that reply. The steps that it is then
-// certain of join the chain, and the host goes on to them only if it has seen exactly that reply.
+// A chain ends where the flow needs the result of a command:
+//
+//	- command: find /srv -perm -0002
+//	  register: found
+//	  changed_when: false
+//	- file: {path: "{{ item }}", mode: o-w}
+//	  loop: "{{ found.stdout_lines }}"
+//
+// But such a read-only command mostly prints nothing, or the same as last time. So a second lookahead
+// speculates on that reply, and the steps that are then certain join the chain.
+//
+// Invariant: the host goes on to those steps only if the status and the output are exactly that reply. See
+// TestSpeculatedRepliesChangeNoResult.
 
 const (
 	maxReply        = 4 << 10 // longer outputs rarely repeat
-	firstSpeculated = 2
+	firstSpeculated = 2       // how many replies the first chain speculates on
 )
 
-// replyHistory is what a flow has learned of the replies.
+// replyHistory is what a flow has learned about the replies of its read-only commands.
 type replyHistory struct {
-	last   map[string]*program.Reply // by the place of the task; nil if there is no telling
-	credit int                       // how many more than [firstSpeculated] a chain may assume
+	last   map[string]*program.Reply // by the place of the task; nil for one whose reply varies
+	credit int                       // how many more replies than [firstSpeculated] a chain may speculate on
 }
 
-// expected returns the reply that a step is assumed to give, or nil.
+// expected returns the reply that a step will probably give, or nil.
 func (a *replyHistory) expected(s *program.Step) *program.Reply {
 	if !s.Ordering().ReadOnlyCommand {
 		return nil
@@ -32,8 +42,8 @@ func (a *replyHistory) expected(s *program.Step) *program.Reply {
 	return &program.Reply{}
 }
 
-// learn takes note of a step's outcome. The rest of a chain is wasted after a wrong assumption, so
-// their number follows how well they have done.
+// learn takes note of a step's outcome. The rest of a chain is wasted after an unexpected reply, so a
+// chain may speculate on more replies after each hit, and on half as many after a miss.
 func (a *replyHistory) learn(it *item, o program.Outcome) {
 	if !it.step.Ordering().ReadOnlyCommand {
 		return
@@ -55,7 +65,8 @@ func (a *replyHistory) learn(it *item, o program.Outcome) {
 	}
 }
 
-// speculateReply returns the outcome of a step that has just joined the chain, if it is an audit whose reply is assumed.
+// speculateReply returns the probable outcome of a step that has just joined the chain, if it is a
+// read-only command with an expected reply.
 func (c *flowChain) speculateReply(it *item) (o program.Outcome, ok bool) {
 	if c.replies == nil || c.speculated >= firstSpeculated+c.replies.credit {
 		return o, false
@@ -68,8 +79,8 @@ func (c *flowChain) speculateReply(it *item) (o program.Outcome, ok bool) {
 	return program.Outcome{Changed: true, Speculated: true, Status: it.reply.Status, Stdout: it.reply.Stdout}, true
 }
 
-// extendPastReadOnly extends the chain that starts with a plan, if assumed replies allow that. Due are the items to probe
-// after the chain as it is; the result adds those after its extension.
+// extendPastReadOnly extends the chain that starts with a plan, if expected replies allow that. Due are the
+// items to probe after the chain as it is; the result adds those after its extension.
 func (d *driver) extendPastReadOnly(p plan, ahead program.Lookahead, chain *flowChain, due []*item) []*item {
 	head := p.item
 	hasExpectedReply := func(it *item) bool { return d.replies.expected(it.step) != nil }

@@ -6,40 +6,51 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// Hosts that are in step do each task before any does the next. A chain may still pass on to later tasks
-// if no host could tell. So each host makes an offer: the paths that it is certain to work on next,
-// whatever becomes of each step. Once all have paused, they get a horizon, up to which all do nothing
-// but edit paths, and no two tasks concern the same one.
+// Hosts that are in step do each task before any does the next, so each task would cost a round trip:
+//
+//	- copy: {src: a.conf, dest: /etc/a.conf}
+//	- copy: {src: b.conf, dest: /etc/b.conf}
+//	- command: app join-cluster
+//
+// Yet no host could tell if another wrote b.conf early. So each host makes a reservation: the paths that it
+// is certain to edit next, whatever becomes of each step. Once all have paused, they are granted a common
+// limit, and their chains may run ahead up to there. Here that is the second task.
+//
+// Invariant: up to the limit, all hosts do nothing but edit paths, and no two tasks concern the same file,
+// even on a shared file system (footprint.go). See TestNoHostPassesATaskThatItCouldTellFrom.
 
-// reservedEdit is an edit that a host expects.
+// reservedEdit is one step of a reservation.
 type reservedEdit struct {
 	program.Edit
 	of       *reservation
 	position []int
-	sources  []string
+	sources  []string // the files that the step reads on the control node
 }
 
-// reservation says what a host does from its present position on.
+// reservation lists the edits that a host is certain to make from its present position on.
 type reservation struct {
 	edits   map[string]reservedEdit // by the ID of their step
-	from    []int
-	limit   []int // it has claimed all its work before that; once it is granted, every host has
-	changes bool  // the host has made it for a change of its own
+	from    []int                   // the host's position
+	changes bool                    // the host has made it for a change of its own, not because it was asked to
+
+	// The edits are all of the host's work before limit. The grant lowers it to a position for which
+	// that is true of every host.
+	limit []int
 }
 
-// covers reports whether a granted offer lets a step run before the other hosts have reached it.
+// covers reports whether a granted reservation lets a step run before the other hosts have reached it.
 func (r *reservation) covers(s *program.Step, e program.Edit) bool {
 	return r != nil && slices.Compare(s.Ordering().Position, r.limit) <= 0 && slices.Equal(r.edits[s.ID].Names, e.Names)
 }
 
 // mayRunAhead reports whether the host would continue regardless of the others. With one fork, the hosts
-// do each task in their order, which waiting for a horizon would upset.
+// do each task in their order, which waiting for a grant would upset.
 func (d *driver) mayRunAhead() bool {
 	h := d.host
 	return d.flow.step.Flow.Roster != nil && h.fleet.width(0) > 1 && h.stopped(len(d.Batch().Hosts)-1) == nil
 }
 
-// reserve returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
+// reserve returns the host's reservation, or nil if it need not wait for a grant before it goes on with a plan.
 func (d *driver) reserve(p plan, ahead program.Lookahead) *reservation {
 	if ahead == nil || !d.shouldReserve(p) {
 		return nil
@@ -126,7 +137,7 @@ func (b *reservationBuilder) add(p plan) bool {
 	return len(b.edits) < b.maxEdits
 }
 
-// awaitGrant returns once an offer has its horizon.
+// awaitGrant pauses the host until [grantReservations] has set the limit of its reservation.
 func (d *driver) awaitGrant(r *reservation) {
 	_ = d.host.member.pause(pause{why: inStep, position: r.from, reservation: r}) // only barriers fail
 	d.granted = r
@@ -137,8 +148,8 @@ func (d *driver) awaitGrant(r *reservation) {
 	}
 }
 
-// grantReservations sets the horizon of the offers of the members that are due. A host that is in sync has made
-// none, and waits at the next task. It is invited to make one there.
+// grantReservations gives the reservations of the members that are due their common limit. A host that is
+// in sync has made none, and waits at the next task. It is asked to make one there.
 func grantReservations(members, due []*member) {
 	var reservations []*reservation
 	for _, k := range due {

@@ -8,9 +8,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// The shell writes consecutive files of one directory as a series, which may decline: because
-// a file is no longer what its change was planned from, or because something about the host is
-// unusual. In the first case a new plan helps. In the second, the tasks run their own scripts.
+// The shell writes consecutive files of one directory as a series, which takes far fewer processes; see
+// package series. A series may decline, for example if the third of its ten files is no longer what its
+// change was planned from. Then a new plan helps. If it declines because something about the host is
+// unusual, the tasks run their own scripts instead.
+//
+// Invariant: a series is not tried forever, and a file that it may have written is never reported as
+// unchanged. See TestSeriesThatEndsUnseenCountsAsChanged.
 
 // maxDeclines is how often a series may decline the changes of one task.
 const maxDeclines = 2

@@ -9,13 +9,21 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// A chain ends before a step that has read a file on the control node, such as a template, if a command of
-// the chain could rewrite that file. It goes on only if nothing is lost by that:
+// A step that joins a chain is prepared before the chain's commands run. That is wrong if one of them rewrites
+// a source of the step, which is a file that it has read on the control node:
 //
-//   - all its commands are declared read-only, and no other change follows the step;
-//   - the host confirms that it does not have the file, as it would if it were the control node;
-//   - the file is looked at again after the chain, since the host may have it at another path. If it has changed,
-//     the results from that step on are discarded.
+//	- command: sshd -t
+//	  changed_when: false
+//	- template: {src: motd.j2, dest: /etc/motd}    # motd.j2 is its source
+//
+// So the chain would end before each such step. It goes on only if nothing is lost by that:
+//
+//   - All its commands are declared read-only, the step is in sync, and no other change follows it.
+//   - The host confirms that it does not have the file, as it would if it were the control node.
+//   - The file is looked at again after the chain, since the host may have it at another path.
+//
+// Invariant: if the source has changed by then, the results from that step on are discarded. See
+// TestTemplateFollowsReadOnlyCommandsInTheirChain.
 
 // source is a path on the control node, as it was when a link of a chain was planned.
 type source struct {

@@ -8,10 +8,13 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// lookAhead returns the items after the current one that have to be probed, up to the next
-// change. If the host is about to change, that is all of them. Past a change that may start a chain,
-// it goes on while they have never been probed, because a chain needs an observation for each link. Past
-// read-only commands, it looks for all such items.
+// lookAhead returns the items after the current one that are worth probing in the same round trip, and adds
+// to the chain the steps that can join it. Changing says that the current step is about to change the host, so
+// that even valid observations have to be renewed.
+//
+// It normally stops at the next change, which would outdate the probes after it. But a chain needs an
+// observation for each link. So past a change that may start a chain, it goes on to the steps that have never
+// been probed. It stops at the first that has been, unless it has only passed read-only commands.
 func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool, chain *flowChain) []*item {
 	if ahead == nil || d.host.fleet.cfg.NoLookahead {
 		return nil

@@ -24,7 +24,7 @@ type Update struct {
 	host   *Host
 	part   *Part
 	known  []*item // the leading work that could be probed
-	passed []*item // the barriers and branches among it
+	passed []*item // the barriers and branches among the leading work
 }
 
 // Update probes the part and ranks the host. It returns nil if the host has failed or

@@ -10,13 +10,23 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
+// The engine does not know a playbook task's result; the flow decides that afterwards:
+//
+//	- command: grep -q x /etc/app.conf             # exits 1, and yet is ok
+//	  failed_when: false
+//	  changed_when: false
+//
+// So the results of a flow's steps are held until [driver.Report] gets the flow's verdict.
+//
+// Invariant: nothing of a held step is emitted or counted before then.
+
 // held is the result of a flow's step. It is not reported until the flow has judged it.
 type held struct {
 	event            report.Event
 	outcome          program.Outcome
 	provisionalCause string // check mode: see [plan.uncertainty]
 
-	predicted *plan // until there is a result; see [item.planPredicted]
+	predicted *plan // a cache; see [item.planPredicted]
 }
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.

@@ -59,7 +59,7 @@ func firstUnreported(items []*item) *item {
 	return items[0]
 }
 
-// follow does the items until none is left or a flow is next, and returns the final outlook. If it is called
+// follow does the items until none is left or a flow is next, and returns what remains then. If it is called
 // again after an error, it continues with those that have no result yet.
 func (h *Host) follow(ctx context.Context, items []*item) (*remainingWork, error) {
 	for {
@@ -91,7 +91,7 @@ func (h *Host) advance(ctx context.Context, w *remainingWork, all []*item) error
 	}
 	if it.local() {
 		if probed, err := h.observeAhead(ctx, w.chain, w.beyond); err != nil || probed && w.open != nil {
-			return err // what was found may change the outlook
+			return err // what was found may change what remains
 		}
 		return h.convergeOnce(ctx, w.chain, w.beyond)
 	}

@@ -10,11 +10,9 @@
 //
 // Here and in the engine, each of these verbs means one thing:
 //
-//   - To predict is to compute what a probe will print after the planned changes; see [effect.Model].
-//   - To foresee is to judge a task's plan by the forecast: it holds, or is made again from the
-//     predicted output, or the task waits.
-//   - To suppose is to record a task that has no plan, so that what it may alter becomes unknown.
-//   - To assume is to go on with a result that may be wrong. What follows from it is provisional.
+//   - To predict is to compute what a probe will print after the planned changes, and to plan the task
+//     from that; see [effect.Model].
+//   - To declare is to say what a task reads and may alter. Without a model, what it alters becomes unknown.
 //   - To consult is to read a resource that is not worth waiting for; see [effect.Consulting].
 package forecast
 

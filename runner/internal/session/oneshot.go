@@ -22,7 +22,7 @@ type oneShotSession struct {
 	login program.Login
 }
 
-// oneShotFor returns the guest for a login, or nil if its scripts run in the session's own shell.
+// oneShotFor returns the one-shot session for a login, or nil if its scripts run in the session's own shell.
 func (s *Session) oneShotFor(l *program.Login) *oneShotSession {
 	if l == nil || !l.Become.Enabled {
 		return nil
@@ -36,7 +36,7 @@ func (s *Session) oneShotFor(l *program.Login) *oneShotSession {
 	return g
 }
 
-// become says how the guest gets its shells, given the account that it works for.
+// become says how the session gets its shells, given the account that it works for.
 func (g *oneShotSession) become(of account, b inventory.Become) {
 	host := of.host
 	host.Connection.Become, host.Connection.State = b, "" // that directory is the login user's or root's
@@ -108,7 +108,7 @@ func (g *oneShotSession) run(ctx context.Context, of *Session, b Batch, each fun
 	return err
 }
 
-// store uploads a file that only the guest's user can read.
+// store uploads a file that only the session's user can read.
 func (g *oneShotSession) store(ctx context.Context, of account, body io.Reader) (path string, err error) {
 	err = g.try(of, func() (err error) {
 		if g.conn == nil {

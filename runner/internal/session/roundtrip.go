@@ -59,7 +59,7 @@ func (s *Session) roundTrip(ctx context.Context, b Batch, each func(Result)) err
 		err = s.doTogether(ctx, shares, each)
 	}
 	if lost, ok := errors.AsType[*fault.HostError](err); ok && lost.Lost && s.shell != nil && s.shell.broken == nil {
-		s.shell.broken = lost.Err // a guest has noticed it first
+		s.shell.broken = lost.Err // a one-shot session has noticed it first
 	}
 	return err
 }

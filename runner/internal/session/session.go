@@ -38,7 +38,7 @@ type account struct {
 	oneShots []*oneShotSession
 
 	isOneShot bool
-	shares    transport.Conn // of a guest: the connection whose login it uses, if the transport can
+	shares    transport.Conn // of a one-shot session: the connection whose login it uses, if the transport can
 }
 
 // history is what remains of closed shells.

@@ -18,8 +18,8 @@ type share struct {
 	first int // the index of its first script in the whole batch
 }
 
-// split divides a batch among the session's own shell and its guests. Unless ordered is true, the
-// shares may run at the same time. No guest gets a shell just to probe ahead: the host would log that,
+// split divides a batch among the session's own shell and its one-shot sessions. Unless ordered is true, the
+// shares may run at the same time. None of those gets a shell just to probe ahead: the host would log that,
 // and count a refusal, for tasks that may never run.
 func (s *Session) split(b Batch) (shares []share, ordered bool) {
 	if len(b.Chain) > 0 {
@@ -118,7 +118,7 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 	if own < 0 {
 		s.past.trips++
 	}
-	view := &Session{account: s.account, lock: s.lock} // the guests must not read what the own share alters
+	view := &Session{account: s.account, lock: s.lock} // the one-shot sessions must not read what the own share alters
 	s.oneShots = nil                                   // nor may it close them while they work, as it does if it reconnects
 	var running sync.WaitGroup
 	for i, sh := range shares {

@@ -42,7 +42,7 @@ type Link struct {
 
 	// Reply, if not nil, is what a link that always runs is expected to answer. With exactly that, the chain goes on
 	// whatever the status. With another, it ends after the link, or if that has succeeded, before the next
-	// one with Assumes. The link never counts as failed.
+	// one that is Speculative. The link never counts as failed.
 	Reply       *program.Reply
 	Speculative bool
 
@@ -239,13 +239,13 @@ func (c *chain) change(i int) {
 }
 
 func (c *chain) followUp(s FollowUp) {
-	fmt.Fprintf(&c.b, "if { %s; } </dev/null >/dev/null 2>&1 9>&-; then _m sequel; fi\n", s.Command)
+	fmt.Fprintf(&c.b, "if { %s; } </dev/null >/dev/null 2>&1 9>&-; then _m follow; fi\n", s.Command)
 	c.parts = append(c.parts, func(a *answers) (int, error) {
-		if succeeded, err := a.next("sequel"); err != nil || !succeeded {
+		if succeeded, err := a.next("follow"); err != nil || !succeeded {
 			return goesOn, err
 		}
 		s.Succeeded()
-		return goesOn, a.expect("sequel")
+		return goesOn, a.expect("follow")
 	})
 }
 

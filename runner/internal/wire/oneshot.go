@@ -21,7 +21,7 @@ if [ "$hrun_state" != /var/lib/hrun ] && [ ! -O "$hrun_state" ]; then
   done
 fi`
 
-// oneShotEnd ends the shell of a guest. It removes the directory unless that has other files, such as
+// oneShotEnd ends a one-shot shell. It removes the directory unless that has other files, such as
 // an upload for a later batch, or another shell uses it. A login without a home holds only the lock.
 const oneShotEnd = `if [ -n "${_pinned-}" ]; then
   exec 4>&- 5>&- 9>&-

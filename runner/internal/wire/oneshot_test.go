@@ -14,8 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// visit runs a script as a guest whose user has that ID and no home.
-func visit(t *testing.T, id, owner string, script sh.Script) {
+// runOneShot runs a script in a one-shot shell whose user has that ID and no home.
+func runOneShot(t *testing.T, id, owner string, script sh.Script) {
 	conn, err := local.Dialer{}.Dial(t.Context(), inventory.Host{Name: "here"})
 	if err != nil {
 		t.Error(err)
@@ -41,19 +41,21 @@ func visit(t *testing.T, id, owner string, script sh.Script) {
 	}
 }
 
-func TestLastGuestRemovesTheStateDirectory(t *testing.T) {
+func TestLastOneShotShellRemovesTheStateDirectory(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		id := rand.Text()
 		dir := "/var/tmp/hrun-state-" + id
 		t.Cleanup(func() { _ = os.RemoveAll(dir) })
-		visit(t, id, "first", `[ ! -e /proc/self/fd/3 ] && echo data >"$hrun_state/upload"`)
-		visit(t, id, "second", sh.Cmd("rm", dir+"/upload"))
+		runOneShot(t, id, "first", `[ ! -e /proc/self/fd/3 ] && echo data >"$hrun_state/upload"`)
+		runOneShot(t, id, "second", sh.Cmd("rm", dir+"/upload"))
 
-		var guests sync.WaitGroup
+		var shells sync.WaitGroup
 		for _, owner := range []string{"a", "b", "c"} {
-			guests.Go(func() { visit(t, id, owner, `mkdir "$hrun_state/alone" && sleep 0.05 && rmdir "$hrun_state/alone"`) })
+			shells.Go(func() {
+				runOneShot(t, id, owner, `mkdir "$hrun_state/alone" && sleep 0.05 && rmdir "$hrun_state/alone"`)
+			})
 		}
-		guests.Wait()
+		shells.Wait()
 		if _, err := os.Lstat(dir); !os.IsNotExist(err) {
 			t.Errorf("%s is left: %v", dir, err)
 		}

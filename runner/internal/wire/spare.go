@@ -63,7 +63,7 @@ if _spared && [ -d "$_spare/.copied" ]; then hrun_state=$_spare; fi`
 // is refused. Going on would hide the lock and the pending handlers of those who can use it.
 //
 // A run that started before the disk was full holds the lock there, so _guard heeds that. It also shares
-// that lock on descriptor 3, unless a guest needs this, to keep out versions that know no spare directory.
+// that lock on descriptor 3, unless a one-shot shell needs this, to keep out versions that know no spare directory.
 //
 // A copy gets its name only once it is complete. Tasks write to their records, so _record selects those
 // for copying: a small file, or a small directory of files. What a guard uses in the background stays a link.

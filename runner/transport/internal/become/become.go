@@ -152,7 +152,7 @@ const started = "p"
 // Nothing before it on standard error is a prompt.
 func (s *attempt) announce() string { return "echo " + s.prefix() + started + "$$ >&2" }
 
-// mark is a command that says how far the way is.
+// mark is a command that prints a progress marker.
 func (s *attempt) mark(at stage) string { return "echo " + s.prefix() + string(at) }
 
 // prefix is what all marks begin with.

@@ -6,14 +6,14 @@ import (
 	"sync"
 )
 
-// stage is how far the way to the shell is.
+// stage says how far a login has progressed.
 type stage byte
 
 const (
 	unanswered stage = 0   // nothing that was sent has been run
-	asking     stage = 'a' // it is up to the method's program
-	ready      stage = 'r' // the shell stands
-	replaced   stage = 'x' // another user's shell stands in its place
+	asking     stage = 'a' // the method's program, such as sudo, is running
+	ready      stage = 'r' // the shell is running
+	replaced   stage = 'x' // another user's shell is running instead
 )
 
 // maxNoise limits the output kept from before the shell starts, in bytes.

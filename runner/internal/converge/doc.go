@@ -1,0 +1,27 @@
+// Package converge brings one host to its desired state. It probes the host's tasks, plans them, and
+// then either applies the changes or only reports them. Package schedule decides when a host does
+// which [Part] of its work. docs/terms.md defines the words, and docs/round-trips.md lists the shortcuts.
+//
+// # Types
+//
+// A [Fleet] is the hosts of a run. Each [Host] has an item for each of its steps. A probe gives an item
+// an observation, from which the task makes a plan. In an apply, consecutive plans become the links of
+// a chain, which is one round trip. A playbook is a flow, and a driver does its steps one at a time.
+//
+// # Reading order
+//
+//   - A recipe's work: work.go finds what is next (remaining.go), probe.go observes it, and converge.go
+//     plans it. Then either check.go reports it, or apply.go sends it (link.go) and verifies it (chain.go).
+//   - A flow: flow.go and flowstep.go do a step, and verdict.go reports it. To save round trips,
+//     lookahead.go probes later steps early, and flowchain.go applies them early.
+//   - A check: predict.go plans from the forecast (machine.go), and certainty.go decides whether the
+//     result is provisional.
+//   - Handlers: pendinghandlers.go knows their markers, and markerstore.go writes them.
+//   - Several hosts: job.go runs them together, and delegate.go lets one work for another.
+//   - A distributed run: peers.go exchanges the state of hosts, and recovery.go takes over from a lost worker.
+//
+// # Concurrency
+//
+// One goroutine at a time works on a host. Others may only query it (query.go), or delegate a task to it
+// while it is idle or paused.
+package converge
