@@ -267,7 +267,12 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
+	roles, err := compiledRoles(j.request.options.GoRoles)
+	if err != nil {
+		return nil, err
+	}
 	building := program.WithBuild(j.book.Building(ctx), func(b *program.Build) {
+		b.Roles = slices.Concat(b.Roles, roles)
 		b.Limit = j.request.includes
 		b.Answers = &j.answers
 		b.Cleanups = j.cleanups

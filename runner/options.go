@@ -47,6 +47,11 @@ type Options struct {
 	// Filter selects tasks by tag or stage. An unknown name is a [*recipes.FilterError].
 	Filter recipes.Filter
 
+	// GoRoles has the roles in Go that playbooks and Ansible roles may call, by the role's directory.
+	// That may be relative to the working directory, and must have the role's Go files. Each function
+	// returns a new role with its defaults.
+	GoRoles map[string]func() recipes.Role
+
 	Forks   int             // hosts at a time; 0 means 64
 	Tries   int             // attempts at a task without [recipes.Limits]; 0 means one
 	Serial  recipes.Batches // for stages without batches or a rolling update; nil means all hosts at once

@@ -4,7 +4,7 @@ import "context"
 
 // Build is all that building and running a play depend on, besides the inventory, the facts and
 // the secrets. Only a context can pass through a user's recipe, so that carries it, under one key.
-// To add an option, add a field to [Options].
+// A new option is a field of [Options], and a test in package playbook asks how a Go program sets it.
 type Build struct {
 	Options
 
