@@ -4,8 +4,9 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 
 // SELinux succeeds if SELinux is enabled. Without its tools, it asks what libselinux would, so
 // that a script then fails on the missing tools, and does not leave a wrong label. Like libselinux, it
-// requires the configuration file, so a host without it starts no process.
-const SELinux sh.Script = `{ [ -e /etc/selinux/config ] && { selinuxenabled 2>/dev/null || { [ $? = 127 ] && [ -w /sys/fs/selinux/context ]; }; }; }`
+// requires the configuration file, so a host without it starts no process. Nor does one whose kernel has
+// no mount point for selinuxfs, which it creates whenever SELinux is active.
+const SELinux sh.Script = `{ [ -e /etc/selinux/config ] && { [ -d /sys/fs/selinux ] || [ ! -d /sys/fs ]; } && { selinuxenabled 2>/dev/null || { [ $? = 127 ] && [ -w /sys/fs/selinux/context ]; }; }; }`
 
 // labeling defines these functions:
 //

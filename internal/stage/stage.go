@@ -44,12 +44,14 @@ cd -P ` + sh.Word(dir) + ` && { [ "$PWD" = ` + sh.Word(dir) + ` ] || ` + sh.Grou
 ` + private(last)
 }
 
-// private is the part of [Enter] that starts in "$d".
+// private is the part of [Enter] that starts in "$d". After cd -P, dash and BusyBox have $PWD from
+// getcwd(3). Other shells work it out before they change the directory, so they have to look again.
 func private(last sh.Script) sh.Script {
 	return sweep + "\n" + Note(`"$d"`) + `t=$(mktemp -d ./` + Template + ` 2>&1) || { printf 'cannot write to %s: %s\n' "$d" "${t##*: }" >&2; ` + Forget + `; exit 1; }
 t=./${t##*/}
 ` + Trapped(`cd -P "$d" && rmdir "$t"; `+Forget+"; "+last) +
-		`cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] ||
+		`cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$PWD" = "${d%/}/${t#./}" ] &&
+	{ [ -z "${BASH_VERSION-}${KSH_VERSION-}${ZSH_VERSION-}" ] || [ "$(pwd -P)" = "$PWD" ]; } ||
 	{ echo "another process is modifying $d" >&2; exit 1; }
 `
 }
