@@ -20,7 +20,7 @@ const Unrecorded = "cannot record the pending handlers in the state directory"
 // before the change, and timestamped after it, so a service that starts during the change
 // still needs its restart.
 //
-// Records need no timestamp, so most changes find them written already, and only sync them. Their
+// Records need no timestamp, so most changes find them written already, and at most sync them. Their
 // handlers also run without them, so they are left out if the shell can write nowhere, and has set hrun_stateless.
 //
 // Once the change is made, a failure to write is ignored. A marker without a timestamp is still pending.
@@ -31,10 +31,16 @@ func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
 	if len(markers) == 0 || change == "" {
 		return change
 	}
-	names := make([]string, len(markers))
-	for i, m := range markers {
-		names[i] = sh.Quote(m.File())
+	return MarkPendingAround(markers, sh.Subshell(change), unchanged)
+}
+
+// MarkPendingAround is like [MarkPending] for a compound command that needs no subshell: it does not
+// exit, and leaves the positional parameters and the shell's settings alone.
+func MarkPendingAround(markers []Marker, change, unchanged sh.Script) sh.Script {
+	if len(markers) == 0 {
+		return change
 	}
+	names := quotedFiles(markers)
 	list := sh.Script(strings.Join(names, " "))
 	define, write := notesOf(markers)
 	each := func(before, first sh.Script) sh.Script {
@@ -47,29 +53,53 @@ done; [ -n "$hrun_written" ]`)
 		noteNew = `[ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"` + "\n  "
 		untimed = `printf '%s -\n' "$hrun_boot"`
 	)
-	var optional, before, files, after sh.Script
-	if slices.ContainsFunc(markers, func(m Marker) bool { return !m.record }) {
+	var optional, before, after sh.Script
+	sync := stage.Sync + ` "$hrun_state"/owed`
+	if !onlyRecords(markers) {
 		before, after = each(noteNew, untimed), sh.Lines(`hrun_at=$(`+now+`)`, each("", `printf '%s %s\n' "$hrun_boot" "$hrun_at"`))
 	} else {
 		optional = `[ -n "${hrun_stateless-}" ] || `
-		define, before = define+recorded, each(noteNew+"! hrun_recorded || continue\n  ", untimed)
+		define, before = define+recorded, each(noteNew+"! hrun_recorded || continue\n  hrun_synced=\n  ", untimed)
 		after = each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  ", untimed) // a run that the change has started may remove it
+		var files sh.Script
 		for _, name := range names {
 			files += ` "$hrun_state"/owed/` + sh.Script(name)
 		}
+		sync = sh.Group(`[ "${hrun_synced-}" = ` + sh.Word(string(list)) + ` ] || ` + stage.Sync + files + ` "$hrun_state"/owed`)
 	}
-	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, stage.Sync+files+` "$hrun_state"/owed`)
+	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, sync)
 	return sh.Lines(
 		define+`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
 		`set --`,
 		sh.Group(optional+sh.Group(record)+` || { rm -f "$@" 2>/dev/null; echo '`+Unrecorded+`' >&2; exit 1; }`),
-		sh.Group(sh.Subshell(change)+` || {
+		sh.Group(change+` || {
   hrun_failed=$?
   if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
   exit $hrun_failed
 }`),
 		sh.Group(sh.Group(after)+" 2>/dev/null || :"),
 	)
+}
+
+// NoteSynced returns the line by which a shell remembers that its script from [MarkPending] has succeeded,
+// or nothing. The next such script need not sync the same records again, unless it has to write one.
+func NoteSynced(markers []Marker) sh.Script {
+	if len(markers) == 0 || !onlyRecords(markers) {
+		return ""
+	}
+	return "hrun_synced=" + sh.Word(strings.Join(quotedFiles(markers), " ")) + "\n"
+}
+
+func onlyRecords(markers []Marker) bool {
+	return !slices.ContainsFunc(markers, func(m Marker) bool { return !m.record })
+}
+
+func quotedFiles(markers []Marker) []string {
+	names := make([]string, len(markers))
+	for i, m := range markers {
+		names[i] = sh.Quote(m.File())
+	}
+	return names
 }
 
 // recorded defines a function that succeeds if the file of the record $hrun_debt has an origin, and

@@ -10,6 +10,13 @@ func GetsDefaultACL(file sh.Script) sh.Script {
 case $(stat -c %a ` + file + `) in 200) [ -r ` + file + ` ] || chmod 600 ` + file + `; false ;; esac; }`
 }
 
+// ACLWitness returns a command that creates an empty file. Unless a default ACL has applied to it, its
+// mode is [WitnessMode]. It is for a script that runs stat(1) anyway; see [GetsDefaultACL].
+func ACLWitness(file sh.Script) sh.Script { return `umask 477 && true >` + file + ` && umask 077` }
+
+// WitnessMode is in octal.
+const WitnessMode = "200"
+
 // DropACL returns a command that removes the ACL of a file in a staging directory, for which
 // [GetsDefaultACL] has succeeded.
 //

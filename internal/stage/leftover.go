@@ -12,6 +12,17 @@ const (
 	Forget sh.Script = `[ -z "$note" ] || rm -f "$note"`
 )
 
+// Leave returns a command that removes the staging directory from within, and then its note. The
+// optional shell word names the only file that is left in it. The rm(1) of BusyBox has no -d.
+func Leave(file sh.Script) sh.Script {
+	var remove sh.Script
+	if file != "" {
+		remove = "rm -f " + file
+	}
+	return `{ [ -z "${hrun_busybox-}" ] && rm -fd ` + file + ` "../$t" ${note:+"$note"} 2>/dev/null ||
+	{ ` + sh.Lines(remove, `rmdir "../$t"`, "{ "+Forget+"; }") + `; }; }`
+}
+
 // Note records that the shell is about to create a staging directory in the one that a shell word
 // names. It does not fail.
 func Note(dir sh.Script) sh.Script {

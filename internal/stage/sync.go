@@ -9,10 +9,10 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 const Sync sh.Script = `sync ${hrun_sync--d}`
 
 // ChooseSync asks once whether sync(1) is one that calls fsync(2) for its arguments. So does the
-// substitute on macOS.
+// substitute on macOS. The answer also tells [Leave] whether the tools are those of BusyBox.
 const ChooseSync = `[ -z "${hrun_tools-}" ] || hrun_sync=
 [ -n "${hrun_sync+set}" ] || case $(exec sync --help </dev/null 2>&1 9>&-) in
-*'GNU coreutils'* | *BusyBox*) hrun_sync= ;; *) hrun_sync=-d ;; esac
+*'GNU coreutils'*) hrun_sync= ;; *BusyBox*) hrun_sync= hrun_busybox=yes ;; *) hrun_sync=-d ;; esac
 `
 
 // Syncing a path takes the right to read it. A user who lacks that syncs the whole file system.

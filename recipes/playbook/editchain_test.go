@@ -169,7 +169,7 @@ func TestNoEditFollowsOneThatHasFailed(t *testing.T) {
 	for name, c := range map[string]struct{ program, script, task string }{
 		"rename":            {"mv", `case $* in *bad*) exit 1 ;; esac; real "$@"`, put("bad")},
 		"validator":         {"true", "", "\n- {name: bad, copy: {content: x, dest: '{{ dir }}/bad', validate: 'false %s'}}"},
-		"mode in a series":  {"chmod", `case $* in *604*) exit 0 ;; esac; real "$@"`, strings.Replace(put("bad"), "0640", "0604", 1)},
+		"mode in a series":  {"chmod", `case $* in *704*) exit 0 ;; esac; real "$@"`, strings.Replace(put("bad"), "0640", "0704", 1)},
 		"owner in a series": {"chown", "", strings.Replace(put("bad"), "mode:", "owner: '4321', mode:", 1)},
 		"directory":         {"chmod", `case $* in *bad*) exit 0 ;; esac; real "$@"`, "\n- {name: bad, file: {path: '{{ dir }}/bad', state: directory, mode: '0701'}}"},
 		"time":              {"touch", `real "$(for a; do :; done; echo "$a")"`, "\n- {name: bad, file: {path: '{{ dir }}/bad', state: directory, modification_time: '202001010000.00'}}"},

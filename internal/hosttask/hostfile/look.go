@@ -165,6 +165,14 @@ stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/n
 	return hosttask.If(s != "", "case $s in is*)\n"+s+"esac\n")
 }
 
+// printText prints the file $p. The shell reads byte by byte, which beats starting cat(1) only for a
+// short file. It drops NUL bytes, so what it has read counts only if it has the file's size.
+const printText = `z=${s#is * }; z=${z%% *} text=
+if [ "$z" -gt 0 ] && [ "$z" -le 1024 ]; then { while IFS= read -r x; do text="$text$x
+"; done <"$p" && text=$text$x; } 2>/dev/null; fi
+if [ -n "$text" ] && [ ${#text} = "$z" ]; then printf %s "$text"; else cat "$p"; fi || exit
+`
+
 func (l Look) content() sh.Script {
 	s := hosttask.If(l.Backups, `for x in "$p".[0-9]*@??:??:??~; do case $x in *'
 '*) continue ;; esac; [ ! -f "$x" ] || printf 'backup %s\n' "${x#"$p"}"; done`+"\n")
@@ -177,6 +185,6 @@ func (l Look) content() sh.Script {
 if [ "${h%% *}" != `+sh.Word(l.Unless)+` ] && [ "$z" -le `+sh.Script(strconv.Itoa(Shown))+` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$z" ]; then echo "preview $z"; cat "$p" || exit; fi
 `)
 	s += hosttask.If(l.Limit > 0, `z=${s#is * }; [ "${z%% *}" -le `+sh.Script(strconv.FormatInt(l.Limit, 10))+" ] || exit 0\n")
-	s += hosttask.If(l.Text, `echo text; cat "$p" || exit`+"\n")
+	s += hosttask.If(l.Text, "echo text\n"+printText)
 	return hosttask.If(s != "", "case $s in 'is 8'*)\n"+s+"esac\n")
 }

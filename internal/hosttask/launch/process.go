@@ -127,6 +127,9 @@ func (p process) Probe() sh.Script {
 printf '\0%s' "$hrun_errors"`
 }
 
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (p process) PrintsOnlyText() bool { return !p.ReadOnly }
+
 // Verdict sets hrun_found to what the guard prints.
 func (p process) Verdict() sh.Script {
 	if p.Guard == "" {

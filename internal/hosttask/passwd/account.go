@@ -37,6 +37,9 @@ func (a account) Secrets() []sh.Secret { return []sh.Secret{a.Password.Hash, a.K
 
 func (a account) Probe() sh.Script { return a.Question().Probe }
 
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (account) PrintsOnlyText() bool { return true }
+
 func (a account) wanted() []string {
 	if a.Group == "" {
 		return a.Groups
@@ -191,6 +194,9 @@ type removal struct {
 func (r removal) String() string { return "user " + r.Name }
 
 func (r removal) Probe() sh.Script { return r.Question().Probe }
+
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (removal) PrintsOnlyText() bool { return true }
 
 func (r removal) Question() tasks.Question { return lookup{user: r.Name, local: r.Local}.question("") }
 

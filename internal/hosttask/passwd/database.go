@@ -35,7 +35,7 @@ BEGIN {
 	if (status < 0) exit 1
 	while ((getline line <"/etc/shadow") > 0) if (split(line, f, ":")) tell("shadow:" f[1], line)
 }' "$@") || return
-n=0
+n=0 unknown_groups=:
 for subject; do n=$((n + 1)); eval "account$n= shadow$n="; done
 set -f; IFS='
 '
@@ -69,17 +69,20 @@ if command -v useradd >/dev/null; then echo tools; fi
 	return q
 }
 
-// elsewhere asks for what the files do not have.
+// elsewhere asks for what the files do not have. The answers to one query ask only once for a group
+// that is nowhere.
 func (l lookup) elsewhere() (s sh.Script) {
 	if l.user != "" {
 		s = `if [ -z "$entry" ] && entry=$(` + sh.Cmd("getent", "passwd", l.user) + ` 2>/dev/null); then printf 'user %s:x:%s\n' "${entry%%:*}" "${entry#*:*:}"; fi` + "\n"
 	}
 	for _, g := range l.groups {
 		s += `case $found in *"${IFS}group "` + sh.Word(g+":") + `* | *` + sh.Word(":"+g+":") + `"$IFS"*) ;; *)
-if line=$(` + sh.Cmd("getent", "group", g) + ` 2>/dev/null); then
+if case $unknown_groups in *` + sh.Word(":"+g+":") + `*) ;; *) false ;; esac; then :
+elif line=$(` + sh.Cmd("getent", "group", g) + ` 2>/dev/null); then
 	rest=${line#*:*:}
 	printf 'group %s:%s:\n' ` + sh.Word(g) + ` "${rest%%:*}"
 	case ,${rest#*:}, in *` + sh.Word(","+l.user+",") + `*) printf 'member %s\n' ` + sh.Word(g) + ` ;; esac
+else unknown_groups=${unknown_groups}` + sh.Word(g+":") + `
 fi ;;
 esac
 `

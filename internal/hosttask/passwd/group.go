@@ -23,6 +23,9 @@ func (g group) String() string { return "group " + g.Name }
 
 func (g group) Probe() sh.Script { return g.Question().Probe }
 
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (group) PrintsOnlyText() bool { return true }
+
 func (g group) Question() tasks.Question {
 	var primary sh.Script
 	if g.Absent && !g.Force {

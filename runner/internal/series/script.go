@@ -1,75 +1,70 @@
 package series
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Script returns the script for files that [Len] has found to be one series. It must have a
-// subshell of its own.
-func Script(files []File) sh.Script {
+// subshell of its own, whose umask the shell word gives.
+func Script(files []File, umask sh.Script) sh.Script {
 	decline := sh.Script(fmt.Sprintf("exit %d", Declined))
 	const empty = `rm -f ./* ./.[!.]* ./..?*; `
+	var createWitness, leftover sh.Script
+	if mindsDefaultACL(files) {
+		createWitness, leftover = stage.ACLWitness(witness), witness
+	}
+	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
+	prepare := sh.Lines(
+		"[ -r .. ]", "kinds", createWitness, fill(files), inherit(files), attributes(files), label(files),
+		command(stage.Sync, staged(files)), "kinds", compareStatuses(files), compareContents(files),
+	)
+	return `trap '` + decline + `' EXIT
+case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
+` + sameUmask(files, umask) + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
+trap 'exit 141' PIPE
+` + defineKinds(files) + `
+` + defineRenames(files) + `
+` + prepare + ` || exit
+trap 's=$?; ` + empty + stage.Sync + ` .. || s=1; rmdir "../$t"; ` + stage.Forget + `; exit $s' EXIT
+umask 022
+` + files[0].Announce + `
+` + sh.Group(program.MarkPendingAround(files[0].Notify, "renames", unchanged)) + ` || exit
+` + stage.Sync + ` .. || exit
+trap - EXIT
+` + stage.Leave(leftover)
+}
+
+// defineRenames defines the function "renames", which announces all files but the first.
+func defineRenames(files []File) sh.Script {
 	var renames sh.Script
 	for i, f := range files {
 		if i > 0 {
 			renames += f.Announce + "\n"
 		}
-		renames += sh.Cmd("mv", "-fT", "./"+f.name(), "../"+f.name()) + " || " + decline + "\n"
+		renames += sh.Cmd("mv", "-fT", "./"+f.name(), "../"+f.name()) + sh.Script(fmt.Sprintf(" || return %d\n", Declined))
 	}
-	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
-	prepare := sh.Lines(
-		"[ -r .. ]", "kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
-		command(stage.Sync, staged(files)), "kinds", compare(files), statuses(files),
-	)
-	return `trap '` + decline + `' EXIT
-case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
-` + sameUmask(files) + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
-trap 'exit 141' PIPE
-` + defineKinds(files) + `
-` + prepare + ` || exit
-trap 's=$?; ` + empty + stage.Sync + ` .. || s=1; rmdir "../$t"; ` + stage.Forget + `; exit $s' EXIT
-umask 022
-` + files[0].Announce + `
-` + sh.Group(program.MarkPending(files[0].Notify, renames, unchanged)) + ` || exit
-` + stage.Sync + ` .. || exit
-trap - EXIT
-rmdir "../$t" || exit
-` + stage.Forget
+	return "renames() {\n" + renames + "}"
 }
 
 // sameUmask exits unless the umask is what the edits were planned under, perhaps by an earlier login.
-func sameUmask(files []File) (s sh.Script) {
+func sameUmask(files []File, umask sh.Script) (s sh.Script) {
 	umasks := map[uint32]bool{}
 	for _, f := range files {
 		if e := f.Edit; e != nil && !umasks[e.Umask] {
 			umasks[e.Umask] = true
-			s += sh.Script(fmt.Sprintf("[ $((0$(umask))) = %d ] || exit\n", e.Umask))
+			s += sh.Script(fmt.Sprintf("[ $((0%s)) = %d ] || exit\n", umask, e.Umask))
 		}
 	}
 	return s
-}
-
-// statuses fails unless the staged files of the edits will be in sync, which chmod and chown do not prove.
-func statuses(files []File) sh.Script {
-	edits := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Edit == nil })
-	if len(edits) == 0 {
-		return ""
-	}
-	var test strings.Builder
-	for _, f := range edits {
-		fmt.Fprintf(&test, "read -r s; case $s in %s) ;; *) exit 1 ;; esac\n", f.Edit.Status)
-	}
-	return sh.Group(command(sh.Cmd("stat", "-c", program.StatusFormat), staged(edits)) + " | (" + sh.Script(test.String()) + ")")
 }
 
 // defineKinds defines the function "kinds", which fails unless the old files are regular, and
@@ -92,13 +87,21 @@ func defineKinds(files []File) sh.Script {
 	return "kinds() {\n" + each(old, "-f") + each(absent, "! -e") + "}"
 }
 
-// withoutDefaultACL fails if the directory has a default ACL that a file must not simply inherit.
-func withoutDefaultACL(files []File) sh.Script {
-	i := slices.IndexFunc(files, func(f File) bool { return f.NoDefaultACL || f.inherits() })
-	if i < 0 {
-		return ""
-	}
-	return "! " + stage.GetsDefaultACL(sh.Word("./"+files[i].name()))
+// witness is the file that shows whether the directory has a default ACL. It is named after the
+// staging directory, so no staged file has its name.
+const witness sh.Script = `"$t"`
+
+// mindsDefaultACL reports whether a file must not simply inherit a default ACL. The series is then
+// declined if the directory has one.
+func mindsDefaultACL(files []File) bool {
+	return slices.ContainsFunc(files, func(f File) bool { return f.NoDefaultACL || f.inherits() })
+}
+
+// creationMask returns the umask that gives the staged file its mode, so that it needs no chmod(1).
+// That takes a directory without a default ACL.
+func (f File) creationMask() (mask uint64, ok bool) {
+	mode, err := strconv.ParseUint(f.Mode, 8, 12)
+	return 0o777 &^ mode, err == nil && mode&^0o666 == 0 && f.NoDefaultACL && !f.inherits()
 }
 
 // label sets the SELinux labels.
@@ -113,15 +116,29 @@ func label(files []File) sh.Script {
 // fill writes the bodies with the shell's own printf. Each is the format, since only that can
 // hold a NUL.
 func fill(files []File) sh.Script {
+	const private = 0o077 // the umask of [stage.Enter]
 	escape := strings.NewReplacer(`\`, `\\`, "%", "%%", "\x00", `\000`)
-	lines := make([]sh.Script, len(files))
-	for i, f := range files {
+	var lines []sh.Script
+	umask := uint64(private)
+	setUmask := func(mask uint64) {
+		if mask != umask {
+			lines = append(lines, sh.Script(fmt.Sprintf("umask %03o", mask)))
+			umask = mask
+		}
+	}
+	for _, f := range files {
+		if mask, ok := f.creationMask(); ok {
+			setUmask(mask)
+		} else {
+			setUmask(private)
+		}
 		format := escape.Replace(f.Body)
 		if rest, isOption := strings.CutPrefix(format, "-"); isOption {
 			format = `\055` + rest
 		}
-		lines[i] = sh.Script("printf '"+strings.ReplaceAll(format, "'", `'\''`)+"' >") + sh.Word("./"+f.name())
+		lines = append(lines, sh.Script("printf '"+strings.ReplaceAll(format, "'", `'\''`)+"' >")+sh.Word("./"+f.name()))
 	}
+	setUmask(private)
 	return sh.Lines(lines...)
 }
 
@@ -145,44 +162,14 @@ func attributes(files []File) sh.Script {
 	return sh.Lines(
 		byValue("chown", files, func(f File) string { return f.Owner }),
 		byValue("chmod", files, func(f File) string {
-			if f.inherits() && f.Owner == "" && f.Mode == f.Old.Mode {
+			_, created := f.creationMask()
+			inherited := f.inherits() && f.Owner == "" && f.Mode == f.Old.Mode
+			if created || inherited {
 				return ""
 			}
 			return f.Mode
 		}),
 	)
-}
-
-// compare fails unless the old files are what the changes were planned from, and the staged
-// ones are complete and have what they should have inherited.
-func compare(files []File) sh.Script {
-	var stated, hashed []string
-	var states, digests strings.Builder
-	hash := func(name, digest string) {
-		hashed = append(hashed, name)
-		fmt.Fprintf(&digests, "%s  %s\n", digest, name)
-	}
-	stat := func(name, mode string, old tasks.OldFile) {
-		stated = append(stated, name)
-		fmt.Fprintf(&states, "%s %s %s\n", mode, old.IDs, old.Owner)
-	}
-	for _, f := range files {
-		hash("./"+f.name(), fmt.Sprintf("%x", sha256.Sum256([]byte(f.Body))))
-		if !f.isNew() {
-			hash("../"+f.name(), f.Old.SHA256)
-			stat("../"+f.name(), f.Old.Mode, f.Old)
-		}
-		if f.inherits() && f.Owner == "" {
-			stat("./"+f.name(), f.Mode, f.Old)
-		}
-	}
-	prints := func(program sh.Script, names []string, want string) sh.Script {
-		if len(names) == 0 {
-			return ""
-		}
-		return `[ "$(` + command(program, names) + `)" = ` + sh.Word(strings.TrimSuffix(want, "\n")) + ` ]`
-	}
-	return sh.Lines(prints("stat -c '%a %u:%g %U:%G'", stated, states.String()), prints("sha256sum", hashed, digests.String()))
 }
 
 // byValue runs the program once for each value that is not empty, with the staged files that have it.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/series"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -53,8 +55,9 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Login != nil && l.Login.Become.Enabled { // see [Session.splitChain]
 		notify = nil
 	}
+	l.wire.Notify = notify
 	record := func(change, unchanged sh.Script) sh.Script { return program.MarkPending(notify, change, unchanged) }
-	script := asUser(l.User, l.Login, l.Change.Script())
+	script := asUser(l.User, l.Login, applyScript(l.Change))
 	if len(notify) > 0 && uncounted.Judged(l.Change.Script()) {
 		script = uncounted.Retracting(script, record)
 	} else {
@@ -67,6 +70,16 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	var err error
 	l.wire.Staged, err = s.upload(ctx, l.Login, "the apply script", strings.NewReader(string(wire.Staged(script))))
 	return err
+}
+
+// applyScript is like [tasks.Change.Script], for a caller that gives the script a subshell. So a single
+// step needs none of its own, unless it could replace the trap that removes its upload.
+func applyScript(c tasks.Change) sh.Script {
+	working := slices.DeleteFunc(slices.Clone(c.Steps), func(s tasks.Step) bool { return s.Do == ":" })
+	if len(working) != 1 || c.Upload() != nil {
+		return c.Script()
+	}
+	return sh.Group(working[0].Do)
 }
 
 func (s *Session) upload(ctx context.Context, login *program.Login, what string, body io.Reader) (string, error) {

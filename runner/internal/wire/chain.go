@@ -27,10 +27,11 @@ type Link struct {
 	Upload   string // absolute path of a file on the host that the apply script finds in $hrun_upload
 	Always   bool   // the apply script's exit status decides, and no probe follows it
 
-	// Write, if not nil, is the change in place of a script, and Notify its pending handlers. It is
-	// guarded and applied together with those of the neighboring links; see package [series].
-	Write  *tasks.Write
-	Notify []program.Marker
+	// Write, if not nil, is the change in place of a script. It is guarded and applied together with
+	// those of the neighboring links; see package [series].
+	Write *tasks.Write
+
+	Notify []program.Marker // the pending handlers that the script or the series records
 
 	// Early means that the results of the links before it are not shown until the chain ends. Its
 	// guard fails once the chain has taken [earlySeconds].
@@ -217,7 +218,7 @@ func (c *chain) change(i int) {
 	default:
 		fmt.Fprintf(&c.b, "&& _v '%s' \"$_P%d\" %s ", probed, l.Task, l.Guard)
 	}
-	fmt.Fprintf(&c.b, "|| %s\n", stop(c.failed))
+	fmt.Fprintf(&c.b, "|| %s\n%s", stop(c.failed), program.NoteSynced(l.Notify))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
 		status, err := a.script(applied)
 		if err == nil && status == 0 && !l.Always {

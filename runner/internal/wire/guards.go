@@ -16,9 +16,6 @@ const (
 
 	// maxSeen is the longest output, in bytes, that is sent back to be compared with an answer.
 	maxSeen = 16 << 10
-
-	// maxCompared is the longest output of an edit's probe that is sent back in place of its digest.
-	maxCompared = 1 << 10
 )
 
 // confirming defines the shell functions of [chain.guards], in addition to [asking].
@@ -102,7 +99,7 @@ func (c *chain) guard(i int, unless string) {
 		c.b.WriteString(`_uptime; [ "$_s" -le $_until ] && `)
 	}
 	if l.Fresh {
-		c.b.WriteString("_fresh && ")
+		c.b.WriteString(c.fresh(i) + " && ")
 	}
 	fmt.Fprintf(&c.b, "{ %s%s; } || %s\n", unless, c.unchanged(l), stop(i))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
@@ -131,21 +128,4 @@ func (c *chain) confirmAbsence(i int) {
 		absence.Found()
 		return i, a.expect("found")
 	})
-}
-
-// comparing defines a shell function.
-//
-//	_same SCRIPT TEXT  succeed if the script does, and prints the text, apart from NUL bytes
-const comparing = `_same() { _d=$( ( _e "$1" ) </dev/null; echo " $?" ); [ "$_d" = "$2 0" ]; } 2>/dev/null 9>&-
-`
-
-// unchanged is like [Link.Unchanged], but spares most edits the processes for a digest. Their probes
-// print a file's size with its content, so no change hides in the bytes that a shell drops.
-func (c *chain) unchanged(l Link) sh.Script {
-	unusual := func(r rune) bool { return r > '~' || r < ' ' && r != '\n' }
-	if l.Edit == nil || l.Seen == "" || len(l.Seen) > maxCompared || strings.ContainsFunc(l.Seen, unusual) {
-		return l.Unchanged()
-	}
-	c.define(comparing)
-	return sh.Script(fmt.Sprintf(`_same "$_P%d" %s`, l.Task, sh.Quote(l.Seen)))
 }

@@ -1,6 +1,13 @@
 package wire
 
-import "errors"
+import (
+	"errors"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // ErrOutdated says that a new shell might start with other limits, groups or variables than this
 // one. The rest of the batch has not run, and the shell only keeps its lock until it is closed.
@@ -65,19 +72,65 @@ const deciding = `_decides() (
 ) </dev/null 2>/dev/null 9>&-
 `
 
+// concerning defines a shell function, in addition to [watching]. It starts no process.
+//
+//	_concerns PATH  succeed if the path, which exists, or a directory above it is watched
+const concerning = `_concerns() {
+  _d=1 _ifs=$IFS IFS='
+'
+  for _s in $_watched; do
+    if [ -d "$_s" ]; then
+      _p=$1
+      while [ -n "$_p" ]; do [ ! "$_s" -ef "$_p" ] || _d=0; _p=${_p%/*}; done
+    elif [ "$_s" -ef "$1" ]; then _d=0; fi
+  done
+  IFS=$_ifs
+  return $_d
+}
+`
+
+// fresh returns the test of a link that has [Link.Fresh]. If the only change since the last test is
+// to a path that is not watched, the answer is still the same.
+func (c *chain) fresh(i int) string {
+	if i == 0 {
+		return "_fresh"
+	}
+	last := c.links[i-1]
+	wasTested := i == 1 || last.Fresh
+	if !wasTested || last.Always || !confined(last.Edit) {
+		return "_fresh"
+	}
+	c.define(concerning)
+	return "{ ! _concerns " + sh.Quote(last.Edit.Path) + " || _fresh; }"
+}
+
+// confined reports whether an edit, which may be nil, only leaves a regular file or a new directory,
+// and the directories above it. Any other can hide or remove a file that is watched.
+func confined(e *program.Edit) bool {
+	switch {
+	case e == nil || e.Wide:
+		return false
+	case e.Directory:
+		return e.Was == effect.Absent
+	}
+	leavesFile := strings.HasPrefix(e.Status, "8") // the type in a mode of stat(2)
+	return leavesFile && (e.Was == effect.Absent || e.Was == effect.Regular)
+}
+
 // watchedPaths prints a pattern on each line. It starts from the usual files, and in each round reads
 // those that the last one has found. An entry starts with + if its files are read too, and otherwise
 // with -. Shell completions name many files that playbooks change, and export nothing.
 const watchedPaths = `  exec 2>/dev/null </dev/null
   set -f
-  _found=$(printf '%s\n' +/etc/sudo.conf +/etc/sudoers +/etc/sudoers-rs +/etc/sudoers.d/* +/usr/etc/sudoers +/etc/pam.d/* \
+  set -- +/etc/sudo.conf +/etc/sudoers +/etc/sudoers-rs +/etc/sudoers.d/* +/usr/etc/sudoers +/etc/pam.d/* \
     -/etc/environment -/etc/environment.d/* -/etc/default/locale -/etc/default/su -/etc/locale.conf -/etc/login.defs \
     -/etc/login.defs.d/* -/etc/nsswitch.conf -/etc/security/*.conf -/etc/security/*.d/* -/etc/doas.conf -/etc/doas.d/* \
     +/etc/ssh/sshrc +/etc/profile +/etc/profile.d/* +/etc/bash.bashrc +/etc/bashrc +/etc/zshenv +/etc/zsh/zshenv +/etc/csh.cshrc \
     +~/.bashrc +~/.bashrc.d/* +~/.bash_profile +~/.bash_login +~/.profile +~/.zshenv +~/.zprofile +~/.cshrc +~/.tcshrc \
-    +~/.config/fish/config.fish -~/.config/fish/conf.d/* -~/.pam_environment -~/.ssh/environment +~/.ssh/rc "+${BASH_ENV-}")
+    +~/.config/fish/config.fish -~/.config/fish/conf.d/* -~/.pam_environment -~/.ssh/environment +~/.ssh/rc "+${BASH_ENV-}"
   IFS='
 ' _read= _listed=
+  _found="$*"
   for _round in 1 2 3 4 5 6 7 8; do
     set --
     for _s in $_found; do

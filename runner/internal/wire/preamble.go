@@ -57,13 +57,16 @@ type Options struct {
 // another user. If that fails, sha256sum sees empty input, so a matching digest is
 // confirmed by probing again, as a guard.
 const preamble = Pristine + `_N=%s
-hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH hrun_umask=$(umask)
+hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH
 ` + language.Restore + `LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
 export LC_ALL PATH
 unset CDPATH ENV
-umask 022
 cd /
-_s=$(date +%%s)
+_s=$(umask; date +%%s)
+hrun_umask=${_s%%%%[!0-7]*}
+_s=${_s#"$hrun_umask"?}
+case $_s in "$hrun_umask") _s= ;; esac
+umask 022
 case $_s in '' | *[!0-9]*) _began=0 hrun_ahead= ;; *) _began=$_s hrun_ahead=$((_s-%d)) ;; esac
 %s` + procgroup.Generations + procgroup.LastScript + `_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
 _r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; case $1 in probe*) ;; *) _next ;; esac; _m "end $1 $_rc"; }

@@ -5,6 +5,7 @@ import (
 	"path"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/series"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -26,8 +27,9 @@ func (c *chain) series(first int) int {
 	c.runs(guarded)
 	fmt.Fprintf(&c.b, "_m '%s'\n", guarded.start())
 	c.keepLogin(first, links)
-	c.runSeries(links[0].Prologue+series.Script(files), len(files))
+	c.runSeries(links[0].Prologue+series.Script(files, umaskAfter(links[0].Prologue)), len(files))
 	fmt.Fprintf(&c.b, "_rc=$? _ok=1 _s=; _m \"end series $_rc\"\ncase $_rc in 0) ;; %d) %s ;; *) %s ;; esac\n", series.Declined, stop(first), stop(c.failed))
+	c.b.WriteString(string(program.NoteSynced(links[0].Notify)))
 	verified := c.observe(probesOf(links), func(int) string { return "_ok=$((_ok && !_rc)); " })
 	fmt.Fprintf(&c.b, "[ $((_ok && !_rc)) = 1 ] || %s\n", stop(c.failed))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
@@ -54,10 +56,18 @@ func (c *chain) series(first int) int {
 	return len(links)
 }
 
+// umaskAfter returns a word for the umask that a script has after its [Prologue].
+func umaskAfter(prologue sh.Script) sh.Script {
+	if prologue == "" {
+		return "022"
+	}
+	return "$hrun_umask"
+}
+
 // keepLogin ends the chain before a series in which a file would be written under an outdated login.
 func (c *chain) keepLogin(first int, links []Link) {
 	if links[0].Fresh {
-		fmt.Fprintf(&c.b, "_fresh || %s\n", stop(first))
+		fmt.Fprintf(&c.b, "%s || %s\n", c.fresh(first), stop(first))
 	}
 	if len(links) < 2 || !links[1].Fresh {
 		return

@@ -45,6 +45,9 @@ func (d directory) Probe() sh.Script {
 	return d.look().Probe() + module.If(d.recurses(), d.below().List(d.look()))
 }
 
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (d directory) PrintsOnlyText() bool { return !d.recurses() }
+
 func (d directory) Question() tasks.Question {
 	if d.recurses() {
 		return tasks.Question{}
@@ -79,13 +82,21 @@ func (d directory) Plan(got string) (c tasks.Change, err error) {
 		a.Mode = cmp.Or(a.Mode, d.NewMode)
 		c.Differ("directory", describe(s.Kind, f.Target), present(a), sh.Lines(
 			module.If(s.Exists(), sh.Cmd("rm", "-f", s.At)),
-			makeDirectories(path.Dir(s.At), d.Attributes), sh.Cmd("mkdir", "-p", s.At), a.Give(s.At, hostfile.Directory), d.Times.set(hostfile.Status{At: s.At}),
+			d.create(s.At, a), d.Times.set(hostfile.Status{At: s.At}),
 		))
 		if s.Blocked {
 			return c, failf("cannot create %s: something above it is not a directory", f.Path).with("path", f.Path)
 		}
 	}
 	return conclude(d, c, settles), a.Unknown(f)
+}
+
+// create returns the script that makes the directory, with its own attributes, and its missing parents.
+func (d directory) create(at string, own fileattr.Attributes) sh.Script {
+	if own == d.Attributes && own.CanMakeTogether() {
+		return own.MakeTogether(at)
+	}
+	return sh.Lines(makeDirectories(path.Dir(at), d.Attributes), sh.Cmd("mkdir", "-p", at), own.Give(at, hostfile.Directory))
 }
 
 func (d directory) Sample() (before, after string) {

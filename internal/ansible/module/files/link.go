@@ -56,6 +56,9 @@ case $t in /*|'') ;; *) t=${p%/*}/$t ;; esac
 ` + target.ProbeAt(`$t`)
 }
 
+// PrintsOnlyText reports whether the probe never prints a NUL byte, so that a shell can compare its output.
+func (symlink) PrintsOnlyText() bool { return true }
+
 func (s symlink) Question() tasks.Question {
 	if s.Follow && s.adjusts() {
 		return tasks.Question{}
