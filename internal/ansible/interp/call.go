@@ -3,8 +3,6 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -127,49 +125,11 @@ func (c *call) execute() *outcome {
 	k.Bool(c.scope.keywords.NoLog, false) // only to find errors
 	k.Bool(c.scope.keywords.DelegateFacts, false)
 	c.notifier = newNotifier(c, &k)
-	retries, delay := c.retries(&k)
+	policy := retryPolicyOf(c.task, &k)
 	if err := cmp.Or(cause, k.Err); err != nil {
 		return c.settle(jinja.DictOf("changed", false), err, 0)
 	}
-
-	for attempt := 1; ; attempt++ {
-		c.attemptState = attemptState{}
-		result, err := c.invoke()
-		if refused, ok := errors.AsType[refusedError](err); ok {
-			result, err = refused.result()
-			if refused.final() {
-				return c.settle(result, err, 0)
-			}
-		}
-		if isFatal(err) || isUnknown(err) {
-			return c.settle(result, err, 0)
-		}
-		if retries < 0 {
-			return c.settle(result, c.judge(result, err), 0)
-		}
-		if !c.planned { // or else it is not known
-			result.Set("attempts", int64(attempt))
-		}
-		err = c.judge(result, err)
-		done, why := c.stopsRetrying(result, err)
-		if !done {
-			result.Set("attempts", int64(min(attempt, max(retries, 1))))
-		}
-		switch {
-		case done || why != nil:
-			return c.settle(result, cmp.Or(why, err), attempt)
-		case attempt > retries && err == nil && len(c.task.FailedWhen) > 0: // failed_when has the last word
-			result.Set("failed", true)
-			return c.settle(result, nil, attempt)
-		case attempt > retries:
-			return c.settle(result, cmp.Or(err, fmt.Errorf("the condition of until is still false after %d attempts", attempt)), attempt)
-		}
-		observationOf(c).retry(retries + 1 - attempt)
-		if err := c.driver.Sleep(delay, c.title(), fmt.Sprintf("attempt %d of %d has failed", attempt, retries+1)); err != nil {
-			return &outcome{fatal: err}
-		}
-		c.newView()
-	}
+	return policy.run(c)
 }
 
 // ruledOut looks past a condition that is not known. If a later one is false, the task is skipped either
@@ -188,14 +148,6 @@ func (c *call) ruledOut(unknown *value.Node, k *keyword.Evaluator) *value.Node {
 		past = past || &conditions[i] == unknown
 	}
 	return unknown
-}
-
-// retries returns how often the task is run again, or -1 if it has no such keyword.
-func (c *call) retries(k *keyword.Evaluator) (int, time.Duration) {
-	if len(c.task.Until) == 0 && c.task.Retries == nil {
-		return -1, 0
-	}
-	return max(int(k.Number(c.task.Retries, 3)), 0), k.Seconds(c.task.Delay, 5)
 }
 
 // keywordsAfter returns the keywords as they are once the task has this result.
@@ -256,28 +208,6 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	}
 	c.decision = decision{"failed_when", c.task.FailedWhen, k.View}
 	return cmp.Or(failed, c.task.FailedWhen[0].Place.Errorf("failed_when holds: %s", c.task.FailedWhen[0].Text))
-}
-
-// stopsRetrying reports whether to stop trying. The error is that of until.
-func (c *call) stopsRetrying(result *jinja.Dict, failed error) (bool, error) {
-	if c.ahead != nil || c.planned {
-		return true, nil
-	}
-	done := failed == nil
-	if len(c.task.Until) > 0 {
-		k := c.keywordsAfter(result)
-		var because *value.Node
-		done, because = k.Conditions(c.task.Until)
-		if k.Err != nil {
-			return true, k.Err
-		} else if !done {
-			c.decision = decision{"until", []value.Node{*because}, k.View}
-		}
-	}
-	if !done && c.driver.Pending() {
-		return true, c.waitForEarlierChange()
-	}
-	return done, nil
 }
 
 // invalidError is a fault of the task itself, which failed_when cannot excuse.

@@ -3,11 +3,8 @@ package interp
 import (
 	"errors"
 	"io/fs"
-	"maps"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
-	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 )
@@ -26,48 +23,10 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
 		err = c.waitForEarlierChange()
 	}
-	inChain := c.ahead != nil && c.ahead.certain
-	if inChain && c.isEdit && c.planned && err == nil { // some keys are only what a check would show
-		raw = nil
-	}
-	if c.outcomeAssumed {
-		c.keepVerified(raw)
-	}
-	if c.commandSkipped && err == nil {
-		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
-		maps.Copy(skipped, raw)
-		raw = skipped
-	}
-	result := jinja.FromGo(map[string]any(raw)).(*jinja.Dict)
-	if raw != nil && !c.planned {
-		c.addJob(result)
-	}
-	if _, set := raw["changed"]; !set {
-		result.Set("changed", c.changes)
-	}
-	if _, set := raw["failed"]; !set && !(c.mayFailInRun && c.ignoresErrors()) {
-		result.Set("failed", err != nil)
-	}
-	if _, set := raw["msg"]; !set && err != nil {
-		result.Set("msg", err.Error())
-	}
-	if len(c.warnings) > 0 {
-		result.Set("warnings", c.warnings)
-	}
-	c.addDeprecations(result)
-	addCause(result, err)
-	addLines(result)
-	if err != nil {
-		c.run.vars.NoteResult("a failed task", result, []string{"exception"})
-	} else if c.bridged == nil {
-		c.run.vars.NoteResult(c.task.Module, result, c.run.modules[c.task.Module].Lacks)
-	}
-	found, _ := result.Lookup("ansible_facts")
-	if facts, ok := found.(*jinja.Dict); ok && err == nil && (c.run.actions[c.task.Module].run == nil || c.bridged != nil) {
-		present := c.repeatDateTime(facts)
-		c.define(func(s vars.State) vars.State { return s.WithFacts(facts) })
-		c.definePresent(present)
-	}
+	r := moduleResult{call: c, raw: raw, err: err}
+	r.limitToKnown()
+	result := r.complete()
+	r.defineFacts(result)
 	return result, err
 }
 

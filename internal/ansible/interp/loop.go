@@ -3,7 +3,6 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -92,93 +91,6 @@ func itemsOf(t *project.Task, view *vars.View) ([]any, error) {
 		return nil, l.Items.Place.Errorf("with_%s: %w", l.Lookup, err)
 	}
 	return items, nil
-}
-
-// run does the items from the i-th on, after those that have the results.
-func (l *loop) run(w *walker, i int, results []any) *outcome {
-	t := l.template.task
-	sc := l.template.scope
-	all := &outcome{skipped: true}
-	notifier := w.notifierOf(sc)
-	failed := false
-	invalid := error(nil) // an error of break_when goes to the next item
-	defer w.pushContinuation(func(a *walker) error {
-		speculated := &vars.Partial{Dict: jinja.DictOf("changed", false), Cause: t.Name}
-		if a.ahead.certain { // then nothing may be guessed
-			speculated.Delete("changed")
-		}
-		o := l.run(a, i+1, extend(results, any(l.label(speculated, i))))
-		if failed || notifier.missing || o.fatal != nil {
-			a.endChain()
-		} else if a.ahead.certain { // the outcome lacks the earlier items
-			o.result = unknownResult(t)
-		}
-		return a.conclude(t, sc, o)
-	})()
-	var lastSet *call // of set_fact, whose items are searched for secrets only in part
-	var lastResult *jinja.Dict
-	for ; i < len(l.items); i++ {
-		c := l.template
-		c.walker = w
-		c.index = i
-		c.id = fmt.Sprintf("%s[%d]", c.id, i)
-		c.locals = l.locals(i)
-		c.scope = new(*sc)
-		c.scope.progress = progress{loops: true, done: slices.Clip(results)}
-		c.scope.localMarks = l.marks
-		c.item = &l.items[i]
-		c.newView()
-		c.chooseDelegate()
-		k := keyword.Evaluator{View: c.view}
-		if c.hasChainLimit(betweenItems) {
-			w.endChain()
-		}
-		if pause := k.Seconds(t.Loop.Pause, 0); pause > 0 && i > 0 {
-			if _, err := c.sleep(pause, "pausing between items"); err != nil {
-				return &outcome{fatal: err}
-			}
-		}
-		c.keywordErr = cmp.Or(k.Err, invalid)
-		o := c.execute()
-		if o.fatal != nil {
-			return o
-		}
-		if d, complete := o.result.(*jinja.Dict); complete && t.Module == "set_fact" && !o.skipped {
-			lastSet = &c
-			lastResult = d
-		}
-		result := l.label(o.result, i)
-		observationOf(&c).item(o, result)
-		w.register(t, c.scope, c.locals, result)
-		c.checkLabel(result)
-		notifier.add(&c, o)
-		results = append(results, result)
-		failed = failed || c.failed
-		l.dropOldFacts(results)
-		all.changed = all.changed || o.changed
-		all.skipped = all.skipped && o.skipped
-		all.err = cmp.Or(all.err, o.err)
-		all.waits = cmp.Or(all.waits, o.waits)
-		all.varChanges = appendChanges(all.varChanges, o.varChanges)
-		all.followUps = append(all.followUps, o.followUps...)
-		if c.scope.carryover.endsLoop(&c, o) {
-			break
-		}
-		if len(t.Loop.BreakWhen) > 0 {
-			k.View = w.variables(c.scope.having(result), c.locals)
-			stop, _ := k.Conditions(t.Loop.BreakWhen)
-			if stop || invalid != nil && !isUnknown(invalid) {
-				break
-			}
-			invalid = cmp.Or(invalid, k.Err)
-		}
-	}
-	if lastSet != nil && w.ahead == nil {
-		inferResult(lastSet, lastResult, lastSet.hasNoLog(), vars.Whole)
-	}
-	all.result = all.summary(slices.Clip(results), failed)
-	notifier.finish(w, all, failed)
-	return all
 }
 
 // checkLabel adds a warning to an item's result if its label cannot be evaluated.

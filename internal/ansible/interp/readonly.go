@@ -1,10 +1,7 @@
 package interp
 
 import (
-	"maps"
-
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
-	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -36,11 +33,4 @@ func (c *call) speculateFromStart(submit program.Speculate) {
 		a.register(c.task, c.scope, c.locals, o.result)
 		return nil
 	})
-}
-
-// keepVerified reduces the result of an assumed outcome to what the host verifies. Other keys, such as
-// the times, become unknown.
-func (c *call) keepVerified(raw module.Result) {
-	c.planned = true
-	maps.DeleteFunc(raw, func(key string, _ any) bool { return key != "rc" && key != "stdout" && key != "stderr" })
 }

@@ -4,16 +4,89 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"os"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
+
+// moduleResult is what a module has returned, on its way to the result that register stores.
+type moduleResult struct {
+	call *call
+	raw  module.Result // may be nil
+	err  error
+}
+
+// limitToKnown drops or corrects what the module has said about steps that have not really run.
+func (r *moduleResult) limitToKnown() {
+	c := r.call
+	inChain := c.ahead != nil && c.ahead.certain
+	if inChain && c.isEdit && c.planned && r.err == nil { // some keys are only what a check would show
+		r.raw = nil
+	}
+	if c.outcomeAssumed { // the host verifies only these keys, so others, such as the times, become unknown
+		c.planned = true
+		maps.DeleteFunc(r.raw, func(key string, _ any) bool { return key != "rc" && key != "stdout" && key != "stderr" })
+	}
+	if c.commandSkipped && r.err == nil {
+		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
+		maps.Copy(skipped, r.raw)
+		r.raw = skipped
+	}
+}
+
+// complete returns the result with the keys that Ansible adds to that of any module.
+func (r *moduleResult) complete() *jinja.Dict {
+	c := r.call
+	result := jinja.FromGo(map[string]any(r.raw)).(*jinja.Dict)
+	if r.raw != nil && !c.planned {
+		c.addJob(result)
+	}
+	if _, set := r.raw["changed"]; !set {
+		result.Set("changed", c.changes)
+	}
+	failureIsUnknown := c.mayFailInRun && c.ignoresErrors()
+	if _, set := r.raw["failed"]; !set && !failureIsUnknown {
+		result.Set("failed", r.err != nil)
+	}
+	if _, set := r.raw["msg"]; !set && r.err != nil {
+		result.Set("msg", r.err.Error())
+	}
+	if len(c.warnings) > 0 {
+		result.Set("warnings", c.warnings)
+	}
+	c.addDeprecations(result)
+	addCause(result, r.err)
+	addLines(result)
+	if r.err != nil {
+		c.run.vars.NoteResult("a failed task", result, []string{"exception"})
+	} else if c.bridged == nil {
+		c.run.vars.NoteResult(c.task.Module, result, c.run.modules[c.task.Module].Lacks)
+	}
+	return result
+}
+
+// defineFacts gives the host the facts in the complete result. An action, such as set_fact, has defined its own.
+func (r *moduleResult) defineFacts(result *jinja.Dict) {
+	c := r.call
+	found, _ := result.Lookup("ansible_facts")
+	facts, hasFacts := found.(*jinja.Dict)
+	isAction := c.run.actions[c.task.Module].run != nil && c.bridged == nil
+	if !hasFacts || r.err != nil || isAction {
+		return
+	}
+	present := c.repeatDateTime(facts)
+	c.define(func(s vars.State) vars.State { return s.WithFacts(facts) })
+	c.definePresent(present)
+}
 
 // addCause adds the keys by which a playbook tells kinds of failure apart.
 func addCause(result *jinja.Dict, err error) {
