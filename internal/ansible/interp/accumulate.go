@@ -7,8 +7,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-// Playbooks build a list or a mapping with a loop over set_fact, each item of which has a longer copy.
-// Keeping them all would take memory in proportion to the square of the items.
+// Playbooks build a list or a mapping with a loop over set_fact:
+//
+//	set_fact: {names: "{{ names + [item['name']] }}"}
+//	loop: "{{ users }}"
+//
+// Each item has a longer copy, so keeping them all would take memory in proportion to the square of
+// the items. A loop therefore drops the copies that no later task can read.
 
 // keptFacts is how many of the latest items keep their facts, for the variable _task.
 const keptFacts = 32
@@ -28,7 +33,7 @@ func (l *loop) dropOldFacts(results []any) {
 	}
 }
 
-// appendChanges appends the effects of an item. They replace the last one if they set the same variables.
+// appendChanges appends the changes of an item. One replaces the last of the list if it sets the same variables.
 func appendChanges(changes, more []varChange) []varChange {
 	if n := len(changes); n > 0 && len(more) == 1 {
 		overwrites := func(a, b vars.Edit) bool { return a.Kind == vars.EditSet && b.Kind == vars.EditSet && a.Name == b.Name }

@@ -15,9 +15,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Analysis goes through plays without running them, and stops at each task of one host. It follows
-// the tasks that define variables, include others or add to groups. Where only a run decides
-// whether they do, it follows them all the same, and notes the doubt.
+// Analysis goes through plays without running them, and stops at each task of one host, so that
+// hrun explain can show its variables there. It follows the tasks that define variables, include others or
+// add to groups. Where only a run decides whether they do, as in
+//
+//   - set_fact: {package: httpd}
+//     when: ansible_os_family == "RedHat"
+//
+// it follows them all the same, and notes the condition as a doubt about the value. It contacts no host.
 //
 // In each play, it evaluates the tasks for one host: its own, or else the first. What they define for
 // the others is unknown, so that the work does not grow with the inventory.
@@ -32,9 +37,9 @@ type Analysis struct {
 	filter program.Filter
 	visit  func(Stop)
 
-	tasks, includes int // that it has followed
+	tasks, includes int // how many it has followed
 
-	log     []broadcast
+	log     []broadcast    // the changes to all hosts of a play, in order
 	applied map[string]int // how much of the log is in the state of each host
 
 	groupVars map[string]map[string]value.Layer // by pattern and group
@@ -44,18 +49,18 @@ type Analysis struct {
 
 // analyzedPlay is the state of an analysis within a play.
 type analyzedPlay struct {
-	w      *walker
-	hosts  []string
-	member map[string]bool
+	w      *walker         // of the host that the tasks are evaluated for
+	hosts  []string        // of the play, in its order
+	member map[string]bool // has each host of the play
 
 	endings     []*guard               // of the tasks that may have ended the play or a role
-	toldOthers  map[*project.Task]bool // the other hosts have its effects
-	followed    map[*project.Task]bool // by the first task of an include: it was followed for them
-	maybePublic map[string]bool        // by directory: the roles that may have become public
-	notified    map[int]bool           // handlers
+	toldOthers  map[*project.Task]bool // the tasks whose definitions the other hosts have been given
+	followed    map[*project.Task]bool // the includes that have been followed, each by its first task
+	maybePublic map[string]bool        // by directory: the roles that may or may not have become public
+	notified    map[int]bool           // the handlers that may be due
 	roleNotRun  bool                   // no task of the innermost role is known to run
 	hostHasLeft bool                   // the play has ended for the host of the walker
-	stops       int
+	stops       int                    // how many there have been in this play
 }
 
 // guardedScope is a scope with what must hold to get there.

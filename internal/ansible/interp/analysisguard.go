@@ -25,14 +25,16 @@ const (
 type guard struct {
 	vars.Guard
 	when  *value.Node // evaluated for each task; nil if there is no condition
-	cause string      // why it is in doubt, if that is settled
+	cause string      // why it is in doubt, if that is known without an evaluation
 
-	// host has settled it, on entering an include. For other hosts, it is evaluated or in doubt.
+	// host is the one for which it was decided, on entering an include, or "". For other hosts, it is
+	// evaluated or in doubt.
 	host string
 
-	endsRole bool
+	endsRole bool // it is that of an end_role, so it counts only within the role
 }
 
+// doubtful returns a guard that only a run can decide. Cause is what it depends on.
 func doubtful(text string, at value.Place, cause string) *guard {
 	return &guard{Guard: vars.Guard{Text: text, Place: at}, cause: cause}
 }
@@ -42,7 +44,7 @@ func (at guardedScope) with(guards ...*guard) guardedScope {
 	return at
 }
 
-// under returns the site with more conditions.
+// under returns the scope with more conditions.
 func (at guardedScope) under(conditions []value.Node) guardedScope {
 	for i, c := range conditions {
 		at = at.with(&guard{Guard: vars.Guard{Text: strings.Join(strings.Fields(c.Text), " "), Place: c.Place}, when: &conditions[i]})
@@ -111,7 +113,7 @@ func (s *Analysis) call(w *walker, t *project.Task, at guardedScope, locals *jin
 	return &call{walker: w, task: t, outer: at.sc, scope: at.sc, locals: locals, view: s.view(w, at, locals, assumed)}
 }
 
-// assumed returns all guards of a site.
+// assumed returns all guards of a scope.
 func (s *Analysis) assumed(at guardedScope) (guards []*vars.Guard) {
 	for _, g := range slices.Concat(s.endings, at.guards) {
 		guards = append(guards, &g.Guard)
@@ -119,7 +121,7 @@ func (s *Analysis) assumed(at guardedScope) (guards []*vars.Guard) {
 	return guards
 }
 
-// looping returns the site with the loop of its task, if that has one.
+// looping returns the scope with the loop of its task, if that has one.
 func (s *Analysis) looping(t *project.Task, at guardedScope) guardedScope {
 	at.loop = nil
 	if t.Loop == nil {

@@ -8,6 +8,15 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+// If a run fails while a handler is pending, the next one may have two values for a variable: the one
+// in the handler's record, and the one that it has set itself.
+//
+//	- {set_fact: {port: 8080}}
+//	- {command: ./migrate, register: migration, notify: restart}
+//
+// The new port is the right one, since an edit may be the fix. The new result of the command is not:
+// it no longer tells what was changed. The walker keeps its assignments to tell the two kinds apart.
+
 // assignment is a task that has set variables, by set_fact or register. The assignments of a play
 // form an immutable list, the latest first, which lookaheads share.
 type assignment struct {

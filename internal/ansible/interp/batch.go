@@ -7,33 +7,34 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// batch is what the hosts share that run a play together.
+// batch is what the hosts share that run a play together. Without serial, a play has one batch.
 type batch struct {
 	*program.Batch
 	play     *Play
-	selected func(host string) bool
-	rank     map[string]int
-	spans    bool // other workers have some of its hosts
+	selected func(host string) bool // by --limit
+	rank     map[string]int         // each host's index in Hosts
+	spans    bool                   // other workers have some of its hosts
 
-	mu        sync.Mutex
+	mu        sync.Mutex // for the fields of this group
 	failed    map[string]bool
-	ended     bool  // by end_batch
+	ended     bool  // by end_batch or end_play
 	endedAt   []int // see [batch.end]
-	exceeded  bool  // max_fail_percentage
-	clearings int   // by clear_host_errors
+	exceeded  bool  // more hosts have failed than max_fail_percentage allows
+	clearings int   // how often clear_host_errors has had an effect
 	members
-	onceTasks map[string]*onceTask
-	failures  map[string]error // see [batch.firstFailure]
+	onceTasks map[string]*onceTask // by [walker.taskKey]
+	failures  map[string]error     // see [batch.firstFailure]
 
 	moments moments
 
-	deciding  sync.Mutex
-	decisions map[string]bool
+	deciding  sync.Mutex      // for decisions
+	decisions map[string]bool // the answers to --step; see [batch.decide]
 
-	adding    sync.Mutex
+	adding    sync.Mutex             // for additions
 	additions map[string][]*addition // by the ID of their call; see [call.addInOrder]
 }
 
+// batchOf returns the state of the driver's batch. The first host to ask creates it.
 func (p *Play) batchOf(d program.Driver) *batch {
 	p.mu.Lock()
 	defer p.mu.Unlock()

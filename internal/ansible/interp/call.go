@@ -15,61 +15,70 @@ import (
 // maxLabel is how many characters of an item its task's title shows.
 const maxLabel = 100
 
-// call is one call of a module: a task, or an item of its loop.
+// call is one call of a module: a task, or an item of its loop. It goes through these phases:
+//
+//  1. [call.execute] evaluates its conditions, and [retryPolicy.run] makes one or more attempts.
+//  2. In each, [call.dispatch] runs the module, which hands its tasks to the engine through a [host].
+//  3. [call.judge] applies changed_when and failed_when to the result.
+//  4. [call.settle] reports the call and notifies its handlers.
 type call struct {
 	*walker
-	task         *project.Task
-	outer, scope *scope // without and with the task's own keywords
-	view         *vars.View
-	id           string
+	task  *project.Task
+	outer *scope     // without the task's own keywords
+	scope *scope     // with those of the task
+	view  *vars.View // the variables in that scope; see [call.newView]
+	id    string     // of its first step
 
-	item   *any // nil outside a loop
-	index  int
-	locals *jinja.Dict
-
-	itemMarks vars.Marks // of all items of the loop
+	// In a loop:
+	item      *any // nil outside a loop
+	index     int
+	locals    *jinja.Dict // the loop's variables, such as item
+	itemMarks vars.Marks  // what all items of the loop are made of, such as a secret
 
 	keywordErr error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
-	name     string // see [call.title]
+	name     string // caches [call.title]
 	notifier notifier
-	failed   bool // even if that is ignored
+	failed   bool // it has failed, even if that is ignored
 
 	attemptState
 }
 
-// attemptState is what one run of the module has done.
+// attemptState is what one attempt of a call has done. Each retry starts with a new one.
 type attemptState struct {
-	stepCount        int
-	stepsReached     int  // of the steps, those that the engine has seen
-	changes          bool // a step has changed the host, or would
-	handlersRecorded bool // and has recorded the handlers as pending
-	planned          bool // it has not really run
-	noLog            bool // an action plugin has asked for no_log
-	commandSkipped   bool // check_mode has kept a command from running
-	effectsUnknown   bool // a bridged module would change the host
-	ranInCheck       bool // the check has run its command
-	mayFailInRun     bool // a planned step may fail
-	isEdit           bool // its only step has a [program.Edit]
-	simulated        bool // see [call.simulate]
-	outcomeAssumed   bool // see [program.Outcome.Speculated]
-	asLoginUser      bool // see [host.Reroute]
-	failedStep       bool // a step has failed, which may have withdrawn that record
+	// The steps that the module has asked for:
+	stepCount        int     // how many there are so far
+	stepsReached     int     // how many of them the engine has seen
+	changes          bool    // one has changed the host, or would
+	failedStep       bool    // one has failed, so the records that it wrote for handlers may be gone
+	handlersRecorded bool    // one has recorded the call's handlers on the host as pending
+	isEdit           bool    // there is only one, and it has a [program.Edit]
+	target           *target // where they run; nil until the first needs it
+	asLoginUser      bool    // they ignore become; see [host.Reroute]
 
-	plannedSteps  []*program.Step
-	runDifference string // check mode: why a run may do something else; see checkmode.go
+	// Where steps do not really run:
+	planned        bool // a step is only planned, so the result is partial
+	plannedSteps   []*program.Step
+	mayFailInRun   bool   // the check cannot tell that the planned steps will succeed
+	commandSkipped bool   // the keyword check_mode has kept a command from running
+	ranInCheck     bool   // the check has run the command, which is read-only
+	effectsUnknown bool   // a bridged module would change the host, and does not say what
+	runDifference  string // why a run may do something else than the check; see checkmode.go
+	outcomeAssumed bool   // a lookahead has a speculated outcome; see readonly.go
+	simulated      bool   // the host is simulated; see [call.simulate]
 
-	message    string
+	// What the module has produced besides its result:
+	message    string // shown with the task
 	warnings   []any
-	varChanges []varChange
-	followUp   func(*walker) error
-	target     *target
-	bridged    *program.Bridged // nil if hrun implements the module
+	noLog      bool                // an action plugin has asked for no_log
+	varChanges []varChange         // it has made them to the host's variables
+	followUp   func(*walker) error // runs after the task, such as the tasks of an include; may be nil
+	bridged    *program.Bridged    // nil if hrun implements the module
 
-	// These only explain its result; see [applying.explain].
+	// These only explain the result; see [applying.explain].
 	commandLine, path string
 	printed           printed
-	cacheable         bool     // its variables are facts, too
+	cacheable         bool     // the variables of set_fact are facts, too
 	defined           []string // the variables of include_vars and add_host
 	decision          decision
 }
@@ -83,6 +92,7 @@ func (c *call) hasNoLog() bool {
 	return c.noLog || k.Bool(c.scope.keywords.NoLog, false) || k.Err != nil
 }
 
+// title returns the name that the call is shown by, with the label of its item.
 func (c *call) title() string {
 	if c.name != "" {
 		return c.name
@@ -104,7 +114,7 @@ func (c *call) title() string {
 	return c.name
 }
 
-// execute evaluates the task's conditions, and runs its module until that succeeds.
+// execute evaluates the task's conditions and, unless they skip it, runs its module.
 func (c *call) execute() *outcome {
 	k := keyword.Evaluator{View: c.view}
 	holds, because := k.Conditions(c.scope.keywords.When)
@@ -150,13 +160,14 @@ func (c *call) ruledOut(unknown *value.Node, k *keyword.Evaluator) *value.Node {
 	return unknown
 }
 
-// keywordsAfter returns the keywords as they are once the task has this result.
+// keywordsAfter registers a result, and returns an evaluator for the conditions that read it.
 func (c *call) keywordsAfter(result *jinja.Dict) *keyword.Evaluator {
 	c.register(c.task, c.scope, c.locals, c.visibleResult(result))
 	return &keyword.Evaluator{View: c.variables(c.scope.having(c.visibleResult(result)), c.locals)}
 }
 
-// visibleResult returns a copy of the result as templates see it.
+// visibleResult returns a copy of the result as templates see it. If the module has not really run, the
+// keys that it lacks are unknown.
 func (c *call) visibleResult(result *jinja.Dict) jinja.Mapping {
 	copied := withLocals(&jinja.Dict{}, result)
 	if c.planned || c.simulated {

@@ -6,11 +6,20 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// A lookahead that starts at a command or an edit is certain as long as the real walk is sure to do the
-// same, provided that those succeed and the other tasks are in sync. The engine makes these changes
-// in one round trip. Certainty ends for good at whatever the lookahead cannot repeat exactly: an
-// unknown or random value, a lookup, a failure, a pause, handlers, or a task at which other hosts
-// have to meet or that an observer has to see start. What each keyword means for it is in [chainRules].
+// A command cannot be probed ahead of time, so these would take a round trip each:
+//
+//	- command: make
+//	- command: make install
+//	- lineinfile: {path: /etc/app.conf, line: ready}
+//
+// The engine runs them as one chain if the lookahead is certain: the real walk is sure to do the same,
+// provided that the earlier changes succeed and the other tasks are in sync. An edit, which is a change
+// to one path, can join a chain like a command.
+//
+// No step is run for a lookahead that is not certain. Certainty ends for good at whatever the lookahead
+// cannot repeat exactly: an unknown or random value, a lookup, a failure, a pause, handlers, or a task at
+// which hosts wait for each other or that an observer has to see start. [chainRules] has the rule for
+// each keyword.
 
 // endChain ends the certainty of a lookahead. It does nothing in the real walk.
 func (w *walker) endChain() {
@@ -19,6 +28,7 @@ func (w *walker) endChain() {
 	}
 }
 
+// hasOtherHosts reports whether the host shares its batch.
 func (w *walker) hasOtherHosts() bool { return w.driver != nil && len(w.driver.Batch().Hosts) > 1 }
 
 // endChainIfOtherHosts ends the certainty of a lookahead where the next step depends on how the other hosts have fared.
@@ -28,7 +38,8 @@ func (w *walker) endChainIfOtherHosts() {
 	}
 }
 
-// noteReadOfOtherHosts accounts for a value that the tasks of other hosts may alter.
+// noteReadOfOtherHosts follows the reading of a value that other hosts may alter, such as hostvars. If they
+// have yet to do earlier tasks, the real walk may read another one.
 func (w *walker) noteReadOfOtherHosts() {
 	if w.ahead != nil && w.ahead.aheadOfOthers {
 		w.endChain()

@@ -12,9 +12,15 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// With ansible_check_mode, a playbook can do one thing in a check and another in a run. A check follows
-// the playbook, as Ansible does, and also evaluates each task as a run would. If the two differ, the task is
-// not checked, or waiting if the check is for a plan. What it defines is then unknown to that second evaluation.
+// With ansible_check_mode, a playbook can do one thing in a check and another in a run:
+//
+//	- command: ./deploy
+//	  when: not ansible_check_mode
+//
+// A check follows the playbook, as Ansible does, but must not call the host in sync for that. So it also
+// evaluates each task as a run would, with a [modeComparison]. If the two differ, the task is not checked,
+// or waiting if the check is for a plan. What it defines is then unknown to that second evaluation, so
+// the difference carries over to the tasks that read it.
 
 // awaitConditions returns why a plan cannot go by the call's conditions, or nil. A plan need not have a task
 // that only reads or defines variables. It has one that names ansible_check_mode, as earlier plans do.
@@ -200,7 +206,7 @@ func unknownRegistered(register value.Node) varChange {
 	}
 }
 
-// inRun returns an effect that only a run would have.
+// inRun returns a change that only the second evaluation sees, the one as a run.
 func inRun(e varChange) varChange {
 	return func(s vars.State) vars.State { return s.WithInRun(e) }
 }

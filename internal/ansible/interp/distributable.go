@@ -17,10 +17,17 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
+// Some playbooks would mean something else on several workers:
+//
+//	- {command: ./drain, delegate_to: lb1}
+//
+// If lb1 is in another queue, this host's worker cannot reach it. Such a task is refused, and never run
+// differently: before the run if that is known by then, and otherwise when a host gets to it.
+
 // distribution says how far a run on workers is distributed.
 type distribution struct {
 	several bool // the run has more than one queue
-	spans   bool // so have the hosts of the play
+	spans   bool // the hosts of the play are in more than one queue
 }
 
 // Adopt tells the play whether the run selects it, and which of its tasks.
@@ -96,7 +103,7 @@ type placement struct {
 	distribution
 	hosts, queues []string // in the same order
 	queue         func(host string) string
-	addsHosts     func() bool // this play or an earlier one may
+	addsHosts     func() bool // this play or an earlier one may add hosts
 	faults        []error
 }
 

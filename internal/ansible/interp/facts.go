@@ -67,7 +67,7 @@ func (w *walker) firstSteps(sc *scope, l vars.Login) (steps []*program.Step) {
 	})
 	sc = sc.below(0).enter(&w.gather.Keywords)
 	if c := (&call{walker: w, task: w.gather, scope: sc, view: w.variables(sc, nil)}); !c.gathersOtherwise() {
-		_, _ = c.invoke() // peek ends it
+		_, _ = c.invoke() // the lookahead ends it at its first step
 	}
 	return steps
 }

@@ -10,20 +10,27 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// The walker knows which handlers are notified. The host also has a record of each, written
-// before the change (notification.go), so that the next run finds it if this one fails (carryover.go).
+// A handler is due when a change has notified it:
+//
+//	- template: {src: nginx.conf, dest: /etc/nginx/nginx.conf}
+//	  notify: restart nginx
+//
+// If the run fails before the handler, the next one finds the file in order, and would never restart nginx.
+// So the host has a record of each notified handler. It is written before the change (notification.go), and
+// removed only after the handler has succeeded (handlerrun.go). A later run claims the records that it
+// finds, and runs their handlers (carryover.go).
 
 // handler is a handler of the play on one host.
 type handler struct {
 	task   *project.Task
-	scope  *scope
-	group  int    // of two with one name, the first of the last group counts
-	marker string // its name on the host; see [notification]
+	scope  *scope // of its definition
+	group  int    // identifies the list that defines it; of two with one name, the first of the last group counts
+	marker string // the name of its record on the host; see [notification]
 	usage  *usage // shared with lookaheads
 
 	// For Go roles; see gohandlers.go.
 	owner    *project.Task // the stand-in in whose place it runs; nil if it is written in a file
-	declared bool          // of a stand-in: its handlers have been added
+	declared bool          // it is a stand-in whose handlers have been added
 
 	script *program.Declared // nil unless it is a Go recipe's, and not in YAML
 
@@ -32,13 +39,13 @@ type handler struct {
 
 // notifications say why a handler is due. Lookaheads share the lists, so they are copied to change them.
 type notifications struct {
-	notified  bool        // by a change in this run
-	maybe     error       // check mode: why it may be notified
+	notified  bool        // a change in this run has notified it
+	maybe     error       // check mode: why it is not known whether it is notified
 	inherited *jinja.Dict // the values of the carryovers that have notified it
 
-	own         []notification // as they are on the host, one for each record
-	earlier     []earlierRun
-	keptPending []earlierRun // this run cannot do them
+	own         []notification // of this run, as they are on the host: one for each record
+	earlier     []earlierRun   // of the failed runs whose records this one has claimed
+	keptPending []earlierRun   // of the failed runs that this one cannot complete
 }
 
 // markerOf names a handler in a way that later runs repeat, and that fits a file name.
@@ -87,6 +94,7 @@ func (h handler) answers(notification, name string) bool {
 	return notification == name || r != nil && (notification == r.Name+" : "+name || notification == h.scope.qualified(name))
 }
 
+// due reports whether a flush runs the handler. The engine runs a rolling one itself.
 func (h handler) due() bool {
 	return h.pending() && !h.isCondition() && (h.script == nil || !h.script.Rolling)
 }

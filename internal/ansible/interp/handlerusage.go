@@ -83,7 +83,7 @@ func (hs handlerSet) mentionReads(w *walker, names map[string]bool, notification
 // usage says which variables and keys a handler may read.
 type usage struct {
 	names []string        // sorted
-	work  map[string]bool // those that are not only in its condition; nil until they are known
+	work  map[string]bool // the names that decide what it does, not only whether it runs; nil until they are known
 }
 
 func (u *usage) has(name string) bool {

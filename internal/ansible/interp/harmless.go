@@ -9,7 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// A task that a check has not looked at may hide drift, unless it can never report a change.
+// A task that a check has not looked at may hide drift, and so keeps the host from being in sync. That
+// would be a false alarm for a harmless task, which can never report a change:
+//
+//	- wait_for: {port: 443}
+//	  when: not ansible_check_mode
+//
+// What cannot be read before the run is never harmless.
 
 // neverChanges reports whether a task can never report a change. Tasks that it includes do not count.
 func (r *Run) neverChanges(t *project.Task) bool {

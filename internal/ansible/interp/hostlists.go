@@ -11,13 +11,13 @@ import (
 // members is what the lists of a play's hosts are made from, besides the failures. As in Ansible, it
 // is reset for each batch.
 type members struct {
-	matched  []string        // by the play's pattern, whatever its order says; nil for a role in a Go recipe
-	added    []string        // by add_host, even if they do not match
-	left     map[string]bool // by end_host, or by a failure that has been cleared
+	matched  []string        // the hosts of the play's pattern, whatever its order says; nil for a role in a Go recipe
+	added    []string        // the hosts of add_host, even if they do not match
+	left     map[string]bool // the hosts that end_host has taken out, or whose failure has been cleared
 	mayLeave string          // check mode: the title of an end_host that waits
-	followed int             // see [batch.follow]
+	followed int             // how many of the engine's failed hosts [batch.follow] has seen
 
-	hostLists *hostLists // nil after a change
+	hostLists *hostLists // caches [batch.lists]; nil after a change
 }
 
 // hostLists are the values of ansible_play_hosts_all, ansible_play_hosts and ansible_play_batch.

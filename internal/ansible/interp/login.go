@@ -15,15 +15,21 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// A task runs in a shell of its account, as in Ansible. The engine keeps the shells of the login
-// user and of root open, with their locks. Any other user gets a new shell for each round trip.
+// Each task may choose its own login:
+//
+//	- command: psql -c 'select 1'
+//	  become_user: postgres
+//
+// It runs in a shell of that account, as in Ansible. Logins cost round trips, so the engine keeps the
+// shells of the login user and of root open, with their locks. Any other user gets a new shell for each
+// round trip, from within one of those. A probe is only sent in the shell that its task will run in.
 
 // target is where, and as whom, a call runs.
 type target struct {
-	on    *inventory.Host // nil unless it is delegated
-	login program.Login
-	local bool // it is the control node
-	shell inventory.Connection
+	on    *inventory.Host      // the delegate; nil for the call's own host
+	shell inventory.Connection // the open shell that its scripts are sent to
+	login program.Login        // how they get from there to their user
+	local bool                 // it is the control node
 }
 
 // login returns how a host is reached in a scope.

@@ -13,21 +13,34 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
+// The walker knows its next task only when the last one has ended, so each would cost a round trip:
+//
+//	- file: {path: /srv/a, state: directory}
+//	- file: {path: /srv/b, state: directory}
+//	- service: {name: nginx, state: started}
+//
+// When the engine needs a round trip for the first task, it asks for a lookahead. That is a copy of the
+// walker, which goes on from the current call with the same code, but only submits its steps. Their
+// probes share the round trip, and the real walk finds their output waiting.
+//
+// A lookahead changes nothing outside itself, and reports nothing. The real walk decides everything
+// again, and probes are matched by their text, so wrong speculation costs only time. The exception
+// is a chain of changes; see certainty.go.
+
 // maxAhead is how many tasks a lookahead visits at most, including those that it skips.
 const maxAhead = 4096
 
-// lookahead is the [mode] of a walker that only finds out which steps will be needed. It
-// changes nothing outside itself and reports nothing. Where it lacks a value it guesses, and
-// it ignores failures: the real walk decides everything again, except for the changes that it
-// is certain of.
+// lookahead is the [mode] of a walker that only finds out which steps will be needed. Where it lacks a
+// value it speculates, and it ignores failures.
 type lookahead struct {
-	submit           program.Speculate
-	visited          int
-	ended            bool
-	conditionUnknown bool // a condition of the current task is only assumed to hold
+	submit           program.Speculate // names a step to the engine, which may know its outcome
+	visited          int               // tasks so far; see [maxAhead]
+	ended            bool              // see [lookahead.end]
+	conditionUnknown bool              // the current task may be skipped in the real walk
 
-	certain       bool     // see certainty.go
-	from          *target  // of the change that it has started at, if it is certain
+	// For a chain of changes:
+	certain       bool     // the real walk is sure to do the same; see certainty.go
+	from          *target  // of the change that starts the chain
 	aheadOfOthers bool     // it has reached a task that other hosts have yet to reach
 	sources       []string // see [program.Ordering.Sources]
 }
@@ -35,6 +48,7 @@ type lookahead struct {
 // end stops the lookahead at the next task, because the real walk will drop all observations there.
 func (l *lookahead) end() { l.ended = true }
 
+// advance moves on to the next task, or returns [program.ErrEnough].
 func (l *lookahead) advance() error {
 	l.conditionUnknown = false
 	l.visited++
@@ -52,6 +66,7 @@ func (l *lookahead) configureTemplates(w *walker, _ *scope, s *vars.Scope) {
 	s.Foreign = w.noteReadOfOtherHosts
 }
 
+// noteSource records a file on the control node that the next step of a chain depends on.
 func (l *lookahead) noteSource(path string) {
 	if l.certain {
 		l.sources = append(l.sources, path)
@@ -72,6 +87,7 @@ func (l *lookahead) do(h *host, to *target, steps []*program.Step) (module.Outco
 	return h.speculate(h.call.walker, steps)
 }
 
+// postpone goes past a call whose outcome is not known, as if it changed nothing.
 func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 	l.certain = false
 	known := &jinja.Dict{}
@@ -90,7 +106,8 @@ func (*lookahead) explain(*call, *program.Verdict, *jinja.Dict, error) {}
 func (*lookahead) remember(*call, *outcome, []int)                     {}
 func (*lookahead) report(*call, program.Verdict, *outcome)             {}
 
-// finish hides a result from the later tasks while other hosts rely on what those do.
+// finish makes the result of a task unknown in a chain that other hosts rely on. They have been told
+// what this host is certain to do, so that must not depend on how the task turns out.
 func (l *lookahead) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 	if l.certain && !o.skipped && o.result != nil && w.hasOtherHosts() {
 		w.register(t, sc, nil, unknownResult(t))
@@ -103,6 +120,10 @@ func unknownResult(t *project.Task) *vars.Partial {
 }
 
 // pushContinuation says what follows the work that the walker starts now, until done is called.
+//
+// A lookahead starts in the middle of a call, but cannot return through the real walk's Go stack. So
+// each level of the walk, such as a list or a loop, leaves a function that does its remaining work on
+// another walker. By convention, that one is named a, for ahead.
 func (w *walker) pushContinuation(rest func(*walker) error) (done func()) {
 	w.continuations = append(w.continuations, rest)
 	return func() { w.continuations = w.continuations[:len(w.continuations)-1] }
@@ -122,7 +143,7 @@ func (w *walker) fork(submit program.Speculate) *walker {
 	return &a
 }
 
-// lookAhead runs first, and then all that is expected, on a copy of the walker.
+// lookAhead runs first on a copy of the walker, and then the continuations, from the innermost outwards.
 func (w *walker) lookAhead(submit program.Speculate, first func(*walker) error) {
 	if w.checked().mayHaveEnded != nil { // all that follows waits
 		return

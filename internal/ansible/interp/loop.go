@@ -14,10 +14,14 @@ import (
 
 // loop is the loop of a task on one host.
 type loop struct {
-	template       call
-	items          []any
-	name, index    string // of its variables
-	extended, full bool   // ansible_loop is defined; it has allitems
+	template call // each item's call starts as a copy of it
+	items    []any
+
+	// From loop_control:
+	name     string // of the item's variable
+	index    string // the name of the index's variable, or ""
+	extended bool   // ansible_loop is defined
+	full     bool   // ansible_loop has the key allitems
 
 	marks map[string]vars.Marks // see [scope.localMarks]
 }

@@ -13,10 +13,10 @@ import (
 // item that has run, and for none if any has failed. An item that changes still writes its
 // records first, so that they survive the end of the run.
 type loopNotifier struct {
-	before    handlerSet // nil if the task notifies nothing
-	unchanged []*call
-	missing   bool  // an item names a handler that does not exist
-	mayFail   error // check mode: an item may, and the play would go on
+	before    handlerSet // the handlers before the first item; nil if the task notifies nothing
+	unchanged []*call    // the items without a change, which notify only if another has one
+	missing   bool       // an item names a handler that does not exist
+	mayFail   error      // check mode: an item may fail with ignore_errors, and the loop would then notify nothing
 }
 
 func (w *walker) notifierOf(sc *scope) *loopNotifier {

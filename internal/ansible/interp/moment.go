@@ -9,14 +9,19 @@ import (
 )
 
 // As in Ansible, what a task defines takes effect when it has ended, and not at all if it has failed.
-// Only its own later items and conditions see it earlier.
+// Only its own later items and conditions see it earlier. With
+//
+//	- set_fact: {count: "{{ hostvars.web1.count + 1 }}"}
+//
+// all hosts read the same count of web1, whichever is faster. So the hosts that do a task together share
+// a moment: the variables of all hosts as they were before it.
 
 // moments gives the hosts that do a task together one [vars.Moment].
 type moments struct {
 	mu       sync.Mutex
-	position []int
+	position []int // of the task that latest belongs to
 	latest   *vars.Moment
-	joined   map[string]bool
+	joined   map[string]bool // the hosts that have it; one that comes again has started another task
 }
 
 func (m *moments) join(host string, position []int) *vars.Moment {

@@ -11,11 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// A handler's variables are of three kinds. Those of -e, of a role's use and of an include say which
-// instance it is, so each instance has its own record. Those that tasks have set are gone after the run,
-// so the record has a note of them. All others are the project's: the next run takes them as they
-// are then, since an edit may be the fix for what has failed. For the same reason, what the next run
-// sets itself replaces a noted value, unless that tells what the failed run has changed.
+// A later run must run a pending handler as this one would have, but its variables may be gone by then:
+//
+//	- name: restart
+//	  service: {name: "{{ service_name }}", state: restarted}
+//	  when: upgrade.changed
+//
+// They are of three kinds.
+//
+//   - Those of -e, of a role's use and of an include say which instance of the handler is meant, such as
+//     service_name if it is a parameter of the role. Each instance has its own record.
+//   - Those that tasks have set, such as upgrade, end with the run. The record has a note of them. What the
+//     next run sets itself replaces a noted value, unless that tells what the failed run has changed.
+//   - All others are the project's. The next run takes them as they are then, since an edit may be the fix
+//     for what has failed.
+//
+// A record never has the text of a value, which may be secret.
 
 const (
 	noteVersion  = 1
@@ -42,9 +53,9 @@ func parseNote(line string) (n note, ok bool) {
 
 // notification is this run's part of a record.
 type notification struct {
-	name   string
-	note   note // zero if the handler has no variables
-	varies bool // it depends on earlier tasks
+	name   string // of the record: the handler's marker, and a digest of its instance if it has one
+	note   note   // zero if the handler has no variables
+	varies bool   // the note has values that tasks have set
 }
 
 func (n notification) line() string {
@@ -62,7 +73,8 @@ func (w *walker) isSecret(text string) bool {
 	return w.driver.Mask(text) != text || w.run.vars.HoldsSecret(text)
 }
 
-// noteValues notes the variables that tasks have set, and whether the handler's condition holds.
+// noteValues notes the variables that tasks have set, and whether the handler's condition holds. Assumed
+// has those that the current call is about to set, and may be nil.
 func (h *handler) noteValues(w *walker, n *notification, assumed *jinja.Dict) {
 	u := h.reads(w)
 	sc := h.scope.enter(&h.task.Keywords)

@@ -11,14 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
+// Some tasks run on one host for the whole batch:
+//
+//	- {command: ./migrate, run_once: true, register: migration}
+//
+// Each host first says that it has arrived, and then waits as for any task, so all that will come are
+// known when it starts. The first of them in the batch is the leader, and runs it. The others follow: they
+// get its result and its variables. So do the hosts that never arrive, such as those outside its include.
+
 // onceTask is a task that runs once for the batch.
 type onceTask struct {
-	key     string
-	leader  string
-	at      []int // its position, if that may differ between hosts
-	arrived map[string]bool
-	outcome *outcome      // nil until the leader has finished
-	role    *project.Role // of the leader's task, if that is on this worker; may be nil
+	key     string          // see [walker.taskKey]
+	leader  string          // the host that runs it
+	at      []int           // the leader's position, if that may differ between hosts
+	arrived map[string]bool // by host
+	outcome *outcome        // nil until the leader has finished
+	role    *project.Role   // of the leader's task, if that is on this worker; may be nil
 }
 
 // runsOnce reports whether the first host runs the task for all, so that only its conditions

@@ -12,7 +12,8 @@ import (
 )
 
 // others is all that a walker does which other hosts or the user can notice. [local] does it,
-// [published] also tells the other workers, and [isolated] serves a lookahead.
+// [published] also tells the other workers, and [isolated] leaves it out, for a lookahead. A new action of
+// that kind belongs here, so that it does not compile until all three have decided about it.
 type others interface {
 	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
 	set(w *walker, host string, e varChange)    // changes the variables of any host
@@ -28,13 +29,13 @@ type others interface {
 	arrive(w *walker, key string) *onceTask
 	lead(w *walker, once *onceTask, changes []varChange)
 
-	fail(w *walker) // for good
+	fail(w *walker) // the host has failed, and no rescue follows
 	failTogether(w *walker, key string, sc *scope, o *outcome)
 	clearErrors(w *walker)
 
 	start(w *walker)               // the host has reached Options.StartAt
 	leave(w *walker, doubt string) // see [batch.leave]
-	end(w *walker, play bool)      // or only the batch
+	end(w *walker, play bool)      // ends the whole play, or only the batch
 
 	add(c *call, a *addition) (changed bool, err error)
 	refresh(w *walker) error // reads the inventory again
@@ -46,7 +47,7 @@ type others interface {
 	observer(w *walker) observe.Observer                         // may be nil
 }
 
-// local acts on the hosts of this process.
+// local is [others] for the hosts of this process.
 type local struct{}
 
 func (local) wait(w *walker, sc *scope, must bool) error {
@@ -136,7 +137,7 @@ func (local) confirm(w *walker, t *project.Task, sc *scope) (bool, error) {
 	return w.confirmed(sc, titleOf(t, sc, w.variables(sc, nil)))
 }
 
-// isolated changes only the lookahead itself.
+// isolated is [others] for a lookahead. It changes only the lookahead itself.
 type isolated struct{}
 
 func (isolated) wait(w *walker, _ *scope, _ bool) error {

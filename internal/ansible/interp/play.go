@@ -29,7 +29,7 @@ type Play struct {
 
 	run               *Run
 	tree              *project.Play
-	number            int
+	number            int           // among the plays of the run, from 1
 	gather            *project.Task // nil if the play gathers no facts
 	params            []value.Node  // see [Play.Role]
 	single            *Invocation   // nil unless it is from [Run.Invoke]
@@ -39,18 +39,18 @@ type Play struct {
 
 	namesakes map[string]int                // see [Play.countHandlers]
 	outlines  map[string][2][]*project.Task // see [Play.GoTasks]
-	prompted  func() ([]value.Node, error)
+	prompted  func() ([]value.Node, error)  // asks for vars_prompt once, for all hosts
 
 	// See [Play.Adopt].
-	selects func(tags []string) bool
-	skipped bool
+	selects func(tags []string) bool // nil selects all tasks
+	skipped bool                     // the run leaves out the whole play
 
 	outdated atomic.Bool // the inventory has changed since the pattern was matched
 
-	mu       sync.Mutex
+	mu       sync.Mutex // for the fields below
 	pattern  string
 	matched  []string // see [members]
-	hosts    []string // the same at the start, in the play's order
+	hosts    []string // the hosts that the play has started with, in its order
 	assigned []string // see [Play.Assign]
 	batches  map[*program.Batch]*batch
 	ended    bool // by end_play
@@ -123,6 +123,7 @@ func (p *Play) Pattern() string {
 	return p.pattern
 }
 
+// match evaluates the play's pattern, and returns the names of its hosts in the play's order.
 func (p *Play) match() ([]string, error) {
 	k := keyword.Evaluator{View: p.view()}
 	pattern := strings.Join(k.Strings(p.tree.Hosts), ",")
@@ -239,6 +240,7 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 	return err
 }
 
+// play runs the whole play on the walker's host: its prompts, facts and files, and then its tasks.
 func (w *walker) play(sc *scope) error {
 	prompted, err := w.prompted()
 	if err != nil {

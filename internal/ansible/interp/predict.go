@@ -18,9 +18,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// A task that waits may still change the host. To learn what it may alter, and so leave all else
-// known, its module runs on a host that only collects tasks. Each part of an argument that is not
-// known is a wildcard.
+// A task that waits may still change the host:
+//
+//	- {command: ./version, register: version}
+//	- copy: {src: app.jar, dest: "/opt/app/{{ version.stdout }}.jar"}
+//
+// If it could alter anything, all later tasks would have to wait too. So its module runs on a host that only
+// collects tasks, with a wildcard for each part of an argument that is not known. Here the forecast learns
+// that /opt/app/*.jar is unknown, and all else stays known. A prediction may be too wide, but must not be too narrow.
 
 // prediction tells the forecast what a call of a check may alter, although it has no plan.
 type prediction struct {

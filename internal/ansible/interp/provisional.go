@@ -9,12 +9,21 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
+// A result is provisional if an earlier planned change could alter it:
+//
+//	- {command: ./install}
+//	- {stat: {path: /opt/app}, register: app}
+//	- {assert: {that: app.stat.exists}}
+//
+// The check goes on with what it sees now. But a failure that may rest on such a result, like that of
+// this assert, may not happen in a run, so the task waits instead.
+
 // reliesOnProvisional reports whether a check has come this far by a provisional result.
 func (c *call) reliesOnProvisional() bool {
 	return c.check != nil && c.driver.ProvisionalCause() != ""
 }
 
-// noteSkip accounts for a skipped call that may define variables if a provisional result turns out otherwise.
+// noteSkip records that a skipped task could still set variables, because its condition may have used a provisional result.
 func (c *call) noteSkip() {
 	if a := c.run.actions[c.task.Module]; (a.defines || a.includes) && c.reliesOnProvisional() {
 		c.run.mayDefine.Store(c.host, true)
@@ -22,7 +31,7 @@ func (c *call) noteSkip() {
 }
 
 // failureIsProvisional reports whether a failure of the playbook's own making, such as that of assert, may
-// rest on a provisional result. A misspelled variable does not.
+// rest on a provisional result. One for a misspelled variable does not.
 func (c *call) failureIsProvisional(err error) bool {
 	if err == nil || c.failedStep || !c.reliesOnProvisional() {
 		return false

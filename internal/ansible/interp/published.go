@@ -12,8 +12,8 @@ import (
 type published struct {
 	local
 	exposed   bool           // other workers get the host's variables
-	edits     []vars.Edit    // that they have yet to get
-	announced []*atomic.Bool // that they have been told of
+	edits     []vars.Edit    // the changes to those variables that are not sent yet
+	announced []*atomic.Bool // the flags of [published.setPending] that have been sent
 }
 
 func (w *walker) publish(m *message.Encoder) { w.driver.Publish(m.Bytes()) }

@@ -7,9 +7,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 )
 
-// A worker that takes over evaluates all templates again. Each reading of the clock, random
-// number and answer of a lookup is therefore recorded. The successor gets the same values, so it
-// takes the same path, and runs no lookup a second time.
+// A worker that takes over evaluates all templates again, and must take the same path:
+//
+//	- command: ./backup
+//	  when: 2 | random == 0
+//
+// So each reading of the clock, random number and answer of a lookup is recorded in the journal. The
+// successor gets the same values, and runs no lookup a second time.
 
 // recorded implements [vars.Scope.Record] for the task with that ID.
 func (w *walker) recorded(id, name string, optional bool, compute func() (any, error)) (v any, failed error) {

@@ -9,8 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 )
 
-// The run of a saved plan repeats the readings of the clock and the random values of the plan's check.
-// The two evaluate templates a different number of times, so a value is found by where it is used.
+// The run of a saved plan must do what was reviewed, even if that depends on the time or on chance:
+//
+//	- copy: {src: app.conf, dest: "/backup/app-{{ ansible_date_time.epoch }}.conf"}
+//
+// So it repeats the readings of the clock and the random values of the plan's check; see [planValues].
+// Conditions are the exception: they get the present time, or "the backup is recent" would hold for ever.
 
 // withdrawUnshown follows a waiting call. A plan has nothing of it, unless that is a step, the digest of a
 // bridged module, or a title with values.
@@ -22,9 +26,9 @@ func (c *call) withdrawUnshown() {
 	}
 }
 
-// repeatDateTime gives facts that were just gathered the time of the plan, and returns the effect that they
-// would have had, or nil. If an earlier change may alter them, as one of the time zone does, only checks
-// repeat them. What the plan shows of them is provisional.
+// repeatDateTime gives facts that were just gathered the time of the plan. It returns the change that would
+// set the present time instead, or nil. If an earlier change may alter the time, as one of the time zone
+// does, only checks repeat it, and what the plan shows of it is provisional.
 func (c *call) repeatDateTime(facts *jinja.Dict) (present varChange) {
 	repeat := c.layers(c.scope, c.locals).Repeat
 	if repeat == nil {
@@ -62,7 +66,7 @@ func zoneOf(dateTime any) []any {
 	return []any{name, offset}
 }
 
-// presentFacts returns the effect that set_fact would have without the time of a plan, or nil if that is the same.
+// presentFacts returns the change that set_fact would make without the time of a plan, or nil if that is the same.
 func (c *call) presentFacts(facts *jinja.Dict) varChange {
 	var present *jinja.Dict
 	for _, args := range c.task.Args {
@@ -86,7 +90,7 @@ func (c *call) presentFacts(facts *jinja.Dict) varChange {
 	}
 }
 
-// definePresent gives conditions the values of an effect, which may be nil.
+// definePresent makes a change, which may be nil, to the variables that conditions see.
 func (c *call) definePresent(present varChange) {
 	if present != nil {
 		c.define(func(s vars.State) vars.State { return s.WithPresent(present) })

@@ -12,19 +12,24 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// A check assumes that what it plans succeeds. That is safe as long as a failure ends the play. After
-// a block it does not, so whatever follows a task that may fail there may not have happened, and
-// the rescue may have.
+// A check takes for granted that what it plans succeeds. That is safe as long as a failure ends the play,
+// but the play goes on after this block:
+//
+//	- block: [{command: ./upgrade}, {set_fact: {upgraded: true}}]
+//	  rescue: [{command: ./rollback}]
+//
+// So from the first task of a block that may fail, a check treats both the rest of the block and the rescue
+// as things that may or may not have happened. What they define or alter is unknown afterwards.
 
 // blockCall is what a call in a block has done to a check.
 type blockCall struct {
-	risk     string          // its title, if it may fail
-	steps    []*program.Step // that are planned
-	names    []string        // of the variables that it has set
+	risk     string          // its title if it may fail, or else ""
+	steps    []*program.Step // those that are planned
+	names    []string        // the variables that it has set
 	notified []int           // the handlers that it was the first to notify
 }
 
-// remember adds the call to the trail of the blocks that it is in.
+// remember adds the call to those of the blocks that it is in.
 func (ck *check) remember(c *call, o *outcome, notified []int) {
 	if !c.scope.inBlock {
 		return

@@ -12,8 +12,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/secret"
 )
 
-// What a task defines may be secret. Package vars follows such a value in two ways: by its text, which is
-// masked in all output, and by the marks of the variables that are made of it.
+// What a task defines may be secret, although nothing declares it so:
+//
+//	- {command: vault read db, register: token, no_log: true}
+//	- {debug: {msg: "logging in with {{ token.stdout }}"}}
+//
+// Package vars follows such a value in two ways: by its text, which is masked in all output, and by the
+// marks of the variables that are made of it. A result is searched before anything of it is shown.
 
 // infer has a secret masked in what the run shows.
 func (r *Run) infer(line string) {

@@ -15,9 +15,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// In a run on several workers, each has its own Run, Play and batch. A host publishes whatever
-// it does to them that another host can observe, and the other workers repeat that. They get it
-// before the next task, which is as early as a host can rely on it in one process.
+// In a run on several workers, each has its own Run, Play and batch. But this must work even if db1 is
+// on another worker:
+//
+//	- debug: {msg: "{{ hostvars.db1.port }}"}
+//
+// So a host publishes whatever it does that another host can observe, and the other workers repeat that.
+// They get it before the next task, which is as early as a host can rely on it in one process.
 //
 // What a host publishes must not depend on which host of its worker is faster: after a takeover,
 // the messages of some hosts come from the earlier worker, and those of the rest from the new one.
@@ -29,7 +33,7 @@ const (
 	sentFailure              // see [local.fail]
 	sentRescue               // see [local.failTogether]
 	sentArrival              // at a task that runs once
-	sentOutcome              // of such a task
+	sentOutcome              // of a task that runs once
 	sentEnd                  // of the batch or the play
 	sentStart                // the sender has reached Options.StartAt
 	sentPending              // see [local.setPending]
@@ -213,8 +217,8 @@ func (w *walker) taskKey(t *project.Task, sc *scope) string {
 
 // addition is a call of add_host or group_by.
 type addition struct {
-	by        string
-	host      string
+	by        string      // the host that has called it
+	host      string      // the host that is added, or that joins the group
 	groups    []string    // of the host, or the parents of group
 	group     string      // of group_by
 	variables *jinja.Dict // nil for group_by

@@ -19,8 +19,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// No module can run on the simulated host of a unit test, so a [StandIn] takes its place. What only a
-// real host could tell is unknown, as in a check, and a task that needs it is skipped.
+// No module can run on the simulated host of a unit test, so a [StandIn] takes its place:
+//
+//	- {command: nginx -v, register: version}
+//	- {debug: {var: version.stderr}, when: version.rc == 0}
+//
+// Unless the test sets the command's output, that is unknown, as in a check, and a task that needs it is
+// skipped.
 
 const simulatedHost = "a real host"
 

@@ -6,8 +6,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Under the linear strategy, hosts wait for each other by their positions. The IDs of a Go recipe's
-// steps cannot serve as those, since its conditions and loops give each host its own.
+// Under the linear strategy, hosts wait for each other by their positions. The IDs of a Go recipe's steps
+// cannot serve as those, since its conditions and loops give each host its own: after a task that only the
+// primary has, the same line of the recipe is step 3 there, and step 2 on the others.
+//
+// So the tasks of all hosts are merged into one order, by their lines in the recipe, and hosts wait by
+// their rank in that.
 
 // syncPoint is a task that the hosts of a stage do together: the nth use of one line of the recipe.
 type syncPoint struct {
@@ -15,11 +19,12 @@ type syncPoint struct {
 	rank int // counts from 1
 }
 
+// syncPointKey is the same on all hosts that have a task.
 type syncPointKey struct {
 	stage int
-	place value.Place
-	sum   string
-	time  int
+	place value.Place // in the recipe
+	sum   string      // of the task's YAML
+	time  int         // counts the host's uses of that line, from 1
 }
 
 // syncOrder merges the orders in which hosts have their tasks. Each host's is kept, unless it contradicts
@@ -29,7 +34,7 @@ type syncOrder struct {
 	byKey map[syncPointKey]*syncPoint
 }
 
-// take returns a host's rendezvous after its last one, which may be nil.
+// take returns the sync point of a host's next task, given that of its last one, which may be nil.
 func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 	if t := all.byKey[key]; t != nil {
 		return t
@@ -44,7 +49,7 @@ func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 	if last != nil {
 		at = last.rank
 	}
-	// It follows what other hosts do in an earlier branch of the same condition.
+	// The task comes after what other hosts do in an earlier branch of the same condition.
 	inEarlierBranch := func(other *syncPoint) bool {
 		isAbove := other.place.File == key.place.File && other.place.Line < key.place.Line
 		followsLast := last == nil || last.place.File != key.place.File || last.place.Line < other.place.Line

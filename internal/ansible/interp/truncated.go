@@ -15,8 +15,8 @@ func (c *call) readsResult() bool {
 	return t.Register != nil || len(t.Until) > 0 || !keyword.IsConstant(t.ChangedWhen) || !keyword.IsConstant(t.FailedWhen)
 }
 
-// refuseTruncated keeps a part of an output from passing for all of it. Only a command whose result
-// nothing reads can do without the rest.
+// refuseTruncated fails a call whose output was too long, so that no playbook takes a part for all of it.
+// Only a command whose result nothing reads can do without the rest.
 func (c *call) refuseTruncated(o module.Outcome, err error) (module.Outcome, error) {
 	switch command := c.run.modules[c.task.Module].Command && c.bridged == nil; {
 	case command && !c.readsResult():

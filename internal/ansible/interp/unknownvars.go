@@ -12,7 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// unknownDefinitions returns the effect of a call that may or may not define variables, or nil.
+// If a check does not know whether a task runs, or with what result, it must not go on with the old
+// values of what the task defines:
+//
+//	- set_fact: {version: "{{ download.stdout }}"}
+//
+// Here version becomes unknown. If even the names are not known, all that are undefined so far do.
+
+// unknownDefinitions returns the change that makes unknown what the call may define, or nil.
 func (c *call) unknownDefinitions(unknown jinja.Unknown) varChange {
 	anything := func(s vars.State) vars.State { return s.WithUnknownNames(unknown.Cause) }
 	m := c.run.modules[c.task.Module]
