@@ -42,6 +42,8 @@ func TestBudgets(t *testing.T) {
 		{"playbook-in-sync", site(1)},
 		{"hardening-in-sync", hardening},
 		{"deploy-one-batch", deploy},
+		{"20-files-3-hosts", filesInStep(20, 3)},
+		{"10-downloads-check", checkDownloads(10)},
 		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
 		{"1000-vault-values", vaultValues(1000)},
