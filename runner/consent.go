@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -104,6 +105,10 @@ type checked struct {
 	result  Result
 	summary *report.Event // not reported yet; may be nil
 	err     error
+
+	// If it was compared with a plan:
+	saved []plan.Task // the plan's tasks, with the names that they have now
+	guard *pin.Guard  // for the run; may be nil
 }
 
 // precheck checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.
@@ -124,7 +129,7 @@ func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter)
 			out.Report(e)
 		}
 	}))
-	return checked{found.Tasks(), result, summary.Load(), err}
+	return checked{tasks: found.Tasks(), result: result, summary: summary.Load(), err: err}
 }
 
 // review makes a check, and gets consent to what would be destroyed.

@@ -130,6 +130,8 @@ func isRecorder(r report.Reporter) bool {
 // Inventory, and its Limit and Extra if it has any.
 //
 // For the plan's [plan.Pins], the job creates the secret [plan.KeyName], unless it is a preview.
+// If the check has run commands, or read a value such as the uptime, it is repeated after a second to
+// find the tasks that vary; see [plan.Task.Varies].
 func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Result, error) {
 	filter := j.request.options.Filter
 	made := plan.Plan{
@@ -148,6 +150,13 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		return plan.Plan{}, result, err
 	}
 	made.Tasks = found.Tasks()
+	warned := len(j.request.warnings)
+	if mayVary(made.Tasks, sources) {
+		if err := j.markVarying(ctx, made.Tasks); err != nil {
+			return plan.Plan{}, result, err
+		}
+		result.Warnings = slices.Concat(result.Warnings, j.request.warnings[warned:])
+	}
 	return j.pinned(ctx, made, sources), result, nil
 }
 
@@ -173,8 +182,8 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
 }
 
-// ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins and CheckCommands. It
-// checks all hosts first, and changes nothing if one differs from the plan: that is a
+// ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins, Snapshot, Places and
+// CheckCommands. It checks all hosts first, and changes nothing if one differs from the plan: that is a
 // [*plan.StaleError]. So is the cause of a task that only differs once the run is underway;
 // see Options.BeyondPlan. If the run misses planned tasks, and the plan has no reason for
 // that, the error is a [*plan.UnreachedError].
@@ -197,16 +206,18 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return Result{}, j.request.abort(err)
 	}
 	defer j.book.Values().Rest()
-	saved := made.Tasks
-	result, err := j.review(ctx, out, func() (s checked) {
-		ctx, s = j.verify(ctx, made, out)
-		made.Tasks = s.tasks // the same, and with what older plans lack
-		return s
+	j.expect(ctx, made)
+	defer j.book.Apply(pin.Applied{})
+	var found checked
+	result, err := j.review(ctx, out, func() checked {
+		ctx, found = j.verify(ctx, made, out)
+		made.Tasks = found.tasks // the same, and with what older plans lack
+		return found
 	})
 	if err != nil {
 		return result, err
 	}
-	return j.runPlan(ctx, made, saved, out)
+	return j.runPlan(ctx, made, found, out)
 }
 
 func (j *Job) readyToApply(ctx context.Context) error {
@@ -249,6 +260,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 		}
 		out.Report(e)
 	}))
+	engine.Moved = j.book.Applied().Moved
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()

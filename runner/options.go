@@ -86,7 +86,8 @@ type Options struct {
 	// BeyondPlan is asked, one call at a time, if a task turns out to differ from the plan that
 	// [Job.ApplyPlan] has begun to apply. If it returns true, the change is made, and listed in a
 	// warning at the end. Otherwise, or if it is nil, the task fails with a [*RefusedError], and its
-	// host is left half done. It is not asked about a plan that is out of date from the start.
+	// host is left half done. It is also asked about an input that differs when the run reads it, and
+	// beforehand about [plan.Task.Varies], but not about a plan that is out of date from the start.
 	BeyondPlan func(ctx context.Context, surprise *plan.StaleError) bool
 
 	// StrictPlan treats every change that the plan does not show as such a difference. By default, a task

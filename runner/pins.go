@@ -13,9 +13,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/definition"
+	"github.com/hrun-dev/hrun/runner/internal/rename"
 	"github.com/hrun-dev/hrun/runner/internal/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -29,8 +29,14 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 	key := j.planKey(ctx, !j.preview)
 	made.Pins.Values = key.Encrypt(j.book.Values().Recorded(key.ID() == ""))
 	if slices.ContainsFunc(made.Tasks, isInexact) {
-		made.Pins.Inputs, _ = j.inputs(ctx, key, made.Tasks, sources)
+		in := j.inputs(ctx, made.Tasks, sources, nil)
+		made.Pins.Inputs = j.digestsOf(in, key)
+		if sources != nil {
+			made.Pins.Deferred = j.deferredDigests(in, key)
+			made.Snapshot = j.snapshot(in, key)
+		}
 	}
+	made.Places = j.places()
 	if made.Pins.Values != "" || made.Pins.Inputs != nil {
 		made.Pins.Key = key.ID()
 	}
@@ -54,28 +60,55 @@ func (j *Job) replay(ctx context.Context, made plan.Plan) (err error) {
 	return nil
 }
 
-// comparePinned compares a plan with the tasks and the sources of the check that has just ended. It
-// returns the tasks that the run is to be held to, or a [*plan.StaleError].
-func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Task, sources []pin.Source) ([]plan.Task, error) {
+// comparePinned compares a plan with the check that has just ended, given the sources of that. It replaces
+// the check's tasks with those that the run is to be held to, or sets its error to a [*plan.StaleError].
+func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sources []pin.Source) checked {
 	var stale plan.StaleError
+	var in *pin.Inputs
 	if key, known := j.keyOf(ctx, made); known {
-		made.Tasks = withDigests(made.Tasks, found, key)
+		made.Tasks = withDigests(made.Tasks, s.tasks, key)
+		s.guard, s.err = j.newGuard(made, key)
+		if s.err != nil {
+			s.err = j.request.abort(s.err)
+			return s
+		}
 		if made.Pins.Inputs != nil {
-			now, idle := j.inputs(ctx, key, made.Tasks, sources)
-			then := pin.Without(made.Pins.Inputs, made.Withheld)
-			for _, name := range idle { // earlier versions pinned those too
-				delete(then, name)
-			}
-			stale.Inputs = pin.Changes(then, pin.Without(now, made.Withheld))
+			in = j.inputs(ctx, made.Tasks, sources, s.guard)
+			stale.Inputs = j.compareInputs(made, in, key)
 		}
 	} else {
 		j.request.warn(errNoPlanKey)
 	}
-	found, stale.Differences = j.compare(made, found)
-	if stale.Differences != nil || stale.Inputs != nil {
-		return nil, newRunError(&stale)
+	found := s.tasks
+	s.tasks, stale.Differences = j.compare(made, found)
+	if stale.Differences != nil {
+		if in == nil {
+			in = j.inputs(ctx, made.Tasks, sources, nil)
+		}
+		made.Tasks = rename.Tasks(made.Tasks, found, j.book.Applied().Moved, in.IdleNames)
+		s.tasks, stale.Differences = j.compare(made, found)
 	}
-	return found, nil
+	s.saved = made.Tasks
+	if stale.Differences != nil || stale.Inputs != nil {
+		var err error
+		s.tasks, err = j.consentToVarying(ctx, made.Tasks, s.tasks, &stale)
+		s.err = newRunError(err)
+	}
+	return s
+}
+
+// compareInputs returns the differences that make a plan out of date, and tells the guard, if there is
+// one, about those that count only if the run reads them.
+func (j *Job) compareInputs(made plan.Plan, in *pin.Inputs, key seal.Key) []string {
+	if g := in.Planned; g != nil {
+		g.Flows = in.Flows
+		g.Changed = pin.Differences(pin.Without(made.Pins.Deferred, made.Withheld), pin.Without(j.deferredDigests(in, key), made.Withheld))
+	}
+	then := pin.Without(made.Pins.Inputs, made.Withheld)
+	for _, name := range in.Idle() { // earlier versions pinned those too
+		delete(then, name)
+	}
+	return pin.Changes(then, pin.Without(j.digestsOf(in, key), made.Withheld))
 }
 
 // withDigests replaces keyed digests with the plain ones that a check has found. One that it has not
@@ -123,14 +156,13 @@ func isInexact(t plan.Task) bool {
 	return t.Result == report.Waiting || t.Result == report.Rescued || t.Provisional || t.Opaque || t.Ran || unshown
 }
 
-// inputs returns the digests for [plan.Pins.Inputs], given the plan's tasks and the sources of a check.
-// It also returns the names of the inputs that it leaves out because they cannot reach a change.
-func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sources []pin.Source) (digests map[string]string, idle []string) {
-	var in pin.Inputs
+// inputs returns those of a plan, given its tasks and the sources of a check. The guard may be nil.
+func (j *Job) inputs(ctx context.Context, planned []plan.Task, sources []pin.Source, guard *pin.Guard) *pin.Inputs {
+	in := &pin.Inputs{Planned: guard}
 	for _, s := range sources {
-		s.Pin(&in)
+		s.Pin(in)
 	}
-	if j.pinTasks(&in, planned) {
+	if j.pinTasks(in, planned) {
 		inv := j.request.inventory(ctx)
 		variables := pin.VariablesOf(roster.Unwrap(inv.Roster(inventory.Host{})), inv.Hosts())
 		for name, byHost := range variables {
@@ -140,17 +172,7 @@ func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sou
 		}
 		in.AddCode(program.BuildOf(ctx).CodeDirs)
 	}
-	digests, known := map[string]string{}, j.Secrets()
-	for name, sum := range in.All {
-		if key.ID() != "" || !strings.HasPrefix(name, pin.Variable) || !secret.IsCoreName(name) {
-			shown := Mask(name, known...)
-			for digests[shown] != "" { // they differ only in a secret
-				shown += "'"
-			}
-			digests[shown] = key.Digest("input", name+"\x00"+sum)[:32]
-		}
-	}
-	return digests, in.Idle()
+	return in
 }
 
 // pinTasks adds the definitions of the Go tasks that a run may come to, although the plan does not say what

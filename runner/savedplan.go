@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,15 +25,13 @@ import (
 // context for the run.
 func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, checked) {
 	against := func(ctx context.Context, drift bool) (s checked, stale bool) {
-		if made.Pins.Inputs != nil {
-			j.book.Open(j.preparedIn == ctx)
-		}
+		j.book.Open(j.preparedIn == ctx)
 		s = j.precheckAs(ctx, jobPass{check: true, drift: drift, build: j.build}, out)
 		sources := j.book.Close()
 		if s.err != nil {
 			return s, false
 		}
-		s.tasks, s.err = j.comparePinned(ctx, made, s.tasks, sources)
+		s = j.comparePinned(ctx, made, s, sources)
 		return s, s.err != nil
 	}
 	planning := ctx
@@ -96,18 +95,18 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 
 // runPlan applies a plan that the hosts have just been compared with. Before the summary, it lists
 // what went beyond the plan or its review and, if the run has succeeded, the planned tasks that got no
-// result. Saved are the tasks as they were reviewed.
-func (j *Job) runPlan(ctx context.Context, made plan.Plan, saved []plan.Task, out report.Reporter) (Result, error) {
+// result. Found is the outcome of that comparison.
+func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out report.Reporter) (Result, error) {
 	tracker := reach.New(made.Tasks)
 	gate := surprise.NewGate(ctx, made, surprise.Options{
-		Reviewed: surprise.Reviewed(made.Tasks, saved),
+		Reviewed: surprise.Reviewed(made.Tasks, found.saved),
 		Strict:   j.request.options.StrictPlan,
 		Ask:      j.request.options.BeyondPlan,
 		Audience: j.request.options.audience(),
 	})
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
-	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: gate.Approve}
+	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		tracker.Report(e)
 		gate.Report(e)
@@ -130,6 +129,10 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, saved []plan.Task, ou
 			beyond = append(beyond, taskNote{s.Task, s.Lines})
 		}
 		warn(warning.BeyondPlan, beyond, "%s went beyond the plan on %s; %s")
+		if found.guard.Refusals() != nil { // a playbook may have ignored the error
+			e.Summary = new(*e.Summary)
+			e.Summary.Failed = true
+		}
 		if !e.Summary.Failed {
 			explained, unexplained := tracker.Missed()
 			if beyond != nil { // what followed was free to go another way
@@ -150,6 +153,9 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, saved []plan.Task, ou
 	result.Warnings = append(result.Warnings, warnings.all()...)
 	if missed := unreached.Load(); missed != nil {
 		err = newRunError(err, missed)
+	}
+	if !errors.As(err, new(*plan.StaleError)) && found.guard.Refusals() != nil {
+		err = newRunError(append(found.guard.Refusals(), err)...)
 	}
 	return result, err
 }

@@ -42,6 +42,11 @@ type Environment struct {
 	// about to change. It may be nil.
 	Unaltered func(path string, tree bool) error
 
+	// Admit must pass before a filter or a test looks at a path of the control node, and Glob takes the
+	// place of [pypath.Files]. Both may be nil.
+	Admit func(path string) error
+	Glob  func(dir, pattern string) ([]string, error)
+
 	// Warn is told what current Ansible rejects, but older releases accept. It may be nil.
 	Warn func(string)
 

@@ -39,6 +39,9 @@ func pathFilters() map[string]filterFunc {
 		"fileglob": func(v any, c *call) any {
 			dir, _ := pypath.Split(as[string](v))
 			c.requirePath(dir, true)
+			if c.env.Glob != nil {
+				return listOf(must(c.env.Glob("", as[string](v))))
+			}
 			return listOf(pypath.Files("", as[string](v)))
 		},
 		"expanduser": expandUser,
@@ -85,6 +88,9 @@ func (c *call) requirePath(path string, tree bool) {
 	c.requireControlNode()
 	if c.env.Unaltered != nil {
 		check(c.env.Unaltered(path, tree))
+	}
+	if c.env.Admit != nil && !tree {
+		check(c.env.Admit(path))
 	}
 }
 

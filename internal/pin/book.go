@@ -1,10 +1,12 @@
 // Package pin collects what a saved plan is made from, besides the state of its hosts.
 //
 // A check cannot show what a waiting task will do. The plan pins the task's inputs instead, and is
-// out of date if one of them changes.
+// out of date if one of them changes. Which inputs those are is only a guess, by which a plan is refused
+// early. The guarantee comes from a [Snapshot] of the project, to which a [Guard] holds each read.
 package pin
 
 import (
+	"cmp"
 	"context"
 	"sync"
 )
@@ -16,6 +18,8 @@ type Book struct {
 	open    bool
 	sources []Source
 	values  Values
+	applied Applied
+	dir     string // see [Book.Dir]
 }
 
 // Values returns those of the job, or nil without a book.
@@ -30,6 +34,52 @@ func (b *Book) Values() *Values {
 type Source interface {
 	// Pin adds all that the part has read in a check, and all that it may read when it is applied.
 	Pin(*Inputs)
+
+	// Dir returns the absolute directory of its project, or "".
+	Dir() string
+
+	// MayVary reports whether its check has read a value that may differ in each check, and that a plan
+	// does not repeat.
+	MayVary() bool
+}
+
+// Applied is what the sources of a job have to know of the plan that it applies. The zero value stands
+// for none.
+type Applied struct {
+	Earlier bool        // its format is before 6, so its digests depend on the connection and the times of files
+	Moved   *Relocation // may be nil
+	Guard   *Guard      // nil before the run, and if the plan's tasks show all that it may do
+}
+
+// Apply sets what [Book.Applied] returns.
+func (b *Book) Apply(a Applied) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.applied = a
+}
+
+// Applied returns the zero value without a book.
+func (b *Book) Applied() Applied {
+	if b == nil {
+		return Applied{}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.applied
+}
+
+// Dir returns the directory of the first source that has one, or "".
+func (b *Book) Dir() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.findDir()
+	return b.dir
+}
+
+func (b *Book) findDir() {
+	for _, s := range b.sources {
+		b.dir = cmp.Or(b.dir, s.Dir())
+	}
 }
 
 type bookKey struct{}
@@ -80,6 +130,7 @@ func (b *Book) IsOpen() bool {
 func (b *Book) Close() []Source {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.findDir()
 	sources := b.sources
 	b.open, b.sources = false, nil
 	return sources

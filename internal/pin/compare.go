@@ -12,27 +12,38 @@ func Without(digests map[string]string, variables []string) map[string]string {
 	for _, name := range variables {
 		name, _, _ = strings.Cut(name, ".")
 		delete(digests, Variable+name)
+		delete(digests, Variable+name+OfOthers)
 	}
 	return digests
 }
 
 // Changes says, in one line each, how the digests of two runs' inputs differ.
 func Changes(was, is map[string]string) (changes []string) {
-	was, is = unmatched(was, is), unmatched(is, was)
-	for name := range was {
-		if is[name] == "" {
-			changes = append(changes, name+" is no longer used")
-		} else {
-			changes = append(changes, name+" has changed")
+	for name, how := range Differences(was, is) {
+		if how == removed {
+			how = "is no longer used"
 		}
-	}
-	for name := range is {
-		if was[name] == "" {
-			changes = append(changes, name+" is new")
-		}
+		changes = append(changes, name+" "+how)
 	}
 	slices.Sort(changes)
 	return changes
+}
+
+// Differences returns the inputs whose digests differ, each with how.
+func Differences(was, is map[string]string) map[string]string {
+	was, is = unmatched(was, is), unmatched(is, was)
+	all := map[string]string{}
+	for name := range is {
+		all[name] = added
+	}
+	for name := range was {
+		if is[name] == "" {
+			all[name] = removed
+		} else {
+			all[name] = changed
+		}
+	}
+	return all
 }
 
 // unmatched returns the inputs whose digests the others lack. Those cover the whole names, of which

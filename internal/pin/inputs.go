@@ -13,10 +13,34 @@ import (
 // Inputs are files, variables and the like, by names that are the same in every checkout. The zero
 // value is empty.
 type Inputs struct {
-	parts map[string]map[string]bool
-	files map[string]string // sums, by path
-	idle  *Inputs           // that cannot reach a change; may be nil
+	Extent Extent         // of the snapshot
+	Flows  map[int][]Flow // by a number that tells a source from most others of its job
+
+	// IdleNames are the names of tasks and plays, as they are written, that show an input which cannot
+	// reach a change.
+	IdleNames []string
+
+	Planned *Guard // of the plan that the inputs are compared with; may be nil
+
+	parts    map[string]map[string]bool
+	files    map[string]string // sums, by path
+	idle     *Inputs           // that cannot reach a change; may be nil
+	deferred *Inputs           // may be nil
 }
+
+// Deferred returns where to add the variables and groups that are compared only when the run reads them.
+func (in *Inputs) Deferred() *Inputs {
+	if in.deferred == nil {
+		in.deferred = &Inputs{}
+	}
+	return in.deferred
+}
+
+// Has reports whether an input has been added.
+func (in *Inputs) Has(name string) bool { return in.parts[name] != nil }
+
+// AddFlow adds the flow of a source.
+func (in *Inputs) AddFlow(source int, f Flow) { set(&in.Flows, source, append(in.Flows[source], f)) }
 
 // Unless returns where to add an input, given whether it is idle, which means that it cannot reach a change.
 func (in *Inputs) Unless(idle bool) *Inputs {
@@ -57,7 +81,7 @@ func (in *Inputs) AddFile(name, path string) {
 	if sums[path] == "" {
 		sums[path] = sumOf(path)
 	}
-	in.Add("file "+name, sums[path])
+	in.Add(File+name, sums[path])
 }
 
 // FileSums returns the SHA-256 of the files so far, in hex and by path. A caller that has hashed one
@@ -71,6 +95,9 @@ func (in *Inputs) FileSums() map[string]string {
 
 // sumOf returns "" for a file that cannot be read, as the run could not either.
 func sumOf(path string) string {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		return ""
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return ""

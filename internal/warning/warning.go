@@ -83,6 +83,7 @@ const (
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
 	UnwritableState      Name = "unwritable-state"
+	VaryingTask          Name = "varying-task"
 	WorkerLost           Name = "worker-lost"
 )
 
@@ -96,7 +97,7 @@ func Names() []Name {
 		NoMatch, NoStandby, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
-		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, WorkerLost,
+		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VaryingTask, WorkerLost,
 	}
 }
 

@@ -25,12 +25,15 @@ type StaleError struct {
 
 	Inputs []string // how the pinned inputs differ, one line each
 
-	// Underway says that a change was refused during the run. Otherwise no host was
-	// changed.
+	// Underway says that a change or an input was refused during the run. Otherwise no host was
+	// changed. For an input, the only difference has its name in place of a task's.
 	Underway bool
 }
 
 func (e *StaleError) Error() string {
+	if e.Underway && e.Inputs != nil {
+		return "not as planned\n" + printable.Text(e.Inputs[0])
+	}
 	if e.Underway { // the task that it is about is named already
 		return "not as planned\n" + strings.Join(e.Differences[0].lines(), "\n")
 	}
@@ -130,6 +133,7 @@ func (p Plan) Compare(now []Task) []Difference {
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
 	t.Why, now.Why, now.ID, now.After, now.notes = "", "", t.ID, t.After, t.notes
+	now.Varies = t.Varies
 	now.KeyedDigest, now.Path = t.KeyedDigest, t.Path
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {

@@ -17,6 +17,10 @@ type Pins struct {
 	// as "file templates/app.j2". It is empty if the tasks show all that the run may do.
 	Inputs map[string]string `json:"inputs,omitempty"`
 
+	// Deferred has such digests of the other variables, and of the groups. A difference counts only if the
+	// run reads one.
+	Deferred map[string]string `json:"deferred,omitempty"`
+
 	// Values has the readings of the clock and the random values that templates have used, encrypted with
 	// that secret. Without one, it has only the former.
 	Values string `json:"values,omitempty"`

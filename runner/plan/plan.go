@@ -18,8 +18,9 @@ import (
 // Format is the version of the file format that this package writes. It reads the
 // earlier ones, too: plans of format 1 have no signature, those before format 3 no IDs, and
 // those before format 4 no opaque or provisional tasks. Those before format 5 were made by
-// a check that took more results for certain.
-const Format = 5
+// a check that took more results for certain. Those before format 6 have no snapshot, and depend on
+// the checkout that they were made in.
+const Format = 6
 
 // Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {
@@ -53,6 +54,14 @@ type Plan struct {
 
 	Pins Pins `json:"pins,omitzero"`
 
+	// Snapshot has digests of the project's files and of the environment, encrypted like [Pins.Values].
+	// The run compares each when it reads it. It is empty if the tasks show all that the run may do.
+	Snapshot string `json:"snapshot,omitempty"`
+
+	// Places are the directories of the project and of installed roles. In another checkout, a task that
+	// differs only by these paths is the same task.
+	Places map[string]string `json:"places,omitempty"`
+
 	Dir    string `json:"dir,omitempty"`         // the working directory, whose group_vars and host_vars were read
 	Config string `json:"ansible_cfg,omitempty"` // the ansible.cfg that was read
 }
@@ -81,6 +90,10 @@ type Task struct {
 	Provisional bool `json:"provisional,omitempty"`
 
 	Ran bool `json:"ran,omitempty"` // the check has run its command, so the run may too
+
+	// Varies says that the task came out differently in a second check, as it does if it writes the output
+	// of "date". If it differs again, the run needs the consent of runner.Options.BeyondPlan to begin.
+	Varies bool `json:"varies,omitempty"`
 
 	// After is set for a fact or a result that is Waiting. It lists the stages that were
 	// checked before it was needed, whose work therefore does not depend on it.

@@ -40,7 +40,12 @@ func (s Step) covers(now Step) bool {
 
 // stored returns the plan as a file has it.
 func (p Plan) stored() Plan {
-	p.Format, p.Tasks, p.Pins.Inputs = Format, slices.Clone(p.Tasks), pin.Without(p.Pins.Inputs, p.Withheld)
+	if p.Format != 5 { // its digests are of another kind
+		p.Format = Format
+	}
+	p.Tasks = slices.Clone(p.Tasks)
+	p.Pins.Inputs = pin.Without(p.Pins.Inputs, p.Withheld)
+	p.Pins.Deferred = pin.Without(p.Pins.Deferred, p.Withheld)
 	for i, t := range p.Tasks {
 		p.Tasks[i] = t.stored()
 	}

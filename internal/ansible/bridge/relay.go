@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
@@ -72,6 +73,8 @@ type relay struct {
 
 	claims    []effect.Claim // the files that the task may edit
 	delegated bool
+
+	controlNode controlnode.Reader
 }
 
 // output is what a script has printed, and its exit status.
@@ -159,7 +162,7 @@ const chunk = 4 << 20
 
 // put copies a file to the host, where only its owner can read it at first.
 func (r relay) put(local, remote string) error {
-	f, err := os.Open(local)
+	f, err := r.controlNode.Open(local)
 	if err != nil {
 		return refusal{err}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -30,6 +31,8 @@ type Task struct {
 	Diff, NoLog bool
 	Async       time.Duration // the limit of a task that is started in the background, or 0
 	Timeout     time.Duration // for all of it, or 0
+
+	ControlNode controlnode.Reader // for the files that the task sends to its host
 }
 
 // Target is the host that a task runs on.
@@ -104,7 +107,7 @@ func Expect(host module.Host) error {
 func (b *Bridge) Run(ctx context.Context, t Task, host module.Host, scope Scope) (module.Result, error) {
 	var got any
 	var err error
-	r := relay{host: host, probes: t.Probes, claims: b.claimsOf(t), delegated: t.Target.Delegated}
+	r := relay{host: host, controlNode: t.ControlNode, probes: t.Probes, claims: b.claimsOf(t), delegated: t.Target.Delegated}
 	if file := b.Standalone(t.Name, t.Collections); file != "" {
 		got, err = standalone(file, t, r, scope)
 	} else {

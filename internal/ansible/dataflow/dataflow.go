@@ -22,6 +22,7 @@ type Graph struct {
 	named   map[string]bool    // the words of all text
 	reached map[string]bool    // the words of the text that can reach a change
 	held    map[string][]*part // by the variable that holds them, until that is reached
+	titles  []string           // the names of tasks and plays that are templates
 	queue   []string           // text that is reached, and has not been read yet
 
 	// Text that is reached computes the name of a variable, an environment variable or a file.

@@ -1,6 +1,7 @@
 package dataflow
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -20,14 +21,20 @@ func (g *Graph) Variables(n value.Node) {
 }
 
 // Tasks adds a list of plays or of tasks.
-func (g *Graph) Tasks(list value.Node) {
+func (g *Graph) Tasks(list value.Node) { g.tasks(list, false) }
+
+// Handlers adds a list of handlers. Their names decide what is notified.
+func (g *Graph) Handlers(list value.Node) { g.tasks(list, true) }
+
+// tasks adds a list. Named says that the names in it are more than messages.
+func (g *Graph) tasks(list value.Node, named bool) {
 	if list.Kind != value.List {
 		g.Node(list)
 	}
 	for _, n := range list.Items {
 		if n.Kind == value.Mapping {
 			call, isQuiet := g.quietCall(n)
-			g.task(n, call, isQuiet)
+			g.task(n, call, isQuiet, named)
 		} else {
 			g.Node(n)
 		}
@@ -38,7 +45,7 @@ func (g *Graph) Tasks(list value.Node) {
 func (g *Graph) roles(list value.Node) {
 	for _, n := range list.Items {
 		if n.Kind == value.Mapping {
-			g.task(n, quiet{}, false)
+			g.task(n, quiet{}, false, true)
 		} else {
 			g.Node(n)
 		}
@@ -46,7 +53,7 @@ func (g *Graph) roles(list value.Node) {
 }
 
 // task adds a task, or what is written like one: a play, a block, a role or a prompt.
-func (g *Graph) task(task value.Node, call quiet, isQuiet bool) {
+func (g *Graph) task(task value.Node, call quiet, isQuiet, named bool) {
 	for _, e := range task.Pairs {
 		switch {
 		case e.Key == "vars":
@@ -54,9 +61,12 @@ func (g *Graph) task(task value.Node, call quiet, isQuiet bool) {
 		case e.Key == "roles" && e.Value.Kind == value.List:
 			g.roles(e.Value)
 		case slices.Contains([]string{"pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always", "vars_prompt"}, e.Key):
-			g.Tasks(e.Value)
+			g.tasks(e.Value, named || e.Key == "handlers" || e.Key == "vars_prompt")
 		case (e.Key == "name" || e.Key == "register") && e.Value.Kind == value.Text && !e.Value.IsTemplate():
 			g.name(e.Value.Text)
+		case e.Key == "name" && e.Value.Kind == value.Text && !named:
+			g.titles = append(g.titles, e.Value.Text)
+			g.hold([]string{"ansible_failed_task", "ansible_play_name"}, e.Value)
 		case strings.HasPrefix(e.Key, "with_"):
 			g.Text(e.Key)
 			g.computes(strings.TrimPrefix(e.Key, "with_"))
@@ -158,4 +168,23 @@ func (g *Graph) arguments(call quiet, args value.Node) {
 	default:
 		g.Node(args)
 	}
+}
+
+// shown matches what an expression in a name starts with: a lookup with a constant, or a variable.
+var shown = lazyregexp.New(`\{\{[-+(\s]*(?:` + call + `['"](?:\w+\.\w+\.)?(env|file)['"]\s*,\s*['"]([^'"]+)['"]|([A-Za-z_]\w*)\s*[-+.|\[~})])`)
+
+// IdleNames returns the names of tasks and plays that show an input which cannot reach a change.
+func (g *Graph) IdleNames() []string {
+	isIdle := func(match []string) bool {
+		switch match[1] {
+		case "env":
+			return g.IdleEnv(match[2])
+		case "file":
+			return g.IdleFile(path.Base(match[2]))
+		}
+		return g.IdleVariable(match[3])
+	}
+	return slices.DeleteFunc(slices.Clone(g.titles), func(name string) bool {
+		return !slices.ContainsFunc(shown().FindAllStringSubmatch(name, -1), isIdle)
+	})
 }

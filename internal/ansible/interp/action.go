@@ -159,6 +159,9 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	switch what := strings.TrimSpace(args.String(module.FreeForm)); what {
 	case "noop":
 	case "refresh_inventory":
+		if err := admitInventoryFiles(c.run, c.view.ControlNode()); err != nil {
+			return nil, err
+		}
 		return nil, c.others.refresh(c.walker)
 	case "clear_host_errors":
 		if c.tree.Hosts == nil {
@@ -212,6 +215,9 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 	if args.Err() != nil {
 		return nil, args.Err()
 	}
+	if err := admitInventoryFiles(c.run, c.view.ControlNode()); err != nil {
+		return nil, err
+	}
 	changed, err := c.others.add(c, &addition{host: name, groups: groups, variables: variables})
 	return module.Result{"changed": changed, "add_host": map[string]any{"host_name": name, "groups": groups, "host_vars": variables}}, err
 }
@@ -222,6 +228,9 @@ func groupBy(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	parents := trimmed(args.Strings("parents"))
 	if args.Err() != nil {
 		return nil, args.Err()
+	}
+	if err := admitInventoryFiles(c.run, c.view.ControlNode()); err != nil {
+		return nil, err
 	}
 	changed, err := c.others.add(c, &addition{host: c.host, group: group, groups: parents})
 	return module.Result{"changed": changed, "add_group": group, "parent_groups": parents}, err

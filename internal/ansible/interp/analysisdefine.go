@@ -302,7 +302,7 @@ func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 		return
 	}
 	for _, path := range files {
-		if read, failed := s.run.readVariables(path); failed == nil {
+		if read, failed := asVariables(s.run.vars.InspectYAML(path)); failed == nil {
 			read.Pairs = slices.Clone(read.Pairs) // another entry may name the file for certain
 			doubt := vars.Doubt{Guard: &vars.Guard{Text: "the file is " + filepath.Base(path), Place: entry.Place}, Cause: causeOf(err)}
 			s.Label(&read, vars.Setter{Level: "vars_files", Doubts: []vars.Doubt{doubt}})

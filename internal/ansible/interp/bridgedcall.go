@@ -67,6 +67,12 @@ func (b *bridgedCall) run() (module.Result, error) {
 		}
 	}
 
+	if err := admitBridgedSource(c.view, b.given); err != nil {
+		return nil, err
+	}
+
+	t.ControlNode = c.view.ControlNode()
+	defer t.ControlNode.Writing()() // an action plugin runs there
 	result, err := c.run.bridge.Run(c.ctx, t, h, bridgedScope{vars.PluginScope{View: c.view}, c})
 	if c.ctx.Err() != nil {
 		return nil, fatalError{c.ctx.Err()}
@@ -215,7 +221,9 @@ func (b *bridgedCall) digest(t bridge.Task) string {
 		arguments, _ := jinja.String(b.withoutSecrets("", t.Arguments)) // they are final values
 		parts = append(parts, t.Name, c.driver.Mask(arguments))
 	}
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+	return c.run.book.Applied().Moved.Digest(func(translated func(string) string) string {
+		return fmt.Sprintf("%x", sha256.Sum256([]byte(translated(fmt.Sprintf("%q", parts)))))
+	})
 }
 
 // withoutSecrets returns an argument without the values whose names suggest a secret, and conceals

@@ -179,7 +179,7 @@ func (w *walker) literals(f func(any)) {
 	sources := slices.Sorted(maps.Keys(w.run.sources))
 	w.run.mu.Unlock()
 	for _, path := range sources {
-		if n, err := w.run.vars.ReadYAML(path); err == nil {
+		if n, err := w.run.vars.InspectYAML(path); err == nil {
 			vars.Literals(n, f)
 		}
 	}

@@ -44,10 +44,12 @@ type projectFiles struct {
 
 // contentDirs returns the subdirectories that count, both in a role and beside a playbook.
 func contentDirs() []string {
-	return []string{
-		"tasks", "handlers", "defaults", "vars", "meta", "files", "templates", "library", "module_utils",
-		"action_plugins", "filter_plugins", "test_plugins", "lookup_plugins",
-	}
+	return append([]string{"tasks", "handlers", "defaults", "vars", "meta", "files", "templates"}, pluginDirs()...)
+}
+
+// pluginDirs returns those that have code.
+func pluginDirs() []string {
+	return []string{"library", "module_utils", "action_plugins", "filter_plugins", "test_plugins", "lookup_plugins"}
 }
 
 // scan hashes the files of a run.
@@ -272,13 +274,13 @@ func (s *scan) sum(path string, size int64) (string, error) {
 	sum := sha256.New()
 	content := &bytes.Buffer{}
 	to := io.Writer(sum)
-	if !s.hostVars && size <= project.MaxFileSize {
+	if !s.hostVars && size <= vars.MaxTemplate {
 		to = io.MultiWriter(sum, content)
 	}
 	_, err = io.Copy(to, f)
 	text := content.Bytes()
 	if bytes.HasPrefix(text, []byte(value.VaultHeader)) {
-		text, _, _ = s.run.vars.Read(path) // no host reads what cannot be decrypted
+		text, _, _ = s.run.vars.Inspect(path) // no host reads what cannot be decrypted
 	}
 	s.hostVars = s.hostVars || bytes.Contains(text, []byte(vars.HostVars))
 	return fmt.Sprintf("%x", sum.Sum(nil)), err

@@ -166,6 +166,8 @@ func (n *nativeCall) request(args *module.Args) *module.Call {
 	}
 	request.Diff = c.task.Register != nil && k.Bool(c.scope.keywords.Diff, c.run.options.Diff)
 	request.Kept = c.readsResult()
+	request.ControlNode = c.view.ControlNode()
+	request.Portable = c.run.isPortable()
 	request.DryRun = k.Bool(c.scope.keywords.CheckMode, false)
 	isApply := c.driver != nil && !n.checking
 	request.Direct = isApply && !request.DryRun && !c.driver.Reviewed()

@@ -103,7 +103,11 @@ func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
 	}
 	a.Read = func(task value.Node, handler bool) (*project.Included, error) {
 		from := project.Origin{Play: w.tree, Role: sc.role(), File: task.Place.File, Vars: slices.Concat(sc.vars, sc.params), Handlers: handler}
-		return w.run.Loader.Written(task, from)
+		included, err := w.run.Loader.Written(task, from)
+		if err != nil {
+			return nil, err
+		}
+		return included, admitIncluded(w.variables(sc, nil).ControlNode(), included)
 	}
 	return a
 }

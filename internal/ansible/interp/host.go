@@ -59,6 +59,9 @@ func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 // converge hands the steps to the engine, until one fails.
 func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
 	c := h.call
+	if to.local {
+		defer c.run.reader.Writing()()
+	}
 	for i, s := range steps {
 		o, err = newLoginTrial(c.walker, to).do(s, func(changing bool, submit program.Speculate) {
 			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
@@ -235,9 +238,17 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	if err != nil {
 		return nil, err
 	}
+	if to.local && h.request != nil && h.request.Async > 0 {
+		c.run.reader.Writing() // the job goes on in the background
+	}
 	wrap := func(t tasks.Task) tasks.Task {
 		if to.local { // Ansible works in the playbook's directory there
-			t = inDirectory{inEnvironment{t, "hrun_login=" + sh.Word(directory) + "\n"}}
+			there := inDirectory{inEnvironment{t, "hrun_login=" + sh.Word(directory) + "\n"}}
+			if c.run.book.Applied().Earlier {
+				t = there
+			} else {
+				t = onControlNode{there, t}
+			}
 		}
 		if strict { // a question has no answer if a link is on the way
 			t = inDirectory{inEnvironment{t, hostfile.RefuseForeignLinks}}

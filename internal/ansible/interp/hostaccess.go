@@ -54,7 +54,7 @@ func (h *host) Var(name string) (any, bool, error) {
 }
 
 func (h *host) Read(path string) ([]byte, bool, error) {
-	return h.call.run.vars.Read(path)
+	return h.call.view.Read(path)
 }
 
 func (h *host) Render(path string, options map[string]any) (string, error) {

@@ -6,15 +6,67 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/dataflow"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// dataflow finds out which inputs of a plan end only in messages, given all the files of the run.
-func (r *Run) dataflow(files []string, s *scan) *dataflow.Graph {
+// inputFlow tells which inputs of a plan end only in messages. It implements [pin.Flow].
+type inputFlow struct {
+	*dataflow.Graph
+	run   *Run
+	known map[string]bool // the files that the graph has
+}
+
+func (f *inputFlow) Idle(input string) bool {
+	if name, ok := strings.CutPrefix(input, pin.Env); ok {
+		return f.IdleEnv(name)
+	}
+	if name, ok := strings.CutPrefix(input, pin.Variable); ok {
+		return f.IdleVariable(strings.TrimSuffix(name, pin.OfOthers))
+	}
+	if name, ok := strings.CutPrefix(input, pin.File); ok {
+		return f.IdleFile(filepath.Base(name))
+	}
+	return !readsGroups(f.Graph)
+}
+
+func readsGroups(g *dataflow.Graph) bool {
+	return g.Reaches("groups", "group_names", "inventory_hostnames", "with_inventory_hostnames")
+}
+
+func (f *inputFlow) Add(path string, isTemplate bool) {
+	if f.known[path] {
+		return
+	}
+	f.known[path] = true
+	if isTemplate || !f.addYAML(path) {
+		content, _, _ := f.run.vars.Inspect(path) // no task can use what cannot be read
+		f.Text(string(content))
+	}
+}
+
+// addYAML adds a file of variables or of tasks, and reports whether it is one.
+func (f *inputFlow) addYAML(path string) bool {
+	switch root, err := f.run.vars.InspectYAML(path); {
+	case err != nil || strings.Contains(path, "/meta/"):
+		return false
+	case root.Kind == value.Mapping:
+		f.Variables(root)
+	case strings.Contains(path, "/handlers/"):
+		f.Handlers(root)
+	default:
+		f.Tasks(root)
+	}
+	return true
+}
+
+// dataflow returns the flow for the files that the run is known to read.
+func (r *Run) dataflow(files []string, s *scan) *inputFlow {
 	g := &dataflow.Graph{Replaced: func(action string) bool { return r.bridge.Replaces(action, nil) }}
+	f := &inputFlow{g, r, map[string]bool{}}
 	for _, path := range files {
-		r.addFile(g, path, s)
+		f.addFound(path, s)
 	}
 	o := r.options
 	g.Text(o.Settings.Managed)
@@ -33,26 +85,22 @@ func (r *Run) dataflow(files []string, s *scan) *dataflow.Graph {
 			g.AnyVariable()
 		}
 	}
-	return g
+	return f
 }
 
-// addFile adds a file as what the run uses it for.
-func (r *Run) addFile(g *dataflow.Graph, path string, s *scan) {
-	_, isVarsFile := r.reads.varsFiles.Load(path)
-	_, lookedUp := r.reads.lookedUp.Load(path)
-	isMeta := strings.Contains(path, "/meta/")
-	if lookedUp || isMeta || !s.sources[path] && !isVarsFile {
-		g.Text(r.textOf(path))
+// addFound adds a file as what the run uses it for. One that is too large to be searched is left for
+// the run to add, if that evaluates it.
+func (f *inputFlow) addFound(path string, s *scan) {
+	_, isVarsFile := f.run.reads.varsFiles.Load(path)
+	_, lookedUp := f.run.reads.lookedUp.Load(path)
+	isYAML := !lookedUp && (s.sources[path] || isVarsFile)
+	if isYAML && f.addYAML(path) {
+		f.known[path] = true
 		return
 	}
-	switch root, err := r.vars.ReadYAML(path); {
-	case err != nil:
-		g.Text(r.textOf(path))
-	case root.Kind == value.Mapping:
-		g.Variables(root)
-	default:
-		g.Tasks(root)
-	}
+	text := f.run.textOf(path)
+	f.known[path] = text != ""
+	f.Text(text)
 }
 
 // isIdleFile reports whether a file is read only by lookups that cannot reach a change.

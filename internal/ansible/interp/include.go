@@ -27,6 +27,9 @@ func includeTasks(c *call, args *module.Args, _ *jinja.Dict) (module.Result, err
 	if err := c.view.Unaltered(effects.Path, included.File); err != nil {
 		return nil, err
 	}
+	if err := admitIncluded(c.view.ControlNode(), included); err != nil {
+		return nil, err
+	}
 	observationOf(c).include(included.File)
 	return module.Result{"include": file}, c.include(included, true)
 }
@@ -51,6 +54,9 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 				return nil, err
 			}
 		}
+	}
+	if err := admitIncluded(c.view.ControlNode(), included); err != nil {
+		return nil, err
 	}
 	private := c.run.options.Settings.PrivateRoleVars
 	observationOf(c).include(args.String("name"))

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -60,7 +60,7 @@ func readIncluded(c *call, args *module.Args) (value.Node, []string, error) {
 	}
 	all := value.Node{Kind: value.Mapping, Place: c.task.Place}
 	for _, file := range files {
-		read, err := c.run.readVariables(file)
+		read, err := asVariables(c.view.ReadYAML(file))
 		if err != nil {
 			return value.Node{}, nil, err
 		}
@@ -88,18 +88,18 @@ func variableFiles(c *call, args *module.Args) (files []string, err error) {
 	} else if err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(root); err == nil && !info.IsDir() {
+	if info, err := c.view.ControlNode().Stat(root); err == nil && !info.IsDir() {
 		return nil, fmt.Errorf("%s is not a directory; use file", root)
 	}
-	files, err = filesBelow(root, args, 1)
+	files, err = filesBelow(c.view.ControlNode(), root, args, 1)
 	slices.SortStableFunc(files, func(a, b string) int { return strings.Compare(filepath.Dir(a), filepath.Dir(b)) })
 	return files, err
 }
 
 // filesBelow returns the wanted files of a directory and its subdirectories. It
 // follows links; the kernel ends a cycle of them.
-func filesBelow(dir string, args *module.Args, level int) (files []string, err error) {
-	entries, err := os.ReadDir(dir)
+func filesBelow(from controlnode.Reader, dir string, args *module.Args, level int) (files []string, err error) {
+	entries, err := from.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -110,9 +110,9 @@ func filesBelow(dir string, args *module.Args, level int) (files []string, err e
 	}
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
-		if info, err := os.Stat(path); err == nil && info.IsDir() {
+		if info, err := from.Stat(path); err == nil && info.IsDir() {
 			if depth <= 0 || level < depth {
-				found, err := filesBelow(path, args, level+1)
+				found, err := filesBelow(from, path, args, level+1)
 				files = append(files, found...)
 				if err != nil {
 					return nil, err

@@ -22,8 +22,9 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// This file finds the inputs of a saved plan: the files that the digest of a run covers, those that
-// its check has read or traced, and the variables that any of them mention.
+// This file finds the inputs by which a saved plan is refused before its run begins: the files that the
+// digest of a run covers, those that its check has read or traced, and the variables that any of them
+// mention. The run is held to all others as it reads them; see planinputs.go.
 
 // reads is what a check has read on the control node. It implements [vars.Reads].
 type reads struct {
@@ -123,7 +124,12 @@ func (r *Run) Pin(in *pin.Inputs) {
 		m.indirect = true
 		m.words["groups"] = true
 	}
-	flow := r.dataflow(files, s)
+	graph := r.dataflow(files, s)
+	flow := graph.Graph
+	in.AddFlow(r.options.FirstStage, graph)
+	in.IdleNames = append(in.IdleNames, flow.IdleNames()...)
+	r.extend(&in.Extent, s, files)
+	r.deferInventory(in)
 	for _, path := range files {
 		in.Unless(r.isIdleFile(flow, path, s)).AddFile(pinnedName(path, s.top), path)
 	}
@@ -132,7 +138,7 @@ func (r *Run) Pin(in *pin.Inputs) {
 	for pair := range r.reads.env.Range {
 		name := pair.([2]string)[0]
 		text := pair.([2]string)[1]
-		in.Unless(flow.IdleEnv(name)).Add("environment variable "+name, text)
+		in.Unless(flow.IdleEnv(name)).Add(pin.Env+name, in.Planned.PlannedEnv(name, text))
 	}
 	for pair := range r.reads.answers.Range {
 		name := pair.([2]string)[0]
@@ -169,7 +175,7 @@ func (r *Run) textOf(path string) string {
 	if info, err := os.Stat(path); err != nil || info.Size() > project.MaxFileSize {
 		return ""
 	}
-	content, _, _ := r.vars.Read(path) // no task can use what cannot be read
+	content, _, _ := r.vars.Inspect(path) // no task can use what cannot be read
 	if bytes.IndexByte(content, 0) >= 0 {
 		return ""
 	}
@@ -232,7 +238,7 @@ func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
 		in.Unless(flow.IdleVariable(name)).AddVariable(name, variables[name])
 	}
 	if m.words["groups"] || m.words["group_names"] || m.words["inventory_hostnames"] {
-		idle := !flow.Reaches("groups", "group_names", "inventory_hostnames", "with_inventory_hostnames")
+		idle := !readsGroups(flow)
 		for _, group := range all.Groups() {
 			members, _ := all.Members(fmt.Sprint(group))
 			in.Unless(idle).Add(fmt.Sprint("group ", group), fmt.Sprintf("%q", members))

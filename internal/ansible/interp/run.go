@@ -29,6 +29,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -91,8 +92,9 @@ type Run struct {
 	source   func() string  // see [program.Verdict.Source]
 
 	// For a saved plan; see pins.go.
-	book  *pin.Book // may be nil
-	reads reads
+	book   *pin.Book // may be nil
+	reads  reads
+	reader controlnode.Reader
 
 	// Check mode: a change of the control node, or of the inventory, is only planned.
 	localPending, hostsPending atomic.Bool
@@ -143,6 +145,7 @@ func New(o Options) *Run {
 	if o.Context != nil {
 		r.book = pin.Enlist(o.Context, r)
 	}
+	r.reader = newReader(o, r.book)
 	started := time.Now()
 	r.verifier = sync.OnceValues(func() (*checkout.Verifier, error) { return r.newVerifier(started) })
 	r.bridge = newBridge(o)
@@ -151,6 +154,7 @@ func New(o Options) *Run {
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
 		Infer: r.infer, Acted: r.expire, Verifier: r.clientFiles,
+		ControlNode: r.reader, Selected: program.BuildOf(cmp.Or(o.Context, context.Background())).Selects,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
 	r.concealCallerSecrets()
@@ -179,7 +183,7 @@ func (r *Run) quietLoader(note func(path string)) *project.Loader {
 		if note != nil {
 			note(path)
 		}
-		return r.vars.ReadYAML(path)
+		return r.vars.InspectYAML(path)
 	}, nil, nil)
 }
 
@@ -274,10 +278,13 @@ func (r *Run) readSource(path string) (value.Node, error) {
 	if files != nil {
 		err = files.File(paths.Abs(path))
 	}
+	if err == nil && r.engine() == nil { // later ones are admitted by whoever includes them
+		err = r.reader.AdmitText(path, false)
+	}
 	if err != nil {
 		return value.Node{}, err
 	}
-	return r.vars.ReadYAML(path)
+	return r.vars.InspectYAML(path)
 }
 
 // digestSources identifies the playbooks and roles as they are on disk, wherever that is.

@@ -160,6 +160,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
+	l.Stage = w.Name
 	l.NoLog = sc.keywords.NoLog
 	l.LocalMarks = sc.localMarks
 	w.mode().configureTemplates(w, sc, &l)

@@ -25,6 +25,9 @@ type settlement struct {
 
 // settle reports how the call has turned out, and notifies its handlers.
 func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
+	if refused := refusedInput(c, err); refused != nil {
+		return refused
+	}
 	s := settlement{
 		call: c, keys: keyword.Evaluator{View: c.view}, result: result,
 		outcome: &outcome{varChanges: c.varChanges, noLog: c.noLog},

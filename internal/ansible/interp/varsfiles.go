@@ -39,14 +39,13 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 		return cmp.Or(k.Err, entry.Place.Errorf("%w", missing))
 	}
 	w.run.reads.varsFiles.Store(found, true)
-	read, err := w.run.readVariables(found)
+	read, err := asVariables(k.View.ReadYAML(found))
 	w.files = append(slices.Clip(w.files), read)
 	return err
 }
 
-// readVariables returns the mapping in a file, which may be empty.
-func (r *Run) readVariables(path string) (value.Node, error) {
-	n, err := r.vars.ReadYAML(path)
+// asVariables returns the mapping that was read from a file, which may be empty.
+func asVariables(n value.Node, err error) (value.Node, error) {
 	if err != nil || n.Kind == value.Null {
 		return value.Node{Kind: value.Mapping}, err
 	}

@@ -1,13 +1,14 @@
 package lookup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pin"
 )
 
 // ErrUnknownSetting is the error of the config lookup for what only Ansible itself can answer.
@@ -25,7 +26,19 @@ func config(c Context, name string, o *options) ([]any, error) {
 		return nil, err
 	}
 	path, _ := file.(string)
-	v, known, err := ansiblecfg.Reader{Context: c.Context(), Getenv: os.Getenv}.Named(path, name)
+	var refused error
+	if path != "" {
+		refused = c.ControlNode().Admit(path, pin.Content)
+	}
+	getenv := func(name string) string {
+		text, _, err := c.ControlNode().LookupEnv(name)
+		refused = cmp.Or(refused, err)
+		return text
+	}
+	v, known, err := ansiblecfg.Reader{Context: c.Context(), Getenv: getenv}.Named(path, name)
+	if refused != nil {
+		return nil, refused
+	}
 	if !known { // on_missing does not apply, since Ansible may have it
 		return nil, fmt.Errorf("%s: %w", name, ErrUnknownSetting)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"os/user"
 	"path/filepath"
 	"slices"
@@ -15,8 +14,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/pypath"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 )
 
@@ -102,8 +103,8 @@ func fileglob(c Context, pattern string, _ *options) ([]any, error) {
 		if err := c.Verify(dir, cmp.Or(name, ".")); err != nil {
 			return nil, err
 		}
-		if found := pypath.Files(dir, name); len(found) > 0 {
-			return listOf(found), nil
+		if found, err := c.ControlNode().Glob(dir, name); len(found) > 0 || err != nil {
+			return listOf(found), err
 		}
 	}
 	return nil, err
@@ -215,7 +216,7 @@ func names(v any, separators string) (all []string, err error) {
 
 // filetree lists directories. Of equal relative paths, that of the first term wins.
 func filetree(c Context, terms []any, o *options) ([]any, error) {
-	t := tree{seen: map[string]bool{}}
+	t := tree{from: c.ControlNode(), seen: map[string]bool{}}
 	exclude, err := pyregexp.Compile(o.text("exclude", "(?!)"), 0)
 	if err != nil {
 		return nil, err
@@ -237,6 +238,7 @@ func filetree(c Context, terms []any, o *options) ([]any, error) {
 }
 
 type tree struct {
+	from    controlnode.Reader
 	root    string
 	exclude *pyregexp.Regexp
 	seen    map[string]bool
@@ -244,7 +246,7 @@ type tree struct {
 
 // walk returns the subdirectories of a directory, then its files, then what is below.
 func (t tree) walk(dir string) ([]any, error) {
-	children, err := os.ReadDir(filepath.Join(t.root, dir))
+	children, err := t.from.ReadDir(filepath.Join(t.root, dir))
 	if err != nil {
 		return nil, err
 	}
@@ -277,6 +279,9 @@ func (t tree) walk(dir string) ([]any, error) {
 func (t tree) describe(path string, kind fs.FileMode) (*jinja.Dict, error) {
 	var stat unix.Stat_t
 	full, pairs := filepath.Join(t.root, path), []any{"root", t.root, "path", path, "state"}
+	if err := t.from.Admit(full, pin.Mode); err != nil {
+		return nil, err
+	}
 	if err := unix.Lstat(full, &stat); err != nil {
 		return nil, &fs.PathError{Op: "lstat", Path: full, Err: err}
 	}
@@ -284,7 +289,7 @@ func (t tree) describe(path string, kind fs.FileMode) (*jinja.Dict, error) {
 	case fs.ModeDir:
 		pairs = append(pairs, "directory")
 	case fs.ModeSymlink:
-		target, err := os.Readlink(full)
+		target, err := t.from.Readlink(full)
 		if err != nil {
 			return nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
@@ -26,6 +27,12 @@ type Context interface {
 
 	// Read returns a file, and whether it was encrypted with ansible-vault.
 	Read(path string) (content []byte, decrypted bool, err error)
+
+	// ReadSecret is like Read, for a file that a saved plan does not pin.
+	ReadSecret(path string) (content []byte, decrypted bool, err error)
+
+	// ControlNode returns the reader for all other files, and for the environment.
+	ControlNode() controlnode.Reader
 
 	// Render returns the value of a template file. The options are named like those of the
 	// template module; vars, which may be nil, are additional variables.

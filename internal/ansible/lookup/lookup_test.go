@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
@@ -44,6 +45,9 @@ func (t *task) Read(path string) ([]byte, bool, error) {
 	content, err := os.ReadFile(path)
 	return content, strings.HasSuffix(path, ".vault"), err
 }
+
+func (t *task) ReadSecret(path string) ([]byte, bool, error) { return t.Read(path) }
+func (*task) ControlNode() controlnode.Reader                { return controlnode.Reader{} }
 
 func (t *task) Render(path string, options map[string]any, vars *jinja.Dict) (any, error) {
 	x, _ := vars.Lookup("x")

@@ -148,7 +148,7 @@ func stored(c Context, path string, fresh credential) (credential, error) {
 }
 
 func load(c Context, path string, fresh credential) (got credential, complete bool, err error) {
-	content, decrypted, err := c.Read(path)
+	content, decrypted, err := c.ReadSecret(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fresh, false, nil
 	}

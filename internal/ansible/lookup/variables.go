@@ -2,7 +2,6 @@ package lookup
 
 import (
 	"cmp"
-	"os"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -13,7 +12,10 @@ import (
 
 func env(c Context, term string, o *options) ([]any, error) {
 	name, _, _ := strings.Cut(strings.TrimSpace(term), " ")
-	text, set := os.LookupEnv(name)
+	text, set, err := c.ControlNode().LookupEnv(name)
+	if err != nil {
+		return nil, err
+	}
 	if fallback := o.given["default"]; !set && fallback != nil {
 		return []any{fallback}, unusable(fallback)
 	}

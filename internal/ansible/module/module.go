@@ -6,6 +6,7 @@ package module
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -165,6 +166,13 @@ type Call struct {
 
 	// DryRun is set for a task with check_mode: true. The engine runs no previews for it.
 	DryRun bool
+
+	// ControlNode reads the files there that [Host.Read] does not, such as large ones and directories.
+	ControlNode controlnode.Reader
+
+	// Portable says that a plan is made or applied, whose tasks must not depend on the times of the
+	// control node's files.
+	Portable bool
 
 	// Ran is set by a module that has run a command, or sent a request, because of ReadOnly.
 	Ran bool

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -134,6 +135,23 @@ type Included struct {
 	Tasks, Handlers []*Task
 	Public          []*Role
 	File            string // the absolute path of a task file
+
+	// The absolute paths of the files and directories that the loader has read, and of those that it has
+	// only looked for.
+	Read, Tried []string
+}
+
+// RoleRoots returns the directories in which roles are installed, including those of collections.
+func (l *Loader) RoleRoots() (dirs []string) {
+	for _, dir := range l.o.RolesPath {
+		dirs = append(dirs, absolute(dir, l.workingDir))
+	}
+	for _, dir := range l.o.CollectionsPath {
+		dir = strings.TrimSuffix(absolute(dir, l.workingDir), "/"+collectionsDir)
+		found, _ := filepath.Glob(filepath.Join(dir, collectionsDir, "*", "*", "roles")) // a bad pattern finds nothing
+		dirs = append(dirs, found...)
+	}
+	return dirs
 }
 
 // Playbook returns the plays of a file or of a collection's playbook, with those that it
@@ -199,6 +217,7 @@ func (l *Loader) include(key request, from Origin, read func(*load, scope) []*Ta
 			s.collections = s.role.collections
 		}
 		s.into.Tasks = read(ld, s)
+		s.into.Read, s.into.Tried = slices.Sorted(maps.Keys(ld.stamps)), slices.Sorted(maps.Keys(ld.tried))
 		r.included = s.into
 	})
 	return r.included, r.err

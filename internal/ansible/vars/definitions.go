@@ -163,7 +163,7 @@ func (v *View) ParseFile(path string, options map[string]any) *syntax.Tree {
 
 // IsEncrypted reports whether a file is encrypted with ansible-vault.
 func (v *View) IsEncrypted(path string) bool {
-	_, decrypted, _ := v.run.readTemplate(path) // [View.Render] reports the error
+	_, decrypted, _ := v.readTemplate(path) // [View.Render] reports the error
 	return decrypted
 }
 

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/filestamp"
 	"github.com/hrun-dev/hrun/internal/input"
@@ -25,23 +25,54 @@ import (
 // The limits of the files that are read into memory, in bytes.
 const (
 	maxFile     = 1 << 30
-	maxTemplate = 64 << 20 // as for its result
+	MaxTemplate = 64 << 20 // as for its result
 )
 
+// ControlNode returns what the view's task reads the control node through. A plan does not pin what
+// is read for a login.
+func (v *View) ControlNode() controlnode.Reader {
+	if v.login {
+		return controlnode.Reader{}
+	}
+	r := v.run.options.ControlNode
+	r.By.Host, r.By.Stage, r.By.Ahead = v.root.host.Name, v.root.scope.Stage, v.ahead
+	return r
+}
+
+// admitVariable must precede reading a variable of the view's host.
+func (v *View) admitVariable(name string) error {
+	r := v.ControlNode()
+	if fact, ok := strings.CutPrefix(name, factPrefix); ok {
+		r.Log.NoteFact(fact)
+	}
+	if !r.IsGuarded() {
+		return nil
+	}
+	return r.AdmitVariable(name, v.host.Name == "" || v.run.options.Selected(v.host.Name))
+}
+
 // Read returns a file of the control node, and whether it was encrypted with ansible-vault.
-func (r *Run) Read(path string) (content []byte, decrypted bool, err error) {
-	return r.read(path, maxFile)
+func (v *View) Read(path string) (content []byte, decrypted bool, err error) {
+	return v.run.read(v.ControlNode(), path, maxFile)
 }
 
-func (r *Run) readTemplate(path string) (content []byte, decrypted bool, err error) {
-	return r.read(path, maxTemplate)
+// Inspect is like [View.Read], for a file whose content does not reach a task.
+func (r *Run) Inspect(path string) (content []byte, decrypted bool, err error) {
+	return r.read(controlnode.Reader{}, path, maxFile)
 }
 
-func (r *Run) read(path string, limit int) (content []byte, decrypted bool, err error) {
+func (v *View) readTemplate(path string) (content []byte, decrypted bool, err error) {
+	if err := v.ControlNode().AdmitText(path, true); err != nil {
+		return nil, false, err
+	}
+	return v.run.read(v.ControlNode(), path, MaxTemplate)
+}
+
+func (r *Run) read(from controlnode.Reader, path string, limit int) (content []byte, decrypted bool, err error) {
 	if r.resolver.Confined {
 		return nil, false, fmt.Errorf("%s: %w", path, source.ErrConfined)
 	}
-	content, err = input.File(r.options.Context, path, limit)
+	content, err = from.ReadFile(r.options.Context, path, limit)
 	if err != nil || !bytes.HasPrefix(content, []byte(value.VaultHeader)) {
 		return content, false, err
 	}
@@ -60,12 +91,20 @@ type document struct {
 
 // ReadYAML returns a YAML or JSON file. It is parsed again only if it has changed, as when a
 // task has written it. The values of an encrypted file are concealed.
-func (r *Run) ReadYAML(path string) (value.Node, error) {
+func (v *View) ReadYAML(path string) (value.Node, error) {
+	if err := v.ControlNode().AdmitText(path, false); err != nil {
+		return value.Node{}, err
+	}
+	return v.run.InspectYAML(path)
+}
+
+// InspectYAML is like [View.ReadYAML], for a file that does not reach a task, or that the caller admits.
+func (r *Run) InspectYAML(path string) (value.Node, error) {
 	if d, ok := r.files.get(path); ok && d.stamp.Current() {
 		return d.root, nil
 	}
 	stamp := filestamp.Take(path)
-	content, decrypted, err := r.Read(path)
+	content, decrypted, err := r.Inspect(path)
 	if err != nil {
 		return value.Node{}, err
 	}
@@ -124,16 +163,23 @@ func (v *View) Find(kind, name string) (string, error) {
 		if err := v.verify(path, (*checkout.Verifier).File); err != nil {
 			return "", err
 		}
-		if _, err := os.Stat(path); err == nil {
+		if _, err := v.finder().Stat(path); err == nil {
 			if path, err = filepath.Abs(path); err == nil {
 				v.noteFile(path)
 			}
 			return path, err
-		} else if errors.Is(err, fs.ErrPermission) {
+		} else if errors.Is(err, fs.ErrPermission) || controlnode.IsRefusal(err) {
 			return "", err
 		}
 	}
 	return "", notFound{name, slices.Compact(tried)}
+}
+
+// finder returns the reader for [View.Find].
+func (v *View) finder() controlnode.Reader {
+	r := v.ControlNode()
+	r.By.Lookup = v.seeking
+	return r
 }
 
 // FindTree is like [View.Find], for a caller that reads all of a directory.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -50,6 +51,9 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		}
 		if v.repeatsLookup(q) {
 			return v.repeatedLookup(q)
+		}
+		if bridged || lookup.Acts(plugin) {
+			v.ControlNode().Log.NoteOutput()
 		}
 		return (&surroundings{View: v}).answer(q)
 	}
@@ -105,6 +109,9 @@ func (s *surroundings) answer(q request) ([]any, error) {
 	if q.bridged || lookup.Acts(q.plugin) {
 		defer s.Acted()
 	}
+	if q.bridged || lookup.Outside(q.plugin) && !lookup.Pure(q.plugin) {
+		defer s.run.options.ControlNode.Writing()()
+	}
 	if q.bridged {
 		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
 	}
@@ -142,9 +149,19 @@ type surroundings struct {
 	concealed []any
 }
 
-func (s *surroundings) Read(path string) ([]byte, bool, error) { return s.run.Read(path) }
-func (s *surroundings) Context() context.Context               { return s.run.options.Context }
-func (s *surroundings) Check() bool                            { return s.run.options.Check != nil && s.run.options.Check() }
+func (s *surroundings) ControlNode() controlnode.Reader {
+	r := s.View.ControlNode()
+	r.By.Lookup = true
+	return r
+}
+
+func (s *surroundings) Read(path string) ([]byte, bool, error) {
+	return s.run.read(s.ControlNode(), path, maxFile)
+}
+
+func (s *surroundings) ReadSecret(path string) ([]byte, bool, error) { return s.run.Inspect(path) }
+func (s *surroundings) Context() context.Context                     { return s.run.options.Context }
+func (s *surroundings) Check() bool                                  { return s.run.options.Check != nil && s.run.options.Check() }
 
 func (s *surroundings) Conceal(secret string) {
 	s.run.secrets.add(secret)
@@ -165,7 +182,7 @@ func (s *surroundings) Creatable() error {
 }
 
 func (s *surroundings) Hosts(pattern string) ([]string, error) {
-	if err := cmp.Or(s.sameGroups(), s.run.analysis.sameGroups()); err != nil {
+	if err := cmp.Or(s.sameGroups(), s.run.analysis.sameGroups(), s.ControlNode().AdmitGroups()); err != nil {
 		return nil, err
 	}
 	hosts, _, err := s.roster().Match(pattern)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -16,7 +17,7 @@ func (t templateVariables) managed() (any, error) {
 	if !strings.ContainsAny(text, "{}%") {
 		return text, nil
 	}
-	info, err := t.stat()
+	modified, err := t.modified("ansible_managed", func(at time.Time) any { return at.Unix() })
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +28,7 @@ func (t templateVariables) managed() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	got, err := jinja.Environment{Variables: jinja.DictOf("setting", text, "time", info.ModTime().Unix())}.Value(format)
+	got, err := jinja.Environment{Variables: jinja.DictOf("setting", text, "time", modified)}.Value(format)
 	if err != nil {
 		return nil, fmt.Errorf("the setting ansible_managed: %w; double each brace that is not part of {file}, {host} or {uid}", err)
 	}

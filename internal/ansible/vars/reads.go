@@ -143,7 +143,7 @@ func (t tracer) templates(expression, dir string) {
 
 func (t tracer) file(path string) {
 	if t.first(path) {
-		content, _, _ := t.run.readTemplate(path) // what cannot be read includes nothing
+		content, _, _ := t.readTemplate(path) // what cannot be read includes nothing
 		t.text(string(content), filepath.Dir(path))
 	}
 }

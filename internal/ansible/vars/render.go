@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -42,7 +43,7 @@ func (v *View) parseFile(path string, options map[string]any) (*jinja.Template, 
 	if err != nil {
 		return nil, err
 	}
-	content, _, err := v.run.readTemplate(path)
+	content, _, err := v.readTemplate(path)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +115,7 @@ func (v *View) loader(dir string) func(string) (source, file string, err error) 
 			return "", "", err
 		}
 		v.read.data = true
-		content, _, err := v.run.readTemplate(path)
+		content, _, err := v.readTemplate(path)
 		return string(content), path, err
 	}
 }
@@ -168,9 +169,9 @@ func (t templateVariables) Get(key any) (any, error) {
 	case "template_destpath":
 		return t.options["dest"], nil
 	case "template_host":
-		return os.Hostname()
+		return t.asPlanned("template_host", func() (any, error) { return os.Hostname() })
 	case "template_uid":
-		return fileowner.Name(t.owner()), nil
+		return t.asPlanned("template_uid", func() (any, error) { return fileowner.Name(t.owner()), nil })
 	case "template_run_date":
 		t.outer.volatile()
 		now := func() (any, error) { return time.Now().Format(timestamp), nil }
@@ -179,16 +180,31 @@ func (t templateVariables) Get(key any) (any, error) {
 		}
 		return now()
 	case "template_mtime":
-		info, err := t.stat()
-		if err != nil {
-			return nil, err
-		}
-		return info.ModTime().Format(timestamp), nil
+		return t.modified("template_mtime", func(at time.Time) any { return at.Format(timestamp) })
 	}
 	if t.outer.scope.Magic == nil {
 		return jinja.Undefined{}, nil
 	}
 	return t.outer.scope.Magic.Get(key)
+}
+
+// modified returns the time of the template's last change in some form.
+func (t templateVariables) modified(name string, form func(time.Time) any) (any, error) {
+	return t.asPlanned(name, func() (any, error) {
+		info, err := t.stat()
+		if err != nil {
+			return nil, err
+		}
+		return form(info.ModTime()), nil
+	})
+}
+
+// asPlanned gives the run of a saved plan a value that differs between checkouts, as the plan has it.
+func (t templateVariables) asPlanned(name string, compute func() (any, error)) (any, error) {
+	if repeat := t.outer.root.scope.Repeat; repeat != nil {
+		return repeat(pin.Clock+" or origin, "+name, value.Place{File: t.path}, compute)
+	}
+	return compute()
 }
 
 // timestamp is how Python prints a time.

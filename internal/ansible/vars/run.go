@@ -17,6 +17,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -46,6 +47,11 @@ type Options struct {
 	// Verifier returns what compares files with those of the client of a distributed run. It may be
 	// nil, or return nil.
 	Verifier func() (*checkout.Verifier, error)
+
+	// ControlNode is what views read through, and Selected reports whether the run's limit includes a
+	// host. That may be nil unless the reader has a guard.
+	ControlNode controlnode.Reader
+	Selected    func(host string) bool
 
 	// Acted is called after a lookup that may have changed the control node or a host. It may be nil.
 	Acted func()

@@ -227,6 +227,7 @@ func (f facts) Get(key any) (_ any, err error) {
 		return nil, err
 	}
 	wanted, _ := key.(string)
+	f.view.ControlNode().Log.NoteFact(wanted)
 	for _, name := range []string{factPrefix + wanted, wanted} {
 		if v, ok := f.facts.get(name); ok && factKey(name) == wanted {
 			return known(v)

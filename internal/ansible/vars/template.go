@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
@@ -72,6 +73,8 @@ func (v *View) environment(at value.Place) jinja.Environment {
 			}
 			return v.Unaltered(effect.Path, path)
 		},
+		Admit:    func(path string) error { return v.ControlNode().Admit(path, pin.Existence) },
+		Glob:     func(dir, pattern string) ([]string, error) { return v.ControlNode().Glob(dir, pattern) },
 		Load:     v.loader(""),
 		Warn:     func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
 		Volatile: v.volatile,

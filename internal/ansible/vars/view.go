@@ -53,7 +53,8 @@ type Scope struct {
 	// Regrouped returns, in check mode, the waiting task that may add hosts or groups, or "". It may be nil.
 	Regrouped func() string
 
-	Reads Reads // may be nil
+	Reads Reads  // may be nil
+	Stage string // the name of the play, for an input that differs from a saved plan
 
 	// Gather returns the facts of a host when a template reads one, in place of those of its state.
 	// It may be nil.
@@ -281,6 +282,9 @@ func (v *View) variable(name string) (any, error) {
 		return known(got)
 	}
 	got, err := v.remember(&v.memo, name, name, func() (any, error) {
+		if err := v.admitVariable(name); err != nil {
+			return nil, err
+		}
 		v.noteOrigin(name)
 		if got, err := v.magic(name); err != nil || !isMissing(got) {
 			v.read.data = true

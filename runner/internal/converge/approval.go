@@ -61,10 +61,12 @@ func (p plan) digest() string {
 	for _, s := range p.item.step.Covers { // a check cannot show them all
 		texts = append(append(texts, s.Title), definition.Texts(s, s.Task)...)
 	}
-	sum := sha256.New()
-	for _, text := range texts {
-		text = m.Text(text)
-		_, _ = fmt.Fprintf(sum, "%d %s\n", len(text), text)
-	}
-	return hex.EncodeToString(sum.Sum(nil))
+	return p.item.host.fleet.cfg.Moved.Digest(func(translated func(string) string) string {
+		sum := sha256.New()
+		for _, text := range texts {
+			text = m.Text(translated(text))
+			_, _ = fmt.Fprintf(sum, "%d %s\n", len(text), text)
+		}
+		return hex.EncodeToString(sum.Sum(nil))
+	})
 }

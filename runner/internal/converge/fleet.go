@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -59,6 +60,9 @@ type Config struct {
 	// Planned holds the run to a saved plan, and is asked before Approve. Unless next is set, earlier
 	// changes are still to be made, and a refusal only means that it is asked again after them.
 	Planned func(change report.Event, next bool) error
+
+	// Moved gives changes the digests that a saved plan has for them in another checkout. It may be nil.
+	Moved *pin.Relocation
 
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool

@@ -75,7 +75,9 @@ func (d *definer) value(v reflect.Value) {
 	}
 	switch v.Kind() {
 	case reflect.Interface:
-		if !v.IsNil() {
+		if inner, ok := replacement(v.Elem()); ok {
+			d.value(inner)
+		} else if !v.IsNil() {
 			d.WriteString(v.Elem().Type().Name() + " ")
 			d.value(v.Elem())
 		}
@@ -121,6 +123,18 @@ func (d *definer) value(v reflect.Value) {
 	default:
 		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything
 	}
+}
+
+// replacement returns the field with the tag `definition:"instead"`, which stands for its whole struct.
+func replacement(v reflect.Value) (reflect.Value, bool) {
+	if v.Kind() == reflect.Struct {
+		for field, f := range v.Fields() {
+			if field.Tag.Get("definition") == "instead" {
+				return f, true
+			}
+		}
+	}
+	return reflect.Value{}, false
 }
 
 // isSet reports whether a field counts and is not zero. A struct stays unset as long as only

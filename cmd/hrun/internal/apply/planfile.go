@@ -107,6 +107,7 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 	if err != nil {
 		return err
 	}
+	saved.Extra = relocated(saved, f.inventory.Files)
 	extra, all := repeated(f.inventory.Extra, saved.Extra)
 	if err := checkWithheld(saved, extra); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -26,6 +27,23 @@ func savedNames(c catalog.Catalog, names, inventories []string) []string {
 		}
 		return relative
 	})
+}
+
+// relocated returns the -e arguments of a plan for the checkout that has the inventories. A file of
+// variables keeps its path if that checkout lacks it.
+func relocated(saved plan.Plan, inventories []string) []string {
+	extra := slices.Clone(saved.Extra)
+	if len(saved.Inventory) == 0 || !filepath.IsAbs(saved.Inventory[0]) || paths.FirstExisting(inventories) == "" {
+		return extra
+	}
+	for i, assignment := range extra {
+		path, isFile := extravars.File(assignment)
+		relative, err := filepath.Rel(saved.Inventory[0], path)
+		if here := filepath.Join(paths.Abs(inventories[0]), relative); isFile && err == nil && paths.FirstExisting([]string{here}) != "" {
+			extra[i] = "@" + here
+		}
+	}
+	return extra
 }
 
 // plannedRecipes reverses savedNames, and switches to the program that has the recipes.

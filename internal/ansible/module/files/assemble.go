@@ -1,13 +1,15 @@
 package files
 
 import (
+	"context"
 	"fmt"
 	"maps"
-	"os"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
@@ -97,14 +99,16 @@ func localFragments(c *module.Call) (map[string]body, error) {
 	if err != nil {
 		return nil, err
 	}
-	entries, err := os.ReadDir(dir)
+	entries, err := c.ControlNode.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", failf("src %s is not a directory", dir), err)
 	}
 	all := map[string]body{}
 	for _, e := range entries {
 		name := filepath.Join(dir, e.Name())
-		if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		if info, err := c.ControlNode.Stat(name); controlnode.IsRefusal(err) {
+			return nil, err
+		} else if err != nil || !info.Mode().IsRegular() {
 			continue
 		}
 		var content []byte
@@ -112,7 +116,7 @@ func localFragments(c *module.Call) (map[string]body, error) {
 		if c.Bool("decrypt", true) {
 			content, decrypted, err = c.Read(name)
 		} else {
-			content, err = os.ReadFile(name)
+			content, err = c.ControlNode.ReadFile(context.Background(), name, math.MaxInt32)
 		}
 		if err != nil {
 			return nil, err

@@ -6,11 +6,11 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/stage"
@@ -53,15 +53,19 @@ func digest(r io.Reader) (body, error) {
 }
 
 // localBody reads a file of the control node.
-func localBody(host module.Host, name string, decrypt bool) (body, error) {
-	info, err := os.Stat(name)
+func localBody(c *module.Call, name string, decrypt bool) (body, error) {
+	return readBody(c.ControlNode, c, name, decrypt)
+}
+
+func readBody(from controlnode.Reader, host module.Host, name string, decrypt bool) (body, error) {
+	info, err := from.Stat(name)
 	if err != nil {
 		return body{}, err
 	}
 	if !info.Mode().IsRegular() {
 		return body{}, fmt.Errorf("%s is not a regular file", name)
 	}
-	f, err := os.Open(name)
+	f, err := from.Open(name)
 	if err != nil {
 		return body{}, err
 	}

@@ -2,7 +2,6 @@ package files
 
 import (
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pin"
 )
 
 // putOf reads the arguments that copy and template share.
@@ -38,6 +38,15 @@ func (p put) named(name string) put {
 		p.Dest.Below, p.Writer.Parents = name, true
 	}
 	return p
+}
+
+// statSource looks at a file of the control node, for [put.preserving].
+func (p put) statSource(c *module.Call, name string) (fs.FileInfo, error) {
+	info, err := c.ControlNode.Stat(name)
+	if err == nil && p.Preserve && !info.IsDir() {
+		err = c.ControlNode.Admit(name, pin.Mode)
+	}
+	return info, err
 }
 
 // preserving returns the task with the mode of a local file, if it asks for that.
@@ -90,7 +99,7 @@ func runCopy(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, err := os.Stat(found)
+	info, err := p.statSource(c, found)
 	if err != nil {
 		return nil, err
 	}

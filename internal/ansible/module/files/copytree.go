@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/newfile"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -42,6 +43,9 @@ func copyLocalTree(c *module.Call, p put, tree localTree, contents bool) (module
 			one := p
 			one.Dest, one.Into, one.Body = dest, path.Base(it.Name), it.Body
 			if p.Preserve {
+				if err := c.ControlNode.Admit(filepath.Join(tree.Root, it.Name), pin.Mode); err != nil {
+					return nil, err
+				}
 				one.Writer.Attributes.Mode = fileattr.Exactly(it.Mode)
 			}
 			files = append(files, one)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
@@ -164,7 +165,7 @@ func supposeFetch(c *module.Call, flat bool) error {
 // fetched returns the body for a local copy of a host's file. It is not transferred if the
 // copy has it already. Diffs do not show it: what is fetched is often a key.
 func fetched(c *module.Call, remote body, local string, validate bool) (body, error) {
-	b, err := localBody(c, local, false)
+	b, err := readBody(controlnode.Reader{}, c, local, false) // it is used only if the host has the same
 	if err != nil || b.SHA256 != remote.SHA256 {
 		text, err := download(c, remote)
 		if err != nil {

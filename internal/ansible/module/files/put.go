@@ -26,9 +26,10 @@ type put struct {
 	Preserve bool          // take the mode of From
 	Checksum string        // the SHA-1 digest that the content must have
 
-	NewMode  fileattr.Mode // for a new file, unless the attributes have a mode
-	Remode   bool          `definition:"-"` // NewMode is also for a file whose content is replaced
-	Modified string        // the time to set on writing, for touch -d
+	NewMode    fileattr.Mode // for a new file, unless the attributes have a mode
+	Remode     bool          `definition:"-"` // NewMode is also for a file whose content is replaced
+	Modified   string        // the time to set on writing, for touch -d
+	SourceTime string        `definition:"-"` // the same, if it differs between checkouts
 }
 
 func (p put) String() string { return "file " + p.Dest.String() }
@@ -159,7 +160,8 @@ func (p put) Plan(got string) (c tasks.Change, err error) {
 		if unread || !settles {
 			c.Write = nil
 		}
-		c.Steps[0].Do = sh.Lines(c.Steps[0].Do, module.If(p.Modified != "", "TZ=UTC0 "+sh.Cmd("touch", "-d", p.Modified, old.At)))
+		modified := cmp.Or(p.Modified, p.SourceTime)
+		c.Steps[0].Do = sh.Lines(c.Steps[0].Do, module.If(modified != "", "TZ=UTC0 "+sh.Cmd("touch", "-d", modified, old.At)))
 	}
 	if !settles {
 		c = hostfile.Unverified(c, probe())

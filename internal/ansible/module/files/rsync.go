@@ -57,11 +57,17 @@ const dryRunFailed = "the dry run has failed\n"
 var createsDest = lazyregexp.New(`(?m)^created (\d+ )?director`)
 
 func (s *synchronization) run() (module.Result, error) {
-	t := transfer{Dest: s.dest, Script: s.script(""), Pair: s.paired}
+	source := s.localSource()
+	byContent := source != nil && s.c.Portable && s.predictable() && !s.goesByTimes()
+	var compare []string
+	if byContent {
+		compare = []string{"--checksum"}
+	}
+	t := transfer{Dest: s.dest, Script: s.script("", compare...), Pair: s.paired}
 	var foreseen string
 	if s.predictable() {
-		// Sizes and times tell a saved plan whether the files are still the same.
-		script := login.UnderPython(login.Complete(s.script("%l %M ", "--dry-run")))
+		// Sizes and times tell a saved plan whether the files are still the same, unless it has their content.
+		script := login.UnderPython(login.Complete(s.script("%l %M ", append(compare, "--dry-run")...)))
 		if s.c.Direct { // rsync copies what it can before it fails
 			script = sh.Subshell(script) + " || " + sh.Cmd("printf", "%s", dryRunFailed)
 		}
@@ -70,11 +76,26 @@ func (s *synchronization) run() (module.Result, error) {
 			return s.failure(o), err
 		}
 		foreseen, t.Items, t.Digest = parseDryRun(o.After)
+		if byContent {
+			foreseen, t.Items, _ = parseDryRun(withoutTimes(o.After))
+			t.Digest, err = source.digest(t.Items, t.Digest)
+			if err != nil {
+				return nil, err
+			}
+		}
 		if len(t.Items) == 0 && !strings.HasSuffix(o.After, dryRunFailed) && !createsDest().MatchString(foreseen) {
 			return s.result(foreseen), nil
 		}
 	}
 	t.Refilters = s.refilters(t.Items)
+	if source != nil {
+		if err := source.admit(itemNames(t.Items)); err != nil {
+			return nil, err
+		}
+	}
+	if s.pull && !s.delegated {
+		defer s.c.ControlNode.Writing()()
+	}
 	altered := append(s.alters(t), unlisted.All()...)
 	elsewhere := s.route == overHrun && s.pull || s.route == overSSH && !s.pull
 	if !elsewhere {
@@ -96,7 +117,11 @@ func (s *synchronization) run() (module.Result, error) {
 	result := s.result(o.Stdout)
 	if len(t.Items) > 0 { // a worker that was lost may have done it all
 		result["changed"] = true
-		if more := beyond(t.Items, o.Stdout); len(more) > 0 {
+		done := o.Stdout
+		if byContent {
+			done = withoutTimes(done)
+		}
+		if more := beyond(t.Items, done); len(more) > 0 {
 			s.c.Warn("rsync has done more than its dry run has listed: " + strings.Join(more, ", "))
 		}
 	}

@@ -51,6 +51,9 @@ func runMirror(c *module.Call) (module.Result, error) {
 		return nil, err
 	}
 	all, changes, err := m.plan(src)
+	if err == nil && !m.pull {
+		err = m.admit(src.Below, changes)
+	}
 	if err == nil && len(all) > 0 {
 		_, err = m.to(parts(all)...)
 	}
@@ -206,8 +209,11 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 			}
 			// Without Into, a link to a directory is replaced, and not followed out of dest.
 			p := put{Dest: at, NewMode: fresh, Writer: writer{Attributes: a, Parents: true}}
-			if m.times {
-				p.Modified = it.Modified.UTC().Format(time.DateTime)
+			switch modified := it.Modified.UTC().Format(time.DateTime); {
+			case m.times && m.c.Portable && !m.pull:
+				p.SourceTime = modified
+			case m.times:
+				p.Modified = modified
 			}
 			if m.pull {
 				p.Body, err = fetched(m.c, it.Body, at.String(), true)

@@ -1,7 +1,6 @@
 package files
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -43,7 +42,7 @@ func runTemplate(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, err := os.Stat(found)
+	info, err := p.statSource(c, found)
 	if err != nil {
 		return nil, err
 	}

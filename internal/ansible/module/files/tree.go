@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -35,13 +36,16 @@ type localTree struct {
 }
 
 // items returns the tree, with directories before their contents.
-func (t localTree) items(host module.Host) ([]item, error) {
+func (t localTree) items(c *module.Call) ([]item, error) {
 	var all []item
 	var visit func(name string, info fs.FileInfo, above []fs.FileInfo) error
 	visit = func(name string, info fs.FileInfo, above []fs.FileInfo) (err error) {
 		local := filepath.Join(t.Root, filepath.FromSlash(name))
+		if err := c.ControlNode.Admit(local, pin.Existence); err != nil {
+			return err
+		}
 		if info.Mode().Type() == fs.ModeSymlink && t.Follow {
-			if target, err := os.Stat(local); err == nil && !slices.ContainsFunc(above, func(dir fs.FileInfo) bool { return os.SameFile(dir, target) }) {
+			if target, err := c.ControlNode.Stat(local); err == nil && !slices.ContainsFunc(above, func(dir fs.FileInfo) bool { return os.SameFile(dir, target) }) {
 				info = target
 			}
 		}
@@ -49,13 +53,13 @@ func (t localTree) items(host module.Host) ([]item, error) {
 		var children []fs.DirEntry
 		switch info.Mode().Type() {
 		case fs.ModeDir:
-			children, err = os.ReadDir(local)
+			children, err = c.ControlNode.ReadDir(local)
 		case fs.ModeSymlink:
 			it.Kind = hostfile.Link
-			it.Target, err = os.Readlink(local)
+			it.Target, err = c.ControlNode.Readlink(local)
 		default:
 			it.Kind = hostfile.Regular
-			it.Body, err = localBody(host, local, t.Decrypt)
+			it.Body, err = localBody(c, local, t.Decrypt)
 		}
 		if err := cmp.Or(err, it.check()); err != nil {
 			return err
@@ -72,7 +76,7 @@ func (t localTree) items(host module.Host) ([]item, error) {
 		}
 		return nil
 	}
-	info, err := os.Stat(t.Root)
+	info, err := c.ControlNode.Stat(t.Root)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -52,7 +51,7 @@ func runUnarchive(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(found); err == nil && info.IsDir() {
+	if info, err := c.ControlNode.Stat(found); err == nil && info.IsDir() {
 		return failed(failf("src %s is a directory, not an archive", found))
 	}
 	u.Archive, err = localBody(c, found, c.Bool("decrypt", true))

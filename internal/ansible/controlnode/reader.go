@@ -1,0 +1,212 @@
+// Package controlnode is the one place through which a playbook's run reads the control node: its files,
+// its environment, and the variables of the inventory.
+//
+// While a plan is made, it notes what is read. While a plan is applied, it has a [pin.Guard] admit each
+// read. A test fails if other code of the interpreter reads by itself.
+package controlnode
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/jinja/pypath"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/secret"
+)
+
+// Reader reads for one task. The zero value only reads, which is right for what a plan does not pin,
+// such as a secret.
+//
+// If the guard refuses a read, the error is a [jinja.Fatal], or a [jinja.Unknown] for a reader that looks
+// ahead.
+type Reader struct {
+	Guard *pin.Guard // nil unless a plan is applied
+	Log   *Log       // nil unless one may be made
+	By    pin.Reader
+}
+
+// IsGuarded reports whether a read can be refused. Only then is it worth admitting files that
+// another program reads.
+func (r Reader) IsGuarded() bool { return r.Guard != nil }
+
+// Admit must precede learning an aspect of a path by other means than the reader's.
+func (r Reader) Admit(path string, what pin.Aspect) error {
+	if r.Guard == nil && r.Log == nil {
+		return nil
+	}
+	path = paths.Abs(path)
+	if what != pin.Search {
+		r.Log.addPath(path)
+	}
+	if r.Guard == nil {
+		return nil
+	}
+	return wrapped(r.Guard.File(r.By, path, what))
+}
+
+// AdmitText is like [Reader.Admit], for the content of a template or of a YAML file that is evaluated.
+func (r Reader) AdmitText(path string, isTemplate bool) error {
+	if r.Guard == nil {
+		return r.Admit(path, pin.Content)
+	}
+	return wrapped(r.Guard.Evaluate(r.By, paths.Abs(path), isTemplate))
+}
+
+// Expect makes a plan pin all that is below a path, of which its run may read any part.
+func (r Reader) Expect(path string) { r.Log.addTree(path) }
+
+// AdmitTree is like [Reader.Admit], for all that is below a path, except for what tools leave in a checkout.
+func (r Reader) AdmitTree(path string, aspects ...pin.Aspect) error {
+	r.Expect(path)
+	if r.Guard == nil {
+		return nil
+	}
+	for _, what := range aspects {
+		if err := r.Admit(path, what); err != nil {
+			return err
+		}
+	}
+	if info, err := os.Lstat(path); err != nil || !info.IsDir() {
+		return nil
+	}
+	children, err := r.ReadDir(path)
+	for _, child := range children {
+		if err == nil && !checkout.IsClutter(child.Name()) {
+			err = r.AdmitTree(filepath.Join(path, child.Name()), aspects...)
+		}
+	}
+	return err
+}
+
+// Stat is [os.Stat], for a caller that goes on to read the file. It must not use the mode; see [pin.Mode].
+func (r Reader) Stat(path string) (fs.FileInfo, error) {
+	if err := r.Admit(path, pin.Search); err != nil {
+		return nil, err
+	}
+	return os.Stat(path)
+}
+
+// Open is [os.Open].
+func (r Reader) Open(path string) (*os.File, error) {
+	if err := r.Admit(path, pin.Content); err != nil {
+		return nil, err
+	}
+	return os.Open(path)
+}
+
+// ReadFile is [input.File].
+func (r Reader) ReadFile(ctx context.Context, path string, limit int) ([]byte, error) {
+	if err := r.Admit(path, pin.Content); err != nil {
+		return nil, err
+	}
+	return input.File(ctx, path, limit)
+}
+
+// Readlink is [os.Readlink].
+func (r Reader) Readlink(path string) (string, error) {
+	if err := r.Admit(path, pin.Target); err != nil {
+		return "", err
+	}
+	return os.Readlink(path)
+}
+
+// ReadDir is [os.ReadDir]. It finds what has been removed; the caller must admit the entries that it uses.
+func (r Reader) ReadDir(dir string) ([]fs.DirEntry, error) {
+	if err := r.admitListing(dir, func(string) bool { return true }); err != nil {
+		return nil, err
+	}
+	return os.ReadDir(dir)
+}
+
+// Glob is [pypath.Files].
+func (r Reader) Glob(dir, pattern string) ([]string, error) {
+	found := pypath.Files(dir, pattern)
+	below, name := pypath.Split(pattern)
+	if err := r.admitListing(pypath.Join(dir, below), pypath.Matcher(name)); err != nil && name != "" {
+		return nil, err
+	}
+	for _, path := range found {
+		if err := r.Admit(path, pin.Existence); err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// admitListing admits the names that a directory had for the plan, as far as they match.
+func (r Reader) admitListing(dir string, matches func(name string) bool) error {
+	r.Log.addDir(dir)
+	if r.Guard == nil {
+		return nil
+	}
+	for _, name := range slices.DeleteFunc(r.Guard.Names(paths.Abs(dir)), checkout.IsClutter) {
+		if !matches(name) {
+			continue
+		}
+		if err := r.Admit(filepath.Join(dir, name), pin.Search); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// LookupEnv is [os.LookupEnv]. A plan does not pin a variable whose name says that it is a secret.
+func (r Reader) LookupEnv(name string) (text string, set bool, err error) {
+	text, set = os.LookupEnv(name)
+	if r.Guard == nil && r.Log == nil || secret.IsCoreName(name) {
+		return text, set, nil
+	}
+	r.Log.addEnv(name)
+	if r.Guard != nil {
+		err = wrapped(r.Guard.Env(r.By, name, text, set))
+	}
+	return text, set, err
+}
+
+// AdmitVariable must precede reading a variable of a host, whether or not the inventory has it. Selected
+// says whether the run's limit includes that host.
+func (r Reader) AdmitVariable(name string, selected bool) error {
+	switch {
+	case r.Guard == nil || len(r.Guard.Changed) == 0:
+		return nil
+	case name == "groups" || name == "group_names":
+		return r.AdmitGroups()
+	case selected:
+		return wrapped(r.Guard.Deferred(r.By, pin.Variable+name))
+	}
+	return wrapped(r.Guard.Deferred(r.By, pin.Variable+name+pin.OfOthers))
+}
+
+// AdmitGroups must precede reading the members of groups.
+func (r Reader) AdmitGroups() error {
+	if r.Guard == nil {
+		return nil
+	}
+	return wrapped(r.Guard.Deferred(r.By, pin.Groups))
+}
+
+// Writing must precede work that may write on the control node. Call the result when that has ended.
+func (r Reader) Writing() (done func()) { return r.Guard.Writing() }
+
+// IsRefusal reports whether an error of a reader comes from its guard.
+func IsRefusal(err error) bool {
+	return errors.As(err, new(jinja.Fatal)) || errors.As(err, new(jinja.Unknown))
+}
+
+func wrapped(err error) error {
+	switch err {
+	case nil:
+		return nil
+	case pin.ErrUndecided:
+		return jinja.Unknown{Cause: err.Error()}
+	}
+	return jinja.Fatal{Err: err}
+}

@@ -1,0 +1,116 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/internal/surprise"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// This file holds the run of a plan to the inputs that the plan was made from, wherever those are now.
+
+// portableFormat is the first format of plans that has a snapshot, and does not depend on the checkout.
+const portableFormat = 6
+
+// snapshotName is the key under which a plan's snapshot is encrypted.
+const snapshotName = "snapshot"
+
+// places returns the job's [plan.Plan.Places].
+func (j *Job) places() map[string]string {
+	if dir := j.book.Dir(); dir != "" {
+		return pin.Places(dir)
+	}
+	return pin.Places(paths.Abs("."))
+}
+
+// expect tells the job's sources about the plan that they are about to be compared with.
+func (j *Job) expect(ctx context.Context, made plan.Plan) {
+	key, _ := j.keyOf(ctx, made)
+	digests := map[string]bool{}
+	for _, t := range made.Tasks {
+		digests[t.Digest] = true
+		digests[t.KeyedDigest] = true
+	}
+	planned := func(digest string) bool { return digests[digest] || digests[key.Task(digest)] }
+	j.book.Apply(pin.Applied{
+		Earlier: made.Format != 0 && made.Format < portableFormat,
+		Moved:   pin.NewRelocation(made.Places, j.places(), planned),
+	})
+}
+
+// snapshot returns the job's [plan.Plan.Snapshot].
+func (j *Job) snapshot(in *pin.Inputs, key seal.Key) string {
+	known := j.Secrets()
+	isSecret := func(name, text string) bool {
+		return secret.IsCoreName(name) || slices.ContainsFunc(known, func(s sh.Secret) bool { return !s.IsZero() && s.Reveal() == text })
+	}
+	return key.Encrypt(map[string][]byte{snapshotName: in.Snapshot(key.ID() != "", isSecret).Encode()})
+}
+
+// newGuard returns the guard for the snapshot of a plan, or nil if that has none.
+func (j *Job) newGuard(made plan.Plan, key seal.Key) (*pin.Guard, error) {
+	if made.Snapshot == "" {
+		return nil, nil
+	}
+	stored, err := key.Decrypt(made.Snapshot)
+	var snapshot *pin.Snapshot
+	if err == nil {
+		snapshot, err = pin.DecodeSnapshot(stored[snapshotName])
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the plan's list of files: %w", err)
+	}
+	return &pin.Guard{Snapshot: snapshot, Moved: j.book.Applied().Moved}, nil
+}
+
+// deferredDigests returns the job's [plan.Pins.Deferred].
+func (j *Job) deferredDigests(in *pin.Inputs, key seal.Key) map[string]string {
+	digests := j.digestsOf(in.Deferred(), key)
+	maps.DeleteFunc(digests, func(name, _ string) bool { return in.Has(name) })
+	return digests
+}
+
+// digestsOf returns the digests of inputs, by names that reveal no secret.
+func (j *Job) digestsOf(in *pin.Inputs, key seal.Key) map[string]string {
+	digests, known := map[string]string{}, j.Secrets()
+	for name, sum := range in.All {
+		isVariable := strings.HasPrefix(name, pin.Variable)
+		if key.ID() == "" && isVariable && secret.IsCoreName(strings.TrimSuffix(name, pin.OfOthers)) {
+			continue
+		}
+		shown := Mask(name, known...)
+		for digests[shown] != "" { // they differ only in a secret
+			shown += "'"
+		}
+		digests[shown] = key.Digest("input", name+"\x00"+sum)[:32]
+	}
+	return digests
+}
+
+// enforce makes the guard, which may be nil, see what the next builds read. It returns [jobPass.planned].
+func (j *Job) enforce(guard *pin.Guard, gate *surprise.Gate) func(report.Event, bool) error {
+	if guard == nil {
+		return gate.Approve
+	}
+	guard.Surprised = gate.Input
+	applied := j.book.Applied()
+	applied.Guard = guard
+	j.book.Apply(applied)
+	return func(change report.Event, next bool) error {
+		if refused, ok := errors.AsType[*RefusedError](guard.Refusal(change.Host)); ok {
+			return refused.Err
+		}
+		return gate.Approve(change, next)
+	}
+}
