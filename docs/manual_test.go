@@ -50,7 +50,7 @@ func dailyWalks() []walk {
 		},
 		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
-		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "round-trips.md", "dependencies.md", "contributing.md"}},
+		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}
 }
 
