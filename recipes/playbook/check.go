@@ -112,8 +112,9 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 			p.Warn("%s", mistake)
 		}
 	}
+	allTagsKnown := !f.opaque && !slices.ContainsFunc(f.tags, jinja.IsTemplate)
 	for _, tag := range f.filter.Tags {
-		if !f.opaque && !slices.Contains(f.tags, tag) && !slices.Contains([]string{"all", "tagged", "untagged", recipes.Always, recipes.Never}, tag) {
+		if allTagsKnown && !slices.Contains(f.tags, tag) && !slices.Contains([]string{"all", "tagged", "untagged", recipes.Always, recipes.Never}, tag) {
 			p.Warn("%s", warning.NoMatch.Labelf("no task of the playbook has the tag %q%s", tag, spelling.Suggestion(spelling.Nearest(tag, f.tags))))
 		}
 	}
