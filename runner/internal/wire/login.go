@@ -34,7 +34,7 @@ _login() {
   exec stat -L -c '%n %i %s %z %Z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _users() {
-  exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" /etc/passwd /etc/group /var/lib/extrausers/group
+  exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" ` + userDatabase + `
 } 2>/dev/null </dev/null
 _fresh() {
   _is=$(_login)
@@ -51,6 +51,9 @@ while :; do
   [ "${_s##* }" -lt $((_began - 3600)) ] 2>/dev/null || { _coarse=1; _was=$(_login); break; }
 done
 `
+
+// userDatabase lists the files that give a login its groups.
+const userDatabase = "/etc/passwd /etc/group /var/lib/extrausers/group"
 
 // deciding defines a shell function, in addition to [watching].
 //
@@ -78,7 +81,7 @@ const deciding = `_decides() (
 const concerning = `_concerns() {
   _d=1 _ifs=$IFS IFS='
 '
-  for _s in $_watched; do
+  for _s in $_watched ` + userDatabase + `; do
     if [ -d "$_s" ]; then
       _p=$1
       while [ -n "$_p" ]; do [ ! "$_s" -ef "$_p" ] || _d=0; _p=${_p%/*}; done

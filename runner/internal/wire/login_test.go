@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
@@ -125,6 +126,32 @@ func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 			do(&b)
 			if outdated != (member == "ann") {
 				t.Errorf("once %s is in a group, outdated is %t", member, outdated)
+			}
+		}
+	})
+}
+
+func TestChainEndsAfterAnEditOfTheGroupsUnderAnotherName(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		groups := filepath.Join(t.TempDir(), "group")
+		if err := os.WriteFile(groups, []byte("ann:x:1000:\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		do := logInWith(t, local.Prefix(func(inventory.Host) []string {
+			return []string{"unshare", "-rm", "sh", "-c", `mount --bind "$0" /etc/group && exec "$@"`, groups}
+		}), t.TempDir(), "USER=ann")
+		for _, c := range []struct{ member, want string }{{"bob", "ran\n"}, {"ann", ""}} {
+			var b wire.Batch
+			b.Watch()
+			b.Define(0, "")
+			b.Define(1, "")
+			join := "echo " + sh.Word("staff:x:50:"+c.member) + " >>" + sh.Word(groups)
+			b.Chain([]wire.Link{
+				{Task: 0, Guard: wire.Guard(""), Script: join, Edit: &program.Edit{Path: groups, Was: effect.Absent, Status: "8*"}},
+				{Task: 1, Guard: wire.Guard(""), Script: "echo ran", Always: true, Fresh: true},
+			})
+			if got := do(&b); got != c.want {
+				t.Errorf("once %s is in a group, the chain prints %q", c.member, got)
 			}
 		}
 	})
