@@ -198,7 +198,7 @@ func (c *chain) abandon(killed bool) (some bool) {
 // awaitReboot returns [errNewShell] once the host is back.
 func awaitReboot(ctx context.Context, p plan) error {
 	it := p.item
-	h := p.item.host
+	h := it.host
 	rebooted, err := h.session.AwaitReboot(ctx, session.Reboot{
 		Within: p.change.Reboots, Optional: p.change.Waits && h.conn.losses < maxLosses, Progress: it.progress,
 	})

@@ -57,21 +57,26 @@ func (f *Fleet) WarnOfLeftovers() {
 			known[file{h.handlers.leftover.dir, m.File()}] = true
 		}
 	}
-	hosts := map[string][]string{}
-	become := map[string]bool{} // by path
+	hosts := map[string][]string{} // by path
+	become := map[string]bool{}    // by path
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
 		}
+		if h.hasFlow() && h.Failed() { // its flow may have ended before it could claim them
+			continue
+		}
 		for _, name := range h.handlers.leftover.files {
-			if at := (file{h.handlers.leftover.dir, name}); !known[at] && (!h.hasFlow() || !h.Failed()) { // a flow may have ended early
-				known[at] = true
-				path := h.handlers.leftover.path + "/" + name
-				hosts[path] = append(hosts[path], h.Name)
-				become[path] = become[path] || h.inventory.Connection.Become.Enabled
-				if m, ok := program.MarkerOf(name); ok && f.cfg.Check {
-					reportLeftover(h, m)
-				}
+			at := file{h.handlers.leftover.dir, name}
+			if known[at] {
+				continue
+			}
+			known[at] = true
+			path := h.handlers.leftover.path + "/" + name
+			hosts[path] = append(hosts[path], h.Name)
+			become[path] = become[path] || h.inventory.Connection.Become.Enabled
+			if m, ok := program.MarkerOf(name); ok && f.cfg.Check {
+				reportLeftover(h, m)
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func onlyRefreshes(c tasks.Change) bool {
 // mayHideUpgrades reports whether the task has found no upgrade in lists that a run would have refreshed.
 func (l *oldLists) mayHideUpgrades(p plan) bool {
 	it := p.item
-	h := p.item.host
+	h := it.host
 	wouldRefresh := l.refresh != "" || p.change.Found == pkglists.Old
 	foundNothing := p.inSync() && !p.skipped && p.change.Found != pkglists.Unknown
 	if !h.fleet.cfg.DriftOnly || !wouldRefresh || !foundNothing || !it.local() {

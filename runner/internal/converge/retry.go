@@ -104,7 +104,7 @@ func (c *connection) resumeAfterLoss(ctx context.Context, lost *fault.HostError)
 // backOff waits for the next try, or fails the task if this was the last one.
 func (f *failedTry) backOff(ctx context.Context) error {
 	it := f.plan.item
-	it.failures = it.failures + 1
+	it.failures++
 	it.lastErr = f.err
 	if f.started && it.started == nil {
 		it.started = &f.plan
