@@ -39,8 +39,7 @@ func TestLinks(t *testing.T) {
 // A page should have about 2,000 words at most. The manual as a whole has no limit.
 func TestPagesAreShort(t *testing.T) {
 	const limit = 2200
-	// The first is an outline of the whole program, and the second is not part of the manual.
-	exempt := []string{"design.md", "../SECURITY.md"}
+	exempt := []string{"../SECURITY.md"} // it is not part of the manual
 	word := regexp.MustCompile(`\S*\w\S*`)
 	for _, name := range pageNames(t) {
 		if slices.Contains(exempt, name) || strings.HasPrefix(name, "reference/") {
