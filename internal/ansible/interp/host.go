@@ -3,30 +3,26 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // host is what a module reaches during a call. It implements [module.Host].
 type host struct {
 	call     *call
 	args     *module.Args
-	request  *module.Call  // may be nil
-	limit    time.Duration // of async
-	readOnly bool          // its probe may be a command, which must not run ahead of time
+	request  *module.Call  // what the module was called with; may be nil
+	limit    time.Duration // the time limit of async, or 0
+	readOnly bool          // a probe may be the task's own command, which must not run ahead of time
 
-	next []*program.Step // probed together with those that it does
+	next []*program.Step // later steps of the call, whose probes share the round trip
 }
 
 func (h *host) Do(ts ...tasks.Task) (module.Outcome, error) {
@@ -66,26 +62,12 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 		o, err = newLoginTrial(c.walker, to).do(s, func(changing bool, submit program.Speculate) {
 			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
-		c.changes = c.changes || o.Changed
-		c.planned = c.planned || o.Planned && !s.DryRun
-		c.stepsReached++
+		c.attemptState.add(s, o, err)
 		c.warnOfForeignLinks(o)
-		if o.Planned && !s.DryRun {
-			c.mayFailInRun = c.mayFailInRun || !o.Exact
-			c.plannedSteps = append(c.plannedSteps, s)
-		}
-		c.commandSkipped = c.commandSkipped || o.Planned && s.DryRun && s.Task.Probe() == ""
 		plansChange := o.Planned && !s.DryRun && !s.Harmless
 		notInForecast := plansChange && (!o.Exact || c.driver.Shared())
 		if to.local && (notInForecast || isUnknown(err)) {
 			c.others.setPending(c.walker, &c.run.localPending)
-		}
-		if text, _ := warning.Split(o.Change.Warning); text != "" {
-			c.warnings = append(c.warnings, text)
-		}
-		hasChanged := o.Changed && !o.Planned
-		if len(s.Notify) > 0 && (err != nil || hasChanged) {
-			c.handlersRecorded = true
 		}
 		err = classify(err)
 		if o.Cut && !isFatal(err) {
@@ -95,6 +77,7 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 			c.failedStep = true
 			return o, err
 		}
+		hasChanged := o.Changed && !o.Planned
 		doneByLostWorker := hasChanged && o.Start.IsZero() && o.After != o.Before
 		if s.Guarded && doneByLostWorker {
 			if err := c.withoutOutput(); err != nil {
@@ -103,6 +86,27 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 		}
 	}
 	return o, nil
+}
+
+// add records what the engine has returned for a step.
+func (a *attemptState) add(s *program.Step, o module.Outcome, err error) {
+	a.stepsReached++
+	a.changes = a.changes || o.Changed
+	switch {
+	case o.Planned && s.DryRun:
+		a.commandSkipped = a.commandSkipped || s.Task.Probe() == ""
+	case o.Planned:
+		a.planned = true
+		a.mayFailInRun = a.mayFailInRun || !o.Exact
+		a.plannedSteps = append(a.plannedSteps, s)
+	}
+	if text, _ := warning.Split(o.Change.Warning); text != "" {
+		a.warnings = append(a.warnings, text)
+	}
+	hasChanged := o.Changed && !o.Planned
+	if len(s.Notify) > 0 && (err != nil || hasChanged) {
+		a.handlersRecorded = true
+	}
 }
 
 const guardSatisfied = "the worker was lost during the command; its creates or removes is satisfied, but it may not have finished"
@@ -162,7 +166,8 @@ func (h *host) probeAhead(t tasks.Task) {
 	_, _ = h.Do(t)
 }
 
-// speculateRestOfCall takes a lookahead to the end of the call that the real walk is in.
+// speculateRestOfCall takes a lookahead to the end of the call that the real walk is in. Left has the steps
+// after the current one, and changing says that the round trip is for the change of that, not for its probe.
 func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, changing bool) error {
 	c := h.call
 	a.ahead.certain = changing && c.chainCanContinue(true)
@@ -186,119 +191,4 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 	}
 	a.register(c.task, c.scope, c.locals, &vars.Partial{Dict: speculated, Cause: c.mention()})
 	return nil
-}
-
-// steps returns the tasks with the keywords of the call.
-func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err error) {
-	c := h.call
-	k := keyword.Evaluator{View: c.view}
-	template := program.Step{
-		On: to.on, Exclusive: to.on != nil, User: to.login.Become.User,
-		Hidden: c.hasNoLog(), Source: c.source, Harmless: keyword.IsFalse(c.task.ChangedWhen), DryRun: k.Bool(c.scope.keywords.CheckMode, false),
-		Timeout: cmp.Or(k.Seconds(c.scope.keywords.Timeout, 0), h.limit),
-	}
-	template.Login = &to.login
-	template.Optional = to.on != nil && k.Bool(c.scope.keywords.IgnoreUnreachable, false)
-	ordering := program.Ordering{RemovesRecords: c.scope.lastRun.removedBy(c)}
-	if editor, ok := soleEditor(ts); ok && c.stepCount == 0 && h.request != nil && h.request.Sole {
-		ordering.Edit = editor.Edit
-		c.isEdit = true
-	}
-	if c.isReadOnlyCommand(ts) {
-		ordering.ReadOnlyCommand = true
-		ordering.Relookahead = c.speculateFromStart
-	}
-	if c.hasOtherHosts() {
-		ordering.Position = c.placeOf(c.scope)
-		ordering.Free = c.free
-		ordering.Lockstep = c.maxFailPercentage != nil
-	}
-	template.Chains = c.canJoinChain()
-	template.Handles = c.scope.handler
-	template.ReadOnly = c.declaredReadOnly(&k, c.run.modules[c.task.Module])
-	template.Terse = !k.Bool(c.scope.keywords.Diff, true)
-	template.Undecided = !keyword.IsConstant(c.task.ChangedWhen)
-	k.CheckTimeout(c.scope.keywords.Timeout)
-	exports := h.exports(&k)
-	strict := h.refusesForeignLinks(&k)
-	if err := cmp.Or(h.args.Err(), k.Err); err != nil {
-		return nil, invalidError{err}
-	}
-	if !template.Harmless && !template.DryRun {
-		for _, i := range c.notifier.handlers {
-			n := c.notifier.notification(c, i)
-			template.Notify = append(template.Notify, c.notifier.record(c, i, n).Marker())
-			template.Chains = template.Chains && !n.varies // a lookahead would write another record
-		}
-	}
-	if to.login.Become.Enabled && len(template.Notify) > 0 { // its handlers are recorded before the chain starts
-		template.Chains = false
-	}
-	directory, err := filepath.Abs(c.tree.Dir)
-	if err != nil {
-		return nil, err
-	}
-	if to.local && h.request != nil && h.request.Async > 0 {
-		c.run.reader.Writing() // the job goes on in the background
-	}
-	wrap := func(t tasks.Task) tasks.Task {
-		if to.local { // Ansible works in the playbook's directory there
-			there := inDirectory{inEnvironment{t, "hrun_login=" + sh.Word(directory) + "\n"}}
-			if c.run.book.Applied().Earlier {
-				t = there
-			} else {
-				t = onControlNode{there, t}
-			}
-		}
-		if strict { // a question has no answer if a link is on the way
-			t = inDirectory{inEnvironment{t, hostfile.RefuseForeignLinks}}
-		}
-		if exports != "" {
-			t = inEnvironment{t, exports}
-		}
-		return t
-	}
-	for _, t := range ts {
-		if v, ok := t.(interface{ Validate() error }); ok {
-			if err := v.Validate(); err != nil {
-				return nil, err
-			}
-		}
-		s := template
-		s.Task = wrap(t)
-		s.ID = c.id
-		if c.stepCount > 0 {
-			s.ID = fmt.Sprintf("%s[#%d]", c.id, c.stepCount)
-		}
-		if c.bridged != nil { // a saved plan approves all its scripts or none
-			s.ID = c.id
-			s.Bridged = true
-			s.Source = c.bridged.Digest
-		}
-		s.Title = c.task.Action
-		if c.isCertain() {
-			s.Title = c.title()
-			s.Site = new(c.site())
-		}
-		if similar, ok := t.(module.Similar); ok {
-			s.Similar = wrap(similar.Similar())
-		}
-		s.Probing = h.probing(t)
-		own := ordering
-		c.mode().order(c, t, &own)
-		s.SetOrdering(own)
-		if g, ok := t.(module.Guarded); ok {
-			s.Guarded = g.Guarded()
-		}
-		c.stepCount++
-		steps = append(steps, &s)
-	}
-	return steps, nil
-}
-
-func soleEditor(ts []tasks.Task) (e module.Editor, ok bool) {
-	if len(ts) == 1 {
-		e, ok = ts[0].(module.Editor)
-	}
-	return e, ok
 }
