@@ -16,20 +16,31 @@ import (
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
+// A run has failed between a change and its handler:
+//
+//	- {get_url: {url: "{{ release }}", dest: /opt/app.tar}, register: download, notify: unpack}
+//	- {command: ./step-that-fails}
+//
+// The next run finds the file in order, so nothing notifies unpack, and download.changed is false. But it
+// claims the handler's record, restores the variables from the note in that, and runs the handler with them.
+// That is a carryover.
+//
+// A record is removed only when its work is done. If this run cannot do what the earlier one would have, the
+// handler stays pending, with a warning. It must not fail: it would then fail every later run.
+
 // earlierRun is what one failed run has left in a handler's record.
 type earlierRun struct {
-	record  string
-	claimed *program.Record // as it was found on the host
-	line    string          // empty if the record has no notes
+	record  string          // the record's name
+	claimed *program.Record // the record as it was found on the host
+	line    string          // the run's note; empty if the record has none
 	scope   *scope          // of the handler, when the record was claimed
 }
 
-// carryover is a handler as an earlier run has notified it. If this run cannot do the same, it stays
-// pending, and must not fail: it would then fail every later run.
+// carryover is a handler as an earlier run has notified it.
 type carryover struct {
 	earlierRun
 	task            *project.Task
-	values          *jinja.Dict // that differ from today's; may be nil
+	values          *jinja.Dict // the earlier run's variables that differ from this one's; may be nil
 	mustRun         bool        // it is not done if it is skipped, since the earlier run might have run it
 	valuesReplaced  bool        // this run has replaced values of the earlier one, or has a failed result for it
 	conditionWaived bool        // its condition held and cannot be evaluated again, so it is taken to hold
@@ -51,10 +62,10 @@ func (sc *scope) leftover() *program.Record {
 	return sc.carryover.claimed
 }
 
-// isPlain reports whether it runs with today's values.
+// isPlain reports whether the handler runs with the values of this run.
 func (carry *carryover) isPlain() bool { return carry.values == nil && carry.missing == nil }
 
-// carryovers returns the earlier runs for which the handler has to run. Those whose values are today's are
+// carryovers returns the earlier runs for which the handler has to run. Those with this run's values are
 // covered instead if this run has notified the handler too.
 func (h *handler) carryovers(w *walker) (all, covered []*carryover) {
 	for _, e := range h.earlier {
@@ -96,7 +107,7 @@ func (h *handler) recall(w *walker, e earlierRun) *carryover {
 	if then.Held || h.task.Loop != nil || len(h.task.When)+len(e.scope.keywords.When) == 0 {
 		return carry
 	}
-	// The earlier values must not rule out what this run's allow.
+	// The earlier values must not skip a handler whose condition holds with those of this run.
 	latest.restore(w, h, then, true)
 	if !carry.mayRun(w) && latest.mayRun(w) {
 		return &latest

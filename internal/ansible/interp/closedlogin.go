@@ -9,8 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// A play may open a port or create an account, and then log in that way. A check makes no such
-// change, so it tries that login once, and then has all tasks that need it wait.
+// A play may open a port or create an account, and then log in that way:
+//
+//	- {user: {name: deploy}}
+//	- {command: whoami, remote_user: deploy}
+//
+// A check makes no such change, so the login fails, but the host is not unreachable. The check tries that login
+// once, and then has all tasks that need it wait.
 
 // logins are the ways to reach a host that a check has tried.
 type logins struct{ open, closed []inventory.Connection }

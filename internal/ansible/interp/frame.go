@@ -34,7 +34,7 @@ type Frame struct {
 	times    map[syncPointKey]int
 	flushes  bool // the stage ends with [Frame.Last], which it does unless After has added all tasks
 
-	memory *sync.Map // of the run that kept belongs to; a test may simulate several
+	memory *sync.Map // identifies the run that saved belongs to; a test may simulate several
 	saved  walkerState
 }
 
@@ -52,8 +52,8 @@ type walkerState struct {
 type recipePosition struct {
 	frame           *Frame
 	around          *program.Surroundings
-	position, place []int                           // from the step's ID, and among the other hosts
-	shell           inventory.Connection            // that stands for the recipe's
+	position, place []int                           // the step's ID as numbers, and its place among the other hosts
+	shell           inventory.Connection            // the walker's name for the recipe's own connection; see [recipePosition.adapt]
 	assigned        vars.Ranked                     // see [recipePosition.assign]
 	output          func(host, title string) string // nil unless the host is simulated
 }

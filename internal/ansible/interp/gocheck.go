@@ -41,7 +41,7 @@ func (r *Run) MissingGoRoles(tree *project.Play) error {
 // Rehearsal finds the errors that the Go roles of a run are certain to have. The zero value is ready to use.
 type Rehearsal struct {
 	state  vars.State // has what earlier tasks may set as unknown
-	doubts bool       // they may set any variable
+	doubts bool       // an earlier task may set any variable
 
 	faults []*rehearsed
 }
@@ -161,7 +161,7 @@ func (h *Rehearsal) role(p *Play, sc *scope, hosts []string) {
 	}
 }
 
-// early returns the layers of a scope before the run, and whether the play's files could be read.
+// early returns the variables of a scope as they are known before the run, and whether the play's files could be read.
 func (w *walker) early(sc *scope) (l vars.Scope, complete bool) {
 	complete = w.readVarsFiles(w.scope()) == nil
 	l = w.layers(sc, nil)

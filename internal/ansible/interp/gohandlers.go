@@ -18,9 +18,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Among the play's handlers, a Go role has a stand-in, in whose place its own ones run. They are known once
-// the host reaches the role. If a task may notify one before that, the role's code runs only for their
-// names, and again if such a foreseen handler is due.
+// The handlers of a Go role are known only once its code has run, but an earlier task may notify one:
+//
+//	pre_tasks: [{command: ./rotate, notify: restart nginx}]
+//	roles: [nginx]
+//
+// So among the play's handlers, the role has a stand-in, in whose place its own ones run. If a task may notify
+// one before the host has reached the role, the role's code runs only to learn their names. If such a handler
+// is then due, the code runs again, to learn what it does.
 
 // goCondition is the module of a handler that never runs. It only records that a task with IfChanged is due.
 const goCondition = "Go condition"
@@ -114,7 +119,7 @@ func (a actionTask) Secrets() []sh.Secret {
 	return nil
 }
 
-// declare gives the stand-in of a role its handlers. One that it has by that name stays notified.
+// declare gives the stand-in of a role its handlers. One that replaces a notified one of its name is notified too.
 func (hs *handlerSet) declare(w *walker, role *project.Role, list []*project.Task) {
 	at := slices.IndexFunc(*hs, func(h handler) bool { return h.isStandIn() && h.scope.role() == role })
 	(*hs)[at].declared = true
@@ -161,7 +166,7 @@ func (c *call) warnOfNamesakes(s *program.Step) {
 	}
 }
 
-// addGoHandlerNames adds those of the Go roles that the host has not reached.
+// addGoHandlerNames adds the handlers of the Go roles that the host has not reached, so that they can be notified.
 func (w *walker) addGoHandlerNames() {
 	for i := range w.handlers {
 		if h := w.handlers[i]; h.isStandIn() && !h.declared {

@@ -22,8 +22,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A role that is written in Go is a dynamic include. When a host reaches it, its code runs with the
-// variables there, and its steps become tasks (gosteps.go) and handlers (gohandlers.go) of the play.
+// A playbook may use a role that is written in Go:
+//
+//	roles: [{role: nginx, nginx_port: "{{ port }}"}]
+//
+// Its variables are only known when a host reaches it, so it is a dynamic include. Its code runs then, with
+// the variables there, and its steps become tasks (gosteps.go) and handlers (gohandlers.go) of the play.
+// From there on they are walked like those in YAML, so tags, conditions and become apply in the same way.
 
 // GoRole is a role that is compiled into the program. It is safe for concurrent use.
 type GoRole interface {

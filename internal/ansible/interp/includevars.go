@@ -153,7 +153,7 @@ func matches(pattern, text string) (bool, error) {
 	return m != nil, err
 }
 
-// unknownFileVariables returns the effect of an include_vars that may or may not happen.
+// unknownFileVariables returns the change that makes unknown what an include_vars may define.
 func (c *call) unknownFileVariables(unknown jinja.Unknown) varChange {
 	k := keyword.Evaluator{View: c.view}
 	m := c.run.modules["include_vars"]

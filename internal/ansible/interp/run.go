@@ -1,18 +1,30 @@
 // Package interp runs Ansible's plays on hrun's engine.
 //
-// Each host has a [walker], which goes through the play's tree and hands the engine one task
-// at a time (walk.go, task.go, call.go). Under the linear strategy, it waits before each task
-// until no other host is at an earlier one.
+// Each host has a [walker], which goes through the play's tree and hands the engine one task at a time.
+// Under the linear strategy, it waits before each task until no other host is at an earlier one.
+// To follow a task, read:
 //
-// When the engine needs a round trip, a copy of the walker runs ahead with the same code, but
-// only names the tasks that it expects, so that their probes share that trip (lookahead.go). It cannot
-// act: its driver is [idleDriver], and what other hosts can notice goes through [others].
+//   - walk.go, task.go: blocks and roles, then a task's tags and its wait for other hosts
+//   - loop.go, looprun.go: one [call] for each item
+//   - call.go, retry.go: its conditions and attempts
+//   - dispatch.go, host.go, steps.go: its module, and the steps that go to the engine
+//   - result.go, settle.go: its result, its report and its handlers
 //
-// In check mode, what only a change would show is a [jinja.Unknown]. A task that reads one is
-// reported as waiting, and what it would define is unknown in turn (check.go).
+// The same code serves three modes (mode.go):
 //
-// On the workers of a distributed run, hosts publish what others can observe (published.go), and
-// what cannot mean the same there is refused (distributable.go).
+//   - An apply changes the hosts.
+//   - A check only plans. What only a change would show is a [jinja.Unknown]. A task that reads one is
+//     reported as waiting, and what it would define is unknown in turn (check.go).
+//   - A lookahead is a copy of the walker that names the next tasks, so that their probes share a round trip
+//     (lookahead.go). It cannot act: its driver is [idleDriver], and all that other hosts can notice
+//     goes through [others].
+//
+// A check predicts, a lookahead speculates, and a task declares its effects. docs/terms.md has the other terms.
+//
+// Handlers survive a failed run (handler.go). Go roles run within playbooks (gorole.go), and tasks in YAML
+// within Go recipes (frame.go). On the workers of a distributed run, hosts publish what others can observe
+// (sharing.go), and what cannot mean the same there is refused (distributable.go). An [Analysis] follows
+// the variables of a play without running it.
 package interp
 
 import (
@@ -86,7 +98,7 @@ type Run struct {
 	catalog []module.Module
 	modules map[string]module.Module
 	actions map[string]action
-	plays   []*Play // that Play has returned
+	plays   []*Play // those that [Run.Play] has returned
 
 	handlers map[string]int // by name: how many plays have a handler of their own with it
 	source   func() string  // see [program.Verdict.Source]
@@ -116,10 +128,10 @@ type Run struct {
 
 	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
 	driver    program.Driver
-	inferred  []string  // until there is a driver
+	inferred  []string  // the secrets that were inferred before there was a driver
 	memory    *sync.Map // see [Run.resume]
 	hosts     map[string]*hostState
-	stepping  bool
+	stepping  bool            // --step still asks before each task
 	sources   map[string]bool // the files that loaders have read
 	startedIn int             // the number of the play that has reached Options.StartAt
 }

@@ -14,35 +14,38 @@ import (
 
 // scope is a place in a play, with all that it inherits. It is not modified once it is in use.
 type scope struct {
-	position []int // orders the tasks of all hosts
-	keywords project.Keywords
+	position []int            // orders the tasks of all hosts, and gives steps their IDs
+	keywords project.Keywords // with the inherited ones; see [project.Keywords.Within]
 
-	vars, params []value.Node          // of blocks and tasks; of roles and includes
-	roles        []*project.Role       // that it is in, outermost first
-	locals       *jinja.Dict           // such as the item of an include's loop
-	localMarks   map[string]vars.Marks // of those, and of the variables of its own loop
-	single       *Single               // the task of a Go recipe that it is in; may be nil
+	vars       []value.Node          // of the blocks and tasks around it, outermost first
+	params     []value.Node          // of the roles and includes around it, outermost first
+	roles      []*project.Role       // those that it is in, outermost first
+	locals     *jinja.Dict           // such as the item of an include's loop; may be nil
+	localMarks map[string]vars.Marks // of the locals, and of the variables of its own loop
+	single     *Single               // the task of a Go recipe that it is in; may be nil
+	steps      []placedStep          // the steps of Go roles that it is in
 
-	delegate         string        // of a call, once that is evaluated
-	followedIncludes []value.Place // check mode: the waiting includes that it is in
-
-	progress    progress     // of a call
+	// Within a call:
+	delegate    string       // the value of delegate_to, once that is evaluated
+	progress    progress     // the variable _task
 	projections *projections // nil unless they are being evaluated
 
-	includes  int  // how deep it is in dynamic includes
-	rescuable bool // a block around it has a rescue
-	cleansUp  bool // it runs even if the run has stopped
-	handler   bool
+	includes         int           // how deep it is in dynamic includes
+	followedIncludes []value.Place // the includes around it that were followed without being run
+
 	inBlock   bool // a block around it has a rescue or always
+	rescuable bool // a block around it has a rescue
+	cleansUp  bool // it runs even if the run has stopped, as an always section does
+
+	// Within a handler:
+	handler   bool
+	carryover *carryover // nil unless the handler runs for an earlier run
+	lastRun   *lastRun   // nil unless the handler's records are removed after it
 
 	// In check mode:
-	notifyUnknown error          // why a handler may not be notified
-	reachUnknown  *jinja.Unknown // whether the include or the rescue around it is reached; nil if it is
+	notifyUnknown error          // why the handler may not be notified; nil if it is
+	reachUnknown  *jinja.Unknown // why the include or the rescue around it may not be reached; nil if it is
 	unreported    bool           // it is in a rescue that is reported as a whole
-
-	steps     []placedStep // of Go roles, that it is in
-	carryover *carryover   // nil unless it is in a handler that is a carryover
-	lastRun   *lastRun     // may be nil
 }
 
 func (p *Play) scope() *scope {
@@ -158,6 +161,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 	return w.run.vars.ViewAt(w.moment, w.host, w.state, w.layers(sc, locals))
 }
 
+// layers returns the variables that a scope adds to the host's own, each kind with the weakest first.
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
 	l.Stage = w.Name
