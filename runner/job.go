@@ -150,6 +150,11 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		return plan.Plan{}, result, err
 	}
 	made.Tasks = found.Tasks()
+	if hasResults(j.facts) { // the recipe has built its play from them
+		for i, t := range made.Tasks {
+			made.Tasks[i].UsesResults = t.Result != report.OK || t.Provisional
+		}
+	}
 	warned := len(j.request.warnings)
 	if mayVary(made.Tasks, sources) {
 		if err := j.markVarying(ctx, made.Tasks); err != nil {

@@ -55,7 +55,7 @@ func TestResultAfterAModelThatPanicsIsProvisional(t *testing.T) {
 }
 
 // The hosts count as two machines. That one can read the other's directory stands for the network.
-func TestReadWaitsForAChangeOnAnotherMachine(t *testing.T) {
+func TestReadIsProvisionalAfterAChangeOnAnotherMachine(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "db", "app")
 	for i, h := range l.host {
@@ -68,11 +68,11 @@ func TestReadWaitsForAChangeOnAnotherMachine(t *testing.T) {
 		role := recipes.RoleFunc(func(h *recipes.Host) error { h.Do(task); return nil })
 		return new(recipes.Play).Stage(l.host[host].Name, l.host[host:host+1], role)
 	}
-	for present, want := range map[string]report.Result{"old": report.Waiting, "new": report.OK} {
+	for present, provisional := range map[string]bool{"old": true, "new": false} {
 		l.write("db", "version", present)
 		rec := &record{}
 		_, err := l.check(t.Context(), runner.Options{Reporter: rec, Dialers: dialers}, playOf(only(0, version), only(1, ask)))
-		if e := rec.find(ask.String()); err != nil || e.Result != want || want == report.OK && e.Provisional {
+		if e := rec.find(ask.String()); err != nil || e.Result != report.OK || e.Provisional != provisional {
 			t.Errorf("with the %s version: %s, provisional %t, %v", present, e.Result, e.Provisional, err)
 		}
 	}

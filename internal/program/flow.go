@@ -271,6 +271,7 @@ type Verdict struct {
 	Contingent  bool  // check mode: it is ok, but stands for work that a saved plan has to allow
 	Provisional bool  // check mode: the tasks around it may turn out otherwise than they were reported
 	Kept        bool  // check mode: later tasks may go by its result
+	UsesResults bool  // check mode: the result of an earlier task may decide whether it runs, or what it does
 	Ran         bool  // check mode: it has run a command or sent a request
 	Waits       error // check mode: why it cannot be told
 	Err         error

@@ -95,6 +95,8 @@ type Task struct {
 	// of "date". If it differs again, the run needs the consent of runner.Options.BeyondPlan to begin.
 	Varies bool `json:"varies,omitempty"`
 
+	UsesResults bool `json:"uses_results,omitempty"` // see [report.Event]; plans before format 6 do not say
+
 	// After is set for a fact or a result that is Waiting. It lists the stages that were
 	// checked before it was needed, whose work therefore does not depend on it.
 	After []string `json:"after,omitempty"`
@@ -122,6 +124,7 @@ type Step struct {
 func of(e report.Event) Task {
 	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest, ID: e.ID}
 	t.Opaque, t.Provisional, t.Ran, t.playbook = e.Opaque, e.Provisional, e.Ran, e.Playbook
+	t.UsesResults = e.UsesResults || e.Type == report.TypeFact
 	if e.Bridged { // its diff is only known once it has run, too late to refuse it
 		e.Steps = nil
 	}

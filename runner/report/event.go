@@ -69,6 +69,10 @@ type Event struct {
 	// may reach in a way that a check cannot foresee. Its result holds unless that happens.
 	Opaque, Provisional bool
 
+	// UsesResults is set in check mode if the result of an earlier task may decide whether this one runs, or
+	// what it does. If a run stops between the two, the next one may skip it. A handler never has it.
+	UsesResults bool
+
 	// Ran is set in check mode for a command that was run, or a request that was sent, because its
 	// task has changed_when: false.
 	Ran bool

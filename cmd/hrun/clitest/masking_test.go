@@ -47,7 +47,7 @@ func TestSecretsNeverShow(t *testing.T) {
 				if err := os.RemoveAll(l.dir + "/out"); err != nil {
 					t.Fatal(err)
 				}
-				if err := os.Mkdir(l.dir+"/out", 0o700); err != nil {
+				if err := os.Mkdir(l.dir+"/out", 0o755); err != nil {
 					t.Fatal(err)
 				}
 			}

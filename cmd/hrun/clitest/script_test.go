@@ -82,7 +82,7 @@ func setup(env *testscript.Env) error {
 	env.Setenv("SHUT", port)
 	env.Setenv("GORACE", os.Getenv("GORACE"))
 	for _, dir := range []string{"home", "out", "state"} {
-		if err := os.Mkdir(filepath.Join(env.WorkDir, dir), 0o700); err != nil {
+		if err := os.Mkdir(filepath.Join(env.WorkDir, dir), 0o755); err != nil {
 			return err
 		}
 	}

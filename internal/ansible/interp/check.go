@@ -51,6 +51,7 @@ func (*check) skip(c *call, because *value.Node) {
 		c.reportSkip(because, "")
 	}
 	c.noteSkip()
+	noteSkipByResult(c)
 	if c.driver.Pending() { // the condition may turn out otherwise
 		c.traceReads()
 	}
@@ -88,6 +89,9 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	v.Site = c.site()
 	v.Waits = why
 	v.Changed = c.changes
+	needsValue := errors.As(why, new(jinja.Unknown)) // it may come from a set_fact that waits, and so has no marks
+	v.UsesResults = usesResults(c) || needsValue && !c.scope.handler && !onlyObserves(c)
+	noteSkipByResult(c)
 	v.Opaque = predict(c).remainingEffects()
 	c.withdrawUnshown()
 	c.traceReads()

@@ -110,6 +110,9 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	if v.Hidden {
 		defined |= vars.Withheld
 	}
+	if factsAreResults(c) {
+		defined |= vars.Result
+	}
 	markDefined(c, result, defined)
 	if c.task.Module == "set_fact" && marks.Has(vars.Output) {
 		for name := range dictAt(result, "ansible_facts").All {

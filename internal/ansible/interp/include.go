@@ -80,6 +80,7 @@ func (c *call) include(included *project.Included, public bool) error {
 	sc.params = extendBy(sc.params, c.task.Vars)
 	sc.locals = withLocals(sc.locals, c.locals)
 	sc.localMarks = c.scope.localMarks
+	sc.byResult = sc.byResult || readsResults(c)
 	sc.includes++
 	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}

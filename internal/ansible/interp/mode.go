@@ -95,6 +95,7 @@ func (applying) report(c *call, v program.Verdict, o *outcome) {
 	v.Site = c.site()
 	v.Leftover = c.scope.leftover()
 	v.Unchecked, v.Harmless = c.unchecked()
+	v.UsesResults = usesResults(c)
 	if reported := c.driver.Report(v); o.err != nil {
 		o.err = reported
 	}

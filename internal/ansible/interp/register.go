@@ -20,7 +20,7 @@ func (w *walker) register(t *project.Task, sc *scope, locals *jinja.Dict, result
 // registered returns the effects of [walker.register].
 func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, result jinja.Mapping) (changes []varChange) {
 	set := func(name string, v any) {
-		w.run.vars.Mark(name, vars.Output)
+		w.run.vars.Mark(name, vars.Output|vars.Result)
 		changes = append(changes, func(s vars.State) vars.State { return s.WithSet(name, v) })
 	}
 	switch cause := sc.unreached(); {

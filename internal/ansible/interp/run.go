@@ -111,6 +111,8 @@ type Run struct {
 	// Check mode: a change of the control node, or of the inventory, is only planned.
 	localPending, hostsPending atomic.Bool
 
+	mayEndByResult atomic.Bool // check mode: other results may end a play early
+
 	mayDefine sync.Map // check mode: the hosts that may have more variables in the real run
 
 	// For a run on workers; see sharing.go.

@@ -39,6 +39,7 @@ type scope struct {
 
 	// Within a handler:
 	handler   bool
+	byResult  bool       // the result of a task has decided on an include around it
 	carryover *carryover // nil unless the handler runs for an earlier run
 	lastRun   *lastRun   // nil unless the handler's records are removed after it
 

@@ -35,7 +35,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	s.verdict = program.Verdict{
 		ID: c.id, Handler: c.scope.handler, Hidden: c.hasNoLog(), Source: c.source, Message: c.message, Tries: attempts,
 		Bridged: c.bridged, Opaque: c.effectsUnknown, Ran: c.ranInCheck,
-		Kept: c.task.Register != nil || len(c.varChanges) > 0 || len(c.notifier.handlers) > 0,
+		Kept: c.task.Register != nil || len(c.varChanges) > 0 || len(c.notifier.handlers) > 0 || c.scope.keywords.DelegateFacts != nil,
 	}
 	s.err = c.inRecipe.missingPluginAsUnknown(err)
 	early := s.triageError()

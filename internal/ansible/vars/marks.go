@@ -3,7 +3,8 @@ package vars
 import "sync/atomic"
 
 // Marks say where a value may come from. They go by the names of variables, so they also cover values that
-// are too short to be masked. They only decide what a command and the values of a condition show.
+// are too short to be masked. They decide what a command and the values of a condition show, and
+// which tasks a new run may skip.
 type Marks uint32
 
 // The marks. Journals store these numbers.
@@ -11,6 +12,7 @@ const (
 	Withheld Marks = 1 << iota // a task or an option with no_log
 	Output                     // a program or a file
 	Password                   // a variable or a key that is named like a secret
+	Result                     // what a task of the run has found or done
 )
 
 // Has reports whether a mark is set.
@@ -44,5 +46,8 @@ func (v *View) noteOrigin(name string) {
 	v.task.marks |= v.run.marksOf(name)
 	if name == "ansible_failed_result" {
 		v.task.marks |= Output
+	}
+	if name == "ansible_local" { // tasks write the files that it comes from
+		v.task.marks |= Result
 	}
 }

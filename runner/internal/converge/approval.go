@@ -27,7 +27,9 @@ func (p plan) approve(seen string, next bool) (err error) {
 	e.Digest = p.digest()
 	h.events.Mask.Event(&e)
 	if planned := h.fleet.cfg.Planned; planned != nil {
-		err = planned(e, next)
+		marked := e
+		marked.Harmless = p.change.Waits || p.item.housekeeping()
+		err = planned(marked, next)
 	}
 	if approve := h.fleet.cfg.Approve; approve != nil && err == nil {
 		err = approve(e)

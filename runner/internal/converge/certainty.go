@@ -117,6 +117,11 @@ func (it *item) uncertainty(got string) string {
 	if here == "" && there == "" {
 		return ""
 	}
+	// A command such as "git pull" often has changed_when: false. Once a change has been made, a
+	// surprise from it would leave a host half done.
+	if unrun := f.LastUnrun(); unrun != "" {
+		return unrun
+	}
 	e := it.effects(got)
 	switch reach := effect.Reading(e); {
 	case reach == effect.Network || it.step.Probing.Outbound:
@@ -125,14 +130,6 @@ func (it *item) uncertainty(got string) string {
 		return here
 	}
 	return it.view().Cause(effect.Consulted(e))
-}
-
-// changeElsewhere returns the title of a change on another machine that a script is likely to ask about, or "".
-// That leaves out the other hosts of the stage, or one that has drifted would make all of them wait.
-func (it *item) changeElsewhere() string {
-	h := it.owner
-	machine := it.host.machine()
-	return h.forecasts.titleOf(h.forecasts.wide.altered.notOn(machine), h.fleet.machines.beforeStage.notOn(machine))
 }
 
 // uncertainty is that of the plan's task, before its own change was recorded.

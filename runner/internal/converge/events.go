@@ -51,6 +51,9 @@ func (p plan) event(r report.Result) report.Event {
 			s = t.Performed(s, it.result.Stdout)
 		}
 		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary, Private: s.Private})
+		if it.inPrivateDirectory && outlet.IsContent(s.Field, s.Was, s.Want) {
+			e.Steps[i].Private = true
+		}
 		if s.Field == "packages" && s.Summary.Done == "" {
 			e.Steps[i].Summary = describe.Packages(s.Was, s.Want)
 		}
@@ -128,6 +131,9 @@ func (p plan) report(r report.Result) {
 	if e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++
 	}
+	if describe.IsProvisional(e) {
+		it.owner.Outcome.counts.Provisional++
+	}
 	it.owner.Outcome.count(e.Result)
 	h.events.Emit(e)
 }
@@ -138,6 +144,7 @@ func (p *plan) addCertainty(e *report.Event) {
 	p.provisionalCause = new(p.uncertainty())
 	e.Digest = p.digest()
 	e.Provisional = p.contingent || *p.provisionalCause != ""
+	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || it.step.Branch != nil)
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0
 	if it.held == nil && resultIsUsed && !it.unknown {
 		it.owner.forecasts.relyOn(*p.provisionalCause)

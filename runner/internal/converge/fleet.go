@@ -212,7 +212,6 @@ func (f *Fleet) parallel(w Width, n int, work func(int)) {
 // Barrier marks a point between stages. Until the next one, hosts that query each
 // other go by the state that they have now.
 func (f *Fleet) Barrier() {
-	f.machines.beforeStage = f.machines.wide.altered
 	f.snapshot()
 	for _, h := range f.hosts {
 		h.conn.policy = recipes.Unreachable{}

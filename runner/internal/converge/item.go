@@ -44,6 +44,8 @@ type item struct {
 	makesPending bool   // its change makes the host pending
 
 	// Its tries so far:
+	inPrivateDirectory bool // check mode: only the owner may enter the directory of the file that it writes
+
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
 	failures int             // failed tries

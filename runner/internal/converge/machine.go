@@ -33,8 +33,6 @@ type machines struct {
 	fresh   bool   // last is from the current round of a distributed run
 	wide    wideChanges
 	ofRound wideChanges // those that this worker has added in the current round
-
-	beforeStage lastChanges // the last changes of the earlier stages
 }
 
 // change names a planned task. The zero value names none.

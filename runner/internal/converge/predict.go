@@ -128,16 +128,14 @@ func (p plan) revised() (_ plan, e effect.Effects, cause string) {
 
 // likelyCause returns the title of a change that does not name what the task reads, but is too likely
 // to alter it for a provisional result to be of use, or "".
-func (it *item) likelyCause(e effect.Effects) (cause string) {
-	if effect.Has(e, effect.Missing) {
-		cause = it.view().MayCreate(e.Reads)
-	} else if effect.Has(e, effect.Preempted) {
-		cause = it.view().MayBring(e.Reads)
+func (it *item) likelyCause(e effect.Effects) string {
+	switch {
+	case effect.Has(e, effect.Missing):
+		return it.view().MayCreate(e.Reads)
+	case effect.Has(e, effect.Preempted):
+		return it.view().MayBring(e.Reads)
 	}
-	if cause == "" && effect.Has(e, effect.Script) {
-		return it.changeElsewhere()
-	}
-	return cause
+	return ""
 }
 
 // predictByModel returns the plan that the task will make, or else the cause of what is not known.
@@ -253,14 +251,22 @@ func (p plan) record(ctx context.Context, planned bool) error {
 	if !planned && !c.InSync && it.seen != nil {
 		c.InSync = it.planTask().inSync()
 	}
-	return it.online(ctx, func() { it.addToForecast(it.view(), it.host.machine(), c) })
+	return it.online(ctx, func() {
+		it.addToForecast(it.view(), it.host.machine(), c)
+		if path, _ := p.path(); path != "" && p.writesContent() { // the forecast has just read its directory
+			it.inPrivateDirectory = it.view().InPrivateDirectory(path)
+		}
+	})
+}
+
+func (p plan) writesContent() bool {
+	return slices.ContainsFunc(p.change.Steps, func(s tasks.Step) bool { return strings.HasSuffix(s.Field, "content") })
 }
 
 // hidesContent reports whether the plan writes content that must not show, as it would in the diff
 // of a later task that is planned from it.
 func (p plan) hidesContent() bool {
-	writes := func(s tasks.Step) bool { return strings.HasSuffix(s.Field, "content") }
-	return (p.item.step.Hidden || p.item.step.Terse) && slices.ContainsFunc(p.change.Steps, writes)
+	return (p.item.step.Hidden || p.item.step.Terse) && p.writesContent()
 }
 
 // declareEffects adds a task that has no plan to the forecast. Certain says that it will change the host;

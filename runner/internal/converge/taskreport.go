@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -170,6 +171,7 @@ func (r taskReport) emit(events []report.Event) {
 		e.Place = v.Site.Place
 		e.Role = v.Site.Role
 		e.Unnamed = v.Site.Unnamed
+		e.UsesResults = v.UsesResults
 		e.Spent = 0
 		if i == last {
 			e.Spent = d.clock.lap(h)
@@ -189,6 +191,9 @@ func (r taskReport) emit(events []report.Event) {
 		overruled := e.Result == report.OK && events[last].Result != report.OK
 		if !repeated && !overruled {
 			h.Outcome.count(e.Result)
+		}
+		if describe.IsProvisional(e) && !e.Continued && !overruled {
+			h.Outcome.counts.Provisional++
 		}
 		h.events.Emit(e)
 	}

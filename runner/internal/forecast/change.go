@@ -34,6 +34,7 @@ type latest struct {
 	removal string // of packages
 	creator string // it may create things without naming them, and is not an installation
 	spill   string // it may alter more than the forecast knows
+	unrun   string // a command that is said to change nothing, and that the check has not run
 }
 
 // over returns the changes of l, and those of earlier where it has none.
@@ -41,7 +42,7 @@ func (l latest) over(earlier latest) latest {
 	return latest{
 		change: cmp.Or(l.change, earlier.change), planned: cmp.Or(l.planned, earlier.planned), command: cmp.Or(l.command, earlier.command),
 		unit: cmp.Or(l.unit, earlier.unit), removal: cmp.Or(l.removal, earlier.removal), spill: cmp.Or(l.spill, earlier.spill),
-		creator: cmp.Or(l.creator, earlier.creator),
+		creator: cmp.Or(l.creator, earlier.creator), unrun: cmp.Or(l.unrun, earlier.unrun),
 	}
 }
 
@@ -56,6 +57,10 @@ func (f *Forecast) LastCommand() string { return f.latest().command }
 // LastSpill returns the title of the last task that may alter more of the machine than the forecast
 // knows, or "". No result after it is certain.
 func (f *Forecast) LastSpill() string { return f.latest().spill }
+
+// LastUnrun returns the title of the last command that is said to change nothing, and that the check has
+// not run, or "".
+func (f *Forecast) LastUnrun() string { return f.latest().unrun }
 
 // LikelyFix returns the title of the task that is most likely to bring what a failing one lacks, or "".
 func (f *Forecast) LikelyFix() string {
@@ -81,6 +86,7 @@ func (v *View) Record(c Change) (s Summary) {
 	alters := func(kind effect.Kind) bool {
 		return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == kind })
 	}
+	note(&last.unrun, c.Harmless && alters(effect.Anything))
 	if c.Harmless && !alters(effect.Package) {
 		return s
 	}

@@ -102,7 +102,9 @@ type mark struct {
 }
 
 func (l *layer) empty() bool {
-	return len(l.entries)+len(l.nodes)+len(l.marks)+len(l.patterns) == 0 && l.latest == latest{}
+	changes := l.latest
+	changes.unrun = "" // by itself, that is no change
+	return len(l.entries)+len(l.nodes)+len(l.marks)+len(l.patterns) == 0 && changes == latest{}
 }
 
 // clear drops what the layer has below a directory.

@@ -26,6 +26,12 @@ func (v *View) Stat(name string) (effect.File, error) {
 	return at.File, err
 }
 
+// InPrivateDirectory reports whether only its owner may enter the directory that has a file.
+func (v *View) InPrivateDirectory(name string) bool {
+	dir, err := v.Stat(path.Dir(name))
+	return err == nil && dir.Type == effect.Directory && dir.Mode&0o011 == 0
+}
+
 // Content implements [effect.State].
 func (v *View) Content(f effect.File) (effect.Content, error) {
 	at, err := v.find(f.Path, false)

@@ -1,4 +1,4 @@
-// Package oldplan compares a plan of formats 1 to 4 with a check of today.
+// Package oldplan compares a plan of formats 1 to 5 with a check of today.
 //
 // The check that made such a plan knew less. Many tasks that it saved as waiting can now be
 // judged, and some that it judged are now known to depend on an earlier change. The plan still
@@ -17,7 +17,7 @@ import (
 )
 
 // Is reports whether the plan has one of these formats. One that was never saved has none.
-func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 4 }
+func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 5 }
 
 // Sources has, for every stage, the digests of the playbooks and roles that its tasks come from.
 // A plan has one as the digest of each of their waiting tasks.

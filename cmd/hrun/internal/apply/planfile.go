@@ -150,10 +150,14 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		return &plan.StaleError{Hosts: fmt.Sprintf("the inventory's hosts were: %s; now: %s", strings.Join(saved.Hosts, ", "), strings.Join(now, ", "))}
 	}
 	defer func() { err = errors.Join(err, w.out.Close()) }()
-	done := newProgress(saved.Tasks, f.output.Policy(outlet.Plan, false))
+	done := newProgress(saved, f.output.Policy(outlet.Plan, false))
 	result, err := w.ApplyPlan(ctx, saved, done.before(w.out))
 	if err != nil && !result.Check && done.begun() && !cmderr.Is[*plan.UnreachedError](err) {
-		text := done.describe(result, ctx.Err() != nil) + withoutPlan(in, f, names, saved, extra, given)
+		advice := done.atRisk(result, ctx.Err() != nil)
+		if advice == "" {
+			advice = withoutPlan(in, f, names, saved, extra, given)
+		}
+		text := done.describe(result, ctx.Err() != nil) + advice
 		in.Defer(func() { _, _ = fmt.Fprint(in.Stderr, "\n"+in.Name+": "+human.Clean(in.Masked(text))) })
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -21,12 +22,16 @@ type progress struct {
 
 type hostProgress struct {
 	ahead           []plan.Task // in the plan, after the last task that has run
+	stoppedAt       []plan.Task // in the plan, and failed
 	changed, failed []string    // titles
 }
 
-func newProgress(planned []plan.Task, policy outlet.Policy) *progress {
+func newProgress(saved plan.Plan, policy outlet.Policy) *progress {
 	p := &progress{map[string]*hostProgress{}, policy}
-	for _, t := range planned {
+	for _, t := range saved.Tasks {
+		if saved.Format < 6 && t.Result != report.OK { // it does not say, so any task may
+			t.UsesResults = true
+		}
 		h := p.host(t.Host)
 		h.ahead = append(h.ahead, t)
 	}
@@ -58,9 +63,19 @@ func (p *progress) before(out report.Reporter) report.Reporter {
 
 func (h *hostProgress) note(e report.Event, title string) {
 	id, _, _ := strings.Cut(e.ID, "[#") // a task may have several steps
-	h.ahead = h.ahead[1+slices.IndexFunc(h.ahead, func(t plan.Task) bool {
+	i := slices.IndexFunc(h.ahead, func(t plan.Task) bool {
 		return t.Stage == e.Stage && t.Task == e.Task && (t.ID == "" || t.ID == id || t.ID == e.ID)
-	}):]
+	})
+	if i >= 0 && e.Result == report.Failed {
+		h.stoppedAt = append(h.stoppedAt, h.ahead[i])
+	}
+	switch {
+	case i < 0:
+	case h.failed != nil: // it runs despite the failure, as under "always", so those before it are still to do
+		h.ahead = slices.Delete(h.ahead, i, i+1)
+	default:
+		h.ahead = h.ahead[i+1:]
+	}
 	switch e.Result {
 	case report.Changed:
 		h.changed = append(h.changed, title)
@@ -79,14 +94,52 @@ func (p *progress) begun() bool {
 	return false
 }
 
+// stopped returns the hosts that may have work left.
+func (p *progress) stopped(result runner.Result, interrupted bool) map[string]*hostProgress {
+	hosts := maps.Clone(p.hosts)
+	runStopped := interrupted || len(result.Failed()) == 0
+	maps.DeleteFunc(hosts, func(name string, _ *hostProgress) bool { return !runStopped && result.Hosts[name].Err == nil })
+	return hosts
+}
+
+// atRisk names the tasks that are not done and that a new run may skip, and says what to do. It returns ""
+// if there are none.
+func (p *progress) atRisk(result runner.Result, interrupted bool) string {
+	var titles []string
+	hosts := map[string][]string{}
+	stopped := p.stopped(result, interrupted)
+	for _, name := range slices.Sorted(maps.Keys(stopped)) {
+		for _, t := range slices.Concat(stopped[name].stoppedAt, stopped[name].ahead) {
+			if !t.UsesResults {
+				continue
+			}
+			title := describe.Line(report.Event{Task: t.Task}.Title())
+			if hosts[title] == nil {
+				titles = append(titles, title)
+			}
+			hosts[title] = append(hosts[title], name)
+		}
+	}
+	if titles == nil {
+		return ""
+	}
+	text := "No command is sure to finish this. A new run starts over and gets other results, so it may\n" +
+		"skip these tasks, which can depend on the results of this one:\n"
+	for _, title := range titles {
+		text += "  " + title + ", on " + describe.Hosts(hosts[title]) + "\n"
+	}
+	return text + "To finish, make a new plan and apply it. Commands may run again. Then see which of these\n" +
+		"tasks it has skipped, and do their work by hand.\n"
+}
+
 // describe says how far each host has got. Hosts that got equally far share their lines.
 func (p *progress) describe(result runner.Result, interrupted bool) string {
 	var states []string
 	hosts := map[string][]string{}
-	allWell := len(result.Failed()) == 0 // then the run itself has stopped
+	stopped := p.stopped(result, interrupted)
 	for _, name := range slices.Sorted(maps.Keys(p.hosts)) {
-		h, state := p.hosts[name], ""
-		if result.Hosts[name].Err != nil || interrupted || allWell {
+		state := ""
+		if h := stopped[name]; h != nil {
 			state = h.describe()
 		}
 		state = cmp.Or(state, "    finished\n")
