@@ -15,9 +15,18 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+// A check changes nothing, so it lacks the results of changes:
+//
+//	- {command: ./version, register: version}
+//	- {copy: {content: "{{ version.stdout }}", dest: /etc/version}}
+//
+// The command is planned, and its output is unknown. A template that reads an unknown value fails in a way
+// that default cannot catch, and the call is postponed: it is reported as waiting, and all that it could
+// define, notify, include or alter becomes unknown in turn. So a check never shows a made-up value as a plan.
+
 // check is the [mode] that only plans changes, and what a walker keeps for it.
 type check struct {
-	applying // the engine leaves out the changes
+	applying // a check takes the same steps, and the engine leaves out their changes
 
 	blockCalls   []blockCall // the calls in the blocks that it is in
 	mayHaveEnded error       // why the play may have ended for the host
@@ -65,7 +74,8 @@ func (*check) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 	return w.fail(t, sc, o)
 }
 
-// unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown.
+// unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown. Known
+// has the keys of its result that are known all the same.
 func (c *call) unknownOutcome(known *jinja.Dict) *outcome {
 	unknown := jinja.Unknown{Cause: c.mention()}
 	o := &outcome{waits: unknown, result: &vars.Partial{Dict: known, Cause: c.mention(), OfLoop: c.task.Loop != nil && c.item == nil}, varChanges: c.varChanges}
