@@ -52,7 +52,8 @@ inside = lambda path: path.replace(sys.path[0], "ZIP")
 r["state"] = dict(
     environment=dict(os.environ), directory=os.getcwd(), stdin=sys.stdin.read(), arguments=[inside(a) for a in sys.argv], path=sys.path[1:],
     status=[line for line in open("/proc/self/status") if line.startswith(("Umask", "Uid", "Gid", "Groups", "SigBlk", "SigIgn", "Threads", "Cap"))],
-    limits=open("/proc/self/limits").read(), group=os.getpgrp(), collects=gc.isenabled(),
+    limits=[line for line in open("/proc/self/limits") if "file locks" not in line],  # that one tells tasks apart
+    group=os.getpgrp(), collects=gc.isenabled(),
     children=open("/proc/self/task/%d/children" % os.getpid()).read() if os.path.exists("/proc/thread-self/children") else "",
     locale=locale.setlocale(locale.LC_ALL), encoding=sys.stdout.encoding, temporary=tempfile.gettempdir(), stain=hasattr(basic, "stain"),
     file=inside(basic.__file__), package=[inside(p) for p in sys.modules["ansible.module_utils"].__path__],
