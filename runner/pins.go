@@ -101,8 +101,8 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 // one, about those that count only if the run reads them.
 func (j *Job) compareInputs(made plan.Plan, in *pin.Inputs, key seal.Key) []string {
 	if g := in.Planned; g != nil {
-		g.Flows = in.Flows
-		g.Changed = pin.Differences(pin.Without(made.Pins.Deferred, made.Withheld), pin.Without(j.deferredDigests(in, key), made.Withheld))
+		now := pin.Without(j.deferredDigests(in, key), made.Withheld)
+		g.Compared(in, pin.Differences(pin.Without(made.Pins.Deferred, made.Withheld), now))
 	}
 	then := pin.Without(made.Pins.Inputs, made.Withheld)
 	for _, name := range in.Idle() { // earlier versions pinned those too

@@ -15,11 +15,14 @@ import (
 type Guard struct {
 	Snapshot *Snapshot
 	Moved    *Relocation
-	Changed  map[string]string // the deferred inputs that differ, each with how; see [Inputs.Deferred]
-	Flows    map[int][]Flow    // see [Inputs.AddFlow]
 
 	// Surprised returns nil to let the run go on, or else the error that ends it for the host.
 	Surprised func(Surprise) error
+
+	// See [Guard.Compared].
+	changed map[string]string
+	flows   map[int][]Flow
+	matched map[string]string // sums, by path
 
 	writes writes
 	sums   sync.Map // of type summed, by path
@@ -95,9 +98,17 @@ const (
 	unpinned = "is not pinned by the plan"
 )
 
+// Compared tells the guard about the inputs of the check that precedes the run, which match the plan's.
+// Changed has the deferred ones that do not, each with how it differs.
+func (g *Guard) Compared(in *Inputs, changed map[string]string) {
+	g.changed = changed
+	g.flows = in.Flows
+	g.matched = in.added
+}
+
 // Deferred admits one of [Inputs.Deferred].
 func (g *Guard) Deferred(by Reader, input string) error {
-	return g.admit(by, Difference{Input: input, How: g.Changed[input]})
+	return g.admit(by, Difference{Input: input, How: g.changed[input]})
 }
 
 // Env admits the value of an environment variable.
@@ -188,7 +199,7 @@ func (g *Guard) isIdle(source int, d Difference) bool {
 	if strings.HasPrefix(d.Input, File) && !d.lookedUp {
 		return false
 	}
-	for _, flows := range g.Flows {
+	for _, flows := range g.flows {
 		for _, flow := range flows {
 			for _, t := range g.unscanned {
 				flow.Add(t.path, t.isTemplate)
@@ -196,7 +207,7 @@ func (g *Guard) isIdle(source int, d Difference) bool {
 		}
 	}
 	g.unscanned = nil
-	flows := g.Flows[source]
+	flows := g.flows[source]
 	return flows != nil && !slices.ContainsFunc(flows, func(flow Flow) bool { return !flow.Idle(d.Input) })
 }
 

@@ -56,10 +56,19 @@ func (g *Guard) compare(path string, what Aspect) (how string) {
 			how = added
 		}
 	}
-	if how == "" && exists && what != Search && (!now.Mode.IsDir() || what == Mode) {
+	switch {
+	case how != "" || !exists || what == Search:
+		return how
+	case what == Mode:
 		return unpinned
+	case now.Mode.IsDir():
+		return ""
+	case g.matched[path] == "":
+		return unpinned
+	case g.matched[path] != g.sum(path): // the plan has it at another path, as in another home
+		return changed
 	}
-	return how
+	return ""
 }
 
 func (e entry) differs(now entry, what Aspect) string {

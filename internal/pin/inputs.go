@@ -24,6 +24,7 @@ type Inputs struct {
 
 	parts    map[string]map[string]bool
 	files    map[string]string // sums, by path
+	added    map[string]string // likewise, of the files that were added
 	idle     *Inputs           // that cannot reach a change; may be nil
 	deferred *Inputs           // may be nil
 }
@@ -82,6 +83,7 @@ func (in *Inputs) AddFile(name, path string) {
 		sums[path] = sumOf(path)
 	}
 	in.Add(File+name, sums[path])
+	set(&in.added, path, shortened(sums[path]))
 }
 
 // FileSums returns the SHA-256 of the files so far, in hex and by path. A caller that has hashed one

@@ -255,6 +255,23 @@ func TestPlanAsksAboutAFileOutsideTheProject(t *testing.T) {
 	l.expect(l.read("a/log"), "unseen")
 }
 
+func TestPlanAppliesWithAnotherHome(t *testing.T) {
+	l := newSerialLab(t, "a")
+	l.write("first/key.pub", "reviewed")
+	l.write("second/key.pub", "reviewed")
+	l.write("job/site.yml", `
+- hosts: all
+  gather_facts: false
+  tasks:
+    - {command: echo log, register: late}
+    - copy: {content: "{{ lookup('file', '~/key.pub') }}", dest: "{{ dir }}/{{ late.stdout }}"}`)
+	t.Setenv("HOME", filepath.Join(l.dir, "first"))
+	made := l.pinned(l.checkout("job"))
+	t.Setenv("HOME", filepath.Join(l.dir, "second"))
+	l.must(l.applyPlan(made, l.checkout("job")))
+	l.expect(l.read("a/log"), "reviewed")
+}
+
 func TestPlanHoldsALargeTemplateToItsVariables(t *testing.T) {
 	l := newLab(t, "a")
 	setsVariables("setting: reviewed")(l)

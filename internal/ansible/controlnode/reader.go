@@ -175,7 +175,7 @@ func (r Reader) LookupEnv(name string) (text string, set bool, err error) {
 // says whether the run's limit includes that host.
 func (r Reader) AdmitVariable(name string, selected bool) error {
 	switch {
-	case r.Guard == nil || len(r.Guard.Changed) == 0:
+	case r.Guard == nil:
 		return nil
 	case name == "groups" || name == "group_names":
 		return r.AdmitGroups()

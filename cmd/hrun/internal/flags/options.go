@@ -38,7 +38,7 @@ func Options(ctx context.Context, in *invocation.Invocation, from *Inventory, f 
 func warningPrinter(in *invocation.Invocation, inventories []string) func(error) {
 	return func(risk error) {
 		if !cmderr.Is[*runner.UnencryptedCAError](risk) {
-			in.Warn(warning.SSHSetup.Label(risk.Error()))
+			in.Warn(warning.SSHSetup.Fallback(risk.Error()))
 			return
 		}
 		command := "hrun secret recipients add age1..."
