@@ -260,7 +260,7 @@ func encrypted(text string) string {
 
 func TestSecrets(t *testing.T) {
 	w := start(t, setup{files: map[string]string{"group_vars/all": encrypted("listed: from-inventory"), "t.j2": "user={{ 'bob' | upper }} {{ pw }}\n"}})
-	file, err := w.ReadYAML(w.write("vault.yml", encrypted("{db: {pass: from-file}, on: true, same: '{{ inventory_hostname }}'}")))
+	file, err := w.InspectYAML(w.write("vault.yml", encrypted("{db: {pass: from-file}, on: true, same: '{{ inventory_hostname }}'}")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -320,7 +320,7 @@ func TestFiles(t *testing.T) {
 	found, err = v.Lookup("debug", "items", terms)
 	is(t, "items", found, err, "error: nope")
 	for _, content := range []string{"1", "22"} {
-		n, err := w.ReadYAML(w.write("changing.yml", content))
+		n, err := w.InspectYAML(w.write("changing.yml", content))
 		is(t, "read again", n.Text, err, "'"+content+"'")
 	}
 }
@@ -336,7 +336,7 @@ func TestConfinedInventory(t *testing.T) {
 		_, errs[e] = v.Value(text("{{ " + e + " }}"))
 	}
 	_, errs["include"] = v.Value(text("{% include 'hosts' %}"))
-	_, errs["read"] = w.ReadYAML(w.dir + "/hosts")
+	_, errs["read"] = w.InspectYAML(w.dir + "/hosts")
 	_, errs["keyword"] = v.Login(vars.LoginKeywords{Connection: "local"})
 	_, errs["proxy"] = w.play(vars.State{}, "ansible_ssh_common_args: -o ProxyCommand=true").Login(vars.LoginKeywords{})
 	_, errs["localhost"] = w.View("localhost", vars.State{}, vars.Scope{}).Login(vars.LoginKeywords{})

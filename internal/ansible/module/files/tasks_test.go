@@ -213,7 +213,7 @@ func TestLargeFilesAreUploaded(t *testing.T) {
 	if err := os.WriteFile(name, make([]byte, embedded+1), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	b, err := localBody(nil, name, true)
+	b, err := localBody(&module.Call{}, name, true)
 	if err != nil {
 		t.Fatal(err)
 	}
