@@ -220,7 +220,8 @@ func describe(path string) (e entry, exists bool) {
 
 // lookUp returns what was at a path, if that is known.
 func (s *Snapshot) lookUp(path string) (e entry, existed, known bool) {
-	if e, existed = s.Files[path]; existed {
+	e, existed = s.Files[path]
+	if existed {
 		return e, true, true
 	}
 	for above := path; above != filepath.Dir(above); {
