@@ -36,10 +36,10 @@ func (w *walker) delegateLayers(sc *scope, locals *jinja.Dict) vars.Scope {
 	return w.layers(sc, withLocals(locals, jinja.DictOf("inventory_hostname", w.host)))
 }
 
-// reviewDelegate deals with settings that the delegate derives from inventory_hostname, and that have
+// checkDelegateSettings deals with those that the delegate derives from inventory_hostname, and that have
 // therefore become those of the task's own host. The state directory has the delegate's lock, so it
 // is restored. The address stays as in Ansible, where a playbook may rely on it.
-func (c *call) reviewDelegate(delegate *inventory.Host) {
+func (c *call) checkDelegateSettings(delegate *inventory.Host) {
 	got := &delegate.Connection
 	own := c.run.vars.Host(c.host).Connection
 	listed := c.run.vars.Host(delegate.Name).Connection

@@ -15,13 +15,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// exports returns the script that sets the task's environment.
+// The keyword environment becomes shell exports, and a wrapper puts them before each script of a task.
+//
+// Invariant: the probe, the change and its preview all see the same environment.
+
+// exports returns the script that sets the task's environment. It leaves the first error in k.
 func (h *host) exports(k *keyword.Evaluator) (script sh.Script) {
 	c := h.call
 	for _, n := range c.environment() {
 		own := keyword.Evaluator{View: k.View}
 		pairs := own.Mapping(&n)
-		if c.task == c.gather && errors.As(own.Err, new(jinja.Undefined)) { // it may refer to the facts
+		gathersFacts := c.task == c.gather
+		if gathersFacts && errors.As(own.Err, new(jinja.Undefined)) { // the variable may refer to those facts
 			continue
 		}
 		for key, v := range pairs.All {
@@ -49,7 +54,8 @@ func (h *host) expandsHomeFirst() bool {
 	return h.call.bridged == nil && expands != nil && slices.ContainsFunc(expands(h.args), inHome)
 }
 
-// environment returns the call's mappings of variables, one for each that the playbook declares.
+// environment returns the call's environment keywords. A mapping is split into one for each variable, so
+// that an undefined value does not take the others with it. A template stays whole.
 func (c *call) environment() (all []value.Node) {
 	for _, n := range c.scope.keywords.Environment {
 		if n.Kind != value.Mapping {
@@ -64,7 +70,8 @@ func (c *call) environment() (all []value.Node) {
 	return all
 }
 
-// inEnvironment is a task whose scripts start with some exports.
+// inEnvironment is a task whose scripts start with some exports. These are kept as saved plans know them,
+// and [login.Complete] makes them ready to run.
 type inEnvironment struct {
 	tasks.Task
 	exports sh.Script
@@ -115,8 +122,9 @@ func (e inEnvironment) Secrets() []sh.Secret {
 	return nil
 }
 
-// inDirectory is a task with another login directory. Its question still holds, since that
-// is asked only about absolute paths.
+// inDirectory is like inEnvironment, but keeps the task's [tasks.Question], the cheaper form of its probe. That
+// runs without the prefix, so the prefix must not affect its answer. Another working directory does not, since
+// questions are only about absolute paths; see [stepBuilder.wrap] for the other use.
 type inDirectory struct{ inEnvironment }
 
 func (d inDirectory) Question() tasks.Question {

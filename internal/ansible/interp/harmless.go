@@ -15,7 +15,7 @@ import (
 //	- wait_for: {port: 443}
 //	  when: not ansible_check_mode
 //
-// What cannot be read before the run is never harmless.
+// Invariant: in doubt, a task is not harmless. One example is an include whose file cannot be read yet.
 
 // neverChanges reports whether a task can never report a change. Tasks that it includes do not count.
 func (r *Run) neverChanges(t *project.Task) bool {
@@ -25,21 +25,21 @@ func (r *Run) neverChanges(t *project.Task) bool {
 	m := r.modules[t.Module]
 	a := r.actions[t.Module]
 	switch {
-	case t.Code != nil:
+	case t.Code != nil: // a step of a Go role
 		return false
-	case a.run != nil:
+	case a.run != nil: // it works on the play, not on a host
 		return !a.addsHosts
-	case m.Run == nil: // Ansible's guidelines reserve these names for modules that only read
+	case m.Run == nil: // it is bridged; Ansible's guidelines reserve these names for modules that only read
 		return strings.HasSuffix(t.Module, "_info") || strings.HasSuffix(t.Module, "_facts")
 	case t.Module == "uri":
-		fromTemplate := slices.ContainsFunc(t.Args, func(args value.Node) bool { return args.Kind == value.Text })
-		return !fromTemplate && !hasKey(t.Args, "dest")
+		mayHideDest := slices.ContainsFunc(t.Args, func(args value.Node) bool { return args.Kind == value.Text }) // a template, not a mapping
+		return !mayHideDest && !hasKey(t.Args, "dest")
 	}
 	return m.Reports || m.Waits || t.Module == "ping"
 }
 
-// isHarmless reports whether no change can come of the call, or of the tasks that it includes. Its failure
-// may start a rescue, and a pending handler is work in itself.
+// isHarmless reports whether no change can come of the call, or of the tasks that it includes. That is never
+// so where its failure would start a rescue, or in a handler that an earlier run has left pending.
 func (c *call) isHarmless() bool {
 	if c.scope.rescuable || c.scope.carryover != nil {
 		return false

@@ -20,7 +20,7 @@ type host struct {
 	args     *module.Args
 	request  *module.Call  // what the module was called with; may be nil
 	limit    time.Duration // the time limit of async, or 0
-	readOnly bool          // a probe may be the task's own command, which must not run ahead of time
+	readOnly bool          // a check runs the task's command as its probe, so a lookahead must not send that
 
 	next []*program.Step // later steps of the call, whose probes share the round trip
 }
@@ -52,11 +52,13 @@ func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 	return h.call.mode().do(h, to, steps)
 }
 
-// converge hands the steps to the engine, until one fails.
+// converge hands the steps to the engine, until one fails. With each goes a lookahead, which the engine
+// may run to learn what follows.
 func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
 	c := h.call
 	if to.local {
-		defer c.run.reader.Writing()()
+		doneWriting := c.run.reader.Writing()
+		defer doneWriting()
 	}
 	for i, s := range steps {
 		o, err = newLoginTrial(c.walker, to).do(s, func(changing bool, submit program.Speculate) {
@@ -65,12 +67,13 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 		c.attemptState.add(s, o, err)
 		c.warnOfForeignLinks(o)
 		plansChange := o.Planned && !s.DryRun && !s.Harmless
+		// Later tasks may read on the control node what this step would write there.
 		notInForecast := plansChange && (!o.Exact || c.driver.Shared())
 		if to.local && (notInForecast || isUnknown(err)) {
 			c.others.setPending(c.walker, &c.run.localPending)
 		}
 		err = classify(err)
-		if o.Cut && !isFatal(err) {
+		if o.Cut && !isFatal(err) { // only the beginning of its output has arrived
 			o, err = c.refuseTruncated(o, err)
 		}
 		if err != nil {
@@ -79,8 +82,8 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 		}
 		hasChanged := o.Changed && !o.Planned
 		doneByLostWorker := hasChanged && o.Start.IsZero() && o.After != o.Before
-		if s.Guarded && doneByLostWorker {
-			if err := c.withoutOutput(); err != nil {
+		if s.Guarded && doneByLostWorker { // a command with creates or removes
+			if err := c.noteLostOutput(); err != nil {
 				return o, err
 			}
 		}
@@ -109,17 +112,17 @@ func (a *attemptState) add(s *program.Step, o module.Outcome, err error) {
 	}
 }
 
-const guardSatisfied = "the worker was lost during the command; its creates or removes is satisfied, but it may not have finished"
+const mayBeUnfinished = "the worker was lost during the command; its creates or removes is satisfied, but it may not have finished"
 
-var errOutputLost = errors.New(guardSatisfied + "; its exit status and output are not known, and the playbook needs them")
+var errOutputLost = errors.New(mayBeUnfinished + "; its exit status and output are not known, and the playbook needs them")
 
-// withoutOutput accounts for a command that a lost worker has started, and whose guard is now
+// noteLostOutput accounts for a command that a lost worker has started, and whose creates or removes is now
 // satisfied. If the playbook can read the result, the host stops, as for any lost outcome.
-func (c *call) withoutOutput() error {
+func (c *call) noteLostOutput() error {
 	t := c.task
 	if !c.readsResult() {
-		c.message = guardSatisfied
-		c.warn(guardSatisfied)
+		c.message = mayBeUnfinished
+		c.warn(mayBeUnfinished)
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{
@@ -136,7 +139,8 @@ func classify(err error) error {
 	return fatalError{err}
 }
 
-// speculate is converge for a lookahead. It names all steps, even if the outcome of one is not known.
+// speculate is converge for the walker a, which looks ahead. It submits the steps to the engine even after
+// one whose outcome is not known, so that they are all probed, and returns the first error.
 func (h *host) speculate(a *walker, steps []*program.Step) (o module.Outcome, first error) {
 	for _, s := range steps {
 		if a.ahead.ended || s.Probing.Awaits {
@@ -160,14 +164,16 @@ func (h *host) speculate(a *walker, steps []*program.Step) (o module.Outcome, fi
 	return o, first
 }
 
-// probeAhead has a lookahead probe for a task whose outcome is of no use.
+// probeAhead is [module.Call.Expect]. The task only stands for one that cannot be built yet, so the lookahead
+// sends its probe and ignores its outcome.
 func (h *host) probeAhead(t tasks.Task) {
 	h.call.ahead.conditionUnknown = true
 	_, _ = h.Do(t)
 }
 
-// speculateRestOfCall takes a lookahead to the end of the call that the real walk is in. Left has the steps
-// after the current one, and changing says that the round trip is for the change of that, not for its probe.
+// speculateRestOfCall takes the walker a, which looks ahead, to the end of the call that the real walk is in.
+// Left has the steps after the current one. Changing says that the current one is about to be applied, not
+// just probed.
 func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, changing bool) error {
 	c := h.call
 	a.ahead.certain = changing && c.chainCanContinue(true)
@@ -177,14 +183,16 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 	}
 	speculated := &jinja.Dict{}
 	changed := (changing || c.changes) && !keyword.IsFalse(c.task.ChangedWhen)
-	if !a.driver.Check() && !(a.ahead.certain && c.isEdit && a.hasOtherHosts()) { // see [lookahead.finish]
+	// A chain that other hosts rely on must not depend on the result; see [lookahead.finish].
+	staysUnknown := a.driver.Check() || a.ahead.certain && c.isEdit && a.hasOtherHosts()
+	if !staysUnknown {
 		speculated.Set("changed", changed)
 	}
 	for _, i := range c.notifier.handlers {
 		a.handlers[i].notified = a.handlers[i].notified || changed
 	}
 	if makeUnknown := c.unknownDefinitions(jinja.Unknown{Cause: c.mention()}); makeUnknown != nil {
-		if c.task.Module == "setup" && !a.state.Gathered() { // nearly everything depends on them
+		if c.task.Module == "setup" && !a.state.Gathered() { // nearly everything depends on the facts
 			return program.ErrEnough
 		}
 		a.changeVars(makeUnknown)

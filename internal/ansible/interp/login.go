@@ -32,11 +32,13 @@ type target struct {
 	local bool                 // it is the control node
 }
 
-// login returns how a host is reached in a scope.
+// login returns how the named host, the walker's own or a delegate, is reached in a scope. K evaluates
+// keywords with the variables of the walker's host. Layers has those of the scope, for a delegate.
+// In the result, a BecomeUser of "" means root.
 func (w *walker) login(name string, sc *scope, k *keyword.Evaluator, layers vars.Scope) (vars.Login, error) {
 	k = &keyword.Evaluator{View: k.View.WithoutLoginKeywords(), Err: k.Err}
 	own := &sc.keywords
-	there := k
+	there := k // evaluates with the variables of the named host
 	if name != w.host {
 		there = &keyword.Evaluator{View: w.run.vars.View(name, w.run.vars.State(name), layers).WithoutLoginKeywords()}
 	}
@@ -53,7 +55,8 @@ func (w *walker) login(name string, sc *scope, k *keyword.Evaluator, layers vars
 		return vars.Login{}, err
 	}
 	l, err := there.View.Login(written)
-	if c := &l.Host.Connection; c.Kind == inventory.Local && c.State == "" { // all names of the control node share a lock
+	// All names of the control node share a lock, unless one has a state directory of its own.
+	if c := &l.Host.Connection; c.Kind == inventory.Local && c.State == "" {
 		c.Scope = w.run.options.Localhost.Connection.Scope
 	}
 	if l.BecomeUser == "root" {
@@ -77,19 +80,18 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 	switch {
 	case !l.Become || needsNoMethod(l):
 		return shell, login
-	case l.BecomeUser == "":
+	case l.BecomeUser == "": // root has a shell of its own
 		c.Become = b
 		c.Become.User = ""
 		login.RootHome = setsHome
 		return shell, login
 	case current.Become.User == "" && sameConnection(*c, withoutBecome(current)):
-		c.Become = current.Become // either shell will do, and a lookahead ends at each switch
+		// The login user's shell and root's will both do. Keep the current one, since a switch ends a lookahead.
+		c.Become = current.Become
 	}
 	// The default user of a container is mostly root, and then it may have no sudo.
 	mayBeRoot := isRoot(shell) || userOf(*c) == "" && (c.Kind == inventory.Docker || c.Kind == inventory.Podman)
-	login.MayUseSu = mayBeRoot && b.Exe == "" && !slices.ContainsFunc(strings.Fields(b.Flags), func(flag string) bool {
-		return flag == "-" || strings.Trim(flag, "HSn") != "-"
-	})
+	login.MayUseSu = mayBeRoot && b.Exe == "" && onlyDefaultFlags(b.Flags)
 	b.User = l.BecomeUser
 	if setsHome {
 		b.Flags = "-H"
@@ -98,7 +100,14 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 	return shell, login
 }
 
-// needsNoMethod reports whether a task becomes the user that it logs in as.
+// onlyDefaultFlags reports whether become flags have nothing but -H, -S and -n, Ansible's defaults for sudo.
+func onlyDefaultFlags(flags string) bool {
+	return !slices.ContainsFunc(strings.Fields(flags), func(flag string) bool {
+		return flag == "-" || strings.Trim(flag, "HSn") != "-"
+	})
+}
+
+// needsNoMethod reports whether a task becomes the user that it logs in as, and so needs no become method.
 func needsNoMethod(l vars.Login) bool {
 	if l.Host.Connection.Become.Always {
 		return false
@@ -147,7 +156,8 @@ func (w *walker) startShell(sc *scope) {
 	}
 }
 
-// connection returns the login of the host that the call runs on.
+// connection returns the login of the host that the call runs on, which may be a delegate. It refuses
+// a become method or user that hrun cannot use.
 func (c *call) connection() (vars.Login, error) {
 	k := &keyword.Evaluator{View: c.view}
 	name := cmp.Or(k.Text(c.scope.keywords.DelegateTo), c.host)
@@ -158,7 +168,7 @@ func (c *call) connection() (vars.Login, error) {
 	l, err := c.login(name, c.scope, k, layers)
 	l.Become = l.Become && !c.asLoginUser
 	switch {
-	case err != nil || !l.Become:
+	case err != nil || !l.Become: // there is no become to validate
 	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):
 		err = fmt.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
 	default:
@@ -180,7 +190,7 @@ func (c *call) locateTarget() (*target, error) {
 		return nil, err
 	}
 	if l.Host.Name != c.host {
-		c.reviewDelegate(&l.Host)
+		c.checkDelegateSettings(&l.Host)
 	}
 	to := &target{local: l.Host.Connection.Kind == inventory.Local}
 	if c.driver == nil { // see [Play.first]

@@ -6,11 +6,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 )
 
-// roleSet is the roles that a host has met in a play. Lookaheads share its lists, so they are only extended.
+// roleSet is the roles that a host has met in a play. Lookaheads share its lists, so they are never
+// changed in place; see [extend].
 type roleSet struct {
 	public   []*project.Role // all tasks of the play see their variables
 	included []*project.Role // by include_role, public or not
-	finished []string        // the keys of the roles that have run
+	finished []string        // the [project.Role.Key] of each role that has run, so that it is not repeated
 }
 
 // include adds the roles of a dynamic include.
@@ -40,10 +41,11 @@ func (rs *roleSet) all() []*project.Role {
 	return append(static, rs.included...)
 }
 
-// filter returns the roles that are, or are not, dependencies of others.
-func (rs *roleSet) filter(dependent bool) []*project.Role {
+// filter returns the roles that others depend on or, if dependencies is false, the rest.
+func (rs *roleSet) filter(dependencies bool) []*project.Role {
 	all := rs.all()
 	return slices.DeleteFunc(slices.Clone(all), func(r *project.Role) bool {
-		return dependent != slices.ContainsFunc(all, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
+		isDependency := slices.ContainsFunc(all, func(other *project.Role) bool { return slices.Contains(other.Dependencies, r) })
+		return isDependency != dependencies
 	})
 }

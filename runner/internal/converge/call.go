@@ -123,7 +123,7 @@ func (d *driver) later(yield func(*program.Step) bool) {
 			if it.due(d.host.markers) && !yield(it.step) {
 				return
 			}
-		case it.local():
+		case it.probesHere():
 			d.passed = append(d.passed, it)
 			if !d.Check() && it.seen != nil && !it.plan().settled() { // its change outdates the rest
 				return

@@ -17,12 +17,13 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 	if err := preview(ctx, h, plans); err != nil {
 		return err
 	}
-	for _, first := range plans {
-		p, err := first.item.planOnline(ctx)
+	for _, first := range plans { // each task adds to the forecast, so the next one is planned again
+		p, err := first.item.planWithHostReads(ctx)
 		if err != nil {
 			return err
 		}
-		if p.from == first.from && first.err == nil && len(p.change.Steps) == len(first.previews) {
+		previewsStillApply := p.from == first.from && first.err == nil && len(p.change.Steps) == len(first.previews)
+		if previewsStillApply {
 			p.previews = first.previews
 			p.rejected = first.rejected
 		} else {
@@ -43,7 +44,10 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 func (p plan) check(ctx context.Context) error {
 	it := p.item
 	switch {
+	case p.err != nil && p.waiting():
+		return p.conclude(ctx, report.Waiting)
 	case p.err != nil:
+		return p.fail(p.err)
 	case p.tentative() != nil:
 		p.err = p.tentative()
 		p.predicted = false
@@ -56,7 +60,7 @@ func (p plan) check(ctx context.Context) error {
 		return p.fail(it.unsupported)
 	case p.rejected == nil:
 		return p.conclude(ctx, report.Planned)
-	default:
+	default: // a preview has rejected the change, but perhaps only for lack of an earlier one
 		rejected := p
 		rejected.err = p.rejected
 		rejected.predicted = false // a validator may read anything
@@ -64,27 +68,24 @@ func (p plan) check(ctx context.Context) error {
 		if !rejected.waiting() {
 			return p.fail(p.rejected)
 		}
-		p = rejected
+		return rejected.conclude(ctx, report.Waiting)
 	}
-	if !p.waiting() {
-		return p.fail(p.err)
-	}
-	return p.conclude(ctx, report.Waiting)
 }
 
-// conclude reports a task as planned or waiting. The forecast comes first, so that both are
-// repeated if the connection breaks while it reads the host.
+// conclude reports a task as planned or waiting. It updates the forecast first, since that may read the
+// host: if the connection breaks, the task is still unreported, and so is tried again.
 func (p plan) conclude(ctx context.Context, result report.Result) error {
 	it := p.item
 	p.provisionalCause = new(p.uncertainty())
 	if it.delegation != nil {
 		it.declareEffects(false)
-	} else if err := p.record(ctx, result == report.Planned); err != nil {
+	} else if err := p.addChangeToForecast(ctx, result == report.Planned); err != nil {
 		return err
 	}
 	p.notifyPlanned(ctx, result)
 	p.report(result)
-	if p.counts() || result != report.Planned {
+	mayNotify := p.counts() || result != report.Planned
+	if mayNotify {
 		it.host.markers.add(it)
 	}
 	return nil
@@ -98,8 +99,8 @@ func (it *item) postpone(why error) {
 	it.host.markers.add(it)
 }
 
-// preview runs the previews of all planned steps in one round trip. It stores their output in the
-// plans, and why the host would reject a change.
+// preview runs the Preview script of each [tasks.Step] of the plans, in one round trip. It stores their
+// output in the plans, and why the host would reject a change.
 func preview(ctx context.Context, h *Host, plans []plan) error {
 	type step struct{ plan, index int }
 	var steps []step

@@ -27,7 +27,7 @@ func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 	record := func() { it.declareEffects(certain) }
 	if !h.seen.primed || s.On != nil || h.replays() {
 		record()
-	} else if err := it.online(d.ctx, record); fault.Is[*fault.HostError](err) {
+	} else if err := it.withHostReads(d.ctx, record); fault.Is[*fault.HostError](err) {
 		h.session.Recover() // the next step connects again
 	}
 	return plan{item: it}.opaque()

@@ -55,7 +55,7 @@ func (it *item) resolve(answers []program.Answer) error {
 	}
 	mask.AddTask(task)
 	it.task = task
-	it.changing = firstChanging(it.host, q.From)
+	it.changingSource = firstChanging(it.host, q.From)
 	it.revision++
 	it.invalidate()
 	return nil
@@ -72,7 +72,7 @@ func (it *item) takeShortcut(ctx context.Context) error {
 	}
 	if c, err := unless.Plan(it.seen.Stdout); err == nil && c.Empty() {
 		it.task = unless
-		it.changing = ""
+		it.changingSource = ""
 	}
 	return nil
 }

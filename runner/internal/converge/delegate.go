@@ -166,7 +166,7 @@ func (del *delegation) updateRemote(d *Host) {
 	remote := del.remote
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
 		remote.task = it.task
-		remote.changing = it.changing
+		remote.changingSource = it.changingSource
 		remote.revision = it.revision
 	}
 	if del.outdated {

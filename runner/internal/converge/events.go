@@ -275,7 +275,7 @@ func (p plan) reportChanged(found string) {
 		p.change = started.change
 		p.from = started.from
 	}
-	p.change.Found = p.note(found)
+	p.change.Found = p.foundAfterChange(found)
 	if !p.item.reported {
 		p.report(report.Changed)
 	}

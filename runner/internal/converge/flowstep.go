@@ -20,7 +20,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		return d.conclude(done, *done.held, done.result.Err)
 	}
 	h.events.Mask.AddTask(s.Task)
-	if err := h.inAccountOf(s, func(bool) error { return d.awaitGuard(it) }); err != nil {
+	if err := h.inAccountOf(s, func(bool) error { return d.awaitCreatesOrRemoves(it) }); err != nil {
 		return program.Outcome{}, err
 	}
 

@@ -17,10 +17,10 @@ import (
 //
 // Invariant: the forecast is asked before such a command is sent.
 
-// awaitGuard keeps a check from running a command whose creates or removes a planned change may
-// decide. Such a command is part of its probe, so the forecast has to be asked first. The error is
+// awaitCreatesOrRemoves keeps a check from running a command whose creates or removes a planned change
+// may decide. Such a command is part of its probe, so the forecast has to be asked first. The error is
 // one of [driver.Do].
-func (d *driver) awaitGuard(it *item) error {
+func (d *driver) awaitCreatesOrRemoves(it *item) error {
 	h := d.host
 	s := it.step
 	if !d.Check() || !s.Guarded || !s.Probing.Value {
@@ -28,15 +28,15 @@ func (d *driver) awaitGuard(it *item) error {
 	}
 	var cause string
 	var err error
-	guard := it.effects("").Reads
+	paths := it.effects("").Reads
 	if s.On != nil {
-		cause = mayDecide(h.forecasts.viewOf(*s.On, s.Mention()), guard)
+		cause = mayDecide(h.forecasts.viewOf(*s.On, s.Mention()), paths)
 	} else if !it.forecast().Empty() {
 		err = h.conn.retry(d.ctx, func() error {
 			if err := h.prime(d.ctx); err != nil {
 				return err
 			}
-			return it.online(d.ctx, func() { cause = mayDecide(it.view(), guard) })
+			return it.withHostReads(d.ctx, func() { cause = mayDecide(it.view(), paths) })
 		})
 	}
 	switch {
@@ -45,12 +45,12 @@ func (d *driver) awaitGuard(it *item) error {
 	case fault.Is[*fault.HostError](err):
 		return &program.Unreachable{Err: err}
 	case err == nil && cause != "":
-		return &program.Waiting{Why: waitError{why: overlaps, step: cause}}
+		return &program.Waiting{Why: waitError{why: dependsOnChange, step: cause}}
 	}
 	return err
 }
 
-// mayDecide returns the title of a task that alters the paths of a guard, or may create one, or "".
+// mayDecide returns the title of a task that alters a path of creates or removes, or may create one, or "".
 func mayDecide(view *forecast.View, guard []effect.Resource) string {
 	cause := view.Cause(guard)
 	for _, r := range guard {

@@ -27,7 +27,7 @@ func (h *hangs) note(it *item) {
 	} else {
 		h.inARow = 0
 	}
-	if it.local() {
+	if it.probesHere() {
 		h.before = append(h.before, it)
 	}
 }

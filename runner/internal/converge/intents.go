@@ -38,7 +38,7 @@ func (it *item) removedEarlier() bool {
 
 // inDoubt reports whether the change always runs, and an earlier worker may have run it. A handler is
 // pending until it is known to have run, so it does run again. So does a step that only reads, or whose
-// guard asks for it. But a guard that a killed command has satisfied proves nothing.
+// creates or removes asks for it. But if a killed command has satisfied that, it proves nothing.
 func (p plan) inDoubt() bool {
 	it := p.item
 	s := it.step

@@ -37,15 +37,15 @@ type item struct {
 	seenAt int64           // the time of the observation; see [observations]
 
 	// In check mode:
-	changing     string // a host that the task was built from, and that has planned changes
-	unsupported  error  // why the host can never run this handler
-	expected     bool   // [Host.expectedFiles] has returned its resources
-	exact        bool   // the forecast has the whole result of its change
-	makesPending bool   // its change makes the host pending
+	changingSource string // a host that the task was built from, and that has planned changes
+	unsupported    error  // why the host can never run this handler
+	expected       bool   // [Host.expectedFiles] has returned its resources
+	exact          bool   // the forecast has the whole result of its change
+	makesPending   bool   // its change makes the host pending
+
+	inPrivateDirectory bool // only the owner may enter the directory of the file that it writes
 
 	// Its tries so far:
-	inPrivateDirectory bool // check mode: only the owner may enter the directory of the file that it writes
-
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
 	failures int             // failed tries
@@ -202,8 +202,8 @@ func (h *Host) unless(q *program.Query) tasks.Task {
 	return q.Unless
 }
 
-// local reports whether the task can be probed on the item's host.
-func (it *item) local() bool { return it.task != nil && it.delegation == nil }
+// probesHere reports whether the task can be probed on the item's host: it is built, and not delegated.
+func (it *item) probesHere() bool { return it.task != nil && it.delegation == nil }
 
 // probed reports whether the item has an observation, valid or not, whose probe has succeeded.
 func (it *item) probed() bool { return it.seen != nil && it.seen.Err == nil }

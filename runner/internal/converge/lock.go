@@ -164,5 +164,5 @@ func (h *Host) OnDemand() bool { return !h.hasFlow() && !h.eager }
 
 // Differs reports whether any task that was probed on the host has work to do.
 func (h *Host) Differs() bool {
-	return slices.ContainsFunc(h.items, func(it *item) bool { return it.seen != nil && it.local() && !it.plan().settled() })
+	return slices.ContainsFunc(h.items, func(it *item) bool { return it.seen != nil && it.probesHere() && !it.plan().settled() })
 }

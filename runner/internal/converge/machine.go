@@ -169,14 +169,14 @@ func (it *item) disk() *forecast.Disk {
 	return h.forecasts.disks[key]
 }
 
-// view returns the forecast for the item, which must not be delegated. Outside [item.online], it
-// has only those files of the host that were read before.
+// view returns the forecast for the item, which must not be delegated. Outside [item.withHostReads],
+// it has only those files of the host that were read before.
 func (it *item) view() *forecast.View { return it.forecast().For(it.step.Mention(), it.disk()) }
 
 // expectedFiles returns the resources of the tasks that have been probed since the last call.
 func (h *Host) expectedFiles(user string) (all []effect.Resource) {
 	for _, it := range h.items {
-		if it.expected || !it.local() || !it.probed() || it.step.User != user {
+		if it.expected || !it.probesHere() || !it.probed() || it.step.User != user {
 			continue
 		}
 		it.expected = true
@@ -223,8 +223,8 @@ func ofHost(host string, resources []effect.Resource) []effect.Resource {
 	return resources
 }
 
-// online calls work, during which the item's view may read the host.
-func (it *item) online(ctx context.Context, work func()) (err error) {
+// withHostReads calls work, during which the item's view may read the host.
+func (it *item) withHostReads(ctx context.Context, work func()) (err error) {
 	h := it.host
 	disk := it.disk()
 	disk.Run = func(script sh.Script) (string, bool) {

@@ -43,7 +43,7 @@ func (l *oldLists) mayHideUpgrades(p plan) bool {
 	h := it.host
 	wouldRefresh := l.refresh != "" || p.change.Found == pkglists.Old
 	foundNothing := p.inSync() && !p.skipped && p.change.Found != pkglists.Unknown
-	if !h.fleet.cfg.DriftOnly || !wouldRefresh || !foundNothing || !it.local() {
+	if !h.fleet.cfg.DriftOnly || !wouldRefresh || !foundNothing || !it.probesHere() {
 		return false
 	}
 	reads := it.effects(p.from).Reads
@@ -55,7 +55,7 @@ func (l *oldLists) readNewLists(ctx context.Context, it *item) error {
 	if _, asked := l.outputs[it.probeKey()]; asked {
 		return nil
 	}
-	return it.online(ctx, func() {
+	return it.withHostReads(ctx, func() {
 		exports := sh.Script(effect.PrefixOf(it.effects(it.seen.Stdout)))
 		output, ok := it.disk().Run(pkglists.WithNew(exports, it.task.Probe()))
 		set(&l.outputs, it.probeKey(), outputWithNewLists{output, ok && it.planFrom(output).err == nil})
@@ -96,7 +96,7 @@ func (l *oldLists) noteInSync(p *plan) {
 func (l *oldLists) waitForNewLists(p plan) plan {
 	cause := l.refresh
 	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
-		p.err = waitError{overlaps, cause, p.err}
+		p.err = waitError{dependsOnChange, cause, p.err}
 		p.predicted = false
 	}
 	return p

@@ -8,8 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// While hosts are in step and cannot run ahead (runahead.go), each change outdates the observations of
-// all. Every task would then take two round trips, one to probe and one to change:
+// Where all hosts finish a task before any starts the next, and none may make later changes early
+// (runahead.go), each change outdates the observations of all. Every task would then take two round
+// trips, one to probe and one to change:
 //
 //	max_fail_percentage: 0
 //	tasks:
@@ -34,7 +35,8 @@ func (d *driver) reuseOutdated(it *item) bool {
 	if !it.probed() || h.seen.valid(it) || !hasPlainProbe(it.step) {
 		return false
 	}
-	if it.started != nil || !d.mayReuseOutdated() || d.store.lacksInStartAccount(it.notify) {
+	isRetry := it.started != nil
+	if isRetry || !d.mayReuseOutdated() || d.store.lacksInStartAccount(it.notify) {
 		return false
 	}
 	p := it.plan()
@@ -55,15 +57,16 @@ func hasPlainProbe(s *program.Step) bool { return s.Probing == program.Probing{}
 func (d *driver) mayReuseOutdated() bool {
 	h := d.host
 	allowed := !d.Check() && !d.Reviewed() && !h.fleet.cfg.NoLookahead
-	return allowed && h.seen.primed && h.responsive()
+	hasProbed := h.seen.primed
+	return allowed && hasProbed && h.responsive()
 }
 
 // nextTaskProbes collects the edits of the next task that have no observation to plan from.
 type nextTaskProbes struct {
 	*driver
 	current  *item
-	position []int // of that task, once it is known
-	due      []*item
+	position []int   // of that task, once it is known
+	due      []*item // to be probed
 }
 
 // newNextTaskProbes returns nil if the next task is better probed when it is due, along with those after it.
@@ -71,13 +74,14 @@ func (d *driver) newNextTaskProbes(current *item) *nextTaskProbes {
 	h := d.host
 	o := current.step.Ordering()
 	waitsAtEachTask := o.Position != nil && !o.Free && (o.Lockstep || !d.mayRunAhead())
-	if !waitsAtEachTask || !d.mayReuseOutdated() || h.mirror != nil {
+	distributed := h.mirror != nil
+	if !waitsAtEachTask || !d.mayReuseOutdated() || distributed {
 		return nil
 	}
 	return &nextTaskProbes{driver: d, current: current}
 }
 
-// speculate is a [program.Speculate].
+// speculate is a [program.Speculate] that adds a step to due, or else ends the lookahead.
 func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (program.Outcome, error) {
 	h := next.host
 	at := s.Ordering().Position
@@ -87,18 +91,19 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 	inNextTask := slices.Equal(at, next.position) && !slices.Equal(at, next.current.step.Ordering().Position)
 	plainEdit := s.Ordering().Edit != nil && s.Chains && hasPlainProbe(s)
 	needsOtherShell := s.User != ""
-	if !inNextTask || !plainEdit || needsOtherShell || len(next.due) == leastWindow {
+	full := len(next.due) == leastWindow
+	if !inNextTask || !plainEdit || needsOtherShell || full {
 		return program.Outcome{}, program.ErrEnough
 	}
 	it := next.flow.child(s)
-	holder := h.probes.holder(it, 0)
+	holder := h.probes.holder(it, 0) // steps with the same probe share one item's observation
 	if holder == nil {
 		holder = it
 		h.probes.enqueueAhead(it)
 	}
 	it.seen = holder.seen
 	if it.seen != nil {
-		if p := it.planTask(); p.err == nil || p.change.Expected != "" {
+		if p := it.planTask(); p.err == nil || p.change.Expected != "" { // good enough for [driver.reuseOutdated]
 			return program.Outcome{}, program.ErrEnough
 		}
 	}
@@ -108,7 +113,7 @@ func (next *nextTaskProbes) speculate(s *program.Step, _ program.Confidence) (pr
 	return program.Outcome{}, &program.Waiting{Why: errNotObserved}
 }
 
-// probeNextInBackground starts to probe the next task while another host does the current one. The caller
+// probeNextInBackground starts to probe the next task while a delegate does the current one. The caller
 // must not use the flow's host until it has called wait.
 func (d *driver) probeNextInBackground(current *item, ahead program.Lookahead) (wait func()) {
 	h := d.host

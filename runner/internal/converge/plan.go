@@ -43,7 +43,7 @@ func (it *item) plan() plan {
 	return lists.waitForNewLists(p.predict())
 }
 
-// planTask plans a local task, whatever its condition and the forecast.
+// planTask plans a task that is not delegated, whatever its condition and the forecast.
 func (it *item) planTask() plan {
 	if output := it.host.markers.output(it); output != it.seen.Stdout && !it.seen.TimedOut() {
 		return it.planFrom(output)
@@ -68,8 +68,8 @@ func (it *item) planFrom(output string) (p plan) {
 	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
-	if p.change.Tentative == "" && it.changing != "" {
-		p.change.Tentative = "it was built from the output of " + it.changing
+	if p.change.Tentative == "" && it.changingSource != "" {
+		p.change.Tentative = "it was built from the output of " + it.changingSource
 	}
 	return p
 }

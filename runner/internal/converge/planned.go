@@ -27,7 +27,7 @@ func (p plan) notifyPlanned(ctx context.Context, result report.Result) {
 		planned.Provisional = p.contingent || p.uncertainty() != ""
 	} else if it.exact && it.delegation == nil {
 		// The check goes on after an error, which the next task meets again.
-		planned.Exact = it.online(ctx, func() {
+		planned.Exact = it.withHostReads(ctx, func() {
 			view := it.view()
 			planned.Files = nil
 			for _, f := range view.Changed() {

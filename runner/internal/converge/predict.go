@@ -26,22 +26,23 @@ import (
 
 // waitError is why check mode cannot tell what a step will do.
 type waitError struct {
-	why, step string
-	now       error // what the step fails with at present; may be nil
+	why, step string // the message is why, followed by the title of the step that is waited for
+	current   error  // what the step fails with at present; may be nil
 }
 
 func (e waitError) Error() string { return e.why + " " + e.step }
-func (e waitError) Unwrap() error { return e.now }
+func (e waitError) Unwrap() error { return e.current }
 
 func dependsOn(title string) error { return waitError{why: "it depends on the result of", step: title} }
 
+// The usual values of waitError.why.
 const (
-	overlaps   = "it depends on the earlier change of"
-	mayOverlap = "it may depend on the earlier change of"
+	dependsOnChange   = "it depends on the earlier change of"
+	mayDependOnChange = "it may depend on the earlier change of"
 )
 
-// planOnline returns the item's plan in check mode, and reads what the forecast needs for that.
-func (it *item) planOnline(ctx context.Context) (p plan, err error) {
+// planWithHostReads returns the item's plan in check mode, and reads what the forecast needs for that.
+func (it *item) planWithHostReads(ctx context.Context) (p plan, err error) {
 	lists := &it.host.forecasts.lists
 	p, err = it.planWithForecast(ctx)
 	if err != nil || !lists.mayHideUpgrades(p) {
@@ -54,21 +55,21 @@ func (it *item) planOnline(ctx context.Context) (p plan, err error) {
 }
 
 func (it *item) planWithForecast(ctx context.Context) (p plan, err error) {
-	if !it.local() || it.forecast().Empty() {
+	if !it.probesHere() || it.forecast().Empty() {
 		return it.plan(), nil
 	}
-	err = it.online(ctx, func() { p = it.plan() })
+	err = it.withHostReads(ctx, func() { p = it.plan() })
 	return p, err
 }
 
-// readForPlans prepares for [item.plan], which reads nothing.
+// readForPlans reads from the host what the forecast needs to plan the items, since [item.plan] cannot.
 func (h *Host) readForPlans(ctx context.Context, items []*item) error {
 	if !h.fleet.cfg.Check {
 		return nil
 	}
 	for _, it := range items {
-		if it.local() && it.seen != nil {
-			if _, err := it.planOnline(ctx); err != nil {
+		if it.probesHere() && it.seen != nil {
+			if _, err := it.planWithHostReads(ctx); err != nil {
 				return err
 			}
 		}
@@ -82,7 +83,7 @@ func (p plan) predict() plan {
 	h := p.item.host
 	switch {
 	case !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending:
-		p.predicted = true
+		p.predicted = true // no planned change stands between the probe and the task
 		return p
 	case it.marker() != nil: // see [markerForecast]
 		return p.waitIfFixable()
@@ -90,17 +91,20 @@ func (p plan) predict() plan {
 	p, e, cause := p.revised()
 	model, _ := effect.ModelOf(e)
 	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded
-	mayBeSpared := cause != "" && model != nil && fault.Is[*tasks.FinalError](p.err)
+	// Even a final error may go away if it is about a state that a planned change replaces.
+	errorMayGoAway := cause != "" && model != nil && fault.Is[*tasks.FinalError](p.err)
+	failsAnyway := p.err != nil && !p.fixable() && !errorMayGoAway
 	switch {
-	case runsAnyway || p.err != nil && !p.fixable() && !mayBeSpared:
+	case runsAnyway || failsAnyway:
 		return p
 	case cause != "":
-		return plan{item: it, from: p.from, err: waitError{overlaps, cause, p.err}}
+		return plan{item: it, from: p.from, err: waitError{dependsOnChange, cause, p.err}}
 	case p.err != nil:
 		return p.waitIfFixable()
 	}
-	if cause := it.likelyCause(e); cause != "" { // its result is the same, whichever of the two comes first
-		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
+	if cause := it.likelyCause(e); cause != "" {
+		// The task waits, but stays predicted: it leaves the same state, whatever that change creates first.
+		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayDependOnChange, step: cause}}
 	}
 	if why := p.whyTentative(e); why != nil {
 		p.err = why
@@ -109,8 +113,8 @@ func (p plan) predict() plan {
 	return p
 }
 
-// revised returns the plan as far as its model can predict it, its effects, and the title of a change
-// that leaves one of its reads unknown.
+// revised returns the plan as far as its model can predict it, and its effects. Cause is the title of a
+// planned change that leaves something unknown that the task reads, or "".
 func (p plan) revised() (_ plan, e effect.Effects, cause string) {
 	it := p.item
 	view := p.item.view()
@@ -118,12 +122,12 @@ func (p plan) revised() (_ plan, e effect.Effects, cause string) {
 	if model, _ := effect.ModelOf(e); model != nil && it.seen.Err == nil {
 		p, cause = p.predictByModel(model, view)
 	}
-	rest := e
+	unmodeled := e
 	if p.predicted {
 		e = it.effects(p.from)
-		_, rest = effect.ModelOf(e)
+		_, unmodeled = effect.ModelOf(e)
 	}
-	return p, e, cmp.Or(cause, view.Awaited(rest), view.Packager(e))
+	return p, e, cmp.Or(cause, view.Awaited(unmodeled), view.Packager(e))
 }
 
 // likelyCause returns the title of a change that does not name what the task reads, but is too likely
@@ -175,12 +179,12 @@ func (p plan) whyTentative(e effect.Effects) error {
 		return nil
 	}
 	switch cause := it.view().MayCreate(e.Reads); {
-	case it.changing != "" && h.pending:
-		return waitError{why: "it depends on output from", step: it.changing + ", which has pending changes"}
+	case it.changingSource != "" && h.pending:
+		return waitError{why: "it depends on output from", step: it.changingSource + ", which has pending changes"}
 	case cause != "":
-		return waitError{why: mayOverlap, step: cause}
+		return waitError{why: mayDependOnChange, step: cause}
 	case h.pending && has(e.Reads, effect.Undeclared):
-		return waitError{why: mayOverlap, step: it.owner.forecasts.lastChange()}
+		return waitError{why: mayDependOnChange, step: it.owner.forecasts.lastChange()}
 	}
 	return nil
 }
@@ -198,19 +202,20 @@ func (p plan) waitIfFixable() plan {
 		return p
 	}
 	var cause string
-	if !p.predicted && it.local() {
+	if !p.predicted && it.probesHere() {
 		cause = it.view().CauseOnTheWay(it.effects(p.from).Reads)
 	}
 	if cause != "" {
-		p.err = waitError{overlaps, cause, p.err}
+		p.err = waitError{dependsOnChange, cause, p.err}
 		return p
 	}
-	if !p.predicted && (h.pending || !it.forecast().Empty()) { // a model's task fails only over what it reads
+	// A predicted plan already accounts for the planned changes. For another, any of them may be the fix.
+	if !p.predicted && (h.pending || !it.forecast().Empty()) {
 		cause = it.owner.forecasts.lastChange()
 	}
 	cause = cmp.Or(cause, it.uncertainty(p.from))
 	if cause != "" {
-		p.err = waitError{mayOverlap, cmp.Or(it.forecast().LikelyFix(), cause), p.err}
+		p.err = waitError{mayDependOnChange, cmp.Or(it.forecast().LikelyFix(), cause), p.err}
 	}
 	return p
 }
@@ -233,17 +238,18 @@ func (p plan) opaque() bool {
 	return !p.harmless() && has(p.item.effects(p.from).Alters, effect.Anything)
 }
 
-// record adds the change of a task that is planned, or else waiting, to the forecast.
-func (p plan) record(ctx context.Context, planned bool) error {
+// addChangeToForecast adds the change of a task that is planned, or else waiting.
+func (p plan) addChangeToForecast(ctx context.Context, planned bool) error {
 	it := p.item
 	if it.step.DryRun {
 		return nil
 	}
 	failsNow := !planned && errors.Unwrap(p.err) != nil
+	modelGivesResult := p.predicted && it.changingSource == "" && !p.hidesContent() && !failsNow
 	c := forecast.Change{
 		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
-		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && !failsNow,
-		Certain:   planned && !(it.step.Undecided && p.opaque()),
+		Predicted: modelGivesResult,
+		Certain:   planned && !(it.step.Undecided && p.opaque()), // such a script may turn out to change nothing
 	}
 	if p.change.Waits || it.housekeeping() {
 		c.Effects = effect.With(c.Effects, effect.Confined)
@@ -251,7 +257,7 @@ func (p plan) record(ctx context.Context, planned bool) error {
 	if !planned && !c.InSync && it.seen != nil {
 		c.InSync = it.planTask().inSync()
 	}
-	return it.online(ctx, func() {
+	return it.withHostReads(ctx, func() {
 		it.addToForecast(it.view(), it.host.machine(), c)
 		if path, _ := p.path(); path != "" && p.writesContent() { // the forecast has just read its directory
 			it.inPrivateDirectory = it.view().InPrivateDirectory(path)

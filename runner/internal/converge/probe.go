@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// observe makes sure that the local items have valid observations.
+// observe makes sure that the items which are probed on this host have valid observations.
 func (h *Host) observe(ctx context.Context, wanted []*item) error {
 	if _, err := h.observeAhead(ctx, wanted, nil); err != nil {
 		return err
@@ -83,7 +83,7 @@ func (h *Host) unobserved(wanted, later []*item, all bool) (due []*item) {
 	for _, it := range h.items {
 		h.seen.settleTimeout(it, isWanted[it.id])
 		switch {
-		case !it.local() && it.shortcut() == nil:
+		case !it.probesHere() && it.shortcut() == nil:
 		case !isWanted[it.id]:
 			if all && !it.lazy && !it.reported {
 				due = append(due, it)

@@ -2,6 +2,12 @@ package converge
 
 import "github.com/hrun-dev/hrun/internal/program"
 
+// A record is the marker of a playbook's handler; see [program.Record]. The script of a change writes it in
+// the account that makes the change. The driver adds a copy in the account that the flow started in, where
+// the next run will look (markerstore.go), and lets the flow take over, write and remove records itself.
+//
+// Invariant: a check writes and removes none.
+
 // Claim implements [program.Driver].
 func (d *driver) Claim(_ string, belongs func(program.Record) bool) []program.Record {
 	return d.host.handlers.claimAll(belongs)
@@ -21,7 +27,7 @@ func (d *driver) Mark(pending bool, records ...program.Record) error {
 	})
 }
 
-// beforeChange is called before a plan is applied, which records its handlers in the current account.
+// beforeChange records the handlers of a plan in the start account, before the plan is applied.
 func (d *driver) beforeChange(p plan) error {
 	if d.Check() || !p.changes() {
 		return nil
@@ -29,8 +35,8 @@ func (d *driver) beforeChange(p plan) error {
 	return d.store.recordInStartAccount(p.item.notify)
 }
 
-// afterChain records the handlers of the steps that have followed a change in its chain. Only now is it
-// known which of them have run.
+// afterChain does the same for the later steps of a chain, and for a delegated step. Only now is it
+// known which of them have changed anything.
 func (d *driver) afterChain(items []*item) {
 	for _, it := range items {
 		if it.reported && it.result.Changed && !d.Check() {

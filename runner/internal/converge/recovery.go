@@ -25,7 +25,7 @@ import (
 //	step 3                     not started
 //
 // Invariant: a command that may have run is never repeated, unless it is a handler, only reads, or has a
-// guard that asks for it. The host fails instead; see [plan.inDoubt].
+// creates or removes that asks for it. The host fails instead; see [plan.inDoubt].
 
 // recovered reports whether an earlier worker has done work on the host.
 func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil }
@@ -240,7 +240,7 @@ func restoreForecast(ctx context.Context, items []*item) {
 	h := items[0].host
 	reached := !h.Failed() && h.Outcome.absent == nil && h.conn.connect(ctx, redials) == nil
 	for _, it := range items {
-		if !reached || !it.local() || it.marker() != nil {
+		if !reached || !it.probesHere() || it.marker() != nil {
 			it.declareEffects(it.result.Changed)
 			continue
 		}

@@ -47,7 +47,7 @@ func (w *remainingWork) list(items []*item) (failed []*item) {
 			}
 		case it.step.Kind == program.After:
 			failed = w.branch(it)
-		case it.local():
+		case it.probesHere():
 			w.add(it)
 		default:
 			w.stopAt(items[i:])

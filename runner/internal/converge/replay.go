@@ -141,11 +141,11 @@ func (it *item) predictAgain(ctx context.Context, was program.Outcome) {
 	}
 	record := func() error {
 		if !was.Exact {
-			return it.online(ctx, func() { it.declareEffects(was.Planned) })
+			return it.withHostReads(ctx, func() { it.declareEffects(was.Planned) })
 		}
 		p := it.planFrom(was.Before)
 		p.predicted = true
-		return p.record(ctx, true)
+		return p.addChangeToForecast(ctx, true)
 	}
 	h := it.host
 	err := h.inAccountOf(it.step, func(bool) error { return h.conn.retry(ctx, record) })

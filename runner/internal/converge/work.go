@@ -89,7 +89,7 @@ func (h *Host) advance(ctx context.Context, w *remainingWork, all []*item) error
 	case program.Barrier:
 		return h.member.waitAtBarrier(it, all)
 	}
-	if it.local() {
+	if it.probesHere() {
 		if probed, err := h.observeAhead(ctx, w.chain, w.beyond); err != nil || probed && w.open != nil {
 			return err // what was found may change what remains
 		}
