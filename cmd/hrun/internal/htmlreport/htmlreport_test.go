@@ -91,3 +91,28 @@ func TestHugeRun(t *testing.T) {
 		t.Errorf("the page has %d bytes, or lacks a failed host or the count of the others", len(page))
 	}
 }
+
+func TestSkippedTasksComeLast(t *testing.T) {
+	started := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	r := record.NewRecorder(started, nil, record.Policy{})
+	r.Report(report.Event{Kind: report.Skip, Time: started, Host: "web", Task: "for another system", Result: report.Skipped})
+	r.Report(report.Event{Kind: report.Task, Time: started, Host: "web", Task: "configure", Result: report.Changed})
+	r.Report(report.Event{Kind: report.Warning, Time: started, Warning: "the certificate expires in 9 days"})
+	r.End(started.Add(time.Minute), record.Ending{})
+	run, err := record.Assemble(record.Head{Started: started}, r.Take())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	if err := Write(&b, run); err != nil {
+		t.Fatal(err)
+	}
+	rest := b.String()
+	for _, heading := range []string{"Warnings", "Changes", "Timeline of tasks", "Skipped"} {
+		_, after, found := strings.Cut(rest, "<h2>"+heading+"</h2>")
+		if !found {
+			t.Fatalf("the section %s is missing or too early", heading)
+		}
+		rest = after
+	}
+}

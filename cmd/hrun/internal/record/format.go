@@ -71,6 +71,7 @@ type event struct {
 	Bridged     bool          `json:"bridged,omitempty"`
 	Opaque      bool          `json:"opaque,omitempty"`
 	Provisional bool          `json:"provisional,omitempty"`
+	UsesResults bool          `json:"uses_results,omitempty"`
 	Ran         bool          `json:"ran,omitempty"`
 	Unchecked   bool          `json:"unchecked,omitempty"`
 	Harmless    bool          `json:"harmless,omitempty"`
@@ -205,7 +206,7 @@ func store(e Entry) event {
 		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked, Harmless: e.Harmless,
-		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML, Accepted: e.Accepted,
+		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML, Accepted: e.Accepted, UsesResults: e.UsesResults,
 	}
 	if c := e.Condition; c != nil {
 		s.Condition = &condition{Keyword: c.Keyword, Text: c.Text}
@@ -229,7 +230,7 @@ func (s event) load() Entry {
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
 		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked, Harmless: s.Harmless,
-		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML, Accepted: s.Accepted,
+		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML, Accepted: s.Accepted, UsesResults: s.UsesResults,
 	}}
 	if c := s.Condition; c != nil {
 		e.Condition = &report.Condition{Keyword: c.Keyword, Text: c.Text}
