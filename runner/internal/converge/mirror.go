@@ -256,7 +256,7 @@ func (r *Results[T]) Of(h *Host) T {
 	return decoded.Value
 }
 
-// forward has the worker of the inquiry's host run its scripts.
+// forward has the query's scripts run by the worker of its host.
 func (q *hostQuery) forward(ctx context.Context, src *Host) error {
 	p := src.fleet.peers
 	question := journal.Question{Queue: src.mirror.queue, Host: q.host, Redials: q.redials}
