@@ -13,11 +13,12 @@ import (
 // A chain tests the login again only after an edit of a path that it depends on, under any name.
 func TestEditFollowsAnIndirectChangeOfTheLogin(t *testing.T) {
 	for name, c := range map[string]struct{ profile, task string }{
-		"target of a link": {"[ ! -f ~/link ] || . ~/link", "copy: {content: umask 077, dest: '{{ dir }}/real/target'}"},
-		"new directory":    {"[ ! -d ~/new ] || umask 077", "file: {path: '{{ dir }}/new', state: directory}"},
-		"new parent":       {"[ ! -d ~/new ] || umask 077", "file: {path: '{{ dir }}/new/a/b', state: directory}"},
-		"parent of a file": {"[ ! -d ~/new ] || umask 077", "lineinfile: {path: '{{ dir }}/new/f', line: x, create: true}"},
-		"removal":          {"[ -f ~/real/other ] || umask 077", "file: {path: '{{ dir }}/real', state: absent}"},
+		"target of a link":  {"[ ! -f ~/link ] || . ~/link", "copy: {content: umask 077, dest: '{{ dir }}/real/target'}"},
+		"early in a series": {"[ ! -f ~/link ] || . ~/link", "copy: {content: umask 077, dest: '{{ dir }}/real/target'}" + put("real/next")},
+		"new directory":     {"[ ! -d ~/new ] || umask 077", "file: {path: '{{ dir }}/new', state: directory}"},
+		"new parent":        {"[ ! -d ~/new ] || umask 077", "file: {path: '{{ dir }}/new/a/b', state: directory}"},
+		"parent of a file":  {"[ ! -d ~/new ] || umask 077", "lineinfile: {path: '{{ dir }}/new/f', line: x, create: true}"},
+		"removal":           {"[ -f ~/real/other ] || umask 077", "file: {path: '{{ dir }}/real', state: absent}"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newSeriesLab(t, "a")

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"errors"
+	"path"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -100,11 +101,16 @@ func (c *chain) fresh(i int) string {
 	}
 	last := c.links[i-1]
 	wasTested := i == 1 || last.Fresh
-	if !wasTested || last.Always || !confined(last.Edit) {
+	mayEndSeries := i > 1 && writeOneDirectory(c.links[i-2], last) // a series has no test between its files
+	if !wasTested || mayEndSeries || last.Always || !confined(last.Edit) {
 		return "_fresh"
 	}
 	c.define(concerning)
 	return "{ ! _concerns " + sh.Quote(last.Edit.Path) + " || _fresh; }"
+}
+
+func writeOneDirectory(a, b Link) bool {
+	return a.Write != nil && b.Write != nil && path.Dir(a.Write.Path) == path.Dir(b.Write.Path)
 }
 
 // confined reports whether an edit, which may be nil, only leaves a regular file or a new directory,
