@@ -60,12 +60,14 @@ done; [ -n "$hrun_written" ]`)
 	} else {
 		optional = `[ -n "${hrun_stateless-}" ] || `
 		define, before = define+recorded, each(noteNew+"! hrun_recorded || continue\n  hrun_synced=\n  ", untimed)
-		after = each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  ", untimed) // a run that the change has started may remove it
 		var files sh.Script
 		for _, name := range names {
 			files += ` "$hrun_state"/owed/` + sh.Script(name)
 		}
 		sync = sh.Group(`[ "${hrun_synced-}" = ` + sh.Word(string(list)) + ` ] || ` + stage.Sync + files + ` "$hrun_state"/owed`)
+		// A run that the change has started may remove a record.
+		restore := each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  hrun_synced=\n  ", untimed)
+		after = sh.Lines("hrun_synced="+sh.Word(string(list)), restore, sync)
 	}
 	record := sh.Lines(`{ [ -d "$hrun_state"/owed ] || mkdir -p "$hrun_state"/owed; }`, before, sync)
 	return sh.Lines(

@@ -46,3 +46,14 @@ func TestARecordOutlastsAChangeThatRemovesIt(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 }
+
+// Later changes of the same shell rely on that; see [program.NoteSynced].
+func TestARecordThatAChangeHasRemovedIsSyncedAgain(t *testing.T) {
+	const start = "hrun_state=$ROOT; sync() { echo synced; }\n"
+	h := taskstest.NewHost(t, "dash", nil)
+	m := program.Record{Name: "reload"}.Marker()
+	r := h.Run(start + program.MarkPending([]program.Marker{m}, m.Remove()+" >/dev/null && echo changed", "false"))
+	if !strings.HasSuffix(r.Stdout, "changed\nsynced\n") {
+		t.Errorf("got %+v", r)
+	}
+}
