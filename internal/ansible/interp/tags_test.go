@@ -85,6 +85,26 @@ func TestTaskWithATemplatedTagIsListedAndItsValueIsNotSplit(t *testing.T) {
 	}
 }
 
+func TestTextIsSplitIntoTagsBetweenItsTemplates(t *testing.T) {
+	const play = `- hosts: a1
+  gather_facts: false
+  vars: {tier: web}
+  tasks:
+  - {name: mixed, debug: , tags: "{{ tier }}, deploy"}
+  - {name: filter, debug: , tags: "{{ missing | default('web', true) }}"}
+`
+	for _, c := range []struct{ only, skip, want string }{
+		{only: "deploy", want: "mixed"},
+		{only: "web", want: "mixed filter"},
+		{skip: "deploy", want: "filter"},
+	} {
+		_, ran := listAndRun(t, files{"site.yml": play}, strings.Fields(c.only), strings.Fields(c.skip))
+		if want := strings.Fields(c.want); !slices.Equal(ran, want) {
+			t.Errorf("--tags %q --skip-tags %q: ran %q, want %q", c.only, c.skip, ran, want)
+		}
+	}
+}
+
 // taggedProject writes a random project without conditions.
 type taggedProject struct {
 	*rand.Rand

@@ -34,9 +34,16 @@ func TagNames(tags []value.Node, evaluate func(template *value.Node) []string) (
 	return names, known
 }
 
+// hasCommasBetweenTemplates reports whether a text has commas, and none of them is inside a template.
+func hasCommasBetweenTemplates(text string) bool {
+	isCut := func(part string) bool { return strings.Count(part, "{{") != strings.Count(part, "}}") }
+	parts := strings.Split(text, ",")
+	return len(parts) > 1 && !strings.Contains(text, "{%") && !slices.ContainsFunc(parts, isCut)
+}
+
 // tags flattens lists, and splits a single text at its commas.
 func (ld *load) tags(n value.Node) (tags []value.Node) {
-	if isText(n) && !n.IsTemplate() {
+	if isText(n) && (!n.IsTemplate() || hasCommasBetweenTemplates(n.Text)) {
 		for tag := range strings.SplitSeq(n.Text, ",") {
 			tags = append(tags, value.Node{Place: n.Place, Kind: n.Kind, Text: strings.TrimSpace(tag)})
 		}
