@@ -46,10 +46,16 @@ func Evidence(f report.Failure, verbose bool) []Field {
 		all.add("values", false, values(c)...)
 	}
 	if q := f.Quote; q != nil {
+		if q.Source != "" && fileOf(q.Source) != fileOf(f.Source) { // such as a template, or a file that the task includes
+			all.add("at", false, Line(Source(q.Source)))
+		}
 		all.add("line", true, Line(q.Text))
 	}
 	return all
 }
+
+// fileOf returns the file of FILE:LINE, as it is shown.
+func fileOf(source string) string { return strings.TrimRight(Source(source), "0123456789") }
 
 // WhySkipped returns the reason of a [report.Skip] event, and the values behind it.
 func WhySkipped(e report.Event) (reason string, details []string) {

@@ -12,7 +12,10 @@ type Host interface {
 
 // Accepted reports whether there are hosts, and all of them accept a warning.
 func Accepted[H Host](name Name, hosts ...H) bool {
-	return len(hosts) > 0 && !slices.ContainsFunc(hosts, func(h H) bool { return !slices.Contains(acceptedBy(h), string(name)) })
+	covers := func(accepted string) bool {
+		return Name(accepted) == name || name == OtherSystem && Name(accepted) == PlaybookCheck // it was a part of that
+	}
+	return len(hosts) > 0 && !slices.ContainsFunc(hosts, func(h H) bool { return !slices.ContainsFunc(acceptedBy(h), covers) })
 }
 
 // acceptedBy reads a list or a comma-separated string, which the inventory has validated.

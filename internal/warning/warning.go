@@ -24,6 +24,7 @@ const (
 	AnsibleVersion       Name = "ansible-version"
 	BastionKey           Name = "bastion-key"
 	BeyondPlan           Name = "beyond-plan"
+	BrokenInclude        Name = "broken-include"
 	CAExpiry             Name = "ca-expiry"
 	ClusterOverride      Name = "cluster-override"
 	CorosyncChange       Name = "corosync-change"
@@ -55,6 +56,7 @@ const (
 	NoCrashTest          Name = "no-crash-test"
 	NoMatch              Name = "no-match"
 	NoStandby            Name = "no-standby"
+	OtherSystem          Name = "other-system"
 	OutsideLimit         Name = "outside-limit"
 	PackageLists         Name = "package-lists"
 	PackagesInstalling   Name = "packages-installing"
@@ -90,11 +92,11 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
+		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
-		NoMatch, NoStandby, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VaryingTask, WorkerLost,

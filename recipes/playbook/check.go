@@ -89,9 +89,9 @@ func (f *preflight) faults(p *recipes.Play, startAt string) error {
 		Local: func(tree *project.Play) bool {
 			return slices.ContainsFunc(f.hosts[tree], func(h inventory.Host) bool { return h.Connection.Kind == inventory.Local })
 		},
-	}.Check(f.plays))
+	}.Check(f.plays), build.SyntaxCheck)
 	for _, doubt := range doubts {
-		p.Warn("%s", warning.PlaybookCheck.Label(doubt))
+		p.Warn("%s", doubt)
 	}
 	return err
 }

@@ -3,6 +3,7 @@
 package lint
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,12 +11,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/quote/mark"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Finding is something that fails when it is reached.
@@ -26,6 +29,9 @@ type Finding struct {
 	// Certain is set if the run selects it by its tags, and no condition, loop, rescue or
 	// handler surrounds it. Working roles name other systems' modules in tasks that they skip.
 	Certain bool
+
+	Kind   warning.Name // of its warning
+	module string       // that is missing, for [warning.OtherSystem]
 }
 
 func (f Finding) Error() string { return f.Place.Errorf("%s", f.Problem).Error() }
@@ -76,42 +82,14 @@ func (c Checker) Check(plays []*project.Play) []Finding {
 	return k.findings
 }
 
-// Report returns the certain findings as an error, and a warning for each problem among the others.
-func Report(findings []Finding) (warnings []string, err error) {
-	var errs []error
-	var problems []string
-	places := map[string][]value.Place{}
-	for _, f := range findings {
-		if f.Certain {
-			errs = append(errs, f)
-			continue
-		}
-		if places[f.Problem] == nil {
-			problems = append(problems, f.Problem)
-		}
-		places[f.Problem] = append(places[f.Problem], f.Place)
-	}
-	advice, advised := ansiblecore.ErrMissing.Error(), false
-	for _, problem := range problems {
-		warning := fmt.Sprintf("the run fails if it reaches one of these: %s: %s", places[problem][0], problem)
-		if advised {
-			warning = strings.Replace(warning, advice, "needs ansible-core", 1)
-		}
-		advised = advised || strings.Contains(problem, advice)
-		if more := len(places[problem]) - 1; more > 0 {
-			warning += fmt.Sprintf(" (and %d more)", more)
-		}
-		warnings = append(warnings, warning)
-	}
-	return warnings, errors.Join(errs...)
-}
-
 type check struct {
 	Checker
 	modules map[string]module.Module
 	names   []string // of the modules
 
 	written bool // an earlier task may have written files on the control node
+
+	systemIncludes []value.Place // the includes that only some systems reach
 
 	findings []Finding
 	index    map[Finding]int // of the findings, without Certain
@@ -124,6 +102,7 @@ func (k *check) add(at value.Place, certain bool, format string, args ...any) {
 }
 
 func (k *check) record(f Finding, certain bool) {
+	f.Kind = cmp.Or(f.Kind, warning.PlaybookCheck)
 	i, known := k.index[f]
 	if !known {
 		i, k.index[f], k.findings = len(k.findings), len(k.findings), append(k.findings, f)
@@ -140,7 +119,11 @@ func (k *check) play(p *project.Play) {
 	k.Walk(p, func(v walk.Visit) {
 		v.Reached = v.Reached && runs
 		if v.Err != nil {
-			k.add(v.Place, v.Certain() && !k.written, "%s", strings.ReplaceAll(v.Err.Error(), "\n", "; "))
+			broken := Finding{Place: v.Place, Problem: strings.ReplaceAll(v.Err.Error(), "\n", "; "), Kind: warning.BrokenInclude}
+			k.record(broken, v.Certain() && !k.written && !k.Listing)
+		}
+		if v.Block == nil && strings.HasPrefix(v.Module, "include_") && k.isForSomeSystems(v) {
+			k.systemIncludes = append(k.systemIncludes, v.Place)
 		}
 		if r := v.Role; r != nil {
 			k.values(false, r.Params)
@@ -214,10 +197,28 @@ func (k *check) module(v walk.Visit, certain bool) {
 	m, ok := k.modules[t.Module]
 	if !ok || k.Bridge != nil && k.Bridge.Replaces(t.Action, t.Collections) {
 		if problem := k.moduleProblem(t, certain); problem != "" {
-			k.record(Finding{Place: t.Place, Problem: problem}, certain)
+			f := Finding{Place: t.Place, Problem: problem}
+			if !certain && k.isForSomeSystems(v) && k.isNotInstalled(t) {
+				f.Kind = warning.OtherSystem
+				f.module = t.Action[strings.LastIndexByte(t.Action, '.')+1:]
+			}
+			k.record(f, certain)
 		}
 		return
 	}
 	k.arguments(v, m, certain)
 	k.background(v, m, certain)
+}
+
+var systemFact = lazyregexp.New(`(\b|_)(os_family|distribution|system|pkg_mgr|service_mgr)\b`)
+
+// isForSomeSystems reports whether the operating system decides if a task runs.
+func (k *check) isForSomeSystems(v walk.Visit) bool {
+	return slices.ContainsFunc(v.Inherited.When, func(n value.Node) bool { return systemFact().MatchString(n.Text) }) ||
+		slices.ContainsFunc(v.Includes, func(at value.Place) bool { return slices.Contains(k.systemIncludes, at) })
+}
+
+// isNotInstalled reports whether a task's module needs ansible-core or a collection, as opposed to being unknown.
+func (k *check) isNotInstalled(t *project.Task) bool {
+	return k.Bridge != nil && !errors.Is(k.Bridge.Available(t.Action, t.Collections), plugins.ErrUnknown)
 }

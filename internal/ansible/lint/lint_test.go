@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
@@ -131,12 +132,25 @@ func TestCheck(t *testing.T) {
 
 func TestReport(t *testing.T) {
 	at := func(line int) value.Place { return value.Place{File: "a.yml", Line: line} }
-	warnings, err := Report([]Finding{{at(1), "x", false}, {at(2), "y", true}, {at(3), "x", false}, {at(4), "z", false}})
-	const lead = "the run fails if it reaches one of these: "
-	if want := []string{lead + "a.yml:1: x (and 1 more)", lead + "a.yml:4: z"}; !slices.Equal(warnings, want) || fmt.Sprint(err) != "a.yml:2: y" {
-		t.Errorf("got %q and %v", warnings, err)
+	findings := []Finding{
+		{Place: at(1), Problem: "x", Kind: warning.PlaybookCheck},
+		{Place: at(2), Problem: "y", Certain: true},
+		{Place: at(3), Problem: "x", Kind: warning.PlaybookCheck},
+		{Place: at(4), Problem: "z", Kind: warning.BrokenInclude},
+		{Place: at(5), Problem: "no pkgng", Kind: warning.OtherSystem, module: "pkgng"},
+		{Place: at(6), Problem: "no zypper", Kind: warning.OtherSystem, module: "zypper"},
 	}
-	if warnings, err := Report(nil); warnings != nil || err != nil {
+	const lead = "the run fails if it reaches one of these: "
+	for detailed, rest := range map[bool][]string{
+		false: {"tasks for some systems need modules that are not installed: pkgng, zypper; see --syntax-check [other-system]"},
+		true:  {lead + "a.yml:5: no pkgng [other-system]", lead + "a.yml:6: no zypper [other-system]"},
+	} {
+		want := append([]string{lead + "a.yml:1: x (and 1 more) [playbook-check]", lead + "a.yml:4: z [broken-include]"}, rest...)
+		if warnings, err := Report(findings, detailed); !slices.Equal(warnings, want) || fmt.Sprint(err) != "a.yml:2: y" {
+			t.Errorf("got %q and %v", warnings, err)
+		}
+	}
+	if warnings, err := Report(nil, false); warnings != nil || err != nil {
 		t.Errorf("without findings, got %q and %v", warnings, err)
 	}
 }
