@@ -25,6 +25,8 @@ type evaluation struct {
 	first [4]any // spares short templates an allocation
 	muted bool   // after extends
 
+	origins map[int]Origin // by the index in out; nil unless they are asked for
+
 	printed map[any]bool // the values of macros and blocks that older releases would have reread
 
 	mutable bool           // lists and mappings are in boxes
@@ -58,10 +60,12 @@ func (e *evaluation) execute(statement syntax.Statement, s *scope) *syntax.Jump 
 		if !e.muted {
 			e.env.Budget.output(len(n.Text.(string)))
 			e.out = append(e.out, n.Text)
+			e.noteOrigin(n)
 		}
 	case *syntax.Output:
 		if !e.muted {
 			e.emit(e.eval(n.Value, s))
+			e.noteOrigin(n)
 		}
 	case *syntax.If:
 		if truth(e.eval(n.Condition, s)) {

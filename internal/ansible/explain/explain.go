@@ -14,7 +14,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/ansible/lint"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -27,7 +29,7 @@ type Question struct {
 	Inventory *inventory.Inventory
 	Playbook  string
 	Host      string
-	Subject   string // a variable, an expression or a template file
+	Subject   string // a variable, an expression, a template file, or PATH or PATH:LINE on the host
 	Task      string // a name, a pattern for one, or FILE:LINE; empty means all
 
 	Tags, SkipTags []string
@@ -35,6 +37,10 @@ type Question struct {
 
 	Conceal func(secret string) // gets what must be masked in the answer
 	Infer   func(line string)   // the same for what a run only takes for a secret
+
+	// Gather runs a play that only gathers the host's facts, and returns them as a JSON object. It is
+	// called at most once. If it is nil, no host is contacted.
+	Gather func(play value.Node) ([]byte, error)
 }
 
 // Answer has a result for each way in which the subject gets a value, in the order of the run.
@@ -42,10 +48,12 @@ type Answer struct {
 	Host    string
 	Results []*Result
 
-	// Gaps has the tasks that could not be followed. Each may define any variable.
-	Gaps []string
+	// Warnings names the tasks that could not be followed, and the files that would have mattered
+	// if a run read them.
+	Warnings []string
 
-	names []string // of all variables, for suggestions
+	names      []string // of all variables, for suggestions
+	namesTasks bool     // finding them is part of the answer
 }
 
 // Result is the subject as some tasks see it.
@@ -70,15 +78,20 @@ func questionErrorf(format string, args ...any) error {
 }
 
 // Ask answers a question. For an unknown host, the error is an [*inventory.NoMatchError]. The
-// answer has at least its Gaps if the error is a [*QuestionError].
+// answer has at least its Warnings if the error is a [*QuestionError].
 func Ask(ctx context.Context, q Question) (*Answer, error) {
 	s, err := parseSubject(q.Subject)
 	if err != nil {
 		return &Answer{}, err
 	}
-	in, err := inquire(ctx, q, s, s.file != "")
-	if err == nil && s.file != "" && len(in.answer.Results) == 0 && isFile(s.file) { // another template may include it
-		in, err = inquire(ctx, q, s, false)
+	gather := gatherOnce(q.Gather)
+	in, err := inquire(ctx, q, s, s.file != "", gather)
+	if err == nil && len(in.answer.Results)+len(in.skipped) == 0 && s.mayBeTemplate(q.Playbook) { // another template may include it
+		var included *inquiry
+		included, err = inquire(ctx, q, s, false, gather)
+		if err == nil && len(included.answer.Results) > 0 {
+			in = included
+		}
 	}
 	if err != nil {
 		return &Answer{}, err
@@ -86,11 +99,31 @@ func Ask(ctx context.Context, q Question) (*Answer, error) {
 	return in.answer, in.verdict()
 }
 
+// gatherOnce returns [interp.Analysis.Gather] for all walks of a question.
+func gatherOnce(gather func(value.Node) ([]byte, error)) func(value.Node) (*jinja.Dict, error) {
+	if gather == nil {
+		return nil
+	}
+	var facts *jinja.Dict
+	return func(play value.Node) (*jinja.Dict, error) {
+		if facts != nil {
+			return facts, nil
+		}
+		text, err := gather(play)
+		if err != nil {
+			return nil, err
+		}
+		parsed, err := jinja.FromJSON(string(text))
+		facts, _ = parsed.(*jinja.Dict)
+		return facts, err
+	}
+}
+
 // inquiry is one walk through the playbook.
 type inquiry struct {
 	Question
 	subject   subject
-	rendering bool // only the tasks that render the subject count
+	rendering bool // only the tasks that render or write the subject count
 
 	analysis *interp.Analysis
 	watch    *vars.Watch
@@ -101,9 +134,13 @@ type inquiry struct {
 	titles    []string // of all tasks of the host
 	templates []string // the names of those that they render
 	selected  int
+
+	destinations []string      // the paths that they write
+	skipped      []value.Place // the tasks that would write the subject, but do not run
+	undecided    []value.Place // those of which only a run knows what they render or write
 }
 
-func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inquiry, error) {
+func inquire(ctx context.Context, q Question, s subject, rendering bool, gather func(value.Node) (*jinja.Dict, error)) (*inquiry, error) {
 	local := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
 	_, config := roster.Unwrap(q.Inventory.Roster(local)).Config()
 	settings := config.Playbook
@@ -121,6 +158,7 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 		Question: q, subject: s, rendering: rendering, analysis: run.NewAnalysis(q.Host, filter),
 		known: map[string]*Variable{}, pool: newPool(), answer: &Answer{Host: q.Host},
 	}
+	in.analysis.Gather = gather
 	in.watch = in.analysis.Watch()
 	plays, err := run.Playbook(q.Playbook)
 	if err == nil {
@@ -132,7 +170,8 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	if err == nil && in.pool.budget.exceeded() {
 		err = errTooLarge
 	}
-	in.answer.Gaps, in.answer.names = in.analysis.Gaps, in.analysis.Names(q.Host)
+	in.answer.names = in.analysis.Names(q.Host)
+	in.answer.Warnings = slices.Concat(in.analysis.Gaps, in.strayNotes(lint.Strays(in.analysis.Roster(), plays), run.Loader))
 	return in, err
 }
 
@@ -143,45 +182,34 @@ func (in *inquiry) visit(stop interp.Stop) {
 	}
 	in.selected++
 	if in.rendering {
-		in.visitTemplate(stop)
+		in.visitWriter(stop)
 		return
 	}
-	if v := in.explain(stop); !v.usesAny(stop.LoopVars) || !in.eachItem(stop, in.explain) {
+	v := in.explain(stop)
+	if v == nil {
+		return
+	}
+	explain := func(item interp.Stop) []*Variable { return []*Variable{in.explain(item)} }
+	if !v.usesAny(stop.LoopVars) || !in.eachItem(stop, explain) {
 		in.add(stop, stop.Title, v)
 	}
 }
 
-func (in *inquiry) visitTemplate(stop interp.Stop) {
-	if !stop.Renders() {
-		return
-	}
-	in.eachItem(stop, func(item interp.Stop) (v *Variable) {
-		file, options := item.Template()
-		if file == "" {
-			return nil
-		}
-		in.templates = append(in.templates, filepath.Base(file))
-		if in.subject.isFile(file) {
-			in.watch.During(func() { v = newTracer(in.pool).file(item.View, in.subject.text, file, options) })
-		}
-		return v
-	})
-}
-
-// eachItem adds the results for the items of a task, and reports whether it has any. Explain may
-// return nil.
-func (in *inquiry) eachItem(stop interp.Stop, explain func(interp.Stop) *Variable) bool {
+// eachItem adds the results for the items of a task, and reports whether it has any.
+func (in *inquiry) eachItem(stop interp.Stop, explain func(interp.Stop) []*Variable) bool {
 	items := stop.Items()
-	var results []*Variable
+	var results [][]*Variable
 	for _, item := range items {
 		results = append(results, explain(item))
 	}
-	differ := slices.ContainsFunc(results, func(v *Variable) bool { return v != results[0] })
-	for i, v := range results {
-		if v != nil && differ {
-			in.add(stop, fmt.Sprintf("%s, item %d", stop.Title, i+1), v)
-		} else if v != nil {
-			in.add(stop, stop.Title, v)
+	differ := slices.ContainsFunc(results, func(all []*Variable) bool { return !slices.Equal(all, results[0]) })
+	for i, all := range results {
+		title := stop.Title
+		if differ {
+			title = fmt.Sprintf("%s, item %d", title, i+1)
+		}
+		for _, v := range all {
+			in.add(stop, title, v)
 		}
 	}
 	return len(items) > 0
@@ -227,10 +255,9 @@ func (in *inquiry) verdict() error {
 	case len(in.titles) == 0:
 		return questionErrorf("no play of %s runs on %s", in.Playbook, in.Host)
 	case in.selected == 0:
-		return questionErrorf("%s has no task %q%s", in.Host, in.Task, spelling.Suggestion(nearestTask(in.Task, in.titles)))
+		return questionErrorf("%s has no task %q%s%s", in.Host, in.Task, in.reservation(), spelling.Suggestion(nearestTask(in.Task, in.titles)))
 	case len(a.Results) == 0:
-		return questionErrorf("no task renders %s for %s, and there is no such file%s", in.Subject, in.Host,
-			spelling.Suggestion(spelling.Nearest(filepath.Base(in.Subject), in.templates)))
+		return in.noWriter()
 	case in.subject.variable != nil && !slices.ContainsFunc(a.Results, func(r *Result) bool { return !r.isMissing() }):
 		name, where := in.subject.variable.name, "any task"
 		if in.Task != "" {
@@ -239,6 +266,37 @@ func (in *inquiry) verdict() error {
 		return questionErrorf("%s is not defined for %s in %s%s", name, in.Host, where, spelling.Suggestion(spelling.Nearest(name, a.names)))
 	}
 	return nil
+}
+
+// reservation qualifies a statement about all tasks.
+func (in *inquiry) reservation() string {
+	if len(in.analysis.Gaps) > 0 {
+		return " among those that can be known before a run"
+	}
+	return ""
+}
+
+// noWriter returns the error for a file that no task is known to render or to write.
+func (in *inquiry) noWriter() error {
+	file := in.subject.file
+	verb, nearest := "writes", spelling.Nearest(file, in.destinations)
+	if strings.HasSuffix(file, ".j2") {
+		verb, nearest = "renders", spelling.Nearest(filepath.Base(file), in.templates)
+	}
+	text := fmt.Sprintf("found no task that %s %s for %s%s%s", verb, file, in.Host, in.reservation(), spelling.Suggestion(nearest))
+	if len(in.skipped) > 0 {
+		text += "; the one at " + source(in.skipped[0]) + " would, but is skipped"
+	}
+	var places []string
+	for _, at := range slices.Compact(in.undecided) {
+		places = append(places, source(at))
+	}
+	if len(places) > 0 {
+		text += "; it is known only in a run whether one of these does: " + strings.Join(places, ", ")
+	} else if verb == "writes" && len(in.skipped) == 0 {
+		text += "; a command, a package or a module such as cron may write it without naming it"
+	}
+	return &QuestionError{text}
 }
 
 // nearestTask returns the title that a misspelled or partial name stands for, or "".

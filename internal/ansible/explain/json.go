@@ -49,7 +49,7 @@ func (a *Answer) WriteJSON(w io.Writer, mask Mask) error {
 	out, policy := jsonAnswer{Host: a.Host}, outlet.JSON.Policy(outlet.Request{})
 	values := func(text string) string { return policy.Text(mask(text)) }
 	words := func(text string) string { return policy.Title(mask(text), true) }
-	for _, gap := range a.Gaps {
+	for _, gap := range a.Warnings {
 		out.Gaps = append(out.Gaps, words(gap))
 	}
 	for _, r := range a.Results {
@@ -67,7 +67,7 @@ func (a *Answer) WriteJSON(w io.Writer, mask Mask) error {
 func (v *Variable) json(values, words Mask, seen map[*Variable]bool) jsonVariable {
 	out := jsonVariable{Name: v.Name, Status: v.Status, Reason: words(v.why())}
 	if v.Status == Known {
-		out.Value = new(values.plain(v.Value, v.secret))
+		out.Value = new(values.shown(v))
 	}
 	if seen[v] {
 		return out

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/redact"
@@ -41,4 +42,10 @@ func (m Mask) node(n value.Node, hidden bool) value.Node {
 		n.Pairs[i].Key, n.Pairs[i].Value = m(e.Key), m.node(e.Value, hidden || redact.IsName(e.Key))
 	}
 	return n
+}
+
+// shown returns a known variable's value without secrets. A line may be part of a secret that has several.
+func (m Mask) shown(v *Variable) any {
+	isPartOfSecret := v.partOf != "" && !strings.Contains(m(v.partOf), m(v.Value.Text))
+	return m.plain(v.Value, v.secret || isPartOfSecret)
 }

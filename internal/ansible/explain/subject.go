@@ -2,6 +2,8 @@ package explain
 
 import (
 	"os"
+	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/paths"
@@ -14,14 +16,17 @@ type subject struct {
 
 	variable   *reference
 	expression *code
-	file       string
+	file       string // a template, or a path on the host
+
+	line int // of the file on the host; 0 for all of it
 }
 
 func parseSubject(text string) (subject, error) {
 	s, c := subject{text: text}, code{Node: value.Node{Kind: value.Text, Text: text}, bare: !strings.Contains(text, "{{") && !strings.Contains(text, "{%")}
 	tree, err := c.parse()
-	if c.bare && (strings.HasSuffix(text, ".j2") && !strings.ContainsAny(text, " '\"") || strings.ContainsAny(text, "./") && isFile(text)) {
-		s.file = text
+	if file, line := splitLine(text); c.bare && isPath(file) {
+		s.file = file
+		s.line = line
 		return s, nil
 	}
 	if err != nil {
@@ -33,6 +38,29 @@ func parseSubject(text string) (subject, error) {
 		s.expression = &c
 	}
 	return s, nil
+}
+
+// splitLine splits PATH:LINE. The line is 0 for any other text.
+func splitLine(text string) (path string, line int) {
+	i := strings.LastIndexByte(text, ':')
+	line, err := strconv.Atoi(text[i+1:])
+	if i < 0 || err != nil || line < 1 {
+		return text, 0
+	}
+	return text[:i], line
+}
+
+func isPath(text string) bool {
+	isRooted := strings.HasPrefix(text, "/") || strings.HasPrefix(text, "./") || strings.HasPrefix(text, "~/")
+	isTemplate := strings.HasSuffix(text, ".j2") && !strings.ContainsAny(text, " '\"")
+	return isRooted || isTemplate || strings.ContainsAny(text, "./") && isFile(text)
+}
+
+// mayBeTemplate reports whether the subject may be a template that no task renders itself. The control node
+// has its own /etc/hosts, which says nothing about that of a host.
+func (s subject) mayBeTemplate(playbook string) bool {
+	inProject := strings.HasPrefix(paths.Abs(s.file), paths.Abs(filepath.Dir(playbook))+"/")
+	return s.file != "" && (strings.HasSuffix(s.file, ".j2") || isFile(s.file) && (inProject || !filepath.IsAbs(s.file)))
 }
 
 // isFile reports whether the subject names a file, given its absolute path. It may be only the end of that.

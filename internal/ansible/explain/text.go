@@ -44,7 +44,7 @@ func (a *Answer) WriteText(w io.Writer, mask Mask, verbose bool) error {
 			p.line(0, "")
 		}
 		r := slices.MaxFunc(alike, func(a, b *Result) int { return len(a.Tasks) - len(b.Tasks) })
-		if len(a.Results) > 1 {
+		if len(a.Results) > 1 || a.namesTasks {
 			p.tasks(r.Tasks)
 		}
 		others := -len(r.Tasks)
@@ -145,7 +145,7 @@ func (p *printer) headline(v *Variable, isSubject bool) (head, block string) {
 	case v.Status == Failed:
 		return is + " cannot be evaluated: " + p.mask(v.Reason), ""
 	}
-	plain := p.mask.plain(v.Value, v.secret)
+	plain := p.mask.shown(v)
 	if text, ok := plain.(string); ok && isSubject && strings.Contains(text, "\n") {
 		return v.Name + " =", text
 	}
@@ -206,6 +206,8 @@ func (p *printer) definitions(v *Variable, depth int) {
 		verb := "overrides"
 		switch {
 		case !d.Counts:
+		case i > 0 && d.Level == templateLevel:
+			verb = "and from"
 		case len(d.Doubts) > 0:
 			verb, doubted = "perhaps from", true
 		case doubted:

@@ -38,6 +38,7 @@ type Variable struct {
 
 	root   string // the name of the variable that it is part of
 	secret bool   // by its name or by no_log
+	partOf string // the text of which the value is a line; may be empty
 
 	outcome digest // equal for those that are sure to have the same value, from the same place
 }
@@ -180,12 +181,19 @@ type visit struct {
 
 func newTracer(p pool) *tracer { return &tracer{pool: p, done: map[visit]*Variable{}} }
 
+// subject returns nil for a template that the task cannot see.
 func (t *tracer) subject(view *vars.View, s subject) *Variable {
 	switch {
 	case s.variable != nil:
 		return t.variable(view, *s.variable)
+	case s.file != "" && isFile(s.file):
+		return t.pool.intern(t.file(view, s.text, paths.Abs(s.file), nil))
 	case s.file != "":
-		return t.file(view, s.text, paths.Abs(s.file), nil)
+		found, err := view.Find("templates", s.file)
+		if err != nil {
+			return nil
+		}
+		return t.pool.intern(t.file(view, s.text, found, nil))
 	}
 	v := &Variable{Name: s.text}
 	t.follow(v, view, *s.expression, nil)
@@ -193,7 +201,7 @@ func (t *tracer) subject(view *vars.View, s subject) *Variable {
 	return t.pool.intern(v)
 }
 
-// file explains a template file. The options are the arguments of its task.
+// file explains a template file. The options are the arguments of its task. The result is not yet in the pool.
 func (t *tracer) file(view *vars.View, name, path string, options map[string]any) *Variable {
 	v, loaded := &Variable{Name: name}, map[string]bool{}
 	parse := func(path string) *syntax.Tree {
@@ -216,7 +224,7 @@ func (t *tracer) file(view *vars.View, name, path string, options map[string]any
 	}
 	render := func() { v.set(view.Render(path, options)) }
 	t.use(v, view, named, render, view.TemplateNames())
-	return t.pool.intern(v)
+	return v
 }
 
 func (t *tracer) variable(view *vars.View, r reference) *Variable {
@@ -240,7 +248,9 @@ func (t *tracer) variable(view *vars.View, r reference) *Variable {
 	}
 	explained[at] = nil
 	for _, d := range view.Definitions(r.name) {
-		t.definition(v, view, r, d)
+		if d.Counts || !d.AnyName {
+			t.definition(v, view, r, d)
+		}
 	}
 	t.pool.budget.parts += len(v.Definitions)
 	explained[at] = t.evaluate(v, view, r)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -16,7 +15,7 @@ import (
 
 // broadcast is a change to the hosts of a play. It is applied to each when its variables are read.
 type broadcast struct {
-	hosts  map[string]bool
+	hosts  map[string]bool // nil means all of the inventory
 	except string
 	setter *vars.Setter
 	change varChange
@@ -35,7 +34,7 @@ func (s *Analysis) catchUp(host string) {
 	s.applied[host] = len(s.log)
 	state := s.run.vars.State(host)
 	for _, b := range news {
-		if b.hosts[host] && b.except != host {
+		if (b.hosts == nil || b.hosts[host]) && b.except != host {
 			state = b.change(state.By(b.setter))
 		}
 	}
@@ -48,6 +47,19 @@ func (s *Analysis) apply(host string, setter *vars.Setter, e varChange) {
 	s.run.vars.Publish(host, e(s.run.vars.State(host).By(setter)))
 }
 
+func anyName(rank vars.Rank, cause string) varChange {
+	return func(st vars.State) vars.State { return st.WithAnyName(rank, cause) }
+}
+
+// mayDefine accounts for a task that may define any variable on the hosts that get to it.
+func (s *Analysis) mayDefine(t *project.Task, at guardedScope, rank vars.Rank, cause string) {
+	except := ""
+	if at.others {
+		except = s.w.host
+	}
+	s.broadcast(except, &vars.Setter{Level: t.Module, Place: t.Place}, anyName(rank, cause))
+}
+
 // register makes names unknown. A task registers its result even if it is skipped.
 func (s *Analysis) register(names []string, cause string, place value.Place, at guardedScope) {
 	unknown := func(st vars.State) vars.State {
@@ -56,7 +68,7 @@ func (s *Analysis) register(names []string, cause string, place value.Place, at 
 		}
 		return st
 	}
-	if !at.others {
+	if !at.others || at.sc.keywords.RunOnce != nil { // it gets the result even if it is not there
 		doubts, _ := s.judge(s.w, guardedScope{sc: at.sc, guards: at.settled()}, nil)
 		s.apply(s.w.host, &vars.Setter{Level: "register", Place: place, Doubts: doubts}, unknown)
 	}
@@ -66,8 +78,7 @@ func (s *Analysis) register(names []string, cause string, place value.Place, at 
 }
 
 func (r *Run) gathersFacts(t *project.Task) bool {
-	m := r.modules[t.Module]
-	return len(m.Facts) > 0 || m.Run == nil && strings.HasSuffix(t.Module, "_facts")
+	return len(r.modules[t.Module].Facts) > 0 || t.Module == "hostname"
 }
 
 // definition is what a call may define.
@@ -101,21 +112,25 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 		setter.Items = at.loop.names()
 	}
 	once := k.Bool(at.sc.keywords.RunOnce, false)
+	if k.Err != nil {
+		at = at.with(doubtful("run_once is false", t.Place, causeOf(k.Err)))
+	}
 	delegated := k.Bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
 	actors := []string{s.w.host}
-	if once && (s.w.Serial == nil || s.w.host == s.hosts[0]) {
-		actors = s.hosts[:1]
-	} else if once { // the first of each batch runs it
-		at = at.with(doubtful("the host is the first of its batch", t.Place, "the batch"))
+	if once {
+		actors, at = s.leaders(t, at)
 	} else if delegated {
 		actors = s.hosts
 	}
 	for _, host := range actors {
-		if host == s.w.host && at.others {
+		if host == s.w.host && at.others && !once {
 			continue
 		}
 		for c, doubts := range s.calls(s.as(host), t, at) {
-			for _, d := range s.definitions(c, true) {
+			if !once {
+				doubts = s.onHost(host, t, doubts)
+			}
+			for _, d := range s.definitions(c, at, true) {
 				o := setter
 				o.Doubts = doubts
 				o.Written = d.written
@@ -128,22 +143,30 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 				if _, cacheable := d.written["cacheable"]; cacheable && len(doubts) > 0 { // a fact has no doubts of its own
 					s.apply(d.host, &o, func(st vars.State) vars.State { return st.WithUnknownFacts(theFacts) })
 				}
-				if once && !delegated {
-					s.broadcast("", &o, d.change)
-				} else {
+				switch {
+				case !once || delegated:
 					s.apply(d.host, &o, d.change)
+				case s.w.Serial != nil: // each batch has its own
+					s.apply(s.w.host, &o, d.change)
+				default:
+					s.broadcast("", &o, d.change)
 				}
 			}
 		}
 	}
-	if len(s.hosts) == 1 || once || delegated || s.toldOthers[t] {
+	if once && s.w.Serial == nil || delegated { // what they have been told may be overridden now
+		clear(s.toldOthers)
+		clear(s.followed)
+		return
+	}
+	if len(s.hosts) == 1 || s.toldOthers[t] {
 		return
 	}
 	s.toldOthers[t] = true
 	setter.View = nil
 	setter.Loop = nil
 	setter.Doubts = []vars.Doubt{{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost}}
-	for _, d := range s.definitions(general, false) {
+	for _, d := range s.definitions(general, at, false) {
 		o := setter
 		o.Written = d.written
 		s.broadcast(s.w.host, &o, d.change)
@@ -152,7 +175,7 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 
 // definitions returns what a call may define. Unless it is exact, its variables are not
 // evaluated, so that it stands for the call of any host.
-func (s *Analysis) definitions(c *call, exact bool) []definition {
+func (s *Analysis) definitions(c *call, at guardedScope, exact bool) []definition {
 	t := c.task
 	found := &collector{}
 	c.others = found
@@ -161,6 +184,9 @@ func (s *Analysis) definitions(c *call, exact bool) []definition {
 		k.Text(c.scope.keywords.DelegateTo)
 		if k.Err != nil {
 			s.gap(t.Place, t.Module, k.Err)
+			change := anyName(vars.AsSet, causeOf(k.Err))
+			s.Announce(change)
+			s.log = append(s.log, broadcast{setter: &vars.Setter{Level: t.Module, Place: t.Place}, change: change})
 			return nil
 		}
 	}
@@ -172,16 +198,23 @@ func (s *Analysis) definitions(c *call, exact bool) []definition {
 		for i := range found.all {
 			found.all[i].written = written
 		}
+		if isUnknown(err) {
+			c.define(anyName(vars.AsSet, causeOf(err)))
+		}
 	case t.Module == "include_vars":
 		err = s.includeVars(c, found, exact)
+	case s.mayReturnAnyFact(t, at):
+		cause := "the facts that " + t.Action + " returns"
+		c.define(func(st vars.State) vars.State { return st.WithUnknownFacts(cause).WithAnyName(vars.AsFact, cause) })
 	case len(m.Facts) == 0 || slices.Contains(m.Facts, "*"):
 		c.define(func(st vars.State) vars.State { return st.WithUnknownFacts(theFacts) })
 	default:
-		facts := c.unknownFacts(m, jinja.Unknown{Cause: theFacts})
-		c.define(func(st vars.State) vars.State { return st.WithFacts(facts).WithUnknownFacts(theFacts) })
+		facts := c.unknownFacts(m, jinja.Unknown{Cause: "the facts that " + t.Action + " returns"})
+		c.define(func(st vars.State) vars.State { return st.WithFacts(facts) })
 	}
 	if err != nil && exact {
 		s.gap(t.Place, t.Module, err)
+		s.mayFail()
 	}
 	return found.all
 }
@@ -267,31 +300,68 @@ func (c *call) analyzeSetFact(exact bool) (written map[string]value.Entry, err e
 
 // includeVars reads the file of include_vars or, if that is not known, each one that it may be.
 func (s *Analysis) includeVars(c *call, found *collector, exact bool) error {
+	t := c.task
 	given, err := c.knownArguments()
-	file := fileArgument(c.task)
-	if err == nil && (exact || !file.IsTemplate()) {
-		return c.perform(given)
+	if err == nil && (exact || !slices.ContainsFunc(t.Args, value.Node.HasTemplate)) {
+		return readIncludedFile(c, found, given, nil)
 	}
-	files := newNameMatcher(c, exact).files("vars", file)
-	if len(files) == 0 || exact && !isUnknown(err) {
+	if exact && !isUnknown(err) {
+		return err
+	}
+	file := fileArgument(t)
+	names := newNameMatcher(c, exact)
+	files := names.files("vars", file)
+	cause := cmp.Or(causeOf(err), theOtherHost)
+	if len(files) == 0 || exact && names.mayBeElsewhere(file, err) {
+		c.define(anyName(vars.AsIncluded, cause))
+	}
+	if len(files) == 0 {
 		return err
 	}
 	given.Delete(project.FreeForm)
 	for _, path := range files {
-		before := len(found.all)
 		given.Set("file", path)
-		if c.perform(given) == nil && len(found.all) > before {
-			found.all[before].doubt = doubtful("the file is "+filepath.Base(path), c.task.Place, causeOf(err))
-		}
+		_ = readIncludedFile(c, found, given, doubtful("the file is "+filepath.Base(path), t.Place, cause)) // it may hold no variables
 	}
 	return nil
+}
+
+// readIncludedFile runs include_vars with known arguments. The doubt may be nil.
+func readIncludedFile(c *call, found *collector, given *jinja.Dict, doubt *guard) error {
+	before := len(found.all)
+	err := c.perform(given)
+	if isUnknown(err) { // a task writes the file, so what it has now is only a candidate
+		doubt = doubtful("the file stays as it is", c.task.Place, causeOf(err))
+		c.define(anyName(vars.AsIncluded, causeOf(err)))
+		before = len(found.all)
+		_ = afterWrites(c, localWrites{}).perform(given) // it need not exist yet
+		err = nil
+	}
+	if behaviour, _ := given.Lookup("hash_behaviour"); behaviour == "merge" {
+		for _, name := range c.defined {
+			if _, _, failed := c.view.Var(name); isUnknown(failed) {
+				doubt = doubtful("there is nothing to merge it with", c.task.Place, causeOf(failed))
+			}
+		}
+	}
+	if len(found.all) > before {
+		found.all[before].doubt = doubt
+	}
+	return err
 }
 
 // varsFile reads an entry of vars_files or, if its name is not known, each file that it may be.
 func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 	w := s.w
 	w.state = s.run.vars.State(w.host)
+	t := &project.Task{Module: "vars_files", Keywords: project.Keywords{Place: entry.Place}}
+	ahead := w.ahead
+	w.ahead = &lookahead{} // it shows what a file has now, even if a task writes it
 	err := w.readVarsFile(at.sc, entry)
+	w.ahead = ahead
+	if cause := s.writerOf(entry, at); cause != "" {
+		s.mayDefine(t, at, vars.AsIncluded, cause)
+	}
 	if err == nil {
 		s.Label(&w.files[len(w.files)-1], vars.Setter{Level: "vars_files"})
 		return
@@ -299,6 +369,9 @@ func (s *Analysis) varsFile(entry value.Node, at guardedScope) {
 	files := newNameMatcher(s.call(w, &project.Task{}, at, nil, nil), true).files("vars", entry)
 	if len(files) == 0 || !isUnknown(err) {
 		s.gap(entry.Place, "this entry of vars_files", err)
+		if isUnknown(err) {
+			s.mayDefine(t, at, vars.AsIncluded, causeOf(err))
+		}
 		return
 	}
 	for _, path := range files {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -14,14 +15,23 @@ import (
 // regroup follows add_host and group_by, for all hosts that run them.
 func (s *Analysis) regroup(t *project.Task, at guardedScope) {
 	actors := s.hosts
-	if t.Module == "add_host" {
-		actors = actors[:1]
+	k := keyword.Evaluator{View: s.view(s.w, at, at.anyItem(), nil)}
+	once := s.w.runsOnce(t, at.sc, &k)
+	if once {
+		actors, at = s.leaders(t, at)
+	}
+	if t.Module == "add_host" { // the lists of the play get the host too
+		s.peers.mayBeMissing()
+		s.UnknownHosts = theOtherHosts
 	}
 	for _, host := range actors {
-		if host == s.w.host && at.others {
+		if host == s.w.host && at.others && !once {
 			continue
 		}
 		for c, doubts := range s.calls(s.as(host), t, at) {
+			if !once {
+				doubts = s.onHost(host, t, doubts)
+			}
 			given, err := c.knownArguments()
 			if err == nil && len(doubts) == 0 {
 				c.others = adder{}
@@ -37,7 +47,7 @@ func (s *Analysis) regroup(t *project.Task, at guardedScope) {
 			}
 		}
 	}
-	s.Regrouped()
+	s.Changed()
 }
 
 // adder changes the inventory, which exists only in memory.
@@ -62,11 +72,14 @@ func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, e
 	for _, pattern := range newNameMatcher(c, true).groups("groups", "group", "groupname") {
 		s.MayRegroup(pattern, cause)
 	}
-	if t.Module == "add_host" {
-		return
-	}
+	host := c.host
 	_, known := given.Lookup("key")
-	for _, pattern := range newNameMatcher(c, true).groups("key", "parents") {
+	params := []string{"key", "parents"}
+	if t.Module == "add_host" {
+		host = s.mayAddVariables(c, given, cause)
+		params = []string{"groups", "group", "groupname"}
+	}
+	for _, pattern := range newNameMatcher(c, true).groups(params...) {
 		groups, read := s.groupVars[pattern]
 		if !read {
 			groups, err = s.GroupVars(pattern)
@@ -75,19 +88,42 @@ func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, e
 			}
 			s.groupVars[pattern] = groups
 		}
-		s.mayJoin(c.host, pattern, cause)
+		s.mayJoin(host, pattern, cause)
 		for _, name := range slices.Sorted(maps.Keys(groups)) {
-			if slices.Contains(s.run.vars.Host(c.host).Groups, name) {
+			if slices.Contains(s.run.vars.Host(host).Groups, name) {
 				continue
 			}
 			setter := &vars.Setter{Level: "group vars", Doubts: doubts}
 			if !known {
-				setter.Doubts = extend(doubts, vars.Doubt{Guard: &vars.Guard{Text: "group_by puts the host in " + name, Place: t.Place}, Cause: cause})
+				setter.Doubts = extend(doubts, vars.Doubt{Guard: &vars.Guard{Text: t.Module + " puts the host in " + name, Place: t.Place}, Cause: cause})
 			}
-			s.mayJoin(c.host, name, cause)
-			s.apply(c.host, setter, func(st vars.State) vars.State { return st.WithGroup(groups[name]) })
+			s.mayJoin(host, name, cause)
+			s.apply(host, setter, func(st vars.State) vars.State { return st.WithGroup(groups[name]) })
 		}
 	}
+}
+
+// mayAddVariables accounts for the variables of an add_host that is in doubt. It returns the host that
+// gets them, which may be the analysis's own if that is not known.
+func (s *Analysis) mayAddVariables(c *call, given *jinja.Dict, cause string) (host string) {
+	t := c.task
+	host = s.host
+	m := s.run.modules[t.Module]
+	for key, v := range given.All {
+		if p, _ := m.Param(fmt.Sprint(key)); p.Name == "name" {
+			host = fmt.Sprint(v)
+		}
+	}
+	doubt := vars.Doubt{Guard: &vars.Guard{Text: "add_host names this host", Place: t.Place}, Cause: cause}
+	setter := &vars.Setter{Level: t.Module, Place: t.Place, Doubts: []vars.Doubt{doubt}}
+	for _, args := range t.Args {
+		for _, e := range args.Pairs {
+			if p, _ := m.Param(e.Key); p.Name != "name" && p.Name != "groups" {
+				s.apply(host, setter, func(st vars.State) vars.State { return st.WithSet(e.Key, jinja.Unknown{Cause: cause}) })
+			}
+		}
+	}
+	return host
 }
 
 func (s *Analysis) mayJoin(host, pattern, cause string) {

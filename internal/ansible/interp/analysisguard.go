@@ -14,11 +14,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+// UnknownFacts is the cause of the values that an [Analysis] may know if it gathers facts.
+const UnknownFacts = "the facts"
+
 // What an unknown value of an analysis depends on.
 const (
-	theFacts     = "the facts"
-	theRun       = "how the tasks turn out"
-	theOtherHost = "what the play does on that host"
+	theFacts      = UnknownFacts
+	theLaterFacts = "the facts at that time"
+	theOtherHosts = "which hosts are still in the play"
+	theRun        = "how the tasks turn out"
+	theOtherHost  = "what the play does on that host"
 )
 
 // guard is something that must hold for a task to run.
@@ -32,6 +37,8 @@ type guard struct {
 	host string
 
 	endsRole bool // it is that of an end_role, so it counts only within the role
+
+	ofFailure bool // it says that no task has failed; see [catcher]
 }
 
 // doubtful returns a guard that only a run can decide. Cause is what it depends on.
@@ -79,10 +86,13 @@ func (s *Analysis) judge(w *walker, at guardedScope, locals *jinja.Dict) (doubts
 				view = s.view(w, at, locals, guardsOf(doubts))
 			}
 			holds, err := view.Condition(*g.when)
-			if err == nil && !holds {
-				return nil, false
-			}
 			cause = causeOf(err)
+			if err == nil && !holds {
+				if !s.repeating {
+					return nil, false
+				}
+				cause = theRun
+			}
 		case g.host != "":
 			cause = theOtherHost
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -33,11 +34,16 @@ func (s *Analysis) include(t *project.Task, outer, at guardedScope) error {
 		if varies {
 			inner = inner.with(&guard{Guard: vars.Guard{Text: "that host includes the same", Place: t.Place}, host: s.w.host})
 		}
+		if hasUnknownItem(p.call, at) {
+			if err := s.repeat(p.call, inner); err != nil {
+				return err
+			}
+		}
 		if err := s.follow(p.call, inner, len(p.doubts) > 0); err != nil {
 			return err
 		}
 	}
-	if len(s.hosts) == 1 || len(calls) > 0 && !t.Target().IsTemplate() {
+	if len(s.hosts) == 1 || len(calls) > 0 && !slices.ContainsFunc(t.Args, value.Node.HasTemplate) {
 		return nil
 	}
 	inner := outer.with(s.settle(own, nil, outer)...)
@@ -67,43 +73,104 @@ func (s *Analysis) settle(own []*guard, doubts []vars.Doubt, outer guardedScope)
 	return all
 }
 
-// follow goes through what a call includes or, if that is not known, through each file that it may.
+// hasUnknownItem reports whether a call stands for all items of its loop.
+func hasUnknownItem(c *call, at guardedScope) bool {
+	if at.loop == nil {
+		return false
+	}
+	item, _ := c.locals.Lookup(at.loop.name)
+	_, unknown := item.(jinja.Unknown)
+	return unknown
+}
+
+// repeat accounts for any number of passes through what a call includes. It makes no stops, and takes no
+// condition for false, since another pass may find it true.
+func (s *Analysis) repeat(c *call, at guardedScope) error {
+	if s.repeating {
+		return nil
+	}
+	s.repeating = true
+	defer func() { s.repeating = false }()
+	return s.followOnce(c, at.with(doubtful("it is included more than once", c.task.Place, theRun)))
+}
+
+// follow goes through what a call includes. Where only a run ends a recursion, one level stands for all.
 func (s *Analysis) follow(c *call, at guardedScope, inDoubt bool) error {
+	if !slices.Contains(at.sc.followedIncludes, c.task.Place) {
+		return s.followOnce(c, at)
+	}
+	_, err := c.knownArguments()
+	if !inDoubt && err == nil {
+		return s.followOnce(c, at)
+	}
+	if err != nil || at.others || s.repeating {
+		return nil
+	}
+	err = s.repeat(c, at)
+	if err != nil || at.recurses {
+		return err
+	}
+	at.recurses = true
+	return s.followOnce(c, at)
+}
+
+// followOnce goes through what a call includes or, if that is not known, through each file that it may.
+func (s *Analysis) followOnce(c *call, at guardedScope) error {
 	t := c.task
 	given, err := c.knownArguments()
-	if (inDoubt || err != nil) && slices.Contains(at.sc.followedIncludes, t.Place) { // nothing would end the recursion
-		return nil
-	}
+	c = afterWrites(c, localWrites{named: s.writes.named})
 	c.outer = new(*at.sc)
 	c.outer.followedIncludes = extend(at.sc.followedIncludes, t.Place)
-	var files []string
-	if t.Module == "include_tasks" && (isUnknown(err) || at.others && t.Target().IsTemplate()) {
-		files = newNameMatcher(c, !at.others).files("tasks", t.Target())
+	differs := at.others && slices.ContainsFunc(t.Args, value.Node.HasTemplate)
+	if t.Module == "include_tasks" && (isUnknown(err) || differs) {
+		names := newNameMatcher(c, !at.others)
+		if files := names.files("tasks", t.Target()); len(files) > 0 {
+			if !at.others && names.mayBeElsewhere(t.Target(), err) {
+				s.mayDoAnything(t, at, causeOf(err))
+			}
+			return s.followEach(c, at, given, files, causeOf(err))
+		}
 	}
-	if len(files) == 0 {
-		if err == nil {
-			err = c.perform(given)
-		}
-		if err == nil {
-			return s.enter(c, at)
-		}
-		if !at.others {
-			s.gap(t.Place, t.Module, err)
-		}
-		if t.Module == project.GoRole {
-			s.allowFor(at.sc.role())
-		}
-		return nil
+	if differs {
+		s.mayDoAnything(t, at, theOtherHost)
 	}
+	if err == nil {
+		err = c.perform(given)
+	}
+	if err == nil {
+		return s.enter(c, at)
+	}
+	if !at.others {
+		s.gap(t.Place, t.Module, err)
+	}
+	s.mayFail()
+	switch {
+	case t.Module == project.GoRole:
+		s.mayDoAnything(t, at, "the Go role "+fullName(at.sc.role()))
+	case isUnknown(err):
+		s.mayDoAnything(t, at, causeOf(err))
+	case s.writes.anywhere != "": // it may be there in a run
+		s.mayDoAnything(t, at, s.writes.anywhere)
+	}
+	return nil
+}
+
+// followEach goes through the files of which a call includes one. Cause is what that depends on.
+func (s *Analysis) followEach(c *call, at guardedScope, given *jinja.Dict, files []string, cause string) error {
+	t := c.task
 	given.Delete(project.FreeForm)
 	for _, path := range files {
 		given.Set("file", path)
-		if c.perform(given) != nil { // it is not a list of tasks
+		err := c.perform(given)
+		if isUnknown(err) {
+			s.mayDoAnything(t, at, causeOf(err))
+		}
+		if err != nil { // or else it is not a list of tasks
 			continue
 		}
 		inner := at
 		if !at.others {
-			inner = at.with(doubtful("the file is "+filepath.Base(path), t.Place, causeOf(err)))
+			inner = at.with(doubtful("the file is "+filepath.Base(path), t.Place, cause))
 		}
 		if err := s.enter(c, inner); err != nil {
 			return err
@@ -112,10 +179,24 @@ func (s *Analysis) follow(c *call, at guardedScope, inDoubt bool) error {
 	return nil
 }
 
+// mayDoAnything accounts for an include whose tasks are not known.
+func (s *Analysis) mayDoAnything(t *project.Task, at guardedScope, cause string) {
+	s.mayFail()
+	s.mayDefine(t, at, vars.AsSet, cause)
+	s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownFacts(cause) })
+	s.facts.outdated = true
+	if len(s.localHosts) > 0 && !at.others {
+		writes := s.writes
+		writes.anywhere = cause
+		s.setWrites(writes)
+	}
+}
+
 // allowFor accounts for the variables of a Go role, which only its code knows. It ignores other roles.
 func (s *Analysis) allowFor(r *project.Role) {
 	if r.Go {
-		s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownNames("the Go role " + fullName(r)) })
+		setter := &vars.Setter{Level: "role vars", Place: value.Place{File: r.Dir}}
+		s.broadcast("", setter, anyName(vars.AsIncluded, "the Go role "+fullName(r)))
 	}
 }
 

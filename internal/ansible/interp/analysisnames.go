@@ -48,13 +48,19 @@ func (m nameMatcher) files(kind string, name value.Node) (files []string) {
 	}
 	for _, pattern := range patterns {
 		for _, path := range glob(pattern, kind, m.search) {
-			isMain := strings.Contains(pattern, "*") && strings.HasPrefix(filepath.Base(path), "main.")
+			isMain := kind != "templates" && strings.Contains(pattern, "*") && strings.HasPrefix(filepath.Base(path), "main.")
 			if !isMain && path != paths.Abs(m.task.Place.File) && !slices.Contains(files, path) {
 				files = append(files, path)
 			}
 		}
 	}
 	return files
+}
+
+// mayBeElsewhere reports whether a name that could not be evaluated may lead to other files than
+// [nameMatcher.files] finds. A fact is taken to be a part of a file's name, but a result may be any path.
+func (m nameMatcher) mayBeElsewhere(name value.Node, err error) bool {
+	return causeOf(err) != theFacts && slices.ContainsFunc(texts(name), func(n value.Node) bool { return strings.HasPrefix(m.pattern(n), "*") })
 }
 
 // itemPatterns returns the files that an item of a loop names. For with_first_found, it may
@@ -109,7 +115,7 @@ func (m nameMatcher) pattern(name value.Node) string {
 
 var expressions = lazyregexp.New(`(?s)\{%.*%\}|\{\{.*?\}\}`)
 
-// glob returns the YAML and JSON files that match a pattern, in the first directory that has any.
+// glob returns the templates, or else the YAML and JSON files, that match a pattern, in the first directory that has any.
 func glob(pattern, kind string, search []string) []string {
 	var tried []string
 	for _, dir := range search {
@@ -125,7 +131,8 @@ func glob(pattern, kind string, search []string) []string {
 		found, _ := filepath.Glob(paths.Abs(pattern)) // a malformed pattern matches nothing
 		found = slices.DeleteFunc(found, func(path string) bool {
 			info, err := os.Stat(path)
-			return err != nil || !info.Mode().IsRegular() || !slices.Contains([]string{".yml", ".yaml", ".json", ""}, filepath.Ext(path))
+			isOfKind := kind == "templates" || slices.Contains([]string{".yml", ".yaml", ".json", ""}, filepath.Ext(path))
+			return err != nil || !info.Mode().IsRegular() || !isOfKind
 		})
 		if len(found) > 0 {
 			return found

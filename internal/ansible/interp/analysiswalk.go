@@ -1,7 +1,6 @@
 package interp
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -36,7 +35,7 @@ func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 	if ctx := s.run.options.Context; ctx != nil && ctx.Err() != nil {
 		return ctx.Err()
 	}
-	outer.others = outer.others || s.hostHasLeft
+	outer.others = outer.others || s.hostHasLeft || s.hasLeftRole
 	outer.loop = nil
 	at := outer.under(t.When)
 	at.sc = outer.sc.enterBlock(t)
@@ -54,17 +53,26 @@ func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 	return s.block(t, at)
 }
 
-// role is like [walker.role]. One that only may have run is analyzed again.
+// role is like [walker.role]. One that only may have run is analyzed again, with a guard.
 func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	w := s.w
 	if slices.Contains(w.roles.finished, t.Role.Key) && !t.Role.Repeats {
 		return nil
 	}
+	if s.mayHaveRun[t.Role.Key] && !t.Role.Repeats {
+		at = at.with(doubtful("the role has not run before", t.Place, theRun))
+	}
 	s.labelRole(t.Role, nil)
 	before := w.executed
+	reached := s.reached
+	hasLeftRole := s.hasLeftRole
 	endings := len(s.endings)
 	s.roleNotRun = true
 	err := s.list(t.Block.Tasks, at)
+	s.hasLeftRole = hasLeftRole
+	if s.reached > reached {
+		s.mayHaveRun[t.Role.Key] = true
+	}
 	if w.executed > before {
 		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
@@ -73,29 +81,6 @@ func (s *Analysis) role(t *project.Task, at guardedScope) error {
 		return nil
 	}
 	return err
-}
-
-// block assumes that no task fails, unless there is a rescue for that.
-func (s *Analysis) block(t *project.Task, at guardedScope) error {
-	body := at
-	mayFail := false
-	for _, inner := range t.Block.Tasks {
-		if err := s.node(inner, body); err != nil {
-			return err
-		}
-		if len(t.Block.Rescue) > 0 && !mayFail && inner.Module != "set_fact" && inner.Module != "debug" {
-			body = at.with(doubtful("no earlier task of the block fails", t.Place, theRun))
-			mayFail = true
-		}
-	}
-	if len(t.Block.Rescue) > 0 {
-		rescue := at.with(doubtful("a task of the block fails", t.Place, theRun))
-		s.register([]string{"ansible_failed_task", "ansible_failed_result"}, "the failed task", t.Place, rescue)
-		if err := s.list(t.Block.Rescue, rescue); err != nil {
-			return err
-		}
-	}
-	return s.list(t.Block.Always, at)
 }
 
 func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
@@ -112,6 +97,8 @@ func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 	if !at.others {
 		s.arrive(t, at)
 	}
+	s.notify(t, at)
+	succeeded := s.allowForFailure(t, at)
 	switch a := s.run.actions[t.Module]; {
 	case t.Module == "meta":
 		err = s.meta(t, at)
@@ -120,10 +107,14 @@ func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 	case a.includes:
 		err = s.include(t, outer, at)
 	case a.addsHosts:
-		s.regroup(t, at)
-	case a.defines || s.run.gathersFacts(t):
-		s.define(t, at)
+		s.regroup(t, succeeded)
+	case a.defines || s.run.gathersFacts(t) || s.mayReturnAnyFact(t, at):
+		s.define(t, succeeded)
 	}
+	if slices.Contains(s.run.modules[t.Module].Facts, "*") {
+		err = s.useHostFacts(t, at)
+	}
+	s.allowForWrites(t, at)
 	if t.Register != nil {
 		names := []string{t.Register.Text}
 		if t.Register.Kind == value.Mapping {
@@ -140,21 +131,41 @@ func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 // arrive accounts for a task that the host of the walker comes to.
 func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 	w := s.w
-	if w.host == s.host {
+	if w.host == s.host && !s.repeating {
 		s.stop(t, at)
 	}
-	if !s.roleNotRun && len(at.sc.keywords.Notify) == 0 {
+	if !s.roleNotRun {
 		return
 	}
-	locals := at.anyItem()
-	doubts, runs := s.judge(w, at, locals)
-	if runs && len(doubts) == 0 {
-		w.executed = w.executed + 1
-		s.roleNotRun = false
+	for _, doubts := range s.calls(w, t, at) {
+		s.reached++
+		if len(doubts) == 0 {
+			w.executed++
+			s.roleNotRun = false
+		}
 	}
-	if c := s.call(w, t, at, locals, nil); runs {
-		for _, i := range newNotifier(c, &keyword.Evaluator{View: c.view}).handlers {
-			s.notified[i] = true
+}
+
+// notify notes the handlers that a task may notify, on any host.
+func (s *Analysis) notify(t *project.Task, at guardedScope) {
+	names := at.sc.keywords.Notify
+	if len(names) == 0 {
+		return
+	}
+	_, runs := s.judge(s.w, at, at.anyItem())
+	runs = runs && !at.others
+	if !runs && !s.peers.several {
+		return
+	}
+	c := s.call(s.w, t, at, at.anyItem(), nil)
+	k := keyword.Evaluator{View: c.view}
+	handlers := newNotifier(c, &k).handlers
+	mayDiffer := s.peers.several && slices.ContainsFunc(names, value.Node.HasTemplate)
+	for i := range s.w.handlers {
+		if k.Err != nil || slices.Contains(handlers, i) {
+			s.notified[i] = s.notified[i] || runs
+		} else if _, due := s.notified[i]; mayDiffer && !due {
+			s.notified[i] = false
 		}
 	}
 }
@@ -162,50 +173,17 @@ func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 // flush goes through the handlers that may have been notified.
 func (s *Analysis) flush(at guardedScope) error {
 	for i := 0; i < len(s.w.handlers); i++ {
-		if h := s.w.handlers[i]; s.notified[i] {
-			inner := guardedScope{sc: h.scope, guards: at.settled()}.with(doubtful("the handler is notified", h.task.Place, theRun))
-			if err := s.node(h.task, inner.under(h.scope.keywords.When)); err != nil {
-				return err
-			}
-			delete(s.notified, i)
+		h := s.w.handlers[i]
+		own, due := s.notified[i]
+		if !due {
+			continue
 		}
-	}
-	return nil
-}
-
-func (s *Analysis) meta(t *project.Task, at guardedScope) error {
-	doubts, runs := s.judge(s.w, at, nil)
-	if !runs || at.others {
-		return nil
-	}
-	switch what := metaAction(t); what {
-	case "flush_handlers":
-		if at.sc.handler {
-			break
+		inner := guardedScope{sc: h.scope, guards: at.settled(), others: at.others || !own}
+		inner = inner.with(doubtful("the handler is notified", h.task.Place, theRun))
+		if err := s.node(h.task, inner.under(h.scope.keywords.When)); err != nil {
+			return err
 		}
-		notified := maps.Clone(s.notified)
-		err := s.flush(at)
-		if len(doubts) > 0 { // they may still be due
-			s.notified = notified
-		}
-		return err
-	case "clear_facts":
-		if len(doubts) == 0 {
-			s.broadcast("", &vars.Setter{}, vars.State.WithoutFacts)
-		}
-	case "end_host", "end_play", "end_batch", "end_role":
-		switch ofRole := what == "end_role"; {
-		case len(doubts) > 0:
-			g := doubtful(what+" is not reached", t.Place, doubts[0].Cause)
-			g.endsRole = ofRole
-			s.endings = extend(s.endings, g)
-		case ofRole && at.sc.role() != nil:
-			return errEndRole
-		case what == "end_host" && len(s.hosts) > 1: // the others go on
-			s.hostHasLeft = true
-		case !ofRole:
-			return errEndHost
-		}
+		delete(s.notified, i)
 	}
 	return nil
 }

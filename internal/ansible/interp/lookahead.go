@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -38,6 +39,8 @@ type lookahead struct {
 	ended            bool              // see [lookahead.end]
 	conditionUnknown bool              // the current task may be skipped in the real walk
 
+	altered func(effects.Resource) string // see [vars.Scope.Altered]; nil outside an [Analysis]
+
 	// For a chain of changes:
 	certain       bool     // the real walk is sure to do the same; see certainty.go
 	from          *target  // of the change that starts the chain
@@ -60,6 +63,7 @@ func (l *lookahead) advance() error {
 
 func (l *lookahead) configureTemplates(w *walker, _ *scope, s *vars.Scope) {
 	s.Ahead = true
+	s.Altered = l.altered
 	s.Volatile = w.endChain
 	s.Acts = l.end
 	s.Sought = l.noteSource

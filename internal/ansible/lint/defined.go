@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -163,14 +162,7 @@ func (k *review) readInventory() {
 
 // scanGroups reads the group_vars of the groups that have no hosts yet.
 func (k *review) scanGroups(plays []*project.Play) {
-	dirs := map[string]bool{}
-	for _, source := range k.Roster.Sources() {
-		dirs[source], dirs[filepath.Dir(source)] = true, true
-	}
-	for _, p := range plays {
-		dirs[paths.Abs(p.Dir)] = true
-	}
-	for _, dir := range sortedKeys(dirs) {
+	for _, dir := range variableDirs(k.Roster, plays) {
 		dir = filepath.Join(dir, "group_vars") + "/"
 		for _, file := range glob(dir+"*", true) {
 			group, _, below := strings.Cut(strings.TrimPrefix(file, dir), "/")

@@ -57,6 +57,7 @@ func (r Reviewer) Review(plays []*project.Play) (warnings []string) {
 	}
 	k.reportUndefined()
 	k.reportUnused()
+	k.reportStrays(plays)
 	for _, m := range k.mistakes {
 		text := fmt.Sprintf("%s: %s", m.places[0], m.problem)
 		if more := len(m.places) - 1; more > 0 {

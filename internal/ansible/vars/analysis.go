@@ -8,7 +8,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 // Analysis is a walk through a playbook that runs nothing, to learn where each value comes from.
@@ -17,6 +19,9 @@ import (
 //
 // It is not safe for concurrent use.
 type Analysis struct {
+	// UnknownHosts is what the hosts of the current play depend on, or "". Call Changed after setting it.
+	UnknownHosts string
+
 	run    *Run
 	update func(host string)
 
@@ -47,6 +52,8 @@ type Setter struct {
 	Doubts []Doubt     // why it may not apply
 	Hidden bool        // by no_log
 
+	AnyName bool // it is not known which variables it sets
+
 	// For a task that evaluates values once, as set_fact does:
 	Written map[string]value.Entry
 	View    *View       // in which it does; the variables of its loop are unknown
@@ -58,6 +65,7 @@ type Setter struct {
 type Guard struct {
 	Text  string // completes "if"
 	Place value.Place
+	Holds bool // it has turned out to hold for all tasks from now on
 }
 
 // Doubt is a guard that only a run decides.
@@ -92,8 +100,8 @@ func (s *Analysis) Announce(change func(State) State) {
 	}
 }
 
-// Regrouped says that the inventory has changed.
-func (s *Analysis) Regrouped() { s.epoch++ }
+// Changed says that the inventory, or a file of the control node, has changed.
+func (s *Analysis) Changed() { s.epoch++ }
 
 // MayRegroup makes the groups whose names match a pattern of [path.Match] unknown.
 func (s *Analysis) MayRegroup(pattern, cause string) {
@@ -160,6 +168,9 @@ func (s *Analysis) Names(host string) []string {
 	return slices.Compact(names)
 }
 
+// Roster returns the inventory as the tasks so far have left it.
+func (s *Analysis) Roster() roster.Roster[inventory.Host] { return s.run.roster }
+
 // Listed reports whether the inventory has a host by now, and returns the names of all hosts.
 func (s *Analysis) Listed(host string) (all []string, listed bool) {
 	for _, name := range s.run.roster.Names() {
@@ -175,6 +186,8 @@ func (v *View) analyzedMagic(name string) (any, bool) {
 		return analyzedGroups{groups{v.run.roster}, v}, true
 	case name == "group_names" && len(v.state.ledger().joins) > 0:
 		return jinja.Unknown{Cause: v.state.ledger().joins[0].cause}, true
+	case name == "ansible_play_hosts_all" && v.run.analysis.UnknownHosts != "":
+		return jinja.Unknown{Cause: v.run.analysis.UnknownHosts}, true
 	case name == "ansible_forks":
 		return jinja.Unknown{Cause: "the command line"}, true
 	case name == "ansible_facts" && v.state.ledger().facts != "":

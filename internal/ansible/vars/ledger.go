@@ -14,15 +14,18 @@ type ledger struct {
 	loops map[string]*Setter // of the variables in [Scope.Locals]
 
 	set, included *tree[*assignment]
-	facts         string       // what the facts depend on; empty if none have been gathered
-	joins         []regrouping // the groups that the host may have joined
-	groups        []prospect   // the variables of those that have any
+	assignments   int                  // how many there have been
+	wildcards     [AsSet + 1]*wildcard // the latest of each rank
+	facts         string               // what the facts depend on; empty if none have been gathered
+	joins         []regrouping         // the groups that the host may have joined
+	groups        []prospect           // the variables of those that have any
 }
 
 // assignment is a value from a task, before the earlier ones.
 type assignment struct {
 	declaration
 	earlier *assignment
+	number  int // among all assignments
 }
 
 // prospect is a group that the host may have joined.
@@ -71,44 +74,22 @@ func (s State) WithGroup(variables value.Layer) State {
 
 func (l ledger) withSet(name string, v any) *ledger {
 	earlier, _ := l.set.get(name)
-	l.set = l.set.with(name, &assignment{declaration{final: v, isFinal: true, setter: l.setter}, earlier})
+	l.assignments++
+	l.set = l.set.with(name, &assignment{declaration{final: v, isFinal: true, setter: l.setter}, earlier, l.assignments})
 	return &l
 }
 
 func (l ledger) withIncluded(mapping value.Node) *ledger {
+	l.assignments++
 	for i, e := range mapping.Pairs {
 		earlier, _ := l.included.get(e.Key)
-		l.included = l.included.with(e.Key, &assignment{declaration{node: e.Value, entry: &mapping.Pairs[i], setter: l.setter}, earlier})
+		l.included = l.included.with(e.Key, &assignment{declaration{node: e.Value, entry: &mapping.Pairs[i], setter: l.setter}, earlier, l.assignments})
 	}
 	return &l
 }
 
-// sets yields the values from set_fact and register, the latest first.
-func (l ledger) sets(name string, yield func(declaration) bool) bool {
-	latest, _ := l.set.get(name)
-	for a := latest; a != nil; a = a.earlier {
-		d := a.declaration
-		d.replaced = a != latest
-		if !yield(d) {
-			return false
-		}
-	}
-	return true
-}
-
-// includes is like sets for include_vars, whose mappings may be merged.
-func (l ledger) includes(name string, yield func(declaration) bool) bool {
-	replaced := false
-	for a, _ := l.included.get(name); a != nil; a = a.earlier {
-		d := a.declaration
-		d.replaced = replaced
-		if !yield(d) {
-			return false
-		}
-		replaced = replaced || d.node.Kind != value.Mapping
-	}
-	return true
-}
+// mayMerge reports whether an earlier value of the same rank can still count.
+func (d declaration) mayMerge() bool { return !d.isFinal && d.node.Kind == value.Mapping }
 
 // listings yields the values from -e, or else those of the inventory. A group that the host may
 // have joined is taken to be stronger than its others.
@@ -153,7 +134,7 @@ func (v *View) setterOf(d declaration) *Setter {
 func (v *View) doubts(d declaration) (open []Doubt) {
 	if o := v.setterOf(d); o != nil {
 		for _, doubt := range o.Doubts {
-			if !slices.Contains(v.state.ledger().assumed, doubt.Guard) {
+			if !doubt.Holds && !slices.Contains(v.state.ledger().assumed, doubt.Guard) {
 				open = append(open, doubt)
 			}
 		}

@@ -55,13 +55,13 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 		analyzed := v.run.analysis != nil // it also has the values that a run forgets
 		set := func() bool {
 			if analyzed {
-				return v.state.ledger().sets(name, yield)
+				return v.assignments(name, AsSet, yield)
 			}
 			return final(v.state.set.get(name))
 		}
 		included := func() bool {
 			if analyzed {
-				return v.state.ledger().includes(name, yield)
+				return v.assignments(name, AsIncluded, yield)
 			}
 			in, _ := v.state.included.get(name)
 			for ; in != nil; in = in.earlier {
@@ -84,6 +84,7 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 			final(jinja.Unknown{Cause: v.state.replaced}, v.state.replaced != "" && !value.IsConnectionVariable(name)) &&
 			included() &&
 			layers(v.scope.Play) &&
+			(!analyzed || v.assignments(name, AsFact, yield)) &&
 			final(v.run.injected(v.state, name)) &&
 			listed(false) &&
 			layers(v.scope.Defaults)

@@ -75,6 +75,9 @@ func (w *Watch) Key(v *View) string {
 			}
 		}
 	}
+	for _, g := range v.state.ledger().groups {
+		fmt.Fprint(&key, len(v.doubts(declaration{setter: g.setter})), ",")
+	}
 	fmt.Fprint(&key, " ", len(w.names), versions, w.analysis.epoch)
 	for _, mappings := range [][]value.Node{v.scope.Defaults, v.scope.Play, v.scope.Params} {
 		for i := range mappings {

@@ -1,0 +1,54 @@
+package explain_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/ansible/explain"
+)
+
+// Each case has the tasks of a play on g, h and i, and what is stated about x at the task P on h.
+func TestOnlyWhatIsCertainIsStated(t *testing.T) {
+	const open = ""
+	const p = "{name: P, debug: {}}"
+	const unknown = `{set_fact: {u: "{{ lookup('pipe', 'true') }}"}}, `
+	for name, c := range map[string]struct{ tasks, want string }{
+		"an included task fails":     {"{block: [include_tasks: fails.yml], rescue: [debug: {}]}, " + p, open},
+		"in always":                  {"{block: [import_tasks: fails.yml], always: [" + p + "]}", open},
+		"after always":               {"{block: [import_tasks: fails.yml], always: [debug: {}]}, " + p, "included"},
+		"before the failure":         {"{block: [set_fact: {x: set}, fail: {}], rescue: [" + p + "]}", "set"},
+		"an ignored failure":         {"{block: [{fail: {}, ignore_errors: true}, set_fact: {x: set}], rescue: [debug: {}]}, " + p, "set"},
+		"set_fact may fail":          {unknown + "{set_fact: {x: set, y: '{{ u.z }}'}, ignore_errors: true}, " + p, open},
+		"a module's facts":           {"own: {}, " + p, open},
+		"set_fact overrides those":   {"set_fact: {x: set}, own: {}, " + p, "set"},
+		"the first host has left":    {"{meta: end_host, when: inventory_hostname == 'g'}, {set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, " + p, open},
+		"the first host may fail":    {"ping: {}, {set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, " + p, open},
+		"all hosts agree":            {"ping: {}, {set_fact: {x: '{{ x }}!'}, run_once: true}, " + p, "base!"},
+		"the first host is there":    {"{set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, " + p, "g"},
+		"a file is rewritten":        {"copy: {dest: '{{ playbook_dir }}/made.yml', content: ''}, include_vars: made.yml, " + p, open},
+		"a command may rewrite it":   {"command: ./generate, include_vars: made.yml, " + p, open},
+		"another file is written":    {"copy: {dest: '{{ playbook_dir }}/other.yml', content: ''}, include_vars: made.yml, " + p, "old"},
+		"an unknown role":            {unknown + "include_role: {name: '{{ u }}'}, " + p, open},
+		"set_fact overrides that":    {unknown + "include_role: {name: '{{ u }}'}, set_fact: {x: set}, " + p, "set"},
+		"an unknown number of turns": {unknown + "{include_tasks: turn.yml, loop: '{{ u }}'}", open},
+	} {
+		t.Run(name, func(t *testing.T) {
+			site, load := project(t, map[string]string{
+				"site.yml":           "- {hosts: all, gather_facts: false, tasks: [" + c.tasks + "]}",
+				"group_vars/all.yml": "x: base",
+				"made.yml":           "x: old",
+				"fails.yml":          "[fail: {}, set_fact: {x: included}]",
+				"turn.yml":           "[" + p + ", set_fact: {x: later}]",
+				"library/own":        "#!/bin/sh",
+			})
+			answer, err := explain.Ask(t.Context(), explain.Question{Inventory: load(), Playbook: site, Host: "h", Subject: "x", Task: "P"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			known, isOpen := statedAt(answer, "P")
+			if c.want == open && (!isOpen || len(known) > 0) || c.want != open && !slices.Equal(known, []string{c.want}) {
+				t.Errorf("explain states %q, want %q", known, c.want)
+			}
+		})
+	}
+}

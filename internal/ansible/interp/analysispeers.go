@@ -1,0 +1,108 @@
+package interp
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
+
+// peers is what an analysis knows of the hosts of a play besides its own. That one is sure to be there,
+// or else nobody would ask for its variables.
+type peers struct {
+	several bool       // the play has more than one host, so it goes on without one that fails
+	lists   *hostLists // the play's, which become unknown
+
+	failed    bool // some may have failed in this play
+	missing   bool // some may have failed, in any play, or have left this one
+	unordered bool // any may be the first
+	unlisted  bool // there may be more than are known
+}
+
+func (p *peers) mayFail() {
+	p.failed = p.several
+	p.mayLeave()
+}
+
+func (p *peers) mayLeave() {
+	if p.several {
+		p.mayBeMissing()
+	}
+}
+
+func (p *peers) mayBeMissing() {
+	p.missing = true
+	p.lists.healthy = jinja.Unknown{Cause: theOtherHosts}
+	p.lists.batch = p.lists.healthy
+}
+
+// onHost returns the doubts about what a task does on some host. What holds for the analysis's own host
+// says nothing about another.
+func (s *Analysis) onHost(host string, t *project.Task, doubts []vars.Doubt) []vars.Doubt {
+	if host == s.host || !s.peers.missing && len(doubts) == 0 {
+		return doubts
+	}
+	return extend(doubts, vars.Doubt{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost})
+}
+
+// leaders returns a host for each outcome of a task that runs once for all. The scope has a guard
+// unless the outcome is certain.
+func (s *Analysis) leaders(t *project.Task, at guardedScope) ([]string, guardedScope) {
+	candidates := s.mayLead(at)
+	sure := !at.others && (!s.peers.unlisted || isConstant(t, at))
+	if sure && slices.Equal(candidates, []string{s.w.host}) {
+		return candidates, at
+	}
+	var hosts []string
+	seen := map[string]bool{}
+	for _, host := range candidates {
+		calls, known := s.describeCalls(host, t, at)
+		sure = sure && known
+		if !seen[calls] {
+			seen[calls] = true
+			hosts = append(hosts, host)
+		}
+	}
+	switch {
+	case !sure || len(hosts) > 1:
+		return hosts, at.with(doubtful("the host that runs it for all does so", t.Place, theOtherHosts))
+	case slices.Contains(candidates, s.w.host):
+		return []string{s.w.host}, at
+	}
+	return hosts, at
+}
+
+// mayLead returns the hosts of which one is the first to reach a task.
+func (s *Analysis) mayLead(at guardedScope) []string {
+	allArrive := !at.others && len(at.settled())+len(s.endings) == 0
+	switch {
+	case !allArrive || s.peers.unordered:
+		return s.hosts
+	case !s.peers.missing && s.w.Serial == nil:
+		return s.hosts[:1]
+	case s.member[s.host]:
+		return s.hosts[:slices.Index(s.hosts, s.host)+1]
+	}
+	return s.hosts
+}
+
+// describeCalls returns a text that is equal for the hosts on which a task does the same, once they
+// have reached it. Known says that nothing in it is left to a run.
+func (s *Analysis) describeCalls(host string, t *project.Task, at guardedScope) (text string, known bool) {
+	settled := at.settled()
+	at.guards = slices.DeleteFunc(slices.Clone(at.guards), func(g *guard) bool { return slices.Contains(settled, g) })
+	var all strings.Builder
+	known = true
+	for c, doubts := range s.calls(s.as(host), t, at) {
+		given, err := c.knownArguments()
+		arguments, unprintable := jinja.String(given)
+		k := keyword.Evaluator{View: c.view}
+		fmt.Fprintf(&all, "%q %q;", arguments, k.Text(at.sc.keywords.DelegateTo))
+		known = known && err == nil && unprintable == nil && k.Err == nil && len(doubts) == len(s.endings)
+	}
+	return all.String(), known
+}
