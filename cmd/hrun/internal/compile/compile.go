@@ -81,13 +81,13 @@ func (b *builder) prepare(ctx context.Context) error {
 	if err := json.Unmarshal([]byte(env), &b.env); err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
+	if b.home == "" {
+		return b.implyModule()
+	}
 	for _, file := range []string{b.env.GOMOD, b.env.GOWORK} {
 		if err := checkOwner(file); err != nil {
 			return err
 		}
-	}
-	if b.home == "" {
-		return b.implyModule()
 	}
 	if b.env.GOMOD == "" || b.env.GOMOD == os.DevNull {
 		return errors.New(`it is not in a Go module; "hrun init DIR" creates one`)
@@ -127,36 +127,18 @@ func checkOwner(file string) error {
 		file, fileowner.Name(fileowner.Of(file)), filepath.Dir(file))
 }
 
-// copyModule lets the go command add the dependencies of hrun's command line to a copy of
-// go.mod: "go mod tidy" drops them, since recipes do not import them. Their versions and
-// checksums are those in hrun's own module.
-func (b *builder) copyModule(hrun string) error {
-	mod, err := os.ReadFile(b.env.GOMOD)
-	if err != nil {
-		return err
-	}
-	var sums []byte
-	for _, dir := range []string{filepath.Dir(b.env.GOMOD), hrun} {
-		text, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // go looks up missing checksums
-		sums = slices.Concat(sums, text, []byte("\n"))
-	}
-	b.flags = []string{"-mod=mod", "-modfile=" + b.path("go.mod")}
-	lines, err := b.linkRoles()
-	return errors.Join(err, os.WriteFile(b.path("go.mod"), append(mod, lines...), 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
-}
-
 // sources returns the files that the program depends on and that can change.
 func (b *builder) sources(ctx context.Context) (s sources, digest string, err error) {
 	args := slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)
 	for _, r := range b.roles {
-		args = append(args, r.importPath)
+		args = append(args, r.importPath())
 	}
 	packages, err := gotool.List(ctx, b.home, args...)
-	if err != nil && b.home == b.scratch {
-		return nil, "", err
+	if err != nil && gotool.Around(b.home).IsVendored() {
+		err = fmt.Errorf("%w\nA module that vendors its dependencies must also vendor the tool %s/cmd/hrun, in a current version", err, gotool.Hrun)
 	}
 	if err != nil {
-		return nil, "", fmt.Errorf("%w\nThe module needs a current version of hrun. If it vendors its dependencies, run: go mod edit -tool %s/cmd/hrun && go mod tidy && go mod vendor", err, gotool.Hrun)
+		return nil, "", err
 	}
 	s = sources{}
 	s.addFiles(b.env.GOENV, b.env.GOWORK, filepath.Join(b.env.GOROOT, "VERSION"))

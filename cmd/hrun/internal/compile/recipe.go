@@ -61,7 +61,7 @@ func mainSource(recipes []recipe, roles []role, digest string) []byte {
 		if r.defaults {
 			defaults = fmt.Sprintf("role%d.Defaults", i)
 		}
-		fmt.Fprintf(&imports, "import role%d %q\n", i, r.importPath)
+		fmt.Fprintf(&imports, "import role%d %q\n", i, r.importPath())
 		fmt.Fprintf(&list, "cli.OfRole[role%d.Role](%s, cli.Source{Dir: %q, Digest: %q}),\n", i, defaults, r.dir, digest)
 	}
 	return fmt.Appendf(nil, `package main

@@ -2,14 +2,17 @@ package compile
 
 import (
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/module"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -21,8 +24,8 @@ var ErrNoRole = errors.New("a role without tasks/main.yml that has Go files must
 
 // role is a package that exports the type Role.
 type role struct {
-	dir, importPath string
-	defaults        bool // it has that function
+	dir      string
+	defaults bool // it has that function
 
 	root, module string // of its module; root is dir if it has none that requires hrun
 	implied      bool   // there is no such go.mod
@@ -61,16 +64,25 @@ func inspectRole(dir string) (r role, err error) {
 	return r, nil
 }
 
-// locate finds the role's module. Without one, it becomes the n-th implied module.
-func (r *role) locate(n int) {
+// locate finds the role's module. It is implied too if Go could not import the role from the one around
+// it, as among Galaxy's roles in vendor/roles.
+func (r *role) locate() {
 	root, text := moduleAround(r.dir)
-	r.module = modulePath(text)
-	if r.module == "" || !strings.Contains(text, gotool.Hrun) {
-		root, r.module, r.implied = r.dir, fmt.Sprint("hrun.invalid/role", n), true
+	r.root, r.module = root, modfile.ModulePath([]byte(text))
+	isImportable := module.CheckImportPath(r.importPath()) == nil && !slices.Contains(strings.Split(r.within(), "/"), "vendor")
+	if r.module == "" || !strings.Contains(text, gotool.Hrun) || !isImportable {
+		r.root, r.module = r.dir, ""
+		r.implied = true
 	}
-	within, _ := filepath.Rel(root, r.dir) // both are absolute
-	r.root, r.importPath = root, path.Join(r.module, filepath.ToSlash(within))
 }
+
+// within returns the role's directory relative to its module.
+func (r role) within() string {
+	within, _ := filepath.Rel(r.root, r.dir) // both are absolute
+	return filepath.ToSlash(within)
+}
+
+func (r role) importPath() string { return path.Join(r.module, r.within()) }
 
 // moduleAround returns the nearest directory that has a go.mod, and that file's text. It skips one that
 // another user has left in a directory such as /tmp.
@@ -84,68 +96,20 @@ func moduleAround(dir string) (root, text string) {
 	return "", ""
 }
 
-func modulePath(goMod string) string {
-	for line := range strings.Lines(goMod) {
-		if words := strings.Fields(line); len(words) > 1 && words[0] == "module" {
-			return strings.Trim(words[1], `"`)
-		}
-	}
-	return ""
-}
-
 // findRoles inspects the roles, and chooses the module to build in if no recipe has.
 func (b *builder) findRoles(dirs []string) error {
-	for i, dir := range dirs {
+	for _, dir := range dirs {
 		r, err := inspectRole(dir)
 		if err != nil {
 			return err
 		}
-		r.locate(i)
+		r.locate()
 		if b.home == "" && !r.implied {
 			b.home = dir
 		}
 		b.roles = append(b.roles, r)
 	}
 	return nil
-}
-
-// linkRoles returns what go.mod needs for the roles that are outside its module.
-func (b *builder) linkRoles() (lines string, err error) {
-	linked := map[string]bool{filepath.Dir(b.env.GOMOD): true}
-	for i, r := range b.roles {
-		if linked[r.root] {
-			continue
-		}
-		linked[r.root] = true
-		lines += fmt.Sprintf("\nrequire %q v0.0.0\nreplace %[1]q => %q\n", r.module, r.root)
-		if r.implied {
-			name := b.path(fmt.Sprint("role", i, ".mod"))
-			b.overlay[filepath.Join(r.root, "go.mod")] = name
-			err = errors.Join(err, os.WriteFile(name, []byte("module "+r.module+"\n"+goVersion), 0o600))
-		}
-	}
-	return lines, err
-}
-
-const goVersion = "go 1.26.0\n"
-
-// implyModule makes the scratch directory the module of roles that have none. It uses the hrun that
-// this program was built from.
-func (b *builder) implyModule() error {
-	version, clone := gotool.OwnModule()
-	mod, sums := "module hrun.invalid/main\n"+goVersion+"require "+gotool.Hrun+" ", []byte{}
-	switch {
-	case clone != "":
-		mod += fmt.Sprintf("v0.0.0\nreplace %s => %q\n", gotool.Hrun, clone)
-		sums, _ = os.ReadFile(filepath.Join(clone, "go.sum")) // go looks up missing checksums
-	case version != "":
-		mod += version + "\n"
-	default:
-		return fmt.Errorf("the project has no go.mod that requires hrun, and this build of hrun cannot be downloaded as a module; set %s to a clone of hrun", gotool.CloneVariable)
-	}
-	b.home, b.flags, b.env.GOMOD = b.scratch, []string{"-mod=mod"}, b.path("go.mod")
-	lines, err := b.linkRoles()
-	return errors.Join(err, os.WriteFile(b.path("go.mod"), []byte(mod+lines), 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
 }
 
 // withRolePaths makes the paths of roles absolute in an error of go, which has them relative to where it runs.

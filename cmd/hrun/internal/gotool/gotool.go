@@ -20,13 +20,15 @@ const Hrun = "github.com/hrun-dev/hrun"
 // ErrNoGo means that the go command is not installed.
 var ErrNoGo = errors.New("the go command is not in $PATH: install Go 1.26 or later to compile your own recipes")
 
-// Run runs go in dir for this machine's platform, and returns its standard output. If go
-// fails, the error is its standard error.
+// Run runs go in dir for this machine's platform, heeding only the module's own [Surroundings], and
+// returns its standard output. If go fails, the error is its standard error.
 func Run(ctx context.Context, dir string, args ...string) (string, error) {
 	var stderr strings.Builder
+	args, env := Around(dir).adjust(args)
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
 	cmd.Env = append(cmd.Environ(), "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	cmd.Env = append(cmd.Env, env...)
 	if !OwnSettings().CGO { // otherwise go uses a C compiler if there is one; the user's setting wins
 		cmd.Env = slices.Insert(cmd.Env, 0, "CGO_ENABLED=0")
 	}
@@ -42,7 +44,7 @@ func Run(ctx context.Context, dir string, args ...string) (string, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		return "", ErrNoGo
 	case err != nil:
-		return "", cmp.Or(ctx.Err(), errors.New(cmp.Or(strings.TrimSpace(stderr.String()), err.Error())))
+		return "", cmp.Or(ctx.Err(), errors.New(cmp.Or(strings.TrimSpace(withoutVendorAdvice(stderr.String())), err.Error())))
 	}
 	return string(out), nil
 }
