@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
@@ -124,6 +125,10 @@ type search struct {
 func (s *search) visit(part secret.Part) bool {
 	v, field := part.Value, cmp.Or(part.Name, "its data")
 	if s.found != "" || part.Field.Tag.Get("hrun") == "verbatim" { // local files may contain the placeholder
+		return false
+	}
+	// What the tasks in YAML share holds all of them, so searching it for each would take quadratic time.
+	if v.Type() == reflect.TypeFor[program.Sharing]() || v.Type().Implements(reflect.TypeFor[program.Frame]()) {
 		return false
 	}
 	switch v.Type() {
