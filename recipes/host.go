@@ -152,6 +152,11 @@ func (h *Host) append(w Work) {
 		w.Task = deferred.revealed(h.play)
 	}
 	h.adoptCall(w)
+	if h.play != nil {
+		if adding := program.BuildOf(h.play.Context()).Adding; adding != nil {
+			adding(w.caller)
+		}
+	}
 	if len(h.tags) > 0 {
 		w.tags = [][]string{h.tags}
 	}

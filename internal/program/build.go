@@ -19,6 +19,9 @@ type Build struct {
 	// StepTags, if not nil, is filled when the stages are lowered.
 	StepTags StepTags
 
+	// Adding, if not nil, is called before a host gets more work.
+	Adding func(Caller)
+
 	// Assumptions, if not nil, lets a listing make up the facts that it lacks.
 	Assumptions *Assumptions
 }

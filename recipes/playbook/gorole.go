@@ -113,8 +113,12 @@ type building struct {
 	stage *recipes.Stage
 	ended error // what the role has returned
 
-	assigned ansible.Ranked
-	atEnd    []func() // called once the role has returned
+	port *port // nil unless the role is one
+
+	running     *recipes.Host // while the role's On runs
+	assignments assignments
+	assigned    ansible.Ranked
+	atEnd       []func() // called once the role has returned
 }
 
 type buildingKey struct{}
@@ -139,6 +143,7 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 	ctx := context.WithValue(b.walk.In(b.role.outer.Context()), buildingKey{}, b)
 	ctx = program.WithBuild(ctx, func(build *program.Build) {
 		build.StepTags = b.tags
+		build.Adding = b.noteAssigned
 		build.Listing = build.Listing || a.Lenient
 	})
 	everything := recipes.Filter{Tags: []string{"all", recipes.Never}} // the play selects the tasks
@@ -146,7 +151,12 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 		b.play = p
 		b.stage = p.Stage(cmp.Or(a.Name, filepath.Base(b.role.Dir)), []inventory.Host{a.Host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Handler(flushes, program.PlaybookHandler{})
+			b.running = h
 			b.ended = protect(func() error { return role.On(h) })
+			b.running = nil
+			if b.ended != nil && b.port != nil { // as the original had when it got to the task that fails
+				b.assigned, _ = b.assignedNow(h, false)
+			}
 			if b.ended != nil {
 				return b.ended
 			}
@@ -166,15 +176,30 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 }
 
 // finish takes the variables that the role has assigned.
-func (b *building) finish(h *recipes.Host) error {
+func (b *building) finish(h *recipes.Host) (err error) {
 	for _, f := range b.atEnd {
 		f()
 	}
-	sc, err := scope.Of(h)
-	if err == nil {
-		b.assigned, err = sc.Rank(b.bound)
-	}
+	b.assigned, err = b.assignedNow(h, !b.arrival.Lenient)
 	return err
+}
+
+func (b *building) assignedNow(h *recipes.Host, ended bool) (ansible.Ranked, error) {
+	sc, err := scope.Of(h)
+	if err != nil {
+		return ansible.Ranked{}, err
+	}
+	return sc.Assigned(b.bound, ended)
+}
+
+// noteAssigned is called before the role adds a step.
+func (b *building) noteAssigned(step program.Caller) {
+	if b.running == nil || b.arrival.Lenient {
+		return
+	}
+	if values, err := b.assignedNow(b.running, false); err == nil { // finish reports it
+		b.assignments.add(step, values)
+	}
 }
 
 // protect returns a panic as an error, with the line that has caused it.
@@ -198,14 +223,26 @@ func protect(f func() error) (err error) {
 func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	r.running.Lock()
 	defer r.running.Unlock()
-	b := &building{role: r}
+	role := r.New().(recipes.Role)
+	b := &building{role: r, port: portOf(r, role)}
 	b.walk = &scope.Walk{Run: a.Vars, View: a.View, Lenient: a.Lenient, Bound: func(fields []decode.FlatField) { b.bound = append(b.bound, fields...) }}
-	faults := b.run(a, r.New().(recipes.Role), r.outer.Secrets)
+	if b.port != nil {
+		b.walk.Rendered = func(text string) { b.port.rendered[text] = true }
+	}
+	faults := b.run(a, role, r.outer.Secrets)
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
+	work.AssignedBefore = b.assignments.before(work.Steps)
+	if b.port != nil && b.ended == nil {
+		b.port.nameFirstTask(a, work)
+	}
 	if a.Lenient {
 		return work, b.ended
+	}
+	if b.port != nil {
+		faults = append(faults, work.CannotStart, b.port.applyDefaults(a, slices.Concat(work.Steps, work.Handlers)))
+		work.Refused = isRefusal(b.ended, faults)
 	}
 	return work, errors.Join(faults...)
 }
@@ -265,6 +302,9 @@ func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arr
 		return err
 	})
 	e.Steps = withOneFlush(e.Steps)
+	if b.port != nil && err == nil {
+		err = b.port.applyDefaults(a, e.Steps)
+	}
 	return e, err
 }
 

@@ -16,6 +16,7 @@ import (
 //
 // A value is converted if nothing is lost: "8080" fits an int, yes a bool, and "0644" an
 // fs.FileMode. A string gets the text that Jinja would print. Value sources such as {env: NAME} are read.
+// The struct of a port is stricter; see [Flat].
 //
 // It is an error if a value does not fit its field, if a required field is not set, if the host
 // lacks the fact for a field that is not a pointer, or if an extra variable or a role parameter sets an
@@ -28,6 +29,7 @@ func Bind(h *recipes.Host, into Struct) error {
 	}
 	_, file, line, _ := runtime.Caller(1)
 	s.From(file, line)
+	scope.For(s, into)
 	fields := scope.Fields(into)
 	if s.Walk != nil {
 		s.Walk.Bound(fields)
@@ -54,4 +56,10 @@ func Rebind(h *recipes.Host, bound Struct) {
 	evaluate(h, "vars.Rebind", []Struct{bound}, true, func(s *scope.Scope, view *ansible.View) error {
 		return s.Rebind(view, scope.Fields(bound))
 	})
+}
+
+// Need fails the build if [Bind] could not set the deferred fields of some variables. Call it before
+// the role reads them. It panics like [Eval].
+func Need(h *recipes.Host, variables ...string) {
+	evaluate(h, "vars.Need", nil, true, func(s *scope.Scope, _ *ansible.View) error { return s.Need(variables) })
 }

@@ -24,8 +24,11 @@ import (
 // tasks of that host. Render panics if it is called neither by a role nor by a function of
 // [recipes.Host.After], such as for a [recipes.Deferred] task, where nothing could report its error.
 func Render(h *recipes.Host, templates fs.FS, name string, values ...Struct) (text string) {
-	if !evaluate(h, "vars.Render of "+name, values, false, func(_ *scope.Scope, view *ansible.View) (err error) {
+	if !evaluate(h, "vars.Render of "+name, values, false, func(s *scope.Scope, view *ansible.View) (err error) {
 		text, err = view.RenderFS(templates, name)
+		if s.Walk != nil && s.Walk.Rendered != nil {
+			s.Walk.Rendered(text)
+		}
 		return err
 	}) {
 		return fmt.Sprintf("# %s is not rendered\n", name) // an empty body would be a second error
@@ -68,6 +71,7 @@ func evaluate(h *recipes.Host, what string, values []Struct, decides bool, run f
 	}
 	_, file, line, _ := runtime.Caller(2)
 	s.From(file, line)
+	scope.For(s, values...)
 	ranked, err := s.Rank(scope.Fields(values...))
 	if err == nil {
 		err = run(s, s.View(ranked))

@@ -32,6 +32,7 @@
 //	hrun:"required"  it must be set, and not be null or empty text
 //	hrun:"fixed"     ranks like vars/main.yml: above the inventory, below parameters and -e
 //	hrun:"assigned"  the role assigns it after Bind, like set_fact; zero is not a default
+//	hrun:"deferred"  a value that is undefined or does not fit is an error of Need, not of Bind
 //
 // A default that starts with {{, or is not valid YAML, is text. A zero field that is named after a
 // fact, such as `yaml:"ansible_os_family"`, has no default.
@@ -54,6 +55,14 @@ import (
 // parameters are the keys of one variable. The names are those of inventory.ParameterName. The
 // tag `prefix:"app_"` on Flat puts a prefix before all that have no yaml tag. A struct that embeds
 // a flat one is a [Struct] too, and its own fields have no prefix.
+//
+// The tag `hrun:"exact"` on Flat marks a port, which must not see other values than its YAML did. Null
+// is then an error unless it is the field's default, and so are omit and text such as "027" for an
+// int. These tags on a field say what else it accepts:
+//
+//	hrun:"strict"  only a value of its own type: not "true" for a bool, or 80 for a string
+//	hrun:"bool"    any scalar for a bool, as the filter bool does
+//	hrun:"split"   text such as "a,b" for a list, as a module does
 //
 // "hrun recipes" lists the variables if the struct is the recipe, or one of its fields.
 type Flat struct{ _ decode.FlatMarker }

@@ -49,6 +49,12 @@ type Arrival struct {
 
 	Read func(task value.Node, handler bool) (*project.Included, error) // as if it were in the role's files
 
+	// StartsAt reports whether the run starts at a task of some name. It is nil once the host has started.
+	StartsAt func(name string) bool
+
+	// Defaults returns the arguments that module_defaults gives a module. It is nil without that keyword.
+	Defaults func(module string) (*jinja.Dict, error)
+
 	// Lenient says that only the names of the handlers and the tags matter. The error is then nil unless
 	// the role has ended early.
 	Lenient bool
@@ -60,6 +66,12 @@ type GoWork struct {
 	Become          bool
 	Assigned        vars.Ranked          // what the rest of the play gets to see
 	Needs           map[string]sh.Script // the probes of missing facts, without which the other fields are invalid
+
+	AssignedBefore map[*program.Step]*vars.Ranked // the part of Assigned that precedes a step
+	Names          map[*program.Step]string       // in the place of their titles
+
+	CannotStart error // the run starts at a task of the role that has no step
+	Refused     bool  // the error is a port's own, so the original role would not have failed here
 
 	Secrets, Warnings []string
 
@@ -106,6 +118,8 @@ func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
 	a.View = func(own vars.Ranked) *vars.View {
 		return w.run.vars.View(w.host, own.Assign(state), sc.over(layers, own))
 	}
+	a.StartsAt = startsAt(w, sc)
+	a.Defaults = moduleDefaults(w, sc, a.View)
 	a.Read = func(task value.Node, handler bool) (*project.Included, error) {
 		from := project.Origin{Play: w.tree, Role: sc.role(), File: task.Place.File, Vars: slices.Concat(sc.vars, sc.params), Handlers: handler}
 		included, err := w.run.Loader.Written(task, from)
@@ -157,6 +171,7 @@ func (c *call) buildKnowing() (*GoWork, error) {
 	for range maxFactRounds {
 		work, err := c.build(c.scope, a)
 		if err != nil {
+			noteFailedBuild(c, work)
 			return nil, invalidError{err}
 		}
 		if len(work.Needs) == 0 {
@@ -274,7 +289,7 @@ func (w *walker) selectsGoRole(sc *scope, k *keyword.Evaluator) bool {
 		return true
 	}
 	work, err := w.buildLeniently(sc)
-	if len(work.Needs) > 0 || errors.As(err, new(*NotCompiledError)) {
+	if len(work.Needs) > 0 || work.CannotStart != nil || errors.As(err, new(*NotCompiledError)) {
 		return true
 	}
 	if trial := *w; trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc) {

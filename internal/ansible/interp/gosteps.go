@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,7 +26,8 @@ const (
 // goStep is the [project.Keywords.Code] of a task that stands for a step of a Go role.
 type goStep struct {
 	*program.Step
-	of *translator
+	of       *translator
+	assigned *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
 	own    *vars.Ranked // the variables of a step in YAML; nil for others
@@ -76,7 +78,7 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 		case s.Kind == program.Try:
 			list = append(list, t.block(task, s.Block, follow))
 		case s.Kind == program.Handler: // of Host.Flush
-			task.Name = ""
+			task.Name = t.work.Names[s]
 			task.Action = "meta"
 			task.Module = "meta"
 			task.Args = []value.Node{vars.Written(jinja.DictOf(project.FreeForm, "flush_handlers"))}
@@ -111,8 +113,8 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 // start returns a task with the keywords that stand for a step's options.
 func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	task := &project.Task{}
-	code := &goStep{Step: s, of: t, follow: follow}
-	task.Name = plain(s.Title)
+	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s]}
+	task.Name = cmp.Or(t.work.Names[s], plain(s.Title))
 	task.Place = t.work.Place(s)
 	task.Code = code
 	task.Place.File = t.run.Loader.Shown(task.Place.File)

@@ -77,7 +77,9 @@ func writtenHandler(task *project.Task, y *GoYAML) *project.Task {
 
 // assignFor gives the host the variables that the role had assigned when it added a step.
 func (w *walker) assignFor(code *goStep) {
-	if code.own != nil && len(vars.Record(nil, code.own.Assign)) > 0 {
-		w.changeVars(code.own.Assign)
+	for _, assigned := range []*vars.Ranked{code.assigned, code.own} {
+		if assigned != nil && len(vars.Record(nil, assigned.Assign)) > 0 {
+			w.changeVars(assigned.Assign)
+		}
 	}
 }

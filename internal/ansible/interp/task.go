@@ -3,7 +3,6 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"path"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -104,10 +103,7 @@ func (w *walker) selects(t *project.Task, sc *scope, k *keyword.Evaluator) bool 
 		return w.selectsGoRole(sc, k)
 	}
 	if !w.started && t != w.gather {
-		for _, name := range []string{t.Name, sc.qualified(t.Name)} {
-			matches, _ := path.Match(w.run.options.StartAt, name)
-			w.started = w.started || matches || name == w.run.options.StartAt
-		}
+		w.started = isFirstTask(w.run.options.StartAt, t.Name, sc)
 		if !w.started {
 			return false
 		}
@@ -169,6 +165,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	k := keyword.Evaluator{View: w.variables(sc, nil)}
 	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.View)}
+	f.final = t.Module == project.GoRole && !sc.rescuable
 	if !sc.rescuable {
 		w.countFailure(f)
 		if k.Bool(sc.keywords.AnyErrorsFatal, false) {

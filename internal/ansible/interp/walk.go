@@ -57,6 +57,7 @@ type failure struct {
 	err    error
 	task   *jinja.Dict
 	result jinja.Mapping
+	final  bool // no rescue takes it; see [GoWork.Refused]
 }
 
 func (f *failure) Error() string { return f.err.Error() }
@@ -76,6 +77,9 @@ func (w *walker) node(t *project.Task, sc *scope) error {
 	switch code, _ := t.Code.(*goStep); {
 	case code != nil && code.If != nil:
 		return w.ifChanged(t, code, sc)
+	case t.Block == nil && code != nil && code.assigned != nil:
+		w.assignFor(code)
+		return w.task(t, sc)
 	case t.Block == nil:
 		return w.task(t, sc)
 	case code != nil:
@@ -123,7 +127,7 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	w.endChainIfOtherHosts() // another host may have failed
 	calls := slices.Clone(w.checked().blockCalls[start:])
 	risk, names := w.afterRisk(calls)
-	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {
+	if f, failed := err.(*failure); failed && !f.final && len(b.Rescue) > 0 {
 		w.noteFailed(f)
 		w.markUnknown(names, risk)
 		err = w.list(b.Rescue, rescue, 0)

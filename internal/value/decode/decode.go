@@ -59,6 +59,9 @@ type decoder struct {
 	// flat selects the rules for the variables of a role: the templates are evaluated already, null
 	// is the zero value, and text is what Jinja would print.
 	flat bool
+
+	exact      bool       // see [FlatField.DecodeExactly]
+	conversion Conversion // of the field that is being decoded
 }
 
 func (d *decoder) fault(at value.Place, name, nearest string, cause error) {
@@ -87,11 +90,19 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 	if !ok {
 		return
 	}
+	if d.exact {
+		var err error
+		n, err = d.conversion.prepared(n, into.Type())
+		if err != nil {
+			d.fault(n.Place, name, "", err)
+			return
+		}
+	}
 	if d.flat && IsYAML(into.Type()) {
 		into.SetString(flowYAML(n))
 		return
 	}
-	if n.Kind == value.Null {
+	if n.Kind == value.Null && !d.exact {
 		d.omitted(field{value: into}, n.Place, name)
 		return
 	}
@@ -105,7 +116,9 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 	if !isText {
 		switch into.Kind() {
 		case reflect.Struct, reflect.Map, reflect.Slice:
-			n = n.Structured()
+			if !d.exact {
+				n = n.Structured()
+			}
 		}
 		switch into.Kind() {
 		case reflect.Struct:
@@ -135,7 +148,9 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 		}
 	}
 	scalar := decodeScalar
-	if d.flat {
+	if d.exact {
+		scalar = d.conversion.decodeScalar
+	} else if d.flat {
 		scalar = decodeFlatScalar
 	}
 	if err := scalar(n, into); err != nil {
@@ -169,7 +184,7 @@ func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
 			d.fault(e.Place, join(name, e.Key), nearestField(e.Key, fields), nil)
 		} else if val, ok := d.evaluated(e.Value, fields[i].value, join(name, e.Key)); !ok {
 			given[i] = true
-		} else if val.Kind != value.Null || d.flat && IsYAML(fields[i].value.Type()) {
+		} else if val.Kind != value.Null || d.exact || d.flat && IsYAML(fields[i].value.Type()) {
 			given[i] = true
 			fields[i].required = fields[i].required && !keeps // in a role's data, empty text is a value like any other
 			d.assign(fields[i], val, e.Place, join(name, e.Key))
@@ -184,8 +199,10 @@ func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
 
 // assign decodes the value that a field was given at some place.
 func (d *decoder) assign(f field, n value.Node, at value.Place, name string) {
-	faults := len(d.faults)
+	faults, outer := len(d.faults), d.conversion
+	d.conversion = f.conversion
 	d.decode(n, f.value, name)
+	d.conversion = outer
 	if f.required && f.isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
 		d.fault(at, name, "", fmt.Errorf("%w, and must not be empty", ErrRequired))
 	}

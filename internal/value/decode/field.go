@@ -41,6 +41,8 @@ type field struct {
 	alias    string // the name with a break at every capital, such as my_sql_port
 	required bool
 	value    reflect.Value
+
+	conversion Conversion
 }
 
 // isEmptyText reports whether the field is an empty string or secret.
@@ -60,7 +62,7 @@ func fieldsOf(v reflect.Value) []field {
 			if yamlName(f) == "" {
 				alias = snakeCase(f.Name)
 			}
-			fields = append(fields, field{name, alias, IsRequired(f), value})
+			fields = append(fields, field{name, alias, IsRequired(f), value, conversionOf(f)})
 		} else if f.IsExported() && f.Anonymous && f.Tag.Get("yaml") == "" && !IsFlat(f.Type) {
 			fields = append(fields, fieldsOf(value)...)
 		}

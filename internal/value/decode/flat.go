@@ -67,6 +67,9 @@ func (f FlatField) Fixed() bool { return hasOption(f.Field, "fixed") }
 // Assigned reports whether the field has the tag `hrun:"assigned"`.
 func (f FlatField) Assigned() bool { return hasOption(f.Field, "assigned") }
 
+// Deferred reports whether the field has the tag `hrun:"deferred"`.
+func (f FlatField) Deferred() bool { return hasOption(f.Field, "deferred") }
+
 // OfAnsible reports whether the field is named after a fact or another of Ansible's own variables.
 // The prefix of a role does not make it one.
 func (f FlatField) OfAnsible() bool {
@@ -157,7 +160,7 @@ func (open Opener) Open(n value.Node) (value.Node, error) { return open(n) }
 // Decode replaces the field's value with that of its variable, whose templates are evaluated.
 func (f FlatField) Decode(n value.Node, open Opener) []Fault {
 	d := decoder{variable: f.Name, resolver: open, flat: true}
-	target := field{f.Name, f.Name, IsRequired(f.Field), f.Value}
+	target := field{name: f.Name, alias: f.Name, required: IsRequired(f.Field), value: f.Value}
 	f.Value.SetZero()
 	if n.Typed().Kind == value.Null && target.required {
 		d.fault(n.Place, "", "", fmt.Errorf("%w, and must not be null", ErrRequired))

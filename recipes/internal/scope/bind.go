@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/ported"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -33,6 +34,9 @@ func memoryOf(h *recipes.Host) *memory {
 type binding struct {
 	field decode.FlatField
 	declaration
+	old *ported.Source // see [port]
+
+	deferred []error // what is wrong with the variable, for [Scope.Need]
 
 	found  bool       // the variable is set, if only by the field
 	value  value.Node // of the variable, evaluated
@@ -73,7 +77,7 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 			return err
 		}
 		d.addTo(&r, f)
-		all[i] = &binding{field: f, declaration: d}
+		all[i] = &binding{field: f, declaration: d, old: s.old}
 	}
 	others := func() []string {
 		return slices.DeleteFunc(s.host.Vars.Names(), func(name string) bool { return hasField(fields, name) })
@@ -81,13 +85,14 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 	bindAll := func() (faults []error) {
 		view := s.View(r)
 		for _, b := range all {
-			faults = append(faults, b.errors(s.bind(view, b, others))...)
+			faults = append(faults, b.report(s.bind(view, b, others))...)
 		}
 		return faults
 	}
 	faults := bindAll()
 	r.Secrets = s.conceal(fields)
-	if faults != nil && r.Secrets != nil {
+	failed := faults != nil || slices.ContainsFunc(all, func(b *binding) bool { return b.deferred != nil })
+	if failed && r.Secrets != nil {
 		faults = bindAll() // now without quoting what a template has made of them
 	}
 	for _, b := range all {
@@ -110,14 +115,23 @@ func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 		if n, found, err := view.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) {
 			continue
 		}
-		b := &binding{field: f, declaration: old.declaration}
+		b := &binding{field: f, declaration: old.declaration, old: old.old}
 		f.Value.SetZero()
-		faults = append(faults, b.errors(s.bind(view, b, func() []string { return nil }))...)
+		faults = append(faults, b.report(s.bind(view, b, func() []string { return nil }))...)
 		b.left, _ = decode.Encode(f.Value, value.Node{}) // as in Bind
 		s.bindings[f.Name] = append(s.bindings[f.Name], b)
 	}
 	s.conceal(fields)
 	return errors.Join(faults...)
+}
+
+// report returns the faults of the variable as errors, or keeps them if the field is deferred.
+func (b *binding) report(faults []decode.Fault) []error {
+	if !b.field.Deferred() {
+		return b.errors(faults)
+	}
+	b.deferred = b.errors(faults)
+	return nil
 }
 
 func (b *binding) errors(faults []decode.Fault) (all []error) {
@@ -151,7 +165,7 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 	switch {
 	case s.Incomplete && (err != nil || n.HasTemplate() || f.OfAnsible()):
 		return nil
-	case own && isOptional(f) && errors.As(err, new(jinja.Undefined)):
+	case (own || s.exact && !lazy && n.IsTemplate() && !b.isNullable()) && isOptional(f) && errors.As(err, new(jinja.Undefined)):
 		b.found = false
 		return nil
 	case err != nil:
@@ -166,7 +180,7 @@ func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []deco
 	case lazy:
 		return nil
 	}
-	return f.Decode(b.value, func(n value.Node) (value.Node, error) {
+	return s.decode(b, func(n value.Node) (value.Node, error) {
 		_, encrypted := n.Ciphertext()
 		b.opened = b.opened || n.IsSource() && !encrypted
 		return s.run.Open(n)
@@ -180,8 +194,15 @@ func (s *Scope) Eval(view *vars.View, template string, into reflect.Value) error
 		return s.at.Quoting(s.at.Errorf("%w", cmp.Or(err, program.ErrIncomplete)))
 	}
 	f := decode.FlatField{Name: "result", Value: into}
+	var found []decode.Fault
+	if s.exact {
+		f.Name = template
+		found = f.DecodeExactly(n, s.run.Open, decode.Exactly{})
+	} else {
+		found = f.Decode(n, s.run.Open)
+	}
 	var faults []error
-	for _, fault := range f.Decode(n, s.run.Open) {
+	for _, fault := range found {
 		faults = append(faults, &inventory.ParameterError{
 			File: s.at.File, Line: s.at.Line, Variable: f.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
 		})

@@ -146,7 +146,7 @@ func (s *Scope) Rank(fields []decode.FlatField) (vars.Ranked, error) {
 			return r, fmt.Errorf("%s: %w", own.name, err)
 		}
 		if own.set {
-			r.Set.Set(own.name, v)
+			own.assign(&r, v)
 		}
 		if own.local {
 			r.Locals.Set(own.name, v)
@@ -160,6 +160,16 @@ type ownValue struct {
 	name       string
 	node       value.Node
 	set, local bool
+	included   bool // if set, it ranks like include_vars, and not like set_fact
+}
+
+func (own ownValue) assign(r *vars.Ranked, v any) {
+	if !own.included {
+		r.Set.Set(own.name, v)
+		return
+	}
+	r.Included.Kind, r.Included.Form = value.Mapping, value.Computed
+	r.Included.Pairs = append(r.Included.Pairs, value.Entry{Key: own.name, Value: vars.Written(v)})
 }
 
 // rank adds a field's declaration, and returns its own value if that matters.
@@ -171,6 +181,7 @@ func (s *Scope) rank(r *vars.Ranked, f decode.FlatField) (own ownValue, ok bool,
 	case f.Struct == nil:
 	case b != nil:
 		b.addTo(r, f)
+		own.included = b.isIncluded()
 		if !changed && !b.opened && (b.found || !f.Assigned()) {
 			return own, false, nil
 		}

@@ -63,6 +63,7 @@ type Scope struct {
 	*shared
 	*memory
 	source
+	port
 	host *recipes.Host
 	Walk *Walk // nil unless a playbook has called the role
 

@@ -18,6 +18,9 @@ type Walk struct {
 	// Bound is told of the fields of each struct before it is bound.
 	Bound func([]decode.FlatField)
 
+	// Rendered is told of the text of each template. It may be nil.
+	Rendered func(text string)
+
 	// Lenient says that the role runs only to show its handlers and tags, so Bind must not end it.
 	Lenient bool
 }

@@ -18,33 +18,23 @@ type choice struct {
 	options  []option
 	optional bool // it is not an error if none exists
 	looped   bool // the task's loop gives the names
-
-	// The directories outside the role that first_found searches before its own, and after them.
-	before, after []string
-	terms         []value.Node // the names for those
 }
 
 type option struct{ name, file string }
 
 var errNoChoice = errors.New("its file is not known to be one of the role's")
 
-// choice finds the files that include_tasks or include_vars can come to.
+// choice finds the files that include_tasks can come to.
 func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice, err error) {
 	terms, dirs, searches, err := u.search(c, t, target, &ch)
 	if err != nil {
 		return ch, err
 	}
-	if first := slices.IndexFunc(dirs, func(dir string) bool { return !isOutside(dir) }); first >= 0 {
-		ch.before, ch.terms = dirs[:first], terms
-		ch.after = slices.DeleteFunc(slices.Clone(dirs[first:]), func(dir string) bool { return !isOutside(dir) })
-		if last := len(dirs) - len(ch.after); slices.ContainsFunc(dirs[first:last], isOutside) || len(ch.before)+len(ch.after) > 0 && t.Module != "include_vars" {
-			return ch, errNoChoice
-		}
-		dirs = dirs[first : len(dirs)-len(ch.after)]
+	if slices.ContainsFunc(dirs, isOutside) {
+		return ch, errNoChoice
 	}
-	kind := strings.TrimPrefix(t.Module, "include_")
-	bases := []string{kind, ".", path.Dir(u.relative(t.Place.File))}
-	if kind == "tasks" && searches {
+	bases := []string{"tasks", ".", path.Dir(u.relative(t.Place.File))}
+	if searches {
 		bases[0] = "files"
 	}
 	settled := false // an earlier name always exists
@@ -69,9 +59,6 @@ func (u *unit) choice(c context, t *project.Task, target value.Node) (ch choice,
 			}
 		}
 		settled = settled || found && !term.IsTemplate()
-	}
-	if settled {
-		ch.after = nil
 	}
 	if len(ch.options) == 0 {
 		return ch, errNoChoice
@@ -114,11 +101,11 @@ func (u *unit) matches(name string, bases []string) (short string, all []option,
 // meant returns the files that a name can stand for, of those that it matches. One that starts with a
 // fact, such as "{{ ansible_os_family }}.yml", also matches files that the role includes in other ways.
 func (u *unit) meant(c context, t *project.Task, name string, matched []option) []option {
-	ofTasks, hole := t.Module == "include_tasks", u.leadingFact(c, name)
+	hole := u.leadingFact(c, name)
 	matched = slices.DeleteFunc(slices.Clone(matched), func(o option) bool {
-		return ofTasks && isMain(o.file) || hole != "" && (o.file == u.relative(t.Place.File) || !u.mayStartWith(hole, o.name))
+		return isMain(o.file) || hole != "" && (o.file == u.relative(t.Place.File) || !u.mayStartWith(hole, o.name))
 	})
-	if !ofTasks || hole == "" {
+	if hole == "" {
 		return matched
 	}
 	named := func(o option) bool {

@@ -12,6 +12,9 @@ import (
 type Options struct {
 	Loader  *project.Loader
 	Package string // any text, such as the name of the output directory; it is cleaned
+
+	// ModuleDefaults has the short names of the modules for which the site has that keyword. Their tasks stay YAML.
+	ModuleDefaults []string
 }
 
 // Package is the result of a conversion.
@@ -20,6 +23,7 @@ type Package struct {
 	Files []File // sorted by name
 	Tasks int    // and handlers, without blocks and includes of task files
 	Typed int    // of those, the ones without YAML or Jinja
+	YAML  int    // and the ones that are YAML as a whole
 	Notes []Note // by file and line
 }
 

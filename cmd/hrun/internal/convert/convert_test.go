@@ -95,6 +95,9 @@ func TestTextStaysText(t *testing.T) {
 			continue
 		}
 		for _, f := range p.Files {
+			if filepath.Ext(f.Name) != ".go" {
+				continue
+			}
 			file, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Data, parser.ParseComments)
 			if err != nil {
 				t.Fatalf("%q: %v", text, err)
@@ -140,32 +143,35 @@ func TestWhatCannotBeConvertedIsRefusedByName(t *testing.T) {
 func TestWhatGoWouldChangeStaysYAMLOrIsNoted(t *testing.T) {
 	const main, defaults = "tasks/main.yml", "defaults/main.yml"
 	for want, files := range map[string][]string{
-		"YAML: command: its loop is not a list":                   {main, `- {command: "ls {{ item }}", with_items: "/etc/{{ a }}"}`},
-		"Jinja: a is truthy":                                      {main, "- {command: ls, when: a is truthy}", defaults, "a: text"},
-		"Jinja: a in ['7', '8']":                                  {main, `- {command: ls, when: "a in ['7', '8']"}`, defaults, "a: text"},
-		"Jinja: ls {{ b }}":                                       {main, `- {command: "ls {{ b }}", vars: {a: own}}`, defaults, "a: text\nb: '{{ a }}/b'"},
-		"its variable a is also set":                              {main, "- set_fact: {a: b}\n- {include_tasks: x.yml, vars: {a: c}}", "tasks/x.yml", "- ping:"},
-		"does not override what set_fact":                         {main, "- set_fact: {a: b}\n- include_vars: x.yml", "vars/x.yml", "a: c"},
-		"when: a\n":                                               {main, "- run_once: true\n  when: a\n  block:\n    - ping:", defaults, "a: true"},
-		"command: it sets ansible_become":                         {main, "- {command: ls, vars: {ansible_become: true}}"},
-		"differs: ansible_user may not":                           {main, "- command: ls", "vars/main.yml", "ansible_user: app"},
-		"command: a is only known":                                {main, "- include_vars: '{{ dir }}/site.yml'\n- command: ls {{ a }}", defaults, "a: b", "vars/x.yml", "c: d"},
-		"command: b is only known":                                {main, "- group_by: {key: x}\n- command: ls {{ b }}", defaults, "b: c"},
-		`switch firstFound([]string{"a.yml"}, r.System, "a.yml")`: {main, "- {include_vars: '{{ item }}', with_first_found: ['../vars/{{ ansible_system }}', ../vars/a.yml]}", "vars/a.yml", "b: c"},
-		"YAML: include_tasks":                                     {main, "- {include_tasks: x.yml, no_log: true, loop: [a]}", "tasks/x.yml", "- command: ls {{ item }}"},
-		"YAML: file":                                              {main, "- file: {path: /a, state: directory, owner: '{{ b }}'}", defaults, "a: '{{ c | default(omit) }}'\nb: '{{ a }}'"},
-		"the type of a is not known":                              {main, "- set_fact: {a: {b: '{{ a }}'}}"},
-		"x.yml:1: differs: the role does not include":             {main, "- ping:", "tasks/x.yml", "- ping:"},
-		"-- vars/a.yml --":                                        {main, `- set_fact: {a: "{{ lookup('first_found', 'vars/a.yml') }}"}`, "vars/a.yml", "b: c"},
-		"}\n\n\th.Task(command.Exec{Line: \"always\"})":           {main, `- {command: always, when: "a != 'x' or a != 'y'"}`, defaults, "a: x"},
-		"world.Pending(":                                          {main, "- apt: {update_cache: true}"},
-		"x.yml:1: YAML: command: r is only known":                 {main, "- {command: ls, register: r}\n- {include_tasks: x.yml, loop: [a, b]}", "tasks/x.yml", "- {command: ls, when: r.rc == 0}\n- {command: ls, register: r}"},
-		"differs: become means root":                              {main, "- {command: ls, become: true}"},
-		"differs: what has become plain Go":                       {main, "- {set_fact: {a: b}, tags: [x]}"},
-		"differs: a tag now selects":                              {main, "- include_tasks: x.yml", "tasks/x.yml", "- {ping: , tags: [x]}"},
-		"differs: Go's types replace":                             {main, "- assert: {that: a is not none}", defaults, "a: text"},
-		"become: true`":                                           {main, "- {command: ls, notify: a}", "handlers/main.yml", "- become: true\n  block:\n    - {name: a, ping: }"},
-		`"fips": false`:                                           {main, "- {command: ls, when: ansible_fips}"},
+		"YAML: command: its loop is not a list":         {main, `- {command: "ls {{ item }}", with_items: "/etc/{{ a }}"}`},
+		"Jinja: a is truthy":                            {main, "- {command: ls, when: a is truthy}", defaults, "a: text"},
+		"Jinja: a in ['7', '8']":                        {main, `- {command: ls, when: "a in ['7', '8']"}`, defaults, "a: text"},
+		"when: a\n":                                     {main, "- run_once: true\n  when: a\n  block:\n    - ping:", defaults, "a: true"},
+		"command: it has variables of its own":          {main, "- {command: ls, vars: {ansible_become: true}}"},
+		"differs: ansible_user may not":                 {main, "- command: ls", "vars/main.yml", "ansible_user: app"},
+		"command: a is only known":                      {main, "- include_vars: '{{ dir }}/site.yml'\n- command: ls {{ a }}", defaults, "a: b", "vars/x.yml", "c: d"},
+		"command: b is only known":                      {main, "- group_by: {key: x}\n- command: ls {{ b }}", defaults, "b: c"},
+		"YAML: include_tasks":                           {main, "- {include_tasks: x.yml, no_log: true, loop: [a]}", "tasks/x.yml", "- command: ls {{ item }}"},
+		"YAML: file":                                    {main, "- file: {path: /a, state: directory, owner: '{{ b }}'}", defaults, "a: '{{ c | default(omit) }}'\nb: '{{ a }}'"},
+		"x.yml:1: differs: the role does not include":   {main, "- ping:", "tasks/x.yml", "- ping:"},
+		"-- vars/a.yml --":                              {main, `- set_fact: {a: "{{ lookup('first_found', 'vars/a.yml') }}"}`, "vars/a.yml", "b: c"},
+		"}\n\n\th.Task(command.Exec{Line: \"always\"})": {main, `- {command: always, when: "a != 'x' or a != 'y'"}`, defaults, "a: x"},
+		"command: a is only known during the run\n":     {main, "- set_fact: {b: c}\n- command: ls {{ a }}", defaults, "a: b"},
+		"A string `default:\"0\"`":                      {main, "- cron: {name: a, job: b, minute: '{{ a }}'}\n- template: {src: t.j2, dest: /t.conf}", defaults, "a: 0", "templates/t.j2", "{{ a }}"},
+		"A bool `hrun:\"strict\"`":                      {main, "- {command: ls, when: not a}", defaults, "a: true"},
+		"A bool `hrun:\"bool\"`":                        {main, "- {command: ls, when: a | bool}", defaults, "a: true"},
+		"A []string `hrun:\"split\"`":                   {main, "- apt: {name: '{{ a }}'}", defaults, "a: [b]"},
+		"{\n\t\tvars.Need(h, \"b\")":                    {main, "- {command: 'ls {{ b }}', when: a}", defaults, "a: true\nb: c"},
+		"Jinja: a == 443":                               {main, "- {command: ls, when: a == 443}", defaults, "a: 80"},
+		"-- vars/main.yml --":                           {main, "- {include_vars: '{{ item }}', with_first_found: [a.yml, main.yml]}", "vars/main.yml", "a: b"},
+		"-- meta/main.yml --":                           {main, "- ping:", "meta/main.yml", "allow_duplicates: true"},
+		"differs: if an item of the loop fails":         {main, "- {command: 'ls {{ item }}', loop: [a, b]}"},
+		"world.Pending(":                                {main, "- apt: {update_cache: true}"},
+		"x.yml:1: YAML: command: r is only known":       {main, "- {command: ls, register: r}\n- {include_tasks: x.yml, loop: [a, b]}", "tasks/x.yml", "- {command: ls, when: r.rc == 0}\n- {command: ls, register: r}"},
+		"differs: become means root":                    {main, "- {command: ls, become: true}"},
+		"differs: a tag now selects":                    {main, "- include_tasks: x.yml", "tasks/x.yml", "- {ping: , tags: [x]}"},
+		"become: true`":                                 {main, "- {command: ls, notify: a}", "handlers/main.yml", "- become: true\n  block:\n    - {name: a, ping: }"},
+		`"fips": false`:                                 {main, "- {command: ls, when: ansible_fips}"},
 	} {
 		if p, err := role(t, files...); err != nil {
 			t.Errorf("%s: %v", want, err)

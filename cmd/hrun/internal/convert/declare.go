@@ -13,22 +13,9 @@ import (
 )
 
 // isTyped reports whether a variable's field has a Go type, and not vars.YAML. One that only Jinja
-// reads has a type if that is plain to see.
+// reads has none, since a site may give it a value of another type than its default.
 func (u *unit) isTyped(v *variable) bool {
-	if !v.Type.Concrete() || u.isLazy(v) {
-		return false
-	}
-	if u.previous != nil && slices.Contains(u.previous.log.reads, v.Name) {
-		return true
-	}
-	plain := true
-	v.Type.Walk(func(t *shape.Type) {
-		plain = plain && t.Kind != shape.Struct && !t.Mixed && (!t.Inferred || v.specified)
-	})
-	for _, n := range v.values {
-		plain = plain && (!n.HasTemplate() || !v.assigned && n.IsTemplate() && !strings.ContainsAny(n.Text, "|[(%") && !strings.Contains(n.Text, "ansible_"))
-	}
-	return plain && (!v.Pointer() || v.specified)
+	return v.Type.Concrete() && !u.isLazy(v) && u.previous != nil && slices.Contains(u.previous.log.reads, v.Name)
 }
 
 // isOnlyTested reports whether Go asks if a variable is defined, and knows nothing else about it.
@@ -49,9 +36,6 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 		options = append(options, "fixed")
 	}
 	isTyped := u.isTyped(v)
-	if u.assigned[v.Name] && (v.written == nil || !isTyped) {
-		options = append(options, "assigned")
-	}
 	f.value.Name = v.field
 	if isTyped {
 		typ = u.types.Go(v.Type, v.field)
@@ -60,17 +44,19 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 		}
 		if v.Pointer() {
 			typ = "*" + typ
-		} else if v.written == nil && !v.fact && !v.assigned {
+		} else if v.written == nil && !v.fact {
 			options = append(options, "required")
 		}
+		options = append(options, v.Type.Options()...)
 	}
 	if u.isOnlyTested(v) {
 		typ = "*vars.YAML"
 	}
+	if typ != "vars.YAML" && u.isDeferred(v.Name) {
+		options = append(options, "deferred")
+	}
 	switch {
 	case v.written == nil || isTyped && v.isSecret() && !v.Null:
-	case !isTyped && u.assigned[v.Name]: // a value in the field would rank as assigned
-		byDefault = tagText(*v.written)
 	case !isTyped:
 		f.value.Value = asText(*v.written)
 	case v.written.Kind >= value.List && len(v.written.Items)+len(v.written.Pairs) == 0:
@@ -87,6 +73,9 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 	}
 	return f
 }
+
+// asText returns a value as a literal of type vars.YAML.
+func asText(n value.Node) gocode.Expr { return gocode.Indented(yamltext.Embedded(n)) }
 
 // tagText returns a value as the tag default takes it.
 func tagText(n value.Node) string {
@@ -111,9 +100,8 @@ func (u *unit) fieldsOf(parameters bool) (lines string, values []gocode.Field) {
 		prefix = u.prefix
 	}
 	for _, v := range u.variables {
-		replaces, assigned := u.assigned[v.Name]
-		declared := v.written != nil || assigned || slices.Contains(u.log.reads, v.Name) && u.isTyped(v) || v.specified && u.isTyped(v) || u.isOnlyTested(v)
-		if own := v.fixed || v.fact || replaces && v.written == nil; declared && own != parameters {
+		declared := v.written != nil || u.isTyped(v) || u.isOnlyTested(v)
+		if own := v.fixed || v.fact; declared && own != parameters {
 			f := u.field(v, prefix)
 			lines, values = lines+f.line, append(values, f.value)
 		}
@@ -138,14 +126,14 @@ func (u *unit) self() string {
 // declarations returns the unit's types, and its defaults.
 func (u *unit) declarations() string {
 	lines, values := u.fieldsOf(true)
-	tag, subject, about := "", "the role", "holds the role's variables. Their defaults are those of [Defaults]"
+	tag, subject, about := `hrun:"exact"`, "the role", "holds the role's variables. Their defaults are those of [Defaults]"
 	if u.prefix != "" {
-		tag = " " + gocode.String(fmt.Sprintf("prefix:%q", u.prefix)).Code
+		tag = fmt.Sprintf("prefix:%q %s", u.prefix, tag)
 	}
 	if u.origin.Role == nil {
 		subject, about = "the play", "holds the variables that a play takes from the inventory"
 	}
-	code := fmt.Sprintf("\n// %s %s.\ntype %s struct {\nvars.Flat%s\n\n%s}\n", u.name, about, u.name, tag, lines)
+	code := fmt.Sprintf("\n// %s %s.\ntype %s struct {\nvars.Flat %s\n\n%s}\n", u.name, about, u.name, gocode.String(tag), lines)
 	if u.origin.Role != nil {
 		code += fmt.Sprintf("\n// Defaults returns the role with its default values.\nfunc Defaults() Role {\nreturn %s\n}\n", gocode.Struct("Role", values...))
 	}

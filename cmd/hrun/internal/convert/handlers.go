@@ -26,107 +26,32 @@ func (u *unit) addHandlers(handlers []*project.Task, outer []project.Keywords, w
 	}
 }
 
-// mayFlush notes that the handlers may run here. One in YAML sees the fields as they are when the
-// role has returned, so Go must not assign what it reads after this.
-func (u *unit) mayFlush(c context) {
-	u.needHandlers(c)
-	for _, t := range u.handlers {
-		u.setByInterpreter(c, t)
-		if t.Register != nil {
-			u.hideResult(c, t.Register.Text)
-		}
-	}
-	for _, name := range u.handlerReads {
-		u.frozen[name] = append(u.frozen[name], decision{is: dynamic, name: name})
-	}
-}
-
-// needHandlers notes that the handlers must be declared by now. That happens as late as possible,
-// since they may read what the first tasks assign.
-func (u *unit) needHandlers(c context) {
-	u.decide(decision{is: needsHandler, task: c.top})
-}
-
-// declareHandlers returns the declarations of all handlers, the first time that it is called.
+// declareHandlers returns the declarations of all handlers.
 func (u *unit) declareHandlers(outer context) (code string) {
-	if u.hasHandlers {
-		return ""
-	}
-	u.hasHandlers = true
-	var all []statement
 	for _, t := range u.handlers {
 		c := context{task: t, handler: true, outer: with(outer.outer, u.around[t]...), depth: 1}
-		for _, k := range with(u.around[t], t.Keywords) {
-			c = c.withVars(k)
-		}
-		var s statement
+		var declaration string
 		err := u.attempt(func() (err error) {
 			u.count(t, true)
-			s, err = u.repeated(c, nil, u.withoutCheckMode(c, t, t.When), func(c context) (s statement, err error) {
-				s.body, err = u.typedHandler(c, t)
-				return s, err
-			})
-			if err == nil && len(t.When) > 0 && (s.body == "" || u.isNamed(t)) {
-				err = errors.New("it has a condition, and a task in YAML may notify it")
-			}
+			declaration, err = u.typedHandler(c, t)
 			return err
 		})
-		c.yaml = true
 		if err != nil {
 			u.note(t.Place, StaysYAML, "handler %s: %v", titleOf(t), err)
-			known := u.known
-			u.known = u.previous.known // it reads the fields when the role has returned
-			s = statement{body: u.embed(c, "playbook.Handler", t, t.When)}
-			u.known = known
+			c.yaml = true
+			declaration = u.embed(c, "playbook.Handler", t, t.When)
 		}
 		switch name := u.handlerName(t); {
 		case !slices.Contains(u.previous.log.used, t):
-		case u.decided[decision{is: shared, task: t}]:
+		case u.shared[t]:
 			u.fields = append(u.fields, name+" *recipes.Handler")
-			s.body = "r." + name + " = " + s.body
-		case s.isConditional():
-			u.decide(decision{is: shared, task: t})
+			declaration = "r." + name + " = " + declaration
 		default:
-			s.body = name + " := " + s.body
+			declaration = name + " := " + declaration
 		}
-		s.body += "\n"
-		if n := len(all) - 1; n >= 0 && s.isConditional() && all[n].condition.Code == s.condition.Code {
-			all[n].body += s.body
-		} else {
-			all = append(all, s)
-		}
-	}
-	for _, s := range all {
-		code += s.code()
+		code += declaration + "\n"
 	}
 	return code
-}
-
-// isNamed reports whether YAML may notify a handler, which must then be declared on every host.
-func (u *unit) isNamed(handler *project.Task) bool {
-	return u.is(namedHandler, handler.Name) || u.is(namedHandler, "") ||
-		slices.ContainsFunc(handler.Listen, func(topic value.Node) bool { return u.is(namedHandler, topic.Text) })
-}
-
-// notifiesTopics reports whether the role itself notifies all that a handler listens to.
-func (u *unit) notifiesTopics(handler *project.Task) bool {
-	var notified []value.Node
-	u.within(func(t *project.Task) { notified = append(notified, t.Notify...) }, u.tasks...)
-	return !slices.ContainsFunc(handler.Listen, func(topic value.Node) bool { return topic.IsTemplate() || !slices.ContainsFunc(notified, topic.Same) })
-}
-
-// finishHandlers notes the results that handlers read, once all are known.
-func (u *unit) finishHandlers(c context) {
-	for _, t := range u.handlers {
-		read := u.usesWithin(t)
-		read.add(u.conditionUses(t.When...))
-		read.add(u.usesOf(mappingOf(context{outer: u.around[t]}.effective(project.Keywords{})...)))
-		for _, name := range u.closure(c, read).names {
-			if slices.Contains(u.registered, name) && (t.Register == nil || t.Register.Text != name) {
-				u.needResult(c, name)
-			}
-		}
-	}
 }
 
 func (u *unit) handlerName(t *project.Task) string {
@@ -140,20 +65,18 @@ func (u *unit) handlerName(t *project.Task) string {
 }
 
 func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
+	read := u.usesWithin(t)
+	read.add(u.usesOf(mappingOf(c.effective(t.Keywords)...)))
 	switch {
-	case isAction(t.Module):
-		return "", errors.New("the module has no typed action")
 	case t.Name == "" || textOf(t.Name).IsTemplate():
 		return "", errors.New("it has no fixed name")
-	case slices.ContainsFunc(t.Args, hasComputedKey):
-		return "", errors.New("its arguments are computed")
-	case u.decided[decision{is: yamlHandler, task: t}]:
-		return "", errors.New("it reads a variable that is assigned after it is notified")
-	case t.Listen != nil && (u.isNamed(t) || !u.notifiesTopics(t)):
-		return "", errors.New("a task in YAML, or one outside the role, may notify its topic")
+	case len(t.When) > 0:
+		return "", noEquivalent("when")
+	case t.Listen != nil:
+		return "", noEquivalent("listen")
 	case t.Loop != nil:
 		return "", noEquivalent("loop")
-	case u.isRead(t):
+	case t.Register != nil:
 		return "", noEquivalent("register")
 	case t.Until != nil || t.Retries != nil:
 		return "", noEquivalent("until")
@@ -161,6 +84,8 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 		return "", noEquivalent("async")
 	case t.FailedWhen != nil:
 		return "", noEquivalent("failed_when")
+	case len(read.names) > 0 || read.computes:
+		return "", errors.New("it reads variables, which the play may change before it runs")
 	}
 	work, s, err := u.work(c, t)
 	if err != nil {
@@ -170,8 +95,7 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 	}
 	for _, e := range s.keywords {
 		switch {
-		case e.Key == "tags", e.Key == "vars", e.Key == "environment" && s.hasEnvironment, e.Key == "become", e.Key == "become_user":
-		case e.Key == "ignore_errors" && waitsInCheck(e.Value):
+		case e.Key == "tags", e.Key == "environment" && s.hasEnvironment, e.Key == "become", e.Key == "become_user":
 		default:
 			return "", noEquivalent(e.Key)
 		}
@@ -182,40 +106,35 @@ func (u *unit) typedHandler(c context, t *project.Task) (string, error) {
 	} else if !user.IsZero() {
 		work.Action = gocode.Call("recipes.As", user, work.Action)
 	}
-	if t.Listen != nil {
-		u.differsOnce(t.Place, "a typed handler listens only to the role's own tasks; others must notify it by its name")
-	}
 	return fmt.Sprintf("h.Handler(%s, %s)", gocode.String(t.Name), work.Action), nil
 }
 
-// notified returns the option that notifies handlers by their names and topics.
+// notified returns the option that notifies handlers by their names.
 func (u *unit) notified(c context, names []value.Node) (string, error) {
 	var all []string
-	u.needHandlers(c)
 	for _, n := range names {
-		if n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return mayRenderTo(t.Name, n.Text) }) {
+		i := slices.IndexFunc(u.handlers, func(t *project.Task) bool { return t.Name == n.Text })
+		mayListen := func(topic value.Node) bool { return topic.Same(n) || topic.IsTemplate() }
+		switch {
+		case n.Kind != value.Text || n.IsTemplate() || slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return mayRenderTo(t.Name, n.Text) }):
 			return "", errors.New("the names of its handlers are computed")
-		}
-		before, named := len(all), false
-		for _, t := range slices.Backward(u.handlers) {
-			if (t.Name != n.Text || named) && !slices.ContainsFunc(t.Listen, n.Same) {
-				continue
-			}
-			named, u.log.used = named || t.Name == n.Text, append(u.log.used, t)
-			if len(c.files) > 0 {
-				u.decide(decision{is: shared, task: t})
-			}
-			name := u.handlerName(t)
-			if u.decided[decision{is: shared, task: t}] {
-				name = "r." + name
-			}
-			all = slices.Insert(all, before, name)
-		}
-		if len(all) == before {
-			if u.origin.Role == nil {
-				return "", errors.New("it notifies a handler of a role")
-			}
+		case slices.ContainsFunc(u.handlers, func(t *project.Task) bool { return slices.ContainsFunc(t.Listen, mayListen) }):
+			return "", errors.New("it notifies a topic, to which other roles may listen too")
+		case i < 0 && u.origin.Role == nil:
+			return "", errors.New("it notifies a handler of a role")
+		case i < 0:
 			all = append(all, fmt.Sprintf("playbook.Notified(h, %s)", gocode.String(n.Text)))
+			continue
+		}
+		t := u.handlers[i]
+		u.log.used = append(u.log.used, t)
+		if len(c.files) > 0 {
+			u.shared[t] = true
+		}
+		if u.shared[t] {
+			all = append(all, "r."+u.handlerName(t))
+		} else {
+			all = append(all, u.handlerName(t))
 		}
 	}
 	return ".Notify(" + strings.Join(all, ", ") + ")", nil
@@ -229,24 +148,4 @@ func mayRenderTo(name, text string) bool {
 	}
 	last := strings.LastIndex(name, "}")
 	return textOf(name).IsTemplate() && strings.HasPrefix(text, strings.TrimSpace(name[:first])) && strings.HasSuffix(text, strings.TrimSpace(name[max(first, last)+1:]))
-}
-
-// liftNotify returns the option by which the step of a task in YAML notifies its handlers, if one of
-// them could not be typed otherwise.
-func (u *unit) liftNotify(c context, t *project.Task) (option string) {
-	all := c.effective(t.Keywords)
-	names, _ := all.Get("notify")
-	needed := slices.ContainsFunc(u.handlers, func(h *project.Task) bool {
-		return slices.ContainsFunc(itemsOf(names), func(n value.Node) bool {
-			return h.When != nil && h.Name == n.Text || slices.ContainsFunc(h.Listen, n.Same)
-		})
-	})
-	if !needed || t.Module == "meta" || slices.ContainsFunc(all, func(e value.Entry) bool { return e.Key == "ignore_errors" || e.Key == "delegate_to" }) {
-		return ""
-	}
-	_ = u.attempt(func() (err error) { // otherwise the keyword stays
-		option, err = u.notified(c, itemsOf(names))
-		return err
-	})
-	return option
 }

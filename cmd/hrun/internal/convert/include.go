@@ -27,16 +27,10 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 	switch {
 	case err != nil:
 		return statement{}, err
-	case t.Register != nil || t.RunOnce != nil || t.NoLog != nil && !isConstant(*t.NoLog, false) || t.IgnoreErrors != nil:
+	case t.RunOnce != nil || t.NoLog != nil && !isConstant(*t.NoLog, false) || t.IgnoreErrors != nil:
 		return statement{}, errors.New("one of its keywords has no equivalent")
 	case t.Apply != nil && t.Apply.Vars != nil:
 		return statement{}, errors.New("it applies variables")
-	}
-	// Its variables outrank all others, which those of a task in YAML do not.
-	for _, l := range (context{}).withVars(t.Keywords).locals {
-		if v := u.find(l.name); v != nil && v.assigned || u.is(dynamic, l.name) || slices.Contains(u.registered, l.name) || u.redefines(t, l.name) {
-			return statement{}, fmt.Errorf("its variable %s is also set elsewhere", l.name)
-		}
 	}
 	for _, o := range ch.options {
 		if _, err := u.load(o.file); err != nil {
@@ -46,13 +40,13 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 			return statement{}, errors.New("it includes its own file")
 		}
 	}
-	// Unlike its variables, its tags are not inherited in Ansible. Go cannot tag a function alone.
-	passed := project.Keywords{Vars: t.Vars, Tags: slices.DeleteFunc(slices.Clone(t.Tags), func(n value.Node) bool { return n.Text == "always" })}
+	// Its tags are not inherited in Ansible. Go cannot tag a function alone.
+	passed := project.Keywords{Tags: slices.DeleteFunc(slices.Clone(t.Tags), func(n value.Node) bool { return n.Text == "always" })}
 	if len(passed.Tags) > 0 && (t.Apply == nil || len(t.Apply.Tags) == 0) {
 		u.note(t.Place, Differs, "the included tasks inherit the tags of the include")
 	}
 	if len(t.Tags) == 0 && len(c.tags()) == 0 && u.anyWithin(t, func(t *project.Task) bool { return len(t.Tags) > 0 }) {
-		u.differsOnce(t.Place, "a tag now selects the tasks of an included file that have it, even if the include does not")
+		u.note(t.Place, Differs, "a tag now selects the tasks of an included file that have it, even if the include does not")
 	}
 	loop := t.Loop
 	if ch.looped {
@@ -64,11 +58,8 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 		if t.Apply != nil {
 			c.when, c.outer = with(c.when, t.Apply.When...), with(c.outer, *t.Apply)
 		}
-		if loop != nil {
-			u.repeats(c, t)
-		}
-		if len(t.When) > 0 || loop != nil {
-			c.includes = with(c.includes, t)
+		if loop != nil { // its tasks see what any of them has set for an earlier item
+			u.setByInterpreter(t)
 		}
 		return u.choose(c, ch, func(c context, file string) statement {
 			tasks, _ := u.load(file) // it has been loaded
@@ -77,28 +68,12 @@ func (u *unit) include(c context, t *project.Task) (statement, error) {
 	})
 }
 
-// redefines reports whether a task within an include has a variable of its own by a name.
-func (u *unit) redefines(include *project.Task, name string) bool {
-	return u.anyWithin(include, func(t *project.Task) bool { return slices.Contains(localsOf(t), name) })
-}
-
-// repeats notes that the tasks of an include with a loop see what any of them has set for an earlier item.
-func (u *unit) repeats(c context, include *project.Task) {
-	for _, name := range u.setWithin(include) {
-		if !slices.Contains(u.registered, name) {
-			u.tainted[name] = true
-		} else if u.results[name] != nil {
-			u.hideResult(c, name)
-		}
-	}
-}
-
 // call writes the method for a file of tasks, unless it has the same already, and returns its call.
 func (u *unit) call(c context, file string, tasks []*project.Task) statement {
 	file = u.relative(file)
-	c.files, c.scope = with(c.files, file), nil
+	c.files = with(c.files, file)
 	before := u.returns
-	body, ends := u.list(u.block(c), tasks)
+	body := u.list(c, tasks)
 	if body == "" {
 		return statement{}
 	}
@@ -110,20 +85,15 @@ func (u *unit) call(c context, file string, tasks []*project.Task) statement {
 		}
 	}
 	for _, l := range slices.Backward(c.locals) {
-		if l.node == nil && l.Type.Kind != shape.Unknown {
+		if l.Type.Kind != shape.Unknown {
 			add(l.Code, u.types.Go(l.Type, ""))
 		}
-	}
-	for _, r := range c.open {
-		add(r.code, "recipes.Result")
 	}
 	f := function{file: file, signature: "(" + strings.Join(parameters, ", ") + ")", body: body}
 	fails := u.returns > before
 	if fails {
 		f.signature += " error"
-		if !ends {
-			f.body += "return nil\n"
-		}
+		f.body += "return nil\n"
 	}
 	variant := 0
 	for _, other := range u.functions {

@@ -52,10 +52,7 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 	if loop != nil {
 		// Ansible looks at the conditions before it complains about an undefined list.
 		own := project.Task{Loop: loop}
-		varies := func(n value.Node) bool {
-			return u.readsOwn(c, &own, n) || c.task.Module == "set_fact" &&
-				slices.ContainsFunc(u.closure(c, u.conditionUses(n)).names, func(name string) bool { return argumentsHave(c.task, name) })
-		}
+		varies := func(n value.Node) bool { return u.readsOwn(c, &own, n) }
 		if i := slices.IndexFunc(when, varies); i >= 0 {
 			outside = i
 		}
@@ -64,7 +61,6 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 	if err != nil {
 		return statement{}, err
 	}
-	c.unset = with(c.unset, undefinedBy(when)...)
 	s, err := u.guarded(c, condition, func(c context) (statement, error) {
 		if loop == nil {
 			return write(c)
@@ -89,12 +85,15 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 		return statement{}, errors.New("its loop_control has no equivalent")
 	}
 	name := loopVariable(loop)
-	items, problem := u.items(c, loop.Items, lookup == "items", name)
+	written := loop.Items
+	if lookup == "items" {
+		written = flattened(written)
+	}
+	items, problem := u.items(c, written, lookup == "items", name)
 	if items.Type == nil || items.Type.Kind != shape.List {
 		return statement{}, cmp.Or(problem, errNoList)
 	}
-	c = u.block(c)
-	c.depth, c.loop = c.depth+1, true
+	c.depth++
 	declare := func(name string, typ *shape.Type) string {
 		var names gocode.Names
 		names.Reserve(u.reserved()...)
@@ -110,7 +109,7 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 		index = declare(loop.IndexVar.Text, shape.New(shape.Int))
 	}
 	known := u.known
-	s, err := write(c) // even without the items, since it tells their type
+	s, err := u.needing(func() (statement, error) { return write(c) }) // even without the items, since it tells their type
 	u.known = known
 	if err == nil && (problem != nil || !items.Type.Item.Concrete()) {
 		err = errors.New("the type of its items is not known")
@@ -128,24 +127,29 @@ func (u *unit) loop(c context, loop *project.Loop, write func(context) (statemen
 	} else if index != "_" {
 		head += index + " := "
 	}
-	if s.ends && !s.isConditional() {
-		return statement{}, errors.New("it fails at its first item")
-	}
 	return statement{items: items.Code, body: head + "range " + items.Code + " {\n" + s.code() + "}\n"}, nil
+}
+
+// flattened returns the items of with_items as an expression that flattens them, if they have a
+// variable. A site may put lists in that, or give it a single item.
+func flattened(n value.Node) value.Node {
+	templates, depth := n.Items, 1
+	if n.Kind != value.List {
+		templates, depth = []value.Node{n}, 2
+	}
+	if len(templates) != 1 || onlyExpression(templates[0]) == nil {
+		return n
+	}
+	m := firstExpression().FindStringSubmatch(templates[0].Text)
+	if m == nil || m[1]+m[3] != "" || strings.Trim(m[2], "-+") != m[2] {
+		return n
+	}
+	return value.Node{Place: n.Place, Kind: value.Text, Text: fmt.Sprintf("{{ [%s] | flatten(levels=%d, skip_nulls=false) }}", m[2], depth)}
 }
 
 // items translates what a task loops over. With an error, it may still return their type.
 func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr.Value, err error) {
 	t := u.translator(c)
-	if flatten && len(n.Items) == 1 && n.Items[0].IsTemplate() {
-		u.explore(func() { v, err = t.Template(n.Items[0].Text) })
-		switch known := err == nil && v.Type != nil && v.Type.Kind != shape.Unknown; {
-		case known && v.Type.Kind == shape.List, u.isList(n.Items[0]):
-			n = n.Items[0]
-		case !known:
-			return expr.Value{}, errors.New("its item may be a list")
-		}
-	}
 	if n.Kind == value.List {
 		v.Type = u.literal(n, name).Type
 		hint, ok := map[string]string{"lineinfile": "line edits", "template": "template files", "copy": "copied files", "file": "file entries", "include_tasks": name + " items"}[c.task.Module]
@@ -175,8 +179,8 @@ func (u *unit) items(c context, n value.Node, flatten bool, name string) (v expr
 			return expr.Value{}, err
 		}
 	}
-	if flatten && v.Type.Kind == shape.List && v.Type.Item.Kind == shape.List {
-		return expr.Value{}, errors.New("it flattens a list of lists")
+	if flatten && v.Type.Kind == shape.List && (v.Type.Item.Kind == shape.List || v.Type.Item.Open && n.Kind == value.List) {
+		return expr.Value{}, errors.New("it may flatten a list of lists")
 	}
 	return v, err
 }

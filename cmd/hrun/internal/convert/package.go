@@ -31,6 +31,7 @@ type pkg struct {
 	pkgName  string
 	rules    map[string]typed.Rule
 	modules  map[string]module.Module
+	defaults []string // see [Options]
 	units    []*unit
 	preamble string // the code before that of the units
 
@@ -45,24 +46,23 @@ type pkg struct {
 	errs    []error
 
 	// What does not change from pass to pass.
-	made         map[*project.Task]value.Node    // the YAML of tasks, also of those that are in no file
-	taskLines    map[string]map[int][]value.Node // by file; see [tasksByLine]
-	matched      map[*regexp.Regexp][]string
-	listed       map[string][]string
-	included     map[*project.Task][]string
-	taskUses     map[*project.Task]uses
-	templates    map[string]uses
-	parsed       map[string]uses
-	roleWords    map[*project.Task][]string
-	resultIsRead map[*value.Node]bool // by the keyword register
+	made      map[*project.Task]value.Node    // the YAML of tasks, also of those that are in no file
+	taskLines map[string]map[int][]value.Node // by file; see [tasksByLine]
+	matched   map[*regexp.Regexp][]string
+	listed    map[string][]string
+	included  map[*project.Task][]string
+	taskUses  map[*project.Task]uses
+	templates map[string]uses
+	parsed    map[string]uses
+	roleWords map[*project.Task][]string
 }
 
 func newPackage(dir string, o Options) *pkg {
 	p := &pkg{
 		loader: o.Loader, dir: dir, pkgName: gocode.PackageName(cmp.Or(o.Package, filepath.Base(dir))),
-		rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
+		defaults: o.ModuleDefaults, rules: typed.Rules(), modules: map[string]module.Module{}, given: map[any]string{}, helpers: expr.Helpers(), keep: map[string]bool{},
 		made: map[*project.Task]value.Node{}, listed: map[string][]string{}, included: map[*project.Task][]string{}, taskUses: map[*project.Task]uses{}, templates: map[string]uses{},
-		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{}, resultIsRead: map[*value.Node]bool{},
+		matched: map[*regexp.Regexp][]string{}, parsed: map[string]uses{}, roleWords: map[*project.Task][]string{},
 		taskLines: map[string]map[int][]value.Node{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
@@ -78,7 +78,7 @@ func newPackage(dir string, o Options) *pkg {
 
 // reserved returns the names that no local variable may have.
 func (p *pkg) reserved() []string {
-	return slices.AppendSeq(strings.Fields("h r role err templates firstFound anyOf failHere"), maps.Keys(p.helpers))
+	return slices.AppendSeq(strings.Fields("h r role err templates firstFound tidy tidyDir"), maps.Keys(p.helpers))
 }
 
 // nameOf returns the identifier for a task's step or handler, or for a file. It is the same in each pass.
@@ -149,6 +149,8 @@ func (p *pkg) text(file string) string {
 	return string(data)
 }
 
+func (p *pkg) hasDefaults(module string) bool { return slices.Contains(p.defaults, module) }
+
 // hasPlugin reports whether the role replaces a module by one of its own.
 func (p *pkg) hasPlugin(action string) bool { return len(p.pluginFiles(action)) > 0 }
 
@@ -184,14 +186,21 @@ func (p *pkg) isPlainFile(file string) bool {
 	return err == nil && info.Mode().IsRegular() && isEmbeddable(file) && slices.Contains(p.files("."), file)
 }
 
+// declaredFiles, among the directories to keep, stands for the files whose variables have become fields.
+// An include_vars may still name them.
+const declaredFiles = "vars and defaults"
+
 // isRoleAsset reports whether a file of the role is copied.
 func (p *pkg) isRoleAsset(file string) bool {
 	top, _, _ := strings.Cut(file, "/")
+	if p.keep[declaredFiles] && (top == "vars" || top == "defaults") {
+		return true
+	}
 	switch top {
 	case "tasks", "handlers", "vars":
 		return p.keep[top] && !isMain(file)
 	case "meta":
-		return p.keep[top] && isMain(file)
+		return isMain(file) || strings.HasPrefix(file, "meta/argument_specs.")
 	case "defaults", "tests", "molecule", "go.mod", "go.sum":
 		return false
 	}
@@ -203,11 +212,14 @@ func (p *pkg) isRoleAsset(file string) bool {
 func (p *pkg) finish(kind, name, test string) (*Package, error) {
 	out := &Package{Name: p.pkgName, Notes: p.notes}
 	var declarations, methods string
-	typedTasks := map[*project.Task]bool{}
+	typedTasks, inYAML := map[*project.Task]bool{}, map[value.Place]bool{}
 	for _, u := range p.units {
 		declarations, methods, out.Notes = declarations+u.declarations(), methods+u.methods(), append(out.Notes, u.log.notes...)
 		for _, dir := range u.log.keep {
 			p.keep[dir] = true
+		}
+		for _, t := range u.log.yaml {
+			inYAML[t.Place] = true
 		}
 		for _, c := range u.log.tasks {
 			before, seen := typedTasks[c.task]
@@ -226,6 +238,7 @@ func (p *pkg) finish(kind, name, test string) (*Package, error) {
 			out.Typed++
 		}
 	}
+	out.YAML = len(inYAML)
 	methods = p.preamble + methods
 	declarations += p.types.Declare(declarations + methods)
 	embedded, helpers := p.usedHelpers(methods)

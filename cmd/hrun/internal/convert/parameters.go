@@ -1,13 +1,11 @@
 package convert
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
@@ -19,7 +17,7 @@ func (p *pkg) newUnit(name string, origin project.Origin) *unit {
 	u := &unit{
 		pkg: p, name: name, stateName: "state", origin: origin, pass: newPass(),
 		around: map[*project.Task][]project.Keywords{}, byName: map[string]*variable{}, literals: map[value.Place]*shape.Slot{},
-		decided: map[decision]bool{}, reasons: map[*project.Task]error{}, until: map[*project.Task]int{},
+		shared: map[*project.Task]bool{},
 	}
 	p.units = append(p.units, u)
 	return u
@@ -155,47 +153,6 @@ func (u *unit) specify(option value.Entry) {
 			v.comment += line.Text + "\n"
 		}
 	}
-	if get("options").Kind != value.Null {
-		u.notes = append(u.notes, Note{option.Place, Differs, "the keys of " + option.Key + " are checked only as far as the tasks read them"})
-	}
-}
-
-// choices returns the checks that the argument spec asks for, beyond those of the types.
-func (u *unit) choices(c context) (code string) {
-	for _, option := range u.spec.Pairs {
-		choices, _ := option.Value.Get("choices")
-		required, _ := option.Value.Get("required")
-		v := u.find(option.Key)
-		if v == nil || len(choices.Items) == 0 && (!isConstant(required, true) || v.written != nil || u.isTyped(v)) {
-			continue
-		}
-		condition, message := option.Key+" is defined", option.Key+" is required"
-		if len(choices.Items) > 0 {
-			var texts []string
-			for _, n := range choices.Items {
-				texts = append(texts, n.Text)
-			}
-			list := strings.ReplaceAll(yamltext.Line(choices), "null", "none")
-			if v.Type.Kind == shape.Text || v.Type.Kind == shape.List {
-				list = fmt.Sprintf("%q", texts)
-				list = strings.ReplaceAll(list, `" "`, `", "`)
-			}
-			test := option.Key + " in " + list
-			if v.Type.Kind == shape.List {
-				test = option.Key + " | difference(" + list + ") | length == 0"
-			}
-			if v.Null {
-				test = option.Key + " is none or " + test
-			}
-			condition, message = option.Key+" is not defined or "+test, option.Key+" must be one of: "+strings.Join(texts, ", ")
-		}
-		c.task = &project.Task{Keywords: project.Keywords{Place: option.Place}}
-		holds, err := u.condition(c, u.translator(c), value.Node{Place: option.Place, Kind: value.Text, Text: condition}, true)
-		if err == nil && holds.Const == nil {
-			code += statement{condition: expr.Not(holds).Expr, body: u.failure(gocode.String(message))}.code()
-		}
-	}
-	return code
 }
 
 // commonPrefix returns the words that most defaults start with, such as "nginx_".

@@ -216,17 +216,14 @@ func (u *unit) mentioned() (files []string) {
 	return files
 }
 
-// share leaves the variables that another play may read to the interpreter, which keeps them for the run.
+// share leaves the variables that another play may set to the interpreter, which keeps them for the run.
 func (u *unit) share(other *unit) {
+	isEarlier := slices.Index(u.units, other) < slices.Index(u.units, u)
 	for _, t := range slices.Concat(other.tasks, other.handlers) {
-		read := other.usesWithin(t)
-		read.add(other.conditionUses(t.When...))
-		read = other.closure(context{}, read)
-		u.exported, u.foreign = slices.Concat(u.exported, read.names, read.indirect), append(u.foreign, other.setWithin(t)...)
+		u.foreign = append(u.foreign, other.setWithin(t)...)
 		other.within(func(t *project.Task) {
-			if t.Role != nil || t.Module == "include_role" {
-				u.exported, u.afterRoles = append(u.exported, other.wordsOfRole(t)...), u.afterRoles || slices.Index(u.units, other) < slices.Index(u.units, u)
-			}
+			isOwnFlush := t.Module == "meta" && t.Target().Text == "flush_handlers" // the handlers are visited too
+			u.afterChanges = u.afterChanges || isEarlier && !isOwnFlush && other.setsVariables(t)
 		}, t)
 	}
 }

@@ -32,6 +32,7 @@ func Role(dir string, o Options) (*Package, error) {
 	u.define(role.Vars, true)
 	if len(u.tasks) > 0 && u.tasks[0].Module == "validate_argument_spec" && filepath.Base(filepath.Dir(u.tasks[0].Place.File)) == "meta" {
 		u.spec, _ = u.tasks[0].Args[0].Get("argument_spec")
+		p.notes = append(p.notes, Note{u.tasks[0].Place, Differs, "a playbook still validates the role's arguments, but a Go recipe does not"})
 		u.tasks = u.tasks[1:]
 	}
 	for _, h := range loaded.Handlers {
@@ -40,7 +41,6 @@ func Role(dir string, o Options) (*Package, error) {
 		}
 	}
 	for _, dependency := range tasks[:len(role.Dependencies)] {
-		p.keep["meta"] = true
 		p.notes = append(p.notes, Note{dependency.Place, Differs, "a playbook still runs the dependency " + dependency.Role.Name + " first, but a Go recipe must do so itself"})
 	}
 	if err := u.convert(); err != nil {

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -120,13 +121,16 @@ func (s *source) translated(n value.Node, kind typed.Kind, fallback gocode.Expr)
 		}
 	}
 	if v.Pointer && v.Nil != expr.Undefined && !t.Known[v.Code] && !v.Secret {
-		if fallback.IsZero() || kind == typed.Texts && v.Type.Kind != shape.List || !shape.Unify(want, v.Type) && !v.Type.Want(want.Kind) {
+		if fallback.IsZero() || kind == typed.Mode && v.Type.Open || kind == typed.Texts && v.Type.Kind != shape.List || !shape.Unify(want, v.Type) && !v.Type.Want(want.Kind) {
 			return v.Expr, fmt.Errorf("%s may have no value", v.Source)
 		}
 		v = t.Or(v, fallback)
 	}
 	if kind != typed.Texts {
 		return t.As(v, want.Kind)
+	}
+	if v.Type.Kind == shape.Text && v.Type.Open {
+		return v.Expr, fmt.Errorf("%s may be a list, or have commas", cmp.Or(v.Source, "its value"))
 	}
 	if v.Type.Kind == shape.Text {
 		e, err := t.As(v, shape.Text)
@@ -135,10 +139,14 @@ func (s *source) translated(n value.Node, kind typed.Kind, fallback gocode.Expr)
 		}
 		return gocode.List("string", e), err
 	}
-	if v, err = t.Plain(v); err == nil && (v.Type.Kind != shape.List || !v.Type.Item.Want(shape.Text)) {
-		err = v.Mismatch()
+	v, err = t.Defined(v)
+	if err != nil {
+		return v.Expr, err
+	} else if v.Type.Kind != shape.List || !v.Type.Item.Want(shape.Text) {
+		return v.Expr, v.Mismatch()
 	}
-	return v.Expr, err
+	v.Type.Converted = true
+	return v.Expr, nil
 }
 
 // constantArgument converts an argument without templates as a module does.
@@ -190,6 +198,8 @@ func (s *source) Pointer(name string, kind typed.Kind) (e gocode.Expr, err error
 		e = v.Expr
 		if err == nil && (v.Secret || v.Type.Mixed && kind != typed.Text || !v.Type.Want(typeOf(kind).Kind)) {
 			err = fmt.Errorf("in the argument %s, %s may have no value", name, v.Source)
+		} else if err == nil && kind != typed.Text {
+			v.Type.Converted = true
 		}
 		return err
 	})

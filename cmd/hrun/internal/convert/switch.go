@@ -7,26 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // choose writes a switch with a case for each file of a choice.
 func (u *unit) choose(c context, ch choice, write func(context, string) statement) (statement, error) {
-	guard, err := u.refuseOutside(c, ch, ch.before)
-	if err != nil {
-		return statement{}, err
-	}
-	otherwise, err := u.refuseOutside(c, ch, ch.after)
-	if err != nil {
-		return statement{}, err
-	}
 	if !ch.names[0].IsTemplate() {
-		s := write(c, ch.options[0].file)
-		s.body = guard + s.body
-		return s, nil
+		return write(c, ch.options[0].file), nil
 	}
 	var names, cases []gocode.Expr
 	ending := path.Ext(ch.options[0].name)
@@ -36,11 +24,13 @@ func (u *unit) choose(c context, ch choice, write func(context, string) statemen
 	for _, n := range ch.names {
 		n.Text = strings.TrimSuffix(n.Text, ending)
 		if len(ch.names) > 1 || ch.optional {
-			if n, err = u.skippingUndefined(c, n); err != nil {
+			var err error
+			n, err = u.skippingUndefined(c, n)
+			if err != nil {
 				return statement{}, err
 			}
 		}
-		e, err := u.value(c, n, shape.New(shape.Text), true)
+		e, err := u.printed(c, n)
 		if err != nil {
 			return statement{}, err
 		}
@@ -61,43 +51,27 @@ func firstFound(available []string, names ...string) string {
 }`
 	}
 	c.depth++
-	c.includes = with(c.includes, c.task)
-	before, code := u.known, ""
-	var after expr.Known
 	var heads, bodies []string
-	if ch.optional {
-		after = before.With()
-	}
+	before, after := u.taint, u.taint
 	for i, o := range ch.options {
-		u.known = before
-		s := write(u.block(c), o.file)
+		u.taint = before // a host takes only one of the files
+		s, _ := u.needing(func() (statement, error) { return write(c, o.file), nil })
+		after = taint{facts: slices.Concat(after.facts, u.taint.facts[len(before.facts):]), all: after.all || u.taint.all}
 		if same := slices.Index(bodies, s.code()); same >= 0 {
 			heads[same] += ", " + cases[i].Code
 		} else {
 			heads, bodies = append(heads, cases[i].Code), append(bodies, s.code())
 		}
-		if after == nil {
-			after = u.known.With()
-		}
-		after = both(after, u.known)
 	}
+	u.taint = after
+	var code string
 	for i, head := range heads {
 		code += fmt.Sprintf("case %s:\n%s", head, bodies[i])
 	}
-	u.known = after
 	if !ch.optional && ch.names[len(ch.names)-1].IsTemplate() {
-		kind := map[string]string{"include_vars": "variables", "include_tasks": "tasks"}[c.task.Module]
-		otherwise += u.failure(gocode.Concat(gocode.String("there are no "+kind+" for "), names[len(names)-1]))
+		code += "default:\n" + u.failure(gocode.Concat(gocode.String("there are no tasks for "), names[len(names)-1]))
 	}
-	switch method := u.sharedSwitch(c, code); {
-	case method != "" && otherwise != "":
-		return statement{body: guard + statement{condition: gocode.Not(gocode.Call(method, subject)), body: otherwise}.code()}, nil
-	case method != "":
-		return statement{body: guard + gocode.Call(method, subject).Code + "\n"}, nil
-	case otherwise != "":
-		code += "default:\n" + otherwise
-	}
-	return statement{body: guard + "switch " + subject.Code + " {\n" + code + "}\n"}, nil
+	return statement{body: "switch " + subject.Code + " {\n" + code + "}\n"}, nil
 }
 
 // skippingUndefined returns a name that matches no file if one of its variables is undefined, since
@@ -118,47 +92,4 @@ func (u *unit) skippingUndefined(c context, name value.Node) (_ value.Node, err 
 		return strings.TrimSuffix(hole, "}}") + "| default('undefined') }}"
 	})
 	return name, err
-}
-
-// sharedSwitch returns the method for the cases of an include_vars if another one has the same, or "".
-func (u *unit) sharedSwitch(c context, cases string) string {
-	if c.task.Module != "include_vars" || gocode.Identifiers(cases)["h"] {
-		return ""
-	}
-	if !slices.Contains(u.switches[cases], c.task.Place) {
-		u.switches[cases] = append(u.switches[cases], c.task.Place)
-	}
-	users := u.previous.switches[cases]
-	if len(users) < 2 {
-		return ""
-	}
-	f := function{
-		name: u.methodName(users[0].String(), "loadVariables"), signature: "(name string) (found bool)",
-		body: "switch name {\n" + cases + "default:\nreturn false\n}\nreturn true\n",
-	}
-	if !slices.Contains(u.functions, f) {
-		u.functions = append(u.functions, f)
-	}
-	return "r." + f.name
-}
-
-// refuseOutside returns the statement that fails the role if first_found would find a file in one of
-// the project's directories, whose variables Go cannot know.
-func (u *unit) refuseOutside(c context, ch choice, dirs []string) (string, error) {
-	if len(dirs) == 0 {
-		return "", nil
-	}
-	var paths []value.Node
-	for _, dir := range dirs {
-		paths = append(paths, textOf(dir))
-	}
-	search := mappingOf(value.Pair(c.task.Place, "files", listOf(ch.terms)), value.Pair(c.task.Place, "paths", listOf(paths)))
-	c.locals = with(c.locals, local{name: "search", node: &search})
-	condition := value.Node{Place: c.task.Place, Kind: value.Text, Text: "query('first_found', search, errors='ignore') | length > 0"}
-	read := u.conditionUses(condition)
-	read.searches = false // not among the role's own files
-	found, err := u.jinja(c, "vars.When", condition, read)
-	where := strings.NewReplacer("{{", "", "}}", "", " ", "").Replace(strings.Join(dirs, ","))
-	u.note(c.task.Place, Differs, "the role fails if it would take its variables from %s; put those in the inventory", where)
-	return statement{condition: found, body: u.failure(gocode.String("the variables in " + where + " must be in the inventory"))}.code(), err
 }

@@ -66,13 +66,13 @@ func sampleInventory(groups []string, units ...*unit) string {
 		groups = append(groups, read.groups...)
 		for _, name := range slices.Concat(read.names, read.indirect) {
 			v := u.find(name)
-			if (v == nil || v.written == nil && !v.assigned && !v.Tested) && shape.IsKey(name) && !isMagic(name) && !u.tainted[name] && u.available(name) == nil &&
+			if (v == nil || v.written == nil && !v.Tested) && shape.IsKey(name) && !isMagic(name) && !u.tainted[name] && !slices.Contains(u.registered, name) &&
 				!slices.Contains(slices.Concat(read.tested, read.groups, u.localNames), name) && factKind(name) == shape.Unknown {
-				values[name] = "example"
+				values[name] = sampleFor(name, read)
 			}
 		}
 		for _, v := range u.variables {
-			if v.written == nil && !v.fact && !v.assigned && !v.Tested && u.isTyped(v) && (v.specified && v.Needed || slices.Contains(u.log.reads, v.Name)) {
+			if v.written == nil && !v.fact && !v.Tested && u.isTyped(v) {
 				values[v.Name] = map[shape.Kind]string{shape.Text: "example", shape.Int: "1", shape.Bool: "True", shape.Mode: "0644", shape.List: "[]", shape.Struct: "{}"}[v.Type.Kind]
 			}
 		}
@@ -98,30 +98,72 @@ func sampleInventory(groups []string, units ...*unit) string {
 	return text
 }
 
-// test returns a unit test that applies a recipe, given as code, to a simulated host.
+// sampleFor returns a value that has the keys and items that some Jinja reads of a variable.
+func sampleFor(name string, read uses) string {
+	if slices.Contains(read.mappings, name) {
+		return "{}"
+	} else if slices.Contains(read.lists, name) {
+		return "[]"
+	}
+	var paths [][]any
+	for _, m := range read.parts {
+		if m.Name == name {
+			paths = append(paths, m.Path)
+		}
+	}
+	return strings.Trim(sampleWith(paths), "'")
+}
+
+func sampleWith(paths [][]any) string {
+	below := map[string][][]any{}
+	for _, path := range paths {
+		if len(path) > 0 {
+			key := fmt.Sprintf("%#v", path[0])
+			below[key] = append(below[key], path[1:])
+		}
+	}
+	if len(below) == 0 {
+		return "'example'"
+	}
+	var entries []string
+	for _, key := range slices.Sorted(maps.Keys(below)) {
+		entries = append(entries, key+": "+sampleWith(below[key]))
+	}
+	return "{" + strings.Join(entries, ", ") + "}"
+}
+
+// test returns a unit test for a recipe, given as code. It applies that to a simulated host only if all
+// tasks are typed, since those in YAML may need what only a real host has, such as a command's output.
 func test(name, recipe, declarations string, groups []string, units ...*unit) string {
-	second := `if left := world.Check(); left != "" {
-		t.Errorf("a second run would still do this:\n%s", left)
-	}`
-	if slices.ContainsFunc(units, (*unit).alwaysChanges) {
-		second = `if pending := world.Pending("host1"); len(pending) > 0 {
-			t.Errorf("handlers are still pending: %q", pending)
+	about := "applies the %s to a simulated host on which nothing is in place yet."
+	body := `world := recipestest.Simulate(t, recipestest.BuildKnowing(t, known, inv, %s))
+	if run := world.Apply(); strings.Contains(run, ", failed") {
+		t.Errorf("a task has failed:\n%%s", run)
+	}
+	`
+	switch {
+	case slices.ContainsFunc(units, func(u *unit) bool { return len(u.log.yaml) > 0 }):
+		about = "builds the %s, which checks its variables, its templates and its YAML.\n// To apply it to a simulated host, pass the result to recipestest.Simulate."
+		body = "recipestest.BuildKnowing(t, known, inv, %s)"
+	case slices.ContainsFunc(units, (*unit).alwaysChanges):
+		body += `if pending := world.Pending("host1"); len(pending) > 0 {
+			t.Errorf("handlers are still pending: %%q", pending)
+		}`
+	default:
+		body += `if left := world.Check(); left != "" {
+			t.Errorf("a second run would still do this:\n%%s", left)
 		}`
 	}
 	return fmt.Sprintf(`const facts = %s
 
 %s
-// Test%s applies the %s to a simulated host on which nothing is in place yet.
+// Test%s %s
 func Test%[3]s(t *testing.T) {
 	inv := recipestest.Inventory(t, %[5]s)
 	known := recipes.Facts{"host1": {"ansible_facts": facts}}
-	world := recipestest.Simulate(t, recipestest.BuildKnowing(t, known, inv, %s))
-	if run := world.Apply(); strings.Contains(run, ", failed") {
-		t.Errorf("a task has failed:\n%%s", run)
-	}
 	%s
 }
-`, "`"+factsFor(units...)+"`", declarations, name, strings.ToLower(name), gocode.String(sampleInventory(groups, units...)), recipe, second)
+`, "`"+factsFor(units...)+"`", declarations, name, fmt.Sprintf(about, strings.ToLower(name)), gocode.String(sampleInventory(groups, units...)), fmt.Sprintf(body, recipe))
 }
 
 // alwaysChanges reports whether a task may report a change in every run.

@@ -10,26 +10,27 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // uses is what some Jinja reads.
 type uses struct {
-	names     []string
-	optional  map[string]bool // by name: every use allows it to be undefined
-	tested    []string        // the names that some use allows to be undefined
-	groups    []string
-	parts     []jinja.Mention // what it reads of them
-	bound     []string        // the names that it reads only after it has bound them, perhaps in a branch
-	indirect  []string        // the texts that may name a variable, as in hostvars
-	templates []string        // that it loads; "*" is any
-	runtime   string          // what it calls that must run when its task does
-	partial   bool            // it looks up a computed key without a default, or a first item
-	fragile   bool            // it is meant to fail for some values
-	selects   bool            // it reads a key or an item
-	computes  bool            // it does more than print variables
-	searches  bool            // for files, with first_found
-	opaque    bool            // it cannot be read
+	names           []string
+	optional        map[string]bool // by name: every use allows it to be undefined
+	tested          []string        // the names that some use allows to be undefined
+	groups          []string
+	lists, mappings []string        // the names that it seems to loop over
+	parts           []jinja.Mention // what it reads of them
+	bound           []string        // the names that it reads only after it has bound them, perhaps in a branch
+	indirect        []string        // the texts that may name a variable, as in hostvars
+	templates       []string        // that it loads; "*" is any
+	runtime         string          // what it calls that must run when its task does
+	partial         bool            // it looks up a computed key without a default, or a first item
+	fragile         bool            // it is meant to fail for some values
+	computes        bool            // it does more than print variables
+	searches        bool            // for files, with first_found
+	opaque          bool            // it cannot be read
 }
 
 func (a *uses) add(b uses) {
@@ -45,9 +46,12 @@ func (a *uses) add(b uses) {
 	}
 	a.indirect, a.templates = append(a.indirect, b.indirect...), append(a.templates, b.templates...)
 	a.tested, a.groups = append(a.tested, b.tested...), append(a.groups, b.groups...)
+	a.lists = append(a.lists, b.lists...)
+	a.mappings = append(a.mappings, b.mappings...)
 	a.searches = a.searches || b.searches
 	a.parts, a.bound = append(a.parts, b.parts...), append(a.bound, b.bound...)
-	a.partial, a.selects, a.computes = a.partial || b.partial, a.selects || b.selects, a.computes || b.computes
+	a.partial = a.partial || b.partial
+	a.computes = a.computes || b.computes
 	a.runtime, a.fragile, a.opaque = max(a.runtime, b.runtime), a.fragile || b.fragile, a.opaque || b.opaque
 }
 
@@ -108,11 +112,10 @@ func (p *pkg) usesIn(text string) (all uses) {
 			all.groups = append(all.groups, v.Key)
 		}
 	}
-	all.selects = slices.ContainsFunc(found.Mentions, func(m jinja.Mention) bool { return len(m.Path) > 0 && m.Name != "ansible_facts" })
 	all.computes = slices.ContainsFunc(tree.Body, func(s syntax.Statement) bool {
 		if output, ok := s.(*syntax.Output); ok {
 			_, plain := jinja.MentionOf(output.Value)
-			return !plain
+			return !plain || len(tree.Body) == 1 && tree.TrailingNewlines > 0 // only text keeps the newline
 		}
 		_, isText := s.(*syntax.Data)
 		return !isText
@@ -149,6 +152,10 @@ func (p *pkg) usesIn(text string) (all uses) {
 			all.add(p.usesIn(inner))
 		}
 	}
+	for _, m := range collectionUse().FindAllStringSubmatch(text, -1) {
+		all.mappings = append(all.mappings, m[1])
+		all.lists = append(all.lists, m[2])
+	}
 	computed := strings.NewReplacer("['", "", `["`, "", " [", "", "([", "").Replace(text)
 	all.partial = strings.Contains(computed, "[") && !strings.Contains(text, "default") ||
 		slices.ContainsFunc(tree.Filters, func(f *syntax.Filter) bool { return f.Name == "first" || f.Name == "last" })
@@ -156,6 +163,8 @@ func (p *pkg) usesIn(text string) (all uses) {
 	all.fragile = all.searches || strings.Contains(text, "mandatory") || strings.Contains(text, "undef(")
 	return all
 }
+
+var collectionUse = lazyregexp.New(`(\w+)\s*(?:\.(?:items|keys|values|get)\(|\|\s*(?:dict2items|dictsort|combine))|\bfor [\w, ]+ in (\w+)\s*(?:-?%|if |\| *sort)`)
 
 // pluginOf returns the name of a lookup plugin, or "".
 func pluginOf(call *syntax.Call) string {

@@ -14,7 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// variable is one that the role defines, assigns or reads.
+// variable is one that the role defines or reads.
 type variable struct {
 	*shape.Slot
 	field   string
@@ -23,7 +23,6 @@ type variable struct {
 	values  []value.Node // that it can have, as written
 
 	fixed, fact bool
-	assigned    bool // by include_vars or set_fact
 	specified   bool // by the argument spec
 	secret      bool // by that spec
 }
@@ -34,7 +33,7 @@ func (v *variable) code() string { return "r." + v.field }
 // wherever that word appears.
 func (v *variable) isSecret() bool {
 	named := slices.ContainsFunc([]string{"password", "passwd", "_pass", "secret", "token", "_api_key"}, func(end string) bool { return strings.HasSuffix(v.Name, end) })
-	return (named || v.secret) && v.Type.Kind == shape.Text && !v.assigned && (v.written == nil || v.written.Text == "")
+	return (named || v.secret) && v.Type.Kind == shape.Text && (v.written == nil || v.written.Text == "")
 }
 
 func (u *unit) find(name string) *variable {
@@ -92,26 +91,32 @@ func isRuntime(err error) bool { return errors.As(err, &runtimeError{}) }
 
 // taint is a set of variables that a task has set without naming them.
 type taint struct {
-	facts        []string // patterns, without "ansible_"
-	foreign, all bool     // those that the role does not define, and any
+	facts []string // patterns, without "ansible_"
+	all   bool     // any other, if only because a site's template for it reads one that was set
 }
 
 // available returns an error if a variable has no value that the build could know.
 func (u *unit) available(name string) error {
 	v := u.find(name)
-	during := name == "vars" && len(u.tainted)+len(u.results) > 0 || isRunState(name)
-	own := v != nil && (v.written != nil || v.assigned)
-	changes := factKind(name) == shape.Unknown || slices.Contains(strings.Fields("ansible_hostname ansible_fqdn ansible_nodename ansible_domain ansible_kernel"), name)
-	short, isFact := strings.CutPrefix(name, "ansible_")
-	gathered := !slices.Contains(strings.Fields("ansible_managed ansible_version ansible_connection ansible_user"), name) && slices.ContainsFunc(u.taint.facts, func(pattern string) bool {
-		matches, _ := path.Match(strings.TrimPrefix(pattern, "ansible_"), short)
-		return matches && (isFact || pattern != "*") || name == "ansible_facts"
-	})
-	if during || u.tainted[name] || slices.Contains(u.registered, name) || !own && gathered && changes ||
-		!isMagic(name) && (u.taint.all || u.taint.foreign && !own) {
+	own := v != nil && v.written != nil
+	hasOthers := name == "vars" || name == "hostvars"
+	changed := u.taint.all && (hasOthers || !isMagic(name)) || name == "vars" && len(u.registered) > 0
+	if changed || isRunState(name) || u.tainted[name] || slices.Contains(u.registered, name) || !own && u.wasGathered(name) {
 		return runtimeError{name}
 	}
 	return nil
+}
+
+// wasGathered reports whether a task may have set or changed a fact.
+func (u *unit) wasGathered(name string) bool {
+	if slices.Contains(strings.Fields("ansible_managed ansible_version ansible_connection ansible_user"), name) {
+		return false
+	}
+	short, isFact := strings.CutPrefix(name, "ansible_")
+	return slices.ContainsFunc(u.taint.facts, func(pattern string) bool {
+		matches, _ := path.Match(strings.TrimPrefix(pattern, "ansible_"), short)
+		return matches && (isFact || pattern != "*") || name == "ansible_facts"
+	})
 }
 
 // local is a variable of a loop, which has a Value, or one of the keyword vars, which has a node.
@@ -144,82 +149,40 @@ func (c context) withVars(k project.Keywords) context {
 func (u *unit) translator(c context) expr.Translator {
 	return expr.Translator{
 		Types: &u.types, Known: u.known, Depth: c.depth, Guess: u.guess,
-		Variable: func(t expr.Translator, name string) (expr.Value, error) { return u.read(c, t, name) },
-		Checked:  func(name string) { u.log.reads = append(u.log.reads, name) },
+		Variable: func(name string) (expr.Value, error) { return u.read(c, name) },
 	}
 }
 
 // read translates a variable.
-func (u *unit) read(c context, t expr.Translator, name string) (expr.Value, error) {
-	if l, ok := c.local(name); ok && l.node == nil {
+func (u *unit) read(c context, name string) (expr.Value, error) {
+	if l, ok := c.local(name); ok {
 		return l.Value, nil
-	} else if ok {
-		return u.expand(c, t, l)
-	}
-	if r := u.results[name]; r != nil && !c.handler {
-		return u.readResult(c, r)
 	}
 	if name == "ansible_facts" {
-		return expr.Value{Key: func(key string) (expr.Value, error) { return u.read(c, t, "ansible_"+key) }}, nil
+		return expr.Value{Key: func(key string) (expr.Value, error) { return u.read(c, "ansible_"+key) }}, nil
 	}
 	switch err := u.available(name); {
 	case err != nil:
 		return expr.Value{}, err
 	case name == "inventory_hostname":
 		return expr.Of(gocode.Code("h.Name"), shape.Text), nil
-	case u.find(name) == nil && factKind(name) == shape.Unknown && optionalFact(name) == nil && isMagic(name) || !shape.IsKey(name) || c.literal:
+	case u.find(name) == nil && factKind(name) == shape.Unknown && optionalFact(name) == nil && isMagic(name) || !shape.IsKey(name):
 		return expr.Value{}, fmt.Errorf("%s has no type", name)
 	}
 	v := u.variable(name)
 	if u.isLazy(v) {
 		return expr.Value{}, errLazy(name)
-	} else if err := u.upToDate(c, v); err != nil {
+	} else if err := u.upToDate(v); err != nil {
 		return expr.Value{}, err
 	}
-	v.Asked = v.written == nil && !v.fact && !v.assigned && !v.specified
-	u.observe(c, v)
+	v.Asked = v.written == nil && !v.fact && !v.specified
 	if v.Type.Kind == shape.Opaque {
 		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
 	}
-	u.log.reads = append(u.log.reads, name)
+	u.log.reads, u.log.open = append(u.log.reads, name), append(u.log.open, name)
 	read := expr.Read(v.code(), name, v.Slot, 0)
 	read.Secret = v.isSecret()
 	return read, nil
-}
-
-// observe notes that a variable is read at the current place, by Go or by Jinja.
-func (u *unit) observe(c context, v *variable) {
-	if v.assigned && v.written == nil && !u.known[v.code()] {
-		u.decide(decision{is: maybe, name: v.Name})
-	}
-	u.freeze(c, v.Name)
-}
-
-// freeze notes what to decide if a variable that is read at the current place is assigned later.
-func (u *unit) freeze(c context, name string) {
-	switch {
-	case c.handler && c.yaml:
-		u.handlerReads = append(u.handlerReads, name)
-	case c.handler:
-		u.frozen[name] = append(u.frozen[name], decision{is: yamlHandler, task: c.task})
-	case len(c.afters) > 0: // the function runs after the role has returned
-		u.frozen[name] = append(u.frozen[name], decision{is: dynamic, name: name})
-	}
-}
-
-// expand translates a variable of the keyword vars, which is evaluated where it is used.
-func (u *unit) expand(c context, t expr.Translator, l local) (expr.Value, error) {
-	if v := u.find(l.name); slices.Contains(c.expanding, l.name) || v != nil && v.assigned || u.available(l.name) != nil {
-		return expr.Value{}, runtimeError{l.name} // which one wins depends on where it is written
-	}
-	c.expanding = append(slices.Clip(c.expanding), l.name)
-	t.Variable = u.translator(c).Variable
-	if l.node.IsTemplate() {
-		return t.Template(l.node.Text)
-	}
-	slot := u.literal(*l.node, l.name)
-	e, err := t.Node(*l.node, slot.Type, l.name)
-	return expr.Value{Expr: e, Type: slot.Type, Source: l.name, Depth: -1}, err
 }
 
 // literal returns what is known about a value that a task spells out. Unless it is a template, it has
@@ -235,7 +198,7 @@ func (u *unit) literal(n value.Node, name string) *shape.Slot {
 	slot.Type.Add(n)
 	slot.Type.Add(n) // which finds the keys that only later items have
 	slot.Type.Walk(func(t *shape.Type) {
-		t.Closed = !n.IsTemplate()
+		t.Closed, t.Open = !n.IsTemplate(), t.Open || n.IsTemplate()
 		for _, key := range t.Keys {
 			key.Given = t.Closed && !key.Tested
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -123,28 +122,10 @@ func (u *unit) setWithin(task *project.Task) (names []string) {
 		case t.Module == "include_vars" && named:
 			names = append(names, name.Text)
 		case t.Module == "include_vars":
-			files := slices.DeleteFunc(slices.Clone(u.files("vars")), func(file string) bool {
-				return !slices.Contains([]string{".yml", ".yaml", ".json"}, filepath.Ext(file))
-			})
-			if choice, err := u.choice(context{}.withVars(t.Keywords), t, t.Target()); err == nil {
-				files = nil
-				for _, o := range choice.options {
-					files = append(files, o.file)
-				}
-			}
-			for _, file := range files {
-				root, err := u.loader.File(filepath.Join(u.dir, file))
-				if err != nil {
-					u.fail(err)
-				}
+			for _, file := range u.files("vars") {
+				root, _ := u.loader.File(filepath.Join(u.dir, file)) // the run reports what cannot be read
 				for _, e := range root.Pairs {
 					names = append(names, e.Key)
-				}
-			}
-		case t.Role != nil || t.Module == "include_role":
-			for _, name := range u.exportedBy(t) {
-				if v := u.find(name); v != nil && slices.Contains(u.wordsOfRole(t), "set "+name) {
-					names = append(names, name)
 				}
 			}
 		}
@@ -152,40 +133,7 @@ func (u *unit) setWithin(task *project.Task) (names []string) {
 	return names
 }
 
-// staysInRole reports whether a call of include_vars reads only files of the role.
-func (u *unit) staysInRole(t *project.Task) bool {
-	if _, named := argumentsOf(t).Get("name"); named {
-		return true
-	}
-	c := context{}.withVars(t.Keywords)
-	if ch, err := u.choice(c, t, t.Target()); err == nil {
-		return len(ch.before)+len(ch.after) == 0
-	}
-	// A name that only facts and the role's own variables decide is taken for one of its files.
-	read := u.closure(c, u.usesWithin(t)).names
-	mayLeave := func(name string) bool {
-		v := u.find(name)
-		return !strings.HasPrefix(name, "ansible_") && name != "role_path" && !slices.Contains(localsOf(t), name) && (v == nil || !v.fixed)
-	}
-	written, _ := u.written(t) // a task that is not found is reported where it is embedded
-	text := yamltext.Line(written)
-	return len(u.files("vars")) > 0 && len(read) > 0 && !slices.ContainsFunc(read, mayLeave) && !strings.HasPrefix(t.Target().Text, "/") &&
-		(strings.Contains(text, "role_path") || strings.Contains(text, ".yml") || strings.Contains(text, ".yaml"))
-}
-
-// exportedBy returns the variables and results of this role that another one mentions. If that one
-// cannot be read, those are all.
-func (u *unit) exportedBy(t *project.Task) (names []string) {
-	words := u.wordsOfRole(t)
-	names = slices.Clone(u.registered)
-	for _, v := range u.variables {
-		names = append(names, v.Name)
-	}
-	return slices.DeleteFunc(names, func(name string) bool { return words != nil && !slices.Contains(words, name) })
-}
-
-// wordsOfRole returns the words in the files of the role that a task runs, or nil. A key that is
-// indented, as in set_fact, is also there after "set ".
+// wordsOfRole returns the words in the files of the role that a task runs, or nil.
 func (u *unit) wordsOfRole(t *project.Task) []string {
 	return cached(u.roleWords, t, func() []string { return u.readRole(t) })
 }
@@ -203,11 +151,6 @@ func (u *unit) readRole(t *project.Task) (words []string) {
 	for _, file := range listFiles(role.Dir, ".") {
 		text, _ := os.ReadFile(filepath.Join(role.Dir, file)) // what cannot be read mentions nothing
 		words = append(words, wordsOf(string(text))...)
-		for line := range strings.Lines(string(text)) {
-			if key, _, ok := strings.Cut(line, ":"); ok && (strings.HasPrefix(file, "tasks/") || strings.HasPrefix(file, "vars/")) {
-				words = append(words, "set "+strings.TrimSpace(key))
-			}
-		}
 	}
 	slices.Sort(words)
 	return slices.Compact(words)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/expr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -25,9 +24,9 @@ func keywords(k project.Keywords) (all []value.Entry) {
 		}
 	}
 	addList := func(name string, items []value.Node) {
-		if len(items) == 1 {
+		if len(items) == 1 && (name != "tags" || !strings.Contains(items[0].Text, ",")) { // a single text is split into tags
 			add(name, &items[0])
-		} else if len(items) > 1 {
+		} else if len(items) > 0 {
 			add(name, new(listOf(items)))
 		}
 	}
@@ -98,36 +97,13 @@ func itemsOf(n value.Node) []value.Node {
 	return []value.Node{n}
 }
 
-// asYAML writes a task that the interpreter runs. Go evaluates those of its conditions that it can.
+// asYAML writes a task that the interpreter runs.
 func (u *unit) asYAML(c context, t *project.Task, why error) statement {
 	u.note(t.Place, StaysYAML, "%s: %v", titleOf(t), why)
-	c.yaml, u.log.yaml = true, append(u.log.yaml, t)
-	when := slices.Concat(c.when, t.When)
-	var option string
-	var condition expr.Value
-	if isLeaf := t.Block == nil && !isInclude(t); isLeaf && !c.runsOnce(t) && (t.Register == nil || !u.is(yamlResult, t.Register.Text)) {
-		option, when = u.ifChanged(c, when)
-		for len(when) > 0 && !u.readsOwn(c, t, when[0]) {
-			v, err := u.condition(c, u.translator(c).Assuming(condition), when[0], false)
-			if err != nil {
-				break
-			}
-			condition, when = expr.And(condition, v), when[1:]
-		}
-	}
-	s, _ := u.guarded(c, condition, func(c context) (statement, error) {
-		if t.Block == nil && !isInclude(t) && !c.runsOnce(t) {
-			notify := u.liftNotify(c, t)
-			c.notifies, option = notify != "", notify+option
-		}
-		step := u.embed(c, "playbook.Task", t, when) + option
-		u.setByInterpreter(c, t)
-		if t.Block != nil {
-			return statement{body: step + "\n"}, nil
-		}
-		return statement{body: u.register(c, &result{}, step)}, nil
-	})
-	return s
+	c.yaml = true
+	step := u.embed(c, "playbook.Task", t, slices.Concat(c.when, t.When))
+	u.setByInterpreter(t)
+	return statement{body: step + "\n"}
 }
 
 // runsOnce reports whether a task may run on the first host only, for which its conditions then count.
@@ -170,41 +146,23 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 	read := u.usesWithin(t)
 	read.add(u.conditionUses(when...))
 	read.add(u.usesOf(mappingOf(inherited...)))
-	if t.Register != nil && !u.readsEarlier(c, t, when) { // only its own, as in until
-		read.names = slices.DeleteFunc(slices.Clone(read.names), func(name string) bool { return name == t.Register.Text })
-	}
-	notifies := func(names []value.Node) {
-		for _, n := range names {
-			u.needHandlers(c)
-			if n.IsTemplate() {
-				n.Text = ""
-			}
-			u.decide(decision{is: namedHandler, name: n.Text})
-		}
-	}
-	if handlers, _ := inherited.Get("notify"); c.notifies {
-		all = slices.DeleteFunc(all, func(e value.Entry) bool { return e.Key == "notify" })
-	} else {
-		notifies(itemsOf(handlers))
-	}
 	u.within(func(t *project.Task) {
 		if t.Block == nil && t.Module != "include_tasks" {
 			u.count(t, false)
-		}
-		if !c.notifies {
-			notifies(t.Notify)
-		}
-		if t.Module == "meta" || t.Role != nil || t.Module == "include_role" {
-			u.mayFlush(c)
+			u.log.yaml = append(u.log.yaml, t)
 		}
 		if t.Module == "include_tasks" || t.Block != nil && t.Block.Imported {
 			u.log.keep = append(u.log.keep, "tasks", "handlers")
 		} else if t.Module == "include_vars" {
+			written, _ := u.written(t) // a task that is not found is reported where it is embedded
 			u.log.keep = append(u.log.keep, "vars")
+			if words := wordsOf(yamltext.Line(written)); slices.Contains(words, "main") || slices.Contains(words, "dir") || slices.Contains(words, "defaults") {
+				u.log.keep = append(u.log.keep, declaredFiles)
+			}
 		}
 	}, t)
 	c.locals = slices.DeleteFunc(slices.Clone(c.locals), func(l local) bool {
-		return l.node == nil && t.Loop != nil && l.name == loopVariable(t.Loop) && !slices.Contains(u.usesOf(t.Loop.Items).names, l.name)
+		return t.Loop != nil && l.name == loopVariable(t.Loop) && !slices.Contains(u.usesOf(t.Loop.Items).names, l.name)
 	})
 	args, _ := u.expose(c, read) // the interpreter has every value
 	return gocode.Call(function, append([]gocode.Expr{gocode.Code("h"), gocode.Indented(yamltext.Embedded(mappingOf(all...)))}, args...)...).Code
@@ -232,43 +190,27 @@ func titleOf(t *project.Task) string {
 	return t.Module
 }
 
-// setByInterpreter notes the variables that a task in YAML may set.
-func (u *unit) setByInterpreter(c context, task *project.Task) {
+// setsVariables reports whether a task itself may give variables other values, apart from its result.
+// For a flush, those of any role's handlers may.
+func (u *unit) setsVariables(t *project.Task) bool {
+	const modules = "set_fact include_vars include_role group_by setup gather_facts meta"
+	return t.Role != nil || slices.Contains(strings.Fields(modules), t.Module) || u.pluginSetsFacts(t.Action)
+}
+
+// setByInterpreter notes the variables that a task in YAML, or any in it, may set.
+func (u *unit) setByInterpreter(task *project.Task) {
 	for _, name := range u.setWithin(task) {
-		if slices.Contains(u.registered, name) {
-			continue
-		}
 		u.tainted[name] = true
-		u.decide(decision{is: dynamic, name: name})
-		u.thaw(name)
 	}
 	u.within(func(t *project.Task) {
-		m := u.modules[t.Module]
-		switch {
+		u.taint.all = u.taint.all || u.setsVariables(t)
+		switch m := u.modules[t.Module]; {
 		case t.Role != nil || t.Module == "include_role":
-			u.taint.foreign = true
 			if u.wordsOfRole(t) == nil || slices.ContainsFunc(u.wordsOfRole(t), isFactsModule) {
 				u.taint.facts = append(u.taint.facts, "*")
 			}
-			for _, name := range u.exportedBy(t) {
-				if v := u.find(name); slices.Contains(u.registered, name) {
-					u.needResult(c, name)
-				} else if v != nil {
-					v.Type.Expose()
-					u.observe(c, v)
-				}
-			}
-		case t.Module == "add_host":
+		case t.Module == "add_host" || t.Module == "group_by":
 			u.tainted["groups"], u.tainted["hostvars"], u.tainted["group_names"] = true, true, true
-		case t.Module == "group_by": // the group may have variables
-			u.tainted["groups"], u.tainted["hostvars"] = true, true
-			fallthrough
-		case t.Module == "include_vars" && !u.staysInRole(t), t.Module == "set_fact" && slices.ContainsFunc(t.Args, hasComputedKey):
-			u.taint.all = true
-			for _, v := range u.variables {
-				u.decide(decision{is: dynamic, name: v.Name})
-				u.thaw(v.Name)
-			}
 		case m.Facts != nil:
 			for _, pattern := range m.Facts {
 				if before, _, computed := strings.Cut(pattern, "{"); computed {
@@ -277,10 +219,7 @@ func (u *unit) setByInterpreter(c context, task *project.Task) {
 				u.taint.facts = append(u.taint.facts, pattern)
 			}
 		case isFactsModule(t.Module) || u.pluginSetsFacts(t.Action):
-			u.taint.facts, u.taint.foreign = append(u.taint.facts, "*"), true
-		}
-		if t != task && t.Register != nil {
-			u.hideResult(c, t.Register.Text)
+			u.taint.facts, u.taint.all = append(u.taint.facts, "*"), true
 		}
 	}, task)
 }
@@ -291,16 +230,4 @@ func isFactsModule(name string) bool {
 
 func hasComputedKey(n value.Node) bool {
 	return n.IsTemplate() || slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return textOf(e.Key).IsTemplate() })
-}
-
-// isAction reports whether a module only directs the play.
-func isAction(module string) bool {
-	return slices.Contains(strings.Fields("set_fact include_vars include_tasks debug assert fail meta pause"), module)
-}
-
-// thaw takes the decisions that wait for a variable to be assigned.
-func (u *unit) thaw(name string) {
-	for _, d := range u.frozen[name] {
-		u.decide(d)
-	}
 }

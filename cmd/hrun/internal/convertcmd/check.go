@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
@@ -34,6 +35,7 @@ type side struct {
 	job      *runner.Job
 	check    plans.Check
 	problems []report.Event
+	dirs     map[string]bool // of the files of its tasks
 }
 
 // comparePlans checks the source and the port, and reports how their plans differ.
@@ -54,6 +56,9 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 	if src.dir == "" {
 		f.inventory.RecipeDirs = in.Config.Catalog.SourceDirs([]string{asPath(f.dir)})
 		f.inventory.Playbooks = []string{src.name}
+	} else if src.site != "" {
+		f.inventory.RecipeDirs = nil
+		f.inventory.Playbooks = []string{src.site}
 	}
 	f.inventory.OnlyPlaybooks = true
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
@@ -84,10 +89,13 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 		}
 	}
 	failed = errors.Join(failed, f.printProblems(ctx, in, sides))
+	if failed == nil && src.site != "" && !sides[1].dirs[paths.Real(f.dir)] {
+		return fmt.Errorf("%s has run no task of %s on these hosts, so there is nothing to compare", src.site, src.shown())
+	}
 	return cmp.Or(failed, newComparison(sides, f, in).report())
 }
 
-// sides returns what to check. For a role, that is the same play twice, once with the port in the
+// sides returns what to check. For a role, that is the same playbook twice, once with the port in the
 // place of the role's directory.
 func (f *convertFlags) sides(in *invocation.Invocation, inv *inventory.Inventory, src source) ([2]*side, error) {
 	book := []recipes.Recipe{recipes.Named{Name: src.shown(), Recipe: playbook.Playbook{Files: []string{src.name}}}}
@@ -97,13 +105,18 @@ func (f *convertFlags) sides(in *invocation.Invocation, inv *inventory.Inventory
 		port.recipes, err = in.Config.Catalog.Decode(inv, []string{asPath(f.dir)}, f.limit)
 		return [2]*side{original, port}, err
 	}
+	port.replace = map[string]string{src.dir: paths.Real(f.dir)}
+	if src.site != "" {
+		original.recipes = []recipes.Recipe{recipes.Named{Name: src.site, Recipe: playbook.Playbook{Files: []string{src.site}}}}
+		port.recipes = original.recipes
+		return [2]*side{original, port}, nil
+	}
 	play := value.Node{Kind: value.Mapping, Pairs: []value.Entry{
 		value.Pair(value.Place{}, "hosts", value.Node{Kind: value.Text, Text: "all"}),
 		value.Pair(value.Place{}, "roles", value.Node{Kind: value.List, Items: []value.Node{{Kind: value.Text, Text: src.name}}}),
 	}}
 	original.play = &play
 	port.play = &play
-	port.replace = map[string]string{src.dir: paths.Real(f.dir)}
 	return [2]*side{original, port}, nil
 }
 
@@ -116,7 +129,11 @@ func (s *side) setOptions(b *program.Build) {
 // run checks the side, and keeps the events that explain a failure.
 func (s *side) run(ctx context.Context, in *invocation.Invocation) error {
 	ctx = program.WithBuild(ctx, s.setOptions)
+	s.dirs = map[string]bool{}
 	_, err := s.job.Check(ctx, &s.check, report.Func(func(e report.Event) {
+		if e.Place != "" {
+			s.dirs[paths.Real(filepath.Dir(e.Place))] = true
+		}
 		switch {
 		case e.Kind == report.Warning:
 			in.Warn(e.Warning)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
@@ -26,6 +27,7 @@ type convertFlags struct {
 	force   bool
 	clone   string
 	compare bool
+	site    string // the playbook that calls the role
 	output  output.Flags
 
 	// For the comparison:
@@ -58,11 +60,16 @@ package lists and of systemd are not compared. Tasks that wait for an earlier
 change, or that a check does not run, are listed. A host that has nothing to
 change shows little, so compare on a new one too.
 
+A role is checked alone, unless --playbook names a playbook that calls it. All
+of that is then checked twice, which also shows what the play does to the role,
+and the role to the tasks after it.
+
 The exit code is 3 if the plans differ. The port is kept, whatever the result.
 
 ` + cmderr.ExitCodes,
 		Example: `  hrun convert nginx -o ports/nginx
   hrun convert nginx -o ports/nginx --compare -i hosts.yaml --diff
+  hrun convert nginx -o ports/nginx --playbook site.yml -i hosts.yaml
   hrun convert site.yml -o site -i hosts.yaml`,
 		Hidden: !compiles,
 		Args: func(_ *cobra.Command, args []string) error {
@@ -86,6 +93,8 @@ The exit code is 3 if the plans differ. The port is kept, whatever the result.
 	fs.StringVar(&f.clone, "clone", "", "build a new module against the clone of hrun in this `directory`")
 	_ = cmd.MarkFlagDirname("clone")
 	fs.BoolVar(&f.compare, "compare", false, "only compare the plans, with the port that is in the directory")
+	fs.StringVar(&f.site, "playbook", "", "compare the role within the playbook in this `file`, and keep as YAML the tasks that its module_defaults apply to")
+	_ = cmd.MarkFlagFilename("playbook", "yml", "yaml")
 	f.inventory.Register(cmd)
 	fs.StringVarP(&f.limit, "limit", "l", "", "only compare on hosts that match this `pattern`")
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show how the content of files differs")
@@ -111,7 +120,7 @@ func (f *convertFlags) validate(fs *pflag.FlagSet, compiles bool) (err error) {
 		return nil
 	}
 	fs.Visit(func(flag *pflag.Flag) {
-		if !slices.Contains([]string{"out", "force", "clone", "output", "verbose", "no-color"}, flag.Name) {
+		if !slices.Contains([]string{"out", "force", "clone", "playbook", "output", "verbose", "no-color"}, flag.Name) {
 			err = cmderr.Usagef("--%s is for the comparison, which needs -i or --compare", flag.Name)
 		}
 	})
@@ -128,6 +137,10 @@ func (f *convertFlags) run(ctx context.Context, in *invocation.Invocation, name 
 	if err != nil {
 		return err
 	}
+	if f.site != "" && (src.dir == "" || !catalog.IsPlaybookFile(f.site)) {
+		return cmderr.Usagef("--playbook needs a role to convert, and the file of a playbook that calls it")
+	}
+	src.site = f.site
 	if !f.compare {
 		if err := f.convert(ctx, in, src, compares); err != nil || !compares {
 			return err

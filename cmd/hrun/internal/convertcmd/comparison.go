@@ -182,6 +182,9 @@ func (c comparison) text(objects []comparisonObject, count map[string]int) strin
 	default:
 		b.WriteString("The " + c.sides[0].name + " and the port plan the same changes.\n")
 	}
+	if c.sides[0].play != nil && count[different] == 0 {
+		b.WriteString("That was the role alone. To compare it within your playbook, add --playbook FILE.\n")
+	}
 	return b.String()
 }
 

@@ -1,9 +1,11 @@
 package convertcmd
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,6 +24,7 @@ import (
 type source struct {
 	name   string // by which a play or a run finds it
 	dir    string // of a role, absolute; empty for a playbook
+	site   string // a playbook that calls the role; may be empty
 	loader *project.Loader
 }
 
@@ -67,6 +70,12 @@ func (s source) shown() string {
 
 func (s source) convert(name string) (port *convert.Package, err error) {
 	o := convert.Options{Loader: s.loader, Package: name}
+	if s.site != "" {
+		o.ModuleDefaults, err = s.modulesWithDefaults()
+		if err != nil {
+			return nil, err
+		}
+	}
 	if s.dir == "" {
 		port, err = convert.Playbook(s.name, o)
 	} else {
@@ -76,6 +85,31 @@ func (s source) convert(name string) (port *convert.Package, err error) {
 		err = errors.New(strings.ReplaceAll(err.Error(), value.ErrNoVaultPassword.Error(), encryptedSource))
 	}
 	return port, err
+}
+
+// modulesWithDefaults returns the modules that the site's playbook has module_defaults for, anywhere. If
+// a run meets others, the port applies or refuses them.
+func (s source) modulesWithDefaults() (modules []string, err error) {
+	plays, err := s.loader.Playbook(s.site)
+	if errors.Is(err, value.ErrNoVaultPassword) { // in a file that is not converted
+		err = nil
+	}
+	var visit func(k project.Keywords, within ...[]*project.Task)
+	visit = func(k project.Keywords, within ...[]*project.Task) {
+		for _, defaults := range k.ModuleDefaults {
+			for _, e := range defaults.Pairs {
+				modules = append(modules, project.ShortName(e.Key))
+			}
+		}
+		for _, t := range slices.Concat(within...) {
+			b := cmp.Or(t.Block, &project.Block{})
+			visit(t.Keywords, b.Tasks, b.Rescue, b.Always)
+		}
+	}
+	for _, play := range plays {
+		visit(play.Keywords, play.PreTasks, play.Roles, play.Tasks, play.PostTasks)
+	}
+	return modules, err
 }
 
 const encryptedSource = "it is encrypted with ansible-vault, and the converter never decrypts, so that no secret ends up in Go source; " +

@@ -1,16 +1,19 @@
 package convertcmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
 	"github.com/hrun-dev/hrun/internal/describe"
@@ -38,6 +41,7 @@ type conversionObject struct {
 	Files   []string     `json:"files"`
 	Tasks   int          `json:"tasks"`
 	Typed   int          `json:"typed"`
+	YAML    int          `json:"yaml"`
 	Notes   []noteObject `json:"notes"`
 }
 
@@ -70,13 +74,31 @@ func (s summary) notes(k noteKind) (all []noteObject) {
 	return all
 }
 
+// joined makes one note of those that have the same text.
+func joined(notes []noteObject) (all []noteObject) {
+	for _, n := range notes {
+		i := slices.IndexFunc(all, func(earlier noteObject) bool { return earlier.Text == n.Text })
+		if i < 0 {
+			all = append(all, n)
+			continue
+		}
+		file, line, _ := strings.Cut(n.Source, ":")
+		if strings.HasPrefix(all[i].Source[strings.LastIndex(all[i].Source, " ")+1:], file+":") {
+			all[i].Source += "," + line
+		} else {
+			all[i].Source += " " + n.Source
+		}
+	}
+	return all
+}
+
 func (s summary) print(in *invocation.Invocation, asJSON bool) error {
 	if !asJSON {
 		return printText(in, s.text(in.Name))
 	}
 	o := conversionObject{
 		V: report.JSONVersion, Time: time.Now(), Kind: "conversion", Source: s.source.shown(), Dir: s.dir, Package: s.port.Name,
-		Tasks: s.port.Tasks, Typed: s.port.Typed, Notes: []noteObject{},
+		Tasks: s.port.Tasks, Typed: s.port.Typed, YAML: s.port.YAML, Notes: []noteObject{},
 	}
 	for _, f := range s.port.Files {
 		o.Files = append(o.Files, f.Name)
@@ -96,21 +118,40 @@ func (s summary) text(program string) string {
 	line("Converted %s to the package %s in %s. Typed Go: %d of %s.",
 		s.source.shown(), s.port.Name, s.dir, s.port.Typed, describe.Plural(s.port.Tasks, "task"))
 	for _, k := range noteKinds() {
-		for i, n := range s.notes(k) {
+		notes := s.notes(k)
+		if k.kind == convert.Differs {
+			notes = joined(notes)
+		}
+		for i, n := range notes {
 			if i == 0 {
 				b.WriteString("\n" + k.heading + ":\n")
 			}
 			line("  %s", strings.TrimPrefix(n.Source+": "+n.Text, ": "))
 		}
 	}
-	b.WriteString("\nNext:\n")
-	line("  %s", sh.Cmd("go", "-C", s.dir, "test"))
+	if 2*s.port.YAML > s.port.Tasks {
+		b.WriteString("\n")
+		line("This %s is better left as it is: %d of its %s would be YAML in Go strings, which no linter or editor checks.",
+			s.source.kind(), s.port.YAML, describe.Plural(s.port.Tasks, "task"))
+		b.WriteString("\nTo use the port all the same:\n")
+	} else {
+		b.WriteString("\nNext:\n")
+	}
+	test := []string{"-C", s.dir, "test"}
+	if gotool.Around(s.dir).HasOtherVendor() {
+		test = append(test, "-mod=readonly")
+	}
+	line("  %s", sh.Cmd("go", test...))
 	if !s.compares {
 		name := s.source.name
 		if filepath.IsAbs(name) {
 			name = asPath(s.source.shown())
 		}
-		line("  %s %s -i INVENTORY", program, sh.Cmd("convert", name, "-o", s.dir, "--compare"))
+		args := []string{name, "-o", s.dir, "--compare"}
+		if s.source.dir != "" {
+			args = append(args, "--playbook", cmp.Or(s.source.site, "PLAYBOOK"))
+		}
+		line("  %s %s -i INVENTORY", program, sh.Cmd("convert", args...))
 	}
 	if s.source.dir == "" {
 		line("  %s %s -i INVENTORY --check", program, sh.Cmd("apply", asPath(s.dir)))

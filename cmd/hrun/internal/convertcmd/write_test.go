@@ -124,10 +124,21 @@ Expressions that stay Jinja:
 
 Next:
   go -C 'my port' test
-  hrun convert app -o 'my port' --compare -i INVENTORY
+  hrun convert app -o 'my port' --compare --playbook PLAYBOOK -i INVENTORY
 Then put my port in the place of /roles/app; playbooks need no change.
 `
 	if got := s.text("hrun"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+
+	s.port.YAML = 2
+	s.port.Notes = nil
+	for _, at := range []value.Place{{File: "a.yml", Line: 1}, {File: "a.yml", Line: 5}, {File: "b.yml", Line: 2}} {
+		s.port.Notes = append(s.port.Notes, convert.Note{Place: at, Kind: convert.Differs, Text: "the same"})
+	}
+	for _, want := range []string{"  a.yml:1,5 b.yml:2: the same\n", "This role is better left as it is: 2 of its 3 tasks would be YAML"} {
+		if got := s.text("hrun"); !strings.Contains(got, want) {
+			t.Errorf("got\n%s\nwant %q in it", got, want)
+		}
 	}
 }

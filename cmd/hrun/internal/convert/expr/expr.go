@@ -3,6 +3,7 @@
 package expr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -26,14 +27,11 @@ type Value struct {
 	Source  string      // the variable, for messages
 	Depth   int         // the conditions around the place where its variable got its value
 
-	// Key is set, in place of the rest, for what only has keys, such as a registered result.
+	// Key is set, in place of the rest, for what only has keys, such as ansible_facts.
 	Key func(key string) (Value, error)
 
 	// Uncertain says that it may be undefined where Go cannot tell.
 	Uncertain bool
-
-	// Defined, if set, is the condition under which it is defined. Otherwise the code is false.
-	Defined gocode.Expr
 
 	// The pointers that are not nil if a condition holds, and if it does not.
 	IfTrue, IfFalse []string
@@ -64,8 +62,7 @@ func (k Known) With(pointers ...string) Known {
 
 // Translator translates at one place of a role. Its methods take it by value.
 type Translator struct {
-	Variable func(t Translator, name string) (Value, error)
-	Checked  func(source string) // is told of a variable whose type stands for an assertion
+	Variable func(name string) (Value, error)
 	Types    *shape.Types
 	Known    Known
 	Depth    int // how many conditions and loops lie around the place
@@ -73,10 +70,6 @@ type Translator struct {
 	// Guess allows inferences from weak hints, such as a plural name. It is set once strong ones
 	// tell nothing new.
 	Guess bool
-
-	// Asserting says that the role fails unless the condition holds, so a test of a type can be left
-	// to Go.
-	Asserting bool
 }
 
 // ErrUnsupported is for Jinja that has no translation.
@@ -100,9 +93,14 @@ func (t Translator) Template(text string) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
-	if len(tree.Body) == 1 && tree.TrailingNewlines == 0 {
+	if len(tree.Body) == 1 {
 		if only, ok := tree.Body[0].(*syntax.Output); ok {
-			return t.expr(only.Value)
+			v, err := t.expr(only.Value)
+			if tree.TrailingNewlines == 0 || err != nil {
+				return v, err
+			} else if v.Key != nil || v.Type.Open || v.Type.Kind != shape.Text { // only text keeps the newline
+				return v, ErrUnsupported
+			}
 		}
 	}
 	if strings.HasPrefix(text, "[") || strings.HasPrefix(text, "{ ") || strings.HasPrefix(text, `{"`) || strings.HasPrefix(text, "{'") {
@@ -158,8 +156,22 @@ func (t Translator) Condition(text string) (Value, error) {
 	return t.condition(tree.Body[0].(*syntax.Output).Value)
 }
 
-// Plain returns the value that a pointer leads to. The role fails if it is undefined.
+// Plain is like [Translator.Defined] for a use that takes the value as it is. Go cannot do that with a
+// site's number, which is as often text, such as "80" or "1m".
 func (t Translator) Plain(v Value) (Value, error) {
+	v, err := t.Defined(v)
+	switch {
+	case err != nil || !v.Type.Open:
+	case v.Type.Kind == shape.Int:
+		err = fmt.Errorf("%s may be a number or text", cmp.Or(v.Source, "a value"))
+	case v.Type.Kind == shape.Bool || v.Type.Kind == shape.List:
+		v.Type.Raw = true
+	}
+	return v, err
+}
+
+// Defined returns the value that a pointer leads to. The role fails if it is undefined.
+func (t Translator) Defined(v Value) (Value, error) {
 	if v.Key != nil {
 		return v, ErrUnsupported
 	}
@@ -190,12 +202,16 @@ func selectable(e gocode.Expr) string {
 	return e.Operand()
 }
 
-// As returns a value as one of a kind. Text also takes a number.
+// As returns a value as a template prints it, or as a module converts it to another kind.
 func (t Translator) As(v Value, k shape.Kind) (gocode.Expr, error) {
-	v, err := t.Plain(v)
+	v, err := t.Defined(v)
 	switch {
 	case err != nil:
 		return v.Expr, err
+	case k == shape.Mode && v.Type.Open:
+		return v.Expr, fmt.Errorf("%s may be null, or a symbolic mode", cmp.Or(v.Source, "the mode"))
+	case k == shape.Text && v.Type.Kind == shape.Int && v.Type.Open && !v.Type.Converted && t.Guess: // nothing needs a number
+		v.Type.Kind, v.Type.Mixed = shape.Text, true
 	case k == shape.Text && v.Type.Kind == shape.Int && v.Const != nil:
 		return gocode.String(v.Code), nil
 	case k == shape.Text && v.Type.Kind == shape.Int:
@@ -203,6 +219,7 @@ func (t Translator) As(v Value, k shape.Kind) (gocode.Expr, error) {
 	case !v.Type.Want(k):
 		return v.Expr, v.Mismatch()
 	}
+	v.Type.Converted = v.Type.Converted || k != shape.Text
 	return v.Expr, nil
 }
 
@@ -246,7 +263,7 @@ func (t Translator) expr(x syntax.Expr) (Value, error) {
 			return Of(gocode.Bool(v), shape.Bool), nil
 		}
 	case *syntax.Name:
-		return t.Variable(t, n.Name)
+		return t.Variable(n.Name)
 	case *syntax.Attribute:
 		if slices.Contains(strings.Fields("items keys values get update pop copy clear"), n.Name) {
 			break // a method of the mapping
@@ -335,6 +352,9 @@ func (t Translator) list(items []syntax.Expr) (Value, error) {
 			return v, v.Mismatch()
 		}
 		all = append(all, v.Expr)
+		if v.Type.Open {
+			typ.Item.MarkOpen()
+		}
 	}
 	return Value{Expr: gocode.List(t.Types.Go(typ.Item, ""), all...), Type: typ}, nil
 }
@@ -346,7 +366,6 @@ func later(x syntax.Expr) func(Translator) (Value, error) {
 // choose translates a conditional expression. A call evaluates both branches, so one that depends on
 // the condition needs a function literal.
 func (t Translator) choose(condition syntax.Expr, then, otherwise func(Translator) (Value, error)) (Value, error) {
-	t.Asserting = false
 	c, err := t.condition(condition)
 	if err != nil {
 		return c, err
@@ -360,6 +379,11 @@ func (t Translator) choose(condition syntax.Expr, then, otherwise func(Translato
 		return b, nil
 	}
 	if errors.Join(err, errB) != nil || !shape.Unify(a.Type, b.Type) || !a.Type.Concrete() || a.Code == "[]{}" || b.Code == "[]{}" {
+		return a, ErrUnsupported
+	}
+	if b.Type.Open && !a.Type.Open {
+		a.Type = b.Type
+	} else if b.Type.Open && a.Type != b.Type { // what a later use demands would only reach one of them
 		return a, ErrUnsupported
 	}
 	if len(c.IfTrue)+len(c.IfFalse) > 0 || MayFail(a.Expr) || MayFail(b.Expr) {

@@ -31,11 +31,7 @@ func (t Translator) isNone(x syntax.Expr) (Value, error) {
 	if v.Pointer && v.Nil == Null && v.Type.Concrete() {
 		return Not(notNil(v)), nil
 	}
-	// A role that tests for null expects it, but Bind would turn it into nil or a zero value.
-	if v, err = t.Plain(v); err != nil || !t.Asserting && v.Source != "" {
-		return v, ErrUnsupported
-	}
-	return Of(gocode.Bool(false), shape.Bool), nil
+	return v, ErrUnsupported
 }
 
 func (t Translator) test(n *syntax.Filter) (Value, error) {
@@ -44,9 +40,7 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 	case "defined", "undefined":
 		v, err := t.optional(n.Subject)
 		c := Of(gocode.Bool(true), shape.Bool)
-		if !v.Defined.IsZero() {
-			c = Of(v.Defined, shape.Bool)
-		} else if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
+		if err == nil && v.Pointer && v.Nil == Undefined && !t.Known[v.Code] {
 			c = notNil(v)
 			if !v.Type.Concrete() && !t.mayBeYAML(v) {
 				err = v.Mismatch()
@@ -58,7 +52,6 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 		return c, err
 	case "truthy", "falsy":
 		if len(args) == 0 {
-			t.Asserting = false
 			v, err := t.condition(n.Subject)
 			if n.Name == "falsy" {
 				v = Not(v)
@@ -67,13 +60,6 @@ func (t Translator) test(n *syntax.Filter) (Value, error) {
 		}
 	case "none":
 		return t.isNone(n.Subject)
-	case "string", "boolean", "number", "integer", "iterable", "sequence", "mapping":
-		return t.isType(n)
-	case "changed", "change", "failed", "failure", "skipped", "skip":
-		return t.outcome(n.Subject, map[byte]string{'c': "changed", 'f': "failed", 's': "skipped"}[n.Name[0]])
-	case "success", "succeeded", "successful":
-		v, err := t.outcome(n.Subject, "failed")
-		return Not(v), err
 	case "in":
 		if len(args) == 1 {
 			return t.contains(args[0], n.Subject)
@@ -96,40 +82,8 @@ func (t Translator) mayBeYAML(v Value) bool {
 	return v.Slot != nil && (strings.Contains(v.Source, ".") || t.Guess && v.Slot.Asked)
 }
 
-func (t Translator) outcome(x syntax.Expr, key string) (Value, error) {
-	v, err := t.expr(x)
-	if err != nil {
-		return v, err
-	} else if v.Key == nil {
-		return v, ErrUnsupported
-	}
-	return v.Key(key)
-}
-
-// isType translates a test of a type. One that a role asserts is left to Go; any other says that
-// the variable has several types.
-func (t Translator) isType(n *syntax.Filter) (Value, error) {
-	v, err := t.plain(n.Subject)
-	if err != nil {
-		return v, err
-	}
-	k := map[string]shape.Kind{"string": shape.Text, "boolean": shape.Bool, "number": shape.Int, "integer": shape.Int, "mapping": shape.Struct}[n.Name]
-	switch {
-	case !t.Asserting:
-		v.Type.Kind = shape.Opaque
-	case k == shape.Unknown && v.Type.Kind == shape.List && v.Type.Concrete(), k == shape.Text && v.Type.Kind == shape.Mode, k != shape.Unknown && !v.Type.Mixed && v.Type.Want(k):
-		if MayFail(v.Expr) {
-			break
-		}
-		t.Checked(v.Source)
-		return Of(gocode.Bool(true), shape.Bool), nil
-	}
-	return v, v.Mismatch()
-}
-
 func (t Translator) filter(n *syntax.Filter) (Value, error) {
 	args := n.Positional
-	t.Asserting = false
 	switch {
 	case n.Name == "default" || n.Name == "d":
 		return t.byDefault(n)
@@ -149,23 +103,43 @@ func (t Translator) filter(n *syntax.Filter) (Value, error) {
 	case !slices.Contains(strings.Fields("bool int length count list mandatory"), n.Name):
 		return t.textFunction(n.Name, n.Subject, args)
 	}
+	if n.Name == "bool" {
+		return t.toBool(n.Subject)
+	}
 	v, err := t.plain(n.Subject)
 	switch counts := n.Name == "length" || n.Name == "count"; {
 	case err != nil:
 		return v, err
-	case n.Name == "bool" && v.Type.Kind == shape.Text:
-		return Of(gocode.Call("toBool", v.Expr), shape.Bool), nil
-	case v.Type.Mixed && n.Name != "mandatory":
+	case v.Type.Mixed && n.Name != "mandatory", v.Type.Open && n.Name == "int":
 	case n.Name == "int" && v.Type.Kind == shape.Text:
 		return Of(gocode.Call("toInt", v.Expr), shape.Int), nil
-	case n.Name == "mandatory", n.Name == "int" && v.Type.Want(shape.Int), n.Name == "bool" && v.Type.Want(shape.Bool), n.Name == "list" && v.Type.Want(shape.List):
+	case n.Name == "mandatory", n.Name == "int" && v.Type.Want(shape.Int), n.Name == "list" && v.Type.Want(shape.List):
 		return v, nil
 	case counts && v.Type.Kind == shape.Text:
+		v.Type.Raw = true
 		return Of(gocode.Code("len([]rune(%s))", v), shape.Int), nil
 	case counts && t.hasLength(v):
 		return Of(gocode.Call("len", v.Expr), shape.Int), nil
 	}
 	return v, v.Mismatch()
+}
+
+// toBool translates the filter bool.
+func (t Translator) toBool(x syntax.Expr) (Value, error) {
+	v, err := t.expr(x)
+	if err == nil {
+		v, err = t.Defined(v)
+	}
+	switch {
+	case err != nil:
+		return v, err
+	case v.Type.Kind == shape.Text:
+		return Of(gocode.Call("toBool", v.Expr), shape.Bool), nil
+	case !v.Type.Want(shape.Bool):
+		return v, v.Mismatch()
+	}
+	v.Type.Filtered = true
+	return Of(v.Expr, shape.Bool), nil
 }
 
 // byDefault translates the filter default.
@@ -176,7 +150,7 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 	}
 	v, err := t.optional(n.Subject)
 	lacks := v.Pointer && v.Nil == Undefined && !t.Known[v.Code]
-	if err != nil || len(args) > 1 || v.Secret && lacks || !v.Defined.IsZero() && !isConstant(args[0], false) {
+	if err != nil || len(args) > 1 || v.Secret && lacks {
 		return v, ErrUnsupported
 	} else if !lacks {
 		return v, nil
@@ -194,11 +168,9 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 	}
 	t.Depth++
 	other, err := t.expr(args[0])
-	if text, ok := other.Text(); err == nil && ok {
-		if bits, octal := shape.ModeOf(value.Node{Kind: value.Text, Text: text}); octal && v.Type.Kind == shape.Mode {
+	if text, ok := other.Text(); err == nil && ok && v.Type.Kind == shape.Mode {
+		if bits, octal := shape.ModeOf(value.Node{Kind: value.Text, Text: text}); octal {
 			return t.Or(v, gocode.Code("0o%o", uint32(bits))), nil
-		} else if octal && v.Type.Kind == shape.Unknown { // its use will tell
-			return Value{Expr: gocode.Code("unknown"), Type: v.Type, Source: v.Source}, nil
 		}
 	}
 	switch {
@@ -211,6 +183,8 @@ func (t Translator) byDefault(n *syntax.Filter) (Value, error) {
 			v.Type.Kind = shape.Opaque
 		}
 		return v, v.Mismatch()
+	case other.Type.Open && other.Type.Kind != shape.Text: // what a later use demands would only reach one of them
+		return v, ErrUnsupported
 	case other.Pointer && !t.Known[other.Code]:
 		v.Expr, v.Nil, v.Source = gocode.Call("cmp.Or", v.Expr, other.Expr), other.Nil, other.Source
 		return v, nil

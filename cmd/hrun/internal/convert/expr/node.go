@@ -21,9 +21,12 @@ func (t Translator) Node(n value.Node, typ *shape.Type, hint string) (gocode.Exp
 			v, err = t.Plain(v)
 		}
 		if err == nil && typ.Mixed && !typ.Exposed {
+			typ.Open = typ.Open || v.Type.Open
 			return t.As(v, shape.Text)
 		} else if err == nil && !shape.Unify(typ, v.Type) {
 			err = v.Mismatch()
+		} else if err == nil && v.Type.Open {
+			typ.MarkOpen()
 		}
 		return v.Expr, err
 	}

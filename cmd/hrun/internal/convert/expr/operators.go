@@ -3,7 +3,6 @@ package expr
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
@@ -38,8 +37,6 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 	switch n := x.(type) {
 	case *syntax.Unary:
 		if n.Operator == "not" {
-			test, ok := n.Operand.(*syntax.Filter)
-			t.Asserting = t.Asserting && ok && test.Name == "none"
 			v, err := t.condition(n.Operand)
 			return Not(v), err
 		}
@@ -51,7 +48,7 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 		// Whatever its type, a default that is false only says that the variable may be undefined.
 		if (n.Name == "default" || n.Name == "d") && !n.Test && len(n.Named) == 0 && (len(n.Positional) == 0 || isConstant(n.Positional[0], false, "", nil, int64(0))) {
 			v, err := t.optional(n.Subject)
-			if err != nil && (!v.Uncertain || v.Slot != nil) { // what a result lacks is zero in Go
+			if err != nil {
 				return v, err
 			}
 			v.Nil = Null
@@ -71,7 +68,7 @@ func (t Translator) condition(x syntax.Expr) (Value, error) {
 func (t Translator) logical(n *syntax.Binary, operand func(Translator, syntax.Expr) (Value, error)) (Value, error) {
 	flip := func(v Value) Value { return v }
 	if n.Operator == "or" {
-		flip, t.Asserting = Not, t.Asserting && isAbsence(n.Left)
+		flip = Not
 	}
 	left, err := operand(t, n.Left)
 	if err != nil || flip(left).Const == false {
@@ -79,21 +76,6 @@ func (t Translator) logical(n *syntax.Binary, operand func(Translator, syntax.Ex
 	}
 	right, err := operand(t.Assuming(flip(left)), n.Right)
 	return flip(And(flip(left), flip(right))), err
-}
-
-// isAbsence reports whether a condition only says that a variable or a key is missing.
-func isAbsence(x syntax.Expr) bool {
-	switch n := x.(type) {
-	case *syntax.Filter:
-		return n.Test && n.Name == "undefined"
-	case *syntax.Unary:
-		test, ok := n.Operand.(*syntax.Filter)
-		return ok && n.Operator == "not" && test.Test && test.Name == "defined"
-	case *syntax.Comparison:
-		_, isKey := constant[string](n.Operands[0])
-		return isKey && slices.Equal(n.Operators, []string{"not in"})
-	}
-	return false
 }
 
 func notNil(v Value) Value {
@@ -151,7 +133,6 @@ func (t Translator) operands(left, right syntax.Expr) (a, b Value, err error) {
 }
 
 func (t Translator) binary(n *syntax.Binary) (Value, error) {
-	t.Asserting = false
 	switch n.Operator {
 	case "and", "or": // these return an operand, which is the truth only of booleans
 		return t.logical(n, func(t Translator, x syntax.Expr) (Value, error) {
@@ -178,11 +159,15 @@ func (t Translator) binary(n *syntax.Binary) (Value, error) {
 	case err != nil:
 		return b, err
 	case n.Operator == "+" && shape.Join(a.Type, b.Type):
+		if b.Type.Open {
+			a.Type.MarkOpen()
+		}
 		return concat(a, b), nil
 	case !shape.Unify(a.Type, b.Type):
 	case a.Type.Kind == shape.Int && slices.Contains([]string{"+", "-", "*"}, n.Operator):
 		return Of(gocode.Binary(a.Expr, n.Operator, b.Expr), shape.Int), nil
 	case a.Type.Kind == shape.Text && n.Operator == "+":
+		a.Type.Raw, b.Type.Raw = true, true
 		return Of(gocode.Concat(a.Expr, b.Expr), shape.Text), nil
 	}
 	return a, ErrUnsupported
@@ -202,7 +187,6 @@ func (t Translator) comparison(n *syntax.Comparison) (Value, error) {
 	if len(n.Operators) > 1 {
 		return Value{}, ErrUnsupported
 	}
-	t.Asserting = false
 	left, operator, right := n.Operands[0], n.Operators[0], n.Operands[1]
 	equality := operator == "==" || operator == "!="
 	var v Value
@@ -247,15 +231,13 @@ func isMinusOne(x syntax.Expr) bool {
 
 // isLoose reports whether a value is text that the inventory may have given as a boolean or a number.
 // The field then has "False" or "0", while Jinja sees the variable itself.
-func (v Value) isLoose() bool {
-	return v.Type.Kind == shape.Text && v.Source != "" && !v.Type.Closed && !strings.HasPrefix(v.Source, "ansible_")
-}
+func (v Value) isLoose() bool { return v.Type.Kind == shape.Text && v.Type.Open }
 
-// confuses reports whether Go could find a value equal to a literal where Jinja would not.
-func confuses(v Value, literal gocode.Expr) bool {
-	text, _ := literal.Text()
+// confuses reports whether Go could find a value equal to another where Jinja would not.
+func confuses(v Value, other gocode.Expr) bool {
+	text, constant := other.Text()
 	_, err := strconv.ParseFloat(text, 64)
-	return v.isLoose() && (err == nil || text == "True" || text == "False")
+	return v.isLoose() && (!constant || err == nil || text == "True" || text == "False")
 }
 
 func (t Translator) compare(left syntax.Expr, operator string, right syntax.Expr) (Value, error) {
@@ -264,7 +246,7 @@ func (t Translator) compare(left syntax.Expr, operator string, right syntax.Expr
 	switch {
 	case err != nil:
 		return a, err
-	case confuses(a, b.Expr) || confuses(b, a.Expr):
+	case confuses(a, b.Expr) || confuses(b, a.Expr) || !equality && (a.isLoose() || b.isLoose()):
 	case a.Type.Kind == shape.Bool && equality && b.Const != nil:
 		if b.Const != (operator == "==") {
 			a = Not(a)
@@ -285,7 +267,8 @@ func (t Translator) contains(whole, part syntax.Expr) (Value, error) {
 		return t.test(&syntax.Filter{Name: "defined", Subject: &syntax.Item{Of: whole, Key: part}})
 	}
 	if all.Type.Kind == shape.Text && !all.Type.Mixed {
-		e, err := t.text(part)
+		all.Type.Raw = true
+		e, err := t.onlyText(part)
 		return Of(gocode.Call("strings.Contains", all.Expr, e), shape.Bool), err
 	}
 	one, err := t.plain(part)
@@ -296,7 +279,8 @@ func (t Translator) contains(whole, part syntax.Expr) (Value, error) {
 		return all, all.Mismatch()
 	}
 	items, literal := all.Items()
-	if slices.ContainsFunc(items, func(item gocode.Expr) bool { return confuses(one, item) }) {
+	isConfused := func(item gocode.Expr) bool { return confuses(one, item) }
+	if slices.ContainsFunc(items, isConfused) || !literal && one.isLoose() || confuses(Value{Type: all.Type.Item}, one.Expr) {
 		return all, ErrUnsupported
 	}
 	if literal && len(items) <= 2 {

@@ -64,11 +64,27 @@ func (t Translator) join(list, separator syntax.Expr) (Value, error) {
 	return Of(gocode.Call("strings.Join", v.Expr, between), shape.Text), err
 }
 
+// onlyText is like [Translator.text] for a use that fails with a number.
+func (t Translator) onlyText(x syntax.Expr) (gocode.Expr, error) {
+	v, err := t.plain(x)
+	if err != nil {
+		return v.Expr, err
+	} else if v.Type.Mixed || !v.Type.Want(shape.Text) {
+		return v.Expr, v.Mismatch()
+	}
+	v.Type.Raw = true
+	return v.Expr, nil
+}
+
 // function calls a function of texts.
 func (t Translator) function(name string, result shape.Kind, args ...syntax.Expr) (Value, error) {
 	var all []gocode.Expr
+	read := t.onlyText
+	if slices.Contains([]string{"strings.ToLower", "strings.ToUpper", "shellQuote", "strings.TrimSpace", "strings.ReplaceAll"}, name) { // these filters print a number first
+		read = t.text
+	}
 	for _, x := range args {
-		e, err := t.text(x)
+		e, err := read(x)
 		if err != nil {
 			return Value{}, err
 		}

@@ -108,6 +108,9 @@ func (all *Types) Declare(code string) (declarations string) {
 			} else if !t.Closed {
 				options = []string{"required"}
 			}
+			if !t.Closed && s.Type.Concrete() {
+				options = append(options, s.Type.Options()...)
+			}
 			fields += field + " " + typ + Tag(field, "", s.Name, "", options...) + "\n"
 		}
 		about := "has the keys that the tasks read. Templates also see the others"

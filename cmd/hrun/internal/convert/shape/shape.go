@@ -43,6 +43,12 @@ type Type struct {
 	Counted  bool // Go needs its length, even if nothing else is known about its items
 	Closed   bool // a struct that has no other keys
 
+	// Open says that a site can give it any value. The others then say how Go uses that.
+	Open      bool
+	Raw       bool // as it is, so that it must have this very type
+	Converted bool // as the argument of a module
+	Filtered  bool // with the filter bool
+
 	octal bool   // all its values are modes
 	name  string // of a struct, once it has one
 	same  *Type  // that has replaced it as the item of a list
@@ -78,7 +84,7 @@ func ListOf(item *Type) *Type { return &Type{Kind: List, Item: item} }
 func (t *Type) Key(name string) *Slot {
 	i := slices.IndexFunc(t.Keys, func(s *Slot) bool { return s.Name == name })
 	if i < 0 {
-		i, t.Keys = len(t.Keys), append(t.Keys, &Slot{Name: name, Type: &Type{}})
+		i, t.Keys = len(t.Keys), append(t.Keys, &Slot{Name: name, Type: &Type{Open: t.Open}})
 	}
 	return t.Keys[i]
 }
@@ -265,11 +271,49 @@ func (t *Type) Walk(visit func(*Type)) {
 // Expose notes that Jinja reads the value.
 func (t *Type) Expose() { t.Walk(func(t *Type) { t.Exposed = true }) }
 
+// MarkOpen notes that a site can give the value.
+func (t *Type) MarkOpen() { t.Walk(func(t *Type) { t.Open = true }) }
+
+// HandOver notes that Jinja computes with a copy of the Go value, and not with the variable. Only a
+// struct remembers what the site has written, as far as Go has not converted that.
+func (t *Type) HandOver() {
+	switch {
+	case t.Kind == Struct && t.Closed:
+		for _, key := range t.Keys {
+			key.Type.HandOver()
+		}
+	case t.Kind == Struct:
+		t.Walk(func(t *Type) {
+			t.Raw = t.Raw || t.Kind == List
+			t.Converted = t.Converted || t.Kind == Bool
+		})
+	case t.Open && t.Kind != Unknown:
+		t.Kind = Opaque
+	}
+}
+
+// Options returns those of the tag hrun that say which values a field of the type accepts.
+func (t *Type) Options() []string {
+	switch {
+	case !t.Open || t.Kind == Struct:
+		return nil
+	case t.Kind == List && t.Converted && !t.Raw && !t.Item.Raw:
+		return []string{"split"}
+	case t.Kind == List:
+		return t.Item.Options()
+	case t.Raw:
+		return []string{"strict"}
+	case t.Filtered && !t.Converted:
+		return []string{"bool"}
+	}
+	return nil
+}
+
 // State returns all that is known about a slot, to tell whether anything was learned.
 func (s *Slot) State() string {
 	out := fmt.Sprint(s.Name, s.Needed, s.Tested, s.Null)
 	s.Type.Walk(func(t *Type) {
-		out += fmt.Sprint(int(t.Kind), t.Exposed, t.Mixed, t.Counted)
+		out += fmt.Sprint(int(t.Kind), t.Exposed, t.Mixed, t.Counted, t.Open, t.Raw, t.Converted, t.Filtered)
 		for _, k := range t.Keys {
 			out += fmt.Sprint(k.Name, k.Needed, k.Tested)
 		}

@@ -29,6 +29,7 @@ type suite struct {
 	Cases   map[string]struct {
 		Tasks, Handlers yaml.Node
 		Stays           string   // part of the reason why a task stays YAML; if empty, none does
+		Partly          string   // the same, for a case that still runs beside its port
 		States          []string // those that it runs on; by default all
 		Fails           []string // the states in which only the port fails
 	}
@@ -37,7 +38,7 @@ type suite struct {
 // sample is a case with its role and the conversion.
 type sample struct {
 	name, role, stays string
-	machine           string
+	partly, machine   string
 	states            map[string]string
 	fails             []string
 	port              *convert.Package
@@ -56,7 +57,7 @@ func convertCases(t *testing.T, dir string) (all []sample) {
 		for _, name := range slices.Sorted(maps.Keys(s.Cases)) {
 			c := s.Cases[name]
 			one := sample{name: strings.TrimSuffix(filepath.Base(file), ".yaml") + "_" + name, stays: c.Stays, states: maps.Clone(s.States), fails: c.Fails}
-			one.machine = s.Machine
+			one.partly, one.machine = c.Partly, s.Machine
 			if c.States != nil {
 				maps.DeleteFunc(one.states, func(state, _ string) bool { return !slices.Contains(c.States, state) })
 			}
@@ -93,8 +94,9 @@ func TestCasesAreTypedOrRefused(t *testing.T) {
 				reasons = append(reasons, note.Text)
 			}
 		}
-		if got := strings.Join(reasons, "; "); !strings.Contains(got, c.stays) || c.stays == "" && got != "" {
-			t.Errorf("%s: stays YAML because of %q, want %q", c.name, got, c.stays)
+		want := c.stays + c.partly
+		if got := strings.Join(reasons, "; "); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: stays YAML because of %q, want %q", c.name, got, want)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func anyExample(c *Call, name string, has func(string) bool) bool {
 // elsewhere reports whether only the host knows where a path leads.
 func elsewhere(p string) bool { return !path.IsAbs(p) || expandsOnHost(p) }
 
-// pathArgument is [hostPath] for an argument that may need cleaning with the role's own values. A slash
+// pathArgument is [hostPath] for an argument whose variables may have slashes to spare. A slash
 // at its end means nothing for a directory.
 func pathArgument(c *Call, name string, directory bool) gocode.Expr {
 	p, slash := c.Get(name, Text, gocode.Expr{}), false
@@ -72,7 +72,6 @@ func pathArgument(c *Call, name string, directory bool) gocode.Expr {
 	if p.Const != nil {
 		return p
 	}
-	var unclean bool
 	for _, example := range c.Examples(name) {
 		if slash {
 			example = strings.TrimSuffix(example, "/")
@@ -80,12 +79,15 @@ func pathArgument(c *Call, name string, directory bool) gocode.Expr {
 		if elsewhere(example) || strings.Contains(example+"/", "/../") || !directory && strings.HasSuffix(example, "/") {
 			c.Refuse("%s can be %s", name, example)
 		}
-		unclean = unclean || path.Clean(example) != example
 	}
-	if unclean {
-		return gocode.Call("path.Clean", p)
+	c.Declare("tidy", `// tidy drops the slashes and dots of a path that mean nothing. Unlike path.Clean, it follows no "..".
+func tidy(name string) string { return regexp.MustCompile("/([.]?/)+").ReplaceAllString(name, "/") }`)
+	if !directory || p.Parts()[len(p.Parts())-1].Const != nil {
+		return gocode.Call("tidy", p)
 	}
-	return p
+	c.Declare("tidyDir", `// tidyDir is like tidy for a directory, which may be written with a slash at its end.
+func tidyDir(name string) string { return strings.TrimSuffix(tidy(name+"/"), "/") }`)
+	return gocode.Call("tidyDir", p)
 }
 
 // cutSlash removes the slash at the end of a path, if it is written with one.

@@ -29,16 +29,19 @@ func contentTask(c *Call, dest, body gocode.Expr) Work {
 		return c.Refuse("file.Content replaces a link")
 	}
 	fields := append(writeFields(c, keepMode()), gocode.F("IfAbsent", gocode.Not(c.Bool("force", true))), gocode.F("Body", body))
-	return fileTask("Content", dest, fields...)
+	w := fileTask("Content", dest, fields...)
+	w.Differs = "a new file keeps the default ACL of its directory, and replaces a link to a directory"
+	return w
 }
 
 // sourced is contentTask for a body from a file, whose name it gets if dest is a directory.
 func sourced(c *Call, body gocode.Expr, template bool) Work {
 	src, _ := c.Argument("src", Text, gocode.Expr{}) // without it, there is less to go by
-	_, slash := cutSlash(c.Get("dest", Text, gocode.Expr{}))
+	written := c.Get("dest", Text, gocode.Expr{})
+	_, slash := cutSlash(written)
 	dest := pathArgument(c, "dest", slash)
 	if !slash {
-		if !namesFile(c, dest, src, template) {
+		if !namesFile(c, written, src, template) {
 			return c.Refuse("dest may be a directory")
 		}
 		return contentTask(c, dest, body)
@@ -53,10 +56,8 @@ func sourced(c *Call, body gocode.Expr, template bool) Work {
 		return c.Refuse("the name of its file is not known")
 	case standardDirectory(dir):
 		return w
-	case c.Has("owner") || c.Has("group"):
-		return c.Refuse("it gives the directory an owner only if that is new")
 	}
-	return directoryTask(dest, keepMode(), gocode.Expr{}).followedBy(w)
+	return c.Refuse("it may create a directory too")
 }
 
 var (
@@ -86,11 +87,15 @@ func namesFile(c *Call, dest, src gocode.Expr, template bool) bool {
 	})
 }
 
+const requestsEarly = "a URL may be requested before the earlier tasks have run, and in every run"
+
 func getURLRule(c *Call) Work {
 	needCertificates(c)
-	return fileTask("FromURL", c.Get("dest", Text, gocode.Expr{}),
+	w := fileTask("FromURL", c.Get("dest", Text, gocode.Expr{}),
 		gocode.F("URL", c.Get("url", Text, gocode.Expr{})), gocode.F("Checksum", c.Text("checksum")), gocode.F("Force", c.Bool("force", false)),
 		gocode.F("Mode", fileMode(c, gocode.Int(0), false)), gocode.F("Owner", fileOwner(c)), gocode.F("Timeout", timeoutOf(c)))
+	w.Differs = requestsEarly
+	return w
 }
 
 func timeoutOf(c *Call) gocode.Expr {

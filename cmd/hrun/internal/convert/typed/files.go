@@ -9,7 +9,7 @@ import (
 
 func fileRules() map[string]Rule {
 	return map[string]Rule{
-		"file": fileRule, "stat": statRule, "template": templateRule, "copy": copyRule, "get_url": getURLRule,
+		"file": fileRule, "template": templateRule, "copy": copyRule, "get_url": getURLRule,
 		"lineinfile": lineRule, "blockinfile": blockRule, "replace": replaceRule, "ini_file": iniRule,
 	}
 }
@@ -33,6 +33,9 @@ func fileRule(c *Call) Work {
 	}
 	if state == "absent" {
 		c.Honor("mode", "owner", "group", "follow", "force")
+		if parts := c.Get("path", Text, gocode.Expr{}).Parts(); parts[len(parts)-1].Const == nil {
+			return c.Refuse("its path may end with a slash, which matters for a file or a link")
+		}
 		return fileTask("Absent", pathArgument(c, "path", false), gocode.F("Recursive", gocode.Bool(true)))
 	}
 	if state == "link" {
@@ -47,7 +50,9 @@ func fileRule(c *Call) Work {
 	case state == "directory":
 		at := pathArgument(c, "path", true)
 		w := directoryTask(at, fileMode(c, keepMode(), true), fileOwner(c))
-		if recurse && hasAttributes(c) {
+		if recurse && !hasAttributes(c) {
+			return c.Refuse("it recurses only for the attributes of module_defaults")
+		} else if recurse {
 			return w.followedBy(permissionsTask(c, at, true))
 		}
 		return w
@@ -149,25 +154,6 @@ func parentOf(p gocode.Expr) gocode.Expr {
 		return gocode.String(path.Dir(text))
 	}
 	return gocode.Call("path.Dir", p)
-}
-
-func statRule(c *Call) Work {
-	c.Honor("changed_when", "check_mode", "get_checksum", "checksum_algorithm", "get_mime", "get_attributes", "get_selinux_context")
-	at := c.Get("path", Text, gocode.Expr{})
-	if elsewhere(samplePath(at)) || anyExample(c, "path", elsewhere) {
-		return c.Refuse("only the host knows its path in full")
-	}
-	c.Declare("exists", `// exists reports whether a file.Stat has found something.
-func exists(stat recipes.Result) bool { return stat.Stdout != "" }`)
-	w := fileTask("Stat", at, gocode.F("Follow", c.Bool("follow", false)))
-	w.Result = func(key, result string) (gocode.Expr, Kind, bool) {
-		if key == "stat.exists" {
-			return gocode.Code("exists(%s)", result), Bool, true
-		}
-		kind, ok := map[string]string{"stat.isreg": "file", "stat.isdir": "directory", "stat.islnk": "link"}[key]
-		return gocode.Binary(gocode.Code("%s.Stdout", result), "==", gocode.String(kind)), Bool, ok
-	}
-	return w
 }
 
 // standardDirectory reports whether every Linux host has the directory.

@@ -15,9 +15,11 @@ func aptKeyRule(c *Call) Work {
 	if !c.Has("url") {
 		from = c.Text("file")
 	}
-	return oneTask("apt.TrustedKey",
+	w := oneTask("apt.TrustedKey",
 		gocode.F("ID", c.Text("id")), gocode.F("Data", c.Text("data")), gocode.F("From", from), gocode.F("Server", c.Text("keyserver")),
 		gocode.F("Keyring", optionalPath(c, "keyring")), gocode.F("Absent", isAbsent(c)))
+	w.Differs = requestsEarly
+	return w
 }
 
 func rpmKeyRule(c *Call) Work {
@@ -25,7 +27,9 @@ func rpmKeyRule(c *Call) Work {
 	if anyExample(c, "fingerprint", func(text string) bool { return strings.Contains(text, ",") }) {
 		return c.Refuse("it has several fingerprints")
 	}
-	return oneTask("repository.RPMKey", gocode.F("From", c.Text("key")), gocode.F("Fingerprint", c.Text("fingerprint")), gocode.F("Absent", isAbsent(c)))
+	w := oneTask("repository.RPMKey", gocode.F("From", c.Text("key")), gocode.F("Fingerprint", c.Text("fingerprint")), gocode.F("Absent", isAbsent(c)))
+	w.Differs = requestsEarly
+	return w
 }
 
 func yumRepositoryRule(c *Call) Work {
@@ -57,16 +61,7 @@ func yumRepositoryRule(c *Call) Work {
 	if absent.Const != true {
 		all = gocode.Code("map[string]string%s", strings.TrimPrefix(gocode.List("", options...).Code, "[]"))
 	}
-	w := oneTask("repository.Entry", gocode.F("ID", id), gocode.F("File", name), gocode.F("Options", all), gocode.F("Absent", absent))
-	switch {
-	case !hasAttributes(c):
-		return w
-	case absent.Const != false || c.Has("file") && !neverEmpty(name):
-		return c.Refuse("which file gets its attributes is not known")
-	case c.Has("file"):
-		id = name
-	}
-	return w.followedBy(permissionsTask(c, gocode.Concat(gocode.String("/etc/yum.repos.d/"), id, gocode.String(".repo")), false))
+	return oneTask("repository.Entry", gocode.F("ID", id), gocode.F("File", name), gocode.F("Options", all), gocode.F("Absent", absent))
 }
 
 // commaText returns a list argument as one text, with commas between the items.

@@ -20,7 +20,7 @@ func packageRule(manager string) Rule {
 		}
 		environment := gocode.F("Environment", c.Check(c.Environment()))
 		fields := requestFields(c, manager)
-		if manager == "" && fields != nil && c.Has("update_cache") && (c.Kept || c.Notifies) {
+		if manager == "" && fields != nil && c.Has("update_cache") && c.Notifies {
 			return c.Refuse("whether update_cache counts as a change depends on the package manager")
 		}
 		if refresh := refreshOf(c, owner, environment, fields != nil && manager != "Pacman"); !refresh.IsZero() {

@@ -21,8 +21,6 @@ func serviceRule(systemd bool) Rule {
 		switch {
 		case !wanted && !c.Flag("daemon_reload", false):
 			return c.Refuse("it only reads a status")
-		case !wanted && c.Has("name") && c.Kept:
-			return c.Refuse("its status is read")
 		case !wanted:
 			name.Value, only.Value = gocode.Expr{}, gocode.Expr{}
 			c.Honor("changed_when")
@@ -30,6 +28,9 @@ func serviceRule(systemd bool) Rule {
 		if c.Handler {
 			if c.Has("masked") || !c.Flag("enabled", true) {
 				return c.Refuse("a handler's action cannot disable or mask a service")
+			}
+			if wanted := c.Choice("state", ""); wanted != "restarted" && wanted != "reloaded" {
+				return c.Refuse(alwaysChanges)
 			}
 			enable := gocode.F("Enable", gocode.Bool(c.Has("enabled")))
 			return Work{Action: gocode.Struct("service.Action", name, state, enable, only, gocode.F("DaemonReload", c.Bool("daemon_reload", false)))}
@@ -55,7 +56,7 @@ func waitRule(c *Call) (w Work) {
 	switch {
 	case port.IsZero() || port.Const == 0 || !closed && state != "started" && state != "present":
 		return c.Refuse("only a wait for a port to open or close has a typed task")
-	case c.Kept || c.Notifies:
+	case c.Notifies:
 		return c.Refuse("its result matters")
 	case !fixed || delay < 0:
 		return c.Refuse("delay is not a constant")

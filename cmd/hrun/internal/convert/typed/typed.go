@@ -32,9 +32,8 @@ type Work struct {
 	// Action is the same as a tasks.Action, for a handler. It may be zero.
 	Action gocode.Expr
 
-	// Result may return a key of what the call registers, such as "stdout" or "stat.exists", given
-	// the name of the last task's recipes.Result. The keys changed, failed and skipped need no rule.
-	Result func(key, result string) (_ gocode.Expr, _ Kind, ok bool)
+	// Differs may say what the tasks do otherwise than the module, in a rare state.
+	Differs string
 }
 
 // Kind is the Go type that an argument is asked for in.
@@ -86,8 +85,6 @@ type Call struct {
 
 	Handler   bool // the Action is wanted, and not the Tasks
 	Unchanged bool // it has changed_when: false; the call stays YAML unless the rule calls [Call.Honor]
-	Always    bool // it has check_mode: false; the same
-	Kept      bool // a later task reads its result
 	Notifies  bool // it has the keyword notify
 
 	// Examples returns texts that an argument comes to with the values that the role itself has for
@@ -110,8 +107,8 @@ func (c *Call) Refuse(format string, args ...any) Work {
 // Has reports whether an argument is given.
 func (c *Call) Has(name string) bool { return slices.Contains(c.Given, name) }
 
-// Honor says that the rule has accounted for arguments without reading them, or for the keywords
-// "changed_when" and "check_mode".
+// Honor says that the rule has accounted for arguments without reading them, or for the keyword
+// "changed_when".
 func (c *Call) Honor(names ...string) { c.read = append(c.read, names...) }
 
 // Unread returns the first argument or keyword that the rule has not accounted for, or "".
@@ -119,9 +116,6 @@ func (c *Call) Unread() string {
 	all := slices.Clone(c.Given)
 	if c.Unchanged {
 		all = append(all, "changed_when")
-	}
-	if c.Always {
-		all = append(all, "check_mode")
 	}
 	for _, name := range all {
 		if !slices.Contains(c.read, name) {
@@ -174,3 +168,5 @@ func (c *Call) Flag(name string, fallback bool) bool {
 	}
 	return b
 }
+
+const alwaysChanges = "a typed handler always reports a change"

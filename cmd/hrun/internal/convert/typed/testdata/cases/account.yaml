@@ -1,6 +1,6 @@
 machine: cat /etc/passwd /etc/group; cut -d':' -f1,2 /etc/shadow; find /home /opt/app -printf '%p %M %u:%g\n' 2>/dev/null | sort
 defaults:
-  teams: adm,sudo,adm
+  teams: [adm, sudo, adm]
   add: true
   login: /bin/bash
   wanted: present

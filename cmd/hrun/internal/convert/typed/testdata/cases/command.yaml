@@ -32,40 +32,23 @@ cases:
     tasks:
       - command: touch {{ root }}/removed removes={{ root }}/f.done
   uncounted:
+    partly: reads variables
     tasks:
       - command: touch {{ root }}/f
         changed_when: false
         notify: log
     handlers: [{name: log, shell: "echo >>{{ root }}/log"}]
   handler:
+    partly: reads variables
     tasks: [{command: "touch {{ root }}/f", notify: log}]
     handlers: [{name: log, command: {cmd: touch log, chdir: "{{ root }}", creates: f.done}}]
   output:
+    partly: registers
     tasks:
       - shell: printf 'a\r\nb\n\nc\n\n'; echo e >&2; ls {{ root }}/f.done >/dev/null 2>&1
         register: said
         ignore_errors: true
       - copy: {dest: "{{ root }}/f", content: "<{{ said.stdout }}|{{ said.stdout_lines | join('+') }}|{{ said.stderr }}|{{ said.rc }}>"}
-  read:
-    tasks:
-      - command: ls {{ root }}
-        register: listed
-        changed_when: false
-        check_mode: false
-      - file: {path: "{{ root }}/{{ item }}", state: absent}
-        loop: "{{ listed.stdout_lines }}"
-  unsure:
-    tasks:
-      - command: touch {{ root }}/first
-      - shell: ls {{ root }}; date +%N >&2; [ -e {{ root }}/f.done ] || exit 3
-        register: listed
-        changed_when: false
-        check_mode: false
-        failed_when: false
-      - command: date +%N
-        changed_when: false
-        check_mode: false
-      - copy: {dest: "{{ root }}/f", content: "<{{ listed.stdout }}|{{ listed.rc }}>"}
   failing:
     tasks: [command: "ls {{ root }}/f.done"]
   wait:

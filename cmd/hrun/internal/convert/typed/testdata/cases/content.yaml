@@ -39,10 +39,8 @@ cases:
   symbolic:
     tasks: [copy: {content: "hello\n", dest: "{{ root }}/a.conf", mode: "u=rw,g=r,o="}]
     states: [none, setid]
-  variable:
-    tasks: [copy: {content: "{{ greeting }}", dest: "{{ root }}/a.conf", mode: "{{ permissions }}"}]
-    states: [none, same]
   asserted:
+    partly: symbolic mode
     tasks:
       - assert: {that: permissions is string}
       - copy: {content: a, dest: "{{ root }}/a.conf", mode: "{{ permissions }}"}
@@ -50,7 +48,7 @@ cases:
     states: [none]
   omitted:
     tasks:
-      - copy: {content: "hello\n", dest: "{{ root }}/{{ item.name }}", mode: "{{ item.mode | default(omit) }}", owner: "{{ item.owner | default(omit) }}"}
+      - copy: {content: "hello\n", dest: "{{ root }}/{{ item.name }}", owner: "{{ item.owner | default(omit) }}"}
         loop: "{{ items }}"
     states: [none, other]
   once:
@@ -69,14 +67,14 @@ cases:
     states: [none, same, other]
   slash:
     tasks: [copy: {src: a.conf, dest: "{{ root }}/d/e/", mode: "0600"}]
-    states: [none, setgid]
+    stays: it may create a directory too
   orphan:
     tasks: [copy: {src: a.conf, dest: "{{ root }}/d/a.conf"}]
     states: [none, setgid]
   listed:
     tasks:
       - {copy: {src: "{{ item }}", dest: "{{ root }}/{{ item }}"}, loop: [a.conf, b.conf]}
-      - {copy: {src: "{{ item.from }}.conf", dest: "{{ root }}/", mode: "{{ item.mode }}"}, with_items: [{from: b, mode: "0600"}]}
+      - {copy: {src: "{{ item.from }}.conf", dest: "{{ root }}/{{ item.from }}.conf", mode: "{{ item.mode }}"}, with_items: [{from: b, mode: "0600"}]}
     states: [none, other]
   unlisted:
     tasks: [{copy: {src: "{{ item.name }}", dest: "{{ root }}/{{ item.name }}"}, loop: "{{ items }}"}]

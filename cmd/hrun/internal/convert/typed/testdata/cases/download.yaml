@@ -1,6 +1,5 @@
 defaults:
   sum: sha256:5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03
-  permissions: "0604"
 states:
   none: "true"
   same: echo hello >a.conf; chmod 600 a.conf
@@ -12,10 +11,11 @@ cases:
   checked:
     tasks: [get_url: {url: "{{ server }}/a.conf", dest: "{{ root }}/a.conf", checksum: "{{ sum }}", group: daemon}]
   unchecked:
+    partly: reads variables
     tasks: [{get_url: {url: "{{ server }}/a.conf", dest: "{{ root }}/a.conf", timeout: 60}, notify: log}]
     handlers: [{name: log, shell: "echo >>{{ root }}/log"}]
   forced:
-    tasks: [get_url: {url: "{{ server }}/a.conf", dest: "{{ root }}/", force: true, mode: "{{ permissions }}", owner: daemon}]
+    tasks: [get_url: {url: "{{ server }}/a.conf", dest: "{{ root }}/", force: true, mode: "0604", owner: daemon}]
   listed:
     tasks:
       - copy: {dest: "{{ root }}/sums", content: "b1946ac92492d2347c6235b4d2611184  a.conf\n"}

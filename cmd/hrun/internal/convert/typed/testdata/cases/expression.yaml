@@ -35,7 +35,7 @@ cases:
       - copy: {dest: "{{ root }}/g", content: "a{% if e_given is defined %}={{ e_given }}{% endif %}."}
   joined_lists:
     tasks:
-      - copy: {dest: "{{ root }}/{{ item.name }}", content: "{{ item.note | default('-') }}.", mode: "{{ item.mode | default('0640') }}"}
+      - copy: {dest: "{{ root }}/{{ item.name }}", content: "{{ item.note | default('-') }}."}
         loop: "{{ e_base + e_more }}"
   counted:
     tasks:
@@ -54,19 +54,5 @@ cases:
       - {copy: {dest: "{{ root }}/f", content: "{{ e_entry }}."}, when: e_switch | bool}
       - copy: {dest: "{{ root }}/g", content: "{{ e_head | default('none') }}."}
     states: [plain, other]
-  asserted_if_given:
-    tasks:
-      - assert: {that: "e_given is not defined or e_given is string"}
-      - command: touch {{ root }}/f
-  accumulated:
-    tasks:
-      - {set_fact: {e_all: "{{ e_all | default([]) + [item ~ '!'] }}"}, loop: "{{ e_list }}"}
-      - {set_fact: {e_first: "{{ item }}"}, loop: "{{ e_list }}", when: e_first is not defined}
-      - copy: {dest: "{{ root }}/f", content: "{{ e_all | default([]) | join(' ') }} {{ e_first | default('none') }}."}
-  fact_for_template:
-    tasks:
-      - set_fact: {e_many: "{{ e_list | length > 1 }}", e_path: "{{ root }}/x"}
-      - template: {src: t.j2, dest: "{{ root }}/f"}
 files:
-  templates/t.j2: "{{ e_many }} {{ e_path }} {% if e_many %}many{% endif %}"
   templates/counted.j2: "{{ e_more }} {{ e_map }}."

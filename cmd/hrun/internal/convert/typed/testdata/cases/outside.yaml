@@ -1,11 +1,11 @@
-# A file of the project outranks the role's, which Go cannot follow.
+# A file of the project outranks the role's.
 files:
   vars/Linux.yml: "{o_name: role}"
 states:
   overridden: "mkdir -p ../override; echo '{o_name: project}' > ../override/Linux.yml"
 cases:
   first:
-    fails: [overridden]
+    partly: sets variables
     tasks:
       - include_vars: "{{ item }}"
         with_first_found:

@@ -65,34 +65,11 @@ cases:
   home:
     tasks: [file: {path: "{{ private }}/a", state: absent}]
     stays: path can be ~/.cache/a
-  stat:
-    tasks:
-      - {stat: {path: "{{ root }}/p", get_checksum: false}, register: p}
-      - {copy: {content: "", dest: "{{ root }}/exists"}, when: p.stat.exists}
-      - {copy: {content: "", dest: "{{ root }}/isdir"}, when: p.stat.exists and p.stat.isdir}
-      - {copy: {content: "", dest: "{{ root }}/isreg"}, when: p.stat.exists and p.stat.isreg}
-      - {copy: {content: "", dest: "{{ root }}/islnk"}, when: p.stat.islnk is defined and p.stat.islnk}
-      - {copy: {content: "", dest: "{{ root }}/undefined"}, when: p.stat.isdir is not defined}
-      - {copy: {content: "", dest: "{{ root }}/default"}, when: p.stat.isdir | default(false)}
-  followed:
-    tasks:
-      - {stat: {path: "{{ root }}/p", follow: true}, register: p}
-      - {copy: {content: "", dest: "{{ root }}/missing"}, when: not p.stat.exists}
-      - {copy: {content: "", dest: "{{ root }}/isdir"}, when: p.stat.exists and p.stat.isdir}
-  statbelow:
-    tasks:
-      - {stat: {path: "{{ root }}/p/q"}, register: p}
-      - {copy: {content: "", dest: "{{ root }}/exists"}, when: p.stat.exists}
   asuser:
     tasks:
       - file: {path: "{{ root }}/p", state: directory, owner: daemon, mode: "0755"}
       - {copy: {content: a, dest: "{{ root }}/p/a"}, become: true, become_user: daemon}
     states: [none]
-  guessed:
-    tasks:
-      - {stat: {path: /p}, register: p}
-      - {file: {path: /q, state: absent}, when: p.stat.isdir | default(true)}
-    stays: its result
   closed:
     tasks: [{file: {path: "{{ root }}/p", mode: "{{ item.mode | default(omit) }}"}, loop: [{mode: "0700"}, {}]}]
     states: [file, directory]

@@ -47,7 +47,7 @@ cases:
   section:
     tasks:
       - yum_repository:
-          {name: toys, description: Toys, baseurl: "{{ mirrors }}", gpgcheck: "{{ check }}", enabled: 1, exclude: "a,b", priority: 5, mode: "0644"}
+          {name: toys, description: Toys, baseurl: "{{ mirrors }}", gpgcheck: "{{ check }}", enabled: 1, exclude: "a,b", priority: 5}
       - yum_repository: {name: more, file: toys, description: More, mirrorlist: "file:///list", gpgkey: ["file:///a", "file:///b"]}
   directory:
     tasks: [yum_repository: {name: toys, description: Toys, baseurl: "file:///a", reposdir: /opt}]

@@ -3,7 +3,6 @@ machine: |
   find /etc/localtime /etc/alternatives -type l -printf '%p %l\n' 2>/dev/null | sort
 defaults:
   zone: Europe/Berlin
-  language: C.UTF-8
   answer: true
   rank: 10
 states:
@@ -16,7 +15,7 @@ cases:
   zone:
     tasks: [timezone: {name: "{{ zone }}"}]
   locale:
-    tasks: [locale_gen: {name: "{{ language }}"}]
+    tasks: [locale_gen: {name: C.UTF-8}]
   module:
     tasks: [modprobe: {name: hrun-none, state: absent}]
   answers:

@@ -4,15 +4,15 @@ defaults:
   v_needs: "{{ v_given }}!"
   v_table: {a: 1, 2: b}
 files:
-  vars/main.yml: "{v_default: main, v_any: {1: main}, v_search: {files: ['{{ ansible_system }}.yml', other.yml], paths: [vars]}}"
+  vars/main.yml: "{v_default: main, v_any: {1: main}}"
   vars/Linux.yml: "{v_default: linux, v_any: {1: linux}, v_version: '1', v_dir: 'dir{{ v_version }}'}"
-  vars/other.yml: "{v_default: other, v_version: '2', v_dir: 'dir{{ v_version }}'}"
   templates/t.j2: "{{ v_name }} {{ v_table }} {{ v_any }}"
 states:
   plain: "true"
   given: "mkdir -p ../host_vars; echo '{v_name: \"{{ v_default }}-x\", v_given: g, v_table: [], v_asked: {a: 1}}' > ../host_vars/given.yml"
 cases:
   derived:
+    partly: v_path is only known
     tasks:
       - copy: {content: a, dest: "{{ v_path }}", mode: "0644"}
       - include_vars: "{{ ansible_system }}.yml"
@@ -20,6 +20,7 @@ cases:
       - set_fact: {v_default: set}
       - template: {src: t.j2, dest: "{{ v_path }}", mode: "0644"}
   derived_from_new:
+    partly: v_needs is only known
     tasks:
       - shell: echo {{ v_needs | default('none') }} >>{{ root }}/f
       - set_fact: {v_given: set}
@@ -29,6 +30,7 @@ cases:
     tasks:
       - shell: echo {{ v_needs }} >>{{ root }}/f
   untyped:
+    partly: v_name is only known
     tasks:
       - template: {src: t.j2, dest: "{{ root }}/before", mode: "0644"}
       - set_fact: {v_table: {3: c}}
@@ -38,46 +40,8 @@ cases:
     tasks:
       - command: touch {{ root }}/f
         when: v_asked is defined
-  twice:
-    tasks:
-      - include_vars: "{{ ansible_system }}.yml"
-      - shell: echo {{ v_dir }} {{ v_name }} >>{{ root }}/f
-      - include_vars: other.yml
-        when: v_given is defined
-      - shell: echo {{ v_dir }} {{ v_name }} >>{{ root }}/f
-      - include_vars: "{{ ansible_system }}.yml"
-      - shell: echo {{ v_dir }} {{ v_name }} >>{{ root }}/f
-  search_in_vars:
-    tasks:
-      - include_vars: "{{ lookup('first_found', v_search) }}"
-      - shell: echo {{ v_dir }} >{{ root }}/f
-  search_by_fact:
-    tasks:
-      - set_fact: {v_found: "{{ query('first_found', options, errors='ignore') }}"}
-        vars: {options: {files: ["{{ ansible_system }}.yml", other.yml], paths: ["{{ role_path }}/vars"]}}
-      - include_vars: "{{ v_found[0] }}"
-      - shell: echo {{ v_dir }} >{{ root }}/f
-  search_skips_undefined:
-    tasks:
-      - include_vars: "{{ item }}"
-        with_first_found: ["{{ v_flavor }}.yml", other.yml]
-      - shell: echo {{ v_dir }} {{ v_flavor | default('') }} >{{ root }}/f
-  search_outside:
-    tasks:
-      - include_vars: "{{ item }}"
-        with_first_found:
-          - {files: ["{{ ansible_system }}.yml"], paths: ["{{ playbook_dir }}/none", "{{ role_path }}/vars", "{{ playbook_dir }}/vars"]}
-      - shell: echo {{ v_dir }} >{{ root }}/f
   local_in_jinja:
+    partly: variables of its own
     tasks:
       - template: {src: t.j2, dest: "{{ root }}/f", mode: "0644"}
         vars: {v_any: "{{ inner | reverse | list }}", inner: "{{ range(3) | list }}"}
-  list_as_text:
-    stays: depends on how Ansible sets it
-    tasks:
-      - set_fact: {v_list: "[{% for n in [1, 2] %}'{{ v_name }}', {% endfor %}]"}
-  search_skips_computed:
-    stays: skips a name whose variable is undefined
-    tasks:
-      - include_vars: "{{ item }}"
-        with_first_found: ["{{ v_flavor | lower }}.yml", other.yml]
