@@ -164,6 +164,7 @@ func TestWhatGoWouldChangeStaysYAMLOrIsNoted(t *testing.T) {
 		"{\n\t\tvars.Need(h, \"b\")":                    {main, "- {command: 'ls {{ b }}', when: a}", defaults, "a: true\nb: c"},
 		"Jinja: a == 443":                               {main, "- {command: ls, when: a == 443}", defaults, "a: 80"},
 		"-- vars/main.yml --":                           {main, "- {include_vars: '{{ item }}', with_first_found: [a.yml, main.yml]}", "vars/main.yml", "a: b"},
+		"A string `default:\"80\"`":                     {main, "- {command: ls, when: a is defined}", defaults, "a: 80"},
 		"-- meta/main.yml --":                           {main, "- ping:", "meta/main.yml", "allow_duplicates: true"},
 		"differs: if an item of the loop fails":         {main, "- {command: 'ls {{ item }}', loop: [a, b]}"},
 		"world.Pending(":                                {main, "- apt: {update_cache: true}"},

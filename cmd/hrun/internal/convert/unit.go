@@ -149,6 +149,10 @@ func (u *unit) write() {
 		}
 		if !v.fact {
 			v.Type.MarkOpen()
+			v.Type.Expose() // the rest of the play may read it
+		}
+		if u.guess { // all uses are known
+			v.Type.Widen()
 		}
 	}
 	u.taint.all = u.afterChanges

@@ -274,6 +274,17 @@ func (t *Type) Expose() { t.Walk(func(t *Type) { t.Exposed = true }) }
 // MarkOpen notes that a site can give the value.
 func (t *Type) MarkOpen() { t.Walk(func(t *Type) { t.Open = true }) }
 
+// Widen makes text of a site's numbers and booleans that no use needs as such, since a site may
+// as well write "1m" or "*/15" there.
+func (t *Type) Widen() {
+	t.Walk(func(t *Type) {
+		isNeeded := t.Raw || t.Converted || t.Filtered
+		if t.Open && !isNeeded && (t.Kind == Int || t.Kind == Bool) {
+			t.Kind, t.Mixed = Text, true
+		}
+	})
+}
+
 // HandOver notes that Jinja computes with a copy of the Go value, and not with the variable. Only a
 // struct remembers what the site has written, as far as Go has not converted that.
 func (t *Type) HandOver() {
