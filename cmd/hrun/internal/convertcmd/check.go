@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
@@ -35,7 +34,6 @@ type side struct {
 	job      *runner.Job
 	check    plans.Check
 	problems []report.Event
-	dirs     map[string]bool // of the files of its tasks
 }
 
 // comparePlans checks the source and the port, and reports how their plans differ.
@@ -48,6 +46,9 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 	}
 	if ignored := src.loader.IgnoredGo(resolved(f.dir)); ignored != "" && src.dir != "" { // it would prove nothing about the port
 		return errors.New(ignored)
+	}
+	if src.site != "" && !src.siteMayCall() {
+		return fmt.Errorf("%s does not call %s, so there is nothing to compare", src.site, src.shown())
 	}
 	if err := f.switchProgram(ctx, in, src); err != nil {
 		return err
@@ -89,9 +90,6 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 		}
 	}
 	failed = errors.Join(failed, f.printProblems(ctx, in, sides))
-	if failed == nil && src.site != "" && !sides[1].dirs[paths.Real(f.dir)] {
-		return fmt.Errorf("%s has run no task of %s on these hosts, so there is nothing to compare", src.site, src.shown())
-	}
 	return cmp.Or(failed, newComparison(sides, f, in).report())
 }
 
@@ -129,11 +127,7 @@ func (s *side) setOptions(b *program.Build) {
 // run checks the side, and keeps the events that explain a failure.
 func (s *side) run(ctx context.Context, in *invocation.Invocation) error {
 	ctx = program.WithBuild(ctx, s.setOptions)
-	s.dirs = map[string]bool{}
 	_, err := s.job.Check(ctx, &s.check, report.Func(func(e report.Event) {
-		if e.Place != "" {
-			s.dirs[paths.Real(filepath.Dir(e.Place))] = true
-		}
 		switch {
 		case e.Kind == report.Warning:
 			in.Warn(e.Warning)

@@ -112,6 +112,20 @@ func (s source) modulesWithDefaults() (modules []string, err error) {
 	return modules, err
 }
 
+// siteMayCall reports whether the site's playbook names the role, or includes something that might.
+func (s source) siteMayCall() bool {
+	var mayCall func(t *project.Task) bool
+	mayCall = func(t *project.Task) bool {
+		b := cmp.Or(t.Block, &project.Block{})
+		isRole := t.Role != nil && t.Role.Dir == s.dir
+		return isRole || t.Module == "include_role" || t.Module == "include_tasks" || slices.ContainsFunc(slices.Concat(b.Tasks, b.Rescue, b.Always), mayCall)
+	}
+	plays, err := s.loader.Playbook(s.site) // the check reports it
+	return err != nil || slices.ContainsFunc(plays, func(p *project.Play) bool {
+		return slices.ContainsFunc(slices.Concat(p.PreTasks, p.Roles, p.Tasks, p.PostTasks), mayCall)
+	})
+}
+
 const encryptedSource = "it is encrypted with ansible-vault, and the converter never decrypts, so that no secret ends up in Go source; " +
 	"encrypt only the secret values (hrun vault encrypt_string), or move the variables to group_vars"
 
