@@ -1,15 +1,16 @@
 package inventory
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // readPlugin has ansible-inventory run the plugin that a file configures.
@@ -48,32 +49,64 @@ func (d *draft) runPlugin(config value.Node, name string) (value.Node, error) {
 	if err != nil {
 		return value.Node{}, err
 	}
-	program := d.script
-	program.Args = []string{filepath.Join(core.Bin, "ansible-inventory"), "--list", "--export"}
+	program := d.program(at)
+	args := []string{"--list", "--export"}
 	sources := d.sources
 	if parts := strings.Split(name, "."); len(parts) > 2 && parts[0] != "ansible" && !strings.Contains(name, "constructed") {
 		sources = sources[len(sources)-1:] // that of a cloud needs no others, which may be slow
 	}
 	for _, source := range sources {
-		program.Args = append(program.Args, "--inventory="+source)
+		args = append(args, "--inventory="+source)
 	}
 	if dirs := d.env.from.PlayDirs; len(dirs) > 0 && !isWorldWritable(dirs[len(dirs)-1]) {
-		program.Args = append(program.Args, "--playbook-dir="+dirs[len(dirs)-1])
+		args = append(args, "--playbook-dir="+dirs[len(dirs)-1])
 	}
 	program.Env = []string{"ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=1", "ANSIBLE_INVENTORY_UNPARSED_FAILED=1", "ANSIBLE_NOCOLOR=1", "ANSIBLE_VERBOSITY=0"}
+	program.Env = append(program.Env, "ANSIBLE_DEPRECATION_WARNINGS=0", "ANSIBLE_ASK_VAULT_PASS=0", "ANSIBLE_VAULT_ID_MATCH=")
 	wanted, _ := config.Get("use_vars_plugins")
 	if uses, _ := value.ParseBool(wanted.Text); !uses { // hrun reads group_vars, which may need a password
 		program.Env = append(program.Env, "ANSIBLE_VARS_ENABLED=none")
 	}
+	passwords, unread := d.env.VaultPasswords() // the plugin may need none
+	program.Args, program.Stdin = core.InventoryCommand(args, d.extraArgs(at), passwords)
 	printed, err := program.Output(d.env.Context())
 	if err != nil {
-		return value.Node{}, fmt.Errorf("has failed in ansible-inventory: %w", err)
+		return value.Node{}, fmt.Errorf("has failed in ansible-inventory: %w", errors.Join(err, unread))
 	}
 	root, ok := value.ParseJSONObject(printed, at)
 	if !ok || !isListing(root) {
 		return value.Node{}, errors.New("has made ansible-inventory print something other than an inventory")
 	}
 	return root, nil
+}
+
+// extraArgs returns the extra variables as arguments of ansible-inventory. It leaves out invalid
+// ones, which are reported when the inventory has been read.
+func (d *draft) extraArgs(at value.Place) (args []string) {
+	for _, assignment := range d.env.from.Extra {
+		assignment = strings.TrimSpace(assignment)
+		path, isFile := strings.CutPrefix(assignment, "@")
+		switch {
+		case isFile:
+			info, err := os.Stat(path)
+			if err != nil {
+				continue
+			}
+			if !info.Mode().IsRegular() || strings.HasPrefix(path, "/dev/") && !strings.HasPrefix(path, "/dev/shm/") {
+				d.warn(warning.AnsibleDifference, at, "the plugin does not get the variables of %s, which only hrun can read", assignment)
+				continue
+			}
+		case isMapping(assignment) && !strings.HasPrefix(assignment, "{"): // Ansible needs the braces
+			root, err := value.ParseYAML([]byte(assignment), at)
+			if err != nil || root.Kind != value.Mapping {
+				continue
+			}
+			text, _ := json.Marshal(root.Plain("", false)) // it has only JSON's types
+			assignment = string(text)
+		}
+		args = append(args, "--extra-vars="+assignment)
+	}
+	return args
 }
 
 func isWorldWritable(dir string) bool {

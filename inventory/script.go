@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // isScript reports whether a file is an inventory script. The executable bit is not
@@ -140,6 +141,17 @@ func hostsOf(groups []value.Entry) []string {
 	return unique(names)
 }
 
+// program returns the limits for the program of an inventory. What it prints on stderr becomes a
+// warning, since it may say that hosts are missing.
+func (d *draft) program(at value.Place) input.Program {
+	p := d.script
+	if limit := d.env.from.Config.defaults.InventoryTimeout; limit != nil {
+		p.Time = *limit
+	}
+	p.Stderr = func(text string) { d.warn(warning.IgnoredInventory, value.Place{File: at.File}, "%s", text) }
+	return p
+}
+
 // runScript returns the mapping that a script prints.
 func (d *draft) runScript(path string, at value.Place, args ...string) (value.Node, error) {
 	absolute, err := filepath.Abs(path)
@@ -147,7 +159,7 @@ func (d *draft) runScript(path string, at value.Place, args ...string) (value.No
 		return value.Node{}, at.Errorf("%w", err)
 	}
 	run := strings.Join(args, " ")
-	program := d.script
+	program := d.program(at)
 	program.Args = append([]string{absolute}, args...)
 	printed, err := program.Output(d.env.Context())
 	if err != nil {

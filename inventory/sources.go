@@ -59,7 +59,7 @@ type Sources struct {
 	Config Config
 
 	// Extra holds assignments as for [Inventory.WithExtra]. Here they apply before the
-	// templates of connection variables are first evaluated.
+	// templates of connection variables are first evaluated, and inventory plugins get them.
 	Extra []string
 
 	// User is the login user from a command line. Templates see it as ansible_user if the
@@ -78,6 +78,7 @@ func (s Sources) warn(name warning.Name, at value.Place, format string, args ...
 func (s Sources) Load(paths ...string) (*Inventory, error) {
 	d := newDraft()
 	d.env = newEnvironment(s)
+	d.script.TimeHint = "; to allow more, set HRUN_INVENTORY_TIMEOUT, for example to 5m"
 	return d.load(paths)
 }
 

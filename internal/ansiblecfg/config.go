@@ -8,6 +8,7 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -39,6 +40,8 @@ type Defaults struct {
 	Merge      bool        // hash_behaviour
 	Native     bool        // jinja2_native
 	Playbook   Playbook
+
+	InventoryTimeout *time.Duration // for a program that prints an inventory; 0 means none, and nil the default
 
 	extensions []string // to ignore; nil means Ansible's
 	patterns   []*regexp.Regexp
@@ -112,6 +115,7 @@ func (c *Config) options() []option {
 		{"defaults inventory:ignore_extensions", "inventory_ignore_extensions", "INVENTORY_IGNORE", store(&c.Defaults.extensions, configExtensions)},
 		{"defaults inventory:ignore_patterns", "inventory_ignore_patterns", "INVENTORY_IGNORE_REGEX", store(&c.Defaults.patterns, configPatterns)},
 		{"inventory", "enable_plugins", "INVENTORY_ENABLED", func(n value.Node) error { c.Defaults.plugins = n; return nil }},
+		{"hrun", "inventory_timeout", "HRUN_INVENTORY_TIMEOUT", store(&c.Defaults.InventoryTimeout, configTimeout)},
 		{"defaults", "force_valid_group_names", "TRANSFORM_INVALID_GROUP_CHARS", store(&c.Defaults.validNames, configValidNames)},
 		{"defaults", "vault_identity", "VAULT_IDENTITY", store(&c.VaultLabel, configText)},
 		{"defaults", "vault_encrypt_identity", "VAULT_ENCRYPT_IDENTITY", store(new(string), configText)}, // read from Settings

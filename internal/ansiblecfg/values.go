@@ -68,6 +68,18 @@ func configSeconds(n value.Node) (time.Duration, error) {
 	return time.Duration(seconds) * time.Second, nil
 }
 
+// configTimeout reads a number of seconds, or a duration with its unit.
+func configTimeout(n value.Node) (*time.Duration, error) {
+	limit, err := configSeconds(n)
+	if err != nil {
+		limit, err = time.ParseDuration(n.Text)
+	}
+	if err != nil || limit < 0 {
+		return nil, fmt.Errorf("%q is neither a number of seconds nor a duration such as 5m", n.Text)
+	}
+	return &limit, nil
+}
+
 var shellVariable = lazyregexp.New(`\$(\w+|\{\w+\})`)
 
 // configPath expands ~ and the environment variables that are set. A relative path starts

@@ -18,6 +18,10 @@ type Program struct {
 	Env   []string      // added to the environment
 	Limit int           // maximum bytes per output stream
 	Time  time.Duration // timeout; 0 means none
+
+	TimeHint string            // ends the error after a timeout; may be empty
+	Stdin    []byte            // nil means none
+	Stderr   func(text string) // gets what the program has printed there, unless the error has that; may be nil
 }
 
 // Patience is the timeout for programs that print a secret or an inventory.
@@ -26,7 +30,7 @@ const Patience = time.Minute
 // grace is how long a program has to exit after a signal.
 const grace = time.Second
 
-// Output runs the program and returns its stdout. The program has no stdin, but may
+// Output runs the program and returns its stdout. The program may
 // prompt on the terminal. If the context ends, Output kills it and its descendants and
 // returns the context's cause. If it fails, the error includes its stderr.
 func (p Program) Output(ctx context.Context) ([]byte, error) {
@@ -36,7 +40,7 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	run, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	if p.Time > 0 {
-		timer := time.AfterFunc(p.Time, func() { end(fmt.Errorf("timed out after %s", p.Time)) })
+		timer := time.AfterFunc(p.Time, func() { end(fmt.Errorf("timed out after %s%s", p.Time, p.TimeHint)) })
 		defer timer.Stop()
 	}
 	tooLong := func() { end(&TooLongError{"its output", p.Limit}) }
@@ -44,6 +48,9 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	cmd := exec.Command(p.Args[0], p.Args[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, printed, complaint
 	cmd.Env = append(cmd.Environ(), p.Env...)
+	if p.Stdin != nil {
+		cmd.Stdin = bytes.NewReader(p.Stdin)
+	}
 	if run.Err() != nil {
 		return nil, context.Cause(run)
 	}
@@ -61,10 +68,20 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 		if err != nil {
 			return nil, failed(ctx, cmd, err, complaint.String())
 		}
+		p.passOn(complaint)
 		return printed.Bytes(), nil
 	case <-run.Done():
 		stop(started, ended)
+		if !errors.As(context.Cause(run), new(*TooLongError)) {
+			p.passOn(complaint)
+		}
 		return nil, context.Cause(run)
+	}
+}
+
+func (p Program) passOn(stderr *output) {
+	if text := strings.TrimSpace(stderr.String()); text != "" && p.Stderr != nil {
+		p.Stderr(text)
 	}
 }
 

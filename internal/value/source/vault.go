@@ -16,8 +16,8 @@ type passwords struct {
 	err  error
 }
 
-// vaultPasswords returns the ansible-vault passwords.
-func (r *Resolver) vaultPasswords() ([]string, error) {
+// VaultPasswords returns the ansible-vault passwords, which it reads only once.
+func (r *Resolver) VaultPasswords() ([]string, error) {
 	r.vaults.mu.Lock()
 	defer r.vaults.mu.Unlock()
 	if !r.vaults.read && r.Options.VaultPasswords != nil {
@@ -33,7 +33,7 @@ func (r *Resolver) vaultPasswords() ([]string, error) {
 // Decrypt decrypts ansible-vault data. The values in a whole file are registered as
 // secrets separately.
 func (r *Resolver) Decrypt(text string) (string, error) {
-	passwords, err := r.vaultPasswords()
+	passwords, err := r.VaultPasswords()
 	if err != nil {
 		return "", err
 	}

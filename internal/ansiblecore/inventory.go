@@ -1,0 +1,41 @@
+package ansiblecore
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"slices"
+)
+
+// inventoryMain runs ansible-inventory with further arguments from stdin, and hands it each vault
+// password through a pipe. It drops the working directory from the path before it imports anything.
+const inventoryMain = `import sys
+sys.path[:] = [entry for entry in sys.path if entry]
+import base64, json, os
+private = json.load(sys.stdin.buffer)
+if private["package"]:
+    sys.path.append(os.path.dirname(private["package"]))
+sys.argv = ["ansible-inventory"] + sys.argv[1:] + (private["args"] or [])
+for password in private["passwords"] or []:
+    source, sink = os.pipe()
+    os.write(sink, base64.b64decode(password))
+    os.close(sink)
+    sys.argv.append("--vault-password-file=/dev/fd/%d" % source)
+from ansible.cli.inventory import main
+main()
+`
+
+// InventoryCommand returns the command line and the standard input that run ansible-inventory. The
+// private arguments and the vault passwords appear in no process list, environment or file.
+func (c *Installation) InventoryCommand(args, private, vaultPasswords []string) (command []string, stdin []byte) {
+	if len(private)+len(vaultPasswords) == 0 {
+		return append([]string{filepath.Join(c.Bin, "ansible-inventory")}, args...), nil
+	}
+	var passwords [][]byte // they need not be UTF-8
+	for _, password := range vaultPasswords {
+		if password != "" { // Ansible rejects it
+			passwords = append(passwords, []byte(password))
+		}
+	}
+	stdin, _ = json.Marshal(map[string]any{"args": private, "passwords": passwords, "package": c.Package}) // strings cannot fail
+	return slices.Concat(c.Python, []string{"-c", inventoryMain}, args), stdin
+}
