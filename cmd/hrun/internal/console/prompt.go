@@ -10,6 +10,7 @@ import (
 	"os"
 	"strings"
 
+	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 
 	"github.com/hrun-dev/hrun/internal/input"
@@ -59,6 +60,34 @@ func (c *Console) OnTerminal() bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
+// screenOf returns where to print a question whose answer is read from a file descriptor. If that
+// is the controlling terminal, so is the result, because stderr may go to a log.
+func (c *Console) screenOf(fd int) (screen io.Writer, release func()) {
+	_, err := unix.IoctlGetInt(fd, unix.TIOCGPGRP) // it fails for any other file
+	if err != nil {
+		return c.Stderr, func() {}
+	}
+	terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0)
+	if err != nil {
+		return c.Stderr, func() {}
+	}
+	return terminal, func() { _ = terminal.Close() }
+}
+
+// AskPasswordOnTerminal is like [Console.AskPassword], but prefers the controlling terminal, if
+// there is one, to stdin.
+func (c *Console) AskPasswordOnTerminal(ctx context.Context, question string) (inventory.Password, error) {
+	if c.OnTerminal() {
+		return c.AskPassword(ctx, question)
+	}
+	terminal, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
+	if err != nil {
+		return c.AskPassword(ctx, question)
+	}
+	defer terminal.Close()
+	return c.readHidden(ctx, int(terminal.Fd()), question)
+}
+
 // readHidden prompts without echo. If the context ends, it restores the terminal and
 // abandons the read.
 func (c *Console) readHidden(ctx context.Context, fd int, question string) (inventory.Password, error) {
@@ -73,13 +102,15 @@ func (c *Console) readHidden(ctx context.Context, fd int, question string) (inve
 		password []byte
 		err      error
 	}
-	_, _ = fmt.Fprint(c.Stderr, question)
+	screen, release := c.screenOf(fd)
+	defer release()
+	_, _ = fmt.Fprint(screen, question)
 	answers := make(chan answer, 1)
 	go func() {
 		password, err := term.ReadPassword(fd)
 		answers <- answer{password, err}
 	}()
-	defer func() { _, _ = fmt.Fprintln(c.Stderr) }()
+	defer func() { _, _ = fmt.Fprintln(screen) }()
 	select {
 	case <-ctx.Done():
 		return "", errors.Join(context.Cause(ctx), term.Restore(fd, before))
@@ -122,10 +153,16 @@ func (c *Console) Confirm(ctx context.Context, question string) (yes bool, err e
 
 // AskLine prompts for a line on the terminal. If the context ends, the read is abandoned.
 func (c *Console) AskLine(ctx context.Context, question string) (string, error) {
-	_, _ = fmt.Fprint(c.Stderr, question)
+	screen := c.Stderr
+	if keyboard, ok := c.Stdin.(*os.File); ok {
+		terminal, release := c.screenOf(int(keyboard.Fd()))
+		defer release()
+		screen = terminal
+	}
+	_, _ = fmt.Fprint(screen, question)
 	line, err := input.Line(ctx, bufio.NewReader(c.Stdin), "the answer", input.Secret)
 	if ctx.Err() != nil {
-		_, _ = fmt.Fprintln(c.Stderr)
+		_, _ = fmt.Fprintln(screen)
 	}
 	return string(line), err
 }

@@ -15,9 +15,13 @@ func (f *Inventory) ConfigFile() string { return f.config.File }
 // AskAsAnsible asks for all passwords now, in the order and the words of ansible-playbook,
 // which programs wait for. As there, the inventory's passwords win. Call Configure first.
 func (f *Inventory) AskAsAnsible(ctx context.Context, in *invocation.Invocation, c *Connection, connects bool) (err error) {
+	read := in.AskPassword
+	if isDevice(in) { // no answers are piped in
+		read = in.AskPasswordOnTerminal
+	}
 	ask := func(question string) (password inventory.Password) {
 		if err == nil {
-			password, err = in.AskPassword(ctx, question)
+			password, err = read(ctx, question)
 			in.Mask(func() []sh.Secret { return []sh.Secret{sh.NewSecret(string(password))} })
 		}
 		return password
