@@ -10,7 +10,6 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -67,21 +66,13 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	if c.options.Limit == "" {
 		return q, nil
 	}
-	hosts, err := q.inventory(ctx).Match(c.options.Limit)
-	matched := map[string]bool{}
-	if missing, ok := errors.AsType[*inventory.NoMatchError](err); ok && roster.IsLocal(missing.Pattern) { // a playbook implies that host
-		if names, unmatched, failed := roster.Unwrap(q.inventory(ctx).Roster(inventory.Host{})).Match(c.options.Limit); failed == nil && unmatched == nil {
-			for _, name := range names {
-				matched[name] = true
-			}
-			err = nil
-		}
-	}
+	names, err := q.matchLimit(ctx)
 	if err != nil {
 		return nil, q.abort(err)
 	}
-	for _, h := range hosts {
-		matched[h.Name] = true
+	matched := map[string]bool{}
+	for _, name := range names {
+		matched[name] = true
 	}
 	q.limit = func(host string) bool { return matched[host] }
 	return q, nil

@@ -12,6 +12,9 @@ type Options struct {
 	// Listing says that the play's hosts, tasks or tags are only listed.
 	Listing bool
 
+	// TolerantLimit makes it a warning, as in Ansible, if a part of the limit names nothing.
+	TolerantLimit bool
+
 	// SyntaxCheck says that the play is built only to find its mistakes.
 	SyntaxCheck bool
 

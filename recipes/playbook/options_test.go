@@ -15,14 +15,15 @@ import (
 
 // commandsOwn has the options that a Go program has no use for, each with the command that it serves.
 var commandsOwn = map[string]string{
-	"Listing":      "apply --list-tasks; a program reads Job.Play",
-	"SyntaxCheck":  "apply --syntax-check; Client.Preview returns a program the errors",
-	"CodeDirs":     "plan ./DIR, since only the command compiles recipes",
-	"InlinePlay":   "exec -m and convert --compare",
-	"ReplaceRoles": "convert --compare",
-	"OnPlanned":    "convert --compare",
-	"AdHoc":        "exec -m",
-	"RawOutput":    "exec --raw; a program has Selection.Dial",
+	"Listing":       "apply --list-tasks; a program reads Job.Play",
+	"SyntaxCheck":   "apply --syntax-check; Client.Preview returns a program the errors",
+	"CodeDirs":      "plan ./DIR, since only the command compiles recipes",
+	"InlinePlay":    "exec -m and convert --compare",
+	"ReplaceRoles":  "convert --compare",
+	"OnPlanned":     "convert --compare",
+	"TolerantLimit": "ansible-playbook",
+	"AdHoc":         "exec -m",
+	"RawOutput":     "exec --raw; a program has Selection.Dial",
 }
 
 // spy is a playbook that keeps the options of its last build.

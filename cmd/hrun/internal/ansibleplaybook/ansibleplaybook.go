@@ -62,9 +62,10 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	}
 	out := callback.New(display(in, line, settings, log))
 	ctx = observe.With(ctx, out)
-	if line.lists() != (callback.Lists{}) {
-		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Listing = true })
-	}
+	ctx = program.WithBuild(ctx, func(b *program.Build) {
+		b.TolerantLimit = true
+		b.Listing = b.Listing || line.lists() != callback.Lists{}
+	})
 	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {
 	case cmderr.Is[*runner.NoHostError](err):
 		out.SkipAll()
