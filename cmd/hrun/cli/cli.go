@@ -87,7 +87,11 @@ func (p *Program) Run(ctx context.Context) (status int) {
 	if p.Name == ansibleplaybook.Name {
 		return p.runAsAnsible(ctx)
 	}
+	if len(p.Args) > 0 && p.Args[0] == ansibleplaybook.Name {
+		return p.asAnsible(p.Args[1:]).runAsAnsible(ctx)
+	}
 	root := p.root()
+	root.AddCommand(p.ansibleCommand()) // for the help and for completion
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: p.config().Name}
 	root.SetArgs(p.Args)
 	root.SetContext(ctx)
@@ -117,6 +121,7 @@ func (p *Program) Command() *cobra.Command {
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.Args, cmd.RunE = wrap(cmd.Args), wrap(cmd.RunE)
 	})
+	root.AddCommand(p.ansibleCommand())
 	return root
 }
 
