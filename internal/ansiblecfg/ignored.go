@@ -56,7 +56,7 @@ func ignoredSettings() []ignoredSetting {
 		{"defaults", "vars_plugins", "VARS_PLUGINS", NoVarsPlugins, func(n value.Node) bool {
 			dirs, _ := configPaths(":")(n)
 			return slices.ContainsFunc(dirs, HasPlugins)
-		}, OnVarsPlugins},
+		}, none}, // a playbook finds them itself
 		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml"), OnVarsFiles},
 		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml"), OnInventoryFiles},
 		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false), none},

@@ -27,12 +27,13 @@ type Playbook struct {
 	FactCache                  FactCache
 	FactModules                []string            // that gather facts; empty means setup
 	PluginPaths                map[string][]string // by the name of the setting, such as library
-	Tags, SkipTags             []string            // besides those of the command line
-	BecomeSameUser             bool                // the become method also runs for the login user
-	Profile                    bool                // a callback asks for the slowest tasks
-	UniqueKeys                 bool                // a duplicate key in YAML is an error
-	PatternsMustMatch          bool                // a part of a play's hosts that names nothing is an error
-	Variables                  map[string]string   // what modules use if a variable such as ansible_async_dir is not set
+	Plugins                    Plugins
+	Tags, SkipTags             []string          // besides those of the command line
+	BecomeSameUser             bool              // the become method also runs for the login user
+	Profile                    bool              // a callback asks for the slowest tasks
+	UniqueKeys                 bool              // a duplicate key in YAML is an error
+	PatternsMustMatch          bool              // a part of a play's hosts that names nothing is an error
+	Variables                  map[string]string // what modules use if a variable such as ansible_async_dir is not set
 
 	Warnings []string  // about settings that have no effect
 	Lacking  []Lacking // those of them that stop a playbook where they matter
@@ -149,6 +150,9 @@ func (p *Playbook) setHome(n value.Node) error {
 			p.PluginPaths[key] = shared("plugins/" + dir)
 		}
 	}
+	for _, kind := range discoveredKinds() { // their own settings are read later
+		p.Plugins.setPath(kind+"_plugins", shared("plugins/"+kind))
+	}
 	return err
 }
 
@@ -168,6 +172,7 @@ func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
 	if p.FactCache.Enabled && p.FactCache.Dir == "" {
 		p.Err = errors.Join(p.Err, errors.New("fact_caching = jsonfile needs a directory in fact_caching_connection"))
 	}
+	r.readPlugins(p, written)
 	p.Lacking = r.findLacking(c, written)
 	r.Warn = func(warning string) { p.Warnings = append(p.Warnings, warning) }
 	r.warnOfIgnored(written, ignoredByPlaybooks())

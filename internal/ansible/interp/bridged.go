@@ -16,7 +16,7 @@ import (
 func newBridge(o Options) *bridge.Bridge {
 	ctx := cmp.Or(o.Context, roster.Unwrap(o.Inventory.Roster(o.Localhost)).Resolver().Context())
 	file, _ := roster.Unwrap(o.Inventory.Roster(inventory.Host{})).Config()
-	index := plugins.New(ctx, o.Settings.PluginPaths, o.CollectionsPath)
+	index := plugins.New(ctx, o.Settings.SearchPaths(), o.CollectionsPath)
 	return bridge.New(index, file, func(stop func()) { program.AtEnd(ctx, stop) })
 }
 

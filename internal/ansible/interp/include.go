@@ -58,6 +58,9 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 	if err := admitIncluded(c.view.ControlNode(), included); err != nil {
 		return nil, err
 	}
+	if err := c.run.checkRolePlugins(); err != nil {
+		return nil, err
+	}
 	private := c.run.options.Settings.PrivateRoleVars
 	observationOf(c).include(args.String("name"))
 	return nil, c.include(included, args.Bool("public", private != nil && !*private))

@@ -17,9 +17,12 @@ import (
 
 // This file shows a run to [lacking.Guard]: before it starts as far as that is certain, and then call by call.
 
-// CheckSettings returns an error if a setting that hrun lacks is certain to affect the plays, given the
-// hosts that each starts with.
+// CheckSettings returns an error if a setting or a plugin that hrun lacks is certain to affect the plays,
+// given the hosts that each starts with.
 func (r *Run) CheckSettings(hostsOf func(*Play) []inventory.Host) error {
+	if err := r.checkPlugins(hostsOf); err != nil {
+		return err
+	}
 	guard := lacking.Of(r.options.Context)
 	if guard == nil || len(r.plays) == 0 {
 		return nil
@@ -72,11 +75,8 @@ func (p *Play) checkSettings(guard *lacking.Guard, hosts []inventory.Host) (refu
 		t := v.task
 		k := &v.scope.keywords
 		guard.Declare(t)
-		isConditional := len(k.When) > 0 || t.Loop != nil
-		mayNotBeReached := v.scope.handler || len(v.scope.followedIncludes) > 0 || p.run.options.StartAt != ""
-		maySkip := !v.selected || isConditional || mayNotBeReached
 		c := p.describeCall(v.task, v.scope)
-		if maySkip {
+		if p.maySkip(v) {
 			c = lacking.Call{Task: t, Condition: k.When, Search: c.Search}
 		}
 		c.OverSSH = overSSH && k.DelegateTo == nil && k.Connection == p.tree.Connection
@@ -86,6 +86,13 @@ func (p *Play) checkSettings(guard *lacking.Guard, hosts []inventory.Host) (refu
 	}
 	p.forEachTask(p.run.quietLoader(nil), judge)
 	return refused
+}
+
+// maySkip reports whether a run may end without having run a task.
+func (p *Play) maySkip(v foundTask) bool {
+	isConditional := len(v.scope.keywords.When) > 0 || v.task.Loop != nil
+	mayNotBeReached := v.scope.handler || len(v.scope.followedIncludes) > 0 || p.run.options.StartAt != ""
+	return !v.selected || isConditional || mayNotBeReached
 }
 
 // describeCall returns what is known of a call without its host.
@@ -106,6 +113,9 @@ func (p *Play) describeCall(t *project.Task, sc *scope) lacking.Call {
 
 // checkSettings judges a call that the run has reached.
 func checkSettings(c *call) error {
+	if err := checkCallPlugins(c); err != nil {
+		return invalidError{err}
+	}
 	guard := lacking.Of(c.run.options.Context)
 	if guard == nil {
 		return nil

@@ -1,5 +1,6 @@
 // Package lacking finds the places where a setting of ansible.cfg that hrun lacks would change what a
-// playbook does. A run stops there, and otherwise only warns of the setting.
+// playbook does. A run stops there, and otherwise only warns of the setting. [Plugins] does the same
+// for the plugins that hrun does not run.
 package lacking
 
 import (

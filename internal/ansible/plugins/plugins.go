@@ -29,7 +29,19 @@ const (
 	Lookup Kind = "lookup"
 )
 
-// Kinds returns all kinds.
+// The kinds that take effect although no task names them; see discovery.go.
+const (
+	Become     Kind = "become"
+	Cache      Kind = "cache"
+	Callback   Kind = "callback"
+	Connection Kind = "connection"
+	Inventory  Kind = "inventory"
+	Shell      Kind = "shell"
+	Strategy   Kind = "strategy"
+	Vars       Kind = "vars"
+)
+
+// Kinds returns the kinds that hrun can run.
 func Kinds() []Kind { return []Kind{Module, Action, Filter, Test, Lookup} }
 
 // Dir returns the name of the kind's directory in a role or beside a playbook, which is also
@@ -98,6 +110,9 @@ func (x *Index) SearchPath(k Kind) []string {
 	if dirs := x.configured[k.Dir()]; len(dirs) > 0 {
 		return dirs
 	}
+	if k == Shell { // Ansible has no such path
+		return nil
+	}
 	return shared("plugins", string(k))
 }
 
@@ -122,13 +137,18 @@ func shared(parts ...string) []string {
 // Own returns the file of a plugin that is in no collection, and so wins over a builtin one of
 // that name, or "". A file of filters or tests only seems to define the name.
 func (x *Index) Own(k Kind, name string) string {
+	return x.ownFiles(k)[strings.TrimPrefix(name, "ansible.legacy.")]
+}
+
+// ownFiles returns the plugins that are in no collection, by name. Callers must not modify it.
+func (x *Index) ownFiles(k Kind) map[string]string {
 	x.mu.RLock()
 	found := x.own[k]
 	x.mu.RUnlock()
 	if found == nil {
 		found = x.scanOnce(k)
 	}
-	return found[strings.TrimPrefix(name, "ansible.legacy.")]
+	return found
 }
 
 func (x *Index) scanOnce(k Kind) map[string]string {

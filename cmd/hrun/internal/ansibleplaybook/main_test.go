@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if filepath.Base(os.Args[0]) == ansibleplaybook.Name {
+	if name := filepath.Base(os.Args[0]); name == ansibleplaybook.Name || name == "hrun" {
 		os.Exit(cli.Main())
 	}
 	os.Exit(m.Run())
