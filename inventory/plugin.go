@@ -20,6 +20,7 @@ func (d *draft) readPlugin(config, plugin value.Node) {
 		d.fault(plugin.Place.Errorf("the inventory plugin %s %w", plugin.Text, err))
 		return
 	}
+	d.env.used.addMentioned(config)
 	// What earlier sources have declared keeps its place, and with that its trust.
 	for i, group := range root.Pairs {
 		if known := d.groups[group.Key]; known != nil {

@@ -54,6 +54,10 @@ class InventoryModule(BaseInventoryPlugin):
 		t.Errorf("of %d hosts, %v are in the rack", len(inv.Hosts()), inRack)
 	}
 
+	if unused := inv.Unused().Names(); slices.Contains(unused, "rack") {
+		t.Errorf("the unused variables are %v, although a plugin has read rack", unused)
+	}
+
 	if _, err := inventory.Load(dir + "/unknown.yml"); err == nil || !strings.Contains(err.Error(), "no_such_plugin has failed") {
 		t.Errorf("an unknown plugin gives %v", err)
 	}

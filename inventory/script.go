@@ -148,7 +148,7 @@ func (d *draft) program(at value.Place) input.Program {
 	if limit := d.env.from.Config.defaults.InventoryTimeout; limit != nil {
 		p.Time = *limit
 	}
-	p.Stderr = func(text string) { d.warn(warning.IgnoredInventory, value.Place{File: at.File}, "%s", text) }
+	p.Stderr = func(text string) { d.warn(warning.InventoryProgram, value.Place{File: at.File}, "%s", text) }
 	return p
 }
 

@@ -2,7 +2,9 @@ package inventory
 
 import (
 	"slices"
+	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -19,6 +21,20 @@ type usage struct{ names sync.Map }
 func (v Value) use() {
 	if v.owner != nil {
 		v.owner.used.names.LoadOrStore(v.name, true)
+	}
+}
+
+// addMentioned counts each word in the configuration of a plugin as a variable that it has read.
+func (u *usage) addMentioned(config value.Node) {
+	separates := func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	for word := range strings.FieldsFuncSeq(config.Text, separates) {
+		u.names.Store(word, true)
+	}
+	for _, item := range config.Items {
+		u.addMentioned(item)
+	}
+	for _, e := range config.Pairs {
+		u.addMentioned(e.Value)
 	}
 }
 

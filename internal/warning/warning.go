@@ -45,7 +45,9 @@ const (
 	HAProxyFragments     Name = "haproxy-fragments"
 	IgnoredGoRole        Name = "ignored-go-role"
 	IgnoredInventory     Name = "ignored-inventory"
+	IgnoredPlugin        Name = "ignored-plugin"
 	IgnoredSetting       Name = "ignored-setting"
+	InventoryProgram     Name = "inventory-program"
 	LeftoverHandler      Name = "leftover-handler"
 	LinkDown             Name = "link-down"
 	MaintenanceMode      Name = "maintenance-mode"
@@ -95,7 +97,8 @@ func Names() []Name {
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
-		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
+		IgnoredPlugin, IgnoredSetting, InventoryProgram,
+		LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,

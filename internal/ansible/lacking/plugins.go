@@ -133,7 +133,7 @@ func (g Plugins) refuse(p plugins.Plugin, why string) error {
 }
 
 func (g Plugins) warn(p plugins.Plugin) {
-	g.Warn(warning.AnsibleDifference.Labelf("%s: the %s plugin %s has no effect: hrun does not run it", shown(p.File), p.Kind, p.Name))
+	g.Warn(warning.IgnoredPlugin.Labelf("%s: the %s plugin %s has no effect: hrun does not run it", shown(p.File), p.Kind, p.Name))
 }
 
 // shown returns a path within the working directory as a relative one.
