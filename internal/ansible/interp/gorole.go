@@ -86,7 +86,8 @@ type NotCompiledError struct{ Name, Dir string }
 
 func (e *NotCompiledError) Error() string {
 	return fmt.Sprintf("the role %s is written in Go, and this program was not compiled with it; the command hrun compiles the roles "+
-		"that a playbook names or that are in its roles_path, and other programs list theirs with cli.OfRole", e.Name)
+		"that a playbook names or that are in its roles_path, and other programs list theirs in runner.Options.GoRoles, "+
+		"or with cli.OfRole if they use package cli", e.Name)
 }
 
 // maxFactRounds is how often a role is built again because it has asked for more facts.
