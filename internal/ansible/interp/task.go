@@ -16,7 +16,7 @@ import (
 // outcome is the result of a task, or of one item of its loop.
 type outcome struct {
 	result     jinja.Mapping // what register stores
-	varChanges []varChange   // on the variables of the host; they have been applied
+	varChanges []varChange   // what it has defined; the host's variables have that already
 	inRun      []varChange   // check mode: see [check.markUnknownInRun]
 
 	changed, skipped bool
@@ -28,7 +28,7 @@ type outcome struct {
 	followUps []func(*walker) error // what it includes, or does to the play
 }
 
-// task runs a call of a module, with its loop.
+// task runs a call of a module, with its loop. It first waits for the other hosts, and for its turn among them.
 func (w *walker) task(t *project.Task, outer *scope) error {
 	sc := outer.enter(&t.Keywords)
 	k := keyword.Evaluator{View: w.variables(sc, nil)}
@@ -162,6 +162,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	return nil
 }
 
+// fail returns the [failure] of a task. Unless a rescue follows, that is the failure of the host.
 func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	k := keyword.Evaluator{View: w.variables(sc, nil)}
 	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.View)}

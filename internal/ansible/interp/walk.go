@@ -24,17 +24,18 @@ type walker struct {
 	filter program.Filter
 	source string // see [program.Verdict.Source]
 
-	state          vars.State
-	answers, files []value.Node // of vars_prompt and vars_files
-	roles          roleSet
-	handlers       handlerSet
-	results        *stepResult // of the steps of Go roles, the latest first
-	assignments    *assignment
-	moment         *vars.Moment // before the current task; may be nil
+	state       vars.State
+	answers     []value.Node // the variables of vars_prompt
+	files       []value.Node // the variables of vars_files
+	roles       roleSet
+	handlers    handlerSet
+	results     *stepResult // of the steps of Go roles, the latest first
+	assignments *assignment
+	moment      *vars.Moment // the variables of all hosts before the current task; may be nil
 
 	started  bool  // it has reached Options.StartAt
 	at       []int // the position of its latest wait
-	executed int   // tasks that were not skipped
+	executed int   // how many tasks were not skipped
 	stopped  error // why it must not go on, as the driver has said
 
 	continuations []func(*walker) error // see [walker.pushContinuation]
@@ -73,6 +74,7 @@ func (w *walker) list(tasks []*project.Task, sc *scope, i int) error {
 	return nil
 }
 
+// node runs an entry of a list of tasks: a call, a block, an import or a role.
 func (w *walker) node(t *project.Task, sc *scope) error {
 	switch code, _ := t.Code.(*goStep); {
 	case code != nil && code.If != nil:
@@ -112,6 +114,7 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 	return err
 }
 
+// block runs a block that has a rescue or an always section. For a check, see rescue.go.
 func (w *walker) block(b *project.Block, sc *scope) error {
 	body := sc.below(1)
 	rescue := sc.below(2)
