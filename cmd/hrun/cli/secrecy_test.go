@@ -271,7 +271,7 @@ func TestSecrecyFollowsTheValue(t *testing.T) {
 			}
 			lower := strings.ToLower(text)
 			for value, about := range it.shown {
-				needsRun := strings.Contains(about, "result") || strings.Contains(about, otherHost)
+				needsRun := strings.Contains(about, "result") || strings.Contains(about, "add_host") || strings.Contains(about, otherHost)
 				if !strings.Contains(lower, value) && (name != "explain" || !needsRun) {
 					t.Errorf("%s is not shown", about)
 				}

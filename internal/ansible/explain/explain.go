@@ -167,6 +167,9 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool, gather 
 	for _, v := range in.pool.variables { // a later role may have declared it with no_log
 		v.secret = v.secret || in.analysis.IsSecretName(v.root)
 	}
+	for _, v := range in.pool.variables {
+		v.hideSources()
+	}
 	if err == nil && in.pool.budget.exceeded() {
 		err = errTooLarge
 	}

@@ -49,3 +49,17 @@ func (m Mask) shown(v *Variable) any {
 	isPartOfSecret := v.partOf != "" && !strings.Contains(m(v.partOf), m(v.Value.Text))
 	return m.plain(v.Value, v.secret || isPartOfSecret)
 }
+
+// hideSources hides the candidates that an unknown secret may be made of. It has no value by which they
+// could be masked.
+func (v *Variable) hideSources() {
+	if !v.secret || v.Status != Unknown {
+		return
+	}
+	for _, used := range v.Uses {
+		if used.Status == Unknown && !used.secret {
+			used.secret = true
+			used.hideSources()
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -78,7 +79,8 @@ func (s *Analysis) register(names []string, cause string, place value.Place, at 
 }
 
 func (r *Run) gathersFacts(t *project.Task) bool {
-	return len(r.modules[t.Module].Facts) > 0 || t.Module == "hostname"
+	m := r.modules[t.Module]
+	return len(m.Facts) > 0 || m.Run == nil && strings.HasSuffix(t.Module, "_facts")
 }
 
 // definition is what a call may define.

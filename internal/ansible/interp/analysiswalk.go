@@ -108,7 +108,7 @@ func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 		err = s.include(t, outer, at)
 	case a.addsHosts:
 		s.regroup(t, succeeded)
-	case a.defines || s.run.gathersFacts(t) || s.mayReturnAnyFact(t, at):
+	case a.defines || s.run.gathersFacts(t) || t.Module == "hostname" || s.mayReturnAnyFact(t, at):
 		s.define(t, succeeded)
 	}
 	if slices.Contains(s.run.modules[t.Module].Facts, "*") {

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/argspec"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // validateArguments is the action validate_argument_spec, which checks variables against the spec of a role.
@@ -46,7 +47,10 @@ func analyzeOptions(c *call) {
 	argspec.SuspectVariables(c.run.vars, spec)
 	for name, rules := range spec.All {
 		if rule, _ := rules.(*jinja.Dict); argspec.HasSecret(rule) {
-			v, _, _ := c.view.Var(fmt.Sprint(name)) // one that is not known has nothing to hide
+			v, _, err := c.view.Var(fmt.Sprint(name))
+			if err != nil { // the secret may be anywhere in the values that it may have
+				c.run.vars.Suspect(fmt.Sprint(name), secret.Named)
+			}
 			given.Set(name, v)
 		}
 	}
