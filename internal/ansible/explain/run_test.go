@@ -124,7 +124,8 @@ func statedAt(answer *explain.Answer, task string) (known []string, open bool) {
 			open = true
 		}
 	}
-	isLeftOut := len(known) == 0 && len(answer.Warnings) > 0
+	isInRole := strings.HasPrefix(task, "r : ") // one use of it may be followed, and another not
+	isLeftOut := (len(known) == 0 || isInRole) && len(answer.Warnings) > 0
 	return known, open || isLeftOut
 }
 

@@ -149,6 +149,7 @@ func (s *Analysis) followOnce(c *call, at guardedScope) error {
 		s.mayDoAnything(t, at, "the Go role "+fullName(at.sc.role()))
 	case isUnknown(err):
 		s.mayDoAnything(t, at, causeOf(err))
+		s.MayRegroup("*", causeOf(err))
 	case s.writes.anywhere != "": // it may be there in a run
 		s.mayDoAnything(t, at, s.writes.anywhere)
 	}
