@@ -27,7 +27,7 @@ type Sources map[string][]string
 // held to.
 func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Task, differences []plan.Difference) {
 	c := comparison{
-		approve: p.Approver(), sources: sources,
+		approve: p.Approver(), sources: sources, forecast: p.Format >= 5,
 		unedited: map[string]bool{}, waited: map[[2]string]bool{}, changing: map[string]bool{},
 	}
 	for _, t := range p.Tasks {
@@ -63,7 +63,7 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		default:
 			differences = append(differences, d)
 		}
-		if d.Then != nil && d.Then.Result != report.OK {
+		if altersLaterDiffs(p, d) {
 			c.changing[d.Then.Host] = true
 		}
 	}
@@ -75,6 +75,19 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		}
 	}
 	return approved, differences
+}
+
+// altersLaterDiffs reports whether today's check may show the work of a task in the diffs of later ones,
+// although the plan does not. Format 5 has it there already, unless the task was waiting.
+func altersLaterDiffs(p plan.Plan, d plan.Difference) bool {
+	switch {
+	case d.Then == nil:
+		return false
+	case p.Format < 5:
+		return d.Then.Result != report.OK
+	}
+	stillWaits := d.Now != nil && d.Now.Result == report.Waiting
+	return d.Then.Result == report.Waiting && !stillWaits
 }
 
 // shownFlags returns the freedom that the reviewer of the plan gave to a task, which may be less than
@@ -121,10 +134,11 @@ type comparison struct {
 	approve  func(report.Event) error
 	sources  Sources
 	withIDs  bool
+	forecast bool               // the plan's check has foreseen the effects of planned tasks as today's does
 	changes  bool               // the plan has work for which a task could wait
 	unedited map[string]bool    // has the sources that the plan is known to be made from
 	waited   map[[2]string]bool // by host and stage: the plan has a waiting task there
-	changing map[string]bool    // by host: the plan has work before the task at hand
+	changing map[string]bool    // by host: see [altersLaterDiffs], for the tasks before the one at hand
 }
 
 // holds reports whether the plan allows for a task as it is now. Either may be nil.
@@ -132,6 +146,8 @@ func (c comparison) holds(then, now *plan.Task) bool {
 	switch {
 	case then == nil && now.Result == report.Waiting && c.unedited[now.Digest] && c.waited[[2]string{now.Host, now.Stage}]:
 		return true // a handler or an item that follows from a waiting task, and that was not listed then
+	case then == nil && now.Result == report.Planned && c.forecast && !c.changing[now.Host]:
+		return false // no difference between the checks explains it, so the host has drifted
 	case then == nil:
 		return c.approves(*now) && (c.withIDs || c.waited[[2]string{now.Host, now.Stage}])
 	case now != nil && same(*then, *now):

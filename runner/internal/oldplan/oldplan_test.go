@@ -117,6 +117,36 @@ func TestTasksKeepTheFreedomThatThePlanShowed(t *testing.T) {
 	}
 }
 
+func TestFormat5RefusesDriftOfAProvisionalTask(t *testing.T) {
+	for name, c := range map[string]struct {
+		firstThen, firstNow string
+		holds               bool
+	}{
+		"after a planned task":           {"1 script planned d1", "1 script planned d1", false},
+		"after a waiting task":           {"1 line waiting", "1 line waiting", false},
+		"after one that is no longer so": {"1 line waiting", "1 line planned d1", true},
+	} {
+		then := tasksOf(c.firstThen + "; 2 copy planned d2 one, two,")
+		now := tasksOf(c.firstNow + "; 2 copy planned d3 edited, two,")
+		then[1].Provisional = true
+		now[1].Provisional = true
+		_, differences := Compare(plan.Plan{Format: 5, Tasks: then}, now, Sources{"site": {"src"}})
+		if (differences == nil) != c.holds {
+			t.Errorf("%s: %v", name, &plan.StaleError{Differences: differences})
+		}
+	}
+}
+
+func TestFormat5RefusesANewChangeAfterACommand(t *testing.T) {
+	then := tasksOf("1.1 script planned d1")
+	now := tasksOf("1.1 script planned d1; 1.2 remove planned d2")
+	then[0].Opaque = true
+	now[0].Opaque = true
+	if _, differences := Compare(plan.Plan{Format: 5, Tasks: then}, now, Sources{"site": {"src"}}); differences == nil {
+		t.Error("the plan holds")
+	}
+}
+
 func TestTasksAreFoundByMaskedNames(t *testing.T) {
 	for name, c := range map[string]struct {
 		then, now string
