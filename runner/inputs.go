@@ -78,7 +78,30 @@ func (j *Job) newGuard(made plan.Plan, key seal.Key) (*pin.Guard, error) {
 func (j *Job) deferredDigests(in *pin.Inputs, key seal.Key) map[string]string {
 	digests := j.digestsOf(in.Deferred(), key)
 	maps.DeleteFunc(digests, func(name, _ string) bool { return in.Has(name) })
+	if key.ID() != "" {
+		return digests
+	}
+	for name := range digests {
+		if strings.HasPrefix(name, pin.Variable) && !in.Has(strings.TrimSuffix(name, pin.OfOthers)) {
+			digests[name] = unpinnedDigest(name)
+		}
+	}
 	return digests
+}
+
+// unpinnedDigest stands for the value of a variable in a plan without a key, from which a short value
+// could be guessed.
+func unpinnedDigest(name string) string { return seal.Key{}.Digest("unpinned", name)[:32] }
+
+// deferredDifferences returns the deferred inputs that the run may not read without consent, each with why.
+func deferredDifferences(then, now map[string]string) map[string]string {
+	differences := pin.Differences(then, now)
+	for name, digest := range then {
+		if differences[name] == "" && digest == unpinnedDigest(name) {
+			differences[name] = pin.Unpinned
+		}
+	}
+	return differences
 }
 
 // digestsOf returns the digests of inputs, by names that reveal no secret.

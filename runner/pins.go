@@ -102,7 +102,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 func (j *Job) compareInputs(made plan.Plan, in *pin.Inputs, key seal.Key) []string {
 	if g := in.Planned; g != nil {
 		now := pin.Without(j.deferredDigests(in, key), made.Withheld)
-		g.Compared(in, pin.Differences(pin.Without(made.Pins.Deferred, made.Withheld), now))
+		g.Compared(in, deferredDifferences(pin.Without(made.Pins.Deferred, made.Withheld), now))
 	}
 	then := pin.Without(made.Pins.Inputs, made.Withheld)
 	for _, name := range in.Idle() { // earlier versions pinned those too

@@ -40,9 +40,18 @@ func (j *Job) markVarying(ctx context.Context, tasks []plan.Task) error {
 	}
 	j.book.Values().Replay(nil)
 	defer j.book.Values().Rest()
-	again := j.precheck(ctx, report.Func(func(report.Event) {}))
-	if again.err != nil {
-		return again.err
+	var failed inbox[string]
+	again := j.precheck(ctx, report.Func(func(e report.Event) {
+		if e.Kind == report.Task && e.Result == report.Failed {
+			failed.add(report.Event{Task: redact.Title(e.Task)}.Title())
+		}
+	}))
+	if ctx.Err() != nil {
+		return newRunError(ctx.Err())
+	}
+	if again.err != nil { // the check that the reviewer has seen is still good
+		j.request.warn(secondCheckFailed(failed.all()))
+		return nil
 	}
 	varies := map[position]bool{}
 	var titles []string
@@ -67,6 +76,17 @@ func (j *Job) markVarying(ctx context.Context, tasks []plan.Task) error {
 			strings.Join(slices.Compact(titles), ", "), varyingHint(j.request.options.audience()))))
 	}
 	return nil
+}
+
+// secondCheckFailed returns the warning, given the titles of the tasks that have failed, if any.
+func secondCheckFailed(titles []string) error {
+	at := ""
+	if len(titles) > 0 {
+		at = " at " + strings.Join(slices.Compact(slices.Sorted(slices.Values(titles))), ", ")
+	}
+	return errors.New(warning.VaryingTask.Labelf(
+		"a second check, made to find the tasks that differ each time, has failed%s; "+
+			"applying the plan starts with the same check, so that may fail too", at))
 }
 
 // varyingHint says how to consent.

@@ -95,7 +95,7 @@ const (
 	changed  = "has changed"
 	added    = "is new"
 	removed  = "no longer exists"
-	unpinned = "is not pinned by the plan"
+	Unpinned = "is not pinned by the plan"
 )
 
 // Compared tells the guard about the inputs of the check that precedes the run, which match the plan's.
@@ -122,7 +122,7 @@ func (g *Guard) Env(by Reader, name, text string, set bool) error {
 	case !wasSet && g.Snapshot.AllEnv:
 		d.How = added
 	case !wasSet:
-		d.How = unpinned
+		d.How = Unpinned
 	case sumOfText(g.PlannedEnv(name, text)) != sum:
 		d.How = changed
 	}

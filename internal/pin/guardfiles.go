@@ -60,11 +60,11 @@ func (g *Guard) compare(path string, what Aspect) (how string) {
 	case how != "" || !exists || what == Search:
 		return how
 	case what == Mode:
-		return unpinned
+		return Unpinned
 	case now.Mode.IsDir():
 		return ""
 	case g.matched[path] == "":
-		return unpinned
+		return Unpinned
 	case g.matched[path] != g.sum(path): // the plan has it at another path, as in another home
 		return changed
 	}
@@ -80,7 +80,7 @@ func (e entry) differs(now entry, what Aspect) string {
 	case what != Content || e.Sum == now.Sum:
 		return ""
 	case e.Sum == "":
-		return unpinned
+		return Unpinned
 	}
 	return changed
 }

@@ -47,13 +47,16 @@ type Extent struct {
 	Trees []string // that the run may read as a whole
 	Env   []string // the variables that the check has read
 
+	// Sensitive are files that may be little more than a password, and that the run is not known to read.
+	Sensitive []string
+
 	// Roots are the directories of the project, most important first. They are covered as far as the
 	// limits allow.
 	Roots []string
 }
 
-// Snapshot records the extent of the inputs. If that is to be encrypted, it includes the roots and the
-// whole environment, except for the values that are secret. Short contents can be guessed from it.
+// Snapshot records the extent of the inputs. If that is to be encrypted, it includes the sensitive files,
+// the roots and the whole environment, except for the values that are secret. Short contents can be guessed from it.
 func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool) *Snapshot {
 	s := &Snapshot{Version: snapshotVersion, Files: map[string]entry{}, Env: map[string]string{}, AllEnv: encrypted}
 	r := recorder{Snapshot: s, sums: in.FileSums(), entries: maxListed, bytes: maxHashed}
@@ -65,6 +68,9 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 	}
 	r.walk(in.Extent.Trees, true)
 	if encrypted {
+		for _, path := range in.Extent.Sensitive {
+			r.add(path, true)
+		}
 		r.walk(in.Extent.Roots, false)
 	}
 	for _, pair := range os.Environ() {

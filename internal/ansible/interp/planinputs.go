@@ -49,7 +49,11 @@ func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
 	r.reader.Log.AddTo(e)
 	e.Paths = append(e.Paths, found...)
 	for path := range s.files {
-		if s.read[path] != "password" {
+		switch {
+		case s.read[path] == "password":
+		case isInventoryFile(path):
+			e.Sensitive = append(e.Sensitive, path)
+		default:
 			e.Paths = append(e.Paths, path)
 		}
 	}
