@@ -21,7 +21,7 @@ func flagGroups() []flagGroup {
 	return []flagGroup{
 		{"Inventory", "inventory extra-vars playbook-dir vault-password-file vault-id ask-vault-pass"},
 		{"Selection", "limit tags skip-tags stage"},
-		{"Preview", "check diff exit-code assert-idempotent list-hosts list-tasks list-tags syntax-check"},
+		{"Preview", "check diff exit-code accept assert-idempotent list-hosts list-tasks list-tags syntax-check"},
 		{"Input", "stdin no-stdin"},
 		{"Module", "module-name args"},
 		{"Output", "output raw verbose no-color report"},
