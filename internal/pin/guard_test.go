@@ -45,6 +45,45 @@ func TestGuardTellsAnEditFromTheRunsOwnWork(t *testing.T) {
 	}
 }
 
+func TestChmodDoesNotExcuseAReplacedFile(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	swapped, unpacked := filepath.Join(dir, "a", "app.jar"), filepath.Join(dir, "b", "app.jar")
+	for _, path := range []string{swapped, unpacked} {
+		must(os.Mkdir(filepath.Dir(path), 0o755))
+		must(os.WriteFile(path, []byte("reviewed"), 0o644))
+	}
+	in := Inputs{Extent: Extent{Roots: []string{dir}}}
+	snapshot, err := DecodeSnapshot(in.Snapshot(true, func(_, _ string) bool { return false }).Encode())
+	must(err)
+	refused := errors.New("refused")
+	g := &Guard{Snapshot: snapshot, Surprised: func(Surprise) error { return refused }}
+	must(os.WriteFile(swapped, []byte("swapped"), 0o644))
+
+	done := g.Writing()
+	must(os.Chmod(swapped, 0o755))
+	must(os.Remove(unpacked))
+	must(os.WriteFile(unpacked, []byte("from an archive"), 0o644))
+	must(os.Chtimes(unpacked, time.Unix(1, 0), time.Unix(1, 0)))
+	done()
+
+	for _, c := range []struct {
+		path string
+		what Aspect
+		want error
+	}{{swapped, Mode, nil}, {swapped, Content, refused}, {unpacked, Content, nil}} {
+		err := g.File(Reader{Host: c.path}, c.path, c.what)
+		if err != c.want {
+			t.Errorf("aspect %d of %s: the error is %v, want %v", c.what, c.path, err, c.want)
+		}
+	}
+}
+
 func TestRelocationOfTitles(t *testing.T) {
 	r := NewRelocation(map[string]string{project: "/ci/1/site"}, map[string]string{project: "/builds/22/site"}, nil)
 	for _, c := range []struct {

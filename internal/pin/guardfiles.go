@@ -25,7 +25,14 @@ const (
 // File admits an aspect of an absolute path.
 func (g *Guard) File(by Reader, path string, what Aspect) error {
 	how := g.compare(path, what)
-	if how == "" || g.writes.include(path) {
+	if how == "" {
+		return nil
+	}
+	written := g.writes.include(path)
+	if written && what == Content {
+		written = !g.writes.onlyAttributes(path)
+	}
+	if written {
 		return nil
 	}
 	return g.admit(by, Difference{Input: File + g.Moved.shown(path), How: how, lookedUp: by.Lookup})

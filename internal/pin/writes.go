@@ -1,6 +1,7 @@
 package pin
 
 import (
+	"os"
 	"path/filepath"
 	"sync"
 	"time"
@@ -59,16 +60,42 @@ func (w *writes) include(path string) bool {
 	return w.cover(st.Ctim)
 }
 
+// onlyAttributes reports whether a regular file has kept its content and its place since the run began
+// to write, as after chmod. A program can set a file's own time, so its directory has to agree.
+func (w *writes) onlyAttributes(path string) bool {
+	resolved, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
+	info, err := os.Stat(resolved)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	return !w.modifiedSinceStart(resolved) && !w.modifiedSinceStart(filepath.Dir(resolved)) && !w.modifiedSinceStart(filepath.Dir(path))
+}
+
+// modifiedSinceStart reports whether a path's content is younger than the first period.
+func (w *writes) modifiedSinceStart(path string) bool {
+	info, err := os.Stat(path)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return err == nil && len(w.periods) > 0 && w.periods[0].beganBy(info.ModTime())
+}
+
+// beganBy reports whether the period had begun at the time of a file.
+func (p *period) beganBy(at time.Time) bool {
+	if at.Nanosecond() == 0 { // the file system may keep only seconds
+		return !at.Before(p.start.Truncate(time.Second))
+	}
+	return at.After(p.start)
+}
+
 func (w *writes) cover(changed unix.Timespec) bool {
 	at := time.Unix(changed.Unix())
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, p := range w.periods {
-		started := at.After(p.start)
-		if at.Nanosecond() == 0 { // the file system may keep only seconds
-			started = !at.Before(p.start.Truncate(time.Second))
-		}
-		if started && (p.end.IsZero() || !at.After(p.end)) {
+		if p.beganBy(at) && (p.end.IsZero() || !at.After(p.end)) {
 			return true
 		}
 	}
