@@ -63,3 +63,23 @@ func (v *Variable) hideSources() {
 		}
 	}
 }
+
+// hideWithUses hides what a task with no_log writes, and the variables that would give it away.
+func (v *Variable) hideWithUses() {
+	if v.noLog {
+		return
+	}
+	v.noLog = true
+	v.secret = true
+	for _, used := range v.Uses {
+		used.hideWithUses()
+	}
+}
+
+// andKeys returns a mask that also hides private keys, as a diff does.
+func (m Mask) andKeys() Mask {
+	return func(text string) string {
+		_, shown := redact.Keys("", m(text))
+		return shown
+	}
+}

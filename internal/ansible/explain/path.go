@@ -36,7 +36,9 @@ func (in *inquiry) asTemplate(stop interp.Stop) []*Variable {
 		in.templates = append(in.templates, path.Base(file))
 		if in.subject.isFile(file) {
 			v := newTracer(in.pool).file(stop.View, in.subject.text, file, source.Options)
-			v.secret = v.secret || stop.Hidden()
+			if stop.Hidden() {
+				v.hideWithUses()
+			}
 			if source.Cause != "" {
 				v.Definitions = []Definition{fromTemplate(value.Place{File: file}, []vars.Doubt{isTemplate(stop, file, source.Cause)})}
 			}
@@ -67,6 +69,11 @@ func (in *inquiry) asDestination(stop interp.Stop) (all []*Variable) {
 	if cause != "" {
 		doubts = append(doubts, vars.Doubt{Guard: &vars.Guard{Text: "the task writes this path", Place: stop.Place}, Cause: cause})
 	}
+	if stop.KeepsExisting() {
+		const existence = "whether the file exists"
+		doubts = append(doubts, vars.Doubt{Guard: &vars.Guard{Text: "the file does not exist yet", Place: stop.Place}, Cause: existence})
+		cause = cmp.Or(cause, existence)
+	}
 	in.answer.namesTasks = true
 	source := stop.Source()
 	for _, file := range source.Templates {
@@ -84,7 +91,9 @@ func (in *inquiry) asDestination(stop interp.Stop) (all []*Variable) {
 		if unknown := cmp.Or(source.Cause, cause); unknown != "" {
 			v.set(nil, jinja.Unknown{Cause: unknown})
 		}
-		v.secret = v.secret || stop.Hidden()
+		if stop.Hidden() {
+			v.hideWithUses()
+		}
 		all[i] = in.pool.intern(v)
 	}
 	return all
@@ -132,7 +141,7 @@ func matchesPath(destination, file string) bool {
 func (t *tracer) arguments(stop interp.Stop, s subject, doubts []vars.Doubt) *Variable {
 	module, args := stop.Arguments()
 	v := &Variable{Name: s.file + ", written by " + module + " with arguments"}
-	if content, ok := args.Get("content"); ok {
+	if content, ok := args.Get("content"); ok && module == "copy" {
 		v.Name = s.file
 		args = content
 	}

@@ -37,7 +37,7 @@ type printer struct {
 // WriteText writes the answer for people. Unless it is verbose, long values and lists of tasks
 // are cut short.
 func (a *Answer) WriteText(w io.Writer, mask Mask, verbose bool) error {
-	p := printer{out: bufio.NewWriter(w), mask: mask, verbose: verbose, names: a.names, seen: map[*Variable]bool{}, listed: map[listing]bool{}}
+	p := printer{out: bufio.NewWriter(w), mask: mask.andKeys(), verbose: verbose, names: a.names, seen: map[*Variable]bool{}, listed: map[listing]bool{}}
 	groups := a.byValue(verbose)
 	for i, alike := range groups {
 		if i > 0 {

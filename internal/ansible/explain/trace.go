@@ -38,6 +38,7 @@ type Variable struct {
 
 	root   string // the name of the variable that it is part of
 	secret bool   // by its name or by no_log
+	noLog  bool   // a task with no_log writes it, or what is made of it
 	partOf string // the text of which the value is a line; may be empty
 
 	outcome digest // equal for those that are sure to have the same value, from the same place

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,8 +54,9 @@ func (s *Analysis) useHostFacts(t *project.Task, at guardedScope) error {
 		return nil
 	}
 	if s.facts.all == nil {
-		play, known := gatheringPlay(s.call(s.w, t, at, nil, nil))
-		if !known {
+		play, err := gatheringPlay(s.call(s.w, t, at, nil, nil), s.Names(s.host))
+		if err != nil {
+			s.gap(t.Place, "gathering the facts", err)
 			return nil
 		}
 		all, err := s.Gather(play)
@@ -76,8 +78,8 @@ func (s *Analysis) useHostFacts(t *project.Task, at guardedScope) error {
 }
 
 // gatheringPlay returns a play that only makes a call of setup, with the same login and arguments.
-// It reports false if only a run knows these.
-func gatheringPlay(c *call) (value.Node, bool) {
+// It fails if only a run knows these. Names has those of the variables that earlier tasks may have set.
+func gatheringPlay(c *call, names []string) (value.Node, error) {
 	given, err := c.knownArguments()
 	given.Delete("parallel") // only gather_facts has it
 	play := jinja.DictOf("hosts", c.host, "gather_facts", false, "tasks", []any{jinja.DictOf("ansible.builtin.setup", given)})
@@ -95,16 +97,28 @@ func gatheringPlay(c *call) (value.Node, bool) {
 	}
 
 	variables := &jinja.Dict{}
+	carry := func(name string, at value.Place) {
+		variables.Set(name, k.Value(&value.Node{Place: at, Kind: value.Text, Text: "{{ " + name + " }}"}))
+	}
 	layers := c.layers(c.scope, nil)
 	for _, mapping := range slices.Concat(layers.Defaults, layers.Play, layers.Params) {
 		for _, e := range mapping.Pairs {
 			if value.IsConnectionVariable(e.Key) {
-				variables.Set(e.Key, k.Value(&value.Node{Place: e.Place, Kind: value.Text, Text: "{{ " + e.Key + " }}"}))
+				carry(e.Key, e.Place)
 			}
 		}
 	}
+	for _, name := range names {
+		if value.IsConnectionVariable(name) && slices.ContainsFunc(c.view.Definitions(name), isFromTask) {
+			carry(name, c.task.Place)
+		}
+	}
 	play.Set("vars", variables)
-	return vars.Written(play), err == nil && k.Err == nil
+	return vars.Written(play), cmp.Or(err, k.Err)
+}
+
+func isFromTask(d vars.Definition) bool {
+	return d.Counts && !d.AnyName && slices.Contains([]string{"set_fact", "include_vars", "add_host"}, d.Level)
 }
 
 // mayReturnAnyFact reports whether a task calls a module that hrun does not implement, and that may define variables.

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -127,6 +128,24 @@ func (p Stop) Destinations() (all []Destination) {
 		}
 	}
 	return all
+}
+
+// KeepsExisting reports whether the task may leave an existing file as it is, whatever its content.
+func (p Stop) KeepsExisting() bool {
+	if module := p.call.task.Module; module != "copy" && module != "template" {
+		return false
+	}
+	c := p.fresh()
+	_, args := p.Arguments()
+	force, isWritten := args.Get("force")
+	given, _ := c.knownArguments() // the caller meets the error again
+	if v, known := given.Lookup("force"); known {
+		force = vars.Written(v)
+	} else if !isWritten {
+		return false
+	}
+	k := keyword.Evaluator{View: c.view}
+	return !k.Bool(&force, true) || k.Err != nil
 }
 
 func (p Stop) copiesTree(src string) bool {
