@@ -57,7 +57,7 @@ func TestChangesThatReachAnotherMachine(t *testing.T) {
 - hosts: b
   tasks: [` + renew + `]
 - hosts: a
-  tasks: [` + ask + `, ` + note + `]`, "ask=waiting note=waiting"},
+  tasks: [` + ask + `, ` + note + `]`, "ask=ok? note=ok?"},
 		"command that asks in the same play": {`
 - hosts: all
   tasks:
@@ -139,9 +139,9 @@ func TestWorkersShareWhatReachesOtherMachines(t *testing.T) {
 - hosts: b2
   tasks: [command: "true"]
 - hosts: a1
-  tasks: [{name: ask, command: "true", changed_when: false, check_mode: false}]`)})
+  tasks: [{name: look, file: {path: /, state: directory}}]`)})
 	f.check = true
-	f.agree(&remotetest.Engine{}, "a1: ask=waiting")
+	f.agree(&remotetest.Engine{}, "a1: look=ok", "Provisional:1")
 }
 
 func TestOnlyChangesToFilesLeaveResultsCertain(t *testing.T) {

@@ -72,7 +72,7 @@ func newProject(t *testing.T) project {
 
 func (p project) write(name, text string) {
 	path := filepath.Join(p.dir, name)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 		p.Fatal(err)
 	}
 }
