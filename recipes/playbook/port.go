@@ -10,20 +10,20 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value/decode"
-	"github.com/hrun-dev/hrun/recipes/internal/ported"
+	"github.com/hrun-dev/hrun/recipes/internal/portsource"
 )
 
 // port is one build of a Go role that was converted from YAML. What the play says about modules and
 // about the names of tasks holds for it, unlike for a role that was written in Go.
 type port struct {
 	role     *goRole
-	source   *ported.Source  // may be nil
-	rendered map[string]bool // the texts of templates
+	source   *portsource.Source // may be nil
+	rendered map[string]bool    // the texts of templates
 }
 
 // portOf returns nil unless a role, of which New has returned the value, is a port.
 func portOf(r *goRole, role any) *port {
-	source := ported.In(r.outer.Context(), r.Dir)
+	source := portsource.In(r.outer.Context(), r.Dir)
 	if source == nil && !decode.IsExact(reflect.TypeOf(role)) {
 		return nil
 	}
@@ -35,7 +35,7 @@ func (p *port) nameFirstTask(a interp.Arrival, work *interp.GoWork) {
 	if a.StartsAt == nil || p.source == nil {
 		return
 	}
-	named := slices.DeleteFunc(slices.Clone(p.source.Tasks), func(t ported.Task) bool { return !a.StartsAt(t.Name) })
+	named := slices.DeleteFunc(slices.Clone(p.source.Tasks), func(t portsource.Task) bool { return !a.StartsAt(t.Name) })
 	for s := range program.Walk(work.Steps...) {
 		at := work.Place(s)
 		if s.Flow != nil && work.YAML(s) != nil {

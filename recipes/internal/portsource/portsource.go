@@ -1,7 +1,7 @@
-// Package ported reads the source of a role that "hrun convert" has written, for what its compiled
+// Package portsource reads the source of a role that "hrun convert" has written, for what its compiled
 // code does not tell: the names of its tasks, which are comments, and, for a port from before the tag
 // `hrun:"exact"`, that it is a port at all, and how it uses its fields.
-package ported
+package portsource
 
 import (
 	"context"

@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/ported"
+	"github.com/hrun-dev/hrun/recipes/internal/portsource"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -34,7 +34,7 @@ func memoryOf(h *recipes.Host) *memory {
 type binding struct {
 	field decode.FlatField
 	declaration
-	old *ported.Source // see [port]
+	old *portsource.Source // see [port]
 
 	deferred []error // what is wrong with the variable, for [Scope.Need]
 

@@ -10,14 +10,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/internal/warning"
-	"github.com/hrun-dev/hrun/recipes/internal/ported"
+	"github.com/hrun-dev/hrun/recipes/internal/portsource"
 )
 
 // port says whether an evaluation is for a role that was converted from YAML. Its zero value is for
 // one that was written in Go.
 type port struct {
 	exact bool
-	old   *ported.Source // nil unless it is from before the tag `hrun:"exact"`
+	old   *portsource.Source // nil unless it is from before the tag `hrun:"exact"`
 }
 
 // For names the structs of an evaluation. It follows [Scope.From].
@@ -26,7 +26,7 @@ func For[T any](s *Scope, structs ...T) {
 		s.exact = s.exact || decode.IsExact(reflect.TypeOf(one))
 	}
 	if !s.exact {
-		s.old = ported.In(s.build, s.at.Base)
+		s.old = portsource.In(s.build, s.at.Base)
 		s.exact = s.old != nil
 	}
 }
