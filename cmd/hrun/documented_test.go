@@ -117,7 +117,11 @@ func TestDocumentedCommands(t *testing.T) {
 			}
 			var printed strings.Builder
 			p := cli.Program{Args: append(slices.Clone(words), "--help"), Stdin: strings.NewReader(""), Stdout: &printed, Stderr: &printed, Getenv: os.Getenv, Compile: true, Recipes: builtin.Recipes()}
-			if status := p.Run(t.Context()); status != 0 || !strings.Contains(printed.String(), "hrun "+words[0]) {
+			usage := "hrun " + words[0]
+			if words[0] == "ansible-playbook" { // it has the help of that program
+				usage = "usage: ansible-playbook"
+			}
+			if status := p.Run(t.Context()); status != 0 || !strings.Contains(printed.String(), usage) {
 				t.Errorf("%s: exit %d, %s", shown, status, printed.String())
 			}
 			for _, word := range words[1:] {
