@@ -26,6 +26,8 @@ type fleet struct {
 	check  bool
 	recipe func(checkout string) recipes.Recipe
 	run    *remotetest.Run // the latest on workers
+
+	certainty bool // transcripts count the provisional results
 }
 
 func newFleet(t *testing.T, files map[string]string) *fleet {
@@ -94,6 +96,9 @@ func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
 			continue
 		}
 		r.Trips = 0 // a takeover costs some
+		if !f.certainty {
+			r.Provisional = 0 // local hosts are one machine in one process, but not on several workers
+		}
 		lines = append(lines, fmt.Sprintf("%s: %s; %+v, error %t", host, strings.Join(tasks[host], ", "), r.Counts, r.Err != nil))
 	}
 	slices.Sort(lines)

@@ -141,6 +141,7 @@ func TestWorkersShareWhatReachesOtherMachines(t *testing.T) {
 - hosts: a1
   tasks: [{name: look, file: {path: /, state: directory}}]`)})
 	f.check = true
+	f.certainty = true
 	f.agree(&remotetest.Engine{}, "a1: look=ok", "Provisional:1")
 }
 

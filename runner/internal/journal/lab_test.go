@@ -172,6 +172,7 @@ func (l *lab) run(ctx context.Context, s setup) outcome {
 	result, err := run(ctx, s.recipe)
 	for name, h := range result.Hosts {
 		h.Trips = 0
+		h.Provisional = 0 // local hosts are one machine in one process, but not on several workers
 		o.Counts[name] = h.Counts
 	}
 	if all, ok := err.(*runner.RunError); ok {
