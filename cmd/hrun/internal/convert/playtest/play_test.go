@@ -75,7 +75,7 @@ func TestPortsDoInAPlayWhatTheirRolesDo(t *testing.T) {
 					t.Errorf("%s does nothing:\n%s", r.args, role.output)
 				case port.files == role.files && port.failed == role.failed && !r.mustRefuse:
 					equal.Add(1)
-				case r.isRefusedIn(port):
+				case r.isRefusedIn(port), failsEarlier(port, role):
 					refused.Add(1)
 				default:
 					t.Errorf("%s: the role has left\n%s%s\nand the port\n%s%s\n%s", r.args, role.files, role.output, port.files, port.output, s)
@@ -92,7 +92,18 @@ func TestPortsDoInAPlayWhatTheirRolesDo(t *testing.T) {
 
 func (r run) isRefusedIn(o outcome) bool {
 	isNamed := slices.ContainsFunc(r.refusals, func(text string) bool { return strings.Contains(o.output, text) })
-	return o.failed && isNamed && !strings.Contains(o.files, "by-app") && !strings.Contains(o.files, "rescued")
+	return isNamed && o.stoppedBeforeChanges()
+}
+
+func (o outcome) stoppedBeforeChanges() bool {
+	return o.failed && !strings.Contains(o.files, "by-app") && !strings.Contains(o.files, "rescued")
+}
+
+// failsEarlier reports whether the port has stopped at an error in a template, which the role has met later.
+func failsEarlier(port, role outcome) bool {
+	_, cause, _ := strings.Cut(port.output, "cause:")
+	cause, _, _ = strings.Cut(strings.TrimSpace(cause), "\n")
+	return strings.HasPrefix(cause, "templates/") && strings.Contains(role.output, cause) && port.stoppedBeforeChanges()
 }
 
 func (s site) String() string {
