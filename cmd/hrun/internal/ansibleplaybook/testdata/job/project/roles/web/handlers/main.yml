@@ -1,0 +1,1 @@
+- {name: Reload, command: "cat {{ out }}/web.conf"}
