@@ -79,6 +79,9 @@ func (j *Job) deferredDigests(in *pin.Inputs, key seal.Key) map[string]string {
 	digests := j.digestsOf(in.Deferred(), key)
 	maps.DeleteFunc(digests, func(name, _ string) bool { return in.Has(name) })
 	if key.ID() != "" {
+		if in.Planned == nil || in.Planned.Snapshot.Private {
+			maps.Copy(digests, j.digestsOf(in.Logins(), key))
+		}
 		return digests
 	}
 	for name := range digests {

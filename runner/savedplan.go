@@ -107,6 +107,11 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
 	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
+	err := found.guard.AdmitSecrets()
+	if err != nil {
+		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")
+		return Result{}, j.request.abort(fmt.Errorf("%w\nnothing was changed; %s lets the run use the new value", err, hint))
+	}
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		tracker.Report(e)
 		gate.Report(e)

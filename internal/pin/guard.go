@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // Guard holds the run of a saved plan to the inputs that the plan was made from. Each input that the run
@@ -23,6 +26,7 @@ type Guard struct {
 	changed map[string]string
 	flows   map[int][]Flow
 	matched map[string]string // sums, by path
+	secrets []string          // see [Inputs.SecretEnv]
 
 	writes writes
 	sums   sync.Map // of type summed, by path
@@ -104,6 +108,23 @@ func (g *Guard) Compared(in *Inputs, changed map[string]string) {
 	g.changed = changed
 	g.flows = in.Flows
 	g.matched = in.added
+	g.secrets = slices.Compact(slices.Sorted(slices.Values(in.SecretEnv)))
+}
+
+// AdmitSecrets admits [Inputs.SecretEnv], so that a run which has no consent to a new token stops before
+// its first change. The guard may be nil.
+func (g *Guard) AdmitSecrets() error {
+	if g == nil {
+		return nil
+	}
+	for _, name := range g.secrets {
+		text, set := os.LookupEnv(name)
+		err := g.Env(Reader{}, name, text, set)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Deferred admits one of [Inputs.Deferred].
@@ -117,6 +138,7 @@ func (g *Guard) Env(by Reader, name, text string, set bool) error {
 	d := Difference{Input: Env + name}
 	switch {
 	case !wasSet && !set, wasSet && sum == "":
+	case secret.IsCoreName(name) && !g.Snapshot.Private:
 	case !set:
 		d.How = removed
 	case !wasSet && g.Snapshot.AllEnv:

@@ -20,6 +20,10 @@ type Inputs struct {
 	// reach a change.
 	IdleNames []string
 
+	// SecretEnv are the environment variables that can reach a change, and whose names say that they are
+	// secret. Each job of a pipeline may have its own token, so a run can get consent to another value.
+	SecretEnv []string
+
 	Planned *Guard // of the plan that the inputs are compared with; may be nil
 
 	parts    map[string]map[string]bool
@@ -27,6 +31,7 @@ type Inputs struct {
 	added    map[string]string // likewise, of the files that were added
 	idle     *Inputs           // that cannot reach a change; may be nil
 	deferred *Inputs           // may be nil
+	logins   *Inputs           // may be nil
 }
 
 // Deferred returns where to add the variables and groups that are compared only when the run reads them.
@@ -35,6 +40,14 @@ func (in *Inputs) Deferred() *Inputs {
 		in.deferred = &Inputs{}
 	}
 	return in.deferred
+}
+
+// Logins is like [Inputs.Deferred], for connection variables. They count only if [Snapshot.Private] is set.
+func (in *Inputs) Logins() *Inputs {
+	if in.logins == nil {
+		in.logins = &Inputs{}
+	}
+	return in.logins
 }
 
 // Has reports whether an input has been added.

@@ -28,8 +28,12 @@ const snapshotVersion = 1
 type Snapshot struct {
 	Version int               `json:"version"`
 	Files   map[string]entry  `json:"files"`             // by absolute path
-	Env     map[string]string `json:"env"`               // sums, by name; empty for a secret
+	Env     map[string]string `json:"env"`               // sums, by name; empty for a secret that is not pinned
 	AllEnv  bool              `json:"all_env,omitempty"` // no other variable was set
+
+	// Private means that the plan also pins the secrets of the environment, password files and
+	// connection variables. That takes a key, since such values can be guessed from a plain digest.
+	Private bool `json:"private,omitempty"`
 }
 
 // entry is a file or a directory. Its mode and sum are those of what a link leads to.
@@ -47,7 +51,7 @@ type Extent struct {
 	Trees []string // that the run may read as a whole
 	Env   []string // the variables that the check has read
 
-	// Sensitive are files that may be little more than a password, and that the run is not known to read.
+	// Sensitive are files that may be little more than a password.
 	Sensitive []string
 
 	// Roots are the directories of the project, most important first. They are covered as far as the
@@ -56,9 +60,10 @@ type Extent struct {
 }
 
 // Snapshot records the extent of the inputs. If that is to be encrypted, it includes the sensitive files,
-// the roots and the whole environment, except for the values that are secret. Short contents can be guessed from it.
+// the roots and the whole environment, since short contents can be guessed from it. Otherwise it leaves out
+// the values that are secret.
 func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool) *Snapshot {
-	s := &Snapshot{Version: snapshotVersion, Files: map[string]entry{}, Env: map[string]string{}, AllEnv: encrypted}
+	s := &Snapshot{Version: snapshotVersion, Files: map[string]entry{}, Env: map[string]string{}, AllEnv: encrypted, Private: encrypted}
 	r := recorder{Snapshot: s, sums: in.FileSums(), entries: maxListed, bytes: maxHashed}
 	for _, path := range in.Extent.Paths {
 		r.add(path, true)
@@ -77,7 +82,7 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 		name, text, _ := strings.Cut(pair, "=")
 		switch {
 		case !encrypted && !slices.Contains(in.Extent.Env, name):
-		case isSecret(name, text):
+		case !encrypted && isSecret(name, text):
 			s.Env[name] = ""
 		default:
 			s.Env[name] = sumOfText(text)

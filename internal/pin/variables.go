@@ -17,16 +17,33 @@ type Variables map[string]map[string]value.Node // by name and host
 // VariablesOf returns the variables of some hosts. It leaves out those for logging in, which may differ
 // between the job that plans and the one that applies.
 func VariablesOf(all roster.Roster[inventory.Host], hosts []inventory.Host) Variables {
-	login := map[string]bool{}
+	login := loginNames(all)
+	return collect(all, hosts, func(name string) bool { return !login[name] })
+}
+
+// LoginsOf returns the variables that [VariablesOf] leaves out, for a task that reads one. A plan never
+// depends on the kind of connection.
+func LoginsOf(all roster.Roster[inventory.Host], hosts []inventory.Host) Variables {
+	login := loginNames(all)
+	delete(login, "ansible_connection")
+	return collect(all, hosts, func(name string) bool { return login[name] })
+}
+
+func loginNames(all roster.Roster[inventory.Host]) map[string]bool {
+	names := map[string]bool{}
 	for _, name := range all.Settings() {
 		for _, alias := range all.Aliases(name) {
-			login[alias] = true
+			names[alias] = true
 		}
 	}
+	return names
+}
+
+func collect(all roster.Roster[inventory.Host], hosts []inventory.Host, wanted func(name string) bool) Variables {
 	vars := Variables{}
 	for _, h := range hosts {
 		for name := range h.Vars {
-			if login[name] {
+			if !wanted(name) {
 				continue
 			}
 			if vars[name] == nil {

@@ -72,9 +72,13 @@ var planInputs = map[string]planInput{
 	"role": {`{include_role: {name: "app-{{ NAME }}"}, vars: {to: OUT}}`,
 		map[string]string{"vendor/app-v2/tasks/main.yml": `[{copy: {content: "{{ word }}", dest: "{{ to }}"}}]`, "vendor/app-v2/defaults/main.yml": "word: reviewed"},
 		rewrites("vendor/app-v2/vars/main.yml", "word: altered")},
-	"variable": {`{template: {src: "{{ NAME }}-setting.j2", dest: OUT}}`, map[string]string{"v2-setting.j2": "{{ setting }}"}, setsVariables("setting: altered")},
-	"removed":  {`{template: {src: "{{ NAME }}-default.j2", dest: OUT}}`, map[string]string{"v2-default.j2": "{{ setting | default('altered') }}"}, setsVariables("")},
+	"variable": {`{template: {src: "{{ NAME }}-setting.j2", dest: OUT}}`, map[string]string{"v2-setting.j2": "{{ setting }}"}, setsVariables("setting: altered\nansible_host: reviewed")},
+	"removed":  {`{template: {src: "{{ NAME }}-default.j2", dest: OUT}}`, map[string]string{"v2-default.j2": "{{ setting | default('altered') }}"}, setsVariables("ansible_host: reviewed")},
 	"env":      {writes(`lookup('env', 'APP_' ~ NAME)`), nil, func(l *lab) { l.Setenv("APP_v2", "altered") }},
+	"token":    {writes(`lookup('env', 'APP_TOKEN_' ~ NAME)`), nil, func(l *lab) { l.Setenv("APP_TOKEN_v2", "altered") }},
+	"password": {writes(`lookup('password', 'keys/' ~ NAME)`), map[string]string{"keys/v2": "reviewed"}, rewrites("keys/v2", "altered")},
+	"login": {`{template: {src: "{{ NAME }}-login.j2", dest: OUT}}`, map[string]string{"v2-login.j2": "{{ ansible_host }}"},
+		setsVariables("setting: reviewed\nansible_host: altered")},
 	"printed": {`{block: [{set_fact: {job: "{{ lookup('env', 'CI_JOB') }}"}}, {template: {src: "{{ NAME }}-job.j2", dest: OUT}}]}`,
 		map[string]string{"v2-job.j2": "{{ job }}"}, func(l *lab) { l.Setenv("CI_JOB", "altered") }},
 }
@@ -84,7 +88,8 @@ var planInputs = map[string]planInput{
 func inputProject(l *lab, r *rand.Rand, names []string, computed bool) {
 	l.Setenv("APP_v2", "reviewed")
 	l.Setenv("CI_JOB", "reviewed")
-	setsVariables("setting: reviewed")(l)
+	l.Setenv("APP_TOKEN_v2", "reviewed")
+	setsVariables("setting: reviewed\nansible_host: reviewed")(l)
 	l.must(os.Mkdir(filepath.Join(l.dir, "a/out"), 0o755))
 	var tasks, hidden []string
 	for _, name := range names {
@@ -186,6 +191,41 @@ func TestPlanAppliesNoAlteredInputWithoutConsent(t *testing.T) {
 			l.alterAndApply(names[r.IntN(len(names))], r.IntN(3) == 0)
 		})
 	}
+}
+
+func TestPlanAsksAboutANewTokenBeforeItsFirstChange(t *testing.T) {
+	l := newSerialLab(t, "a")
+	l.Setenv("APP_TOKEN", "reviewed")
+	l.Setenv("SUDO_PASSWORD", "of the first job")
+	l.write("job/site.yml", strings.ReplaceAll(`
+- hosts: all
+  gather_facts: false
+  vars: {ansible_become_password: "{{ lookup('env', 'SUDO_PASSWORD') }}"}
+  tasks:
+  - {shell: touch DIR/drained, register: drain}
+  - {copy: {content: "{{ drain.rc }} {{ lookup('env', 'APP_TOKEN') }}", dest: DIR/out}}
+  - {copy: {content: "{{ drain.rc }} {{ lookup('password', 'keys/new') | length }}", dest: DIR/length}}
+`, "DIR", filepath.Join(l.dir, "a")))
+	made := l.pinned(l.checkout("job"))
+	l.Setenv("APP_TOKEN", "swapped")
+	l.Setenv("SUDO_PASSWORD", "of the second job")
+
+	err := l.applyPlan(made, l.checkout("job"))
+	if !errors.As(err, new(*plan.StaleError)) || !strings.Contains(err.Error(), "environment variable APP_TOKEN has changed") {
+		t.Fatalf("the error is %v", err)
+	}
+	if _, err := os.Stat(filepath.Join(l.dir, "a/drained")); err == nil {
+		t.Fatal("the run has made a change")
+	}
+
+	var asked []string
+	l.options.BeyondPlan = func(_ context.Context, stale *plan.StaleError) bool {
+		asked = append(asked, stale.Inputs...)
+		return true
+	}
+	l.must(l.applyPlan(made, l.checkout("job")))
+	l.expect(strings.Join(asked, "; "), "environment variable APP_TOKEN has changed")
+	l.expect(l.read("a/out")+" "+l.read("a/length"), "0 swapped 0 20")
 }
 
 // moveCheckout makes the directory job a fresh clone at another path.

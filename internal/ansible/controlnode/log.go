@@ -11,8 +11,8 @@ import (
 // Log is what the readers of a check have read. The zero value is empty, and nil stays so. It is safe
 // for concurrent use.
 type Log struct {
-	paths, dirs, trees, env sync.Map
-	mayVary                 atomic.Bool
+	paths, secrets, dirs, trees, env sync.Map
+	mayVary                          atomic.Bool
 }
 
 // NoteOutput says that a lookup has run a program or sent a request.
@@ -42,6 +42,12 @@ func (l *Log) addPath(absolute string) {
 	}
 }
 
+func (l *Log) addSecret(path string) {
+	if l != nil {
+		l.secrets.Store(paths.Abs(path), true)
+	}
+}
+
 func (l *Log) addDir(dir string) {
 	if l != nil {
 		l.dirs.Store(paths.Abs(dir), true)
@@ -65,7 +71,8 @@ func (l *Log) AddTo(e *pin.Extent) {
 	if l == nil {
 		return
 	}
-	for into, keys := range map[*[]string]*sync.Map{&e.Paths: &l.paths, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env} {
+	lists := map[*[]string]*sync.Map{&e.Paths: &l.paths, &e.Sensitive: &l.secrets, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env}
+	for into, keys := range lists {
 		for key := range keys.Range {
 			*into = append(*into, key.(string))
 		}

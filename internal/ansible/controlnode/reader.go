@@ -19,11 +19,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja/pypath"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // Reader reads for one task. The zero value only reads, which is right for what a plan does not pin,
-// such as a secret.
+// such as a login.
 //
 // If the guard refuses a read, the error is a [jinja.Fatal], or a [jinja.Unknown] for a reader that looks
 // ahead.
@@ -58,6 +57,15 @@ func (r Reader) AdmitText(path string, isTemplate bool) error {
 		return r.Admit(path, pin.Content)
 	}
 	return wrapped(r.Guard.Evaluate(r.By, paths.Abs(path), isTemplate))
+}
+
+// AdmitSecret is like [Reader.Admit], for the content of a password file. Only a plan with a key pins that.
+func (r Reader) AdmitSecret(path string) error {
+	r.Log.addSecret(path)
+	if r.Guard == nil || !r.Guard.Snapshot.Private {
+		return nil
+	}
+	return wrapped(r.Guard.File(r.By, paths.Abs(path), pin.Content))
 }
 
 // Expect makes a plan pin all that is below a path, of which its run may read any part.
@@ -158,10 +166,10 @@ func (r Reader) admitListing(dir string, matches func(name string) bool) error {
 	return nil
 }
 
-// LookupEnv is [os.LookupEnv]. A plan does not pin a variable whose name says that it is a secret.
+// LookupEnv is [os.LookupEnv].
 func (r Reader) LookupEnv(name string) (text string, set bool, err error) {
 	text, set = os.LookupEnv(name)
-	if r.Guard == nil && r.Log == nil || secret.IsCoreName(name) {
+	if r.Guard == nil && r.Log == nil {
 		return text, set, nil
 	}
 	r.Log.addEnv(name)

@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -138,7 +139,11 @@ func (r *Run) Pin(in *pin.Inputs) {
 	for pair := range r.reads.env.Range {
 		name := pair.([2]string)[0]
 		text := pair.([2]string)[1]
-		in.Unless(flow.IdleEnv(name)).Add(pin.Env+name, in.Planned.PlannedEnv(name, text))
+		if !secret.IsCoreName(name) {
+			in.Unless(flow.IdleEnv(name)).Add(pin.Env+name, in.Planned.PlannedEnv(name, text))
+		} else if !flow.IdleEnv(name) {
+			in.SecretEnv = append(in.SecretEnv, name)
+		}
 	}
 	for pair := range r.reads.answers.Range {
 		name := pair.([2]string)[0]

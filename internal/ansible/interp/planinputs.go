@@ -49,11 +49,9 @@ func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
 	r.reader.Log.AddTo(e)
 	e.Paths = append(e.Paths, found...)
 	for path := range s.files {
-		switch {
-		case s.read[path] == "password":
-		case isInventoryFile(path):
+		if s.read[path] == "password" || isInventoryFile(path) {
 			e.Sensitive = append(e.Sensitive, path)
-		default:
+		} else {
 			e.Paths = append(e.Paths, path)
 		}
 	}
@@ -86,6 +84,9 @@ func (r *Run) deferInventory(in *pin.Inputs) {
 	for suffix, some := range hosts {
 		for name, byHost := range pin.VariablesOf(all, some) {
 			in.Deferred().AddVariable(name+suffix, byHost)
+		}
+		for name, byHost := range pin.LoginsOf(all, some) {
+			in.Logins().AddVariable(name+suffix, byHost)
 		}
 	}
 	for _, group := range all.Groups() {

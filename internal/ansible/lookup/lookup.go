@@ -28,7 +28,7 @@ type Context interface {
 	// Read returns a file, and whether it was encrypted with ansible-vault.
 	Read(path string) (content []byte, decrypted bool, err error)
 
-	// ReadSecret is like Read, for a file that a saved plan does not pin.
+	// ReadSecret is like Read, for a file that a saved plan pins only if it has a key.
 	ReadSecret(path string) (content []byte, decrypted bool, err error)
 
 	// ControlNode returns the reader for all other files, and for the environment.

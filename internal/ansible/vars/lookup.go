@@ -159,9 +159,16 @@ func (s *surroundings) Read(path string) ([]byte, bool, error) {
 	return s.run.read(s.ControlNode(), path, maxFile)
 }
 
-func (s *surroundings) ReadSecret(path string) ([]byte, bool, error) { return s.run.Inspect(path) }
-func (s *surroundings) Context() context.Context                     { return s.run.options.Context }
-func (s *surroundings) Check() bool                                  { return s.run.options.Check != nil && s.run.options.Check() }
+func (s *surroundings) Context() context.Context { return s.run.options.Context }
+func (s *surroundings) Check() bool              { return s.run.options.Check != nil && s.run.options.Check() }
+
+func (s *surroundings) ReadSecret(path string) ([]byte, bool, error) {
+	err := s.ControlNode().AdmitSecret(path)
+	if err != nil {
+		return nil, false, err
+	}
+	return s.run.Inspect(path)
+}
 
 func (s *surroundings) Conceal(secret string) {
 	s.run.secrets.add(secret)

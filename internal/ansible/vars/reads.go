@@ -7,7 +7,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -45,8 +44,8 @@ func (v *View) noteLookup(q request, found []any) {
 	switch q.plugin[strings.LastIndexByte(q.plugin, '.')+1:] {
 	case "env":
 		for i, term := range q.terms {
-			if name := fmt.Sprint(term); len(found) == len(q.terms) && !secret.IsCoreName(name) {
-				reads.Env(name, fmt.Sprint(found[i]))
+			if len(found) == len(q.terms) {
+				reads.Env(fmt.Sprint(term), fmt.Sprint(found[i]))
 			}
 		}
 	case "fileglob":
