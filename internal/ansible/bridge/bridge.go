@@ -1,6 +1,6 @@
 // Package bridge runs the plugins that hrun does not implement. Modules that are programs of
 // their own run directly (standalone.go). Everything else runs in the user's ansible-core,
-// through the script in the directory python.
+// through package python.
 //
 // One server process serves a run. It imports ansible-core once, and forks a worker for each
 // action plugin and lookup; workers for filters, tests and plain modules are reused. A worker gets
@@ -11,11 +11,12 @@ package bridge
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
+	"github.com/hrun-dev/hrun/internal/ansiblecore"
 )
 
 // Bridge is the bridge of one run. It starts ansible-core when that is first needed, and again
@@ -27,13 +28,12 @@ type Bridge struct {
 	// its task has a timeout. 0 means no limit. Set it before the first use.
 	Limit func() time.Duration
 
-	codec   codec
-	config  string // the path of ansible.cfg, or ""
-	started func(stop func())
+	Python *python.Process
 
-	mu     sync.Mutex
-	server *server
-	idle   map[pool][]*worker
+	codec codec
+
+	mu   sync.Mutex
+	idle map[pool][]*worker
 
 	fleet   fleet
 	pythons sync.Map // the interpreters that Ansible has discovered, by [Target]
@@ -47,7 +47,15 @@ type Bridge struct {
 // Started gets the function that ends each process that the bridge starts. Without that call,
 // the process ends with this one.
 func New(index *plugins.Index, config string, started func(stop func())) *Bridge {
-	return &Bridge{Index: index, Limit: func() time.Duration { return 0 }, codec: newCodec(), config: config, started: started, idle: map[pool][]*worker{}}
+	settings := python.Settings{Config: config, CollectionsPath: index.CollectionsPath(), SearchPaths: map[string][]string{}}
+	for _, k := range plugins.Kinds() {
+		settings.SearchPaths[k.Dir()] = index.SearchPath(k)
+	}
+	core := func() (*ansiblecore.Installation, error) { return index.Core() }
+	return &Bridge{
+		Index: index, Limit: func() time.Duration { return 0 }, Python: &python.Process{Settings: settings, Core: core, Started: started},
+		codec: newCodec(), idle: map[pool][]*worker{},
+	}
 }
 
 // Scope is what a plugin can reach on the control node.
@@ -64,42 +72,16 @@ type Scope interface {
 	Warn(warning string)
 }
 
-// preparation tells the server what a worker will be asked for.
-type preparation struct {
-	Op          string   `json:"op"`
-	Name        string   `json:"name"`
-	Collections []string `json:"collections"`
-	Owners      []string `json:"owners"`
-	Playbooks   []string `json:"playbooks"`
-}
+type preparation = python.Preparation
 
 // fork returns a new worker.
 func (b *Bridge) fork(ctx context.Context, p preparation) (*worker, error) {
 	p.Owners, p.Playbooks = b.Owners()
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.server != nil && b.server.retired.Load() {
-		b.server.control.Close() // it ends once its workers have
-		b.server = nil
-	}
-	if b.server != nil {
-		if w, err := b.server.fork(p, b.codec); !errors.Is(err, errGone) {
-			return w, err
-		}
-		b.server.stop()
-		b.server = nil
-	}
-	core, err := b.Core()
+	conn, err := b.Python.Fork(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	s, err := start(ctx, core, b.config, b.environment())
-	if err != nil {
-		return nil, err
-	}
-	b.server = s
-	b.started(s.stop)
-	return s.fork(p, b.codec)
+	return &worker{codec: b.codec, conn: conn, owners: len(p.Owners)}, nil
 }
 
 // A pool has the idle workers for one kind of request.
@@ -117,7 +99,7 @@ func (b *Bridge) borrow(ctx context.Context, from pool, p preparation) (*worker,
 	for idle := b.idle[from]; len(idle) > 0; idle = b.idle[from] {
 		w := idle[len(idle)-1]
 		b.idle[from] = idle[:len(idle)-1]
-		if w.owners == len(owners) && w.server.usable() {
+		if w.owners == len(owners) && w.conn.Usable() {
 			b.mu.Unlock()
 			return w, nil
 		}
@@ -134,7 +116,7 @@ const maxIdle = 8
 func (b *Bridge) giveBack(to pool, w *worker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if w.spent || !w.server.usable() || len(b.idle[to]) == maxIdle {
+	if w.spent || !w.conn.Usable() || len(b.idle[to]) == maxIdle {
 		w.close()
 	} else {
 		b.idle[to] = append(b.idle[to], w)

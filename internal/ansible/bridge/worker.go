@@ -1,44 +1,31 @@
 package bridge
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
 // worker is a fork of the server. It does one request at a time.
 type worker struct {
-	codec    codec
-	server   *server
-	messages *net.UnixConn
-	reader   *bufio.Reader
-	life     *os.File // closing it kills the worker, and what that has started
-	owners   int      // how many playbooks and roles it knows
-	spent    bool     // a request has not come to its end
+	codec  codec
+	conn   *python.Worker
+	owners int  // how many playbooks and roles it knows
+	spent  bool // a request has not come to its end
 }
 
-func (w *worker) close() {
-	w.messages.Close()
-	w.life.Close()
-	w.server.mu.Lock()
-	defer w.server.mu.Unlock()
-	delete(w.server.workers, w)
-}
+func (w *worker) close() { w.conn.Close() }
 
 // abort kills a worker in the middle of a request.
-func (w *worker) abort() {
-	w.server.retire()
-	w.close()
-}
+func (w *worker) abort() { w.conn.Abort() }
 
 // message is what a worker sends: a question, or with the Op "done" its reply to the request.
 type message struct {
@@ -64,9 +51,7 @@ type fields map[string]any
 type refusal struct{ error }
 
 // died returns the error for a worker that has stopped answering.
-func (w *worker) died() error {
-	return errors.New("the bridge to ansible-core has ended unexpectedly" + w.server.stderr.lastLine())
-}
+func (w *worker) died() error { return w.conn.Died() }
 
 func timedOut(limit time.Duration) error {
 	return &program.Failure{Err: fmt.Errorf("timed out after %s", limit), Timeout: limit}
@@ -112,28 +97,11 @@ func (w *worker) do(ctx context.Context, limit time.Duration, request fields, sc
 }
 
 func (w *worker) exchange(f fields, limit time.Duration) (m message, err error) {
-	line, err := json.Marshal(f)
-	if err != nil {
-		return m, err
-	}
-	var deadline time.Time
-	if limit > 0 {
-		deadline = time.Now().Add(limit)
-	}
-	_ = w.messages.SetDeadline(deadline) // the write fails too
-	if _, err = w.messages.Write(append(line, '\n')); err == nil {
-		line, err = w.reader.ReadBytes('\n')
-	}
+	err = w.conn.Exchange(f, &m, limit)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		w.abort()
 		return m, timedOut(limit)
-	} else if err != nil {
-		return m, w.died()
 	}
-	if err := json.Unmarshal(line, &m); err != nil {
-		return m, fmt.Errorf("the plugin has returned something that is not JSON: %w", err)
-	}
-	return m, nil
+	return m, err
 }
 
 // conclude shows the warnings of a reply, and returns its error.

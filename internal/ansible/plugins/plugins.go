@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
@@ -113,7 +114,7 @@ func (x *Index) SearchPath(k Kind) []string {
 	if k == Shell { // Ansible has no such path
 		return nil
 	}
-	return shared("plugins", string(k))
+	return ansiblecfg.SharedDirs("plugins", string(k))
 }
 
 // CollectionsPath returns the configured directories of collections.
@@ -121,17 +122,7 @@ func (x *Index) CollectionsPath() []string {
 	if len(x.collectionsPath) > 0 {
 		return x.collectionsPath
 	}
-	return shared("collections")
-}
-
-// shared returns a directory of the user's content, and of the system's.
-func shared(parts ...string) []string {
-	home, _ := os.UserHomeDir()
-	dir := cmp.Or(os.Getenv("ANSIBLE_HOME"), "~/.ansible")
-	if rest, ok := strings.CutPrefix(dir, "~/"); ok {
-		dir = filepath.Join(home, rest)
-	}
-	return []string{filepath.Join(dir, filepath.Join(parts...)), filepath.Join("/usr/share/ansible", filepath.Join(parts...))}
+	return ansiblecfg.SharedDirs("collections")
 }
 
 // Own returns the file of a plugin that is in no collection, and so wins over a builtin one of

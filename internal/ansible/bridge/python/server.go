@@ -1,4 +1,4 @@
-package bridge
+package python
 
 import (
 	"bufio"
@@ -13,7 +13,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,11 +20,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 )
 
-//go:embed python/*.py
+//go:embed *.py
 var script embed.FS
 
 // bootstrap is all that a process list shows. It drops the working directory from Python's
@@ -42,28 +40,18 @@ type server struct {
 	retired atomic.Bool
 
 	mu      sync.Mutex
-	workers map[*worker]bool
+	workers map[*Worker]bool
 }
 
 var errGone = errors.New("the bridge to ansible-core has ended")
 
-// environment makes ansible-core search where hrun does.
-func (b *Bridge) environment() []string {
-	join := func(dirs []string) string { return strings.Join(dirs, string(filepath.ListSeparator)) }
-	env := append(os.Environ(), "ANSIBLE_COLLECTIONS_PATH="+join(b.CollectionsPath()), "ANSIBLE_KEEP_REMOTE_FILES=0", "ANSIBLE_DEBUG=0")
-	for _, k := range plugins.Kinds() {
-		env = append(env, "ANSIBLE_"+strings.ToUpper(k.Dir())+"="+join(b.SearchPath(k)))
-	}
-	return env
-}
-
 // setup returns the script and its settings, for the server's standard input.
 func setup(core *ansiblecore.Installation, config string) ([]byte, error) {
 	parts := map[string]string{}
-	names, _ := fs.Glob(script, "python/*.py")
+	names, _ := fs.Glob(script, "*.py")
 	for _, name := range names {
 		source, _ := script.ReadFile(name)
-		parts[strings.TrimSuffix(path.Base(name), ".py")] = string(source)
+		parts[strings.TrimSuffix(name, ".py")] = string(source)
 	}
 	if info, err := os.Stat(config); err != nil || !info.Mode().IsRegular() {
 		config = ""
@@ -81,7 +69,7 @@ func start(ctx context.Context, core *ansiblecore.Installation, config string, e
 	if err != nil {
 		return nil, err
 	}
-	s := &server{control: control, ended: make(chan struct{}), workers: map[*worker]bool{}}
+	s := &server{control: control, ended: make(chan struct{}), workers: map[*Worker]bool{}}
 	cmd := exec.Command(core.Python[0], slices.Concat(core.Python[1:], []string{"-X", "utf8", "-c", bootstrap})...)
 	cmd.Env, cmd.Stdin, cmd.Stderr, cmd.ExtraFiles = env, bytes.NewReader(input), &s.stderr, []*os.File{theirs}
 	cmd.SysProcAttr, cmd.WaitDelay = ownSession(), 100*time.Millisecond // what a plugin has started may keep stderr open
@@ -129,7 +117,7 @@ func (s *server) retire() { s.retired.Store(true) }
 func (s *server) usable() bool { return s.alive() && !s.retired.Load() }
 
 // fork asks for a worker. Calls must not overlap.
-func (s *server) fork(p preparation, c codec) (*worker, error) {
+func (s *server) fork(p Preparation) (*Worker, error) {
 	line, err := json.Marshal(p)
 	if err != nil {
 		return nil, err
@@ -145,7 +133,7 @@ func (s *server) fork(p preparation, c codec) (*worker, error) {
 		return nil, err
 	}
 	defer watched.Close()
-	w := &worker{codec: c, server: s, messages: messages, reader: bufio.NewReader(messages), life: life, owners: len(p.Owners)}
+	w := &Worker{server: s, Messages: messages, Reader: bufio.NewReader(messages), life: life}
 	s.mu.Lock()
 	s.workers[w] = true
 	s.mu.Unlock()
@@ -153,7 +141,7 @@ func (s *server) fork(p preparation, c codec) (*worker, error) {
 		_, err = s.control.Write(line)
 	}
 	if err != nil || !s.alive() {
-		w.close()
+		w.Close()
 		return nil, errGone
 	}
 	return w, nil
@@ -162,10 +150,10 @@ func (s *server) fork(p preparation, c codec) (*worker, error) {
 func (s *server) closeWorkers() {
 	s.mu.Lock()
 	workers := s.workers
-	s.workers = map[*worker]bool{}
+	s.workers = map[*Worker]bool{}
 	s.mu.Unlock()
 	for w := range workers {
-		w.close()
+		w.Close()
 	}
 }
 
@@ -206,5 +194,5 @@ func (t *tail) lastLine() string {
 	if text == "" {
 		return ""
 	}
-	return ": " + lastLine(text)
+	return ": " + text[strings.LastIndexByte(text, '\n')+1:]
 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package bridge
+package python
 
 import (
 	"net"
