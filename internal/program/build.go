@@ -1,6 +1,10 @@
 package program
 
-import "context"
+import (
+	"context"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+)
 
 // Build is all that building and running a play depend on, besides the inventory, the facts and
 // the secrets. Only a context can pass through a user's recipe, so that carries it, under one key.
@@ -12,6 +16,9 @@ type Build struct {
 	Limit    func(host string) bool // see [Build.Selects]
 	Answers  *Answers               // see [AskOnce]
 	Cleanups *Cleanups              // see [AtEnd]
+
+	// HostRecord may be nil. A command fills it in before the job runs.
+	HostRecord *hostrecord.Options
 
 	// Simulation is zero if the run is real.
 	Simulation Simulation

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
@@ -54,6 +55,9 @@ type Invocation struct {
 	// Detached says that the command has left a distributed run on purpose, which is not an error.
 	Detached bool
 
+	// HostRecord identifies the run in the records of its hosts.
+	HostRecord hostrecord.Options
+
 	person  *secrets.Person // prompts for the identity's passphrase; may be nil
 	started bool
 	changed atomic.Bool
@@ -86,7 +90,10 @@ type contextKey struct{}
 
 // Attach returns a context in which [Action] finds the invocation.
 func (in *Invocation) Attach(ctx context.Context) context.Context {
-	ctx = program.WithBuild(ctx, func(b *program.Build) { b.Roles = in.Config.Catalog.Roles })
+	ctx = program.WithBuild(ctx, func(b *program.Build) {
+		b.Roles = in.Config.Catalog.Roles
+		b.HostRecord = &in.HostRecord
+	})
 	return context.WithValue(ctx, contextKey{}, in)
 }
 

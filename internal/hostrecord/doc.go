@@ -1,0 +1,59 @@
+// Package hostrecord defines the record that a host keeps of the changes that runs have made to it:
+// its types, its format, and the scripts that read it. Package recording, in the runner, writes it.
+//
+// # Files
+//
+// Each account has its own record, in the directory [Name] of its state directory. Only that
+// account may enter it.
+//
+//	record-1/
+//	    000041.index       the latest entry of each path and unit, as of run 41
+//	    000042-ID/log      what run 42 has done; ID is [Run.ID]
+//	    000042-ID/kept/    copies of the files that it has replaced or removed
+//	    claims/            see [Record.Claims]
+//
+// The numbers give the order of the runs on this host, whatever the clocks say. An index stands for
+// all runs up to its number, so readers ignore those and any lower index.
+//
+// # Lines
+//
+// A log only grows. Each line has fields that tabs separate, and the last field is a period. A line
+// without that was cut short, and is ignored, like a line of an unknown kind and any further fields. No
+// field is empty: "-" stands for nothing. A backslash, a tab and a newline are written as \\, \t
+// and \n, which printf %b undoes. Times are seconds since 1970, by the control node's clock.
+//
+//	run     ID TIME PROJECT PERSON COMMIT UNDOES SOURCE...
+//	change  CHANGE TIME HOST TASK PLACE FLAGS IRREVERSIBLE ACCOUNT DIGEST
+//	unit    CHANGE MANAGER UNIT BOOT ACTIVE MASK BOOT ACTIVE MASK
+//	repeat  CHANGE MANAGER UNIT VERB
+//	before  CHANGE STATE COPY PATH NAME
+//	tree    CHANGE PATH
+//	lost    CHANGE REASON PATH
+//	done    CHANGE STATUS
+//	after   STATE PATH
+//
+// The lines from change to lost are written before the change starts. CHANGE is a word that is unique
+// within the run, since several shells may write to one log. FLAGS has "h" for a handler, and "s" for
+// [Change.Sensitive]. A unit has its state before the change, and then the planned one. COPY is
+// relative to the run's directory. Parents come before what is in them.
+//
+// A tree line says that each path below PATH has a before line, so any other one there is new. A lost
+// line says that what is below PATH, or in it, is not recorded.
+//
+// An after line says what the run has left at a path, and replaces earlier ones. It may come long after
+// its change, and is repeated if a later command of the run alters the path.
+//
+// STATE is seven fields, of which an absent or unknown path has only the first:
+//
+//	TYPE MODE UID GID SIZE MODIFIED VALUE
+//
+// TYPE is a [Type], MODE is octal, and VALUE is the SHA-256 digest of a file or the target of a link.
+//
+// An index has these lines. Each run line holds for the paths and units that follow.
+//
+//	run          as in a log
+//	path         TIME TASK PLACE FLAGS STATE PATH NAME
+//	latest-unit  TIME TASK PLACE UNIT BOOT ACTIVE MASK
+//
+// There, FLAGS has "c" for [Latest.Created], and "e" for [Latest.Edited].
+package hostrecord
