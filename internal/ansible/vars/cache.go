@@ -1,21 +1,17 @@
 package vars
 
 import (
-	"errors"
+	"context"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
 
-	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
-// factCache keeps facts between runs, in a JSON file for each host. A fault of it is only a
+// factCache keeps facts between runs, in JSON files for each host. A fault of it is only a
 // warning, since the facts can be gathered again.
 type factCache struct {
 	mu      sync.Mutex
@@ -24,27 +20,28 @@ type factCache struct {
 	faults  []string // they wait for [Run.CacheFacts], because [Run.State] is called under locks
 }
 
-// cacheFile returns the file of a host, or "" if its facts are not cached.
-func (r *Run) cacheFile(host string) string {
+// cacheFiles returns the files of a host, and whether its facts are cached.
+func (r *Run) cacheFiles(host string) (factFiles, bool) {
 	c := r.config.Playbook.FactCache
-	if name := c.Prefix + host; c.Enabled && c.Dir != "" && host != "" && filepath.IsLocal(name) && !strings.Contains(name, "/") {
-		return filepath.Join(c.Dir, name)
+	name := c.Prefix + host
+	if !c.Enabled || c.Dir == "" || host == "" || !filepath.IsLocal(name) || strings.Contains(name, "/") {
+		return factFiles{}, false
 	}
-	return ""
+	return factFiles{plain: filepath.Join(c.Dir, name), wrapped: filepath.Join(c.Dir, c.Prefix+"s1_"+host)}, true
 }
 
 // cached returns the state that a host starts the run with.
 func (r *Run) cached(host string) State {
-	file := r.cacheFile(host)
-	if file == "" || r.options.FlushCache {
+	files, cached := r.cacheFiles(host)
+	if !cached || r.options.FlushCache {
 		return State{}
 	}
 	r.cache.mu.Lock()
 	defer r.cache.mu.Unlock()
 	facts, read := r.cache.stored[host]
 	if !read {
-		found, err := r.readFacts(file)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		found, err := files.read(r.options.Context, r.config.Playbook.FactCache.Timeout)
+		if err != nil {
 			r.cache.faults = append(r.cache.faults, fmt.Sprintf("the cached facts of %s are ignored: %v", host, err))
 		}
 		facts = State{}.WithFacts(found).facts
@@ -53,29 +50,10 @@ func (r *Run) cached(host string) State {
 	return State{facts: facts}
 }
 
-// readFacts returns the facts in a file, or nil if they have expired.
-func (r *Run) readFacts(file string) (*jinja.Dict, error) {
-	info, err := os.Stat(file)
-	if timeout := r.config.Playbook.FactCache.Timeout; err != nil || timeout > 0 && time.Since(info.ModTime()) > timeout {
-		return nil, err
-	}
-	content, err := input.File(r.options.Context, file, input.Inventory)
-	if err != nil {
-		return nil, err
-	}
-	parsed, _ := jinja.FromJSON(string(content))
-	facts, ok := parsed.(*jinja.Dict)
-	if !ok {
-		return nil, fmt.Errorf("%s does not hold a JSON object", file)
-	}
-	return facts, nil
-}
-
 // CacheFacts brings the fact cache in line with what a host has published, and warns of what
 // is wrong with the cache. In check mode, it changes no file.
 func (r *Run) CacheFacts(host string) {
-	file := r.cacheFile(host)
-	if file == "" {
+	if _, cached := r.cacheFiles(host); !cached {
 		return
 	}
 	writes := r.options.Check == nil || !r.options.Check()
@@ -83,14 +61,12 @@ func (r *Run) CacheFacts(host string) {
 	if writes && r.options.FlushCache && !r.cache.flushed {
 		r.cache.flushed = true
 		for _, name := range append([]any{"localhost"}, r.roster.Names()...) {
-			if other := r.cacheFile(fmt.Sprint(name)); other != "" {
-				r.cache.write(other, nil)
-			}
+			r.writeCache(fmt.Sprint(name), nil)
 		}
 	}
 	if s, published := r.states.get(host); writes && published && s.facts != r.cache.stored[host] {
 		r.cache.stored[host] = s.facts
-		r.cache.write(file, s.facts)
+		r.writeCache(host, cacheable(s))
 	}
 	faults := r.cache.faults
 	r.cache.faults = nil
@@ -100,41 +76,30 @@ func (r *Run) CacheFacts(host string) {
 	}
 }
 
-// write replaces a file, or removes it if there are no facts.
-func (c *factCache) write(file string, facts *tree[any]) {
-	var err error
-	if facts != nil {
-		err = writeFacts(file, facts)
-	} else if err = os.Remove(file); errors.Is(err, fs.ErrNotExist) {
-		return
+// cacheable returns the facts that a state leaves in the cache, or nil if it has none.
+func cacheable(s State) *jinja.Dict {
+	if s.facts == nil {
+		return nil
 	}
-	if err != nil {
-		c.faults = append(c.faults, fmt.Sprintf("the fact cache is not updated: %v", err))
-	}
-}
-
-// writeFacts writes a file that only its owner can read, since set_fact may cache a secret.
-func writeFacts(file string, facts *tree[any]) error {
 	all := &jinja.Dict{}
-	for _, name := range facts.names(nil) {
-		v, _ := facts.get(name)
+	for _, name := range s.facts.names(nil) {
+		v, _ := s.facts.get(name)
 		all.Set(name, v)
 	}
-	text, err := jinja.ToJSON(all)
+	if s.Gathered() {
+		all.Set("_ansible_facts_gathered", true) // Ansible's smart gathering looks for this
+	}
+	return all
+}
+
+// writeCache stores the facts of a host, or removes them if facts is nil. The caller holds the cache's lock.
+func (r *Run) writeCache(host string, facts *jinja.Dict) {
+	files, cached := r.cacheFiles(host)
+	if !cached {
+		return
+	}
+	err := files.write(context.WithoutCancel(r.options.Context), facts)
 	if err != nil {
-		return err
+		r.cache.faults = append(r.cache.faults, fmt.Sprintf("the fact cache is not updated: %v", err))
 	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(filepath.Dir(file), ".facts")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.WriteString(text + "\n")
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
 }
