@@ -19,6 +19,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/detached"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -86,11 +87,9 @@ done
 // without rolling back.
 func (g Guard) Look() sh.Script { return directory(g.Dir, g.Name) + state }
 
-// start launches the program without the caller's file descriptors and outside
-// its session, so that stopping a script does not end the guard.
+// start launches the program.
 const start sh.Script = `export hrun_state
-setsid sh "$dir/program" "$dir" $watched </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
-`
+setsid sh "$dir/program" "$dir" $watched` + detached.Background
 
 // directory sets $dir to the named guard's state directory.
 func directory(in, name string) sh.Script {

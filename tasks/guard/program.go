@@ -3,6 +3,7 @@ package guard
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/detached"
 	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -19,19 +20,6 @@ while [ "$process" -gt 1 ] && read -r stat <"/proc/$process/stat"; do
 	process=$2
 done
 [ -n "$watched" ] || exit
-`
-
-// alive defines a function that checks whether all the given PID:START
-// processes are running.
-const alive sh.Script = `alive() {
-	for process in "$@"; do
-		read -r stat <"/proc/${process%:*}/stat" && runs "${process#*:}" ${stat##*") "} || return
-	done
-}
-runs() {
-	case $2 in Z|X) return 1 ;; esac
-	[ "$1" = "${21}" ]
-}
 `
 
 // finish defines a function that kills the process group of the shell
@@ -64,8 +52,7 @@ const orphaned sh.Script = `(
 func (g Guard) program() sh.Script {
 	program := `dir=$1
 shift
-` + alive + finish + `itself() { echo "$$:${20}"; }
-read -r stat </proc/$$/stat && itself ${stat##*") "} >"$dir/process" && read -r up rest </proc/uptime || exit
+` + detached.Alive + finish + detached.Itself + `read -r stat </proc/$$/stat && itself ${stat##*") "} >"$dir/process" && read -r up rest </proc/uptime || exit
 end=$((${up%.*} + ` + sh.Script(seconds(g.Within, 15*time.Minute)) + `))
 `
 	if g.While != "" {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/detached"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -44,7 +45,7 @@ func (u Undone) Probe() sh.Script { return directory(u.Dir, u.Name) + state + te
 
 // state sets $state. A guard that finishes meanwhile counts as none, as does
 // one that was never fully armed, since no change was made.
-const state = alive + `state=none
+const state = detached.Alive + `state=none
 if [ -e "$dir/program" ]; then
 	state=left
 	if read -r process <"$dir/process" && alive "$process"; then state=stands; fi

@@ -1,0 +1,146 @@
+package lockout
+
+import (
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/detached"
+	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// identify prints the user's ID and state directory. It fails unless a watcher can be kept there. That is a
+// program, so nobody else may be able to replace it.
+const identify = session.OnDisk + ` || { echo 'the state directory is full or read-only' >&2; exit 1; }
+[ -r /proc/uptime ] && command -v setsid >/dev/null || { echo 'the host lacks /proc or setsid' >&2; exit 1; }
+(umask 077 && mkdir -p "$hrun_state/lockout") || exit
+for directory in "$hrun_state" "$hrun_state/lockout"; do
+	[ -O "$directory" ] && [ -n "$(find "$directory/." -prune ! -perm -020 ! -perm -002)" ] && continue
+	echo "other users can write to $directory" >&2
+	exit 1
+done
+id -u
+printf '%s\n' "$hrun_state"`
+
+// start defines a function that launches the watcher unless it is running. A unit is preferred, since
+// systemd may kill all that a login has left behind.
+const start = `start() {
+	! watching || return 0
+	if [ -e "$units/$unit" ] && systemctl start --job-mode=ignore-dependencies "$unit" 2>/dev/null; then return 0; fi
+	setsid sh "$dir/program"` + detached.Background + `}
+`
+
+// install has systemd start the watcher again after a reboot, once a login should be possible. It skips a
+// directory whose name a unit would have to escape.
+const install sh.Script = `case $dir in [!/]* | *[!A-Za-z0-9/._+-]*) ;; *)
+	[ -d /run/systemd/system ] && (
+		umask 022
+		mkdir -p "$units/multi-user.target.wants" && printf '%s\n' '[Unit]' 'Description=Undo a run of hrun unless a new login confirms it' \
+			'After=network-online.target ssh.service sshd.service systemd-user-sessions.service' \
+			'[Service]' "ExecStart=/bin/sh $dir/program" 'Restart=on-failure' >"$units/$unit" &&
+			ln -sf "$units/$unit" "$units/multi-user.target.wants/$unit"
+	) 2>/dev/null && { ` + stage.Sync + ` "$units/$unit" "$units" "$units/multi-user.target.wants" || :; } || uninstall ;;
+esac
+`
+
+// A run that ends early may leave a handler pending, such as the restart of sshd. Its new login then proves
+// little, and the run that does restart sshd has changed no file. So the file "pending" lists such runs and
+// their handlers. While one of those is pending, the next watcher undoes these runs along with its own.
+const (
+	notePending sh.Script = `handlers=$(cd "$hrun_state/owed" 2>/dev/null && for handler in to-*; do
+	[ -e "$handler" ] || continue
+	if [ -s "$dir/earlier" ] || [ ! "$dir/earlier" -nt "$handler" ]; then printf 'handler %s\n' "$handler"; fi
+done)
+[ -z "$handlers" ] || { echo "$handlers"; printf 'run %s\n' "$run" $(cat "$dir/earlier"); } >"${dir%/*}/pending"
+`
+	listEarlier sh.Script = `earlier= waits=
+[ ! -e "${dir%/*}/pending" ] || while read -r kind name; do
+	if [ "$kind" = handler ] && [ -e "$hrun_state/owed/$name" ]; then waits=yes; fi
+	if [ "$kind" = run ] && [ "$name" != "$run" ]; then earlier="$earlier $name"; fi
+done <"${dir%/*}/pending"
+printf %s "${waits:+$earlier}" >"$dir/earlier" || exit
+`
+)
+
+// tell prints an [answer].
+const tell sh.Script = `look
+echo "$state"
+if [ -e "$units/$unit" ]; then echo survives; fi
+if [ "$state" = kept ] && [ -e "${dir%/*}/pending" ]; then echo pending; fi
+if [ -n "${rebooting-}" ]; then echo rebooting; fi
+echo
+case $state in undone | partial) cat "$dir/said" 2>/dev/null || : ;; esac`
+
+// script returns a script that works on the watcher, and then prints its state.
+func (w *watcher) script(body sh.Script) sh.Script {
+	return "hrun_state=" + sh.Word(w.stateDir) + " dir=" + sh.Word(w.dir()) + " run=" + sh.Word(w.cfg.Run) + `
+[ "$(id -u)" = ` + sh.Word(w.user) + ` ] || { echo 'it leads to another account than the run has changed' >&2; exit 1; }
+umask 077
+` + functions + start + body + "\n" + tell
+}
+
+// arm starts the watcher, also after it was disarmed earlier in the run. With system, it also guards what only
+// root can: see [access] and [install]. It removes what runs have left more than a week ago.
+func (w *watcher) arm(system bool) sh.Script {
+	var guardSystem sh.Script
+	if system {
+		guardSystem = access + "save_access || exit\n" + install
+	}
+	return w.script(`look
+case $state in none | kept) ;; *) ` + tell + `; exit 0 ;; esac
+find "${dir%/*}/." -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} + 2>/dev/null
+tries=0
+while watching && [ $tries -lt 100 ]; do tries=$((tries + 1)); sleep 0.05 || sleep 1; done
+trap 'rm -f "$dir/armed"; uninstall' EXIT
+mkdir -p "$dir" && rm -f "$dir/kept" "$dir/process" || exit
+printf '%s\n' ` + sh.Word(string(program(w.cfg, w.stateDir, w.dir()))) + ` >"$dir/program" || exit
+printf '%s\n' ` + sh.Word(string(w.cfg.Undo)) + ` >"$dir/undo" || exit
+` + listEarlier + `true >"$dir/armed" || exit
+` + guardSystem + stage.Sync + ` "$dir/program" "$dir/undo" "$dir" "${dir%/*}" 2>/dev/null
+start
+tries=0
+until watching; do
+	tries=$((tries + 1))
+	[ $tries -le 400 ] || { echo 'the process that would undo the run did not start' >&2; exit 1; }
+	sleep 0.05 2>/dev/null || sleep 1
+done
+trap - EXIT`)
+}
+
+// extend makes the lease last for at least d. It also replaces a watcher that a reboot or a signal has ended.
+func extend(d time.Duration) sh.Script {
+	return `if [ -e "$dir/armed" ]; then
+	clock && read -r end <"$dir/until" && [ "$end" -ge $((now + ` + seconds(d) + `)) ] || lease ` + seconds(d) + ` || exit
+fi
+if [ -e "$dir/armed" ] || [ -e "$dir/undoing" ]; then start; fi`
+}
+
+// disarm keeps the run's changes, unless the watcher has fired. Complete means that the host's work has not
+// ended early. The lock is released at once, so that the next run need not wait for the watcher to exit.
+func (w *watcher) disarm(complete bool) sh.Script {
+	pending := notePending
+	if complete {
+		pending = ""
+	}
+	return w.script(w.cfg.Sessions.Detached() + `if advance armed kept; then
+	rm -f "${dir%/*}/pending"
+	uninstall
+	! watching || release_lock "${watcher%:*}"
+` + pending + `fi`)
+}
+
+// fire starts the undo without waiting for the lease. It spares a host that refuses logins because it is
+// about to shut down.
+func (w *watcher) fire() sh.Script {
+	return w.script(`if [ -e /run/nologin ] && { [ -e /run/systemd/shutdown/scheduled ] || [ "$(systemctl is-system-running 2>/dev/null)" = stopping ]; }; then
+	rebooting=yes
+else
+	advance armed undoing
+fi
+` + extend(w.cfg.Within))
+}
+
+// follow starts the undo because the watcher of another account has fired, even if this one was disarmed.
+func (w *watcher) follow() sh.Script {
+	return w.script("advance armed undoing || advance kept undoing\n" + extend(w.cfg.Within))
+}

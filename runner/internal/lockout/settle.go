@@ -1,0 +1,259 @@
+package lockout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+const (
+	// maxRefusals is how many logins a host may refuse before it is told to undo the run. More would only
+	// get the account locked, or the control node banned.
+	maxRefusals = 2
+
+	// undoWait is how long hrun waits for an undo that the host says is running.
+	undoWait = installWait + 5*time.Minute
+)
+
+// Verdict is how a host has been settled.
+type Verdict struct {
+	Err     error  // nil if the host keeps the run's changes
+	Output  string // of the undo
+	Pending bool   // the host keeps the changes, but their handlers have yet to run
+}
+
+// Settle disarms the host if a new login works. Otherwise it waits until the host has undone the run.
+// Complete means that the host's work has not ended early. Once the context is canceled, Settle still
+// tries one login, but waits for nothing.
+func (h *Host) Settle(ctx context.Context, complete bool, progress func(line string)) Verdict {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	defer h.close()
+	for _, w := range h.watchers {
+		w.stop()
+	}
+	s := &settlement{host: h, complete: complete, began: time.Now(), progress: progress}
+	s.expectBy = s.began.Add(s.patience())
+	for {
+		err := s.step(ctx)
+		if s.over() || time.Now().After(s.expectBy) || h.cfg.Timing.Sleep(ctx, s.pause(err)) != nil {
+			break
+		}
+	}
+	v := s.verdict(ctx)
+	h.failure = v.Err
+	return v
+}
+
+// settlement is the state of one call of [Host.Settle].
+type settlement struct {
+	host     *Host
+	complete bool
+	progress func(line string)
+
+	began    time.Time
+	expectBy time.Time // when to stop waiting for the host
+	cause    error     // why the first new login has failed; may be nil
+	refusals int
+	firedAt  time.Time // when hrun learned of it; zero until then
+}
+
+// patience is how long a silent host is waited for. It may have just begun to reboot.
+func (s *settlement) patience() time.Duration { return 3*s.host.cfg.Within + time.Minute }
+
+func (s *settlement) some(match func(state) bool) bool {
+	return slices.ContainsFunc(s.host.watchers, func(w *watcher) bool { return match(w.state()) })
+}
+
+func (s *settlement) all(match func(state) bool) bool {
+	return !s.some(func(st state) bool { return !match(st) })
+}
+
+func isKept(st state) bool { return st == kept }
+
+func (s *settlement) over() bool { return s.all(isKept) || s.all(state.finished) }
+
+// step makes one attempt at what is due, and returns why the host has not answered, if it has not.
+func (s *settlement) step(run context.Context) error {
+	ctx := context.WithoutCancel(run)
+	if s.some(state.fired) {
+		return s.followUndo(ctx)
+	}
+	err := s.host.tryLogins(ctx)
+	if err == nil && s.some(state.fired) {
+		return s.followUndo(ctx)
+	}
+	if err == nil {
+		return s.disarm(ctx)
+	}
+	s.cause = cmp.Or(s.cause, reason(err))
+	s.progress(reason(err).Error())
+	if refused(err) {
+		s.refusals++
+	}
+	if s.refusals >= maxRefusals || time.Since(s.began) >= s.host.cfg.Within || run.Err() != nil {
+		s.fire(ctx)
+	}
+	return err
+}
+
+func (s *settlement) disarm(ctx context.Context) error {
+	for _, w := range s.host.watchers {
+		if err := w.ask(ctx, w.disarm(s.complete)); err != nil || w.state() != kept {
+			return err
+		}
+	}
+	return nil
+}
+
+// fire starts the undo over the logins that are still open. Without one, the lease runs out. A new login that
+// works before then still disarms the host.
+func (s *settlement) fire(ctx context.Context) {
+	for _, w := range s.host.watchers {
+		err := w.askOpen(ctx, w.fire())
+		if err == nil && w.last.Load().rebooting {
+			s.expectBy = time.Now().Add(s.patience())
+		}
+	}
+}
+
+// followUndo has all accounts undo the run, and asks how far they are.
+func (s *settlement) followUndo(ctx context.Context) (first error) {
+	s.progress("the host is undoing the run")
+	if s.firedAt.IsZero() {
+		s.firedAt = time.Now()
+	}
+	for _, w := range s.host.watchers {
+		if !w.state().finished() {
+			first = cmp.Or(first, w.ask(ctx, w.follow()))
+		}
+	}
+	if first == nil && time.Since(s.firedAt) < undoWait {
+		s.expectBy = time.Now().Add(s.patience())
+	}
+	return first
+}
+
+func (s *settlement) pause(err error) time.Duration {
+	toldToUndo := s.some(state.fired) && s.firedAt.IsZero()
+	switch {
+	case err == nil || toldToUndo:
+		return time.Second / 2
+	case s.refusals < maxRefusals && !s.some(state.fired):
+		return session.RedialPause
+	}
+	return pauseAfter(err, s.host.cfg.Within)
+}
+
+// pauseAfter returns the time until the next login. A host counts those that it refuses.
+func pauseAfter(err error, within time.Duration) time.Duration {
+	if refused(err) {
+		return max(within/4, session.RedialPause)
+	}
+	return session.RedialPause
+}
+
+// refused reports whether the host was reached, and has not let hrun in.
+func refused(err error) bool {
+	return errors.Is(err, transport.ErrLoginRefused) || session.Refused(err) || session.Exited(err) || fault.Is[*transport.HostKeyError](err)
+}
+
+func (s *settlement) verdict(ctx context.Context) (v Verdict) {
+	for _, w := range s.host.watchers {
+		last := w.last.Load()
+		v.Output += last.output
+		v.Pending = v.Pending || last.pending
+	}
+	if s.all(isKept) {
+		return v
+	}
+	cfg := s.host.cfg
+	e := &Error{Cause: s.cause, Within: cfg.Within, Run: cfg.Run}
+	switch {
+	case !s.some(state.fired):
+		e.Outcome = Unknown
+	case !s.over():
+		e.Outcome = Undoing
+	case s.some(func(st state) bool { return st == partial }):
+		e.Outcome = Partial
+	default:
+		e.Outcome = Undone
+	}
+	if s.over() {
+		e.After = s.tryAgain(ctx)
+	}
+	return Verdict{Err: e, Output: strings.TrimSpace(v.Output)}
+}
+
+// tryAgain returns why a new login fails even after the undo, or nil. sshd may need a moment to restart.
+func (s *settlement) tryAgain(run context.Context) error {
+	ctx := context.WithoutCancel(run)
+	for _, w := range s.host.watchers {
+		err := w.askNew(ctx, w.renewal())
+		if err != nil && s.host.cfg.Timing.Sleep(run, session.RedialPause) == nil {
+			err = w.askNew(ctx, w.renewal())
+		}
+		if err != nil {
+			return reason(err)
+		}
+	}
+	return nil
+}
+
+// Outcome is what is known of a host that has not been disarmed.
+type Outcome int
+
+// The outcomes.
+const (
+	Unknown Outcome = iota // it has not answered
+	Undoing
+	Partial // it has undone what it could
+	Undone
+)
+
+// Error says that a host does not keep the changes of a run, or that hrun cannot tell.
+type Error struct {
+	Outcome Outcome
+	Cause   error // why a new login has failed; nil if the lease has expired before one was tried
+	After   error // why one fails even after the undo; may be nil
+	Within  time.Duration
+	Run     string
+}
+
+func (e *Error) Error() string {
+	why := fmt.Sprintf("hrun was out of contact for %s", e.Within)
+	if e.Cause != nil {
+		why = fmt.Sprintf("a new login failed (%v)", e.Cause)
+	}
+	var done string
+	switch e.Outcome {
+	case Unknown:
+		return fmt.Sprintf("%s, and the host has not confirmed that it keeps the changes; it is set to undo the run %s after the last contact", why, e.Within)
+	case Undoing:
+		return why + ", so the host is undoing the run; it has not reported the end"
+	case Partial:
+		done = "has undone the run as far as it could"
+	default:
+		done = "has undone the run"
+	}
+	if e.After != nil {
+		return fmt.Sprintf("%s, so the host %s; a new login still fails: %v", why, done, e.After)
+	}
+	return fmt.Sprintf("%s, so the host %s; a new login works again", why, done)
+}
+
+// Hint implements [tasks.Hinter].
+func (e *Error) Hint() string {
+	if e.Outcome < Partial || e.After != nil {
+		return "if you cannot log in, use the host's console; the state and the output of the undo are in /var/lib/hrun/lockout/" + e.Run + "-*, or below the account's own state directory"
+	}
+	return "correct what keeps hrun out, and run again; if the run changes the port or the user on purpose, let a later task connect in the new way"
+}
