@@ -15,6 +15,9 @@ type Options struct {
 	// TolerantLimit makes it a warning, as in Ansible, if a part of the limit names nothing.
 	TolerantLimit bool
 
+	// StopIfKilled has a host stop a long script if the run is killed. AWX and Semaphore cancel a job that way.
+	StopIfKilled bool
+
 	// SyntaxCheck says that the play is built only to find its mistakes.
 	SyntaxCheck bool
 

@@ -16,6 +16,7 @@ import (
 // commandsOwn has the options that a Go program has no use for, each with the command that it serves.
 var commandsOwn = map[string]string{
 	"Listing":       "apply --list-tasks; a program reads Job.Play",
+	"StopIfKilled":  "ansible-playbook; a program cancels the context",
 	"SyntaxCheck":   "apply --syntax-check; Client.Preview returns a program the errors",
 	"CodeDirs":      "plan ./DIR, since only the command compiles recipes",
 	"InlinePlay":    "exec -m and convert --compare",

@@ -44,6 +44,7 @@ func (e Engine) start(ctx context.Context) *run {
 		r.events.Mask.FollowSet(e.Known)
 	}
 	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
+	shells.StopIfKilled = program.BuildOf(ctx).StopIfKilled
 	if e.Patient { // the user can interrupt again
 		shells.InstallWait = context.Background()
 	}

@@ -36,6 +36,9 @@ type Config struct {
 	// InstallWait lasts for as long as a canceled run may wait for a package manager that is installing.
 	// If it is nil, that is stopped like any other program.
 	InstallWait context.Context
+
+	// StopIfKilled has a host stop a long script if this process dies; see [shell.standBy].
+	StopIfKilled bool
 }
 
 // Timing shortens waits for tests and simulations. The zero value changes nothing.

@@ -50,6 +50,9 @@ func newWatchdog(ctx context.Context, s *shell, host string, b *Batch) *watchdog
 		w.workers.Wait()
 	})
 	w.workers.Go(func() { w.guard(host) })
+	if s.cfg.StopIfKilled {
+		w.workers.Go(func() { s.standBy(w.done) })
+	}
 	return w
 }
 

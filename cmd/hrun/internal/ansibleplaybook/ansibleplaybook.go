@@ -64,6 +64,7 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	ctx = observe.With(ctx, out)
 	ctx = program.WithBuild(ctx, func(b *program.Build) {
 		b.TolerantLimit = true
+		b.StopIfKilled = true
 		b.Listing = b.Listing || line.lists() != callback.Lists{}
 	})
 	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {

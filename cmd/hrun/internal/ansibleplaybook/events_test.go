@@ -20,9 +20,10 @@ import (
 // those files, and rewrites them with -update.
 var jobs = map[string]int{"loops": 4, "includes": 4, "failures": 4}
 
-// newJob returns a project that is also a private data directory of ansible-runner.
-func newJob(t *testing.T) project {
-	p := newProject(t)
+func newJob(t *testing.T) project { return newProject(t).withJob() }
+
+// withJob makes the project a private data directory of ansible-runner.
+func (p project) withJob() project {
 	p.must(os.CopyFS(p.dir, os.DirFS("testdata/job")))
 	p.write("inventory/group_vars/all.yml", p.read("group_vars/all.yml"))
 	return p
@@ -46,7 +47,7 @@ func (p project) events(dir string) (all []event) {
 	files, err := filepath.Glob(p.path(dir + "/*.json"))
 	p.must(err)
 	for _, file := range files {
-		if strings.HasSuffix(file, "-partial.json") {
+		if strings.HasSuffix(file, "-partial.json") { // ansible-runner has yet to read it
 			continue
 		}
 		text, err := os.ReadFile(file)
