@@ -78,6 +78,9 @@ type Environment struct {
 	// Volatile is called for each filter, test and function that is not known to be pure. It may be nil.
 	Volatile func()
 
+	// Varies is like Volatile, but is not called for those that only salt a secret.
+	Varies func()
+
 	// Record, if not nil, is asked for each reading of the clock and each random value. It calls
 	// compute, or returns what that has returned in an earlier evaluation.
 	Record func(name string, compute func() (any, error)) (any, error)

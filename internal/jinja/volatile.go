@@ -10,8 +10,15 @@ import (
 
 // noteVolatile tells the environment about a call that is not known to be pure.
 func (c *call) noteVolatile(name string, isPure func(string) bool) {
-	if c.env.Volatile != nil && !isPure(name[strings.LastIndexByte(name, '.')+1:]) {
+	name = name[strings.LastIndexByte(name, '.')+1:]
+	if isPure(name) {
+		return
+	}
+	if c.env.Volatile != nil {
 		c.env.Volatile()
+	}
+	if c.env.Varies != nil && name != "password_hash" && name != "vault" {
+		c.env.Varies()
 	}
 }
 

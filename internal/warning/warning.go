@@ -48,7 +48,9 @@ const (
 	IgnoredPlugin        Name = "ignored-plugin"
 	IgnoredSetting       Name = "ignored-setting"
 	InventoryProgram     Name = "inventory-program"
+	Leftover             Name = "leftover"
 	LeftoverHandler      Name = "leftover-handler"
+	LeftoverKept         Name = "leftover-kept"
 	LinkDown             Name = "link-down"
 	MaintenanceMode      Name = "maintenance-mode"
 	MissingHandler       Name = "missing-handler"
@@ -98,7 +100,7 @@ func Names() []Name {
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram,
-		LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
+		Leftover, LeftoverHandler, LeftoverKept, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,

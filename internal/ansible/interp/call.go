@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -55,6 +56,8 @@ type attemptState struct {
 	isEdit           bool    // there is only one, and it has a [program.Edit]
 	target           *target // where they run; nil until the first needs it
 	asLoginUser      bool    // they ignore become; see [host.Reroute]
+
+	work []prune.Work // the steps, if the run describes them; see describe.go
 
 	// Where steps do not really run:
 	planned        bool // a step is only planned, so the result is partial
@@ -115,7 +118,8 @@ func (c *call) title() string {
 }
 
 // execute evaluates the task's conditions and, unless they skip it, runs its module.
-func (c *call) execute() *outcome {
+func (c *call) execute() (o *outcome) {
+	defer func() { describerOf(c.walker).call(c, o) }()
 	k := keyword.Evaluator{View: c.view}
 	holds, because := k.Conditions(c.scope.keywords.When)
 	if isUnknown(k.Err) {

@@ -110,6 +110,9 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 	if v.Hidden {
 		defined |= vars.Withheld
 	}
+	if c.run.actions[c.task.Module].run == nil { // facts do not come from how the module has logged in
+		defined &^= vars.Varies | vars.Checkout
+	}
 	if factsAreResults(c) {
 		defined |= vars.Result
 	}

@@ -93,6 +93,7 @@ func (c *call) include(included *project.Included, public bool) error {
 		handlers := *sc
 		handlers.keywords.When = nil
 		w.handlers.add(w.Play, included.Handlers, &handlers)
+		describerOf(w).passOver(included.Handlers, &handlers)
 		if w.onInclude != nil {
 			return w.onInclude(included.Tasks, sc)
 		}

@@ -54,7 +54,9 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if len(l.items) == 0 {
 		w.mode().reportSkip(&c, "the loop has no items")
 	}
-	return l.run(w, 0, nil)
+	o := l.run(w, 0, nil)
+	describerOf(w).loop(l, o)
+	return o
 }
 
 // executeInvalid settles a call that has an early error, and whose loop would define some names. In

@@ -223,7 +223,9 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 		w.others = workers
 		defer workers.publishEdits(w)
 	}
+	describerOf(w).startPlay()
 	err := work(w)
+	describerOf(w).endPlay(err)
 	if err == errEndHost {
 		reportUnreached(w)
 		err = nil

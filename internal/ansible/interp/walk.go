@@ -38,6 +38,8 @@ type walker struct {
 	executed int   // how many tasks were not skipped
 	stopped  error // why it must not go on, as the driver has said
 
+	described int // how many calls and loops it has described; see [describer.task]
+
 	continuations []func(*walker) error // see [walker.pushContinuation]
 	ahead         *lookahead            // nil in the real walk
 	check         *check                // nil in an apply, and in a lookahead
@@ -83,6 +85,7 @@ func (w *walker) node(t *project.Task, sc *scope) error {
 		w.assignFor(code)
 		return w.task(t, sc)
 	case t.Block == nil:
+		defer describerOf(w).task(t, sc, w.described)
 		return w.task(t, sc)
 	case code != nil:
 		w.assignFor(code)
@@ -109,6 +112,7 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
 	if err == errEndRole {
+		describerOf(w).passOver(t.Block.Tasks, sc)
 		return nil
 	}
 	return err
@@ -124,6 +128,7 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	rescue.inBlock = true
 	start := len(w.checked().blockCalls)
 	executed := w.executed
+	describerOf(w).passOver(b.Rescue, rescue)
 
 	done := w.pushContinuation(func(a *walker) error { a.endChainIfOtherHosts(); return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)
@@ -131,6 +136,7 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	calls := slices.Clone(w.checked().blockCalls[start:])
 	risk, names := w.afterRisk(calls)
 	if f, failed := err.(*failure); failed && !f.final && len(b.Rescue) > 0 {
+		describerOf(w).passOver(b.Tasks, body)
 		w.noteFailed(f)
 		w.markUnknown(names, risk)
 		err = w.list(b.Rescue, rescue, 0)

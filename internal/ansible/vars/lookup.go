@@ -44,6 +44,10 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		return nil, err
 	}
 	v.task.output = v.task.output || bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)
+	isStored := strings.HasSuffix(plugin, "password") && !lookup.Varies(plugin, terms)
+	if bridged || strings.HasSuffix(plugin, "env") || !lookup.Pure(plugin) && !isStored {
+		v.varies()
+	}
 	run := func() ([]any, error) {
 		q := request{at: at, plugin: plugin, terms: terms, options: options, bridged: bridged}
 		if v.recorder() != nil && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {

@@ -186,6 +186,9 @@ func (h hostVars) Get(key any) (any, error) {
 	if tell := h.of.root.scope.Foreign; tell != nil && host.Name != h.of.root.host.Name {
 		tell()
 	}
+	if host.Name != h.of.root.host.Name { // it has no facts if the run leaves it out
+		h.of.root.varies()
+	}
 	return variables{h.of.other(host)}, nil
 }
 

@@ -228,6 +228,7 @@ func (f facts) Get(key any) (_ any, err error) {
 	}
 	wanted, _ := key.(string)
 	f.view.ControlNode().Log.NoteFact(wanted)
+	f.view.task.marks |= marksByName(factPrefix + wanted)
 	for _, name := range []string{factPrefix + wanted, wanted} {
 		if v, ok := f.facts.get(name); ok && factKey(name) == wanted {
 			return known(v)

@@ -78,6 +78,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Load:     v.loader(""),
 		Warn:     func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
 		Volatile: v.volatile,
+		Varies:   v.varies,
 		Record:   v.volatiles(at),
 
 		RecordsInputs: v.root.scope.Repeat != nil,

@@ -1,0 +1,173 @@
+package prune
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Book has the descriptions of all hosts of a run.
+type Book struct {
+	scope []string
+
+	mu      sync.Mutex
+	byOwner map[string]*Description
+
+	byMachine map[string][]*Description // those that have tasks there; see [Book.Close]
+}
+
+// NewBook returns an empty book. The scope tells its claims from those of other runs: it has the
+// playbooks or recipes, and the inventory.
+func NewBook(scope ...string) *Book {
+	return &Book{scope: scope, byOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
+}
+
+// Of returns the description of a host, which belongs to a project. Hosts may call it at the same time.
+func (b *Book) Of(project, host string) *Description {
+	owner := digest(project, host, digest(b.scope...))
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.byOwner[owner] == nil {
+		b.byOwner[owner] = &Description{
+			owner: owner, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
+			ran: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
+		}
+	}
+	return b.byOwner[owner]
+}
+
+// digestLength is that of each half of the name of a file of claims: the owner, and the machine.
+const digestLength = 20
+
+func digest(parts ...string) string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))[:digestLength]
+}
+
+// Close ends the descriptions. From then on, the book is only read.
+func (b *Book) Close() {
+	for _, owner := range slices.Sorted(maps.Keys(b.byOwner)) {
+		d := b.byOwner[owner]
+		for _, keys := range d.awaited {
+			d.Doubt(keys...)
+		}
+		for machine := range d.managed {
+			b.byMachine[machine] = append(b.byMachine[machine], d)
+		}
+	}
+}
+
+// Site is one record, as a run reaches it.
+type Site struct {
+	Record  *hostrecord.Record
+	Name    string   // of its machine in the inventory
+	Aliases []string // the names that the run may have for the machine, including that one
+}
+
+// file is the claims of one owner, under one name of the machine.
+type file struct {
+	name   string
+	claims []claim
+	err    error
+	owner  *Description // nil unless it takes part in the run
+	isHere bool         // it is for the site's own name
+}
+
+func (b *Book) files(s Site) (all []file) {
+	machine := digest(s.Name)
+	for _, name := range slices.Sorted(maps.Keys(s.Record.Claims)) {
+		if len(name) != 2*digestLength { // such as one that was being written
+			continue
+		}
+		f := file{name: name, owner: b.byOwner[name[:digestLength]], isHere: name[digestLength:] == machine}
+		f.claims, f.err = parseClaims(s.Record.Claims[name])
+		all = append(all, f)
+	}
+	return all
+}
+
+// Store returns the script with which an apply brings a site's claims up to date, or "" if they are.
+func (b *Book) Store(s Site) sh.Script {
+	stored := map[*Description]file{}
+	elsewhere := map[effect.Resource]bool{}
+	for _, d := range b.byMachine[s.Name] {
+		stored[d] = file{name: d.owner + digest(s.Name)}
+	}
+	for _, f := range b.files(s) {
+		switch {
+		case f.owner == nil:
+			for _, c := range f.claims {
+				elsewhere[c.Resource] = true
+			}
+		case f.isHere:
+			stored[f.owner] = f
+		}
+	}
+	var writes []sh.Script
+	for d, f := range stored {
+		text := formatClaims(d.renew(s, f.claims, elsewhere))
+		isCurrent := text == formatClaims(f.claims) && f.err == nil
+		if !isCurrent && f.err != errNewer {
+			writes = append(writes, "printf %s "+sh.Word(text)+" >.new$$ && mv -f .new$$ "+sh.Word(f.name)+" || { rm -f .new$$; exit 1; }")
+		}
+	}
+	if len(writes) == 0 {
+		return ""
+	}
+	slices.Sort(writes)
+	return hostrecord.Create + "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(writes...)
+}
+
+// renew returns the claims that a host has on a site after the run. Elsewhere has the resources that
+// the owners outside the run claim.
+func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]bool) (claims []claim) {
+	managed := d.managed[s.Name]
+	earlier := map[effect.Resource]claim{}
+	for _, c := range old {
+		u := managed[c.Resource]
+		switch {
+		case u != nil:
+			earlier[c.Resource] = c
+			if !u.replaces(c) && d.inDoubt(c) {
+				claims = append(claims, d.confirmed(c, c, u))
+			}
+		case elsewhere[c.Resource] && d.releases(c): // so that the last owner can release it
+		case d.inDoubt(c) || c.changed || isRecorded(s.Record, c):
+			claims = append(claims, c)
+		}
+	}
+	for r, u := range managed {
+		for _, m := range u.makers {
+			claims = append(claims, d.confirmed(claim{Resource: r, Maker: m}, earlier[r], u))
+		}
+	}
+	return claims
+}
+
+// replaces reports whether the task of a claim still manages its resource.
+func (u *use) replaces(c claim) bool {
+	return slices.ContainsFunc(u.makers, func(m Maker) bool { return m.Task == c.Task })
+}
+
+// confirmed returns a claim with what an earlier one and this run know of its resource.
+func (d *Description) confirmed(c, earlier claim, u *use) claim {
+	c.changed = !isPath(c.Resource) && (earlier.changed || u.changed)
+	c.variants = earlier.variants
+	if !slices.Contains(c.variants, d.Variant) {
+		latest := c.variants[max(len(c.variants)-maxVariants+1, 0):]
+		c.variants = append(slices.Clone(latest), d.Variant)
+	}
+	return c
+}
+
+// isRecorded reports whether hrun has changed the path of a claim.
+func isRecorded(r *hostrecord.Record, c claim) bool {
+	_, found := r.Path(path.Clean(c.Name))
+	return found && isPath(c.Resource)
+}

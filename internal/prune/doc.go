@@ -1,0 +1,11 @@
+// Package prune finds leftovers: what a playbook or a recipe has put on a host and no longer describes. It
+// also has the task that removes one.
+//
+// During a run, each host fills in a [Description]: what its tasks manage, and which tasks were left out. An
+// apply ends by storing that in the host record, as claims ([Book.Store]). A check compares the stored claims
+// with its own description ([Book.Find]).
+//
+// A path that no task names is not yet a leftover, since its task may have been skipped. So each claim says
+// which task has made it ([Maker]), and is only released if nothing that was left out could be that task. A
+// path is a leftover once all claims on it are released. Whatever is in doubt is kept.
+package prune

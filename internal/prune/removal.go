@@ -1,0 +1,159 @@
+package prune
+
+import (
+	"encoding/hex"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Removal is the task that removes one leftover, if that is still as hrun has left it. Otherwise it warns
+// and changes nothing. It never follows a link.
+type Removal struct {
+	Path  string // without links above it
+	Left  hostrecord.State
+	After []string // the names in a directory that earlier tasks remove
+	Kept  string   // why it must not be removed after all; usually empty
+}
+
+var (
+	_ tasks.Declarer       = Removal{}
+	_ hostrecord.Describer = Removal{}
+)
+
+const edited = "it was edited on the host"
+
+func (r Removal) String() string { return "leftover " + printable.Text(r.Path) }
+
+// Effects implements [tasks.Declarer].
+func (r Removal) Effects(string) tasks.Effects { return effect.Manages(effect.Path.Of(r.Path)) }
+
+// Intent implements [hostrecord.Describer].
+func (r Removal) Intent(string) hostrecord.Intent {
+	return hostrecord.Intent{Paths: []string{r.Path}, NoFollow: true}
+}
+
+// enter changes to the path's directory, or runs otherwise if a link has taken the place of one above it.
+// It sets p to the path, and f to a name for it that no such link can redirect from then on.
+func (r Removal) enter(otherwise sh.Script) sh.Script {
+	dir := sh.Word(path.Dir(r.Path))
+	return "p=" + sh.Word(r.Path) + " f=" + sh.Word("./"+path.Base(r.Path)) + "\n" +
+		"cd -P " + dir + ` 2>/dev/null && [ "$PWD" = ` + dir + " ] || { " + otherwise + "; }\n"
+}
+
+// packaged succeeds if a package owns $p, or if the package manager cannot tell. Packages may know a path
+// below /usr by the link at the top, such as /lib.
+const packaged sh.Script = `packaged() {
+	if command -v dpkg-query; then
+		set -- "$(printf '%s\n' "$p" | sed 's/[][*?\\]/\\&/g')"
+		dpkg-query -S "$1"; [ $? = 1 ] || return 0
+		case $p in /usr/bin/* | /usr/sbin/* | /usr/lib*) dpkg-query -S "${1#/usr}" && return 0 ;; esac
+	fi
+	rpm -qf "$p" || apk info -W "$p" | grep 'is owned by' || pacman -Qo "$p"
+} >/dev/null 2>&1
+`
+
+// Probe prints the type, the attributes, the digest or the target, and then what stands in the way.
+func (r Removal) Probe() sh.Script {
+	gone := sh.Script(".|..")
+	for _, name := range r.After {
+		gone += "|" + sh.Word(name)
+	}
+	return r.enter("echo absent; exit 0") + packaged + `if [ -L "$f" ]; then
+	stat -c 'link %a %u %g 0 0' "$f" || exit
+	readlink "$f" | ` + inHex + `
+elif [ -d "$f" ]; then
+	stat -c 'directory %a %u %g 0 0' "$f" || exit
+	[ -r "$f" ] || echo occupied
+	for e in "$f"/* "$f"/.*; do
+		case ${e##*/} in ` + gone + `) continue ;; esac
+		if [ -e "$e" ] || [ -L "$e" ]; then echo occupied; break; fi
+	done
+elif [ -f "$f" ]; then
+	stat -c 'file %a %u %g %s %Y' "$f" || exit
+	sum=$(sha256sum 2>/dev/null <"$f") || sum=unreadable
+	echo "${sum%% *}"
+elif [ -e "$f" ]; then
+	stat -c 'special %a %u %g 0 0' "$f" || exit
+else
+	echo absent; exit 0
+fi
+if packaged; then echo packaged; fi`
+}
+
+// sighting is what the probe has found.
+type sighting struct {
+	hostrecord.State
+	occupied, packaged bool
+}
+
+func parseSighting(got string) (s sighting, _ error) {
+	lines := strings.Split(got, "\n")
+	if lines[0] == "absent" {
+		s.Type = hostrecord.Absent
+		return s, nil
+	}
+	_, err := fmt.Sscanf(lines[0], "%s %o %d %d %d %d", &s.Type, &s.Mode, &s.UID, &s.GID, &s.Size, &s.Modified)
+	if err != nil || len(lines) < 2 {
+		return s, errOutput
+	}
+	switch s.Type {
+	case hostrecord.File:
+		s.Digest = lines[1]
+	case hostrecord.Link:
+		target, _ := hex.DecodeString(lines[1]) // otherwise it differs from the record's
+		s.Target = strings.TrimSuffix(string(target), "\n")
+	}
+	s.occupied = strings.Contains(got, "\noccupied\n")
+	s.packaged = strings.Contains(got, "\npackaged\n")
+	return s, nil
+}
+
+// objection returns why the path must stay, or "".
+func (r Removal) objection(now sighting) string {
+	switch {
+	case r.Kept != "":
+		return r.Kept
+	case now.packaged:
+		return "a package owns it"
+	case !now.Same(r.Left):
+		return edited
+	case now.Type == hostrecord.Special:
+		return "only files, links and directories are pruned"
+	case now.occupied:
+		return "it is not empty"
+	}
+	return ""
+}
+
+func kindOf(t hostrecord.Type) string {
+	if t == hostrecord.Special {
+		return "path"
+	}
+	return string(t)
+}
+
+// Plan implements [tasks.Task].
+func (r Removal) Plan(got string) (tasks.Change, error) {
+	now, err := parseSighting(got)
+	if err != nil || !now.Exists() {
+		return tasks.Change{}, err
+	}
+	if why := r.objection(now); why != "" {
+		return tasks.Change{Found: "kept: " + why, Warning: warning.LeftoverKept.Labelf("%s is not pruned: %s", printable.Text(r.Path), why)}, nil
+	}
+	remove := sh.Script(`rm -f "$f"`)
+	if now.Type == hostrecord.Directory {
+		remove = `rmdir "$f"`
+	}
+	var c tasks.Change
+	c.Differ("path", string(now.Type), "absent", r.enter(`echo "the directory of $p has moved" >&2; exit 1`)+remove)
+	return c, nil
+}
