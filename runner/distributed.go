@@ -18,7 +18,7 @@ import (
 // has agreed to; a worker refuses any other.
 func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, out report.Reporter) (Result, error) {
 	defer j.cleanups.Run()
-	req, err := j.describe(pass.check, consented)
+	req, err := j.describe(ctx, pass.check, consented)
 	req.Preview = pass.beforeConsent
 	var run remote.Run
 	if err == nil {
@@ -32,7 +32,7 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, 
 }
 
 // describe returns the request for the job's play, or why that cannot be distributed.
-func (j *Job) describe(check bool, consented []string) (req remote.Request, err error) {
+func (j *Job) describe(ctx context.Context, check bool, consented []string) (req remote.Request, err error) {
 	req.Queues, err = spread.Queues(j.play, j.Includes)
 	if err != nil {
 		return req, err
@@ -48,7 +48,11 @@ func (j *Job) describe(check bool, consented []string) (req remote.Request, err 
 	if err != nil {
 		return req, err
 	}
-	req.Data, err = journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}.Marshal()
+	asked := journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}
+	if record := j.request.hostRecord(ctx); record != nil {
+		asked.HostRecord = &record.Run
+	}
+	req.Data, err = asked.Marshal()
 	return req, err
 }
 
@@ -117,6 +121,9 @@ func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
 		build = j.askLate(build, asked.Consented)
 	}
 	e := j.request.engine(ctx, asked.Check, j.request.options.Approve, nil)
+	if e.HostRecord != nil && asked.HostRecord != nil {
+		e.HostRecord.Run = *asked.HostRecord
+	}
 	e.DriftOnly = asked.Check && j.losses(j.hasHosts) == nil // otherwise the client may ask for consent
 	return newRunError(e.Serve(ctx, w, asked.Digest, inv, build))
 }

@@ -50,7 +50,7 @@ func (c Change) Lines(digest string) string {
 	flags := flag(c.Handler, "h") + flag(c.Sensitive, "s")
 	text := line("change", c.ID, seconds(c.Time), c.Host, c.Task, c.Place, flags, c.Irreversible, c.Account, digest)
 	for _, u := range c.Units {
-		text += line("unit", c.ID, u.Manager, u.Name, u.Before.Boot, u.Before.Active, u.Before.Mask, u.After.Boot, u.After.Active, u.After.Mask)
+		text += u.Line(c.ID)
 	}
 	for _, r := range c.Repeats {
 		text += line("repeat", c.ID, r.Manager, r.Name, string(r.Verb))
@@ -59,6 +59,11 @@ func (c Change) Lines(digest string) string {
 		text += line(append(append([]string{"before", c.ID}, e.Before.fields()...), "", e.Path, e.Name)...)
 	}
 	return text
+}
+
+// Line returns the line of a log for the unit of a change.
+func (u UnitChange) Line(change string) string {
+	return line("unit", change, u.Manager, u.Name, u.Before.Boot, u.Before.Active, u.Before.Mask, u.After.Boot, u.After.Active, u.After.Mask)
 }
 
 func flag(set bool, letter string) string {

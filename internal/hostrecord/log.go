@@ -28,7 +28,12 @@ func (l *Log) read(text string) (damaged int) {
 		c := &l.Changes[i]
 		c.Entries = slices.DeleteFunc(c.Entries, Entry.unchanged)
 	}
+	l.Changes = slices.DeleteFunc(l.Changes, Change.isEmpty)
 	return damaged
+}
+
+func (c Change) isEmpty() bool {
+	return len(c.Entries)+len(c.Units)+len(c.Repeats) == 0 && c.Irreversible == ""
 }
 
 // unchanged reports whether the path is known to have stayed as it was, with all below it that has no entry.
@@ -153,7 +158,8 @@ func (r *logReader) before(change int, f *fields) {
 
 func (r *logReader) add(change int, e Entry) {
 	c := &r.Changes[change]
-	if digest := r.digests[change]; isDigest(digest) { // the file of a write comes after its parents
+	mayBeWritten := e.Before.Type == Absent || e.Before.Type == File
+	if digest := r.digests[change]; isDigest(digest) && mayBeWritten { // the file of a write comes after its parents
 		for i := range c.Entries {
 			c.Entries[i].Planned = ""
 		}

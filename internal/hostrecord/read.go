@@ -28,7 +28,10 @@ const Create sh.Script = `[ -e ` + Place + ` ] || mkdir -p -m 700 ` + Place + ` 
 ` + Enter
 
 // Read prints the whole record, for [Parse]. It changes nothing.
-const Read sh.Script = Enter + `set -- [0-9]*.index [0-9]*-*/log claims/[0-9a-f]*` + printFiles
+const Read = Enter + PrintAll
+
+// PrintAll is the part of [Read] that follows [Enter].
+const PrintAll sh.Script = `set -- [0-9]*.index [0-9]*-*/log claims/[0-9a-f]*` + printFiles
 
 // ReadRun is like [Read], but leaves out the index and all other runs. So its output stays the same while
 // another run makes changes, as that of a probe must.

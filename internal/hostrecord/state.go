@@ -52,7 +52,7 @@ func (s State) Same(other State) bool {
 
 // Unit is a service, or another unit of systemd.
 type Unit struct {
-	Manager string // "systemd", "openrc" or "sysv"
+	Manager string // "systemd", "openrc" or "sysv"; empty, in a [Repeat], for whichever the host has
 	Name    string // with its suffix, under systemd; empty for [DaemonReload]
 }
 

@@ -27,6 +27,7 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 		c.then = true
 	}
 	b.Chain = links
+	h.record.writeWith(&b, plans)
 	b.Printed = func(id int, line string) { h.items[id].progress(line) }
 	b.Applying = func(id int) {
 		h.applying.Store(h.items[id])

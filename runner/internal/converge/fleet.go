@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -68,6 +69,8 @@ type Config struct {
 	DriftOnly bool
 
 	StrictCheck bool // no task counts as [report.Event.Harmless]
+
+	HostRecord *hostrecord.Options // complete; nil if no host keeps a record
 
 	Peers *Peers // nil unless the run is distributed
 

@@ -35,6 +35,7 @@ type Host struct {
 	probes     *probeIndex      // nil if the host has no flow
 	seen       observations
 	handlers   pendingHandlers
+	record     hostRecord
 	applying   atomic.Pointer[item] // the item whose apply script is running
 	lastFailed *item
 	eager      bool          // a stage has given it a task that is worth probing ahead of time
@@ -68,6 +69,7 @@ func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
 	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: s, markers: &markerForecast{}, named: map[string]*item{}}
 	h.handlers = pendingHandlers{host: in.Name, events: h.events}
 	h.forecasts = hostForecasts{host: in.Name, shared: &f.machines}
+	h.record = newHostRecord(h)
 	h.conn.host = h
 	h.seen.clock = &f.changes
 	h.seen.expired = &f.expired

@@ -98,6 +98,7 @@ func (l *Lock) Release() {
 	l.host.delegations.shells.close()
 	l.host.session.Release()
 	l.host.seen.reset(l.host.items)
+	l.host.record.forget()
 }
 
 // ReleaseAll gives up the locks that the run holds. No host may be at work.

@@ -46,7 +46,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	h.events.Progress(stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "") // the host may have to wait for others now
 	var timeout error
-	err = h.session.Do(ctx, b, func(r session.Result) {
+	take := func(r session.Result) {
 		switch {
 		case r.Kind != session.Ran:
 			h.seen.record(h.items[r.ID], r, now)
@@ -60,7 +60,11 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 		case r.Err != nil:
 			checked[r.ID-1].unsupported = &tasks.FinalError{Err: errors.New(fault.Reason(r.Stderr))}
 		}
-	})
+	}
+	if first {
+		take = h.record.readWith(&b, take)
+	}
+	err = h.session.Do(ctx, b, take)
 	if first && err == nil {
 		h.handlers.leftover.dir.boot = h.session.Status().BootID
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -35,6 +36,8 @@ type Engine struct {
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
+
+	HostRecord *hostrecord.Options // see [converge.Config]
 
 	Check   bool
 	Forks   int

@@ -6,6 +6,8 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 )
 
 // version is the first byte of a page and of a request.
@@ -99,6 +101,8 @@ type Request struct {
 	Digest    string            // of the play as it is first built
 	Secrets   map[string][]byte // that the recipes have used for it
 	Consented []string          // the losses that the user has agreed to
+
+	HostRecord *hostrecord.Run // nil unless a host keeps a record
 }
 
 // Marshal returns the request as the data of a [remote.Request].

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -29,6 +30,9 @@ type Batch struct {
 
 	Scripts []Script
 
+	// Record is nil unless a link has a Record.
+	Record *recording.Chain
+
 	// Watch means that this or a later batch has steps with a [program.Login].
 	Watch bool
 
@@ -40,6 +44,8 @@ type Batch struct {
 	timeouts map[int]time.Duration // by ID
 	alone    bool                  // the run has no other session
 	outdated bool                  // the chain has changed the shell's login, so the results of Then are void
+
+	elsewhere sh.Script // see [withoutRecord]
 
 	chainSent *bool // a shell may have got the chain; shared by all copies of the batch, and may be nil
 }
@@ -80,6 +86,7 @@ type Link struct {
 	Speculative bool
 	Absence     *Absence
 	FollowUp    *FollowUp
+	Record      *recording.Entry // may be nil
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
@@ -171,6 +178,9 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
 			links[i].Reply, links[i].Speculative = l.Reply, l.Speculative
 			links[i].Absence, links[i].FollowUp = l.Absence, l.FollowUp
+			if b.Record != nil {
+				links[i].Record = l.Record
+			}
 			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)

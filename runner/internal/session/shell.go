@@ -21,6 +21,7 @@ type shell struct {
 	defined  map[int]int // see [Batch.encode]
 	login    freshness
 	entered  bool // see [wire.Batch.Enter]
+	records  bool // see [wire.Batch.DefineRecording]
 	oneShot  bool
 	broken   error     // why it cannot run another batch
 	answered time.Time // its last batch
@@ -53,6 +54,7 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 		s.entered = true
 	}
 	s.login.begin(b, program, s.oneShot, before)
+	s.startRecording(b, program)
 	b.encode(program, s.defined)
 	w := newWatchdog(ctx, s, host, b)
 	defer w.stop()

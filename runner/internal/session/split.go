@@ -15,7 +15,8 @@ import (
 type share struct {
 	oneShot *oneShotSession // nil for the session's own shell
 	Batch
-	first int // the index of its first script in the whole batch
+	note  *Batch // see [Session.noteMeanwhile]; may be nil
+	first int    // the index of its first script in the whole batch
 }
 
 // split divides a batch among the session's own shell and its one-shot sessions. Unless ordered is true, the
@@ -73,7 +74,11 @@ func (s *Session) splitChain(b Batch) (shares []share) {
 	case s.shell.wire.Trips == 0:
 		shares = append(shares, share{})
 	}
-	return append(shares, share{oneShot: g, Batch: b})
+	var note *Batch
+	if g != nil {
+		b, note = withoutRecord(b)
+	}
+	return append(shares, share{oneShot: g, Batch: b, note: note})
 }
 
 // doShare runs one share.
@@ -90,6 +95,7 @@ func (s *Session) doShare(ctx context.Context, sh share, each func(Result)) erro
 		each(r)
 	}
 	if sh.oneShot != nil {
+		defer s.noteMeanwhile(ctx, sh.note)()
 		return sh.oneShot.run(ctx, s, sh.Batch, pass)
 	}
 	if err := s.do(ctx, sh.Batch, pass); err != nil || unrecorded == nil {

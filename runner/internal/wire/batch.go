@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,6 +19,8 @@ type Batch struct {
 	functions     []string
 	epilogue      string // runs once the batch is answered, and prints nothing
 	hasManyProbes bool   // see [Batch.Holds]
+
+	recording *recording.Chain // nil unless its chain is recorded
 
 	questionSeconds int // replaces the time limit of the questions, for tests
 }

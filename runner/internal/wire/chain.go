@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -49,6 +50,8 @@ type Link struct {
 
 	Absence  *Absence  // of a link without Write; may be nil
 	FollowUp *FollowUp // of a link that always runs and has no Reply; may be nil
+
+	Record *recording.Entry // may be nil; see [Batch.StartRecording]
 
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
@@ -134,9 +137,13 @@ func (b *Batch) Chain(links []Link, later ...Probe) {
 		}
 	}
 	b.b.WriteString("_m \"stale $_st\"\n")
+	recorded := b.endRecording()
 	unreached, rest := c.probeAgain(0, probesOf(links)), c.probeAgain(len(links), later)
 	b.steps = append(b.steps, func(a *answers) error {
 		stale, err := c.take(a)
+		if err == nil {
+			err = recorded(a)
+		}
 		if err == nil {
 			err = unreached(a, stale)
 		}
@@ -203,13 +210,14 @@ func (c *chain) change(i int) {
 	if l.Upload != "" {
 		apply = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + apply
 	}
+	apply = c.recordBefore(l, apply)
 	if l.Reply != nil {
 		c.applyExpectingReply(i, sh.Quote(string(apply)))
 		return
 	}
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
 	c.runs(applied)
-	fmt.Fprintf(&c.b, "_r '%s' %s; [ $_rc = 0 ] ", applied, sh.Quote(string(apply)))
+	fmt.Fprintf(&c.b, "%s; [ $_rc = 0 ] ", recordDone(l, fmt.Sprintf("_r '%s' %s", applied, sh.Quote(string(apply)))))
 	byStatus := l.Edit != nil && !l.Always && i+1 < len(c.links)
 	switch {
 	case l.Always:

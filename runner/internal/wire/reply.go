@@ -27,8 +27,8 @@ func (c *chain) applyExpectingReply(i int, apply string) {
 	applied := script{Applied, l.Task}
 	c.define(replying)
 	c.runs(applied)
-	fmt.Fprintf(&c.b, "_x '%s' %s '%d\n%s  -\n%s  -' || { _miss=1; [ $_rc = 0 ]; } || %s\n",
-		applied, apply, l.Reply.Status, Guard(l.Reply.Stdout), Guard(""), stop(i+1))
+	run := fmt.Sprintf("_x '%s' %s '%d\n%s  -\n%s  -'", applied, apply, l.Reply.Status, Guard(l.Reply.Stdout), Guard(""))
+	fmt.Fprintf(&c.b, "%s || { _miss=1; [ $_rc = 0 ]; } || %s\n", recordDone(l, run), stop(i+1))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
 		if _, err := a.script(applied); err != nil {
 			return 0, err

@@ -100,6 +100,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		f.output.Slowest = f.output.Slowest || config.Playbook.Profile
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
+	nameProject(&in.HostRecord, names, &f.inventory)
 	if f.listing() || remote.WorkerOf(ctx) != nil { // the client keeps the record
 		return w, nil
 	}

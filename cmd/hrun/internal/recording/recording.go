@@ -69,6 +69,8 @@ type sink interface {
 func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recording, error) {
 	command, inventory, secrets := masked(in, o)
 	r := &Recording{Secrets: secrets, in: in, pagePath: o.Page}
+	in.HostRecord.Run.ID = history.NewID()
+	in.HostRecord.Run.Person = in.Actor()
 	store, err := history.Open(in.Config.Getenv)
 	if err != nil {
 		in.Warn(err.Error())
@@ -97,7 +99,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 		r.sinks = append(r.sinks, r.junit)
 	}
 	if recorded {
-		r.head.ID = history.NewID()
+		r.head.ID = in.HostRecord.Run.ID
 		policy := record.Policy(outlet.History.Policy(asked))
 		r.head.Printed = policy.Printed
 		r.journal = store.Begin(r.head, record.NewRecorder(r.head.Started, o.Hosts, policy))

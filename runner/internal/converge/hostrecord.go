@@ -1,0 +1,208 @@
+package converge
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/recording"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A host may keep a record of its changes; see package hostrecord. The first round trip in an account reads
+// it, and each chain adds to it.
+//
+// Invariant: unless it is required, no failure to read or write the record changes a result. A check writes nothing.
+
+// hostRecord is the record of one host during a run.
+type hostRecord struct {
+	host *Host
+	on   bool
+	run  hostrecord.Run
+
+	accounts []*accountRecord // that it has worked in
+	warned   bool
+}
+
+// accountRecord is the record of one account, as it was when the run first got there.
+type accountRecord struct {
+	account inventory.Host
+	record  *hostrecord.Record // nil unless it has been read
+	writer  *recording.Writer
+	read    bool
+	folded  bool // a chain has been sent to enforce its limits
+}
+
+func newHostRecord(h *Host) hostRecord {
+	r := hostRecord{host: h}
+	o := h.fleet.cfg.HostRecord
+	if o == nil {
+		return r
+	}
+	r.run, r.on = o.For(h.inventory)
+	return r
+}
+
+// account returns the record of the present account. The host must keep one.
+func (r *hostRecord) account() *accountRecord {
+	i := slices.IndexFunc(r.accounts, func(a *accountRecord) bool { return sameAccount(a.account, r.host.inventory) })
+	if i < 0 {
+		i = len(r.accounts)
+		writer := recording.NewWriter(r.run, r.host.fleet.cfg.HostRecord.Required)
+		r.accounts = append(r.accounts, &accountRecord{account: r.host.inventory, writer: writer})
+	}
+	return r.accounts[i]
+}
+
+// current returns the record of the host's present account, without this run's changes. It returns nil if
+// that has not been read, or could not be.
+func (r *hostRecord) current() *hostrecord.Record {
+	if !r.on {
+		return nil
+	}
+	return r.account().record
+}
+
+// forget has the records read again, since another run may get the lock.
+func (r *hostRecord) forget() {
+	for _, a := range r.accounts {
+		a.read = false
+	}
+}
+
+// readWith adds the script that reads the record to a batch, unless that is not needed. It returns a
+// function for the batch's results, which passes all others on to each.
+func (r *hostRecord) readWith(b *session.Batch, each func(session.Result)) func(session.Result) {
+	if !r.on || r.account().read {
+		return each
+	}
+	a := r.account()
+	script := hostrecord.Read
+	if r.host.Lock.Required() {
+		script = hostrecord.Enter + recording.Expire(r.run) + hostrecord.PrintAll
+	}
+	id := len(b.Scripts)
+	b.Scripts = append(b.Scripts, session.Script{Purpose: session.Query, Body: script, Timeout: r.host.fleet.cfg.TaskTimeout})
+	return func(result session.Result) {
+		if result.Kind != session.Ran || result.ID != id || result.TimedOut() {
+			each(result)
+			return
+		}
+		record, err := parseRecord(result)
+		a.record = record
+		a.read = true
+		switch {
+		case err != nil:
+			r.warn("cannot be read: " + err.Error())
+		case record.Damaged > 0:
+			r.warn(fmt.Sprintf("in %s is damaged, so some earlier changes may be missing from it", record.Dir))
+		}
+	}
+}
+
+func parseRecord(r session.Result) (*hostrecord.Record, error) {
+	switch {
+	case r.Cut:
+		return nil, errors.New("it is too large; remove its directory to start a new one")
+	case r.Err != nil:
+		return nil, errors.New(cmp.Or(fault.Reason(r.Stderr), r.Err.Error()))
+	}
+	return hostrecord.Parse(r.Stdout)
+}
+
+func (r *hostRecord) warn(problem string) {
+	if !r.warned {
+		r.warned = true
+		r.host.events.WarnOf(r.host.Name, warning.UnwritableState.Labelf("%s: the host record %s", r.host.Name, problem))
+	}
+}
+
+// writeWith has the chain of a batch record its changes. There is a plan for each link.
+func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
+	if !r.on {
+		return
+	}
+	a := r.account()
+	recorded := false
+	for i := range b.Chain {
+		if p := plans[i]; !p.change.Empty() {
+			b.Chain[i].Record = a.writer.Entry(r.identify(p), p.work())
+			recorded = recorded || b.Chain[i].Record != nil
+		}
+	}
+	if !recorded {
+		return
+	}
+	b.Record = &recording.Chain{Run: r.run, Failed: func(reason string) {
+		r.warn("is incomplete, so this run cannot be undone in full: " + reason)
+	}}
+	if a.read && a.record != nil && !a.folded {
+		a.folded = true
+		b.Record.Fold = recording.Fold(a.record, r.run)
+	}
+}
+
+// identify returns what the record says about the task of a plan.
+func (r *hostRecord) identify(p plan) hostrecord.Change {
+	it := p.item
+	s := it.step
+	mask := &r.host.events.Mask
+	hidesValues := func(s tasks.Step) bool {
+		return s.Private || s.Upload != nil || mask.Text(s.Was) != s.Was || mask.Text(s.Want) != s.Want
+	}
+	secretive, mayHaveSecrets := it.task.(tasks.Secretive)
+	hasSecrets := mayHaveSecrets && len(secretive.Secrets()) > 0
+	c := hostrecord.Change{
+		Host:      it.owner.Name,
+		Task:      redact.Message(mask.Text(report.Event{Task: s.Title, Type: it.eventType()}.Title())),
+		Place:     cmp.Or(s.Where().Place, s.Caller.String()),
+		Handler:   s.Handles || it.marker() != nil,
+		Sensitive: s.Hidden || s.Terse || hasSecrets || slices.ContainsFunc(p.change.Steps, hidesValues),
+	}
+	if relative, err := filepath.Rel(r.host.fleet.cfg.HostRecord.Root, c.Place); err == nil && filepath.IsLocal(relative) {
+		c.Place = relative
+	}
+	if w := p.change.Write; w != nil {
+		c.Sensitive = c.Sensitive || mask.Text(w.Body) != w.Body
+	}
+	c.Account = it.otherAccount()
+	return c
+}
+
+// otherAccount returns the user in whose own shell the item's scripts run, or "".
+func (it *item) otherAccount() string {
+	if login := it.step.Login; login != nil && login.Become.Enabled {
+		return cmp.Or(login.Become.User, "root")
+	}
+	return ""
+}
+
+// work returns what the plan's change means for the record.
+func (p plan) work() recording.Work {
+	it := p.item
+	if it.housekeeping() {
+		return recording.Work{Minor: true}
+	}
+	return recording.Describe(recording.Plan{
+		Step: it.step, Task: it.task, Got: p.from, Change: p.change, Effects: it.effects(p.from), Counts: p.mayCount(),
+	})
+}
+
+// intent returns what the record would say of the plan's change, and false if that does not count as one.
+// It does no I/O.
+func (p plan) intent() (in hostrecord.Intent, recorded bool) {
+	w := p.work()
+	if user := p.item.otherAccount(); user != "" && !w.Minor {
+		w.Irreversible = recording.AsOther(user)
+	}
+	return w.Intent, !w.Minor
+}

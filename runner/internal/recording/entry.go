@@ -1,0 +1,141 @@
+// Package recording writes the record that a host keeps; package hostrecord defines its format. It finds
+// out what a change is about to do, and builds the scripts that a chain runs around that change.
+//
+// Before a change, the host writes what is at each of its paths, and copies the files. It reads what the
+// changes have left once for the whole chain, since that takes two processes for any number of paths. It
+// does so earlier only before work that may take long, or after the change of a tree.
+package recording
+
+import (
+	"path"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Entry is what a chain records of one link.
+type Entry struct {
+	Work
+	change   hostrecord.Change // has no ID if the link only makes the host look at its paths again
+	flush    bool              // the paths of earlier changes are read first
+	required bool              // see [hostrecord.Options]
+}
+
+// Before returns what the shell runs between the link's guard and its change.
+func (e *Entry) Before() sh.Script {
+	var lines []sh.Script
+	if e.flush {
+		lines = append(lines, "_rec_flush")
+	}
+	if e.Wide {
+		lines = append(lines, "_rec_dirty=1")
+	}
+	if e.change.ID == "" {
+		return join(append(lines, `[ -n "$_rec_log$_rec_shut" ] || _rec_open`))
+	}
+	lines = append(lines, sh.Cmd("_rec_begin", e.change.Lines(e.Digest)), "_rec_c="+sh.Script(e.change.ID))
+	for _, unit := range e.mayStart {
+		started := hostrecord.UnitChange{Unit: unit, Before: hostrecord.UnitState{Active: "inactive"}, After: hostrecord.UnitState{Active: "active"}}
+		lines = append(lines, sh.Cmd("_rec_do", "_rec_stopped", unit.Name, started.Line(e.change.ID)))
+	}
+	follow := "f"
+	if e.NoFollow {
+		follow = "n"
+	}
+	for _, name := range e.Paths {
+		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow, tidy(name), path.Clean(name)))
+	}
+	for _, name := range e.Trees {
+		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow+"t", tidy(name), path.Clean(name)))
+	}
+	return join(lines)
+}
+
+// tidy is like [path.Clean], but keeps each "..", since that may follow a link.
+func tidy(name string) string {
+	var kept []string
+	for part := range strings.SplitSeq(name, "/") {
+		if part != "" && part != "." {
+			kept = append(kept, part)
+		}
+	}
+	return "/" + strings.Join(kept, "/")
+}
+
+// join returns a script that runs all the lines, whatever their statuses.
+func join(lines []sh.Script) (s sh.Script) {
+	for _, line := range lines {
+		s += line + "\n"
+	}
+	return s
+}
+
+// Recorded succeeds if the last change has been recorded in full.
+const Recorded sh.Script = `[ -z "$_rec_bad" ]`
+
+// Required reports whether the change must not start unless it is [Recorded].
+func (e *Entry) Required() bool { return e.required && e.change.ID != "" }
+
+// Refuse is the start of the apply script of such a change.
+const Refuse = Recorded + ` || { echo "the change cannot be recorded, and so was not made: $_rec_bad" >&2; exit 1; }` + "\n"
+
+// Done returns the command that follows the changes of the entries, whose status is in $_rc, or nothing. It keeps $?.
+func Done(entries ...*Entry) sh.Script {
+	var ids []string
+	for _, e := range entries {
+		if e.change.ID != "" {
+			ids = append(ids, e.change.ID)
+		}
+	}
+	if ids == nil {
+		return ""
+	}
+	return sh.Cmd("_rec_done", ids...)
+}
+
+// BeforeSeries is like [Entry.Before] for files of one directory, each of which has the entry at its index.
+func BeforeSeries(entries []*Entry, files []string) sh.Script {
+	var lines strings.Builder
+	args := []string{"_rec_files", strings.TrimSuffix(path.Dir(files[0]), "/")}
+	for i, e := range entries {
+		lines.WriteString(e.change.Lines(e.Digest))
+		name := ""
+		if len(e.Paths) > 0 && path.Clean(e.Paths[0]) != files[i] {
+			name = path.Clean(e.Paths[0])
+		}
+		args = append(args, e.change.ID, path.Base(files[i]), name)
+	}
+	script := join([]sh.Script{sh.Cmd("_rec_begin", lines.String()), sh.Cmd("_rec_do", args...)})
+	if entries[0].flush {
+		return "_rec_flush\n" + script
+	}
+	return script
+}
+
+// Elsewhere returns the script that notes changes which another account is about to make. It reads no path.
+func Elsewhere(entries []*Entry) sh.Script {
+	var lines strings.Builder
+	for _, e := range entries {
+		if e.change.ID == "" {
+			continue
+		}
+		c := e.change
+		c.Units = nil
+		c.Repeats = nil
+		for _, name := range append(e.Paths[:len(e.Paths):len(e.Paths)], e.Trees...) {
+			c.Entries = append(c.Entries, hostrecord.Entry{Path: path.Clean(name)})
+		}
+		lines.WriteString(c.Lines(""))
+	}
+	if lines.Len() == 0 {
+		return ""
+	}
+	return sh.Cmd("_rec_begin", lines.String()) + "\n"
+}
+
+// End ends the recording of a chain. It prints why that is incomplete, or nothing.
+const End sh.Script = "_rec_end"
+
+// LookAgain makes the next chain of the shell read all paths of the run again.
+const LookAgain sh.Script = "_rec_dirty=1"

@@ -1,0 +1,98 @@
+package wire
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/recording"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// recordTime is how long a host may take to read the paths of a chain, or to drop old runs.
+const recordTime = 5 * time.Minute
+
+// DefineRecording prepares the shell for links with a [Link.Record], in this batch and all later ones.
+func (b *Batch) DefineRecording() { b.define(recording.Functions()) }
+
+// StartRecording must come before a chain whose links have a [Link.Record].
+func (b *Batch) StartRecording(c recording.Chain) {
+	b.b.WriteString(string(c.Start()))
+	b.recording = &c
+	if c.Fold != "" {
+		take := b.writeRecord(c.Fold)
+		b.steps = append(b.steps, take)
+	}
+}
+
+// RecordElsewhere takes the place of a chain that another shell runs.
+func (b *Batch) RecordElsewhere(script sh.Script) {
+	take := b.writeRecord(script + recording.End + "; " + recording.LookAgain + "\n")
+	b.steps = append(b.steps, take)
+}
+
+// writeRecord runs a script of the recording between two marks, and returns what takes those.
+func (b *Batch) writeRecord(script sh.Script) func(*answers) error {
+	fmt.Fprintf(&b.b, "_m 'start record'\n%s_m 'end record 0'\n", script)
+	failed := b.recording.Failed
+	return func(a *answers) error {
+		if err := a.expect("start record"); err != nil {
+			return err
+		}
+		a.wait = wait{extra: recordTime, doing: "writing its record"}
+		_, out, _, err := a.status("record")
+		if reason := strings.TrimSpace(string(out.body)); reason != "" {
+			failed(reason)
+		}
+		return err
+	}
+}
+
+// endRecording follows the links of a chain.
+func (b *Batch) endRecording() func(*answers) error {
+	if b.recording == nil {
+		return func(*answers) error { return nil }
+	}
+	return b.writeRecord(recording.End + "\n")
+}
+
+// recordBefore comes between the guard of a link and its apply script, which it returns.
+func (c *chain) recordBefore(l Link, apply sh.Script) sh.Script {
+	if l.Record == nil {
+		return apply
+	}
+	c.b.WriteString(string(l.Record.Before()))
+	if l.Record.Required() {
+		return recording.Refuse + apply
+	}
+	return apply
+}
+
+// recordDone returns the command that runs an apply script, followed by what records its status.
+func recordDone(l Link, command string) string {
+	if l.Record == nil || recording.Done(l.Record) == "" {
+		return command
+	}
+	return fmt.Sprintf("{ %s; %s; }", command, recording.Done(l.Record))
+}
+
+// recordSeries comes before the script of a series, and returns what follows its success. If a record is
+// required and missing, the series is declined, so that the tasks' own scripts say why.
+func (c *chain) recordSeries(first int, links []Link) (done sh.Script) {
+	var entries []*recording.Entry
+	var files []string
+	for _, l := range links {
+		if l.Record != nil {
+			entries = append(entries, l.Record)
+			files = append(files, l.Write.Path)
+		}
+	}
+	if entries == nil {
+		return ""
+	}
+	c.b.WriteString(string(recording.BeforeSeries(entries, files)))
+	if entries[0].Required() {
+		fmt.Fprintf(&c.b, "%s || %s\n", recording.Recorded, stop(first))
+	}
+	return recording.Done(entries...) + "\n"
+}
