@@ -24,6 +24,7 @@ func (p *Parts) Join(e report.Event) (whole report.Event, complete bool) {
 		e.ID, e.Steps, e.Took = first.ID, append(first.Steps, e.Steps...), first.Took+e.Took
 		e.Found, e.Tries = cmp.Or(e.Found, first.Found), max(e.Tries, first.Tries)
 		e.Opaque, e.Provisional = e.Opaque || first.Opaque, e.Provisional || first.Provisional
+		e.Edits = slices.Compact(slices.Concat(first.Edits, e.Edits))
 		if first.Digest != "" {
 			both := DigestOf(first.Digest, e.Digest)
 			e.Digest = hex.EncodeToString(both[:])

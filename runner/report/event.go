@@ -93,6 +93,10 @@ type Event struct {
 	// earlier run has left it pending.
 	Leftover *Leftover
 
+	// Edits is set in Task events on a host that keeps a record: the paths that the task changes, or would
+	// change, and that someone else has altered since hrun last did.
+	Edits []Edit
+
 	Locked       bool     // Host events: it is Unreachable because another run holds its lock
 	BecomeFailed bool     // Host events: it is Unreachable because sudo, su or doas has refused
 	Warning      string   // Warning events: a risk in the configuration

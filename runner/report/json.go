@@ -95,6 +95,7 @@ type task struct {
 	Place    string    `json:"place,omitempty"`
 	Role     string    `json:"role,omitempty"`
 	Leftover *Leftover `json:"leftover,omitempty"`
+	Edits    []Edit    `json:"edits,omitempty"`
 
 	Bridged bool `json:"bridged,omitempty"` // the result is the word of a module that hrun does not implement
 
@@ -180,6 +181,7 @@ func newTask(e Event) task {
 	}
 	t.Place, t.Role, t.Leftover = e.Place, e.Role, e.Leftover
 	t.Accepted = e.Accepted
+	t.Edits = e.Edits
 	if e.Tries > 1 {
 		t.Tries = e.Tries
 	}

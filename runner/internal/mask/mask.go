@@ -44,6 +44,10 @@ func (m *Mask) Event(e *report.Event) {
 	if l := e.Leftover; l != nil {
 		e.Leftover = &report.Leftover{Since: l.Since, Task: m.Text(l.Task), Source: m.Text(l.Source)}
 	}
+	e.Edits = slices.Clone(e.Edits)
+	for i, edit := range e.Edits {
+		e.Edits[i].Path = m.Text(edit.Path)
+	}
 	e.Err = m.Error(e.Err)
 	describe.Censor(e, m.Text)
 	e.Steps = slices.Clone(e.Steps)

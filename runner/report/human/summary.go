@@ -34,6 +34,9 @@ func (r *Reporter) summary(e report.Event) string {
 	if left := describe.Leftover(e); left != "" {
 		words = append(words, left)
 	}
+	if e.Edits != nil {
+		words = append(words, describe.Edits(e.Edits))
+	}
 	text := strings.Join(words, ", ")
 	if e.Bridged {
 		text += " (bridged)"

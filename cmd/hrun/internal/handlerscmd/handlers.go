@@ -15,7 +15,6 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
-	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
@@ -80,7 +79,7 @@ func (f *handlersFlags) run(ctx context.Context, in *invocation.Invocation, args
 	if err != nil {
 		return err
 	}
-	hosts, err := f.match(in, inv, append(args, "all")[0])
+	hosts, err := f.inventory.Match(in, inv, append(args, "all")[0])
 	if err != nil {
 		return err
 	}
@@ -101,20 +100,6 @@ func (f *handlersFlags) run(ctx context.Context, in *invocation.Invocation, args
 		err = f.dropAll(ctx, in, client, hosts, chosen)
 	}
 	return errors.Join(unread, err)
-}
-
-// match returns the hosts of a pattern. As in a playbook, localhost need not be in the inventory.
-func (f *handlersFlags) match(in *invocation.Invocation, inv *inventory.Inventory, pattern string) ([]inventory.Host, error) {
-	if _, listed := inv.Host(pattern); !listed && pattern == "localhost" {
-		local := inventory.Host{Name: pattern, Connection: inventory.Connection{Kind: inventory.Local}}
-		withVars, _ := roster.Unwrap(inv.Roster(local)).Host(pattern)
-		return []inventory.Host{*withVars}, nil
-	}
-	hosts, err := inv.Match(pattern)
-	if len(hosts) == 0 && len(f.inventory.Files) == 0 && in.Config.Inventory == nil {
-		return nil, flags.MissingInventory(in)
-	}
-	return hosts, err
 }
 
 // find returns the pending handlers of the hosts that answer, and reports the others.

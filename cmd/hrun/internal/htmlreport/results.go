@@ -80,7 +80,7 @@ func sections(run *record.Run) (first, last []section) {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, e.Accepted, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
+			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, e.Accepted, describe.Cause(e.Event), describe.Leftover(e.Event), describe.Edits(e.Edits), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
@@ -136,7 +136,8 @@ func newVariant(e record.Entry) *variant {
 			v.Notes = append(v.Notes, strings.Split(strings.TrimSpace(s.Expect), "\n")...)
 		}
 	}
-	v.Words = strings.Join(slices.DeleteFunc(append(words, e.Found, describe.Cause(e.Event), describe.Leftover(e.Event)), func(s string) bool { return s == "" }), ", ")
+	words = append(words, e.Found, describe.Cause(e.Event), describe.Leftover(e.Event), describe.Edits(e.Edits))
+	v.Words = strings.Join(slices.DeleteFunc(words, func(s string) bool { return s == "" }), ", ")
 	return v
 }
 

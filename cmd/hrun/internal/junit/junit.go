@@ -128,6 +128,9 @@ func changes(e record.Entry) (words, diffs string) {
 	if e.Found != "" {
 		all = append(all, e.Found)
 	}
+	if e.Edits != nil {
+		all = append(all, describe.Edits(e.Edits))
+	}
 	if e.Ran {
 		all = append(all, "ran in check mode")
 	}

@@ -85,6 +85,7 @@ type event struct {
 	Role     string           `json:"role,omitempty"`
 	Unnamed  bool             `json:"unnamed,omitempty"`
 	Leftover *report.Leftover `json:"leftover,omitempty"`
+	Edits    []report.Edit    `json:"edits,omitempty"`
 
 	Command   *command   `json:"command,omitempty"`
 	Condition *condition `json:"condition,omitempty"`
@@ -203,7 +204,7 @@ func store(e Entry) event {
 	s := event{
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
-		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
+		Playbook: e.Playbook, Leftover: e.Leftover, Edits: e.Edits, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked, Harmless: e.Harmless,
 		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML, Accepted: e.Accepted, UsesResults: e.UsesResults,
@@ -228,7 +229,7 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
+		Playbook: s.Playbook, Leftover: s.Leftover, Edits: s.Edits, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked, Harmless: s.Harmless,
 		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML, Accepted: s.Accepted, UsesResults: s.UsesResults,
 	}}
