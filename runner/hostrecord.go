@@ -20,7 +20,7 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 		_, recorded := o.For(h)
 		return recorded
 	}
-	if !o.Always && (q.inv == nil || !slices.ContainsFunc(q.inv.Hosts(), keepsRecord)) {
+	if !o.Always && !o.RefuseEdited && (q.inv == nil || !slices.ContainsFunc(q.inv.Hosts(), keepsRecord)) {
 		return nil
 	}
 	return new(recording.Complete(ctx, o))

@@ -16,6 +16,8 @@ type Options struct {
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 
+	RefuseEdited bool // a change of a path that was edited on the host is refused
+
 	// Required means that a change fails before it starts unless it has been recorded, with the copies of
 	// its files. A tree or a file that is too large to keep does not count.
 	Required bool

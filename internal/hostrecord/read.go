@@ -54,6 +54,7 @@ done
 // for the output of something else.
 func Parse(output string) (*Record, error) {
 	r := &Record{}
+	present := ""
 	if output != "" {
 		head, files := sections(output)
 		first, rest, _ := strings.Cut(head, "\n")
@@ -62,11 +63,13 @@ func Parse(output string) (*Record, error) {
 			return nil, errors.New("the host has printed something other than its record")
 		}
 		r.Dir = dir
+		present = files[presentSection]
 		r.readFiles(files, strings.Split(rest, "\n"))
 	}
 	latest := r.index.with(r.Logs)
 	r.Paths = latest.paths
 	r.Units = latest.units
+	r.readPresent(present)
 	r.names = map[string]string{}
 	for name, l := range r.Paths {
 		other, taken := r.Paths[r.names[l.Name]]

@@ -15,10 +15,15 @@ import (
 // reviewed reports whether changes need approval.
 func (f *Fleet) reviewed() bool { return f.cfg.Planned != nil || f.cfg.Approve != nil }
 
-// approve asks [Config.Planned] and [Config.Approve] about the change, which was planned from seen.
+// approve refuses to overwrite an edit on request, and asks [Config.Planned] and [Config.Approve] about the
+// change, which was planned from seen.
 // Clearing a handler that is no longer needed takes no approval.
 func (p plan) approve(seen string, next bool) (err error) {
 	h := p.item.host
+	err = p.refusalOfEdits()
+	if err != nil {
+		return err
+	}
 	obsoleteHandler := p.item.marker() != nil && seen == program.Satisfied
 	if !h.fleet.reviewed() || p.change.Empty() || p.item.silent() || obsoleteHandler {
 		return nil

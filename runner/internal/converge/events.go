@@ -69,6 +69,7 @@ func (p plan) event(r report.Result) report.Event {
 		}
 	}
 	p.addPaths(e.Steps)
+	e.Edits = p.edits()
 	return e
 }
 

@@ -86,9 +86,9 @@ func (r *hostRecord) readWith(b *session.Batch, each func(session.Result)) func(
 		return each
 	}
 	a := r.account()
-	script := hostrecord.Read
+	script := hostrecord.ReadPresent
 	if r.host.Lock.Required() {
-		script = hostrecord.Enter + recording.Expire(r.run) + hostrecord.PrintAll
+		script = hostrecord.Enter + recording.Expire(r.run) + hostrecord.PrintPresent
 	}
 	id := len(b.Scripts)
 	b.Scripts = append(b.Scripts, session.Script{Purpose: session.Query, Body: script, Timeout: r.host.fleet.cfg.TaskTimeout})

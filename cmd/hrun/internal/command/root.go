@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/adhoc"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/apply"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/blamecmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/certificate"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convertcmd"
@@ -63,7 +64,7 @@ POSIX shell.
 		root.AddCommand(cmd)
 	}
 	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), sshcmd.Command(), logcmd.Command(), describe.InventoryCommand(), doccmd.Command(), secretcmd.Command(), vaultcmd.Command(), certificate.Command(), describe.VersionCommand())
-	root.AddCommand(handlerscmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
+	root.AddCommand(handlerscmd.Command(), blamecmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
 		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)

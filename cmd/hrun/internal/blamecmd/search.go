@@ -1,0 +1,113 @@
+package blamecmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// answer is what the records of one host say about the path.
+type answer struct {
+	host, path string
+
+	hostrecord.Edit      // its latest entry, in any account
+	found, edited   bool // whether it has one, and whether the path now differs from that
+
+	hasRecord bool // some account keeps one
+	damaged   bool
+	lacksRoot bool // root's record has not been read
+}
+
+// search is a recipe that looks a path up on some hosts.
+type search struct {
+	hosts []inventory.Host
+	path  string
+
+	mu  sync.Mutex
+	all []answer
+}
+
+const stage = "read the host record"
+
+func (s *search) Build(p *recipes.Play) error {
+	p.Stage(stage, s.hosts, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(program.Flow{Name: stage, Run: func(_ context.Context, d program.Driver) error { return s.on(d, h.Host) }})
+		return nil
+	}))
+	return nil
+}
+
+func (s *search) on(d program.Driver, host inventory.Host) error {
+	c := host.Connection
+	a := answer{host: host.Name, path: s.path, lacksRoot: !c.Become.Enabled && c.User != "root"}
+	accounts := []inventory.Host{host}
+	if c.Become.Enabled && c.State == "" { // with hrun_state, they share one directory
+		host.Connection.Become = inventory.Become{}
+		accounts = append(accounts, host)
+	}
+	for i, account := range accounts {
+		d.Login(account)
+		o, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: stage, Task: reading{s.path}}, nil)
+		if err != nil {
+			return err
+		}
+		a.add(o.Before)
+	}
+	a.Task = d.Mask(a.Task)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = append(s.all, a)
+	return nil
+}
+
+// add takes in the output of a [reading] that has been planned without an error.
+func (a *answer) add(got string) {
+	target, record, _ := parse(got)
+	a.hasRecord = a.hasRecord || record.Dir != ""
+	a.damaged = a.damaged || record.Damaged > 0
+	for _, name := range []string{a.path, target} {
+		latest, found := record.Path(name)
+		if found && (!a.found || latest.Time.After(a.Time)) {
+			a.found = true
+			a.Edit, a.edited = record.Edited(latest)
+		}
+	}
+}
+
+// answers returns those of the hosts that have answered, by name.
+func (s *search) answers() []answer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.SortedFunc(slices.Values(s.all), func(a, b answer) int { return cmp.Compare(a.host, b.host) })
+}
+
+// reading is a task that is always in sync. Its probe prints where a path leads, and then the record.
+type reading struct{ path string }
+
+func (reading) String() string                 { return "host record" }
+func (reading) Sample() (before, after string) { return "", "" }
+
+func (r reading) Probe() sh.Script {
+	return `printf '%s\0' "$(` + sh.Cmd("readlink", "-f", r.path) + ` 2>/dev/null)"` + "\n" + hostrecord.ReadPresent
+}
+
+func (reading) Plan(got string) (tasks.Change, error) {
+	_, _, err := parse(got)
+	return tasks.Change{}, err
+}
+
+func parse(got string) (target string, record *hostrecord.Record, err error) {
+	target, printed, _ := strings.Cut(got, "\x00")
+	record, err = hostrecord.Parse(printed)
+	return target, record, err
+}
