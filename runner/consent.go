@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
@@ -119,7 +120,7 @@ func (j *Job) precheck(ctx context.Context, out report.Reporter) checked {
 func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter) checked {
 	var found plan.Recorder
 	var summary atomic.Pointer[report.Event]
-	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
+	result, err := j.run(observe.Unobserved(ctx), pass, report.Func(func(e report.Event) {
 		found.Report(e)
 		switch {
 		case e.Kind == report.Done:

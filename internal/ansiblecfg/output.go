@@ -3,7 +3,6 @@ package ansiblecfg
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -47,9 +46,6 @@ func (r Reader) ReadOutput(file string) (Output, error) {
 
 func ignoredInOutput() []ignoredSetting {
 	return []ignoredSetting{
-		{"defaults", "stdout_callback", "STDOUT_CALLBACK", "hrun has default, json and yaml", func(n value.Node) bool {
-			return !slices.Contains([]string{"default", "json", "yaml"}, callbackName(n))
-		}, none},
 		{"defaults", "retry_files_enabled", "RETRY_FILES_ENABLED", "run the playbook again, or use --limit", is(true), none},
 		{"defaults", "display_args_to_stdout", "DISPLAY_ARGS_TO_STDOUT", "hrun does not print a task's arguments", is(true), none},
 	}
@@ -62,7 +58,8 @@ func (c *Output) options() []option {
 	}
 	return []option{
 		{"defaults", "stdout_callback", "STDOUT_CALLBACK", func(n value.Node) error {
-			c.JSON, c.YAML = callbackName(n) == "json", callbackName(n) == "yaml"
+			c.JSON = IsNativeOutput(n.Text) && callbackName(n) == "json"
+			c.YAML = IsNativeOutput(n.Text) && callbackName(n) == "yaml"
 			return nil
 		}},
 		{"defaults", "callback_result_format", "CALLBACK_RESULT_FORMAT", func(n value.Node) error {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -16,6 +17,9 @@ type Plugins struct {
 	paths                        map[string][]string // by the name of their directory in a role
 	vars, callbacks, inventories []string
 	stdout, cache                string
+
+	callbacksSource, stdoutSource source
+	callbackTimeout               *time.Duration
 }
 
 // Vars returns the setting vars_plugins_enabled.
@@ -63,9 +67,12 @@ func (p *Plugins) options() []option {
 	text := func(n value.Node) (string, error) { return n.Text, nil }
 	callbacks := callbacksEnabled()
 	callbacks.set = store(&p.callbacks, list)
+	stdout := stdoutCallback()
+	stdout.set = store(&p.stdout, text)
 	all := []option{
 		callbacks,
-		{"defaults", "stdout_callback", "STDOUT_CALLBACK", store(&p.stdout, text)},
+		stdout,
+		{"hrun", "callback_timeout", "HRUN_CALLBACK_TIMEOUT", store(&p.callbackTimeout, configTimeout)},
 		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", store(&p.vars, list)},
 		{"defaults", "fact_caching", "CACHE_PLUGIN", store(&p.cache, text)},
 		{"inventory", "enable_plugins", "INVENTORY_ENABLED", store(&p.inventories, list)},

@@ -74,6 +74,9 @@ func (local) fail(w *walker) {
 	b.hostLists = nil
 	n := len(b.failed)
 	b.exceeded = w.maxFailPercentage != nil && float64(n)*100 > *w.maxFailPercentage*float64(b.Size)
+	if b.exceeded {
+		observeHalt(w, true)
+	}
 	if w.tree.Hosts != nil && (n == b.Size || b.exceeded) {
 		w.driver.Stop()
 	}

@@ -101,6 +101,7 @@ func (nf *notifier) notify(c *call, o *outcome) error {
 		h.notified = h.notified || changed
 	}
 	c.mode().remember(c, o, first)
+	observationOf(c).notified(first)
 	writeErr := c.driver.Mark(true, write...)
 	removeErr := c.driver.Mark(false, remove...)
 	return cmp.Or(writeErr, removeErr)

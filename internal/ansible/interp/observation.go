@@ -144,6 +144,7 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 	}
 	observer.Start(observe.Task{
 		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
+		Flushes: t.Module == "meta" && metaAction(t) == "flush_handlers", Define: w.taskDefinition(t, sc),
 	})
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate() // only once, because its template may be random

@@ -13,7 +13,10 @@ import (
 )
 
 func (p *Play) observed() observe.Play {
-	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns, GoTasks: p.GoTasks}
+	return observe.Play{
+		Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns, GoTasks: p.GoTasks,
+		Define: p.definition, Surroundings: p.run.surroundings, Free: p.free,
+	}
 }
 
 func (p *Play) listedPatterns() (patterns []string) {
@@ -78,7 +81,7 @@ func (p *Play) hostsAtStart() ([]inventory.Host, error) {
 
 // observeBatch is called before a new batch is added.
 func (p *Play) observeBatch() {
-	if o := observe.From(p.run.options.Context); o != nil && len(p.batches) > 0 {
+	if o := observe.From(p.run.options.Context); o != nil && len(p.batches) > 0 && p.tree.Hosts != nil {
 		o.Play(p.observed(), true)
 	}
 }

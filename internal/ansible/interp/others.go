@@ -143,7 +143,7 @@ type isolated struct{}
 func (isolated) wait(w *walker, _ *scope, _ bool) error {
 	if w.ahead.certain {
 		w.ahead.aheadOfOthers = w.hasOtherHosts()
-		w.ahead.certain = observe.From(w.run.options.Context) == nil && (!w.ahead.aheadOfOthers || w.maxFailPercentage == nil)
+		w.ahead.certain = !w.run.showsTasksAsTheyStart() && (!w.ahead.aheadOfOthers || w.maxFailPercentage == nil)
 	}
 	return w.ahead.advance()
 }

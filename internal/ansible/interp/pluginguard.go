@@ -2,6 +2,7 @@ package interp
 
 import (
 	"cmp"
+	"errors"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -27,6 +28,7 @@ func (r *Run) checkPlugins(hostsOf func(*Play) []inventory.Host) error {
 		return nil
 	}
 	refused := guard.Start(roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources())
+	refused = errors.Join(refused, r.offerCallbacks(guard))
 	for _, p := range r.plays {
 		k := keyword.Evaluator{View: p.view()}
 		refused = cmp.Or(refused, guard.Strategy(cmp.Or(k.Text(p.tree.Strategy), "linear")))

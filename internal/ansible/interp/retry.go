@@ -71,6 +71,7 @@ func (p retryPolicy) try(c *call, attempt int) *outcome {
 	case done || why != nil:
 		return c.settle(result, cmp.Or(why, err), attempt)
 	case attempt <= p.retries:
+		observationOf(c).attempt(attempt, result)
 		return nil
 	case err == nil && len(c.task.FailedWhen) > 0: // failed_when has the last word
 		result.Set("failed", true)

@@ -133,6 +133,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 		w.register(t, sc, nil, jinja.DictOf("unreachable", true, "changed", false, "msg", o.fatal.Error())) // for other hosts to see
 		k.View = w.variables(sc, nil)
 		if k.Bool(sc.keywords.AnyErrorsFatal, false) {
+			observeHalt(w, false)
 			w.driver.Stop()
 		}
 		return o.fatal
@@ -170,6 +171,7 @@ func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	if !sc.rescuable {
 		w.countFailure(f)
 		if k.Bool(sc.keywords.AnyErrorsFatal, false) {
+			observeHalt(w, false)
 			w.driver.Stop()
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
-// Most callbacks only report, and to refuse them all would stop every run under AWX or ARA. Others
-// enforce a policy. Their code only decides between a warning and a refusal: none goes unmentioned.
+// Some runs cannot run callbacks, such as those without ansible-core. Most callbacks only report, but others
+// enforce a policy. So their code decides between a warning and a refusal: none goes unmentioned.
 
 var (
 	comment = lazyregexp.New(`(?ms)^[ \t]*#[^\n]*|""".*?"""|\'\'\'.*?\'\'\'`)

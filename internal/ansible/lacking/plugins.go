@@ -28,7 +28,7 @@ type Plugins struct {
 // Start judges the plugins that affect a whole run, given the sources of its inventory.
 func (g Plugins) Start(sources []string) error {
 	cache := g.replacement(plugins.Cache, g.Settings.Plugins.Cache())
-	return errors.Join(g.Vars(), g.callbacks(), cache, g.inventories(sources))
+	return errors.Join(g.Vars(), cache, g.inventories(sources))
 }
 
 // Vars judges the vars plugins so far. Since one may set any variable, even a host's address, it
@@ -36,19 +36,6 @@ func (g Plugins) Start(sources []string) error {
 func (g Plugins) Vars() (refused error) {
 	for _, p := range g.Index.VarsPlugins(g.Settings.Plugins.Vars()) {
 		refused = errors.Join(refused, g.refuse(p, "it may set any variable"))
-	}
-	return refused
-}
-
-func (g Plugins) callbacks() (refused error) {
-	stdout, enabled := g.Settings.Plugins.Callbacks()
-	for _, p := range g.Index.Callbacks(stdout, enabled) {
-		switch why := interference(p.Name, g.Index.Source(p)); {
-		case why != "":
-			refused = errors.Join(refused, g.refuse(p, "it may stop or alter a run, since "+why))
-		case !slices.Contains(enabled, p.Name): // callbacks_enabled has its own warning
-			g.warn(p)
-		}
 	}
 	return refused
 }
@@ -132,8 +119,10 @@ func (g Plugins) refuse(p plugins.Plugin, why string) error {
 		shown(p.File), p.Kind, p.Name, why, key)
 }
 
-func (g Plugins) warn(p plugins.Plugin) {
-	g.Warn(warning.IgnoredPlugin.Labelf("%s: the %s plugin %s has no effect: hrun does not run it", shown(p.File), p.Kind, p.Name))
+func (g Plugins) warn(p plugins.Plugin) { g.warnBecause(p, "hrun does not run it") }
+
+func (g Plugins) warnBecause(p plugins.Plugin, why string) {
+	g.Warn(warning.IgnoredPlugin.Labelf("%s: the %s plugin %s has no effect: %s", shown(p.File), p.Kind, p.Name, why))
 }
 
 // shown returns a path within the working directory as a relative one.

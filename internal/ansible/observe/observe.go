@@ -59,6 +59,12 @@ type Play struct {
 
 	// GoTasks returns the tasks or the handlers that a Go role probably has. It is only for lists.
 	GoTasks func(role *project.Role, handlers bool) []*project.Task
+
+	// These are for callback plugins, and must not be called while a host is at work.
+	Define       func(Mask) Definition
+	Surroundings func() Surroundings
+
+	Free bool // its hosts do not wait for each other
 }
 
 // Task is a task on one host.
@@ -67,6 +73,9 @@ type Task struct {
 	Action, Module  string // as in [project.Task]
 	Place           value.Place
 	Handler         bool
+	Flushes         bool // it is the meta task that runs the handlers
+
+	Define func(Mask) Definition // may be nil
 }
 
 // Include is a file or a role that a task includes.
@@ -103,6 +112,18 @@ func With(ctx context.Context, o Observer) context.Context { return context.With
 
 // From returns the observer of a context, or nil. The context may be nil.
 func From(ctx context.Context) Observer {
+	switch o := carried(ctx).(type) {
+	case muted:
+		return nil
+	case Plugins:
+		if !o.Follows() {
+			return nil
+		}
+	}
+	return carried(ctx)
+}
+
+func carried(ctx context.Context) Observer {
 	if ctx == nil {
 		return nil
 	}

@@ -56,27 +56,42 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	if err := in.SwitchProgram(ctx, line.playbooks); err != nil {
 		return generalError, err
 	}
+	plugins := callback.PluginOptions{Arguments: line.login(), Stdout: in.Stdout, Stderr: in.Stderr}
 	settings, log, err := configure(ctx, in, line, books)
 	if err != nil {
 		return generalError, err
 	}
 	out := callback.New(display(in, line, settings, log))
-	ctx = observe.With(ctx, out)
+	ctx, plugins.Stop = context.WithCancelCause(observe.With(ctx, out))
+	defer plugins.Stop(nil)
 	ctx = program.WithBuild(ctx, func(b *program.Build) {
 		b.TolerantLimit = true
 		b.StopIfKilled = true
 		b.Listing = b.Listing || line.lists() != callback.Lists{}
 	})
-	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {
-	case cmderr.Is[*runner.NoHostError](err):
-		out.SkipAll()
-		return finish(out, nil, nil)
+	err = books.Prepare(ctx, line.playbooks, settings.Verbosity)
+	noHosts := cmderr.Is[*runner.NoHostError](err)
+	switch {
+	case noHosts:
 	case err != nil && out.Reading():
 		return loadStatus(err), err
 	case err != nil:
 		return generalError, err
 	case !line.connects():
 		return list(in, line, books, out)
+	}
+	if line.connects() {
+		err = books.LoadPlugins(ctx, out, line.playbooks, plugins)
+		if err != nil {
+			return generalError, err
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+		return finish(out, nil, context.Cause(ctx))
+	case noHosts:
+		out.SkipAll()
+		return finish(out, nil, nil)
 	}
 	err = books.Run(ctx, out)
 	return finish(out, books.Slowest(), err)
@@ -142,6 +157,12 @@ func finish(out *callback.Run, slowest *report.Slowest, err error) (int, error) 
 	})
 	if out.Started() {
 		out.Finish()
+	}
+	stopped := out.ClosePlugins()
+	if stopped != nil {
+		return stopped.Status, stopped
+	}
+	if out.Started() {
 		out.Slowest(slowest)
 	}
 	if !cmderr.Is[*cmderr.ReportError](err) {

@@ -59,6 +59,14 @@ func (c commandLine) environment(ctx context.Context, getenv func(string) string
 	}
 }
 
+// login returns the arguments for callback plugins that are no flags of apply.
+func (c commandLine) login() callback.Arguments {
+	return callback.Arguments{
+		Connection: c.last("connection"), User: c.last("user"),
+		Become: c.has("become"), BecomeMethod: c.last("become-method"), BecomeUser: c.last("become-user"),
+	}
+}
+
 // warnings names the options that have no effect.
 func (c commandLine) warnings() (all []string) {
 	for _, program := range []string{"sftp", "scp"} {

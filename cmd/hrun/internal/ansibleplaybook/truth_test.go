@@ -60,8 +60,8 @@ func TestRepeatedWarningsAreCounted(t *testing.T) {
 
 func TestNothingIsIgnoredSilently(t *testing.T) {
 	p := newProject(t)
-	p.expect("ANSIBLE_STDOUT_CALLBACK=awx_display ANSIBLE_CALLBACKS_ENABLED=timer ansible-playbook local.yml --scp-extra-args=-O --sftp-extra-args=-q", 0,
-		"stdout_callback has no effect", "callbacks_enabled has no effect", "--scp-extra-args has no effect", "--sftp-extra-args has no effect",
+	p.expect("ANSIBLE_STDOUT_CALLBACK=awx_display ANSIBLE_CALLBACKS_ENABLED=absent ansible-playbook local.yml --scp-extra-args=-O --sftp-extra-args=-q", 0,
+		"awx_display cannot be loaded", "absent cannot be loaded", "--scp-extra-args has no effect", "--sftp-extra-args has no effect",
 		"[WARNING]: Unable to parse "+p.path("absent"), "only on localhost")
 	p.expect("ANSIBLE_INVENTORY_UNPARSED_FAILED=1 ansible-playbook local.yml", 1, "[ERROR]: no inventory was found")
 	p.write("filters.cfg", "[defaults]\nplugin_filters_cfg = rejected.yml\n")

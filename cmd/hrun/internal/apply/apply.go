@@ -196,7 +196,7 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 			return err
 		}
 	}
-	ctx = f.building(ctx)
+	ctx, callbacks := withPlugins(f.building(ctx), in, f, false)
 	w, err := prepare(ctx, in, f, names, f.check || f.listing())
 	if err != nil {
 		return err
@@ -211,7 +211,7 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	case f.listTasks:
 		return printTasks(in, w.draft, func(host string) bool { return w.Job != nil && w.Includes(host) })
 	}
-	return w.run(ctx, f)
+	return callbacks.around(ctx, w, names, f.check, func() error { return w.run(ctx, f) })
 }
 
 // listing reports whether the command only lists, without contacting hosts.

@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/callback"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
@@ -54,6 +55,22 @@ func (p *Playbooks) Selection(s *recipes.Stage) (hosts []string, filter program.
 
 // Slowest ranks the tasks of the run, or returns nil unless ansible.cfg asks for that.
 func (p *Playbooks) Slowest() *report.Slowest { return p.flags.output.Ranked() }
+
+// LoadPlugins starts the callback plugins of what Prepare has read. It completes the arguments of the options.
+func (p *Playbooks) LoadPlugins(ctx context.Context, out *callback.Run, files []string, o callback.PluginOptions) error {
+	given := o.Arguments
+	o.Arguments = p.flags.arguments(p.in, files)
+	o.Arguments.Connection = given.Connection
+	o.Arguments.User = given.User
+	o.Arguments.Become = given.Become
+	o.Arguments.BecomeMethod = given.BecomeMethod
+	o.Arguments.BecomeUser = given.BecomeUser
+	err := out.LoadPlugins(ctx, o)
+	if err != nil {
+		return cannotLoad(err)
+	}
+	return nil
+}
 
 // Run checks or applies what Prepare has built.
 func (p *Playbooks) Run(ctx context.Context, out output.Reporter) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -23,7 +24,7 @@ func applyAndCheck(ctx context.Context, job *runner.Job, out report.Reporter) (r
 	summary := merge(result, runner.Result{})
 	if err == nil && result.Changed() != nil {
 		applied := result
-		result, err = job.Check(ctx, report.Func(func(e report.Event) {
+		result, err = job.Check(observe.Unobserved(ctx), report.Func(func(e report.Event) {
 			if e.Kind != report.Done && e.Kind != report.Warning && e.Kind != report.Skip && (e.Result != report.OK && !e.Unchecked || e.Ran) {
 				out.Report(e)
 			}

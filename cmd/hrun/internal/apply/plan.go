@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -89,17 +90,22 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		f.inventory.Watch.File = read.Add
 		ctx, byName = maskByName(ctx, in, names, f.inventory.Extra)
 	}
-	ctx = program.WithPlan(f.building(withCode(ctx, in, names)))
+	ctx, callbacks := withPlugins(program.WithPlan(f.building(withCode(ctx, in, names))), in, f, true)
 	w, err := prepare(ctx, in, f, names, file == "")
 	if err != nil {
 		return err
 	}
 	if file == "" {
-		return w.run(ctx, f)
+		return callbacks.around(ctx, w, names, true, func() error { return w.run(ctx, f) })
 	}
 	w.draft = nil // the job builds its play again, and both may be large
-	saved, result, err := w.Plan(ctx, w.accepted.Before(w.out))
-	if err = errors.Join(err, w.out.Close()); err != nil {
+	var saved plan.Plan
+	var result runner.Result
+	err = callbacks.around(ctx, w, names, true, func() (err error) {
+		saved, result, err = w.Plan(ctx, w.accepted.Before(w.out))
+		return errors.Join(err, w.out.Close())
+	})
+	if err != nil {
 		return err
 	}
 	err = f.exitCode.Err(w.accepted.Without(result))

@@ -20,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
@@ -116,6 +117,7 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 	if !named {
 		f.inventory.UsePlan(saved, f.unsigned || !signature.IsZero())
 	}
+	ctx, callbacks := withPlugins(ctx, in, f, true)
 	var w *work
 	var names []string
 	load := func(guarded context.Context) (_ *inventory.Inventory, err error) {
@@ -151,7 +153,11 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 	}
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	done := newProgress(saved, f.output.Policy(outlet.Plan, false))
-	result, err := w.ApplyPlan(ctx, saved, done.before(w.out))
+	var result runner.Result
+	err = callbacks.around(ctx, w, names, false, func() (err error) {
+		result, err = w.ApplyPlan(ctx, saved, done.before(w.out))
+		return err
+	})
 	if err != nil && !result.Check && done.begun() && !cmderr.Is[*plan.UnreachedError](err) {
 		advice := done.atRisk(result, ctx.Err() != nil)
 		if advice == "" {

@@ -1,11 +1,12 @@
-// Package callback prints a run as Ansible's stdout callbacks do. The engine's events decide
-// the status of each task, and the interpreter supplies the results.
+// Package callback prints a run as Ansible's stdout callbacks do, and passes the same on to callback plugins.
+// The engine's events decide the status of each task, and the interpreter supplies the results.
 package callback
 
 import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
@@ -20,6 +21,9 @@ type Options struct {
 	Color          bool
 	Columns        int // of the terminal, or 0
 	Check          bool
+
+	OnlyPlugins bool // the command has its own output, so the run only serves callback plugins
+	NoDiffs     bool // plugins get none, although the tasks ask for them
 
 	Warn func(string)
 	Mask func(string) string
@@ -39,9 +43,11 @@ type format interface {
 type Run struct {
 	options Options
 	screen  *screen
-	format  format
+	feed    atomic.Pointer[feed] // nil unless plugins run
 
 	mu       sync.Mutex
+	format   format
+	projects []observe.Project // until the plugins are loaded
 	plays    []observe.Play
 	hosts    map[string]*host
 	working  map[string]int  // how many hosts are at each task, by [key]
@@ -49,7 +55,7 @@ type Run struct {
 	stats    stats
 	warnings describe.Warnings
 
-	reading, started bool
+	reading, started, loaded bool
 }
 
 // host is what is known of a host's latest task.
@@ -66,7 +72,10 @@ type host struct {
 func New(o Options) *Run {
 	r := &Run{options: o, screen: &screen{Options: o}, hosts: map[string]*host{}, working: map[string]int{}, begun: map[string]bool{}}
 	r.format = (&text{screen: r.screen})
-	if o.JSON {
+	switch {
+	case o.OnlyPlugins:
+		r.format = silent{}
+	case o.JSON:
 		r.format = &document{screen: r.screen}
 	}
 	return r
@@ -105,6 +114,10 @@ func (r *Run) Read(p observe.Play) {
 // Play implements [observe.Observer].
 func (r *Run) Play(p observe.Play, hasHosts bool) {
 	p.Name = r.options.Mask(p.Name)
+	if f := r.feed.Load(); f != nil {
+		r.beforePlay(f, p)
+		defer f.wait() // a plugin may stop the run here
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.started = true
@@ -120,6 +133,9 @@ func (r *Run) Start(t observe.Task) {
 		r.begun[t.ID] = true
 		r.format.start(t, len(r.working) == 1)
 	})
+	if r.Lockstep() {
+		r.feed.Load().wait()
+	}
 }
 
 // Retry implements [observe.Observer].
@@ -133,7 +149,7 @@ func (r *Run) Include(name string, i observe.Include) {
 }
 
 // Terse implements [observe.Terse].
-func (r *Run) Terse() bool { return !r.options.JSON && r.options.Verbosity == 0 }
+func (r *Run) Terse() bool { return !r.options.JSON && r.options.Verbosity == 0 && !r.Running() }
 
 // Item implements [observe.Observer].
 func (r *Run) Item(name string, got observe.Result) {
@@ -173,6 +189,10 @@ func (r *Run) conclude(whole result) {
 
 // Report implements [report.Reporter].
 func (r *Run) Report(e report.Event) {
+	isResult := e.Kind == report.Host || e.Kind == report.Task && e.Playbook
+	if r.options.OnlyPlugins && !isResult {
+		return
+	}
 	switch e.Kind {
 	case report.Warning:
 		r.mu.Lock()
@@ -210,6 +230,7 @@ func (r *Run) taskEvent(h *host, e report.Event) {
 		h.events = append(h.events, e)
 	case e.Result == report.Changed: // it has run ahead of the play, which has then ended early
 		r.conclude(judge(observe.Task{Host: e.Host, ID: e.ID, Title: e.Task}, observe.Result{Values: map[string]any{}}, []report.Event{e}))
+	case r.options.OnlyPlugins && e.Result == report.Waiting: // it is from the check of --assert-idempotent
 	case r.begun[e.ID]: // another host has run the task for all, and has failed
 	case slices.Contains([]report.Result{report.Failed, report.Waiting}, e.Result):
 		r.conclude(judge(observe.Task{Host: e.Host, ID: e.ID, Title: e.Task}, observe.Result{Fails: true}, []report.Event{e}))
@@ -238,7 +259,7 @@ func (r *Run) Finish() {
 	if repeats > 0 && r.options.Verbosity == 0 {
 		r.screen.warn("the warnings also apply to " + describe.Plural(repeats, "more place") + "; -v shows all")
 	}
-	if r.stats.waiting {
+	if r.stats.waiting && !r.options.OnlyPlugins {
 		r.screen.warn("the tasks that are waiting could not be checked, and may change something; the recap counts them as skipped")
 	}
 }

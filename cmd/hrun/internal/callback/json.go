@@ -88,14 +88,21 @@ func (r result) document() object {
 	return values
 }
 
-func (d *document) finish(s *stats) {
-	hosts, custom, global := object{}, object{}, object{}
+// summary returns the counts of each host.
+func (s *stats) summary() object {
+	hosts := object{}
 	for name, c := range s.hosts {
 		hosts[name] = object{
 			"ok": c.ok, "changed": c.changed, "unreachable": c.unreachable, "failures": c.failed,
 			"skipped": c.skipped, "rescued": c.rescued, "ignored": c.ignored,
 		}
 	}
+	return hosts
+}
+
+func (d *document) finish(s *stats) {
+	custom := object{}
+	global := object{}
 	for host, data := range s.custom {
 		if d.CustomStats && host == "" {
 			global = data
@@ -103,5 +110,5 @@ func (d *document) finish(s *stats) {
 			custom[host] = data
 		}
 	}
-	d.write(d.Stdout, toJSON(object{"plays": d.plays, "stats": hosts, "custom_stats": custom, "global_custom_stats": global}, d.Indent))
+	d.write(d.Stdout, toJSON(object{"plays": d.plays, "stats": s.summary(), "custom_stats": custom, "global_custom_stats": global}, d.Indent))
 }

@@ -45,6 +45,12 @@ func (s *screen) write(to io.Writer, line string) {
 	s.err = cmp.Or(s.err, err)
 }
 
+// pass writes a text as it is.
+func (s *screen) pass(to io.Writer, text []byte) {
+	_, err := to.Write(text)
+	s.err = cmp.Or(s.err, err)
+}
+
 func (s *screen) print(c color, text string) { s.write(s.Stdout, s.paint(c, text)) }
 func (s *screen) warn(text string)           { s.write(s.Stderr, s.paint(purple, "[WARNING]: "+text)) }
 

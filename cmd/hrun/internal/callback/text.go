@@ -16,13 +16,7 @@ import (
 type text struct {
 	*screen
 	shown    string // identifies the task whose banner came last
-	included []inclusion
-}
-
-// inclusion is a line that waits for further hosts that include the same.
-type inclusion struct {
-	name, item string
-	hosts      []string
+	included inclusions
 }
 
 func (t *text) marker() string {
@@ -76,23 +70,9 @@ func place(p value.Place) string {
 
 func (t *text) flush() {
 	for _, i := range t.included {
-		t.print(cyan, "included: "+i.name+" for "+strings.Join(i.hosts, ", ")+i.item)
+		t.print(cyan, "included: "+i.Name+" for "+strings.Join(i.hosts, ", ")+i.item())
 	}
 	t.included = nil
-}
-
-func (t *text) include(host string, i observe.Include) {
-	line := inclusion{name: i.Name, hosts: []string{host}}
-	if i.Label != nil {
-		line.item = " => (item=" + *i.Label + ")"
-	}
-	for n, other := range t.included {
-		if other.name == line.name && other.item == line.item && !slices.Contains(other.hosts, host) {
-			t.included[n].hosts = append(other.hosts, host)
-			return
-		}
-	}
-	t.included = append(t.included, line)
 }
 
 func (t *text) retry(task observe.Task, left int) {
@@ -111,7 +91,7 @@ func (t *text) item(r result) {
 func (t *text) result(r result) {
 	for _, i := range r.includes {
 		t.head(r.task)
-		t.include(r.task.Host, i)
+		t.included.add(r.task, i)
 	}
 	switch {
 	case len(r.items) > 0 && r.status != skipped: // each has its line
@@ -156,8 +136,8 @@ func (t *text) success(r result, item string) {
 		t.print(blue, "waiting: "+r.host()+item+" => "+r.why)
 		return
 	}
-	line, facts := word+": "+r.host()+item, r.task.Module == "setup" || r.task.Module == "gather_facts"
-	if r.speaks() || t.Verbosity > 0 && !facts {
+	line := word + ": " + r.host() + item
+	if r.speaks() || t.Verbosity > 0 && !r.gathers() {
 		line += " => " + t.dump(r)
 	}
 	t.print(c, line)
@@ -175,6 +155,8 @@ func (t *text) failure(r result, start string) {
 	t.write(to, t.paint(red, strings.TrimSpace("[ERROR]: Task failed: "+r.why+"\n"+r.hint)))
 	t.write(to, t.paint(c, start+" => "+t.dump(r)))
 }
+
+func (r result) gathers() bool { return r.task.Module == "setup" || r.task.Module == "gather_facts" }
 
 // speaks reports whether the result is shown even without -v.
 func (r result) speaks() bool {

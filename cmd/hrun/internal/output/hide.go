@@ -18,6 +18,11 @@ func (f *Flags) Hiding(out Reporter, o outlet.Outlet, diff bool) Reporter {
 	return hiding{f.ranking(out), o, f.Policy(o, diff)}
 }
 
+// HidingOnly is like [Flags.Hiding] for a second reporter, which takes no part in ranking the tasks.
+func (f *Flags) HidingOnly(out Reporter, o outlet.Outlet) Reporter {
+	return hiding{out, o, f.Policy(o, false)}
+}
+
 // Policy returns what an outlet shows of the run that is being recorded.
 func (f *Flags) Policy(o outlet.Outlet, diff bool) outlet.Policy {
 	return o.Policy(outlet.Request{Diff: diff, Verbose: f.verbose > 0, Printed: f.Printed(), Secrets: f.secrets})

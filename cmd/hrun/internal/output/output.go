@@ -3,6 +3,7 @@ package output
 
 import (
 	"context"
+	"errors"
 	"os"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/callbacks"
 	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -92,7 +94,9 @@ func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human
 	r := human.New(in.Stdout, f.human(in, o))
 	stop := context.AfterFunc(ctx, func() {
 		r.Interrupt()
-		r.Note("stopping the running tasks; press Ctrl-C again to exit immediately")
+		if !errors.As(context.Cause(ctx), new(*callbacks.StopError)) {
+			r.Note("stopping the running tasks; press Ctrl-C again to exit immediately")
+		}
 	})
 	return f.Hiding(humanReporter{r, stop}, outlet.Terminal, o.Diff)
 }

@@ -9,6 +9,9 @@ hrun starts one server for a run, and has it fork a worker for each conversation
     connection  a connection plugin that relays to hrun's connection
     action      runs a task: an action plugin or a module
     templating  runs a filter, a test or a lookup
+    callbacks   supervises the callback plugins, for which it loads two more parts:
+      objects   the playbooks, plays, tasks and results that they get
+      dispatch  loads them, and calls them
     server      forks the workers, and ends with hrun
 """
 import sys
@@ -19,8 +22,14 @@ def start(setup):
     package = sys.modules["hrun_bridge"] = types.ModuleType("hrun_bridge")
     package.__path__ = []
     package.settings = setup["settings"]
-    for name in ("channel", "lazy", "values", "runtime", "connection", "action", "templating", "server"):
+
+    def load(name):
         part = sys.modules["hrun_bridge." + name] = types.ModuleType("hrun_bridge." + name)
         setattr(package, name, part)
         exec(compile(setup["parts"][name], "<hrun bridge: %s>" % name, "exec"), part.__dict__)
+        return part
+
+    package.load = load
+    for name in ("channel", "lazy", "values", "runtime", "connection", "action", "templating", "callbacks", "server"):
+        load(name)
     package.server.serve()

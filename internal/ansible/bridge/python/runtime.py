@@ -51,6 +51,7 @@ def _collect(_display, msg, *_args, **_kwargs):
     warnings.append(" ".join(str(msg).split()))
 
 
+show_warning = Display.warning
 Display.warning = _collect
 Display.deprecated = lambda *_args, **_kwargs: None  # they are meant for the authors of plugins
 

@@ -38,6 +38,7 @@ type server struct {
 	ended   chan struct{}
 	scratch string // Ansible's temporary directory
 	retired atomic.Bool
+	kept    atomic.Bool // see [Worker.Keep]
 
 	mu      sync.Mutex
 	workers map[*Worker]bool
@@ -159,6 +160,9 @@ func (s *server) closeWorkers() {
 
 // stop ends the server and its workers, and removes their files.
 func (s *server) stop() {
+	if s.kept.Load() && s.alive() {
+		return
+	}
 	s.closeWorkers()
 	s.control.Close()
 	select {

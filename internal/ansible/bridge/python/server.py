@@ -14,7 +14,7 @@ import traceback
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
-from hrun_bridge import action, runtime, templating
+from hrun_bridge import action, callbacks, runtime, templating
 from hrun_bridge.channel import Channel, Refused
 from hrun_bridge.runtime import loaders
 
@@ -22,6 +22,7 @@ CONTROL = 3  # the descriptor of the socket on which hrun asks for workers
 
 HANDLERS = {
     "task": action.run,
+    "callbacks": callbacks.run,
     "filter": templating.run,
     "test": templating.run,
     "lookup": templating.run,

@@ -1,0 +1,2 @@
+- name: Of the role
+  debug: {msg: handled}

@@ -1,0 +1,5 @@
+- name: In a role
+  debug: {msg: role}
+  changed_when: true
+  notify: Of the role
+- debug: {msg: unnamed}

@@ -1,0 +1,2 @@
+- name: In an included role
+  debug: {msg: other}

@@ -1,0 +1,398 @@
+"""Loads the callback plugins, and makes the calls that Ansible would make for hrun's events."""
+import atexit
+import contextlib
+import gc
+import io
+import logging
+import os
+import queue
+import re
+import signal
+import sys
+import threading
+import types
+
+from ansible import context
+from ansible.executor.task_queue_manager import TaskQueueManager
+from ansible.playbook.play_context import PlayContext
+from ansible.utils import color
+from ansible.utils.display import Display
+
+from hrun_bridge import objects, runtime
+from hrun_bridge.callbacks import INTERRUPT
+from hrun_bridge.runtime import loaders
+
+LOADING = 3  # times the limit of a call, since a plugin may import much, or set up a database
+AFTER_A_HANG = 0.1
+NOTIFIES_AT_FLUSH = runtime.RELEASE >= (2, 15)
+SHOWS_INCLUDED_ROLES = runtime.RELEASE >= (2, 17)
+PRIVATE_VARIABLES = ("DJANGO_", "ARA_", "TZ")  # ARA's offline client sets these for itself
+
+HOOK = re.compile("v2_|playbook_on_|runner_on_|on_")
+ALWAYS_AWAITED = ("playbook_on_start", "playbook_on_play_start", "playbook_on_stats")
+ENDINGS = {"exit", "_exit", "quit", "abort", "kill", "killpg", "raise_signal", "SystemExit", "KeyboardInterrupt"}
+
+
+class Hang(BaseException):
+    """Interrupts a call that has exceeded its limit."""
+
+
+class Stop(BaseException):
+    """A plugin has ended the run."""
+
+
+class Plugin:
+    def __init__(self, name, limit):
+        self.name, self.limit = name, limit
+        self.instance = None
+        self.alters = False  # there has been a warning that it changes tasks
+        self.hung = set()  # the methods that are no longer called
+
+
+class Plugins:
+    """Makes calls, each within a time limit."""
+
+    def __init__(self, channel, request, shared, world):
+        self._channel, self._shared, self._world = channel, shared, world
+        self._limit = request["limit"]
+        self._pid = os.getpid()
+        self._interrupted = False
+        self._environment = dict(os.environ)
+        self._all = []
+        self._manager = TaskQueueManager(world.inventory, world.variables, world.loader, {})
+        self._manager._stdout_callback = types.SimpleNamespace(disabled=True)  # older releases keep it apart
+        signal.signal(INTERRUPT, self._interrupt)
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT):  # hrun's caller may ignore them
+            signal.signal(ending, signal.SIG_DFL)
+
+    def _interrupt(self, _signal, _frame):
+        if self._shared.overdue():
+            self._interrupted = True
+            raise Hang
+
+    def warn(self, plugin, text):
+        self._channel.send(op="warning", plugin=plugin.name, text=text)
+
+    def _stop(self, plugin, status, text):
+        self._shared.send_output()
+        self._channel.send(op="stop", plugin=plugin.name, status=status, text=text)
+        raise Stop
+
+    def _timed(self, plugin, what, work, limit):
+        """Runs the code of a plugin. Whatever would end Ansible ends the run."""
+        self._interrupted = False
+        ending = None
+        try:
+            try:
+                self._shared.begin(plugin.name, limit)
+                work()
+            finally:
+                self._shared.end()
+        except Hang:
+            self._shared.end()
+        except BaseException as error:
+            ending = error
+        for stream in (sys.stdout, sys.stderr):
+            with contextlib.suppress(Exception):
+                stream.flush()
+        if os.getpid() != self._pid:  # the plugin has forked
+            os._exit(_status_of(ending)[0] if ending else 0)
+        if ending:
+            self._stop(plugin, *_status_of(ending))
+        if self._interrupted:
+            if not plugin.hung:
+                plugin.limit *= AFTER_A_HANG
+            plugin.hung.add(what)
+            self._channel.send(op="hang", plugin=plugin.name, text=what, limit=limit)
+
+    def load(self, name, enabled, stdout):
+        """Loads a plugin if Ansible would, and returns whether it has."""
+        plugin = Plugin(name, self._limit)
+
+        def work():
+            try:
+                plugin.instance = _instance(name, enabled, stdout)
+            except Exception as error:
+                self.warn(plugin, "cannot be loaded: " + runtime.explain(error))
+
+        self._timed(plugin, "loading", work, self._limit * LOADING)
+        self._judge_changes(plugin, at_start=True)
+        is_new = plugin.instance is not None and all(type(other.instance) is not type(plugin.instance) for other in self._all)
+        if is_new:
+            self._all.append(plugin)
+        return is_new
+
+    def may_stop_at_tasks(self):
+        return any(_may_stop_at_tasks(type(plugin.instance)) for plugin in self._all)
+
+    def send(self, method, *args, at_start=False, watched=(), **kwargs):
+        for plugin in self._all:
+            if method not in plugin.hung:
+                self._manager._callback_plugins = [plugin.instance]
+                self._timed(plugin, method, lambda: self._manager.send_callback(method, *args, **kwargs), plugin.limit)
+                self._judge_changes(plugin, at_start, *watched)
+
+    def set_play_context(self, play_context):
+        watched = objects.Snapshot("the play's context", play_context)
+
+        def work(plugin):
+            try:
+                plugin.instance.set_play_context(play_context)
+            except Exception as error:
+                self.warn(plugin, "has failed in set_play_context: " + runtime.explain(error))
+
+        for plugin in self._all:
+            if hasattr(plugin.instance, "set_play_context") and "set_play_context" not in plugin.hung:
+                self._timed(plugin, "set_play_context", lambda: work(plugin), plugin.limit)
+                self._judge_changes(plugin, True, watched)
+        return watched
+
+    def _judge_changes(self, plugin, at_start, *watched):
+        """hrun cannot follow a change. Before a play, it can still refuse to run without it."""
+        changes = self._world.changes(at_start, *watched)
+        if changes and at_start:
+            self._shared.send_output()
+            self._channel.send(op="altered", plugin=plugin.name, text=changes[0])
+            raise Stop
+        if at_start and self._environment != os.environ:
+            names = {name for name, _ in self._environment.items() ^ os.environ.items()}
+            changes = ["the environment variable " + name for name in sorted(names) if not name.startswith(PRIVATE_VARIABLES)]
+            self._environment = dict(os.environ)
+        if changes and (at_start or not plugin.alters):
+            self.warn(plugin, "has changed %s, which has no effect on the run" % ", ".join(changes))
+            plugin.alters = not at_start
+
+    def finish(self):
+        """Does what Python would at its exit, where plugins finish their threads and files."""
+        def work():
+            threading._shutdown()
+            atexit._run_exitfuncs()
+            logging.shutdown()
+            self._manager._callback_plugins = []
+            self._all.clear()
+            gc.collect()
+            for thing in gc.get_objects():
+                if issubclass(type(thing), (io.TextIOWrapper, io.BufferedWriter, io.BufferedRandom)):
+                    with contextlib.suppress(Exception):
+                        thing.flush()
+
+        self._timed(Plugin(", ".join(plugin.name for plugin in self._all), 0), "ending", work, self._limit)
+
+
+def _instance(name, enabled, stdout):
+    kind = loaders.callback_loader.get(name, class_only=True)
+    if kind is None:
+        if enabled or stdout:
+            raise LookupError("it is not installed")
+        return None
+    optional = getattr(kind, "CALLBACK_NEEDS_ENABLED", getattr(kind, "CALLBACK_NEEDS_WHITELIST", False))
+    is_wanted = getattr(kind, "CALLBACK_TYPE", "") != "stdout" and (enabled or not optional)
+    if not stdout and not is_wanted:
+        return None
+    instance = loaders.callback_loader.get(name)
+    if hasattr(instance, "_init_callback_methods"):
+        instance._init_callback_methods()
+    instance.set_options()
+    return instance
+
+
+def _may_stop_at_tasks(kind):
+    """Returns whether the code for tasks and results names a way to end the run. If so, each task waits for it."""
+    hooks = [name for name in dir(kind) if HOOK.match(name) and not name.endswith(ALWAYS_AWAITED)]
+    pending = [getattr(kind, name) for name in hooks]
+    seen = set()
+    while pending:
+        function = pending.pop()
+        if not isinstance(function, types.FunctionType) or function in seen or _is_library(function.__code__.co_filename):
+            continue
+        seen.add(function)
+        names = _names_in(function.__code__)
+        if names & ENDINGS:
+            return True
+        modules = [value for value in map(function.__globals__.get, names) if isinstance(value, types.ModuleType)]
+        for name in names:
+            pending += [function.__globals__.get(name), getattr(kind, name, None), *(vars(module).get(name) for module in modules)]
+    return False
+
+
+def _names_in(code):
+    return set(code.co_names).union(*(_names_in(inner) for inner in code.co_consts if isinstance(inner, types.CodeType)))
+
+
+def _is_library(path):
+    """Returns whether a file is a part of Ansible, or of Python itself."""
+    is_pythons = path.startswith(("<", os.path.dirname(os.__file__) + os.sep)) and "-packages" + os.sep not in path
+    return is_pythons or runtime.is_ansibles(path)
+
+
+def _status_of(error):
+    """Returns the exit status that Ansible would have, and a message."""
+    if isinstance(error, KeyboardInterrupt):
+        return 99, ""
+    if not isinstance(error, SystemExit):
+        return 250, runtime.explain(error)
+    if error.code is None or isinstance(error.code, int):
+        return (error.code or 0) % 256, ""
+    return 1, str(error.code)
+
+
+class Events:
+    """Has a method for each of hrun's events."""
+
+    def __init__(self, plugins, world):
+        self._plugins, self._world, self._send = plugins, world, plugins.send
+        self._described = self._play = None
+        self._lasting = []  # the snapshots that outlive a play
+        self._tasks = {}  # those of the batch with their snapshots, by key
+        self._uuids = {}  # of the play's tasks
+        self._notified = []  # handlers with their hosts, until the flush
+        self._in_handlers = self._flushed = False
+
+    def playbook(self, message):
+        self._world.update(message)
+        self._send("v2_playbook_on_start", self._world.playbook(message), at_start=True)
+        self._lasting = list(self._world.watched_at_start)
+
+    def play(self, message):
+        if message.get("play"):  # or else it is a further batch
+            self._world.update(message)
+            self._described, self._uuids = message["play"], {}
+        self._tasks, self._notified, self._in_handlers, self._flushed = {}, [], False, False
+        self._world.forget_plays(self._lasting)
+        self._play = self._world.play(self._described)
+        self._world.watched[1:] = self._world.watched_at_start[-1:]
+        watched = [self._plugins.set_play_context(PlayContext(self._play))] if message["hosts"] else []
+        self._send("v2_playbook_on_play_start", self._play, at_start=True, watched=watched)
+        if not message["hosts"]:
+            self._send("v2_playbook_on_no_hosts_matched")
+
+    def _new_task(self, message):
+        task = self._world.task(self._play, message["task"])
+        objects.rename(task, message["title"])
+        task._uuid = self._uuids.setdefault(message["identity"], task._uuid)
+        return task
+
+    def task(self, message):
+        task = self._new_task(message)
+        watched = [objects.Snapshot("the task " + task.get_name(), task)]
+        self._tasks[message["key"]] = task, watched
+        is_handler = message["task"]["handler"]
+        if is_handler and not self._in_handlers and not self._flushed:
+            self._flush(lambda _host: True)
+        self._in_handlers = is_handler
+        self._flushed = self._flushed and (is_handler or message["task"]["module"] == "meta")
+        if is_handler:
+            self._send("v2_playbook_on_handler_task_start", task, watched=watched)
+        else:
+            self._send("v2_playbook_on_task_start", task, is_conditional=False, watched=watched)
+
+    def start(self, message):
+        task, watched = self._tasks[message["key"]]
+        self._send("v2_runner_on_start", self._world.host(message["host"]), task, watched=watched)
+
+    def result(self, message):
+        method = message["method"]
+        result = objects.result(self._world.host(message["host"]), self._tasks[message["key"]][0], message)
+        if "diff" in message["values"] and method.endswith("_ok"):
+            self._send("v2_on_file_diff", result)
+        if method == "v2_runner_on_failed":
+            self._send(method, result, ignore_errors=message["ignored"])
+        else:
+            self._send(method, result)
+
+    def notify(self, message):
+        self._notified.append((self._new_task(message), message["host"]))
+        if self._in_handlers or not NOTIFIES_AT_FLUSH:
+            self._flush(lambda _host: True)
+
+    def flush(self, message):
+        self._flushed = True
+        self._flush(lambda host: host == message["host"])
+
+    def leave(self, message):
+        self._notified = [entry for entry in self._notified if entry[1] != message["host"]]
+
+    def _flush(self, includes):
+        due = [entry for entry in self._notified if includes(entry[1])]
+        self._notified = [entry for entry in self._notified if not includes(entry[1])]
+        for handler, host in due:
+            self._send("v2_playbook_on_notify", handler, self._world.host(host))
+
+    def include(self, message):
+        hosts = [self._world.host(name) for name in message["hosts"]]
+        included = objects.included_file(self._tasks[message["key"]][0], message, hosts)
+        if SHOWS_INCLUDED_ROLES or not included._is_role:
+            self._send("v2_playbook_on_include", included)
+
+    def halt(self, message):
+        """Ansible says it twice for max_fail_percentage. Only older releases say it for any_errors_fatal."""
+        times = 2 if message["percentage"] else int(runtime.RELEASE < (2, 17))
+        for _ in range(times):
+            self._send("v2_playbook_on_no_hosts_remaining")
+
+    def stats(self, message):
+        self._send("v2_playbook_on_stats", objects.stats(message))
+
+    def wait(self, _message):
+        pass
+
+
+class Inbox:
+    """Reads hrun's messages in a thread, since the answer to a question may be behind many events."""
+
+    def __init__(self, channel):
+        self._channel = channel
+        self._asking = threading.Lock()
+        self._answers = queue.SimpleQueue()
+        self.events = queue.SimpleQueue()
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def _read(self):
+        with contextlib.suppress(OSError):
+            for message in iter(self._channel.receive, None):
+                (self._answers if message["op"] == "variables" else self.events).put(message)
+        os._exit(1)
+
+    def host_variables(self, host):
+        with self._asking:
+            self._channel.send(op="variables", text=host)
+            while True:
+                answer = self._answers.get()
+                if answer["host"] == host:  # an earlier question may have been interrupted
+                    return answer["variables"] or {}
+
+
+def set_up(request):
+    atexit._clear()  # those of the server, which remove its files
+    runtime.search(request["owners"] or [], request["playbooks"] or [])
+    loaders.callback_loader.config = request["dirs"]
+    loaders.callback_loader._paths = None
+    context._init_global_context(types.SimpleNamespace(**request["cli"]))
+    Display.warning = runtime.show_warning
+    display = Display()
+    display.verbosity = request["cli"]["verbosity"]
+    display.columns = max(79, request["columns"] - 1)
+    color.ANSIBLE_COLOR = request["color"]
+
+
+def serve(channel, request, shared):
+    set_up(request)
+    inbox = Inbox(channel)
+    world = objects.World(request, inbox.host_variables)
+    plugins = Plugins(channel, request, shared, world)
+    events = Events(plugins, world)
+    with contextlib.suppress(Stop):
+        has_stdout = bool(request["stdout"]) and plugins.load(request["stdout"], True, True)
+        for name in request["plugins"] or ():
+            plugins.load(name, name in (request["enabled"] or ()), False)
+        channel.send(op="loaded", stdout=has_stdout, lockstep=plugins.may_stop_at_tasks())
+        for message in iter(inbox.events.get, {"op": "end"}):
+            getattr(events, message["op"])(message)
+            shared.send_output()
+            if message["op"] == "wait":
+                channel.send(op="idle")
+    with contextlib.suppress(Stop):
+        plugins.finish()
+    shared.send_output()
+    channel.send(op="finished")

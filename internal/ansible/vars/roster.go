@@ -1,0 +1,9 @@
+package vars
+
+import (
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Roster returns the inventory, with what tasks have added to it.
+func (r *Run) Roster() roster.Roster[inventory.Host] { return r.roster }
