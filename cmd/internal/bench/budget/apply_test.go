@@ -19,13 +19,13 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
 )
 
-// apply counts one run over SSH, which must change something or nothing.
-func apply(t *testing.T, host *sandbox.Host, recipe recipes.Recipe, changes bool) counts {
+// apply counts one run over SSH, which must change something or nothing. Each of the variables is NAME=VALUE.
+func apply(t *testing.T, host *sandbox.Host, recipe recipes.Recipe, changes bool, variables ...string) counts {
 	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "hosts.ini")
 	must(t, os.WriteFile(file, []byte(sandbox.Inventory(filepath.Join(dir, "known_hosts"), host)), 0o600))
-	inv, err := inventory.Load(file)
+	inv, err := inventory.Sources{Extra: variables}.Load(file)
 	must(t, err)
 	m := &meter{Dialer: &sshx.Dialer{}}
 	client := runner.New(inv, runner.Options{Dialers: transport.ByKind{inventory.SSH: m}, DialTimeout: time.Minute})

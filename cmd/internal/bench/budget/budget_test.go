@@ -20,7 +20,10 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the budgets")
 
-const path = "testdata/budgets.txt"
+const (
+	path     = "testdata/budgets.txt"
+	recorded = "hrun_record=bench"
+)
 
 func TestBudgets(t *testing.T) {
 	t.Setenv("ANSIBLE_CONFIG", os.DevNull)
@@ -40,6 +43,10 @@ func TestBudgets(t *testing.T) {
 		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
+		{"recorded-new-files", files(100, workload.New, recorded)},
+		{"recorded-old-files", files(100, workload.Changed, recorded)},
+		{"recorded-first-run", site(0, recorded)},
+		{"recorded-in-sync", site(1, recorded)},
 		{"hardening-in-sync", hardening},
 		{"deploy-one-batch", deploy},
 		{"20-files-3-hosts", filesInStep(20, 3)},
@@ -75,11 +82,11 @@ func TestBudgets(t *testing.T) {
 	}
 }
 
-func files(n int, before workload.State) func(*testing.T) counts {
+func files(n int, before workload.State, variables ...string) func(*testing.T) counts {
 	return func(t *testing.T) counts {
 		host, f := start(t), workload.Files{Dir: "/srv/files", Count: n}
 		must(t, f.Prepare(host.Root(), before))
-		c := apply(t, host, f, before != workload.InSync)
+		c := apply(t, host, f, before != workload.InSync, variables...)
 		must(t, f.Verify(host.Root()))
 		return c
 	}
@@ -99,13 +106,13 @@ func tasksFor(n int) func(*testing.T) counts {
 }
 
 // site counts a run of the playbook after that many earlier ones.
-func site(earlier int) func(*testing.T) counts {
+func site(earlier int, variables ...string) func(*testing.T) counts {
 	return func(t *testing.T) (c counts) {
 		host := start(t)
 		file, err := workload.WriteSite(t.TempDir())
 		must(t, err)
 		for run := range earlier + 1 {
-			c = apply(t, host, playbook.Playbook{Files: []string{file}}, run == 0)
+			c = apply(t, host, playbook.Playbook{Files: []string{file}}, run == 0, variables...)
 		}
 		must(t, workload.VerifySite(host.Root()))
 		return c
