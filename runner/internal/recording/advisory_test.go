@@ -186,3 +186,18 @@ func TestOldRunsAreDroppedButOwnershipStays(t *testing.T) {
 	}
 	l.sh(`set -- "$record"/*; [ $# = 2 ] && [ -f "$record"/000001.index ] && [ -d "$2" ]`)
 }
+
+// The state directory is on a file system of its own, and so is the spare one.
+func TestRecordOnAFullDisk(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(oldFiles + "\nmkdir ../state")
+	l.shell = []string{"unshare", "--mount", "--map-root-user", "sh", "-c",
+		`mount -t tmpfs none /run && mount -t tmpfs -o size=16k none "$1" && { cat /dev/zero >"$1/full" 2>/dev/null; exec sh; }`, "sh", l.state}
+	result, err := l.run(false, l.recipe())
+	must(t, err)
+	const want = "the host record is incomplete, so this run cannot be undone in full: the state directory is full or read-only"
+	if got := result.Hosts["a"].Changed; got != 7 || !strings.Contains(strings.Join(result.Warnings, "\n"), want) {
+		t.Errorf("%d changes, warnings %q", got, result.Warnings)
+	}
+}

@@ -192,3 +192,38 @@ func TestWhatIsTooLargeIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordDescribesTheOtherModulesThatWriteFiles(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.shell = nil
+	l.sh(oldFiles + `
+mkdir -p ../source/sub parts home unpacked/sub && echo 1 >../source/top && echo 2 >../source/sub/low && echo old >unpacked/sub/low
+tar -C ../source -cf ../source.tar top sub && echo part >parts/1 && printf '[a]\nb=1\n' >etc/ini`)
+	before := l.snapshot()
+	l.apply(l.playbook(`  vars: {source: "{{ dir | dirname }}/source"}
+  tasks:
+  - template: {src: "{{ source }}/top", dest: "{{ dir }}/etc/", validate: "test -f %s"}
+  - copy: {src: "{{ source }}", dest: "{{ dir }}/copied/here"}
+  - copy: {src: "{{ source }}/", dest: "{{ dir }}/tree", remote_src: true}
+  - copy: {src: "{{ source }}/top", dest: "{{ dir }}/new/parent/"}
+  - copy: {dest: "{{ dir }}/etc/link", content: new, follow: true}
+  - unarchive: {src: "{{ source }}.tar", dest: "{{ dir }}/unpacked"}
+  - assemble: {src: "{{ dir }}/parts", dest: "{{ dir }}/etc/whole"}
+  - blockinfile: {path: "{{ dir }}/no/such/file", block: new, create: true}
+  - replace: {path: "{{ dir }}/etc/one", regexp: old, replace: new}
+  - ini_file: {path: "{{ dir }}/etc/ini", section: a, option: b, value: "2"}
+  - file: {path: "{{ dir }}/etc/touched", state: touch}
+  - file: {path: "{{ dir }}/etc/hard", src: "{{ dir }}/etc/gone", state: hard, mode: "0600"}
+  - file: {path: "{{ dir }}/current/../1/conf", mode: "0600"}
+  - get_url: {url: "file://{{ source }}/top", dest: "{{ dir }}/etc/fetched"}
+  - known_hosts: {path: "{{ dir }}/home/known", name: h, key: "h ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl"}
+  - authorized_key: {user: "{{ lookup('pipe', 'id -un') }}", path: "{{ dir }}/home/.ssh/keys", key: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl"}
+`))
+	l.mustDescribe(before, true)
+	for _, c := range l.lastLog().Changes {
+		if c.Irreversible != "" {
+			t.Errorf("%s: %s", c.Task, c.Irreversible)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"crypto/rand"
 	"fmt"
 	"io/fs"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/examples"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -41,7 +43,15 @@ func findExample(name string) (example, error) {
 	for _, name := range used {
 		e.files = append(e.files, file{rename("examples/" + name + ".yaml"), rename(exampleText(name))})
 	}
+	const vars = "\n  vars:\n" // of the group "all"
+	e.files[0].text = strings.Replace(e.files[0].text, vars, vars+"    "+recordSetting(used[0])+"\n", 1)
 	return e, nil
+}
+
+// recordSetting returns the line that turns the host record on. It gives the project a name that no other has.
+func recordSetting(project string) string {
+	return fmt.Sprintf("%s: %s-%s # hosts record their changes under this name, so that a run can be undone",
+		hostrecord.Variable, project, strings.ToLower(rand.Text()[:6]))
 }
 
 func exampleNames() []string {

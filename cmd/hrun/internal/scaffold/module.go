@@ -26,6 +26,9 @@ type module struct {
 	Clone   string // path of a clone of hrun to build against, as go.mod has it
 }
 
+// RecordSetting returns the line of the inventory that turns the host record on.
+func (m module) RecordSetting() string { return recordSetting(m.Name) }
+
 // origin says where a new module can get hrun from.
 type origin struct {
 	version string // of this program
