@@ -211,6 +211,9 @@ func (r *Run) Report(e report.Event) {
 	case report.Host:
 		r.at(e.Host, func(h *host) { r.conclude(lost(r.lastTask(h), e)) })
 	case report.Task:
+		if e.Edits != nil && !r.options.OnlyPlugins { // Ansible's lines have no place for them
+			r.options.Warn(e.Host + ": " + describe.Edits(e.Edits))
+		}
 		r.at(e.Host, func(h *host) { r.taskEvent(h, e) })
 	}
 }
