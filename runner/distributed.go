@@ -33,6 +33,9 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, 
 
 // describe returns the request for the job's play, or why that cannot be distributed.
 func (j *Job) describe(ctx context.Context, check bool, consented []string) (req remote.Request, err error) {
+	if j.request.options.UndoOnLockout > 0 {
+		return req, errDistributedLockout
+	}
 	req.Queues, err = spread.Queues(j.play, j.Includes)
 	if err != nil {
 		return req, err
@@ -70,6 +73,9 @@ func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result
 	}
 	return j.distribute(ctx, jobPass{}, losses, out)
 }
+
+// Another worker could not take over the logins that keep a host from undoing the run.
+var errDistributedLockout = errors.New("a distributed run cannot undo itself after a lockout: apply it with hrun")
 
 var errDistributedPlan = errors.New("a saved plan cannot be applied by workers: apply it with hrun, or apply its recipes instead")
 

@@ -16,11 +16,13 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 	if given := program.BuildOf(ctx).HostRecord; given != nil {
 		o = *given
 	}
+	o.Required = o.Required || q.options.UndoOnLockout > 0
 	keepsRecord := func(h inventory.Host) bool {
 		_, recorded := o.For(h)
 		return recorded
 	}
-	if !o.Always && !o.RefuseEdited && (q.inv == nil || !slices.ContainsFunc(q.inv.Hosts(), keepsRecord)) {
+	needed := o.Always || o.RefuseEdited || o.Required
+	if !needed && (q.inv == nil || !slices.ContainsFunc(q.inv.Hosts(), keepsRecord)) {
 		return nil
 	}
 	return new(recording.Complete(ctx, o))

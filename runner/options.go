@@ -66,6 +66,12 @@ type Options struct {
 	FactTimeout time.Duration // for one fact; 0 means 30 s
 	TaskTimeout time.Duration // for one script; 0 means an hour for tasks and no limit for Exec; negative means no limit
 
+	// UndoOnLockout, if positive, makes each changed host undo the run unless a new login works after its
+	// handlers. It is how long the host waits without contact to the run, and at least 5 s. If a host does
+	// undo the run, that stops, and the error is a [*TaskError] of the task "new login". A check warns of
+	// the changes that a host could not reverse. All hosts must set hrun_record.
+	UndoOnLockout time.Duration
+
 	// StrictCheck makes [Result.Drift] unknown if any task is not checked. By default, a task that can
 	// never report a change, such as an assertion or a read-only command, does not count.
 	StrictCheck bool
@@ -131,6 +137,14 @@ func (o Options) audience() fault.Audience {
 		return fault.Command
 	}
 	return fault.Program
+}
+
+// undoOnLockout leaves time for at least one new login.
+func (o Options) undoOnLockout() time.Duration {
+	if o.UndoOnLockout <= 0 {
+		return 0
+	}
+	return max(o.UndoOnLockout, 5*time.Second)
 }
 
 func (o Options) sshConfig() *sshx.Config {

@@ -86,7 +86,7 @@ func (q *request) engine(ctx context.Context, check bool, approve func(report.Ev
 		Limit: q.limit, LimitText: o.Limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
 		Audience: o.audience(), Patient: o.CommandLine, Timing: o.timing, Accepted: q.accepts, StrictCheck: o.StrictCheck,
-		HostRecord: q.hostRecord(ctx),
+		HostRecord: q.hostRecord(ctx), UndoOnLockout: o.undoOnLockout(),
 	}
 }
 

@@ -48,6 +48,7 @@ const (
 	IgnoredPlugin        Name = "ignored-plugin"
 	IgnoredSetting       Name = "ignored-setting"
 	InventoryProgram     Name = "inventory-program"
+	IrreversibleChange   Name = "irreversible-change"
 	Leftover             Name = "leftover"
 	LeftoverHandler      Name = "leftover-handler"
 	LeftoverKept         Name = "leftover-kept"
@@ -81,6 +82,7 @@ const (
 	UnfencedNode         Name = "unfenced-node"
 	UnitTriggered        Name = "unit-triggered"
 	UnkilledScript       Name = "unkilled-script"
+	UnprotectedReboot    Name = "unprotected-reboot"
 	UnreachableAccount   Name = "unreachable-account"
 	UnreachedTask        Name = "unreached-task"
 	UnreviewedChange     Name = "unreviewed-change"
@@ -99,11 +101,11 @@ func Names() []Name {
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
-		IgnoredPlugin, IgnoredSetting, InventoryProgram,
+		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
+		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VaryingTask, WorkerLost,
 	}
 }

@@ -76,6 +76,9 @@ func (h *Host) redirect(in inventory.Host) {
 	h.inventory = in
 	h.conn.early = nil
 	h.session.Redirect(in)
+	if protection := protectionOf(h); protection != nil {
+		protection.Use(in)
+	}
 }
 
 // switchWait is how long the host waits for the lock of its next account. The holder of that may be waiting

@@ -9,6 +9,9 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	defer reportIdle(h, plans)
 	links, err := link(ctx, h, plans)
 	if err == nil {
+		err = armUndo(ctx, h, plans[:len(links)])
+	}
+	if err == nil {
 		err = recordIntents(ctx, plans, links)
 	}
 	if err != nil {

@@ -83,6 +83,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 		return err
 	}
 	p.notifyPlanned(ctx, result)
+	it.host.fleet.irreversible.note(p)
 	p.report(result)
 	mayNotify := p.counts() || result != report.Planned
 	if mayNotify {
@@ -95,6 +96,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 func (it *item) postpone(why error) {
 	it.report(report.Waiting, why)
 	it.declareEffects(false)
+	it.host.fleet.irreversible.note(plan{item: it})
 	it.host.markPending()
 	it.host.markers.add(it)
 }

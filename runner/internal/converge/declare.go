@@ -24,6 +24,7 @@ func (d *driver) DeclareEffects(s *program.Step, certain bool) (opaque bool) {
 	if s.DryRun {
 		return false
 	}
+	h.fleet.irreversible.note(plan{item: it})
 	record := func() { it.declareEffects(certain) }
 	if !h.seen.primed || s.On != nil || h.replays() {
 		record()

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/internal/lockout"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -71,6 +72,7 @@ type Config struct {
 	StrictCheck bool // no task counts as [report.Event.Harmless]
 
 	HostRecord *hostrecord.Options // complete; nil if no host keeps a record
+	Lockout    *lockout.Hosts      // nil unless hosts undo a run that locks hrun out
 
 	Peers *Peers // nil unless the run is distributed
 
@@ -103,8 +105,9 @@ type Fleet struct {
 	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
 	peers   *peers                    // nil unless the run is distributed
 
-	machines machines        // check mode
-	staged   map[string]bool // see [Fleet.BeginStage]
+	machines     machines        // check mode
+	irreversible irreversible    // check mode
+	staged       map[string]bool // see [Fleet.BeginStage]
 }
 
 // NewFleet returns a fleet without hosts.
@@ -239,6 +242,9 @@ func (f *Fleet) Counts() map[string]report.Counts {
 
 // Close disconnects all hosts, and drops the secrets that were cached for the run.
 func (f *Fleet) Close() {
+	if f.cfg.Lockout != nil {
+		f.cfg.Lockout.Close()
+	}
 	hosts := f.Hosts()
 	f.Locally(All, hosts, func(h *Host) { h.session.Close() })
 	for _, h := range hosts {

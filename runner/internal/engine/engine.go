@@ -45,7 +45,7 @@ type Engine struct {
 	Serial  recipes.Batches
 	MaxFail recipes.Size
 
-	DialTimeout, LockWait, TaskTimeout, FactTimeout time.Duration
+	DialTimeout, LockWait, TaskTimeout, FactTimeout, UndoOnLockout time.Duration
 
 	Audience fault.Audience
 	Timing   session.Timing
@@ -81,6 +81,9 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	for more := true; more && err == nil; more = b.advance(ctx) {
 		var now, later []*recipes.Stage
 		now, later, err = b.next(ctx)
+		if err == nil {
+			err = r.requireRecords(slices.Concat(now, later))
+		}
 		if err == nil {
 			r.stages(ctx, now, later)
 		}

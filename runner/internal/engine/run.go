@@ -60,6 +60,7 @@ func (e Engine) start(ctx context.Context) *run {
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Planned: e.Planned, Moved: e.Moved, DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Peers: peers, HostRecord: e.HostRecord,
+		Lockout: e.protection(r.sessions),
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
 	return r
@@ -107,6 +108,8 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 	if err == nil && ctx.Err() == nil {
 		r.fleet.WarnOfLeftovers()
 	}
+	r.fleet.WarnOfIrreversible()
+	r.scheduler.Finish(ctx)
 	err = errors.Join(r.failures(ctx, stages), r.events.Mask.Error(cmp.Or(err, r.scheduler.Err())))
 	summary := report.Summary{
 		Check: r.engine.Check, Elapsed: time.Since(r.started), Hosts: r.fleet.Counts(), Failed: err != nil, Interrupted: ctx.Err() != nil,

@@ -123,11 +123,8 @@ func (s *Scheduler) locked() []*converge.Host {
 	return filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Held() })
 }
 
-// unlock releases the locks that the remaining stages do not need.
-func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
-	if len(stages)+len(later) == 0 { // the run is about to disconnect
-		return
-	}
+// requiredBy returns the hosts whose locks the remaining stages need.
+func (s *Scheduler) requiredBy(stages []*stage, later []*recipes.Stage) map[*converge.Host]bool {
 	required := lockNeedsOf(stages).required
 	for _, spec := range later {
 		for _, rh := range spec.Hosts {
@@ -136,6 +133,11 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 			}
 		}
 	}
+	return required
+}
+
+// unlock releases the locks that are not required.
+func (s *Scheduler) unlock(required map[*converge.Host]bool) {
 	// A standby that takes over may also need more locks, for its delegates.
 	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != required[h] })
 	s.Fleet.Locally(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })

@@ -27,6 +27,7 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 			st.holdBack(ctx, seg, batch...)
 		} else {
 			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Apply(ctx) })
+			st.disarm(ctx, batch)
 		}
 	}
 	if len(idle)+len(serving) > 0 {

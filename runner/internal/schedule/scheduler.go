@@ -27,6 +27,8 @@ type Scheduler struct {
 	counted      sync.Map // the hosts whose failure some stage has counted
 	failedStages []string // stages that failed on all their hosts without stopping the run, until a warning says so
 
+	last *stage // that has started; may be nil
+
 	transaction transaction
 }
 
@@ -49,11 +51,16 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		if len(st.creates) > 0 && !s.stopped {
 			s.lock(ctx, stages[i+1:])
 		}
-		s.unlock(stages[i+1:], later)
+		required := s.requiredBy(stages[i+1:], later)
+		st.disarm(ctx, filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return !required[h] || h.Failed() }))
+		if len(stages[i+1:])+len(later) > 0 { // otherwise the run is about to disconnect
+			s.unlock(required)
+		}
 	}
 }
 
 func (s *Scheduler) runStage(ctx context.Context, st *stage) {
+	s.last = st
 	if !st.spec.ReadOnly() {
 		s.stopped = s.stopped || s.stopping
 		for _, h := range s.Fleet.Hosts() {

@@ -79,6 +79,9 @@ func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 		for _, seg := range st.segments {
 			st.runSegment(ctx, seg, batch)
 		}
+		if len(st.batches) > 0 {
+			st.disarm(ctx, batch)
+		}
 	}
 	st.fleet.InOrder(hosts, func(h *converge.Host) {
 		for _, seg := range st.segments {

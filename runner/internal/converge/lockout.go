@@ -1,0 +1,93 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/lockout"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// With [Config.Lockout], a host undoes the run unless a new login confirms it; see package lockout.
+//
+// Invariant: no change is sent to a host unless the undo is armed in its account, and is not about to fire.
+
+// newLogin is the title under which the result of that login is reported.
+const newLogin = "new login"
+
+var errNoRecord = errors.New("the host could not undo this change, because it does not set " + hostrecord.Variable)
+
+// protectionOf returns nil if the host does not undo the run. One that only works for others, as the
+// control node does, never does.
+func protectionOf(h *Host) *lockout.Host {
+	if h.fleet.cfg.Lockout == nil || h.Lock.scope != "" {
+		return nil
+	}
+	return h.fleet.cfg.Lockout.Host(h.Name)
+}
+
+// armUndo is called before the plans are sent as a chain. If it cannot arm the host, it fails the first.
+func armUndo(ctx context.Context, h *Host, plans []plan) error {
+	protection := protectionOf(h)
+	alters := func(p plan) bool { return !p.change.Empty() && !p.change.Waits && !p.item.housekeeping() }
+	if protection == nil || !slices.ContainsFunc(plans, alters) {
+		return nil
+	}
+	err := errNoRecord
+	if h.record.on {
+		err = protection.Arm(ctx, h.inventory)
+	}
+	if last := plans[len(plans)-1].change; err == nil && last.Reboots > 0 && !last.Waits {
+		var protected bool
+		protected, err = protection.BeforeReboot(ctx, last.Reboots)
+		if err == nil && !protected {
+			h.events.WarnOf(h.Name, warning.UnprotectedReboot.Label(h.Name+" cannot undo the run while it reboots, since that takes systemd and a change as root"))
+		}
+	}
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	}
+	return plans[0].fail(&fault.RefusedError{Err: err})
+}
+
+// Armed reports whether the host will undo the run unless [Fleet.Disarm] is called.
+func (f *Fleet) Armed(h *Host) bool {
+	return f.cfg.Lockout != nil && f.cfg.Lockout.Host(h.Name).Armed()
+}
+
+// Disarm tries a new login on an armed host, and reports whether the host keeps the run's changes. If it
+// does not, it has failed, and no flow can clear that.
+func (f *Fleet) Disarm(ctx context.Context, h *Host, stage string) (kept bool) {
+	progress := func(line string) { h.events.Progress(stage, h.Name, newLogin, line) }
+	progress("")
+	complete := !h.Failed() && ctx.Err() == nil
+	v := f.cfg.Lockout.Host(h.Name).Settle(ctx, complete, progress)
+	h.events.Progress("", h.Name, "", "")
+
+	e := report.Event{Kind: report.Task, Type: report.TypeTask, Stage: stage, Host: h.Name, Task: newLogin, Result: report.OK, Tries: 1}
+	switch {
+	case v.Err != nil:
+		e.Result = report.Failed
+		e.Err = v.Err
+		e.Hint = h.events.Hint(v.Err)
+		e.Stdout = v.Output
+		failure := h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: stage, Task: newLogin, Err: v.Err})
+		h.Outcome.findings = append(h.Outcome.findings, failure)
+		h.Outcome.tolerated = false
+		h.Outcome.EnforceFindings()
+	case v.Pending:
+		e.Found = "works, so the host keeps the changes; their handlers are still pending"
+	default:
+		e.Found = "works, so the host keeps the changes"
+	}
+	h.Outcome.count(e.Result)
+	h.events.Emit(e)
+	return v.Err == nil
+}
