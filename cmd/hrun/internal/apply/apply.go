@@ -40,6 +40,7 @@ type applyFlags struct {
 	finish           bool
 	strictPlan       bool
 	lockWait         time.Duration
+	lockout          lockoutFlags
 	retries          flags.Retries
 	taskTimeout      time.Duration
 	factTimeout      time.Duration
@@ -119,6 +120,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.finish, "finish", false, "if a task differs from the saved plan once the run is underway, make its change anyway and list it")
 	fs.BoolVar(&f.strictPlan, "strict-plan", false, "ask before any change that the saved plan does not show, even of a waiting or provisional task; without a terminal, refuse it")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
+	f.lockout.register(fs)
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
 	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
 	fs.Var(&f.retries, "retries", "`number` of times to retry a failed task, starting after one second. Recipes can override it")
@@ -169,7 +171,7 @@ func (f *applyFlags) validate() error {
 	case f.lockWait < 0:
 		return cmderr.Usagef("--lock-wait %s is negative", f.lockWait)
 	}
-	return nil
+	return f.lockout.validate()
 }
 
 func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, names []string) error {
