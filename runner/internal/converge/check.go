@@ -58,6 +58,8 @@ func (p plan) check(ctx context.Context) error {
 		return nil
 	case it.unsupported != nil:
 		return p.fail(it.unsupported)
+	case p.refusalOfEdits() != nil:
+		return p.fail(p.refusalOfEdits())
 	case p.rejected == nil:
 		return p.conclude(ctx, report.Planned)
 	default: // a preview has rejected the change, but perhaps only for lack of an earlier one

@@ -39,6 +39,7 @@ type applyFlags struct {
 	unsigned         bool
 	finish           bool
 	strictPlan       bool
+	refuseEdited     bool
 	lockWait         time.Duration
 	lockout          lockoutFlags
 	retries          flags.Retries
@@ -121,6 +122,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.strictPlan, "strict-plan", false, "ask before any change that the saved plan does not show, even of a waiting or provisional task; without a terminal, refuse it")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	f.lockout.register(fs)
+	addRefuseEdited(cmd, f)
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
 	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
 	fs.Var(&f.retries, "retries", "`number` of times to retry a failed task, starting after one second. Recipes can override it")
@@ -131,6 +133,10 @@ not exist, pass -i and repeat each -e.
 	f.output.RegisterReports(cmd)
 	f.output.RegisterSlowest(cmd)
 	return cmd
+}
+
+func addRefuseEdited(cmd *cobra.Command, f *applyFlags) {
+	cmd.Flags().BoolVar(&f.refuseEdited, "refuse-edited", false, "stop a host at a change of a path that was edited there since hrun last changed it; needs hrun_record")
 }
 
 // addAccept adds --accept. When starts its help.

@@ -65,6 +65,7 @@ are saved, encrypted, and apply repeats them.
 	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
 	f.exitCode.Register(cmd, "")
 	addAccept(cmd, &f, "")
+	addRefuseEdited(cmd, &f)
 	addPlaybookFlags(cmd, &f)
 	addFilter(cmd, &f.filter)
 	f.connection.Register(cmd)

@@ -90,7 +90,7 @@ var withPlan = []string{
 	"output", "verbose", "no-color", "diff", "report", "slowest",
 	"extra-vars", // those that the plan withholds or already has
 	"inventory",  // it may have moved
-	"unsigned", "finish", "strict-plan",
+	"unsigned", "finish", "strict-plan", "refuse-edited",
 	"connection", "flush-cache", "force-handlers", "legacy-values", "list-differences", // a plan that they alter is stale
 }
 

@@ -61,6 +61,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	o.StrictCheck = f.exitCode.Strict
 	o.BeyondPlan = beyondPlan(in, f, w.out)
 	o.StrictPlan = f.strictPlan
+	in.HostRecord.RefuseEdited = f.refuseEdited
 	o.UndoOnLockout = f.lockout.within()
 	o = in.Config.Adjust(o)
 	all, err := w.decode(ctx, in, f, names, o.Limit)
