@@ -3,6 +3,7 @@ package hostrecord
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -24,6 +25,7 @@ func (l *Log) read(text string) (damaged int) {
 	l.sightings = map[string]State{}
 	r := logReader{Log: l, changes: map[string]int{}, digests: map[int]string{}, latest: map[string]position{}, trees: map[string]int{}}
 	damaged = eachLine(text, r.line)
+	l.listed = r.latest
 	for i := range l.Changes {
 		c := &l.Changes[i]
 		c.Entries = slices.DeleteFunc(c.Entries, Entry.unchanged)
@@ -133,6 +135,10 @@ func (r *logReader) entryOf(change int, f *fields) *Entry {
 
 func (r *logReader) before(change int, f *fields) {
 	e := Entry{Before: f.state(), Copy: f.text(), Path: f.path(), Name: f.text()}
+	if len(f.rest) >= 2 {
+		e.Inode, _ = strconv.ParseUint(f.raw(), 10, 64) // both are optional
+		e.Links, _ = strconv.Atoi(f.raw())
+	}
 	f.require(e.Copy == "" || strings.HasPrefix(e.Copy, "kept/") && isCleanPath("/"+e.Copy))
 	previous, repeated := r.latest[e.Path]
 	if f.damaged || repeated && previous.change == change {

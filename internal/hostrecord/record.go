@@ -70,9 +70,16 @@ type Log struct {
 	Dropped bool
 
 	number    int
-	size      int              // of its text, in bytes
-	copied    int64            // the size of its copies, in bytes
-	sightings map[string]State // what it has left at paths for which it has no entry
+	size      int                 // of its text, in bytes
+	copied    int64               // the size of its copies, in bytes
+	sightings map[string]State    // what it has left at paths for which it has no entry
+	listed    map[string]position // only its keys hold
+}
+
+// Lists reports whether the run has recorded a path, even one that has stayed as it was.
+func (l *Log) Lists(path string) bool {
+	_, listed := l.listed[path]
+	return listed
 }
 
 // Change is one try of one task.
@@ -122,6 +129,10 @@ type Entry struct {
 	// Copy is relative to [Record.Dir], and has the content and the attributes of the file from before. It is
 	// empty for other types, and if the file is Lost. It is not synced, so compare it with its digest.
 	Copy string
+
+	// Inode and Links, its number of hard links, are those of the file from before. They are 0 if unknown.
+	Inode uint64
+	Links int
 
 	// Lost says why the old content of the file, or what is below the directory, is not recorded.
 	Lost string

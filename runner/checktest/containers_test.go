@@ -61,7 +61,7 @@ const (
 		"/etc/systemd/system/toy* /etc/systemd/system/*.wants/toy* /var/lib/hrun/owed/*"
 )
 
-const undo = `
+const cleanUp = `
 for unit in ` + allUnits + `; do systemctl stop $unit; done
 for name in toyweb toydb; do [ ! -e /var/lib/dpkg/info/$name.list ] || dpkg --purge $name || exit; done
 rm -rf ` + managed + ` /var/spool/cron/crontabs/* &&
@@ -109,7 +109,7 @@ func containerSite(t *testing.T) site {
 	return site{
 		inventory: c.Inventory, options: options, project: t.TempDir(), root: "/srv/site",
 		each:     func(script string) string { return run("cd /srv/site/$(hostname -s) || exit\n" + script) },
-		reset:    func() { run(undo) },
+		reset:    func() { run(cleanUp) },
 		describe: func(format string) string { return run(system + listing(format, managed)) },
 	}
 }

@@ -138,7 +138,7 @@ const reading = `_rec_stat() {
     if [ -e "$_rec_p" ] || [ -L "$_rec_p" ]; then _rec_words="$_rec_words \"\$_rec_p$_rec_i\"" _rec_list="$_rec_list $_rec_i"; fi
   done
   [ -n "$_rec_list" ] || return 0
-  _rec_x=$(eval "exec stat -c '%f:%s|%a	%u	%g	%s	%Y|%i %z' $_rec_words") || _rec_x=
+  _rec_x=$(eval "exec stat -c '%f:%s|%a	%u	%g	%s	%Y|%i	%h %z' $_rec_words") || _rec_x=
   set -f; IFS=$_rec_nl; set -- $_rec_x; set +f; IFS=" $_rec_tab$_rec_nl"
   for _rec_i in $_rec_list; do eval "_rec_t$_rec_i=\${1-}"; [ $# = 0 ] || shift; done
 }
@@ -294,6 +294,7 @@ _rec_keep() {
   for _rec_i in $_rec_todo; do
     _rec_state $_rec_i
     eval "_rec_x=\$_rec_c$_rec_i _rec_y=\$_rec_k$_rec_i _rec_a=\$_rec_a$_rec_i"
+    case $_rec_state in file*) _rec_t=${_rec_t##*|}; _rec_a="$_rec_a	${_rec_t%% *}" ;; esac
     _rec_print 'before\t%s\t%s\t%s\t%s\t%s\t.\n' "$_rec_x" "$_rec_state" "$_rec_y" "$_rec_e" "$_rec_a"
   done
   _rec_todo=

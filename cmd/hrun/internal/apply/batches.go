@@ -8,6 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
+// Serial is the value of --serial, for other commands.
+type Serial = batches
+
 // batches is a flag such as "1,25%".
 type batches struct{ recipes.Batches }
 

@@ -25,6 +25,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/secretcmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/sshcmd"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/undocmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/vaultcmd"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -64,7 +65,7 @@ POSIX shell.
 		root.AddCommand(cmd)
 	}
 	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), sshcmd.Command(), logcmd.Command(), describe.InventoryCommand(), doccmd.Command(), secretcmd.Command(), vaultcmd.Command(), certificate.Command(), describe.VersionCommand())
-	root.AddCommand(handlerscmd.Command(), blamecmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
+	root.AddCommand(handlerscmd.Command(), blamecmd.Command(), undocmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
 		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)

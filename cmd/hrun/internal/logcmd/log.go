@@ -22,7 +22,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostglob"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner/plan"
-	"github.com/hrun-dev/hrun/runner/report"
 )
 
 type logFlags struct {
@@ -127,18 +126,11 @@ func (f *logFlags) selected(in *invocation.Invocation, files []history.File, mat
 					continue
 				}
 			}
-			if (!f.changed || mayHaveChanged(run)) && !yield(run) {
+			if (!f.changed || run.MayHaveChanged()) && !yield(run) {
 				return
 			}
 		}
 	}
-}
-
-// mayHaveChanged reports whether a run made a change, started one, or ran a command.
-func mayHaveChanged(run *record.Run) bool {
-	return run.Total().Changed > 0 || !run.Check && (run.State != record.Ended || run.Interrupted || run.Partial || slices.ContainsFunc(run.Entries, func(e record.Entry) bool {
-		return e.Kind == record.Exec || e.Result == report.Lost || (e.Result == report.Failed || e.Result == report.Rescued) && e.Steps != nil
-	}))
 }
 
 // find returns the run or the plan that the argument names.

@@ -10,7 +10,7 @@ import (
 func TestInterruptedRunMayHaveChanged(t *testing.T) {
 	for _, c := range []struct{ interrupted, check, want bool }{{true, false, true}, {true, true, false}, {false, false, false}} {
 		run := &record.Run{Head: record.Head{Check: c.check}, Ending: record.Ending{Interrupted: c.interrupted}, State: record.Ended}
-		if got := mayHaveChanged(run); got != c.want {
+		if got := run.MayHaveChanged(); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}

@@ -33,6 +33,7 @@ type Head struct {
 	Printed bool `json:"printed,omitempty"` // it has the commands of all tasks, and their output
 
 	Distributed string `json:"distributed,omitempty"` // the ID of the run, if workers do it
+	Undoes      string `json:"undoes,omitempty"`      // the ID of another run, if it is an undo
 }
 
 // Batch is what has happened since the previous batch. Times are in milliseconds, and count

@@ -247,6 +247,15 @@ func (r *Run) finish(e *end) {
 	}
 }
 
+// MayHaveChanged reports whether the run has made a change, started one, or run a command.
+func (r *Run) MayHaveChanged() bool {
+	started := func(e Entry) bool {
+		return e.Kind == Exec || e.Result == report.Lost || (e.Result == report.Failed || e.Result == report.Rescued) && e.Steps != nil
+	}
+	unfinished := r.State != Ended || r.Interrupted || r.Partial
+	return r.Total().Changed > 0 || !r.Check && (unfinished || slices.ContainsFunc(r.Entries, started))
+}
+
 // Only returns the part of the run that concerns some hosts. It has no Tasks and no Slowest, which are
 // counted over all hosts.
 func (r *Run) Only(match func(host string) bool) *Run {

@@ -100,6 +100,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	}
 	if recorded {
 		r.head.ID = in.HostRecord.Run.ID
+		r.head.Undoes = in.HostRecord.Run.Undoes
 		policy := record.Policy(outlet.History.Policy(asked))
 		r.head.Printed = policy.Printed
 		r.journal = store.Begin(r.head, record.NewRecorder(r.head.Started, o.Hosts, policy))

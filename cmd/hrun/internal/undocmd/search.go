@@ -1,0 +1,219 @@
+package undocmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/undo"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// account is one account of a host, with the runs that it has recorded.
+type account struct {
+	host inventory.Host // connects to it
+	dir  string
+	runs []hostrecord.Run // oldest first
+}
+
+func (a account) has(id string) bool {
+	return slices.ContainsFunc(a.runs, func(r hostrecord.Run) bool { return r.ID == id })
+}
+
+// search is a recipe that lists the runs in the records of hosts. A playbook may work both as the login
+// user and as root, and each has its own record.
+type search struct {
+	asked []inventory.Host
+
+	mu       sync.Mutex
+	hosts    map[string][]account // that have answered; the login user comes first
+	warnings []string
+}
+
+// search reports the hosts that do not answer.
+func (f *undoFlags) search(ctx context.Context, in *invocation.Invocation, client *runner.Client, hosts []inventory.Host) (*search, error) {
+	s := &search{asked: hosts, hosts: map[string][]account{}}
+	job, err := client.Preview(ctx, searchRecipe{s})
+	if err != nil {
+		return s, err
+	}
+	in.Mask(job.Secrets)
+	out := output.Opened(f.output.AdHoc(in, job.Hosts()), in.WithName)
+	_, err = job.Check(ctx, report.Func(func(e report.Event) {
+		if e.Kind == report.Host || e.Kind == report.NewHostKey || e.Result == report.Failed || e.Result == report.Unreachable {
+			out.Report(e)
+		}
+	}))
+	for _, warning := range s.warnings {
+		in.Warn(warning)
+	}
+	return s, errors.Join(err, out.Close())
+}
+
+type searchRecipe struct{ s *search }
+
+func (r searchRecipe) Build(p *recipes.Play) error {
+	const name = "read the record"
+	p.Stage(name, r.s.asked, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(program.Flow{Name: name, Run: func(_ context.Context, d program.Driver) error { return r.s.on(d, h.Host) }})
+		return nil
+	}))
+	return nil
+}
+
+// on reads the record of the login user, and that of the user whom it may become. It only tries to become
+// root unasked if root has a record, and goes on without if that is refused.
+func (s *search) on(d program.Driver, host inventory.Host) error {
+	login, other := host, host
+	other.Connection.Become.Enabled = true
+	shared := host.Connection.State != "" // both accounts have one directory
+	if !shared {
+		login.Connection.Become = inventory.Become{}
+	}
+	first, rootHasRecord, err := read(d, "1", login)
+	if err != nil {
+		return failure(d, err)
+	}
+	accounts := []account{first}
+	var warnings []string
+	asked := host.Connection.Become.Enabled
+	if !shared && (asked || rootHasRecord) {
+		second, _, err := read(d, "2", other)
+		switch {
+		case err != nil && asked:
+			return failure(d, err)
+		case err != nil:
+			warnings = append(warnings, fmt.Sprintf("%s: root's record cannot be read, so no change that the run has made as root is undone: %v", host.Name, err))
+		case second.dir != first.dir:
+			accounts = append(accounts, second)
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hosts[host.Name] = accounts
+	s.warnings = append(s.warnings, warnings...)
+	return nil
+}
+
+// failure reports a task that has failed, and returns the error that ends the flow.
+func failure(d program.Driver, err error) error {
+	if failed, ok := errors.AsType[*program.Failure](err); ok {
+		return d.Report(program.Verdict{ID: "1", Title: reading{}.String(), Err: failed.Err})
+	}
+	return err
+}
+
+func read(d program.Driver, id string, host inventory.Host) (a account, rootHasRecord bool, err error) {
+	d.Login(host)
+	o, err := d.Do(&program.Step{ID: id, Title: reading{}.String(), Task: reading{}}, nil)
+	if err != nil {
+		return a, false, err
+	}
+	printed, rootHasRecord := strings.CutPrefix(o.Before, rootLine+"\n")
+	found, err := hostrecord.Parse(printed)
+	if err != nil {
+		return a, false, &program.Failure{Err: err}
+	}
+	a = account{host: host, dir: found.Dir}
+	for _, log := range found.Logs {
+		a.runs = append(a.runs, log.Run)
+	}
+	return a, rootHasRecord, nil
+}
+
+// reading is a task whose probe prints the record. It starts with rootLine for another user, if root may have one.
+type reading struct{}
+
+const rootLine = "root has a record"
+
+func (reading) String() string                    { return "host record" }
+func (reading) Sample() (before, after string)    { return "", "" }
+func (reading) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+
+func (reading) Probe() sh.Script {
+	return `root=/var/lib/hrun
+if [ -d $root ] && [ ! -O $root ] && { [ ! -x $root ] || [ -d $root/` + hostrecord.Name + ` ]; }; then echo ` + rootLine + `; fi
+` + hostrecord.Read
+}
+
+// choose returns the run whose ID is or starts with a name, or the latest one.
+func (s *search) choose(name string) (hostrecord.Run, error) {
+	runs := map[string]hostrecord.Run{}
+	var latest hostrecord.Run
+	for _, host := range slices.Sorted(maps.Keys(s.hosts)) {
+		for _, a := range s.hosts[host] {
+			for _, run := range a.runs {
+				if strings.HasPrefix(run.ID, name) {
+					runs[run.ID] = run
+				}
+			}
+			if n := len(a.runs); n > 0 && a.runs[n-1].Time.Compare(latest.Time) >= 0 {
+				latest = a.runs[n-1]
+			}
+		}
+	}
+	switch ids := slices.Sorted(maps.Keys(runs)); {
+	case name == last && latest.Undoes != "":
+		return latest, fmt.Errorf("the last run on these hosts, %s, is an undo: name %s to finish it, or %[1]s to take it back", latest.ID, latest.Undoes)
+	case name == last && latest.ID != "":
+		return latest, nil
+	case name == last:
+		return latest, fmt.Errorf("no host has a record of any run; hosts only keep one if the inventory sets %s", hostrecord.Variable)
+	case runs[name].ID != "":
+		return runs[name], nil
+	case len(ids) == 1:
+		return runs[ids[0]], nil
+	case len(ids) > 1:
+		return latest, fmt.Errorf("the IDs of %d runs start with %q: %s", len(ids), name, joined(ids))
+	}
+	return latest, fmt.Errorf("no host has a record of run %s: %s", name, whyNone())
+}
+
+func whyNone() string {
+	return fmt.Sprintf("it has changed nothing there, %s was not set, or it has expired (after %d days or %d runs, or to save space)",
+		hostrecord.Variable, int(hostrecord.MaxAge.Hours()/24), hostrecord.MaxRuns)
+}
+
+// recipe returns the undo of a run, on the hosts and in the accounts that have recorded it.
+func (s *search) recipe(id string) undo.Recipe {
+	r := undo.Recipe{Run: id}
+	for _, host := range s.asked {
+		accounts := slices.DeleteFunc(slices.Clone(s.hosts[host.Name]), func(a account) bool { return !a.has(id) })
+		if len(accounts) > 0 {
+			r.Hosts = append(r.Hosts, accounts[0].host)
+		}
+		if len(accounts) > 1 {
+			r.AsRoot = append(r.AsRoot, accounts[1].host)
+		}
+	}
+	return r
+}
+
+// lacking returns an error for the hosts that the run has changed, according to the history, and that have no record of it.
+func (s *search) lacking(id string, p past) error {
+	var names []string
+	changed := p.changed()
+	for _, host := range s.asked {
+		accounts, answered := s.hosts[host.Name]
+		if answered && changed[host.Name] && !slices.ContainsFunc(accounts, func(a account) bool { return a.has(id) }) {
+			names = append(names, host.Name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return fmt.Errorf("run %s is not undone on %s, which it has changed: there is no record of it there", id, joined(names))
+}

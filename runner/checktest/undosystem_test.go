@@ -1,0 +1,95 @@
+//go:build lab
+
+package checktest_test
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/user"
+)
+
+func TestLabUndo(t *testing.T) {
+	at := containerSite(t)
+	reset := at.reset
+	at.reset = func() {
+		reset()
+		at.each("rm -rf /var/lib/hrun/record-1")
+	}
+	t.Run("restarts", func(t *testing.T) { testRestarts(t, at) })
+	first, last := seedsUpTo(t, soak.Cases(2, 40))
+	for seed := first; seed <= last; seed++ {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			generate, l := systemPlaybook, playbooks()
+			if seed%2 == 0 {
+				generate, l = systemRecipe, goRecipes()
+			}
+			d := newDice(uint64(seed))
+			s := generate(d, at.root)
+			for s.unmodeled { // a unit that another one starts or stops is not recorded
+				s = generate(d, at.root)
+			}
+			u := undoTrial{t: t, at: at, hosts: at.inventory.Hosts()}
+			u.try(reversible(s, isAccountOrPackage), l)
+		})
+	}
+}
+
+func isAccountOrPackage(s step) bool {
+	if s.task == nil {
+		module, _, _ := strings.Cut(s.action, ":")
+		return module == "user" || module == "group" || module == "apt" || module == "package"
+	}
+	switch s.task("a").(type) {
+	case user.User, user.Group, packages.Set:
+		return true
+	}
+	return false
+}
+
+// reader is a unit that copies its configuration when it starts, and fails on a bad one.
+const reader = `[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/grep -qv bad /etc/toyjob.conf
+ExecStart=/bin/cp /etc/toyjob.conf /run/toyjob.read
+`
+
+const breaksReader = `
+- hosts: a
+  gather_facts: false
+  tasks:
+    - {copy: {dest: /etc/toyjob.conf, content: "bad\n"}, notify: restart}
+  handlers:
+    - {name: restart, service: {name: toyjob, state: restarted}}
+`
+
+// testRestarts undoes a run whose restart has failed. The restart of the first undo fails too, and the second
+// one has nothing else to do.
+func testRestarts(t *testing.T, at site) {
+	at.reset()
+	at.begin([]string{
+		"echo good >/etc/toyjob.conf; printf %s '" + reader + "' >/etc/systemd/system/toyjob.service",
+		"systemctl daemon-reload; systemctl start toyjob",
+	})
+	u := undoTrial{t: t, at: at, hosts: at.inventory.Hosts()}
+	if _, err := u.run("apply", playbook.Playbook{Files: []string{write(t, at.project, "site.yml", breaksReader)}}, (*runner.Job).Apply); err == nil {
+		t.Fatal("the unit has accepted its configuration")
+	}
+	at.each("rm /run/toyjob.read; mkdir -p /run/toyjob.read/toyjob.conf")
+	if err := u.undo("first", "apply"); err == nil {
+		t.Error("the first undo has not failed at its restart")
+	}
+	at.each("rm -r /run/toyjob.read")
+	if err := u.undo("second", "apply"); err != nil {
+		t.Error(err)
+	}
+	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: good\n" {
+		t.Errorf("the unit has read %q\n%s", got, strings.Join(u.log, "\n"))
+	}
+}
