@@ -135,7 +135,7 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 	recorded := false
 	for i := range b.Chain {
 		if p := plans[i]; !p.change.Empty() {
-			b.Chain[i].Record = a.writer.Entry(r.identify(p), p.work())
+			b.Chain[i].Record = a.writer.Entry(r.identify(p), p.work().Watching(a.record))
 			recorded = recorded || b.Chain[i].Record != nil
 		}
 	}

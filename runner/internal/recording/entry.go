@@ -32,9 +32,13 @@ func (e *Entry) Before() sh.Script {
 		lines = append(lines, "_rec_dirty=1")
 	}
 	if e.change.ID == "" {
-		return join(append(lines, `[ -n "$_rec_log$_rec_shut" ] || _rec_open`))
+		lines = append(lines, `[ -n "$_rec_log$_rec_shut" ] || _rec_open`)
+	} else {
+		lines = append(lines, sh.Cmd("_rec_begin", e.change.Lines(e.Digest)), "_rec_c="+sh.Script(e.change.ID))
 	}
-	lines = append(lines, sh.Cmd("_rec_begin", e.change.Lines(e.Digest)), "_rec_c="+sh.Script(e.change.ID))
+	for _, name := range e.watched {
+		lines = append(lines, sh.Cmd("_rec_watch", name))
+	}
 	for _, unit := range e.mayStart {
 		started := hostrecord.UnitChange{Unit: unit, Before: hostrecord.UnitState{Active: "inactive"}, After: hostrecord.UnitState{Active: "active"}}
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_stopped", unit.Name, started.Line(e.change.ID)))

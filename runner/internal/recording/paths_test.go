@@ -141,6 +141,20 @@ func TestLaterCommandIsNoHandEdit(t *testing.T) {
 	}
 }
 
+func TestCommandOfALaterRunIsNoHandEditIfItNamesTheFile(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.apply(l.playbook(`  tasks: [{copy: {dest: "{{ dir }}/{{ item }}", content: new}, loop: [named, by-hand]}]`))
+	left := l.stateOf(l.path("by-hand"))
+	l.sh("echo mine >>by-hand")
+	_, err := l.run(false, l.playbook(`  tasks: [{command: "chmod 600 {{ dir }}/named {{ dir }}/by-hand"}]`))
+	must(t, err)
+	paths := l.record().Paths
+	if !paths[l.path("named")].Left.Same(l.stateOf(l.path("named"))) || !paths[l.path("by-hand")].Left.Same(left) {
+		t.Errorf("%+v", paths)
+	}
+}
+
 func TestHandEditOutlivesTheNextChange(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)

@@ -25,11 +25,40 @@ type Work struct {
 	// recorded only after other work, so a run that changes nothing leaves no log.
 	Minor bool
 
+	named    []effect.Resource // the paths and trees that wide work declares or mentions
+	watched  []string          // see [Work.Watching]
 	mayStart []hostrecord.Unit // that it restarts, although their states are not known
 }
 
 func (w Work) isEmpty() bool {
 	return len(w.Paths)+len(w.Trees)+len(w.Units)+len(w.Repeats) == 0 && w.Irreversible == ""
+}
+
+// maxWatched is how many paths of earlier runs one change may have the host look at.
+const maxWatched = 200
+
+// Watching returns the work with the paths of earlier runs that it names, such as a file that a command edits.
+// The host notes what is there afterwards, which would otherwise look like an edit by hand. A path that
+// is edited already stays so. The record may be nil.
+func (w Work) Watching(r *hostrecord.Record) Work {
+	if r == nil || len(w.named) == 0 {
+		return w
+	}
+	for name, latest := range r.Paths {
+		covers := func(named effect.Resource) bool {
+			top := path.Clean(named.Name)
+			return top == name || top == latest.Name || named.Kind != effect.Path && strings.HasPrefix(name, top+"/")
+		}
+		if !slices.ContainsFunc(w.named, covers) {
+			continue
+		}
+		if _, edited := r.Edited(latest); !edited && latest.Left.Exists() {
+			w.watched = append(w.watched, name)
+		}
+	}
+	slices.Sort(w.watched)
+	w.watched = w.watched[:min(len(w.watched), maxWatched)]
+	return w
 }
 
 // Plan is a change that is about to be made.
@@ -46,6 +75,12 @@ type Plan struct {
 // Describe returns what a change is about to do. It is pure.
 func Describe(p Plan) Work {
 	w := describe(p)
+	for _, r := range p.Effects.Alters {
+		isFile := r.Kind == effect.Path || r.Kind == effect.Tree || r.Kind == effect.Mentioned
+		if w.Wide && isFile && isRecordable(r.Name) {
+			w.named = append(w.named, r)
+		}
+	}
 	harmless := !p.Counts || p.Step.Harmless || p.Step.ReadOnly
 	if harmless && len(w.Paths)+len(w.Trees)+len(w.Units) == 0 {
 		w.Irreversible = ""
