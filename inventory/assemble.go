@@ -18,6 +18,9 @@ func (d *draft) assemble(dir string) (*Inventory, error) {
 	defer func() { d.env.Loading = false }()
 	declared := d.declared()
 	d.env.origin.groups = d.groups
+	if d.faults.ErrorOrNil() == nil {
+		d.faults = multierror.Append(d.faults, rankAll(d, declared))
+	}
 	if d.canceled() { // other errors may be due to the cancellation
 		return nil, context.Cause(d.env.Context())
 	}

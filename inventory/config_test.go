@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 )
 
 func TestConfigPrecedence(t *testing.T) {
@@ -129,7 +127,6 @@ func TestSettingsThatChooseTheUser(t *testing.T) {
 func TestSettingsWithoutEffect(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts", "h")
-	write(t, "plugins/sops.py", "")
 	for _, c := range []struct{ section, key, harmless, harmful string }{
 		{"defaults", "su", "no", "yes"},
 		{"ssh_connection", "ssh_executable", "ssh", "tsh"},
@@ -139,13 +136,9 @@ func TestSettingsWithoutEffect(t *testing.T) {
 		{"paramiko_connection", "private_key_file", "", "key"},
 		{"paramiko_connection", "host_key_checking", "", "no"},
 		{"paramiko_connection", "proxy_command", "", "nc %h %p"},
-		{"defaults", "run_vars_plugins", "demand", "start"},
-		{"vars_host_group_vars", "stage", "all", "inventory"},
 		{"defaults", "playbook_dir", "", "playbooks"},
 		{"defaults", "playbook_vars_root", "top", "all"},
 		{"defaults", "precedence", "", "groups_inventory, all_inventory"},
-		{"defaults", "vars_plugins_enabled", "ansible.builtin.host_group_vars", "host_group_vars,community.sops.sops"},
-		{"defaults", "vars_plugins", "missing", "missing:plugins"},
 		{"defaults", "yaml_valid_extensions", ".yml, .yaml, .json", ".yml"},
 		{"inventory_plugin_yaml", "yaml_valid_extensions", ".yaml,.yml,.json", ".inv"},
 		{"inventory", "enable_plugins", "aws_ec2, ansible.builtin.ini", "yaml"},
@@ -163,12 +156,11 @@ func TestSettingsWithoutEffect(t *testing.T) {
 		}
 	}
 	write(t, "hosts", "a ansible_become_flags=-H\nb ansible_become_flags='-g adm' ansible_sudo_flags=-i ansible_ssh_pkcs11_provider=p")
-	write(t, "vars_plugins/own.py", "")
 	_, said := configured(t, "[defaults]\nstdout_callback = yaml\npipelining = true", "ANSIBLE_SU=1")
 	for i, w := range said {
 		said[i], _, _ = strings.Cut(w, " has no effect")
 	}
-	if want := []string{"ANSIBLE_SU: su", "vars_plugins: " + ansiblecfg.NoVarsPlugins + " [ansible-difference]", "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
+	if want := []string{"ANSIBLE_SU: su", "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }

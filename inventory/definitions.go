@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"errors"
 	"maps"
 	"os"
 	"path"
@@ -89,6 +90,9 @@ func (r *liveRoster) GroupVars(pattern string) (map[string]value.Layer, error) {
 		}
 	}
 	err := r.readVars(unread)
+	if _, runs, _ := newRanking(r.layers); runs && err == nil {
+		err = errors.New("only a run knows its groups, and so what vars plugins set for them")
+	}
 	layers := map[string]value.Layer{}
 	for name, g := range found {
 		layers[name] = slices.Concat(g.inline, g.files, g.play)

@@ -18,5 +18,6 @@ type Host struct {
 	file        string               // the inventory that first names it; empty if none
 	parts       Vars                 // the dotted assignments to variables that only other hosts have
 	env         *environment         // nil if it belongs to no inventory
+	unanswered  error                // of a vars plugin, for a host that is not listed
 	unsupported []unsupportedSetting // unsupported connection settings; see [Host.WithPasswords]
 }

@@ -18,7 +18,7 @@ import (
 // is parsed as YAML if its extension is .yml, .yaml or .json or its content looks like
 // YAML, and as INI otherwise. An executable is run with --list, and a file may hold
 // the output of ansible-inventory --list. Load also reads
-// group_vars and host_vars next to each inventory. Later inventories override earlier
+// group_vars and host_vars next to each inventory, and runs the vars plugins that Ansible would. Later inventories override earlier
 // ones.
 //
 // All errors are returned in a [*multierror.Error], each with its file and line.
@@ -43,11 +43,10 @@ func (d *draft) load(paths []string) (*Inventory, error) {
 			bases = append(slices.DeleteFunc(bases, func(b string) bool { return b == base }), base)
 		}
 	}
-	for _, base := range bases {
-		d.readVarsDirs(base, false)
+	err := d.readVariables(bases)
+	if err != nil {
+		d.fault(err)
 	}
-	d.readPlayDirs(bases)
-	d.warnOfVarsDirs(bases)
 	d.warnOfExposed()
 	return d.assemble(dir)
 }

@@ -138,11 +138,20 @@ func (v Vars) add(l value.Layer, merge bool, from *owner) {
 		if e.Value.Place != last {
 			last, source = e.Value.Place, e.Value.Place.String()
 		}
+		added := Value{Source: source, name: e.Key, node: e.Value, owner: from}
 		if merge {
-			e.Value = value.Merge(v[e.Key].node, e.Value)
+			added.mergeInto(v[e.Key].node)
 		}
-		v.override(Value{Source: source, name: e.Key, node: e.Value, owner: from})
+		v.override(added)
 	}
+}
+
+// mergeInto applies hash_behaviour = merge to the value and a weaker one.
+func (v *Value) mergeInto(weaker value.Node) {
+	if v.unmerged == nil && weaker.Kind != value.Null {
+		v.unmerged = new(v.node)
+	}
+	v.node = value.Merge(weaker, v.node)
 }
 
 // override sets a variable, and remembers the value that it had.

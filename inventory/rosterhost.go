@@ -19,6 +19,8 @@ type origin struct {
 	dirs   []varsDir // in the order in which they were read
 	extras []extra
 
+	plugins *varsPlugins // nil unless it is from [Load]
+
 	// disputed has the own variables of each host to which a playbook gives other values than a
 	// Go recipe; see [precedence].
 	disputed map[string]value.Layer
@@ -85,7 +87,7 @@ func (r *liveRoster) hasInline(h *Host, e value.Entry, stronger value.Layer) boo
 	}
 	for _, v := range top.chain() {
 		inFile := slices.ContainsFunc(stronger, func(s value.Entry) bool { return s.Value.Place == v.node.Place })
-		if inFile || v.node.Place.Extra {
+		if inFile || v.node.Place.Extra || v.isFromPlugin() {
 			continue
 		}
 		if r.inv.env.from.Config.defaults.Merge {
@@ -138,9 +140,10 @@ func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
 	if len(groups) == 0 && !roster.IsLocal(h.Name) {
 		groups = []string{ungrouped}
 	}
+	var ordered []string
 	if h.Name != "" {
 		owners := map[string]*owner{}
-		ordered := r.layers.weakestFirst(groups, r.layers.depths())
+		ordered = r.layers.weakestFirst(groups, r.layers.depths())
 		for _, g := range ordered {
 			owners[g] = &owner{group: g, used: env.used}
 		}
@@ -149,13 +152,20 @@ func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
 	for name, v := range old.Vars {
 		if v.owner == nil || v.owner.group == "" {
 			if merge {
-				v.node = value.Merge(h.Vars[name].node, v.node)
+				v.mergeInto(h.Vars[name].node)
 			}
 			v.name, v.overridden = name, v.overridden.above(h.Vars, name)
 			h.Vars[name] = v
 		}
 	}
 	h.Vars.add(own, merge, nil)
+	if h.Name != "" {
+		err := r.rank(h, ordered)
+		if err != nil {
+			old.unanswered = err
+			return old, err
+		}
+	}
 	for _, x := range env.origin.extras {
 		if err := x.apply([]Host{h}); err != nil {
 			return old, err
@@ -217,6 +227,9 @@ func (r *liveRoster) Aliases(name string) []string { return aliasesOf(name) }
 func (r *liveRoster) Connect(old *Host, set, fallback value.Layer) (_ Host, method string, _ error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
+	if old.unanswered != nil {
+		return *old, "", old.unanswered
+	}
 	h := *old
 	h.Vars = maps.Clone(h.Vars)
 	if h.Vars == nil {

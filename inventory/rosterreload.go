@@ -35,11 +35,9 @@ func (r *liveRoster) Reload() error {
 	if err != nil {
 		return err
 	}
-	fresh := newRoster(inv, r.local)
-	for _, addition := range r.additions {
-		if err := addition(fresh); err != nil {
-			return err
-		}
+	fresh, err := r.replayed(inv)
+	if err != nil {
+		return err
 	}
 	// A play may still run on a host that is gone, and must not take its name for its address.
 	maps.Copy(fresh.others, r.others)
@@ -48,11 +46,22 @@ func (r *liveRoster) Reload() error {
 	return nil
 }
 
+// replayed returns the roster of another inventory, with the same additions.
+func (r *liveRoster) replayed(inv *Inventory) (*liveRoster, error) {
+	fresh := newRoster(inv, r.local)
+	for _, addition := range r.additions {
+		if err := addition(fresh); err != nil {
+			return nil, err
+		}
+	}
+	return fresh, nil
+}
+
 // reloaded reads the sources of an inventory again, and repeats what has been done to it.
 func (inv *Inventory) reloaded() (*Inventory, error) {
 	d := newDraft()
 	d.env = inv.env.derived()
-	d.env.origin = origin{extras: inv.env.origin.extras}
+	d.env.origin = origin{extras: inv.env.origin.extras, plugins: inv.env.origin.plugins}
 	d.env.from.Extra, d.env.from.Warn = nil, nil
 	fresh, err := d.load(inv.env.origin.paths)
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 type owner struct {
 	group string // empty for a host, and for -e
 	used  *usage
+
+	plugin bool // a vars plugin has set it, at the stage task
 }
 
 // usage is the names of the variables that have been read, for any host.

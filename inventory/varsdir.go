@@ -10,7 +10,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -20,9 +19,6 @@ import (
 // a playbook. It skips unknown groups and hosts.
 func (d *draft) readVarsDirs(base string, play bool) {
 	d.env.origin.dirs = append(slices.Clip(d.env.origin.dirs), varsDir{base, play})
-	if dir := filepath.Join(base, "vars_plugins"); ansiblecfg.HasPlugins(dir) {
-		d.warn(warning.AnsibleDifference, value.Place{File: dir}, "%s", ansiblecfg.NoVarsPlugins)
-	}
 	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) && !d.planted(dir) {
 		for _, name := range d.order {
 			into := &d.groups[name].files

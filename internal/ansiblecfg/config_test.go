@@ -69,7 +69,6 @@ func TestOnlyValuesThatDifferAreLacking(t *testing.T) {
 		{"[defaults]", "executable", "/bin/bash", "/bin/bash -l"},
 		{"[defaults]", "poll_interval", "5", "0"},
 		{"[defaults]", "playbook_vars_root", "top", "all"},
-		{"[defaults]", "vars_plugins_enabled", "host_group_vars", "host_group_vars,community.sops.sops"},
 		{"[defaults]", "allow_embedded_templates", "yes", "no"},
 		{"[defaults]", "python_module_rlimit_nofile", "0", "100"},
 		{"[sudo_become_plugin]", "chdir", "", "/srv"},

@@ -8,7 +8,7 @@ import (
 
 // Handled returns all that hrun honors, refuses or warns of, as SECTION.KEY and as variables.
 func Handled() (names []string) {
-	all := slices.Concat(new(Config).options(), new(Playbook).options(), new(Output).options(), new(Plugins).options())
+	all := slices.Concat(new(Config).options(), new(Playbook).options(), new(Output).options(), new(Plugins).options(), new(VarsPlugins).options())
 	for _, u := range slices.Concat(ignoredSettings(), ignoredByPlaybooks(), ignoredInOutput()) {
 		all = append(all, option{sections: u.sections, key: u.key, variables: u.variables})
 	}

@@ -1,7 +1,6 @@
 package ansiblecfg
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,9 +17,6 @@ type ignoredSetting struct {
 	matters func(n value.Node) bool // nil if every value does
 	effect  Effect
 }
-
-// NoVarsPlugins is the warning about vars plugins.
-const NoVarsPlugins = "hrun runs no vars plugins, and reads only group_vars and host_vars"
 
 // ignoredSettings concern the hosts, the user or the variables, and so Go recipes too.
 func ignoredSettings() []ignoredSetting {
@@ -47,16 +43,9 @@ func ignoredSettings() []ignoredSetting {
 		{paramiko, "proxy_command", "PARAMIKO_PROXY_COMMAND", useProxyCommand, nil, onParamiko},
 		{"defaults", "playbook_dir", "PLAYBOOK_DIR", varsDirs, nil, none},
 		{"defaults", "playbook_vars_root", "PLAYBOOK_VARS_ROOT", varsDirs, otherThan("top"), OnVarsRoot},
-		{"defaults", "run_vars_plugins", "RUN_VARS_PLUGINS", varsDirs, otherThan("demand"), OnVarsStage},
-		{"vars_host_group_vars", "stage", "VARS_PLUGIN_STAGE", varsDirs, otherThan("all", "task"), OnVarsStage},
 		{"defaults", "precedence", "PRECEDENCE", "hrun has a fixed order of variables", func(n value.Node) bool {
 			return !slices.Equal(configList(n.Text), configList(order))
 		}, OnGroupOrder},
-		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", NoVarsPlugins, otherSet("host_group_vars"), OnVarsPlugins},
-		{"defaults", "vars_plugins", "VARS_PLUGINS", NoVarsPlugins, func(n value.Node) bool {
-			dirs, _ := configPaths(":")(n)
-			return slices.ContainsFunc(dirs, HasPlugins)
-		}, none}, // a playbook finds them itself
 		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml"), OnVarsFiles},
 		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml"), OnInventoryFiles},
 		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false), none},
@@ -120,12 +109,6 @@ func (r Reader) warnOfIgnored(written map[configKey]value.Node, settings []ignor
 			r.warn(warning.IgnoredSetting, n.Place, "%s has no effect: %s", key, u.instead)
 		}
 	}
-}
-
-// HasPlugins reports whether a directory contains Python files.
-func HasPlugins(dir string) bool {
-	entries, _ := os.ReadDir(dir)
-	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".py" })
 }
 
 const (

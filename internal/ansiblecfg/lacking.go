@@ -22,10 +22,8 @@ const (
 	OnPolling        // tasks with async and without poll
 	OnCachedFacts    // facts of earlier runs
 	OnGroupOrder     // which of several groups' values wins
-	OnVarsStage      // whether group_vars and host_vars beside the playbook are read
 	OnVarsRoot       // the directories in which they are sought
 	OnVarsFiles      // which files in them are read
-	OnVarsPlugins    // any variable that a play does not set itself
 	OnInventoryFiles // which inventories are read as YAML
 	OnEmbedded       // templates within conditions and within the terms of lookups
 	OnVaultFilter    // the salt of that filter

@@ -28,6 +28,7 @@ type Playbook struct {
 	FactModules                []string            // that gather facts; empty means setup
 	PluginPaths                map[string][]string // by the name of the setting, such as library
 	Plugins                    Plugins
+	Vars                       VarsPlugins
 	Tags, SkipTags             []string          // besides those of the command line
 	BecomeSameUser             bool              // the become method also runs for the login user
 	Profile                    bool              // a callback asks for the slowest tasks
@@ -173,6 +174,7 @@ func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
 		p.Err = errors.Join(p.Err, errors.New("fact_caching = jsonfile needs a directory in fact_caching_connection"))
 	}
 	r.readPlugins(p, written)
+	r.readVarsPlugins(c, written)
 	p.Lacking = r.findLacking(c, written)
 	r.Warn = func(warning string) { p.Warnings = append(p.Warnings, warning) }
 	r.warnOfIgnored(written, ignoredByPlaybooks())

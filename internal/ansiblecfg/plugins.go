@@ -14,20 +14,12 @@ import (
 // Plugins holds the settings that decide which plugins Ansible loads although no task names them.
 // The zero value has Ansible's defaults.
 type Plugins struct {
-	paths                        map[string][]string // by the name of their directory in a role
-	vars, callbacks, inventories []string
-	stdout, cache                string
+	paths                  map[string][]string // by the name of their directory in a role
+	callbacks, inventories []string
+	stdout, cache          string
 
 	callbacksSource, stdoutSource source
 	callbackTimeout               *time.Duration
-}
-
-// Vars returns the setting vars_plugins_enabled.
-func (p *Plugins) Vars() []string {
-	if p.vars == nil {
-		return []string{"host_group_vars"}
-	}
-	return p.vars
 }
 
 // Callbacks returns the settings stdout_callback and callbacks_enabled.
@@ -73,7 +65,6 @@ func (p *Plugins) options() []option {
 		callbacks,
 		stdout,
 		{"hrun", "callback_timeout", "HRUN_CALLBACK_TIMEOUT", store(&p.callbackTimeout, configTimeout)},
-		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", store(&p.vars, list)},
 		{"defaults", "fact_caching", "CACHE_PLUGIN", store(&p.cache, text)},
 		{"inventory", "enable_plugins", "INVENTORY_ENABLED", store(&p.inventories, list)},
 	}

@@ -23,10 +23,11 @@ type Guard struct {
 	Surprised func(Surprise) error
 
 	// See [Guard.Compared].
-	changed map[string]string
-	flows   map[int][]Flow
-	matched map[string]string // sums, by path
-	secrets []string          // see [Inputs.SecretEnv]
+	changed  map[string]string
+	deferred Inputs
+	flows    map[int][]Flow
+	matched  map[string]string // sums, by path
+	secrets  []string          // see [Inputs.SecretEnv]
 
 	writes writes
 	sums   sync.Map // of type summed, by path
@@ -106,6 +107,7 @@ const (
 // Changed has the deferred ones that do not, each with how it differs.
 func (g *Guard) Compared(in *Inputs, changed map[string]string) {
 	g.changed = changed
+	g.deferred = *in.Deferred()
 	g.flows = in.Flows
 	g.matched = in.added
 	g.secrets = slices.Compact(slices.Sorted(slices.Values(in.SecretEnv)))

@@ -86,8 +86,10 @@ func (in *Inputs) Add(name, content string) {
 	if in.parts[name] == nil {
 		in.parts[name] = map[string]bool{}
 	}
-	in.parts[name][fmt.Sprintf("%x", sha256.Sum256([]byte(content)))] = true
+	in.parts[name][sumOfPart(content)] = true
 }
+
+func sumOfPart(content string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(content))) }
 
 // AddFile adds the regular file at a path.
 func (in *Inputs) AddFile(name, path string) {

@@ -1,8 +1,6 @@
 package pin
 
 import (
-	"strings"
-
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
@@ -69,8 +67,6 @@ func (vars Variables) Generated(name string) bool {
 // AddVariable adds the values of a variable.
 func (in *Inputs) AddVariable(name string, byHost map[string]value.Node) {
 	for host, n := range byHost {
-		var text strings.Builder
-		n.At(value.Place{}).Fingerprint(&text)
-		in.Add(Variable+name, host+"\x00"+text.String())
+		in.Add(Variable+name, variablePart(host, n))
 	}
 }

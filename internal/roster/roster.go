@@ -54,6 +54,9 @@ type Roster[H any] interface {
 	// Variable returns a variable of a host. Its place says whether it is from -e.
 	Variable(h *H, name string) (value.Node, bool)
 
+	// Fault returns why a host that is not listed lacks its variables, or nil.
+	Fault(h *H) error
+
 	// Written is like Variable, but does not count as a use.
 	Written(h *H, name string) value.Node
 

@@ -91,6 +91,7 @@ const (
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
 	UnwritableState      Name = "unwritable-state"
+	VarsPlugin           Name = "vars-plugin"
 	VaryingTask          Name = "varying-task"
 	WorkerLost           Name = "worker-lost"
 )
@@ -106,7 +107,7 @@ func Names() []Name {
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedReboot, UnreachableAccount, UnreachedTask,
-		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VaryingTask, WorkerLost,
+		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }
 

@@ -24,8 +24,6 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 		{key: "fact_caching", value: "redis", unaffected: "setup: {gather_subset: min}\n- debug: {var: ansible_facts.eth9 is defined}", affected: `debug: {var: "'hostname' in ansible_facts"}`},
 		{key: "fact_caching", value: "pickle", unaffected: "set_fact: {seen: 1, cacheable: true}\n- debug: {var: seen}", affected: `{set_fact: {seen: 1, cacheable: true}, when: seen is undefined}`},
 		{key: "precedence", value: reversed, unaffected: "debug: {var: same}", affected: "debug: {var: disputed}", early: true},
-		{key: "vars_plugins_enabled", value: "host_group_vars,acme.vault", unaffected: "{debug: {var: own}, vars: {own: 1}}", affected: "debug: {var: token is defined}"},
-		{key: "vars_plugins_enabled", value: "acme.vault", unaffected: "debug: {var: inventory_hostname}", affected: "debug: {var: same}"},
 		{key: "yaml_valid_extensions", value: ".yml, .yaml, .json, .vars", unaffected: "debug: {var: same}", affected: "debug: {var: same}", file: "host_vars/a.vars", content: "same: 2", early: true},
 		{key: "playbook_vars_root", value: "all", unaffected: "import_role: {name: r}", affected: "import_role: {name: r}", file: "roles/r/group_vars/all.yml", content: "same: 2", early: true},
 		{key: "executable", value: "/bin/sh -l", unaffected: `{shell: "true", when: false}`, affected: `{shell: "true", when: true}`},

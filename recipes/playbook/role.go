@@ -52,6 +52,10 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	if err != nil {
 		return nil, err
 	}
+	err = run.ActivateVarsPlugins()
+	if err != nil {
+		return nil, err
+	}
 	params, err := value.ParseYAML([]byte(cmp.Or(r.Vars, "{}")), value.Place{File: "Vars"})
 	if err != nil {
 		return nil, err

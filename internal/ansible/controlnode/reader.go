@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja/pypath"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Reader reads for one task. The zero value only reads, which is right for what a plan does not pin,
@@ -191,6 +192,14 @@ func (r Reader) AdmitVariable(name string, selected bool) error {
 		return wrapped(r.Guard.Deferred(r.By, pin.Variable+name))
 	}
 	return wrapped(r.Guard.Deferred(r.By, pin.Variable+name+pin.OfOthers))
+}
+
+// AdmitAnswer must also precede reading a variable; see [pin.Guard.Answer].
+func (r Reader) AdmitAnswer(name, host string, n *value.Node) error {
+	if r.Guard == nil {
+		return nil
+	}
+	return wrapped(r.Guard.Answer(r.By, name, host, n))
 }
 
 // AdmitGroups must precede reading the members of groups.

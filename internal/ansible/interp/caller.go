@@ -9,11 +9,16 @@ import (
 func (r *Run) caller() program.Options { return program.BuildOf(r.options.Context).Options }
 
 // Playbook returns the plays of a file, or the caller's play.
-func (r *Run) Playbook(file string) ([]*project.Play, error) {
+func (r *Run) Playbook(file string) (plays []*project.Play, err error) {
 	if play := r.caller().InlinePlay; play != nil {
-		return r.Loader.Inline(*play)
+		plays, err = r.Loader.Inline(*play)
+	} else {
+		plays, err = r.Loader.Playbook(file)
 	}
-	return r.Loader.Playbook(file)
+	if err != nil {
+		return plays, err
+	}
+	return plays, r.ActivateVarsPlugins()
 }
 
 func (r *Run) concealCallerSecrets() {

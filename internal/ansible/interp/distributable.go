@@ -122,6 +122,9 @@ func (d *placement) checkPlay() {
 	if o.Settings.FactCache.Enabled && !o.FlushCache {
 		d.add(t.Place.Errorf("the fact cache cannot be used on workers, because each has its own; set ANSIBLE_CACHE_PLUGIN=memory for the client and all workers"))
 	}
+	if err := d.run.checkLateVarsPlugins(true); err != nil {
+		d.add(err)
+	}
 	for _, q := range t.Prompts {
 		if _, given, _ := d.run.vars.View("", vars.State{}, vars.Scope{}).Var(q.Name); !given {
 			d.add(q.Place.Errorf("vars_prompt cannot ask for %s on workers, which have no terminal; set it with -e", q.Name))

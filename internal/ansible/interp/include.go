@@ -58,9 +58,6 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 	if err := admitIncluded(c.view.ControlNode(), included); err != nil {
 		return nil, err
 	}
-	if err := c.run.checkRolePlugins(); err != nil {
-		return nil, err
-	}
 	private := c.run.options.Settings.PrivateRoleVars
 	observationOf(c).include(args.String("name"))
 	return nil, c.include(included, args.Bool("public", private != nil && !*private))
@@ -87,6 +84,9 @@ func (c *call) include(included *project.Included, public bool) error {
 	sc.includes++
 	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}
+	}
+	if err := includeVarsPlugins(c, included); err != nil {
+		return err
 	}
 	c.followUp = func(w *walker) error {
 		w.roles.include(included.Public, public)

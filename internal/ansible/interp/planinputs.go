@@ -93,6 +93,7 @@ func (r *Run) deferInventory(in *pin.Inputs) {
 		members, _ := all.Members(fmt.Sprint(group))
 		in.Deferred().Add(pin.Groups, fmt.Sprintf("%q %q", group, members))
 	}
+	r.pinAnswers(in)
 }
 
 // admitIncluded must pass before the run uses what the loader has read for an include.

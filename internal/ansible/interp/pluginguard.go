@@ -29,6 +29,7 @@ func (r *Run) checkPlugins(hostsOf func(*Play) []inventory.Host) error {
 	}
 	refused := guard.Start(roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources())
 	refused = errors.Join(refused, r.offerCallbacks(guard))
+	refused = cmp.Or(refused, r.checkLateVarsPlugins(r.worker))
 	for _, p := range r.plays {
 		k := keyword.Evaluator{View: p.view()}
 		refused = cmp.Or(refused, guard.Strategy(cmp.Or(k.Text(p.tree.Strategy), "linear")))
@@ -93,17 +94,4 @@ func pluginName(h inventory.Host, variable, short string) string {
 		return "paramiko_ssh"
 	}
 	return short
-}
-
-// checkRolePlugins judges the plugins that come with a role that is included during the run.
-func (r *Run) checkRolePlugins() error {
-	guard, applies := r.pluginGuard()
-	if !applies {
-		return nil
-	}
-	err := guard.Vars()
-	if err != nil {
-		return invalidError{err}
-	}
-	return nil
 }

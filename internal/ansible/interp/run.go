@@ -171,6 +171,7 @@ func New(o Options) *Run {
 		ControlNode: r.reader, Selected: program.BuildOf(cmp.Or(o.Context, context.Background())).Selects,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
+	r.bridge.Python.Earlier = r.vars.Plugins().Python()
 	r.concealCallerSecrets()
 	r.Loader = r.NewLoader(r.warn)
 	for _, a := range actions() {

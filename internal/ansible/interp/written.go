@@ -60,6 +60,10 @@ func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
 	if err != nil {
 		return nil, err
 	}
+	err = p.run.refuseWrittenVarsPlugins(dir, read.Tasks)
+	if err != nil {
+		return nil, err
+	}
 	t := read.Tasks[0]
 	w := &Written{Node: n, Task: t, Role: role, Title: titleOfWritten(t, n), sum: fingerprint(n), handlers: read.Handlers, public: read.Public}
 	switch {

@@ -49,13 +49,6 @@ func (g *Guard) Inventory(inv Inventory) error {
 			return g.refuse(s.Effect, "the variable %s", name)
 		}
 	}
-	if s, ok := g.settings[ansiblecfg.OnVarsStage]; ok { // the files become part of the inventory
-		l.order = []string{"all_inventory", "all_plugins_inventory", "groups_inventory", "groups_plugins_inventory"}
-		l.onlyInventory = true
-		if name := l.differing(inv); name != "" {
-			return g.refuse(s.Effect, "the variable %s", name)
-		}
-	}
 	return nil
 }
 
@@ -82,7 +75,6 @@ func (g *Guard) extensions(effect ansiblecfg.Effect, root string) error {
 type layers struct {
 	inventory, play []string // directories with group_vars or host_vars
 	order           []string // the weakest first
-	onlyInventory   bool     // host_vars beside the playbook are not read
 }
 
 // differing returns a variable that the run reads and that would have another value, or "".
@@ -101,10 +93,13 @@ func (l layers) differing(inv Inventory) string {
 
 // differs takes the values of a variable, the strongest first.
 func (l layers) differs(all []roster.Definition, merge bool) bool {
+	isFromPlugin := func(d roster.Definition) bool { return d.Group != "" && filepath.Ext(d.Node.Place.File) == ".py" }
+	if slices.ContainsFunc(all, isFromPlugin) { // its file does not tell the layer
+		return true
+	}
 	var ranked []roster.Definition
 	for _, d := range all {
-		unread := l.onlyInventory && isIn(l.play, d) && !isIn(l.inventory, d)
-		if d.Group == "" && !unread {
+		if d.Group == "" {
 			ranked = append(ranked, d)
 		}
 	}

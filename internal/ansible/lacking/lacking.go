@@ -77,18 +77,10 @@ func (g *Guard) Fact(name string) error {
 
 // Undefined judges the read of a variable that nothing defines.
 func (g *Guard) Undefined(name string) error {
-	if g != nil && g.cacheable[name] {
-		if err := g.refuse(ansiblecfg.OnCachedFacts, "%s, which an earlier run may have cached", name); err != nil {
-			return err
-		}
+	if g == nil || !g.cacheable[name] {
+		return nil
 	}
-	return g.Weak(name)
-}
-
-// Weak judges the read of a variable from the inventory or a role's defaults, which a vars plugin
-// can override.
-func (g *Guard) Weak(name string) error {
-	return g.refuse(ansiblecfg.OnVarsPlugins, "the variable %s", name)
+	return g.refuse(ansiblecfg.OnCachedFacts, "%s, which an earlier run may have cached", name)
 }
 
 // Null judges a template whose value is null.

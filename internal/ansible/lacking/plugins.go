@@ -28,16 +28,7 @@ type Plugins struct {
 // Start judges the plugins that affect a whole run, given the sources of its inventory.
 func (g Plugins) Start(sources []string) error {
 	cache := g.replacement(plugins.Cache, g.Settings.Plugins.Cache())
-	return errors.Join(g.Vars(), cache, g.inventories(sources))
-}
-
-// Vars judges the vars plugins so far. Since one may set any variable, even a host's address, it
-// does not matter what the playbook reads.
-func (g Plugins) Vars() (refused error) {
-	for _, p := range g.Index.VarsPlugins(g.Settings.Plugins.Vars()) {
-		refused = errors.Join(refused, g.refuse(p, "it may set any variable"))
-	}
-	return refused
+	return errors.Join(cache, g.inventories(sources))
 }
 
 // inventories judges the plugins that Ansible would offer each inventory to. Its plugin ini takes
@@ -108,9 +99,6 @@ func (g Plugins) own(k plugins.Kind, name string) (plugins.Plugin, bool) {
 
 func (g Plugins) refuse(p plugins.Plugin, why string) error {
 	key := p.Kind.Dir() + "/" + p.Name
-	if p.Kind == plugins.Vars && p.Enabled && p.Name != "host_group_vars" { // [Guard] would still refuse that setting
-		key = "vars_plugins_enabled"
-	}
 	if g.Settings.Ignores(key) || g.Settings.Ignores(p.Kind.Dir()) {
 		g.warn(p)
 		return nil

@@ -37,14 +37,6 @@ func (x *Index) Named(k Kind, name string) (Plugin, bool) {
 	return p, p.File != ""
 }
 
-// VarsPlugins returns the vars plugins that Ansible would run, given the setting
-// vars_plugins_enabled. Each role that is loaded may add some.
-func (x *Index) VarsPlugins(enabled []string) []Plugin {
-	return x.active(Vars, enabled, func(source string) bool {
-		return mayDefine(source, "VarsModule") && !isSet(source, "REQUIRES_ENABLED")
-	})
-}
-
 // Callbacks returns the callbacks that Ansible would run, given the settings stdout_callback and
 // callbacks_enabled.
 func (x *Index) Callbacks(stdout string, enabled []string) []Plugin {

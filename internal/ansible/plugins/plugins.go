@@ -39,7 +39,6 @@ const (
 	Inventory  Kind = "inventory"
 	Shell      Kind = "shell"
 	Strategy   Kind = "strategy"
-	Vars       Kind = "vars"
 )
 
 // Kinds returns the kinds that hrun can run.

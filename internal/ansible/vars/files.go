@@ -41,12 +41,18 @@ func (v *View) ControlNode() controlnode.Reader {
 
 // admitVariable must precede reading a variable of the view's host.
 func (v *View) admitVariable(name string) error {
+	if err := v.run.roster.Fault(v.host); err != nil {
+		return err
+	}
 	r := v.ControlNode()
 	if fact, ok := strings.CutPrefix(name, factPrefix); ok {
 		r.Log.NoteFact(fact)
 	}
 	if !r.IsGuarded() {
 		return nil
+	}
+	if err := r.AdmitAnswer(name, v.host.Name, v.run.Plugins().Answer(v.host, name)); err != nil {
+		return err
 	}
 	return r.AdmitVariable(name, v.host.Name == "" || v.run.options.Selected(v.host.Name))
 }

@@ -93,9 +93,6 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 
 // evaluate returns the value of a declaration.
 func (v *View) evaluate(name string, d declaration) (got any, err error) {
-	if err := v.refuseWeak(name, d); err != nil {
-		return nil, err
-	}
 	if v.run.analysis != nil {
 		if doubts := v.doubts(d); len(doubts) > 0 {
 			return nil, jinja.Unknown{Cause: doubts[0].Cause}

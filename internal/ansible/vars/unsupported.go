@@ -1,11 +1,9 @@
 package vars
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
-	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // This file shows the reads of templates to the [lacking.Guard] of the run.
@@ -41,19 +39,6 @@ func (v *View) refuseMissingFact(s State, key string) error {
 		return nil
 	}
 	return v.guard().Fact(strings.TrimSuffix("ansible_facts."+key, "."))
-}
-
-// refuseWeak judges the read of a variable that has a value.
-func (v *View) refuseWeak(name string, d declaration) error {
-	guard := v.guard()
-	if guard == nil || v.run.isSetting(name) {
-		return nil
-	}
-	isDefault := slices.ContainsFunc(v.scope.Defaults, func(n value.Node) bool { return len(n.Pairs) > 0 && &n.Pairs[0] == d.layer })
-	if isDefault || d.listed && !d.node.Place.Extra {
-		return guard.Weak(name)
-	}
-	return nil
 }
 
 // refuseNull judges a template whose value is null.

@@ -32,13 +32,6 @@ func TestPluginsThatMayChangeTheResultAreRefused(t *testing.T) {
 		env, config, task string
 		late              bool // only the run finds it
 	}{
-		{file: "vars_plugins/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb"},
-		{file: "roles/r/vars_plugins/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb", task: "import_role: {name: r}"},
-		{file: "roles/r/vars_plugins/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb", task: `include_role: {name: "{{ inventory_hostname | replace('a', 'r') }}"}`, late: true},
-		{file: ".ansible/plugins/vars/team/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb"},
-		{file: "base/plugins/vars/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb", config: "home = base"},
-		{file: "other/cmdb.py", source: varsPlugin, key: "vars_plugins/cmdb", config: "vars_plugins = other"},
-		{file: collection + "vars/cmdb.py", source: varsPlugin, key: "vars_plugins_enabled", config: "vars_plugins_enabled = host_group_vars,acme.ops.cmdb"},
 		{file: "callback_plugins/freeze.py", source: freeze, key: "callback_plugins/freeze"},
 		{file: "other/freeze.py", source: freeze, key: "callback_plugins/freeze", env: "ANSIBLE_CALLBACK_PLUGINS=other"},
 		{file: collection + "callback/freeze.py", source: freeze, key: "callback_plugins/acme.ops.freeze", config: "callbacks_enabled = acme.ops.freeze"},
@@ -105,7 +98,6 @@ func TestPluginsThatAnsibleWouldNotUseStopNothing(t *testing.T) {
 	}
 	p.expect("ANSIBLE_CALLBACKS_ENABLED=optional ansible-playbook -i one site.yml", 4, "callback_plugins/optional")
 	p.expect("ANSIBLE_STDOUT_CALLBACK=screen ansible-playbook -i one site.yml", 4, "callback_plugins/screen")
-	p.expect("ANSIBLE_VARS_ENABLED=optional ansible-playbook -i one site.yml", 4, "vars_plugins/optional.py")
 }
 
 func TestAPartOfTheLimitMayNameNothing(t *testing.T) {

@@ -12,6 +12,8 @@ hrun starts one server for a run, and has it fork a worker for each conversation
     callbacks   supervises the callback plugins, for which it loads two more parts:
       objects   the playbooks, plays, tasks and results that they get
       dispatch  loads them, and calls them
+    cleartext   tells which values of a vars plugin are secrets
+    varsplugins runs vars plugins for the inventory
     server      forks the workers, and ends with hrun
 """
 import sys
@@ -30,6 +32,6 @@ def start(setup):
         return part
 
     package.load = load
-    for name in ("channel", "lazy", "values", "runtime", "connection", "action", "templating", "callbacks", "server"):
+    for name in ("channel", "lazy", "values", "runtime", "connection", "action", "templating", "cleartext", "varsplugins", "callbacks", "server"):
         load(name)
     package.server.serve()

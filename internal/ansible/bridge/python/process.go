@@ -26,6 +26,7 @@ type Process struct {
 
 	mu     sync.Mutex
 	server *server
+	lent   bool // another process has taken over the server, and ends it
 }
 
 // Preparation tells the server what a worker will be asked for.
@@ -70,22 +71,24 @@ func (p *Process) Fork(ctx context.Context, prepared Preparation) (*Worker, erro
 
 func (p *Process) use(s *server) {
 	p.server = s
+	p.lent = false
 	if s != nil && p.Started != nil {
 		p.Started(s.stop)
 	}
 }
 
-// handOver gives up the server, which may be nil. Its workers go on.
+// handOver returns the server for another process to end, or nil. This one may still use it until then.
 func (p *Process) handOver() *server {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s := p.server
-	p.server = nil
-	return s
+	if p.lent || p.server == nil {
+		return nil
+	}
+	p.lent = true
+	return p.server
 }
 
-// Stop ends the server and its workers, unless another process has taken it over. A later [Process.Fork]
-// starts a new one.
+// Stop ends the server and its workers, unless another process has taken it over.
 func (p *Process) Stop() {
 	s := p.handOver()
 	if s != nil {

@@ -39,6 +39,7 @@ type server struct {
 	scratch string // Ansible's temporary directory
 	retired atomic.Bool
 	kept    atomic.Bool // see [Worker.Keep]
+	forking sync.Mutex  // held while a request is written
 
 	mu      sync.Mutex
 	workers map[*Worker]bool
@@ -117,8 +118,10 @@ func (s *server) retire() { s.retired.Store(true) }
 // usable reports whether the server and its idle workers can take more requests.
 func (s *server) usable() bool { return s.alive() && !s.retired.Load() }
 
-// fork asks for a worker. Calls must not overlap.
+// fork asks for a worker.
 func (s *server) fork(p Preparation) (*Worker, error) {
+	s.forking.Lock()
+	defer s.forking.Unlock()
 	line, err := json.Marshal(p)
 	if err != nil {
 		return nil, err

@@ -14,7 +14,7 @@ import traceback
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
-from hrun_bridge import action, callbacks, runtime, templating
+from hrun_bridge import action, callbacks, runtime, templating, varsplugins
 from hrun_bridge.channel import Channel, Refused
 from hrun_bridge.runtime import loaders
 
@@ -27,6 +27,7 @@ HANDLERS = {
     "test": templating.run,
     "lookup": templating.run,
     "own": templating.is_own,
+    "vars": varsplugins.run,
 }
 
 
@@ -70,6 +71,8 @@ def next_request(control):
 
 def prepare(request):
     """Loads what a worker will need, so that later ones inherit it."""
+    if request["op"] == "vars":  # its worker has playbooks of its own
+        return
     runtime.search(request["owners"] or [], request["playbooks"] or [])
     with contextlib.suppress(Exception):  # the worker fails in the same way, and says so
         if request["op"] == "task":
