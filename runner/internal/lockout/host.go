@@ -64,25 +64,23 @@ type Host struct {
 
 	mu       sync.Mutex // held while the host is being armed or settled
 	watchers []*watcher
-	accounts []account // that are armed
-	failure  error     // once the host has undone the run
+	accounts []inventory.Connection // that lead to a watcher
+	failure  error                  // once the host has undone the run
 
 	loginsMu sync.Mutex
 	logins   []inventory.Host // the most recent first
 }
 
-// account is a connection with the watcher that it leads to.
-type account struct {
-	connection inventory.Connection
-	watcher    *watcher
-}
-
 // Use notes how the run connects to the host from now on. If it changes the port or the user on purpose,
 // the new login can then stand in for the old one.
 func (h *Host) Use(in inventory.Host) {
+	h.addLogin(in, func(other inventory.Connection) bool { return reflect.DeepEqual(other, in.Connection) })
+}
+
+func (h *Host) addLogin(in inventory.Host, replaces func(inventory.Connection) bool) {
 	h.loginsMu.Lock()
 	defer h.loginsMu.Unlock()
-	others := slices.DeleteFunc(slices.Clone(h.logins), func(other inventory.Host) bool { return reflect.DeepEqual(other.Connection, in.Connection) })
+	others := slices.DeleteFunc(slices.Clone(h.logins), func(other inventory.Host) bool { return replaces(other.Connection) })
 	h.logins = append([]inventory.Host{in}, others...)
 }
 
@@ -96,10 +94,8 @@ func (h *Host) knownLogins() []inventory.Host {
 func (h *Host) loginsLike(c inventory.Connection) []inventory.Host {
 	return slices.DeleteFunc(slices.Clone(h.knownLogins()), func(in inventory.Host) bool {
 		other := in.Connection
-		if session.SameLogin(c, other) {
-			return !reflect.DeepEqual(c, other)
-		}
-		return userOf(c) != "" && userOf(other) != "" && userOf(c) != userOf(other)
+		known := session.SameLogin(c, other) || userOf(c) != "" && userOf(other) != ""
+		return known && userOf(c) != userOf(other)
 	})
 }
 
@@ -127,8 +123,9 @@ func (h *Host) Arm(ctx context.Context, in inventory.Host) error {
 	if h.failure != nil {
 		return errFired
 	}
-	if !slices.ContainsFunc(h.accounts, func(a account) bool { return reflect.DeepEqual(a.connection, in.Connection) }) {
-		h.Use(in)
+	// An earlier login must not stand in for the one that this change may break.
+	h.addLogin(in, func(other inventory.Connection) bool { return userOf(other) == userOf(in.Connection) })
+	if !slices.ContainsFunc(h.accounts, func(c inventory.Connection) bool { return reflect.DeepEqual(c, in.Connection) }) {
 		if err := h.addAccount(ctx, in); err != nil {
 			return fmt.Errorf("cannot arm the automatic undo: %w", reason(err))
 		}
@@ -162,9 +159,11 @@ func (h *Host) addAccount(ctx context.Context, in inventory.Host) error {
 	}
 	user, stateDir, _ := strings.Cut(strings.TrimSuffix(printed, "\n"), "\n")
 	if i := slices.IndexFunc(h.watchers, func(w *watcher) bool { return w.user == user && w.stateDir == stateDir }); i >= 0 {
-		h.watchers[i].replace(login)
-		h.accounts = append(h.accounts, account{in.Connection, h.watchers[i]})
-		return nil
+		err = h.watchers[i].adopt(ctx, login, h.watchers[i].renewal()) // fails on another machine
+		if err == nil {
+			h.accounts = append(h.accounts, in.Connection)
+		}
+		return err
 	}
 
 	w := &watcher{cfg: h.cfg, id: h.id, user: user, stateDir: stateDir}
@@ -176,7 +175,7 @@ func (h *Host) addAccount(ctx context.Context, in inventory.Host) error {
 	}
 	w.startRenewing()
 	h.watchers = append(h.watchers, w)
-	h.accounts = append(h.accounts, account{in.Connection, w})
+	h.accounts = append(h.accounts, in.Connection)
 	return err
 }
 
@@ -189,12 +188,12 @@ func overNetwork(c inventory.Connection) bool {
 // that has undone its earlier changes.
 func (h *Host) ensureArmed(ctx context.Context, w *watcher) error {
 	began := time.Now()
-	for w.state() == armed && !w.fresh() {
+	for failures := 1; w.state() == armed && !w.fresh(); failures++ {
 		err := w.ask(ctx, w.renewal())
 		if err == nil {
 			break
 		}
-		if time.Since(began) > h.cfg.Within || h.cfg.Timing.Sleep(ctx, pauseAfter(err, h.cfg.Within)) != nil {
+		if time.Since(began) > h.cfg.Within || h.cfg.Timing.Sleep(ctx, backoff(failures, h.cfg.Within)) != nil {
 			return fmt.Errorf("cannot tell whether the host has undone the run: %w", reason(err))
 		}
 	}

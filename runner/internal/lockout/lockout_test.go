@@ -304,6 +304,32 @@ func TestLoginThatTheRunHasSwitchedToDisarms(t *testing.T) {
 	}
 }
 
+func TestEarlierLoginDoesNotDisarm(t *testing.T) {
+	m := newMachine(t)
+	h := m.run("r")
+	if err := errors.Join(h.Arm(t.Context(), m.at(2222)), h.Arm(t.Context(), m.at(22))); err != nil {
+		t.Fatal(err)
+	}
+	m.write("closed-22", "")
+	m.wantOutcome(m.settle(h), Undone)
+}
+
+func TestAccountsUndoTogether(t *testing.T) {
+	m := newMachine(t)
+	other := &machine{T: t, state: filepath.Join(m.state, "other")}
+	h := m.armed("r")
+	if err := h.Arm(t.Context(), other.at(22)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(other.state+"/lockout/r-1/armed", other.state+"/lockout/r-1/undoing"); err != nil {
+		t.Fatal(err)
+	}
+	m.wantOutcome(m.settle(h), Undone)
+	if m.read("undone") != "r" || other.read("undone") != "r" {
+		t.Errorf("undone: %q and %q", m.read("undone"), other.read("undone"))
+	}
+}
+
 func TestRebootNeedsALoginIfNoWatcherSurvivesIt(t *testing.T) {
 	m := newMachine(t)
 	h := m.armed("r")

@@ -22,11 +22,14 @@ done
 id -u
 printf '%s\n' "$hrun_state"`
 
-// start defines a function that launches the watcher unless it is running. A unit is preferred, since
-// systemd may kill all that a login has left behind.
-const start = `start() {
+// start defines a function that launches the watcher, unless that is running or a shutdown has stopped its unit.
+// A unit is preferred, since systemd may kill all that a login has left behind.
+const start = `stopping() { [ "$(systemctl is-system-running 2>/dev/null)" = stopping ]; }
+start() {
 	! watching || return 0
-	if [ -e "$units/$unit" ] && systemctl start --job-mode=ignore-dependencies "$unit" 2>/dev/null; then return 0; fi
+	if [ -e "$units/$unit" ]; then
+		if stopping || systemctl start --job-mode=ignore-dependencies "$unit" 2>/dev/null; then return 0; fi
+	fi
 	setsid sh "$dir/program"` + detached.Background + `}
 `
 
@@ -132,7 +135,7 @@ func (w *watcher) disarm(complete bool) sh.Script {
 // fire starts the undo without waiting for the lease. It spares a host that refuses logins because it is
 // about to shut down.
 func (w *watcher) fire() sh.Script {
-	return w.script(`if [ -e /run/nologin ] && { [ -e /run/systemd/shutdown/scheduled ] || [ "$(systemctl is-system-running 2>/dev/null)" = stopping ]; }; then
+	return w.script(`if [ -e /run/nologin ] && { [ -e /run/systemd/shutdown/scheduled ] || stopping; }; then
 	rebooting=yes
 else
 	advance armed undoing

@@ -63,6 +63,7 @@ type settlement struct {
 	expectBy time.Time // when to stop waiting for the host
 	cause    error     // why the first new login has failed; may be nil
 	refusals int
+	failures int       // steps in a row that have got no answer
 	firedAt  time.Time // when hrun learned of it; zero until then
 }
 
@@ -143,22 +144,19 @@ func (s *settlement) followUndo(ctx context.Context) (first error) {
 }
 
 func (s *settlement) pause(err error) time.Duration {
-	toldToUndo := s.some(state.fired) && s.firedAt.IsZero()
-	switch {
-	case err == nil || toldToUndo:
+	justFired := s.some(state.fired) && s.firedAt.IsZero()
+	if err == nil || justFired {
+		s.failures = 0
 		return time.Second / 2
-	case s.refusals < maxRefusals && !s.some(state.fired):
-		return session.RedialPause
 	}
-	return pauseAfter(err, s.host.cfg.Within)
+	s.failures++
+	return backoff(s.failures, s.host.cfg.Within)
 }
 
-// pauseAfter returns the time until the next login. A host counts those that it refuses.
-func pauseAfter(err error, within time.Duration) time.Duration {
-	if refused(err) {
-		return max(within/4, session.RedialPause)
-	}
-	return session.RedialPause
+// backoff returns the time until the next login, after some have failed in a row. A firewall that limits
+// their rate would otherwise never let one through.
+func backoff(failures int, within time.Duration) time.Duration {
+	return max(min(time.Second<<min(failures, 4), within/4), session.RedialPause)
 }
 
 // refused reports whether the host was reached, and has not let hrun in.

@@ -139,7 +139,7 @@ func (w *watcher) askNew(ctx context.Context, script sh.Script) (first error) {
 		}
 		first = cmp.Or(first, err)
 	}
-	return first
+	return cmp.Or(first, errNoLogin)
 }
 
 // adopt runs a script over a login, and keeps that open if it works.
