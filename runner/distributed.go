@@ -130,6 +130,7 @@ func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
 	if e.HostRecord != nil && asked.HostRecord != nil {
 		e.HostRecord.Run = *asked.HostRecord
 	}
+	e.Leftovers = j.leftovers(ctx, e.HostRecord)
 	e.DriftOnly = asked.Check && j.losses(j.hasHosts) == nil // otherwise the client may ask for consent
 	return newRunError(e.Serve(ctx, w, asked.Digest, inv, build))
 }

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -16,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -39,6 +38,8 @@ type Job struct {
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
 	book     pin.Book          // of what they read, for a plan
+
+	pruning *engine.Review // nil unless its runs remove leftovers
 
 	// Playbooks are slow to read. So the first run takes the play of Prepare, if it has only
 	// playbooks and the context is this one.
@@ -114,6 +115,9 @@ func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error
 		j.book.Values().Record()
 		defer j.book.Values().Rest()
 	}
+	if err := j.setPruning(ctx, asksToPrune(ctx)); err != nil {
+		return Result{Check: true}, err
+	}
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}
@@ -136,7 +140,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 	filter := j.request.options.Filter
 	made := plan.Plan{
 		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.BuildOf(ctx).CheckCommands,
-		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages,
+		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages, Prune: asksToPrune(ctx),
 	}
 	for _, h := range j.request.inv.Hosts() {
 		made.Hosts = append(made.Hosts, h.Name)
@@ -171,10 +175,13 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if w := remote.WorkerOf(ctx); w != nil {
 		return Result{}, j.serve(ctx, w)
 	}
-	if err := j.readyToApply(ctx); err != nil {
+	if err := j.readyToApply(ctx, asksToPrune(ctx)); err != nil {
 		return Result{}, err
 	}
 	out := j.request.reporter(also)
+	if j.pruning != nil {
+		return j.applyAndPrune(ctx, out)
+	}
 	if remote.ClientOf(ctx) != nil {
 		return j.applyDistributed(ctx, out)
 	}
@@ -196,7 +203,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
 	}
-	if err := j.readyToApply(ctx); err != nil {
+	if err := j.readyToApply(ctx, made.Prune); err != nil {
 		return Result{}, err
 	}
 	if made.CheckCommands {
@@ -225,9 +232,12 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	return j.runPlan(ctx, made, found, out)
 }
 
-func (j *Job) readyToApply(ctx context.Context) error {
+func (j *Job) readyToApply(ctx context.Context, prunes bool) error {
 	if j.preview {
 		return j.request.abort(errors.New("a preview cannot be applied, because its secrets are not stored: use Prepare"))
+	}
+	if err := j.setPruning(ctx, prunes); err != nil {
+		return err
 	}
 	return j.prepareLogins(ctx)
 }
@@ -265,6 +275,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 		}
 		out.Report(e)
 	}))
+	engine.Leftovers = j.leftovers(ctx, engine.HostRecord)
 	engine.Moved = j.book.Applied().Moved
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
@@ -374,17 +385,4 @@ type UnencryptedCAError struct{ Name string }
 
 func (e *UnencryptedCAError) Error() string {
 	return "the key of the new SSH CA " + e.Name + " is not encrypted: anyone who can read it can log in to every machine that trusts the CA"
-}
-
-// NoHostError says that a run would have no host to work on.
-type NoHostError struct {
-	Limit string   // Options.Limit
-	Hosts []string // that the run would work on without it
-}
-
-func (e *NoHostError) Error() string {
-	if len(e.Hosts) == 0 {
-		return "the recipe has no host to work on"
-	}
-	return fmt.Sprintf("the limit %q leaves none of these hosts: %s", e.Limit, strings.Join(e.Hosts, ", "))
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -32,3 +33,16 @@ type unmatchedError struct {
 
 func (e *unmatchedError) Error() string { return e.text }
 func (e *unmatchedError) Unwrap() error { return e.cause }
+
+// NoHostError says that a run would have no host to work on.
+type NoHostError struct {
+	Limit string   // Options.Limit
+	Hosts []string // that the run would work on without it
+}
+
+func (e *NoHostError) Error() string {
+	if len(e.Hosts) == 0 {
+		return "the recipe has no host to work on"
+	}
+	return fmt.Sprintf("the limit %q leaves none of these hosts: %s", e.Limit, strings.Join(e.Hosts, ", "))
+}

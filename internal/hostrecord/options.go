@@ -15,6 +15,7 @@ type Options struct {
 	Root string // the project's directory on the control node
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
+	Prune  bool // it also removes leftovers
 
 	RefuseEdited bool // a change of a path that was edited on the host is refused
 

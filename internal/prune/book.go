@@ -23,8 +23,7 @@ type Book struct {
 	byMachine map[string][]*Description // those that have tasks there; see [Book.Close]
 }
 
-// NewBook returns an empty book. The scope tells its claims from those of other runs: it has the
-// playbooks or recipes, and the inventory.
+// NewBook returns an empty book. The [Scope] tells its claims from those of the project's other runs.
 func NewBook(scope ...string) *Book {
 	return &Book{scope: scope, byOwner: map[string]*Description{}, byMachine: map[string][]*Description{}}
 }

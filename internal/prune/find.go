@@ -80,6 +80,7 @@ func (b *Book) described(s Site) map[effect.Resource]bool {
 type candidate struct {
 	hostrecord.Latest
 	isParent bool // no task has named it
+	isDated  bool // see [hasDate]
 }
 
 // unneededPaths returns the paths of lapsed claims, and the directories that hrun has created above them,
@@ -123,7 +124,7 @@ func unneededPaths(r *hostrecord.Record, lapsed []claim, kept map[effect.Resourc
 			isOwn := known && p == own && latest.Left.Type != hostrecord.Absent
 			isParent := known && !seen && latest.Created && latest.Left.Type == hostrecord.Directory
 			if isOwn || isParent {
-				found[p] = candidate{Latest: latest, isParent: !isOwn}
+				found[p] = candidate{Latest: latest, isParent: !isOwn, isDated: hasDate(r, p)}
 			}
 		}
 	}
@@ -204,6 +205,16 @@ func inspect(paths []candidate, others []effect.Resource, probe Probe) (all []Le
 // timestamp matches a date, or seconds since 1970. A recipe can put those into a name without hrun seeing it.
 var timestamp = lazyregexp.New(`(^|\D)(20\d\d[-_.]?(0[1-9]|1[0-2])[-_.]?[0-3]\d|[12]\d{9})`)
 
+// hasDate reports whether there is a date in the part of a path that hrun has created.
+func hasDate(r *hostrecord.Record, name string) bool {
+	for ; name != "/" && r.Paths[name].Created; name = path.Dir(name) {
+		if timestamp().MatchString(path.Base(name)) {
+			return true
+		}
+	}
+	return false
+}
+
 // objection returns why the history of a path rules out its removal, or "".
 func (c candidate) objection() string {
 	switch {
@@ -211,9 +222,11 @@ func (c candidate) objection() string {
 		return "it existed before hrun changed it"
 	case !c.Left.Known():
 		return "the run that last changed it did not finish"
+	case len(c.Run.Sources) == 0:
+		return "an ad hoc command or a program has changed it"
 	case c.Edited:
 		return edited
-	case timestamp().MatchString(path.Base(c.Path)):
+	case c.isDated:
 		return "its name has a date, like that of a backup or a release"
 	}
 	return ""

@@ -44,6 +44,9 @@ type Plan struct {
 	// check that precedes applying the plan then runs them too.
 	CheckCommands bool `json:"check_commands,omitempty"`
 
+	// Prune says that the plan also removes leftovers, as "hrun plan --prune" does.
+	Prune bool `json:"prune,omitempty"`
+
 	// Verbosity is the value that ansible_verbosity had. It decides which tasks a playbook has, so
 	// it must be the same when the plan is applied.
 	Verbosity int `json:"verbosity,omitempty"`

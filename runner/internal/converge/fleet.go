@@ -15,6 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -73,6 +74,7 @@ type Config struct {
 
 	HostRecord *hostrecord.Options // complete; nil if no host keeps a record
 	Lockout    *lockout.Hosts      // nil unless hosts undo a run that locks hrun out
+	Book       *prune.Book         // gets what the hosts describe; may be nil
 
 	Peers *Peers // nil unless the run is distributed
 

@@ -43,6 +43,8 @@ type Host struct {
 	hasSources bool          // it has been seen to have files of the control node; see sources.go
 	scriptTime time.Duration // the total of the probes and changes of its own items
 
+	description description
+
 	// Its part in the work of other hosts.
 	pauses      bool                    // it may have to wait for others in the middle of its work
 	member      *member                 // its share of the current job; nil for a host that never pauses

@@ -28,11 +28,13 @@ type Part struct {
 // trip, because another host will probably do it.
 func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
 	add := func(steps []*program.Step, lazy bool) []*item { return h.add(steps, scope{stage: stage, lazy: lazy}) }
-	return &Part{
+	p := &Part{
 		Host: h, Stage: stage, rank: of.Rank,
 		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),
 		gate: add(of.Gate, true), marker: add(of.End, standby),
 	}
+	h.description.add(p)
+	return p
 }
 
 // Empty reports whether the host takes no part in the segment.

@@ -38,6 +38,7 @@ type Engine struct {
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
 
 	HostRecord *hostrecord.Options // see [converge.Config]
+	Leftovers  *Leftovers          // may be nil; needs HostRecord
 
 	Check   bool
 	Forks   int
@@ -88,7 +89,11 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 			r.stages(ctx, now, later)
 		}
 	}
-	return b.done, err
+	if err != nil {
+		return b.done, err
+	}
+	pruning, err := r.settleLeftovers(ctx, b.done, b.facts)
+	return slices.Concat(b.done, pruning), err
 }
 
 // RunOn is like [Engine.Apply] for hosts that the caller has set up, as a simulation does. Their

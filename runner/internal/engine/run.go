@@ -60,7 +60,7 @@ func (e Engine) start(ctx context.Context) *run {
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Planned: e.Planned, Moved: e.Moved, DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Peers: peers, HostRecord: e.HostRecord,
-		Lockout: e.protection(r.sessions),
+		Lockout: e.protection(r.sessions), Book: e.book(),
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
 	return r

@@ -36,6 +36,7 @@ type applyFlags struct {
 	listTasks        bool
 	listTags         bool
 	yes              bool
+	prune            bool
 	unsigned         bool
 	finish           bool
 	strictPlan       bool
@@ -116,6 +117,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.playbook.Step, "step", false, "playbooks: ask before each task")
 	addPlaybookFlags(cmd, f)
 	addFilter(cmd, &f.filter)
+	addPrune(cmd, f)
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
 	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
 	fs.BoolVar(&f.finish, "finish", false, "if a task differs from the saved plan once the run is underway, make its change anyway and list it")
@@ -145,11 +147,18 @@ func addAccept(cmd *cobra.Command, f *applyFlags, when string) {
 	_ = cmd.MarkFlagFilename("accept", "yml", "yaml")
 }
 
+// addPrune adds --prune.
+func addPrune(cmd *cobra.Command, f *applyFlags) {
+	cmd.Flags().BoolVar(&f.prune, "prune", false, "also remove the files, links and empty directories that earlier runs have created and no task describes any more; needs hrun_record")
+}
+
 // validate returns an error for conflicting or out-of-range flags.
 func (f *applyFlags) validate() error {
 	switch {
 	case f.check && f.assertIdempotent:
 		return cmderr.Usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
+	case f.prune && (f.playbook.StartAt != "" || f.playbook.Step):
+		return cmderr.Usagef("--prune needs a full run, so it cannot be combined with --start-at-task or --step")
 	case f.finish && f.strictPlan:
 		return cmderr.Usagef("choose one of --finish and --strict-plan")
 	case f.listHosts && f.listTasks:

@@ -68,6 +68,7 @@ are saved, encrypted, and apply repeats them.
 	addRefuseEdited(cmd, &f)
 	addPlaybookFlags(cmd, &f)
 	addFilter(cmd, &f.filter)
+	addPrune(cmd, &f)
 	f.connection.Register(cmd)
 	f.output.RegisterAs(cmd, "")
 	f.output.RegisterReports(cmd)

@@ -229,6 +229,9 @@ func printHeader(in *invocation.Invocation, f *applyFlags, saved plan.Plan) {
 	line("skip-tags", strings.Join(saved.SkipTags, ", "))
 	line("stages", saved.Stages...)
 	line("variables", saved.Extra...)
+	if saved.Prune {
+		line("prune", "removes leftovers")
+	}
 	if saved.CheckCommands {
 		line("check", `runs the commands that have "changed_when: false"`)
 	}

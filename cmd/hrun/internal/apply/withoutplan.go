@@ -47,6 +47,9 @@ func withoutPlan(in *invocation.Invocation, f *applyFlags, names []string, saved
 		}
 		secret = append(secret, set...)
 	}
+	if saved.Prune {
+		args = append(args, "--prune")
+	}
 	if saved.Verbosity > 0 {
 		args = append(args, "--verbose="+strconv.Itoa(saved.Verbosity))
 	}

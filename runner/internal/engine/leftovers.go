@@ -1,0 +1,133 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// Leftovers makes a check list leftovers, and an apply store what it describes.
+type Leftovers struct {
+	Inventory *inventory.Inventory
+	Partial   bool    // the run may leave out any task, so it only adds to its claims
+	Review    *Review // nil unless the run prunes
+}
+
+// book returns an empty book for the run, or nil.
+func (e Engine) book() *prune.Book {
+	if e.Leftovers == nil {
+		return nil
+	}
+	return prune.NewBook(prune.Scope(e.HostRecord.Root, e.HostRecord.Run.Sources, e.Leftovers.roster().Sources())...)
+}
+
+func (l *Leftovers) roster() roster.Roster[inventory.Host] {
+	return roster.Unwrap(l.Inventory.Roster(inventory.Host{}))
+}
+
+// variant returns the key of a host's extra variables, without secrets and without the settings of
+// connections and of hrun.
+func variant(r roster.Roster[inventory.Host], host string, facts prune.Key) prune.Key {
+	parts := []string{facts.String()}
+	h, _ := r.Host(host)
+	for _, name := range h.Vars.Names() {
+		if !strings.HasPrefix(name, "ansible_") && !strings.HasPrefix(name, "hrun_") {
+			parts = append(parts, extraParts(name, r.Written(h, name))...)
+		}
+	}
+	return prune.KeyOf(parts...)
+}
+
+// extraParts returns what -e has set of a variable.
+func extraParts(name string, n value.Node) (parts []string) {
+	if n.Place.Extra {
+		return []string{name, n.YAML(name)}
+	}
+	for _, e := range n.Pairs {
+		parts = append(parts, extraParts(name+"."+e.Key, e.Value)...)
+	}
+	return parts
+}
+
+// settleLeftovers follows the last stage of a play that was built with the facts. It returns the stages
+// that it has added.
+func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts recipes.Facts) ([]*recipes.Stage, error) {
+	l := r.engine.Leftovers
+	isReadOnly := !slices.ContainsFunc(done, func(s *recipes.Stage) bool { return !s.ReadOnly() })
+	if l == nil || isReadOnly || ctx.Err() != nil {
+		return nil, nil
+	}
+	hosts := l.roster()
+	factsKey := prune.KeyOf(fmt.Sprint(facts)) // a recipe may go by any
+	isPartial := l.Partial || r.scheduler.Err() != nil
+	r.fleet.CloseBook(func(host string, d *prune.Description) {
+		d.Incomplete = d.Incomplete || isPartial
+		d.Variant = variant(hosts, host, factsKey)
+	})
+	if !r.engine.Check {
+		r.fleet.StoreClaims(ctx)
+	}
+	if !r.engine.Check && l.Review == nil {
+		return nil, nil
+	}
+	found := r.fleet.FindLeftovers(ctx, l.Review != nil)
+	r.warnOfLeftovers(found)
+	if l.Review == nil || ctx.Err() != nil {
+		return nil, nil
+	}
+	if r.engine.Check {
+		l.Review.keep(found)
+	}
+	play, err := recipes.BuildContext(ctx, nil, l.Inventory, nil, pruning(l.Review.confirm(found)))
+	if err != nil {
+		return nil, err
+	}
+	r.stages(ctx, play.Stages, nil)
+	return play.Stages, nil
+}
+
+// warnOfLeftovers names each leftover once for all its hosts, unless a task of this run removes it.
+func (r *run) warnOfLeftovers(found []converge.Leftovers) {
+	var texts []string
+	hosts := map[string][]string{}
+	for _, of := range found {
+		for _, l := range of.Found {
+			host := of.Account.Name
+			name, text := leftoverWarning(l)
+			isRemoved := l.Kept == "" && r.engine.Leftovers.Review != nil
+			isAccepted := r.engine.Accepted != nil && r.engine.Accepted(host, name)
+			if isRemoved || isAccepted {
+				continue
+			}
+			text = name.Label(text)
+			if hosts[text] == nil {
+				texts = append(texts, text)
+			}
+			hosts[text] = append(hosts[text], host)
+		}
+	}
+	for _, text := range texts {
+		r.events.WarnOf(hosts[text][0], strings.Join(hosts[text], ", ")+": "+text)
+	}
+}
+
+func leftoverWarning(l prune.Leftover) (warning.Name, string) {
+	text := fmt.Sprintf("no task describes the %s %s any more", l.Kind, printable.Text(l.Name))
+	if l.Task != "" {
+		text += `; it is from "` + printable.Text(l.Task) + `"`
+	}
+	if l.Kept != "" {
+		return warning.LeftoverKept, text + "; it is not pruned: " + l.Kept
+	}
+	return warning.Leftover, text + `; "hrun apply --prune" removes it`
+}
