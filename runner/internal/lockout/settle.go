@@ -227,25 +227,26 @@ type Error struct {
 }
 
 func (e *Error) Error() string {
-	why := fmt.Sprintf("hrun was out of contact for %s", e.Within)
-	if e.Cause != nil {
-		why = fmt.Sprintf("a new login failed (%v)", e.Cause)
+	if e.Cause == nil {
+		return fmt.Sprintf("hrun was out of contact for %s, %s", e.Within, e.consequence())
 	}
-	var done string
+	return fmt.Sprintf("a new login failed, %s (the first error: %v)", e.consequence(), e.Cause)
+}
+
+func (e *Error) consequence() string {
+	done := "so the host has undone the run"
 	switch e.Outcome {
 	case Unknown:
-		return fmt.Sprintf("%s, and the host has not confirmed that it keeps the changes; it is set to undo the run %s after the last contact", why, e.Within)
+		return fmt.Sprintf("and the host has not confirmed that it keeps the changes; it is set to undo the run %s after the last contact", e.Within)
 	case Undoing:
-		return why + ", so the host is undoing the run; it has not reported the end"
+		return "so the host is undoing the run; it has not reported the end"
 	case Partial:
-		done = "has undone the run as far as it could"
-	default:
-		done = "has undone the run"
+		done += " as far as it could"
 	}
 	if e.After != nil {
-		return fmt.Sprintf("%s, so the host %s; a new login still fails: %v", why, done, e.After)
+		return fmt.Sprintf("%s; a new login still fails: %v", done, e.After)
 	}
-	return fmt.Sprintf("%s, so the host %s; a new login works again", why, done)
+	return done + "; a new login works again"
 }
 
 // Hint implements [tasks.Hinter].
