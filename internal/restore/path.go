@@ -24,7 +24,7 @@ type Path struct {
 	// Detach replaces the file even if it has the right content, since it is a hard link to another one.
 	Detach bool
 
-	// Show puts the content of files into the diff, unless it is large or binary.
+	// Show puts both contents of a replaced file into the diff, unless it is large or binary.
 	Show bool
 }
 
@@ -144,12 +144,7 @@ func (p Path) replacement(now observed) tasks.Step {
 	case p.To.Type == hostrecord.File && now.Type == hostrecord.File:
 		s.Field = "content"
 		s.Was, s.Want = p.texts(now)
-	case p.To.Type == hostrecord.File && now.Type == hostrecord.Absent:
-		s.Field = "content"
-		_, s.Want = p.texts(now)
-		s.Summary.Planned, s.Summary.Done = newfile.Summary(s.Want, "mode "+octal(p.To.Mode)+", owner "+owner(p.To))
-		s.Op = tasks.Create
-	case p.To.Type == hostrecord.Directory && now.Type == hostrecord.Absent:
+	case p.To.Type != hostrecord.Link && now.Type == hostrecord.Absent:
 		s.Summary.Planned, s.Summary.Done = newfile.Summary("", "mode "+octal(p.To.Mode)+", owner "+owner(p.To))
 	case p.To.Type == hostrecord.Link && now.Type == hostrecord.Link:
 		s.Field = "target"

@@ -46,6 +46,9 @@ func (n *notes) warn(p *recipes.Play) {
 
 // notReversed returns a line for each thing that stays as the run has left it.
 func (w work) notReversed(partial bool) (lines []string) {
+	if w.log == nil {
+		return nil
+	}
 	for _, c := range w.log.Changes {
 		switch {
 		case c.Irreversible != "" && c.Handler:
@@ -73,17 +76,18 @@ func (w work) notReversed(partial bool) (lines []string) {
 	return append(lines, w.laterRestarts()...)
 }
 
-// laterRestarts names the units that a later run may have restarted with this run's files, as it does for
-// a handler that this run has left pending.
+// laterRestarts names the units that the handlers of the next run have restarted or reloaded. This run may have
+// left those pending, and the units then have its files.
 func (w work) laterRestarts() (lines []string) {
-	i := slices.IndexFunc(w.record.Logs, func(l hostrecord.Log) bool { return l.ID == w.log.ID })
-	for _, later := range w.record.Logs[i+1:] {
-		for _, c := range later.Changes {
-			for _, r := range c.Repeats {
-				isRepeated := slices.ContainsFunc(w.units, func(u unit) bool { return u.is(r.Unit) && u.interrupts() })
-				if r.Name != "" && !isRepeated && later.Undoes == "" {
-					lines = append(lines, r.Name+" is not restarted, although a later run may have had it read these files")
-				}
+	later := w.record.Logs[1+slices.IndexFunc(w.record.Logs, func(l hostrecord.Log) bool { return l.ID == w.log.ID }):]
+	if len(later) == 0 || later[0].Undoes != "" {
+		return nil
+	}
+	for _, c := range later[0].Changes {
+		for _, r := range c.Repeats {
+			isRepeated := slices.ContainsFunc(w.units, func(u unit) bool { return u.is(r.Unit) && u.interrupts() })
+			if c.Handler && r.Name != "" && !isRepeated {
+				lines = append(lines, fmt.Sprintf("run %s's %s of %s, which may have read these files, is not repeated", later[0].ID, r.Verb, r.Name))
 			}
 		}
 	}

@@ -54,6 +54,20 @@ func targets(log *hostrecord.Log) (all []*target) {
 	return slices.DeleteFunc(all, func(t *target) bool { return !t.before.Known() })
 }
 
+// inheritSecrecy marks the paths to which any run has written a secret. An undo marks all that it does not show, and so proves nothing.
+func inheritSecrecy(all []*target, logs []hostrecord.Log) {
+	byPath := newFamily(all).byPath
+	for _, log := range logs {
+		for _, c := range log.Changes {
+			for _, e := range c.Entries {
+				if t := byPath[e.Path]; t != nil && c.Sensitive && log.Undoes == "" {
+					t.sensitive = true
+				}
+			}
+		}
+	}
+}
+
 // unfinishedTrees returns the trees in which a run may have created paths without recording them.
 func unfinishedTrees(log *hostrecord.Log) (trees []string) {
 	for _, c := range log.Changes {
@@ -93,9 +107,9 @@ func unlisted(log *hostrecord.Log, printed string) (all []*target) {
 }
 
 // task returns the task that restores the path. The run knew its secrets and this one does not, so content is
-// only shown if the run had none in it, and any user of the host can read it.
+// only shown as far as the run's own diff had it: of a file that it has replaced, without secrets, and that anyone may read.
 func (t *target) task() restore.Path {
-	isPublic := func(s hostrecord.State) bool { return s.Type != hostrecord.File || s.Mode&0o004 != 0 }
+	isPublic := func(s hostrecord.State) bool { return s.Type == hostrecord.File && s.Mode&0o004 != 0 }
 	return restore.Path{
 		Path: t.path, From: t.now.State, To: t.before, Copy: t.copy, Detach: t.linkedSince(),
 		Show: !t.sensitive && !t.edited && isPublic(t.before) && isPublic(t.now.State),

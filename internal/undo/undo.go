@@ -34,46 +34,70 @@ type Recipe struct {
 // Build implements [recipes.Recipe].
 func (r Recipe) Build(p *recipes.Play) error {
 	var notes notes
-	r.stage(p, "undo "+r.Run, r.Hosts, &notes)
-	r.stage(p, "undo "+r.Run+" as root", r.AsRoot, &notes)
+	asRoot := map[string]work{}
+	interrupts := false
+	stages := []*recipes.Stage{p.Stage("undo "+r.Run, r.Hosts, recipes.RoleFunc(func(h *recipes.Host) error {
+		first, second, known := r.readBoth(h)
+		if !known {
+			return nil
+		}
+		notes.add(h.Name, slices.Concat(first.notReversed(r.Partial), second.notReversed(r.Partial)))
+		if refused := slices.Concat(first.refused(), second.refused()); refused != nil && !r.Partial {
+			h.Do(refusal{Run: r.Run, Paths: refused})
+			return nil
+		}
+		interrupts = interrupts || slices.ContainsFunc(slices.Concat(first.units, second.units), unit.interrupts)
+		asRoot[h.Name] = second
+		first.addTo(h)
+		return nil
+	}))}
+	if r.AsRoot != nil {
+		stages = append(stages, p.Stage("undo "+r.Run+" as root", r.AsRoot, recipes.RoleFunc(func(h *recipes.Host) error {
+			if w, known := asRoot[h.Name]; known {
+				w.addTo(h)
+			}
+			return nil
+		})))
+	}
+	for _, s := range stages {
+		s.Serial = r.Serial
+		if r.Serial == nil && interrupts && len(s.Hosts) > 1 {
+			s.Serial = recipes.Batches{recipes.Hosts(1)}
+		}
+	}
 	notes.warn(p)
 	return nil
 }
 
-func (r Recipe) stage(p *recipes.Play, name string, hosts []inventory.Host, notes *notes) {
-	if len(hosts) == 0 {
-		return
+// readBoth returns the work in the host's account, and then that as root. The engine gathers the facts of one
+// round in one account, so root's have to wait.
+func (r Recipe) readBoth(h *recipes.Host) (first, second work, known bool) {
+	first, known = r.read(h, "the first account")
+	i := slices.IndexFunc(r.AsRoot, func(root inventory.Host) bool { return root.Name == h.Name })
+	if !known || i < 0 {
+		return first, second, known
 	}
-	interrupts := false
-	s := p.Stage(name, hosts, recipes.RoleFunc(func(h *recipes.Host) error {
-		w, known := r.read(h, name)
-		if known {
-			interrupts = interrupts || slices.ContainsFunc(w.units, unit.interrupts)
-			r.add(h, w)
-			notes.add(h.Name, w.notReversed(r.Partial))
-		}
-		return nil
-	}))
-	s.Serial = r.Serial
-	if r.Serial == nil && interrupts && len(hosts) > 1 {
-		s.Serial = recipes.Batches{recipes.Hosts(1)}
-	}
+	own := h.Connection
+	h.Connection = r.AsRoot[i].Connection
+	second, known = r.read(h, "root")
+	h.Connection = own
+	return first, second, known
 }
 
 // work is the undo of one run in one account.
 type work struct {
 	record *hostrecord.Record
-	log    *hostrecord.Log
-	paths  []*target // in the order in which they are restored
+	log    *hostrecord.Log // nil if the account has not recorded the run
+	paths  []*target       // in the order in which they are restored
 	units  []unit
 
 	hasSystemd    bool // only known if it matters
 	reloadsForAll bool // the run has had systemd reload, so a generator may read any of its files
 }
 
-// read asks for the facts of a host, and returns false until it has them all, or if there is nothing to undo.
-func (r Recipe) read(h *recipes.Host, stage string) (w work, known bool) {
-	name := "record for " + stage
+// read asks for the facts of a host, and returns false until it has them all.
+func (r Recipe) read(h *recipes.Host, account string) (w work, known bool) {
+	name := "record of " + account
 	printed, known := h.Fact(name, hostrecord.Read)
 	if !known {
 		return w, false
@@ -86,23 +110,23 @@ func (r Recipe) read(h *recipes.Host, stage string) (w work, known bool) {
 	}
 	w.log = w.record.Log(r.Run)
 	if w.log == nil {
-		h.Do(recipes.Message{Name: "record", Text: "has no changes of run " + r.Run})
-		return w, false
+		return w, true
 	}
 	w.paths = targets(w.log)
+	inheritSecrecy(w.paths, w.record.Logs)
 	if trees := unfinishedTrees(w.log); trees != nil {
-		printed, known := h.Fact("trees for "+stage, listTrees(trees))
+		printed, known := h.Fact("trees of "+account, listTrees(trees))
 		if !known {
 			return w, false
 		}
 		w.paths = append(w.paths, unlisted(w.log, printed)...)
 	}
-	if !w.survey(h, "paths for "+stage, r.Force) {
+	if !w.survey(h, "paths of "+account, r.Force) {
 		return w, false
 	}
 	w.paths = arrange(w.paths)
 	w.units = units(w.log, w.paths)
-	known = w.askSystemd(h, "systemd for "+stage)
+	known = w.askSystemd(h, "systemd of "+account)
 	return w, known
 }
 
@@ -131,13 +155,9 @@ func (w work) survey(h *recipes.Host, name string, force bool) bool {
 	return true
 }
 
-// add gives the host its tasks. Each change marks the restarts as pending before it starts, so they
+// addTo gives the host its tasks. Each change marks the restarts as pending before it starts, so they
 // survive an undo that is killed.
-func (r Recipe) add(h *recipes.Host, w work) {
-	if refused := w.refused(); refused != nil && !r.Partial {
-		h.Do(refusal{Run: r.Run, Paths: refused})
-		return
-	}
+func (w work) addTo(h *recipes.Host) {
 	var changes []recipes.Step
 	for _, u := range w.units {
 		if t := u.shutDown(); t != nil {

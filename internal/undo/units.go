@@ -137,14 +137,17 @@ func (u unit) task(want systemd.Unit) tasks.Task {
 	return lenient
 }
 
-// handler declares the handler that repeats a restart or a reload, or returns nil. A unit that was not running is
-// stopped instead, and one that has died of its reload is restarted.
+// repeats reports whether the unit is restarted or reloaded. One that was not running is stopped instead.
+func (u unit) repeats() bool { return u.repeat != "" && u.before.Active != inactive }
+
+// handler declares the handler for that, or returns nil. A unit that has died of its reload is restarted.
 func (u unit) handler(h *recipes.Host) *recipes.Handler {
-	if u.repeat == "" || u.before.Active == inactive {
+	if !u.repeats() {
 		return nil
 	}
 	var action tasks.Action
-	switch restarts := u.repeat == hostrecord.Restart || u.failed; {
+	restarts := u.repeat == hostrecord.Restart || u.failed
+	switch {
 	case u.Manager == hostrecord.Systemd && restarts:
 		action = systemd.Restart(u.Name)
 	case u.Manager == hostrecord.Systemd:

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/undo"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -22,6 +24,7 @@ func TestLabUndo(t *testing.T) {
 		at.each("rm -rf /var/lib/hrun/record-1")
 	}
 	t.Run("restarts", func(t *testing.T) { testRestarts(t, at) })
+	t.Run("accounts", func(t *testing.T) { testAccounts(t, at) })
 	first, last := seedsUpTo(t, soak.Cases(2, 40))
 	for seed := first; seed <= last; seed++ {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
@@ -92,4 +95,38 @@ func testRestarts(t *testing.T, at site) {
 	if got := at.each("cat /run/toyjob.read 2>/dev/null; true"); got != "a: good\n" {
 		t.Errorf("the unit has read %q\n%s", got, strings.Join(u.log, "\n"))
 	}
+}
+
+const usesTwoAccounts = `
+- hosts: a
+  gather_facts: false
+  tasks:
+    - {copy: {dest: /srv/site/a/login, content: "new"}, vars: {ansible_become: false}}
+    - {copy: {dest: /etc/toyjob.conf, content: "new"}}
+`
+
+// testAccounts undoes a run that the login user and root have each recorded a part of.
+func testAccounts(t *testing.T, at site) {
+	at.reset()
+	at.begin([]string{"chmod 777 ."})
+	root, _ := at.inventory.Host("a")
+	login := root
+	login.Connection.Become = inventory.Become{}
+	u := undoTrial{t: t, at: at}
+	before := u.state()
+	_, err := u.run("both", playbook.Playbook{Files: []string{write(t, at.project, "site.yml", usesTwoAccounts)}}, (*runner.Job).Apply)
+	must(t, err)
+	both := undo.Recipe{Run: "both", Hosts: []inventory.Host{login}, AsRoot: []inventory.Host{root}}
+
+	at.each("[ ! -e /etc/toyjob.conf ] || echo edited >/etc/toyjob.conf")
+	edited := u.state()
+	if _, err := u.run("refused", both, (*runner.Job).Apply); err == nil {
+		t.Error("the undo has accepted an edit")
+	}
+	u.expect("the refused undo", edited)
+
+	both.Force = true
+	_, err = u.run("forced", both, (*runner.Job).Apply)
+	must(t, err)
+	u.expect("the undo", before)
 }

@@ -1,6 +1,7 @@
 package undocmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,11 +27,33 @@ import (
 type account struct {
 	host inventory.Host // connects to it
 	dir  string
-	runs []hostrecord.Run // oldest first
+	runs []logged // oldest first
 }
 
-func (a account) has(id string) bool {
-	return slices.ContainsFunc(a.runs, func(r hostrecord.Run) bool { return r.ID == id })
+// logged is the little that is needed of a run's log. A fleet's logs would fill the memory.
+type logged struct {
+	hostrecord.Run
+	owners      []string // the hosts whose tasks it has
+	firstChange string   // its random ID tells whether two hosts have the same log; may be empty
+}
+
+func summarize(log hostrecord.Log) logged {
+	l := logged{Run: log.Run}
+	for _, c := range log.Changes {
+		l.firstChange = cmp.Or(l.firstChange, c.ID)
+		if !slices.Contains(l.owners, c.Host) {
+			l.owners = append(l.owners, c.Host)
+		}
+	}
+	return l
+}
+
+func (a account) log(id string) (l logged, found bool) {
+	i := slices.IndexFunc(a.runs, func(l logged) bool { return l.ID == id })
+	if i < 0 {
+		return l, false
+	}
+	return a.runs[i], true
 }
 
 // search is a recipe that lists the runs in the records of hosts. A playbook may work both as the login
@@ -129,7 +152,7 @@ func read(d program.Driver, id string, host inventory.Host) (a account, rootHasR
 	}
 	a = account{host: host, dir: found.Dir}
 	for _, log := range found.Logs {
-		a.runs = append(a.runs, log.Run)
+		a.runs = append(a.runs, summarize(log))
 	}
 	return a, rootHasRecord, nil
 }
@@ -157,15 +180,16 @@ func (s *search) choose(name string) (hostrecord.Run, error) {
 		for _, a := range s.hosts[host] {
 			for _, run := range a.runs {
 				if strings.HasPrefix(run.ID, name) {
-					runs[run.ID] = run
+					runs[run.ID] = run.Run
 				}
 			}
 			if n := len(a.runs); n > 0 && a.runs[n-1].Time.Compare(latest.Time) >= 0 {
-				latest = a.runs[n-1]
+				latest = a.runs[n-1].Run
 			}
 		}
 	}
-	switch ids := slices.Sorted(maps.Keys(runs)); {
+	ids := slices.Sorted(maps.Keys(runs))
+	switch {
 	case name == last && latest.Undoes != "":
 		return latest, fmt.Errorf("the last run on these hosts, %s, is an undo: name %s to finish it, or %[1]s to take it back", latest.ID, latest.Undoes)
 	case name == last && latest.ID != "":
@@ -187,11 +211,21 @@ func whyNone() string {
 		hostrecord.Variable, int(hostrecord.MaxAge.Hours()/24), hostrecord.MaxRuns)
 }
 
-// recipe returns the undo of a run, on the hosts and in the accounts that have recorded it.
+// recipe returns the undo of a run, on the hosts and in the accounts that have recorded it. Of several
+// names for one machine, it takes the first.
 func (s *search) recipe(id string) undo.Recipe {
 	r := undo.Recipe{Run: id}
+	taken := map[string]bool{}
 	for _, host := range s.asked {
-		accounts := slices.DeleteFunc(slices.Clone(s.hosts[host.Name]), func(a account) bool { return !a.has(id) })
+		var accounts []account
+		for _, a := range s.hosts[host.Name] {
+			l, found := a.log(id)
+			key := l.firstChange + a.dir
+			if found && !taken[key] {
+				accounts = append(accounts, a)
+				taken[key] = l.firstChange != ""
+			}
+		}
 		if len(accounts) > 0 {
 			r.Hosts = append(r.Hosts, accounts[0].host)
 		}
@@ -202,18 +236,36 @@ func (s *search) recipe(id string) undo.Recipe {
 	return r
 }
 
-// lacking returns an error for the hosts that the run has changed, according to the history, and that have no record of it.
-func (s *search) lacking(id string, p past) error {
-	var names []string
-	changed := p.changed()
-	for _, host := range s.asked {
-		accounts, answered := s.hosts[host.Name]
-		if answered && changed[host.Name] && !slices.ContainsFunc(accounts, func(a account) bool { return a.has(id) }) {
-			names = append(names, host.Name)
+// lacking returns an error for the hosts that the run has changed, according to the history, and of whose changes no
+// record knows. It warns of other hosts that keep none, since the run may have delegated work to them.
+func (s *search) lacking(in *invocation.Invocation, id string, p past) error {
+	recorded := map[string]bool{}
+	for name, accounts := range s.hosts {
+		for _, a := range accounts {
+			l, found := a.log(id)
+			recorded[name] = recorded[name] || found
+			for _, owner := range l.owners {
+				recorded[owner] = true
+			}
 		}
 	}
-	if names == nil {
+	var lost, unknown []string
+	changed := p.changed()
+	for _, host := range s.asked {
+		_, keepsRecord := hostrecord.Options{}.For(host)
+		switch {
+		case s.hosts[host.Name] == nil, recorded[host.Name]:
+		case changed[host.Name]:
+			lost = append(lost, host.Name)
+		case !keepsRecord:
+			unknown = append(unknown, host.Name)
+		}
+	}
+	if unknown != nil {
+		in.Warn(fmt.Sprintf("%s is not set for %s, so whatever the run has changed there stays", hostrecord.Variable, joined(unknown)))
+	}
+	if lost == nil {
 		return nil
 	}
-	return fmt.Errorf("run %s is not undone on %s, which it has changed: there is no record of it there", id, joined(names))
+	return fmt.Errorf("run %s is not undone on %s, which it has changed: there is no record of it there", id, joined(lost))
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/inventory"
@@ -95,7 +96,8 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 	if err != nil {
 		return err
 	}
-	f.inventory.OnlyPlaybooks, f.inventory.RecipeDirs = true, []string{"."} // localhost needs no inventory
+	f.inventory.OnlyPlaybooks = true // localhost needs no inventory
+	f.inventory.RecipeDirs = []string{"."}
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err
@@ -116,12 +118,14 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 		return errors.Join(unread, err)
 	}
 	recipe := found.recipe(run.ID)
-	recipe.Partial, recipe.Force = f.partial, f.force
+	recipe.Partial = f.partial
+	recipe.Force = f.force
 	recipe.Serial = f.serial.Batches
 	if !f.output.JSON() && !f.output.JUnit() {
-		_ = in.Note("%s", describe(run)) // a failure to write shows in the report
+		_ = in.Note("%s", describe.Line(heading(run))) // a failure to write shows in the report
 	}
-	return errors.Join(unread, found.lacking(run.ID, past), f.undo(ctx, in, client, recipe))
+	lacking := found.lacking(in, run.ID, past)
+	return errors.Join(unread, lacking, f.undo(ctx, in, client, recipe))
 }
 
 // hosts returns those that may have a record of the run.
@@ -139,8 +143,8 @@ func (f *undoFlags) hosts(in *invocation.Invocation, inv *inventory.Inventory, p
 	return hosts, err
 }
 
-// describe says which run is meant, since "last" or a prefix may be another one than the user thinks.
-func describe(run hostrecord.Run) string {
+// heading says which run is meant, since "last" or a prefix may be another one than the user thinks.
+func heading(run hostrecord.Run) string {
 	what := "run " + run.ID
 	if len(run.Sources) > 0 {
 		what += fmt.Sprintf(" (%s)", joined(run.Sources))
