@@ -29,6 +29,35 @@ func (p project) withJob() project {
 	return p
 }
 
+// withEvents starts a command line whose callback writes events like those of ansible-runner.
+const withEvents = "mkdir events && EVENTS=$PWD/events ANSIBLE_CALLBACK_PLUGINS=callbacks ANSIBLE_STDOUT_CALLBACK=events ansible-playbook -i inventory "
+
+func TestEventsAreAsRecorded(t *testing.T) {
+	for name, status := range jobs {
+		t.Run(name, func(t *testing.T) {
+			p := newJob(t)
+			p.expect(withEvents+"project/"+name+".yml", status)
+			p.compareEvents(name, p.events("events"), false)
+		})
+	}
+}
+
+// A later job would take "(secret)" for the value.
+func TestSecretArtifactsAreLeftOut(t *testing.T) {
+	p := newJob(t)
+	p.write("password", "opensesame\n")
+	p.write("stats.yml", `- hosts: a
+  gather_facts: false
+  tasks:
+    - set_stats: {data: {plain: 1, nested: {value: "{{ token }}"}}}
+    - {set_stats: {data: {hidden: 1}}, no_log: true}
+`)
+	p.expect(withEvents+"-e @vault.yml --vault-password-file password stats.yml", 0, "set_stats gives to nested", "stats.yml:5")
+	if got := p.describe(p.events("events")); !strings.Contains(got, `artifact_data={"plain":1}`) {
+		t.Error(got)
+	}
+}
+
 // event is an event of ansible-runner.
 type event struct {
 	Counter int
@@ -73,11 +102,17 @@ func (p project) compareEvents(name string, events []event, update bool) {
 }
 
 // describe returns a line for each event of a callback. Hosts work at the same time, so their
-// events for one task are sorted by host.
+// events for one task are sorted by host. Releases of ansible-core differ in when they report a
+// notification, so those come last, and in whether they report an included role, so that is left out.
 func (p project) describe(events []event) string {
 	events = slices.DeleteFunc(events, func(e event) bool {
-		return !strings.HasPrefix(e.Event, "playbook_") && !strings.HasPrefix(e.Event, "runner_")
+		isCall := strings.HasPrefix(e.Event, "playbook_") || strings.HasPrefix(e.Event, "runner_")
+		included, isInclude := e.Data["included_file"].(string)
+		return !isCall || isInclude && !filepath.IsAbs(included)
 	})
+	isNotification := func(e event) bool { return e.Event == "playbook_on_notify" }
+	notifications := slices.DeleteFunc(slices.Clone(events), func(e event) bool { return !isNotification(e) })
+	events = append(slices.DeleteFunc(events, isNotification), notifications...)
 	for start := 0; start < len(events); start++ {
 		end := start
 		for end < len(events) && events[end].host() != "" {
@@ -88,8 +123,12 @@ func (p project) describe(events []event) string {
 	}
 	var lines strings.Builder
 	for _, e := range events {
-		fields := []string{"host", "task", "handler", "ignore_errors", "res", "included_file"}
+		fields := []string{"host", "task", "ignore_errors", "res"}
 		switch e.Event {
+		case "playbook_on_notify":
+			fields = []string{"host", "handler"}
+		case "playbook_on_include":
+			fields = []string{"included_file"}
 		case "playbook_on_play_start":
 			fields = []string{"name", "pattern"}
 		case "playbook_on_task_start":
@@ -113,7 +152,7 @@ func (p project) describe(events []event) string {
 var errorText = regexp.MustCompile(`^Task failed: |refused|is undefined`)
 
 // stable removes from a result what depends on the machine and the time, Ansible's internals, and
-// the wording of its own errors.
+// the wording of its own errors and diffs.
 func stable(v any) any {
 	switch v := v.(type) {
 	case string:
@@ -135,7 +174,7 @@ func stable(v any) any {
 			delete(v, "size")
 		}
 		maps.DeleteFunc(v, func(key string, _ any) bool {
-			const omitted = "invocation exception warnings deprecations include_args start end delta uid gid owner group src"
+			const omitted = "invocation exception warnings deprecations include_args diff start end delta uid gid owner group src"
 			return strings.HasPrefix(key, "_ansible_") || slices.Contains(strings.Fields(omitted), key)
 		})
 		for key, item := range v {

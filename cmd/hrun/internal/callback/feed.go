@@ -16,6 +16,7 @@ type feed struct {
 	ctx     context.Context
 	session *callbacks.Session
 	mask    observe.Mask
+	warn    func(labeled string)
 	noDiffs bool
 
 	plays    []observe.Play  // of all playbooks
@@ -37,7 +38,7 @@ type attempt struct {
 }
 
 func newFeed(ctx context.Context, session *callbacks.Session, projects []observe.Project, o Options) *feed {
-	f := &feed{ctx: ctx, session: session, mask: o.Mask, noDiffs: o.NoDiffs, playbook: -1, attempts: map[string]attempt{}}
+	f := &feed{ctx: ctx, session: session, mask: o.Mask, warn: o.Warn, noDiffs: o.NoDiffs, playbook: -1, attempts: map[string]attempt{}}
 	for _, p := range projects {
 		f.plays = append(f.plays, p.Plays...)
 	}
@@ -265,5 +266,9 @@ func dropDiffs(values object) {
 
 func (f *feed) finish(s *stats) {
 	f.endBatch()
-	f.session.Send(callbacks.Event{"op": "stats", "hosts": s.summary(), "custom": s.custom})
+	custom, warnings := s.artifacts()
+	for _, text := range warnings {
+		f.warn(text)
+	}
+	f.session.Send(callbacks.Event{"op": "stats", "hosts": s.summary(), "custom": custom})
 }

@@ -68,7 +68,11 @@ func (d *document) result(r result) {
 
 // document returns the values of a result, with its items and differences.
 func (r result) document() object {
-	values := r.without("diff") // the engine's is masked more thoroughly
+	values := r.without("diff")                                              // the engine's is masked more thoroughly
+	if r.task.Module == "include_tasks" && r.Label != "" && r.status == ok { // to Ansible, such an item has not run
+		delete(values, "changed")
+		delete(values, "failed")
+	}
 	var diffs, items []any
 	for _, d := range r.differences() {
 		diffs = append(diffs, object{"before": d.before, "after": d.after, "before_header": d.beforeHeader, "after_header": d.afterHeader})

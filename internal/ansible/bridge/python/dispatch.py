@@ -297,7 +297,7 @@ class Events:
         if "diff" in message["values"] and method.endswith("_ok"):
             self._send("v2_on_file_diff", result)
         if method == "v2_runner_on_failed":
-            self._send(method, result, ignore_errors=message["ignored"])
+            self._send(method, result, ignore_errors=message["ignored"] or None)
         else:
             self._send(method, result)
 

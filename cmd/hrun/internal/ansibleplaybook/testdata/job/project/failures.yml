@@ -3,7 +3,7 @@
   gather_facts: false
   tasks:
     - {name: Tolerate an absent host, ping: {}, ignore_unreachable: true}
-    - {name: Require the host, command: "true", notify: Finish}
+    - {name: Require the host, command: "true", changed_when: "inventory_hostname == 'a'", notify: Finish}
     - block:
         - {name: Fail on one host, shell: "echo no >&2; exit 3", when: inventory_hostname == 'a'}
         - {name: Go on elsewhere, debug: {msg: went on}}

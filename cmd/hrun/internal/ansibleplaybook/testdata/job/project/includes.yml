@@ -8,8 +8,8 @@
     - {name: Include a file, include_tasks: included.yml, vars: {item: plain}}
     - {name: Include in a loop, include_tasks: included.yml, loop: [1, 2]}
     - {name: Include on one host, include_tasks: included.yml, vars: {item: b}, when: inventory_hostname == 'b'}
-    - {name: Include a role, include_role: {name: web}, vars: {port: 8080}}
     - meta: flush_handlers
+    - {name: Include a role, include_role: {name: web}, vars: {port: 8080}}
     - {import_tasks: included.yml, vars: {item: imported}}
     - {name: Delegate, command: "true", delegate_to: a, changed_when: false}
 
