@@ -62,6 +62,8 @@ func benchmarks() []benchmark {
 		{"projects/hardening/0ms", hardening(0)},
 		{"projects/hardening/50ms", hardening(farAway)},
 		{"projects/deploy", tiers},
+		{"ansible-runner/0ms", underRunner(0)},
+		{"ansible-runner/50ms", underRunner(farAway)},
 		{"bridged", bridged},
 		{"delegation", delegation},
 		{"growth/local-copy", tenfold("local hosts with a `copy`", 50, 12, localCopies)},
