@@ -43,6 +43,7 @@ const (
 	GitOverHTTP          Name = "git-over-http"
 	HAProxyDuplicateName Name = "haproxy-duplicate-name"
 	HAProxyFragments     Name = "haproxy-fragments"
+	HostRecord           Name = "host-record"
 	IgnoredGoRole        Name = "ignored-go-role"
 	IgnoredInventory     Name = "ignored-inventory"
 	IgnoredPlugin        Name = "ignored-plugin"
@@ -101,7 +102,7 @@ func Names() []Name {
 	return []Name{
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
-		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredGoRole, IgnoredInventory,
+		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,

@@ -122,7 +122,7 @@ func parseRecord(r session.Result) (*hostrecord.Record, error) {
 func (r *hostRecord) warn(problem string) {
 	if !r.warned {
 		r.warned = true
-		r.host.events.WarnOf(r.host.Name, warning.UnwritableState.Labelf("%s: the host record %s", r.host.Name, problem))
+		r.host.events.WarnOf(r.host.Name, warning.HostRecord.Labelf("%s: the host record %s", r.host.Name, problem))
 	}
 }
 
