@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -69,7 +71,7 @@ func (d *draft) runPlugin(config value.Node, name string) (value.Node, error) {
 		program.Env = append(program.Env, "ANSIBLE_VARS_ENABLED=none")
 	}
 	passwords, unread := d.env.VaultPasswords() // the plugin may need none
-	program.Args, program.Stdin = core.InventoryCommand(args, d.extraArgs(at), passwords)
+	program.Args, program.Stdin = core.InventoryCommand(args, d.extraArgs(at), passwords, d.hasVarsPlugins())
 	printed, err := program.Output(d.env.Context())
 	if err != nil {
 		return value.Node{}, fmt.Errorf("has failed in ansible-inventory: %w", errors.Join(err, unread))
@@ -79,6 +81,14 @@ func (d *draft) runPlugin(config value.Node, name string) (value.Node, error) {
 		return value.Node{}, errors.New("has made ansible-inventory print something other than an inventory")
 	}
 	return root, nil
+}
+
+// hasVarsPlugins reports whether ansible-inventory would find any. hrun asks those itself, so their values must
+// not come back as a part of the inventory, unmasked and with another rank.
+func (d *draft) hasVarsPlugins() bool {
+	settings := &d.env.from.Config.defaults.Playbook
+	beside := func(dir string) bool { return varsplugins.In(filepath.Join(dir, varsplugins.Dir), settings) != nil }
+	return varsplugins.Configured(settings) != nil || slices.ContainsFunc(d.env.from.PlayDirs, beside)
 }
 
 // extraArgs returns the extra variables as arguments of ansible-inventory. It leaves out invalid

@@ -20,14 +20,19 @@ for password in private["passwords"] or []:
     os.write(sink, base64.b64decode(password))
     os.close(sink)
     sys.argv.append("--vault-password-file=/dev/fd/%d" % source)
-from ansible.cli.inventory import main
-main()
+from ansible.cli import inventory
+if private["bare"]:
+    from ansible.inventory import manager
+    nothing = lambda *_args: {}
+    inventory.get_vars_from_path = inventory.get_vars_from_inventory_sources = manager.get_vars_from_inventory_sources = nothing
+inventory.main()
 `
 
 // InventoryCommand returns the command line and the standard input that run ansible-inventory. The
-// private arguments and the vault passwords appear in no process list, environment or file.
-func (c *Installation) InventoryCommand(args, private, vaultPasswords []string) (command []string, stdin []byte) {
-	if len(private)+len(vaultPasswords) == 0 {
+// private arguments and the vault passwords appear in no process list, environment or file. With bare, the listing
+// lacks the values of vars plugins, although an inventory plugin can still ask for them.
+func (c *Installation) InventoryCommand(args, private, vaultPasswords []string, bare bool) (command []string, stdin []byte) {
+	if len(private)+len(vaultPasswords) == 0 && !bare {
 		return append([]string{filepath.Join(c.Bin, "ansible-inventory")}, args...), nil
 	}
 	var passwords [][]byte // they need not be UTF-8
@@ -36,6 +41,6 @@ func (c *Installation) InventoryCommand(args, private, vaultPasswords []string) 
 			passwords = append(passwords, []byte(password))
 		}
 	}
-	stdin, _ = json.Marshal(map[string]any{"args": private, "passwords": passwords, "package": c.Package}) // strings cannot fail
+	stdin, _ = json.Marshal(map[string]any{"args": private, "passwords": passwords, "package": c.Package, "bare": bare}) // these types cannot fail
 	return slices.Concat(c.Python, []string{"-c", inventoryMain}, args), stdin
 }

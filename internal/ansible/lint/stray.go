@@ -53,7 +53,7 @@ func straysIn(dir, kind string, names []any) (all []Stray) {
 	for _, file := range glob(dir+"*", true) {
 		name, _, below := strings.Cut(strings.TrimPrefix(file, dir), "/")
 		if ext := filepath.Ext(name); !below && slices.Contains([]string{".yml", ".yaml", ".json"}, ext) {
-			name = strings.TrimSuffix(name, ext)
+			name = strings.TrimSuffix(strings.TrimSuffix(name, ext), ".sops") // community.sops reads those
 		}
 		if _, exists := hasFile[name]; exists {
 			hasFile[name] = true

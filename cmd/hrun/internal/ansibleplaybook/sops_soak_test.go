@@ -106,6 +106,9 @@ func TestSoakSops(t *testing.T) {
 			written("hrun")
 			p.lacks(p.expect(env+"hrun inventory -i one --list && hrun explain site.yml a url -i one", 0), secrets...)
 
+			p.write("constructed.yml", "{plugin: constructed, use_vars_plugins: true, groups: {served: word is defined}}")
+			p.lacks(p.expect(env+"hrun inventory -i one -i constructed.yml --host a --explain", 0, "community/sops"), secrets...)
+
 			p.lacks(p.expect(env+"hrun plan site.yml -i one -o plan.json; test -s plan.json", 0)+p.read("plan.json"), secrets...)
 			p.lacks(p.expect(env+"hrun apply plan.json", 0), secrets...)
 			written("the plan")

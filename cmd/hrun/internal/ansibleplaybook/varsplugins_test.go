@@ -91,6 +91,15 @@ func TestOtherCommandsGetTheValuesOfVarsPlugins(t *testing.T) {
 	p.expect("ANSIBLE_VARS_ENABLED=host_group_vars,acme.ops.absent hrun inventory -i one --list", 0, "acme.ops.absent, which is not installed")
 }
 
+func TestAnInventoryPluginUsesVarsPluginsWithoutListingTheirValues(t *testing.T) {
+	p := newPluginProject(t, showDatabase)
+	p.write("vars_plugins/cmdb.py", varsModule(cmdb))
+	p.write("constructed.yml", "{plugin: constructed, use_vars_plugins: true, groups: {served: database is defined}}")
+	const line = " ansible-playbook -i one -i constructed.yml site.yml -l served"
+	p.expect(line, 0, "db.production.example")
+	p.expect("HRUN_IGNORE_SETTINGS=vars_plugins"+line, 0, "the default")
+}
+
 func TestVarsPluginsShareOnePython(t *testing.T) {
 	p := newPluginProject(t, `debug: {msg: "{{ database | noted }} {{ hostvars.h1000.own }}"}`, "add_host: {name: new}", "debug: {var: hostvars.new.own}")
 	p.write("one", "a ansible_connection=local\nh[1:1000]\n")
