@@ -31,12 +31,15 @@ func (r *Run) offerCallbacks(guard lacking.Plugins) error {
 	if err != nil || selected.Empty() {
 		return err
 	}
+	first := r.plays[0]
 	offered := observe.Project{
 		Selection: selected, Python: r.bridge.Python,
-		Extra:     func(mask observe.Mask) map[string]any { return r.listedVariables("", true, mask) },
-		Variables: func(host string, mask observe.Mask) map[string]any { return r.listedVariables(host, false, mask) },
+		Extra:     func(mask observe.Mask) map[string]any { return first.listedVariables("", true, mask) },
+		Variables: func(host string, mask observe.Mask) map[string]any { return first.listedVariables(host, false, mask) },
 	}
+	unlogged := unloggedVariables(r.plays)
 	for _, p := range r.plays {
+		p.unlogged = unlogged
 		offered.Plays = append(offered.Plays, p.observed())
 	}
 	runner.Offer(offered)
@@ -44,7 +47,8 @@ func (r *Run) offerCallbacks(guard lacking.Plugins) error {
 }
 
 // definer returns one that also masks what only the run knows to be secret.
-func (r *Run) definer(mask observe.Mask) observe.Definer {
+func (p *Play) definer(mask observe.Mask) observe.Definer {
+	r := p.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	early := &secret.Set{}
@@ -54,13 +58,13 @@ func (r *Run) definer(mask observe.Mask) observe.Definer {
 		shown = r.driver.Shown
 	}
 	return observe.Definer{
-		Mask: func(text string) string { return mask(shown(text)) }, IsSecret: r.vars.IsSecretName,
+		Mask: func(text string) string { return mask(shown(text)) }, IsSecret: r.vars.IsSecretName, Unlogged: p.unlogged,
 	}
 }
 
 // listedVariables returns a host's variables from -e, or else those from the inventory.
-func (r *Run) listedVariables(host string, extra bool, mask observe.Mask) map[string]any {
-	hosts := r.vars.Roster()
+func (p *Play) listedVariables(host string, extra bool, mask observe.Mask) map[string]any {
+	hosts := p.run.vars.Roster()
 	h, _ := hosts.Host(host)
 	var listed value.Node
 	for _, name := range h.Vars.Names() {
@@ -69,7 +73,7 @@ func (r *Run) listedVariables(host string, extra bool, mask observe.Mask) map[st
 			listed.Pairs = append(listed.Pairs, value.Pair(n.Place, name, n))
 		}
 	}
-	return r.definer(mask).Variables(listed)
+	return p.definer(mask).Variables(listed)
 }
 
 func (r *Run) surroundings() observe.Surroundings {
@@ -105,7 +109,7 @@ func (p *Play) definition(mask observe.Mask) observe.Definition {
 	layers := w.layers(sc, nil)
 	patterns := p.listedPatterns()
 
-	d := p.run.definer(mask) // last, since evaluating may have found secrets
+	d := p.definer(mask) // last, since evaluating may have found secrets
 	for i := range patterns {
 		patterns[i] = d.Mask(patterns[i])
 	}
@@ -130,7 +134,7 @@ func (p *Play) taskDefinition(t *project.Task, sc *scope) func(observe.Mask) obs
 			written = new(*t)
 			written.Action = "gather_facts"
 		}
-		return p.run.definer(mask).Task(written, &sc.keywords, sc.role(), sc.handler)
+		return p.definer(mask).Task(written, &sc.keywords, sc.role(), sc.handler)
 	}
 }
 

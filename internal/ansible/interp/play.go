@@ -40,6 +40,7 @@ type Play struct {
 	namesakes map[string]int                // see [Play.countHandlers]
 	outlines  map[string][2][]*project.Task // see [Play.GoTasks]
 	prompted  func() ([]value.Node, error)  // asks for vars_prompt once, for all hosts
+	unlogged  map[string]bool               // see [unloggedVariables]; nil unless callbacks run
 
 	// See [Play.Adopt].
 	selects func(tags []string) bool // nil selects all tasks

@@ -15,11 +15,12 @@ import (
 // as [Result.Values].
 type Definition = map[string]any
 
-// Definer makes definitions. It evaluates no template, so it cannot reveal what one would read. Both fields
+// Definer makes definitions. It evaluates no template, so it cannot reveal what one would read. The functions
 // are required.
 type Definer struct {
 	Mask     Mask
 	IsSecret func(variable string) bool // besides those that are named like one
+	Unlogged map[string]bool            // the variables that only tasks with no_log use
 }
 
 // Value returns a variable, or the value of a keyword, without its secrets.
@@ -27,7 +28,20 @@ func (d Definer) Value(name string, n value.Node) any {
 	if d.IsSecret(name) && n.Kind != value.Null && n.Kind != value.Boolean {
 		return secret.Placeholder
 	}
+	if d.Unlogged[name] {
+		d.Mask = withoutUnusual(d.Mask)
+	}
 	return d.masked(n.Typed().Plain(name, true))
+}
+
+// withoutUnusual also hides each text that a run would take for a secret if a task with no_log had printed it.
+func withoutUnusual(mask Mask) Mask {
+	return func(text string) string {
+		if len(secret.Unlogged.Secrets(text)) > 0 {
+			return secret.Placeholder
+		}
+		return mask(text)
+	}
 }
 
 func (d Definer) masked(plain any) any {
@@ -85,8 +99,8 @@ func (d Definer) add(keywords Definition, single map[string]*value.Node, lists m
 	}
 }
 
-// hides reports whether no_log may be in effect.
-func hides(k *project.Keywords) bool {
+// MayHide reports whether no_log may be in effect.
+func MayHide(k *project.Keywords) bool {
 	if k.NoLog == nil {
 		return false
 	}
@@ -108,7 +122,7 @@ func (d Definer) common(k *project.Keywords) (whole, keywords Definition) {
 		written = append(written, d.Mask(tag))
 	}
 	keywords["tags"] = written
-	if !hides(k) {
+	if !MayHide(k) {
 		d.add(keywords, nil, map[string][]value.Node{"when": k.When, "environment": k.Environment})
 	}
 	whole = Definition{"keywords": keywords, "file": "", "line": k.Place.Line}
@@ -130,7 +144,7 @@ func (d Definer) Task(t *project.Task, k *project.Keywords, role *project.Role, 
 	if t.Loop != nil && t.Loop.Lookup != "" {
 		keywords["loop_with"] = t.Loop.Lookup
 	}
-	if hides(k) {
+	if MayHide(k) {
 		if t.Loop != nil {
 			keywords["loop"] = secret.Placeholder
 		}

@@ -77,12 +77,15 @@ func TestACallbackStopsTheRunBeforeAnyChange(t *testing.T) {
 		"success":  {atStart + "sys.exit()", "", "exit code 0", 0},
 		"_exit":    {atSecond + "(print('last words'), os._exit(7))", "one two", "last words", 7},
 		"signal":   {atSecond + "os.kill(os.getpid(), signal.SIGTERM)", "one two", "signal 15", 143},
-		"group":    {atSecond + "os.killpg(0, signal.SIGKILL)", "one two", "was killed", 1},
+		"killpg":   {atSecond + "os.killpg(0, signal.SIGKILL)", "one two", "was killed", 1},
 		"task":     {"def check(self, task): task.name == 'two' and sys.exit(3)\n    def v2_playbook_on_task_start(self, task, **_): self.check(task)", "one", "exit code 3", 3},
 		"stats":    {"def v2_playbook_on_stats(self, stats): sys.exit(5)", "one two three-a", "exit code 5", 5},
 		"extra":    {"def v2_playbook_on_play_start(self, play): play.get_variable_manager().extra_vars['x'] = 1", "", "changed x of the extra variables", 1},
 		"tasks":    {atSecond + "play.tasks[0].block[0].args.clear()", "one two", "changed args of the task three", 1},
 		"vars":     {atStart + "book.get_plays()[0].vars['stage'] = 'live'", "", "changed vars of the play first", 1},
+		"prompt":   {atStart + "input('Go on?') == 'yes' or sys.exit(1)", "", "it asks for input", 1},
+		"check":    {atStart + "context.CLIARGS._store['check'] = True", "", "of the command line", 1},
+		"group":    {atSecond + "play.get_variable_manager()._inventory.groups['all'].set_variable('x', 1)", "one two", "changed vars of the group all", 1},
 		"hostvars": {atSecond + "play.get_variable_manager().set_host_variable('a', 'x', 1)", "one two", "changed the variables of the host a", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -110,9 +113,10 @@ func TestBrokenCallbacksOnlyWarn(t *testing.T) {
 	p.callback("absent", "import nonexistent_module")
 	p.callback("fails", "def v2_playbook_on_play_start(self, play): raise ValueError('unavailable')")
 	p.callback("late", "def v2_playbook_on_task_start(self, task, **_): task.args['x'] = 1", "def v2_playbook_on_start(self, book): os.environ['STAGE'] = 'live'")
-	p.callback("hangs", "def v2_runner_on_ok(self, r): note('called'); time.sleep(1000)")
+	p.callback("hangs", "def v2_runner_on_ok(self, r):", "    note('called')", "    while True:", "        try: time.sleep(1000)", "        except BaseException: pass")
+	p.callback("later", "def v2_runner_on_ok(self, r): r._host.set_variable('x', 1)")
 	p.expect("HRUN_CALLBACK_TIMEOUT=10 ansible-playbook -i one site.yml", 0, "absent cannot be loaded", "unavailable", "hangs was interrupted after 10s in v2_runner_on_ok",
-		"late has changed args of the task one, which has no effect", "late has changed the environment variable STAGE")
+		"late has changed args of the task one, which has no effect", "late has changed the environment variable STAGE", "the host a, which has no effect")
 	p.lines("made", "one two three-a")
 	p.lines("hangs.log", "called")
 	p.lines("recorder.log", wholeRun)
@@ -128,7 +132,7 @@ func TestAStdoutCallbackThatCannotBeInterruptedIsReplaced(t *testing.T) {
 func TestStdoutCallbacks(t *testing.T) {
 	p := withCallbacks(t)
 	p.callback("screen", "CALLBACK_TYPE = 'stdout'",
-		`def v2_runner_on_ok(self, r): sys.stdout.write('\x1b[K' + r._task.name); self._display.display('!', stderr=True); os.system('echo .')`)
+		`def v2_runner_on_ok(self, r): sys.stdout.write('\x1b[K' + r._task.name); self._display.display('!', stderr=True); os.write(1, b'.\n')`)
 	const line = "ANSIBLE_STDOUT_CALLBACK=screen ansible-playbook -i one site.yml"
 	if got := p.expect(line+" 2>&1", 0); got != "\x1b[Kone!\n.\n\x1b[Ktwo!\n.\n\x1b[Kthree!\n.\n" {
 		t.Errorf("the output is %q", got)
@@ -206,9 +210,9 @@ func TestCallbacksSeeNoSecrets(t *testing.T) {
 - hosts: all
   gather_facts: false
   vars_files: [sealed.yml]
-  vars: {db_password: SECRET-play-variable, color: public-color}
+  vars: {db_password: SECRET-play-variable, color: public-color, payload: "{{ inner }}", inner: SECRET-unlogged}
   tasks:
-    - {command: echo SECRET-literal-argument, no_log: true, register: out, environment: {X: SECRET-environment}}
+    - {command: "echo SECRET-literal-argument {{ payload }}", no_log: true, register: out, environment: {X: SECRET-environment}}
     - {debug: {msg: "{{ item }}"}, loop: [SECRET-item], no_log: "{{ true }}"}
     - {block: [{fail: {msg: SECRET-failure}, ignore_errors: true, retries: 1, delay: 0, until: false}], no_log: true}
     - {debug: {msg: "public-message {{ sealed }} {{ db_password }} {{ api_token }} {{ out.stdout }}"}}

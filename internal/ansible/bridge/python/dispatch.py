@@ -66,10 +66,13 @@ class Plugins:
         for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT):  # hrun's caller may ignore them
             signal.signal(ending, signal.SIG_DFL)
 
-    def _interrupt(self, _signal, _frame):
-        if self._shared.overdue():
-            self._interrupted = True
-            raise Hang
+    def _interrupt(self, _signal, frame):
+        if not self._shared.overdue():
+            return
+        if self._interrupted:  # the plugin catches everything, so its handler has to fail too
+            _trace_callers(frame)
+        self._interrupted = True
+        raise Hang
 
     def warn(self, plugin, text):
         self._channel.send(op="warning", plugin=plugin.name, text=text)
@@ -89,6 +92,7 @@ class Plugins:
                 work()
             finally:
                 self._shared.end()
+                sys.settrace(None)
         except Hang:
             self._shared.end()
         except BaseException as error:
@@ -163,6 +167,12 @@ class Plugins:
             self.warn(plugin, "has changed %s, which has no effect on the run" % ", ".join(changes))
             plugin.alters = not at_start
 
+    def warn_of_late_changes(self):
+        """Finds what plugins have changed during a play, apart from the objects of their calls."""
+        changes = self._world.changes(at_start=True)
+        if changes:
+            self._channel.send(op="warning", plugin="", text="has changed %s, which has no effect on the run" % changes[0])
+
     def finish(self):
         """Does what Python would at its exit, where plugins finish their threads and files."""
         def work():
@@ -178,6 +188,29 @@ class Plugins:
                         thing.flush()
 
         self._timed(Plugin(", ".join(plugin.name for plugin in self._all), 0), "ending", work, self._limit)
+
+
+def _trace_callers(frame):
+    """Raises Hang at the next line that a plugin's own code runs."""
+    def fail(_frame, event, _argument):
+        if event == "line":
+            raise Hang
+        return fail
+
+    while frame:
+        if not _is_library(frame.f_code.co_filename):
+            frame.f_trace = fail
+        frame = frame.f_back
+    sys.settrace(lambda *_: None)
+
+
+class NoInput(io.TextIOBase):
+    """A plugin that asks for consent must not be skipped for lack of an answer."""
+
+    def read(self, _size=-1):
+        raise SystemExit("it asks for input, but plugins have no terminal")
+
+    readline = read
 
 
 def _instance(name, enabled, stdout):
@@ -250,18 +283,20 @@ class Events:
         self._in_handlers = self._flushed = False
 
     def playbook(self, message):
+        self._plugins.warn_of_late_changes()
         self._world.update(message)
         self._send("v2_playbook_on_start", self._world.playbook(message), at_start=True)
         self._lasting = list(self._world.watched_at_start)
 
     def play(self, message):
+        self._plugins.warn_of_late_changes()
         if message.get("play"):  # or else it is a further batch
             self._world.update(message)
             self._described, self._uuids = message["play"], {}
         self._tasks, self._notified, self._in_handlers, self._flushed = {}, [], False, False
         self._world.forget_plays(self._lasting)
         self._play = self._world.play(self._described)
-        self._world.watched[1:] = self._world.watched_at_start[-1:]
+        self._world.watched = self._world.watched_at_start[-1:]
         watched = [self._plugins.set_play_context(PlayContext(self._play))] if message["hosts"] else []
         self._send("v2_playbook_on_play_start", self._play, at_start=True, watched=watched)
         if not message["hosts"]:
@@ -333,6 +368,7 @@ class Events:
 
     def stats(self, message):
         self._send("v2_playbook_on_stats", objects.stats(message))
+        self._plugins.warn_of_late_changes()
 
     def wait(self, _message):
         pass
@@ -369,6 +405,7 @@ def set_up(request):
     loaders.callback_loader.config = request["dirs"]
     loaders.callback_loader._paths = None
     context._init_global_context(types.SimpleNamespace(**request["cli"]))
+    sys.stdin = NoInput()
     Display.warning = runtime.show_warning
     display = Display()
     display.verbosity = request["cli"]["verbosity"]

@@ -9,6 +9,7 @@ import importlib
 import os
 from collections.abc import Mapping
 
+from ansible import context
 from ansible.executor import task_result
 from ansible.executor.stats import AggregateStats
 from ansible.inventory import host as inventory_host
@@ -52,18 +53,19 @@ class Snapshot:
             before, after = then.get(key), self._now.get(key)
             if self._keys is None and (before != after or (key in then) != (key in self._now)):
                 return "%s of %s" % (key, self._label)
-            if before != after and (key in then or not self._is_default(key[1:], after)):
-                return "%s of %s" % (key[1:], self._label)
+            if before != after and (key in then or not self._is_default(key.lstrip("_"), after)):
+                return "%s of %s" % (key.lstrip("_"), self._label)
         return None
 
     def _is_default(self, name, value):
         """Reading a keyword that is not set may store its default."""
-        return name == "loop_control" or value == _defaults(self._kind).get(name)
+        return name == "loop_control" or hasattr(self._kind, "fattributes") and value == _defaults(self._kind).get(name)
 
 
 @functools.lru_cache(None)
 def _keys_of(kind):
-    return ["_" + name for name in getattr(kind, "fattributes", ())] + ["_entries", "_task_blocks", "_subset", "_restriction"]
+    """Returns the attributes that decide what a run does."""
+    return ["_" + name for name in getattr(kind, "fattributes", ()) if name != "name"] + ["_entries", "_task_blocks", "_subset", "_restriction", "vars", "hosts"]
 
 
 def _copy(value):
@@ -114,7 +116,8 @@ class VariableManager(manager.VariableManager):
         found.update(self._options_vars, groups=self._inventory.get_groups_dict(), playbook_dir=self._loader.get_basedir())
         if play:
             hosts = [one.name for one in self._inventory.get_hosts(play.hosts or "all")]
-            found.update(ansible_play_name=play.get_name(), ansible_play_hosts_all=hosts, role_names=[role.get_name() for role in play.roles])
+            found.update(dict.fromkeys(("ansible_play_hosts_all", "ansible_play_hosts", "ansible_play_batch"), hosts))
+            found.update(ansible_play_name=play.get_name(), role_names=[role.get_name() for role in play.roles])
         found = _copy(found)
         found["hostvars"] = _HostVars(self)
         return dict(found, vars=found)
@@ -159,7 +162,13 @@ class World:
         self.loader._FILE_CACHE = _FileCache()
         self.inventory = InventoryManager(self.loader, sources=list(request["cli"]["inventory"]), parse=False)
         self.variables = VariableManager(self, request["extra"])
-        self.watched = [Snapshot("the extra variables", request["extra"])]  # after each call
+        self._arguments = context.CLIARGS
+        self._always_watched = [
+            Snapshot("the extra variables", request["extra"]),
+            Snapshot("the variable manager", vars(self.variables)),
+            Snapshot("the command line", vars(self._arguments)),
+        ]
+        self.watched = []  # after each call
         self.watched_at_start = []  # of a playbook or a play
         self._hosts, self._plays, self._roles = {}, {}, {}
         self._watched_inventory, self._watched_hosts = [], []
@@ -169,7 +178,11 @@ class World:
         self.watched_at_start = list(lasting)
 
     def changes(self, at_start, *more):
-        snapshots = [*self.watched, *more, *(self.watched_at_start + self._watched_inventory + self._watched_hosts if at_start else ())]
+        """Returns what has changed since the last call. Looking at all tasks and hosts takes time."""
+        if context.CLIARGS is not self._arguments:
+            self._arguments = context.CLIARGS
+            self.altered.append("the command line")
+        snapshots = [*self._always_watched, *self.watched, *more, *(self.watched_at_start + self._watched_inventory + self._watched_hosts if at_start else ())]
         found, self.altered = self.altered, []
         return found + [change for change in map(Snapshot.changed, snapshots) if change]
 
@@ -197,6 +210,7 @@ class World:
         self.inventory._subset = surroundings["limit"]
         self.inventory.clear_caches()
         self._watched_inventory = [Snapshot("the inventory", subject) for subject in (self.inventory, data.hosts, data.groups)]
+        self._watched_inventory += [Snapshot("the group " + name, group) for name, group in data.groups.items()]
 
     def playbook(self, message):
         book = Playbook(self.loader)
@@ -325,10 +339,10 @@ def _adapt(values, why):
     """Newer releases have objects for these keys. hrun has shown the warnings itself."""
     for key in ("warnings", "deprecations", "exception"):
         values.pop(key, None)
-    if values.get("failed") or values.get("unreachable"):
+    if why and (values.get("failed") or values.get("unreachable")):
         with contextlib.suppress(ImportError, AttributeError, TypeError):
             messages = importlib.import_module("ansible.module_utils._internal._messages")
-            values["exception"] = messages.ErrorSummary(event=messages.Event(msg="Task failed: " + (why or "see its result")))
+            values["exception"] = messages.ErrorSummary(event=messages.Event(msg="Task failed: " + why))
 
 
 def _fields(task):
