@@ -8,8 +8,7 @@ import (
 
 const (
 	varsPlugin = "class VarsModule(BaseVarsPlugin):\n    pass\n"
-	logger     = "import json\nclass CallbackModule(CallbackBase):\n    pass\n"
-	freeze     = logger + "    def v2_playbook_on_start(self, playbook):\n        sys.exit(1)\n"
+	freeze     = "import sys\nfrom ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n    def v2_playbook_on_start(self, playbook):\n        sys.exit(7)\n"
 )
 
 // withSite adds a playbook whose first task creates the file "made".
@@ -26,15 +25,11 @@ func (p project) withSite(tasks string) {
 }
 
 func TestPluginsThatMayChangeTheResultAreRefused(t *testing.T) {
-	const collection = "collections/ansible_collections/acme/ops/plugins/"
 	for _, c := range []struct {
 		file, source, key string
 		env, config, task string
 		late              bool // only the run finds it
 	}{
-		{file: "callback_plugins/freeze.py", source: freeze, key: "callback_plugins/freeze"},
-		{file: "other/freeze.py", source: freeze, key: "callback_plugins/freeze", env: "ANSIBLE_CALLBACK_PLUGINS=other"},
-		{file: collection + "callback/freeze.py", source: freeze, key: "callback_plugins/acme.ops.freeze", config: "callbacks_enabled = acme.ops.freeze"},
 		{file: "connection_plugins/local.py", key: "connection_plugins/local"},
 		{file: "other/ssh.py", key: "connection_plugins/ssh", config: "connection_plugins = other", late: true,
 			task: "{ping: , vars: {ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}, when: not ignoring}"},
@@ -83,7 +78,6 @@ func TestPluginsThatAnsibleWouldNotUseStopNothing(t *testing.T) {
 		"roles/unused/vars_plugins/cmdb.py": varsPlugin,
 		"callback_plugins/optional.py":      freeze + "    CALLBACK_NEEDS_ENABLED = True\n",
 		"callback_plugins/screen.py":        freeze + "    CALLBACK_TYPE = 'stdout'\n",
-		"callback_plugins/audit.py":         logger,
 		"connection_plugins/local.py":       "",
 		"connection_plugins/ssh.py":         "",
 		"become_plugins/sudo.py":            "",
@@ -92,12 +86,29 @@ func TestPluginsThatAnsibleWouldNotUseStopNothing(t *testing.T) {
 	} {
 		p.write(file, source)
 	}
-	out := p.expect("ansible-playbook -i one site.yml", 0, "callback_plugins/audit.py: the callback plugin audit has no effect")
-	if strings.Count(out, "_plugins/") != 1 {
-		t.Errorf("other plugins are named:\n%s", out)
+	out := p.expect("ansible-playbook -i one site.yml", 0)
+	if strings.Contains(out, "_plugins/") {
+		t.Errorf("plugins are named:\n%s", out)
 	}
-	p.expect("ANSIBLE_CALLBACKS_ENABLED=optional ansible-playbook -i one site.yml", 4, "callback_plugins/optional")
-	p.expect("ANSIBLE_STDOUT_CALLBACK=screen ansible-playbook -i one site.yml", 4, "callback_plugins/screen")
+	p.expect("ANSIBLE_CALLBACKS_ENABLED=optional ansible-playbook -i one site.yml", 7, "plugin optional has stopped")
+	p.expect("ANSIBLE_STDOUT_CALLBACK=screen ansible-playbook -i one site.yml", 7, "plugin screen has stopped")
+}
+
+func TestCallbacksAreFoundWhereAnsibleFindsThem(t *testing.T) {
+	for file, setting := range map[string]string{
+		"roles/r/callback_plugins/freeze.py":                                  "",
+		".ansible/plugins/callback/team/freeze.py":                            "",
+		"other/freeze.py":                                                     "ANSIBLE_CALLBACK_PLUGINS=other",
+		"collections/ansible_collections/acme/ops/plugins/callback/freeze.py": "ANSIBLE_CALLBACKS_ENABLED=acme.ops.freeze",
+	} {
+		t.Run(file, func(t *testing.T) {
+			p := newProject(t)
+			p.withSite("import_role: {name: r}")
+			p.write(file, freeze)
+			p.expect(setting+" ansible-playbook -i one site.yml", 7, "freeze has stopped the run")
+			p.lines("made", "")
+		})
+	}
 }
 
 func TestAPartOfTheLimitMayNameNothing(t *testing.T) {
