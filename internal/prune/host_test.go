@@ -83,7 +83,7 @@ func TestRemovalLooksAgain(t *testing.T) {
 		"unchanged":        {func(*lab) {}, "removed"},
 		"a package has it": {func(l *lab) { l.program("dpkg-query", "exit 0") }, "kept: a package owns it"},
 		"dpkg cannot tell": {func(l *lab) { l.program("dpkg-query", "exit 2") }, "kept: a package owns it"},
-		"rpm has it":       {func(l *lab) { l.program("rpm", "exit 0") }, "kept: a package owns it"},
+		"apk has it":       {func(l *lab) { l.program("apk", "echo it is owned by app") }, "kept: a package owns it"},
 		"its directory is a link": {func(l *lab) {
 			l.must(os.Rename(l.root+"/d", l.root+"/e"))
 			l.must(os.Symlink("e", l.root+"/d"))

@@ -49,14 +49,18 @@ func (r Removal) enter(otherwise sh.Script) sh.Script {
 }
 
 // packaged succeeds if a package owns $p, or if the package manager cannot tell. Packages may know a path
-// below /usr by the link at the top, such as /lib.
+// below /usr by the link at the top, such as /lib. Rpm is only asked if it has a database, or it would
+// create one.
 const packaged sh.Script = `packaged() {
 	if command -v dpkg-query; then
 		set -- "$(printf '%s\n' "$p" | sed 's/[][*?\\]/\\&/g')"
 		dpkg-query -S "$1"; [ $? = 1 ] || return 0
 		case $p in /usr/bin/* | /usr/sbin/* | /usr/lib*) dpkg-query -S "${1#/usr}" && return 0 ;; esac
 	fi
-	rpm -qf "$p" || apk info -W "$p" | grep 'is owned by' || pacman -Qo "$p"
+	for db in /var/lib/rpm/* /usr/lib/sysimage/rpm/*; do
+		if [ -s "$db" ]; then rpm -qf "$p" && return 0; break; fi
+	done
+	apk info -W "$p" | grep 'is owned by' || pacman -Qo "$p"
 } >/dev/null 2>&1
 `
 
