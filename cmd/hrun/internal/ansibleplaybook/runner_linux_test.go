@@ -47,7 +47,10 @@ func TestSoakRunnerEvents(t *testing.T) {
 					if tool.name == "Ansible" {
 						p.useAnsible()
 					}
-					p.expect(runJob+name+".yml", status, "PLAY RECAP")
+					out := p.expect(runJob+name+".yml", status, "PLAY RECAP")
+					if tool.name != "Ansible" && (strings.Contains(out, "Warning:") || strings.Contains(out, "callback")) {
+						t.Errorf("Python or the callback has caused a warning:\n%s", out)
+					}
 					p.compareEvents(name, p.events(jobEvents), *update && tool.name == "Ansible")
 				})
 			}

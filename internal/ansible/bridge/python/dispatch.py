@@ -4,6 +4,7 @@ import contextlib
 import gc
 import io
 import logging
+import multiprocessing
 import os
 import queue
 import re
@@ -401,6 +402,8 @@ class Inbox:
 
 def set_up(request):
     atexit._clear()  # those of the server, which remove its files
+    # With the default of Python 3.14, the lock of ansible-runner's callback starts a process, which complains of a leak.
+    multiprocessing.set_start_method("fork", force=True)
     runtime.search(request["owners"] or [], request["playbooks"] or [])
     loaders.callback_loader.config = request["dirs"]
     loaders.callback_loader._paths = None
