@@ -100,6 +100,13 @@ func TestAnInventoryPluginUsesVarsPluginsWithoutListingTheirValues(t *testing.T)
 	p.expect("HRUN_IGNORE_SETTINGS=vars_plugins"+line, 0, "the default")
 }
 
+func TestVarsPluginsInAWorldWritableDirectory(t *testing.T) {
+	p := newPluginProject(t, showDatabase)
+	p.write("vars_plugins/cmdb.py", varsModule(cmdb))
+	p.must(os.Chmod(p.dir, 0o777))
+	p.expect("ansible-playbook -i one site.yml", 0, `"the default"`, "vars_plugins: ignored, because every user can write")
+}
+
 func TestVarsPluginsShareOnePython(t *testing.T) {
 	p := newPluginProject(t, `debug: {msg: "{{ database | noted }} {{ hostvars.h1000.own }}"}`, "add_host: {name: new}", "debug: {var: hostvars.new.own}")
 	p.write("one", "a ansible_connection=local\nh[1:1000]\n")
