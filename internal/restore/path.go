@@ -75,6 +75,14 @@ func (p Path) variables() sh.Script {
 		" copy=" + sh.Word(p.Copy) + " sum=" + sh.Word(p.To.Digest) + " target=" + sh.Word(p.To.Target) + "\n"
 }
 
+// Sample implements [tasks.Sampler].
+func (p Path) Sample() (before, after string) {
+	printed := func(s hostrecord.State) string {
+		return fmt.Sprintf("%s %o %d %d %d %d 1\x00%s\x00", s.Type, s.Mode, s.UID, s.GID, s.Size, s.Modified, s.Digest+s.Target)
+	}
+	return printed(p.From), printed(p.To)
+}
+
 // observed is the output of the probe.
 type observed struct {
 	hostrecord.State

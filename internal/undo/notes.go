@@ -105,6 +105,8 @@ func (r refusal) String() string { return "paths of run " + r.Run }
 
 func (refusal) Probe() sh.Script { return ":" }
 
+func (refusal) Sample() (before, after string) { return "", "" }
+
 func (r refusal) Plan(string) (tasks.Change, error) {
 	return tasks.Change{}, &tasks.FinalError{Err: refusedError{errors.New(strings.Join(r.Paths, "\n"))}}
 }

@@ -1,11 +1,11 @@
 package checktest_test
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"syscall"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -15,40 +15,58 @@ import (
 )
 
 // killer ends the shells of local hosts with SIGKILL, at a point that a seed can repeat: when they start the
-// Nth of the programs that read or change files. Later shells end at their first.
+// Nth of the programs that change files. Later shells end at their first.
 type killer struct {
 	t   *testing.T
 	dir string
 }
 
-// wrapper counts a program, and then runs it or kills its process group. Each shell of a host has its own.
-const wrapper = `#!/bin/sh
-echo >>%[1]s/started
-read -r limit <%[1]s/limit
-if [ "$limit" != 0 ] && [ "$(wc -l <%[1]s/started)" -ge "$limit" ]; then
+// counting puts a function in the place of each such program, since hrun sets its own PATH. Each shell
+// of a host leads its own process group.
+const counting = `killer_count() {
+	printf x >>%[1]s/started
+	read -r killer_limit <%[1]s/limit
+	read -r killer_started <%[1]s/started
+	[ "$killer_limit" != 0 ] && [ ${#killer_started} -ge "$killer_limit" ] || return 0
 	echo >%[1]s/killed
-	read -r stat </proc/self/stat
-	set -- ${stat##*") "}
-	[ "$3" = %[3]d ] || kill -9 0
+	kill -s KILL -- -$$
 	exit 137
-fi
-exec %[2]s "$@"
+}
+for killer_name in chmod chown cp ln mkdir mv rm rmdir sync; do
+	eval "$killer_name() { killer_count; command $killer_name \"\$@\"; }"
+done
 `
 
 func newKiller(t *testing.T) *killer {
 	k := &killer{t, t.TempDir()}
-	for _, name := range []string{"chmod", "chown", "cp", "ln", "mkdir", "mv", "rm", "rmdir", "sha256sum", "sync"} {
-		real, err := exec.LookPath(name)
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(k.dir, name), fmt.Appendf(nil, wrapper, k.dir, real, syscall.Getpgrp()), 0o755))
-	}
 	k.arm(0)
 	return k
 }
 
 func (k *killer) options() runner.Options {
-	prefix := func(inventory.Host) []string { return []string{"env", "PATH=" + k.dir + ":" + os.Getenv("PATH")} }
-	return runner.Options{Dialers: transport.ByKind{inventory.Local: local.Prefix(prefix)}}
+	return runner.Options{Dialers: transport.ByKind{inventory.Local: k}}
+}
+
+// Dial implements [transport.Dialer].
+func (k *killer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
+	conn, err := local.Dialer{}.Dial(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	return countedConn{conn, k.dir}, nil
+}
+
+type countedConn struct {
+	transport.Conn
+	dir string
+}
+
+func (c countedConn) Shell(ctx context.Context) (*transport.Shell, error) {
+	shell, err := c.Conn.Shell(ctx)
+	if err == nil {
+		_, _ = io.WriteString(shell.Stdin, fmt.Sprintf(counting, c.dir)) // the next write fails, too
+	}
+	return shell, err
 }
 
 // arm starts to count again, up to a point. With 0, nothing is killed.
@@ -60,19 +78,19 @@ func (k *killer) arm(point int) {
 	}
 }
 
-// hasKilled reports whether the point has been reached since arm.
-func (k *killer) hasKilled() bool {
-	killed, err := os.ReadFile(filepath.Join(k.dir, "killed"))
+func (k *killer) size(name string) int {
+	text, err := os.ReadFile(filepath.Join(k.dir, name))
 	must(k.t, err)
-	return len(killed) > 0
+	return len(text)
 }
+
+// hasKilled reports whether the point has been reached since arm.
+func (k *killer) hasKilled() bool { return k.size("killed") > 0 }
 
 // point returns the one that is at a part of the programs that were started since arm, or 0 for 0.
 func (k *killer) point(part float64) int {
 	if part == 0 {
 		return 0
 	}
-	started, err := os.ReadFile(filepath.Join(k.dir, "started"))
-	must(k.t, err)
-	return 1 + int(part*float64(len(started)))
+	return 1 + int(part*float64(k.size("started")))
 }

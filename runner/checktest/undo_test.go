@@ -135,6 +135,9 @@ func (u *undoTrial) try(s scenario, l language) {
 	apply(0)
 	killAt := u.killer.point(u.killApply)
 	if killAt > 0 {
+		if u.killer.size("started") == 0 {
+			u.t.Fatal("the killer has seen no program")
+		}
 		apply(killAt)
 		u.t.Logf("the apply was killed: %t", u.killer.hasKilled())
 	}
