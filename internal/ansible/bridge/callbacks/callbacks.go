@@ -166,7 +166,8 @@ func (s *Session) listen() {
 			return
 		}
 		var r reply
-		if json.Unmarshal(line, &r) != nil { // the process has died in the middle of it
+		err = json.Unmarshal(line, &r)
+		if err != nil { // the process has died in the middle of it
 			continue
 		}
 		s.handle(r)
