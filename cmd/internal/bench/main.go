@@ -58,6 +58,7 @@ func benchmarks() []benchmark {
 		{"upload/50ms", upload(farAway)},
 		{"hapx", hapx},
 		{"playbook", playbook},
+		{"record", hostRecord},
 		{"projects/files", changedFiles},
 		{"projects/hardening/0ms", hardening(0)},
 		{"projects/hardening/50ms", hardening(farAway)},

@@ -12,36 +12,55 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-func TestRecordIsOffByDefaultAndAddsNoRoundTrip(t *testing.T) {
+// A first run ends with one more round trip, which only stores what the playbook describes.
+func TestRecordAddsNoRoundTrip(t *testing.T) {
 	t.Parallel()
 	trips := map[string]int{}
-	for _, variables := range []string{"", "hrun_record=false", "hrun_record=shop"} {
+	for _, variables := range []string{"hrun_record=false", "hrun_record=shop"} {
 		l := newLab(t)
 		l.variables = variables
 		l.sh(oldFiles)
 		trips[variables] = l.apply(l.playbook(everyKind)).Hosts["a"].Trips
+		batches := strings.Split(l.sent.String(), "_m done\n")
+		if last := batches[len(batches)-2]; strings.Contains(last, "claims") && !strings.Contains(last, "_rec_") {
+			trips[variables]--
+		}
 		mentioned := strings.Contains(l.sent.String(), "_rec_") || strings.Contains(l.sent.String(), hostrecord.Name)
 		if on := variables == "hrun_record=shop"; mentioned != on || on && l.lastLog().Project != "shop" {
 			t.Errorf("with %q, the scripts mention the record: %t", variables, mentioned)
 		}
 	}
-	if trips["hrun_record=shop"] > trips[""] {
+	if trips["hrun_record=shop"] != trips["hrun_record=false"] {
 		t.Errorf("round trips: %v", trips)
 	}
 }
 
-func TestOnlyAChangeWritesTheRecord(t *testing.T) {
+func TestRecordIsOffByDefault(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.variables = ""
+	l.sh(oldFiles)
+	l.apply(l.recipe())
+	if sent := l.sent.String(); strings.Contains(sent, "_rec_") || strings.Contains(sent, hostrecord.Name) {
+		t.Error("the scripts mention the record")
+	}
+}
+
+func TestOnlyAChangeWritesALog(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
 	l.sh(oldFiles)
 	_, err := l.run(true, l.recipe())
 	must(t, err)
+	if dir := l.record().Dir; dir != "" {
+		t.Errorf("a check has created %s", dir)
+	}
 	l.apply(l.playbook(`  tasks:
   - {command: "true", changed_when: false}
   - file: {path: "{{ dir }}", state: directory}
 `))
-	if dir := l.record().Dir; dir != "" {
-		t.Errorf("%s exists", dir)
+	if logs := l.record().Logs; len(logs) > 0 {
+		t.Errorf("logs: %+v", logs)
 	}
 }
 
@@ -184,7 +203,7 @@ func TestOldRunsAreDroppedButOwnershipStays(t *testing.T) {
 	if len(r.Logs) != 1 || !own.Created || foreign.Created || foreign.Run.Person != "ann@desk" || !foreign.Left.Same(l.stateOf(l.path("foreign"))) {
 		t.Errorf("%+v", r)
 	}
-	l.sh(`set -- "$record"/*; [ $# = 2 ] && [ -f "$record"/000001.index ] && [ -d "$2" ]`)
+	l.sh(`set -- "$record"/[0-9]*; [ $# = 2 ] && [ -f "$record"/000001.index ] && [ -d "$2" ]`)
 }
 
 // The state directory is on a file system of its own, and so is the spare one.

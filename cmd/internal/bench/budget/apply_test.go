@@ -23,7 +23,7 @@ import (
 func apply(t *testing.T, host *sandbox.Host, recipe recipes.Recipe, changes bool, variables ...string) counts {
 	t.Helper()
 	dir := t.TempDir()
-	file := filepath.Join(dir, "hosts.ini")
+	file := filepath.Join(filepath.Dir(dir), "hosts.ini") // the same for all runs of a test, as in a project
 	must(t, os.WriteFile(file, []byte(sandbox.Inventory(filepath.Join(dir, "known_hosts"), host)), 0o600))
 	inv, err := inventory.Sources{Extra: variables}.Load(file)
 	must(t, err)

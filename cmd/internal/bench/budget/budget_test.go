@@ -46,7 +46,7 @@ func TestBudgets(t *testing.T) {
 		{"recorded-new-files", files(100, workload.New, recorded)},
 		{"recorded-old-files", files(100, workload.Changed, recorded)},
 		{"recorded-first-run", site(0, recorded)},
-		{"recorded-in-sync", site(1, recorded)},
+		{"recorded-in-sync", site(2, recorded)}, // the first two store what the playbook describes
 		{"hardening-in-sync", hardening},
 		{"deploy-one-batch", deploy},
 		{"20-files-3-hosts", filesInStep(20, 3)},
