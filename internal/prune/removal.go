@@ -161,3 +161,6 @@ func (r Removal) Plan(got string) (tasks.Change, error) {
 	c.Differ("path", string(now.Type), "absent", r.enter(`echo "the directory of $p has moved" >&2; exit 1`)+remove)
 	return c, nil
 }
+
+// Sample simulates a host without the leftover.
+func (Removal) Sample() (before, after string) { return "absent\n", "absent\n" }
