@@ -193,8 +193,11 @@ func (h *Host) ensureArmed(ctx context.Context, w *watcher) error {
 		if err == nil {
 			break
 		}
-		if time.Since(began) > h.cfg.Within || h.cfg.Timing.Sleep(ctx, backoff(failures, h.cfg.Within)) != nil {
+		if time.Since(began) > h.cfg.Within {
 			return fmt.Errorf("cannot tell whether the host has undone the run: %w", reason(err))
+		}
+		if err := h.cfg.Timing.Sleep(ctx, backoff(failures, h.cfg.Within)); err != nil {
+			return err
 		}
 	}
 	if w.state() != armed {
@@ -234,12 +237,12 @@ func (h *Host) tryLogins(ctx context.Context) error {
 	}
 	hasRoot := slices.ContainsFunc(h.watchers, func(w *watcher) bool { return w.user == "0" && usesLatest(w) })
 	for _, w := range h.watchers {
+		if w.state() != armed {
+			continue
+		}
 		ask := w.askNew
 		if hasRoot && !usesLatest(w) {
 			ask = w.ask
-		}
-		if w.state() != armed {
-			continue
 		}
 		if err := ask(ctx, w.renewal()); err != nil {
 			return err

@@ -101,7 +101,7 @@ func (w *watcher) startRenewing() {
 
 // ask runs a script over the open login, or else over a new one.
 func (w *watcher) ask(ctx context.Context, script sh.Script) error {
-	if w.askOpen(ctx, script) == nil {
+	if err := w.askOpen(ctx, script); err == nil {
 		return nil
 	}
 	return w.askNew(ctx, script)
@@ -180,8 +180,11 @@ func (w *watcher) run(ctx context.Context, login *session.Login, script sh.Scrip
 func (w *watcher) note(a *answer) {
 	for {
 		last := w.last.Load()
-		outdated := a.state == armed && last.state != armed
-		if outdated || w.last.CompareAndSwap(last, a) {
+		if a.state == armed && last.state != armed {
+			return
+		}
+		stored := w.last.CompareAndSwap(last, a)
+		if stored {
 			return
 		}
 	}
