@@ -178,7 +178,11 @@ func (r *logReader) add(change int, e Entry) {
 
 func (r *logReader) after(name string, state State) {
 	if p, known := r.latest[name]; known {
-		r.at(p).After = state
+		e := r.at(p)
+		if state.Digest == "" && state.Same(e.After) { // the host reads a tree twice, but hashes only so much
+			state.Digest = e.After.Digest
+		}
+		e.After = state
 		return
 	}
 	for dir := name; dir != "/"; {

@@ -139,7 +139,9 @@ func (r *Record) readPresent(text string) {
 	r.present = parseStates(text)
 	r.edits = map[string]Edit{}
 	for name, l := range r.Paths {
-		if e, edited := r.Edited(l); edited {
+		e, edited := r.Edited(l)
+		lostAtBoot := e.Removed && strings.HasPrefix(name, "/run/")
+		if edited && !lostAtBoot {
 			r.edits[name] = e
 		}
 	}

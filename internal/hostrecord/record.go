@@ -126,8 +126,9 @@ type Entry struct {
 	// Planned is the digest of the content that the change was to write, if that was known.
 	Planned string
 
-	// Copy is relative to [Record.Dir], and has the content and the attributes of the file from before. It is
-	// empty for other types, and if the file is Lost. It is not synced, so compare it with its digest.
+	// Copy is relative to [Record.Dir], and has the content and the attributes of the file from before, except
+	// that it is not set-ID or writable by all. It is empty for other types, and if the file is Lost. It is
+	// not synced, so compare it with its digest.
 	Copy string
 
 	// Inode and Links, its number of hard links, are those of the file from before. They are 0 if unknown.

@@ -20,7 +20,7 @@ type State struct {
 	UID, GID int
 	Size     int64  // in bytes
 	Modified int64  // in seconds since 1970, by the host's clock
-	Digest   string // SHA-256 of a file, in hexadecimal; empty if it is very large or unreadable
+	Digest   string // SHA-256 of a file, in hexadecimal; may be empty if it is large or unreadable
 	Target   string // of a link
 }
 

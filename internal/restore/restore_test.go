@@ -187,6 +187,19 @@ func TestDamagedCopyIsNotRestored(t *testing.T) {
 	}
 }
 
+func TestModeComesFromTheLogAndNotFromTheCopy(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		h := newHost(t, kind, nil)
+		h.must(`echo old >"$ROOT/site/file" && chmod 4757 "$ROOT/site/file"`)
+		want, kept := h.record(h.path("file"))
+		h.must(`rm "$ROOT/site/file" && chmod 755 ` + sh.Word(kept))
+		r := h.undo()
+		if got := h.state(h.path("file")); !got.Same(want) {
+			t.Errorf("%s: the file is %+v, want %+v; the host says %+v", kind, got, want, r)
+		}
+	}
+}
+
 func TestHostUndoesARunInOrder(t *testing.T) {
 	systemctl := map[string]string{"systemctl": `case $1 in show | reset-failed) ;; -q) exit 1 ;; *) echo "$*: $(cat "$ROOT/site/twice")" >>"$ROOT/calls" ;; esac`}
 	for _, kind := range taskstest.Kinds() {

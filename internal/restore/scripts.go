@@ -59,9 +59,12 @@ func writeFile() sh.Script {
 }
 
 // intact succeeds if a copy is the file that the record describes. One with another owner or mode may be a secret
-// that a user has swapped in while it was copied. Only root can keep owners.
+// that a user has swapped in while it was copied. Only root can keep owners. The record clears the set-ID bits of a
+// copy, and the permission for others to write.
 func intact(file sh.Script) sh.Script {
-	return `{ [ -f ` + file + ` ] && [ ! -L ` + file + ` ] && { [ ! -O / ] || [ "$(stat -c %u:%g:%a ` + file + `)" = "$owner:$mode" ]; } &&
+	sameAttributes := `copied=$(stat -c %u:%g:%a ` + file + `) && [ "${copied%:*}" = "$owner" ] &&
+	case $mode in *[!0-7]*) false ;; *) [ $((0${copied##*:} | 06002)) = $((0$mode | 06002)) ] ;; esac`
+	return `{ [ -f ` + file + ` ] && [ ! -L ` + file + ` ] && { [ ! -O / ] || { ` + sameAttributes + `; }; } &&
 	{ [ -z "$sum" ] || [ "$(sha256sum <` + file + `)" = "$sum  -" ]; }; }`
 }
 

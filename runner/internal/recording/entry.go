@@ -36,9 +36,6 @@ func (e *Entry) Before() sh.Script {
 	} else {
 		lines = append(lines, sh.Cmd("_rec_begin", e.change.Lines(e.Digest)), "_rec_c="+sh.Script(e.change.ID))
 	}
-	for _, name := range e.watched {
-		lines = append(lines, sh.Cmd("_rec_watch", name))
-	}
 	for _, unit := range e.mayStart {
 		started := hostrecord.UnitChange{Unit: unit, Before: hostrecord.UnitState{Active: "inactive"}, After: hostrecord.UnitState{Active: "active"}}
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_stopped", unit.Name, started.Line(e.change.ID)))
@@ -52,6 +49,13 @@ func (e *Entry) Before() sh.Script {
 	}
 	for _, name := range e.Trees {
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow+"t", tidy(name), path.Clean(name)))
+	}
+	for _, name := range e.watched {
+		watch := sh.Cmd("_rec_watch", name)
+		if !e.Wide {
+			watch = `[ -z "$_rec_unlisted" ] || ` + watch
+		}
+		lines = append(lines, watch)
 	}
 	return join(lines)
 }

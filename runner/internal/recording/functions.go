@@ -13,6 +13,10 @@ const (
 	maxTreePaths   = 2000      // below one directory
 	maxPaths       = 20_000    // of one shell
 
+	// Files over 1 MiB get digests only up to this many bytes, before a change and again after it. Reading
+	// all of a large tree would exceed the time that the host has for its record.
+	maxDigestBytes = 256 << 20
+
 	leastFreeToLog  = 16 << 20  // bytes
 	leastFreeToCopy = 128 << 20 // bytes; a chain also uses at most a tenth of what is free beyond that
 	leastFreeInodes = 4 * maxTreePaths
@@ -32,10 +36,11 @@ const (
 //	_rec_hN  its digest
 //	_rec_kN  its copy
 //
-// _rec_why is the first problem of the chain, and _rec_bad that of the present change.
+// _rec_why is the first problem of the chain, and _rec_bad that of the present change. _rec_unlisted is set
+// if that change has a tree that could not be listed.
 func Functions() string {
-	return source + fmt.Sprintf("_rec_maxchange=%d _rec_maxrun=%d _rec_maxtree=%d _rec_maxpaths=%d _rec_tolog=%d _rec_tocopy=%d _rec_inodes=%d\n",
-		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, leastFreeToLog>>10, leastFreeToCopy>>10, leastFreeInodes)
+	return source + fmt.Sprintf("_rec_maxchange=%d _rec_maxrun=%d _rec_maxtree=%d _rec_maxpaths=%d _rec_maxsums=%d _rec_tolog=%d _rec_tocopy=%d _rec_inodes=%d\n",
+		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, maxDigestBytes, leastFreeToLog>>10, leastFreeToCopy>>10, leastFreeInodes)
 }
 
 const source = basics + opening + reading + locating + keeping + leaving
@@ -110,7 +115,7 @@ _rec_open() {
   _rec_from=$((_rec_n + 1))
 }
 _rec_begin() {
-  _rec_bad= _rec_budget=$_rec_maxchange
+  _rec_bad= _rec_unlisted= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums
   [ -n "$_rec_log$_rec_shut" ] || _rec_open
   [ $_rec_n -lt $_rec_maxpaths ] || { _rec_flush; _rec_log= _rec_shut='the run changes too many paths'; }
   [ -n "$_rec_log" ] || _rec_fail "$_rec_shut"
@@ -148,6 +153,10 @@ _rec_sum() {
   for _rec_i do
     eval "_rec_p=\$_rec_p$_rec_i _rec_x=\$_rec_t$_rec_i _rec_h$_rec_i=-"
     _rec_size "$_rec_x" && [ -r "$_rec_p" ] || continue
+    if [ "$_rec_size" -gt 1048576 ]; then
+      [ "$_rec_size" -le $_rec_sums ] || continue
+      _rec_sums=$((_rec_sums - _rec_size))
+    fi
     case $_rec_p in
       *"$_rec_nl"*) _rec_x=$(exec sha256sum <"$_rec_p") && eval "_rec_h$_rec_i=\${_rec_x%% *}" ;;
       *) _rec_words="$_rec_words \"\$_rec_p$_rec_i\"" _rec_list="$_rec_list $_rec_i" ;;
@@ -223,7 +232,7 @@ _rec_list() {
   done
 }
 _rec_tree() {
-  _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; return 0; }
+  _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; _rec_unlisted=1 _rec_dirty=1; return 0; }
   _rec_j=$_rec_top _rec_d=
   while [ $_rec_j -lt $_rec_n ]; do
     _rec_j=$((_rec_j + 1))
@@ -264,9 +273,19 @@ _rec_files() {
 
 // keeping defines _rec_keep, which copies the files among the paths _rec_todo, and then writes the before lines of
 // all. Those files have different base names. A line names a copy only once that is complete.
+//
+// Hardening roles search the whole disk for files that are set-ID, writable by all or without an owner, and
+// change them. So that they come to an end, a copy is never copied again, and _rec_disarm COPY STAT clears
+// those bits. It fails for a copy with another mode, which may be of a file that a user has swapped in.
 const keeping = `_rec_space() {
   [ -z "$_rec_room" ] || return 0
   _rec_room=$(cd "$_rec_dir" && _rec_free && [ "$_rec_y" -ge $_rec_inodes ] && echo $(((_rec_x - _rec_tocopy) * 102))) || _rec_room=0
+}
+_rec_disarm() {
+  set -- "$1" "${2#*|}"
+  set -- "$1" "${2%%"$_rec_tab"*}"
+  case $2 in [2-7]??? | *[2367]) ;; *) return 0 ;; esac
+  [ -f "$1" ] && [ ! -L "$1" ] && { [ ! -O / ] || [ "$(exec stat -c %a "$1")" = "$2" ]; } && chmod ug-s,o-w "$1"
 }
 _rec_keep() {
   [ -n "$_rec_todo" ] || return 0
@@ -274,7 +293,9 @@ _rec_keep() {
   _rec_sum $_rec_todo
   _rec_words= _rec_list= _rec_count=0
   for _rec_i in $_rec_todo; do
-    eval "_rec_x=\$_rec_t$_rec_i _rec_k$_rec_i=-"
+    eval "_rec_p=\$_rec_p$_rec_i _rec_x=\$_rec_t$_rec_i _rec_k$_rec_i=-"
+    [ -n "$_rec_x" ] || _rec_fail 'a path cannot be read'
+    case $_rec_p in */` + hostrecord.Name + `/[0-9]*/kept/*) continue ;; esac
     _rec_size "$_rec_x" && [ "$_rec_size" -le $_rec_budget ] && [ "$_rec_size" -le $_rec_left ] || continue
     _rec_space
     [ $((_rec_size + 4096)) -le $_rec_room ] || { _rec_fail 'its disk has too little room for copies'; continue; }
@@ -287,8 +308,10 @@ _rec_keep() {
     _rec_list=
   fi
   for _rec_i in $_rec_list; do
-    eval "_rec_p=\$_rec_p$_rec_i"
-    if [ $_rec_count = 1 ]; then _rec_e=$_rec_slot; else _rec_escape "$_rec_slot/${_rec_p##*/}"; fi
+    eval "_rec_p=\$_rec_p$_rec_i _rec_t=\$_rec_t$_rec_i"
+    if [ $_rec_count = 1 ]; then _rec_p=$_rec_slot; else _rec_p=$_rec_slot/${_rec_p##*/}; fi
+    _rec_disarm "$_rec_dir/$_rec_p" "$_rec_t" || { rm -rf "$_rec_dir/$_rec_p"; _rec_fail 'a file cannot be copied'; continue; }
+    _rec_escape "$_rec_p"
     eval "_rec_k$_rec_i=\$_rec_e"
   done
   for _rec_i in $_rec_todo; do
@@ -308,6 +331,7 @@ _rec_keep() {
 //	_rec_end              ends a chain; if a command has run, it looks at all paths again; it prints any problem
 const leaving = `_rec_done() { _rec_status=$?; _rec_do _rec_print "done\\t%s\\t$_rc\\t.\\n" "$@"; return $_rec_status; }
 _rec_after() {
+  _rec_sums=$_rec_maxsums
   for _rec_q in $_rec_trees; do
     eval "_rec_at=\$_rec_p$_rec_q _rec_c=\$_rec_c$_rec_q"
     _rec_watch "$_rec_at"

@@ -272,7 +272,9 @@ func (l *lab) mustDescribe(before snapshot, complete bool) {
 		if left := last[name].After; (complete || left.Known()) && !left.Same(after.of(name)) {
 			l.t.Errorf("%q is %+v, but the record has %+v", name, after.of(name), left)
 		}
-		if e.Before.Type == hostrecord.File && (e.Copy == "" || !l.stateOf(r.Dir+"/"+e.Copy).Same(before.of(name))) {
+		copied := before.of(name)
+		copied.Mode &^= 0o6002
+		if e.Before.Type == hostrecord.File && (e.Copy == "" || !l.stateOf(r.Dir+"/"+e.Copy).Same(copied)) {
 			l.t.Errorf("%q has no good copy: %+v", name, e)
 		}
 	}

@@ -25,7 +25,7 @@ type Work struct {
 	// recorded only after other work, so a run that changes nothing leaves no log.
 	Minor bool
 
-	named    []effect.Resource // the paths and trees that wide work declares or mentions
+	named    []effect.Resource // its trees, and the paths that wide work declares or mentions
 	watched  []string          // see [Work.Watching]
 	mayStart []hostrecord.Unit // that it restarts, although their states are not known
 }
@@ -37,9 +37,9 @@ func (w Work) isEmpty() bool {
 // maxWatched is how many paths of earlier runs one change may have the host look at.
 const maxWatched = 200
 
-// Watching returns the work with the paths of earlier runs that it names, such as a file that a command edits.
-// The host notes what is there afterwards, which would otherwise look like an edit by hand. A path that
-// is edited already stays so. The record may be nil.
+// Watching returns the work with the paths of earlier runs that it names, such as a file that a command edits, or
+// one in a tree that is too large to list. The host notes what is there afterwards, which would otherwise look
+// like an edit by hand. A path that is edited already stays so. The record may be nil.
 func (w Work) Watching(r *hostrecord.Record) Work {
 	if r == nil || len(w.named) == 0 {
 		return w
@@ -77,7 +77,8 @@ func Describe(p Plan) Work {
 	w := describe(p)
 	for _, r := range p.Effects.Alters {
 		isFile := r.Kind == effect.Path || r.Kind == effect.Tree || r.Kind == effect.Mentioned
-		if w.Wide && isFile && isRecordable(r.Name) {
+		mayGoUnlisted := w.Wide && isFile || r.Kind == effect.Tree
+		if mayGoUnlisted && isRecordable(r.Name) {
 			w.named = append(w.named, r)
 		}
 	}
