@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/recording"
 )
@@ -22,8 +23,18 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 		return recorded
 	}
 	needed := o.Always || o.RefuseEdited || o.Required
-	if !needed && (q.inv == nil || !slices.ContainsFunc(q.inv.Hosts(), keepsRecord)) {
+	if !needed && (q.inv == nil || !slices.ContainsFunc(hostsOrLocalhost(q.inv), keepsRecord)) {
 		return nil
 	}
 	return new(recording.Complete(ctx, o))
+}
+
+// hostsOrLocalhost returns the hosts of an inventory or, if it has none, a playbook's implicit localhost.
+func hostsOrLocalhost(inv *inventory.Inventory) []inventory.Host {
+	if hosts := inv.Hosts(); len(hosts) > 0 {
+		return hosts
+	}
+	implicit := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
+	local, _ := roster.Unwrap(inv.Roster(implicit)).Host(implicit.Name)
+	return []inventory.Host{*local}
 }
