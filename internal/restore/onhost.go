@@ -8,8 +8,9 @@ import (
 // OnHost returns a script that defines the function "undo_runs ID...". It undoes runs, given newest first, from
 // the record of the present account, and needs nothing but $hrun_state. The caller must hold the host's lock.
 //
-// It is for a host that nobody can reach, so it does not refuse a path that has changed since. It keeps what it
-// replaces in a log of its own, whose ID is "undo-" and the first argument.
+// It is for a host that nobody can reach, so it does not refuse a path that has changed since, but it only takes
+// back what the runs may have changed. It keeps what it replaces in a log of its own, whose ID is "undo-" and the
+// first argument.
 //
 // It prints a line for each thing that it has not reversed, goes on after an error, and returns 1 if there was
 // one. Runs without a log are no error. It may be called again, also after it was killed.
@@ -74,13 +75,21 @@ name_the_rest() {
 	done
 }
 
-# originals prints PATH TYPE MODE OWNER VALUE COPY for the first state of each path, parents first.
+# originals prints PATH TYPE MODE OWNER VALUE COPY CHANGED for the first state of each path, parents first. CHANGED
+# is "attributes" if the runs are known to have left its content alone. Paths that they have left as they were are omitted.
 originals() {
-	lines | numbered_states | sort | {
-		last=
-		while IFS=$tab read -r name _ rest; do
-			[ "$name" = "$last" ] || printf '%s\t%s\n' "$name" "$rest"
-			last=$name
+	{ lines | numbered_states | sort; echo end; } | {
+		last= original= old_content=
+		while IFS=$tab read -r name _ word content attributes rest; do
+			if [ "$name" != "$last" ]; then
+				[ -z "$original" ] || [ $changed = nothing ] || printf '%s\t%s\t%s\n' "$last" "$original" $changed
+				last=$name original=
+			fi
+			[ -n "$original" ] || [ "$word" != before ] || original=$rest old_content=$content old_attributes=$attributes
+			changed=all
+			[ "$word" = after ] && [ "$content" = "$old_content" ] || continue
+			changed=attributes
+			[ "$attributes" != "$old_attributes" ] || changed=nothing
 		done
 	}
 }
@@ -89,18 +98,26 @@ originals() {
 numbered_states() {
 	number=1000000000 trees=$newline
 	while IFS=$tab read -r dir word f1 f2 f3 f4 f5 f6 f7 f8 f9 f10 _; do
-		number=$((number + 1))
 		case $word in
-		before) printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$f10" $number "$f2" "$f3" "$f4:$f5" "$f8" "$dir/$f9" ;;
+		before) print_state before "$f10" "$f2" "$f3" "$f4:$f5" "$f6:$f7" "$f8" "$dir/$f9" ;;
 		tree) trees=$trees$dir$f2$newline ;;
 		lost) case $trees in *"$newline$dir$f3$newline"*) trees=$newline ;; esac ;;
 		after)
 			above=$f8
 			while case $above in /*/*) above=${above%/*} ;; *) false ;; esac; do
-				case $trees in *"$newline$dir$above$newline"*) printf '%s\t%s\tabsent\n' "$f8" $number ;; esac
+				case $trees in *"$newline$dir$above$newline"*) print_state before "$f8" absent - - - - - ;; esac
 			done
+			print_state after "$f8" "$f1" "$f2" "$f3:$f4" "$f5:$f6" "$f7" -
 		esac
 	done
+}
+
+# print_state takes WORD PATH TYPE MODE OWNER SIZE:TIME VALUE COPY. Size and time stand in for a missing digest.
+print_state() {
+	number=$((number + 1)) content=$3:$7 attributes=$4:$5
+	[ "$content" != file:- ] || content=file:$6
+	[ "$3" != absent ] || attributes=-
+	printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$2" $number "$1" "$content" "$attributes" "$3" "$4" "$5" "$7" "$8"
 }
 `
 
@@ -148,19 +165,33 @@ log_state() {
 func hostPaths() sh.Script {
 	return `
 take() {
-	name=$1 type=$2 mode=$3 owner=$4 sum= copy=$record/$6
+	name=$1 type=$2 mode=$3 owner=$4 changed=$7 sum=
 	case $name in */. | */.. | [!/]*) echo 'the record is damaged'; return 1 ;; esac
 	plain "$1" && path=$plain
 	plain "$5" && target=$plain
+	plain "$6" && copy=$record/$plain
 	[ "$type" != file ] || [ "$5" = - ] || sum=$5
 	look
+}
+
+# keep copies a file of up to 64 MiB, and sets $kept. A larger one, or a part of it, might take the room that the undo needs.
+keep() {
+	kept=
+	[ $kind = file ] && [ -n "$change" ] && [ "$now_size" -le $((64 * 1024 * 1024)) ] || return 0
+	if cp -pP "./$n" "$own/kept/$change" 2>/dev/null; then kept=kept/$change; else rm -f "$own/kept/$change"; fi
+}
+
+# keeps_content succeeds if the file needs no more than its owner and mode. Another program may write to it, as to a
+# log or a database. But what that has written must not get set-ID bits, and a new hard link may lead to any file.
+keeps_content() {
+	[ -z "$sum" ] || [ "$value" != "$sum" ] || return 0
+	[ "$changed" = attributes ] && [ ${#mode} -le 3 ] && [ "$now_links" = 1 ]
 }
 
 # recorded runs a function, and records what that replaces and leaves.
 recorded() {
 	log_change "restore $name"
-	kept=
-	[ $kind != file ] || [ -z "$change" ] || ! cp -pP "./$n" "$own/kept/$change" 2>/dev/null || kept=kept/$change
+	keep
 	log_state "before$tab$change" "$kept" "$name" -
 	"$1"
 	outcome=$?
@@ -187,7 +218,7 @@ restore_path() {
 	directory,directory) [ "$same_owner$same_mode" = yesyes ] || recorded set_attributes ;;
 	directory,*) recorded make_directory ;;
 	*)
-		if [ $kind = file ] && [ -n "$sum" ] && [ "$value" = "$sum" ]; then
+		if [ $kind = file ] && keeps_content; then
 			[ "$same_owner$same_mode" = yesyes ] || recorded set_attributes
 		elif [ -f "$copy" ]; then
 			recorded write_file

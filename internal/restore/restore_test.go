@@ -1,6 +1,7 @@
 package restore_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -197,6 +198,63 @@ func TestModeComesFromTheLogAndNotFromTheCopy(t *testing.T) {
 		if got := h.state(h.path("file")); !got.Same(want) {
 			t.Errorf("%s: the file is %+v, want %+v; the host says %+v", kind, got, want, r)
 		}
+	}
+}
+
+// leave writes an after line for the present state of a path.
+func (h *host) leave(path string) {
+	h.t.Helper()
+	s := h.state(path)
+	h.line("after", string(s.Type), fmt.Sprintf("%o", s.Mode), fmt.Sprint(s.UID), fmt.Sprint(s.GID), fmt.Sprint(s.Size), "1", cmp.Or(s.Digest+s.Target, "-"), path)
+}
+
+func TestHostLeavesWhatTheRunHasNotChanged(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		h := newHost(t, kind, nil)
+		in := func(script sh.Script) string { return h.must(`cd "$ROOT/site" && ` + script) }
+		names := []string{"absent", "content", "killed", "mode", "same", "setuid"}
+		in(`echo old | tee content killed mode same setuid && chmod 644 content killed mode same && chmod 4755 setuid`)
+		for _, name := range names {
+			h.record(h.path(name))
+		}
+		in(`echo run >content && chmod 600 mode setuid`)
+		for _, name := range names {
+			h.leave(h.path(name))
+		}
+		h.record(h.path("killed"))
+		in(`echo later | tee absent content killed mode same setuid && chmod 640 absent same`)
+
+		if r := h.undo(); r.Status != 0 || r.Stdout+r.Stderr != "" {
+			t.Errorf("%s: the host says %+v", kind, r)
+		}
+		got := in(`for f in ` + sh.Script(strings.Join(names, " ")) + `; do echo $f $(stat -c %a $f) $(cat $f); done`)
+		const want = "absent 640 later\ncontent 644 old\nkilled 644 old\nmode 644 later\nsame 640 later\nsetuid 4755 old\n"
+		if got != want {
+			t.Errorf("%s: the files are\n%swant\n%s", kind, got, want)
+		}
+	}
+}
+
+func TestHostFindsACopyWithAnOddName(t *testing.T) {
+	h := newHost(t, "dash", nil)
+	p := h.path(name)
+	h.must("echo old >" + sh.Word(p))
+	want := h.state(p)
+	h.must(sh.Cmd("mv", p, h.dir()+"/kept/"+name))
+	h.line("before", "c", "file", fmt.Sprintf("%o", want.Mode), fmt.Sprint(want.UID), fmt.Sprint(want.GID), "4", "1", want.Digest, "kept/"+name, p, "-")
+	r := h.undo()
+	if got := h.state(p); !got.Same(want) {
+		t.Errorf("the file is %+v, want %+v; the host says %+v", got, want, r)
+	}
+}
+
+func TestHostKeepsNoCopyOfALargeFile(t *testing.T) {
+	h := newHost(t, "dash", nil)
+	h.record(h.path("image"))
+	h.must(`truncate -s 65M "$ROOT/site/image"`)
+	r := h.undo()
+	if left := h.must(`find "$ROOT/site" "$ROOT/state" -type f -size +1000`); r.Status != 0 || left != "" {
+		t.Errorf("there is still %q; the host says %+v", left, r)
 	}
 }
 
