@@ -11,7 +11,7 @@ package lockout
 //	restore_access  after that
 const access = firewall + sshd + `save_access() {
 	[ ! -d "$dir/access" ] || return 0
-	save_firewall "$dir/access" && active_sshd >"$dir/access/sshd"
+	save_firewall "$dir/access" && active_sshd >"$dir/access/sshd" || { rm -rf "$dir/access"; return 1; }
 }
 restore_access() {
 	[ -d "$dir/access" ] || return 0

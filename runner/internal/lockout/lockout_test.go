@@ -363,6 +363,25 @@ func TestRunWithPendingHandlersIsUndoneWithTheNext(t *testing.T) {
 	}
 }
 
+func TestHandlerThatIsPendingAgainDoesNotBringBackAnOldRun(t *testing.T) {
+	m := newMachine(t)
+	h := m.armed("old")
+	m.write("owed/to-restart", "")
+	if v := h.Settle(t.Context(), false, func(string) {}); v.Err != nil || !v.Pending {
+		t.Fatalf("%+v", v)
+	}
+	later := time.Now().Add(time.Hour) // when a run without a watcher has notified it
+	if err := os.Chtimes(m.state+"/owed/to-restart", later, later); err != nil {
+		t.Fatal(err)
+	}
+	h = m.armed("new")
+	m.write("closed-22", "")
+	m.wantOutcome(m.settle(h), Undone)
+	if got := m.read("undone"); got != "new" {
+		t.Errorf("undone: %q", got)
+	}
+}
+
 func TestInterruptedRunIsKeptIfTheLoginWorks(t *testing.T) {
 	m := newMachine(t)
 	h := m.armed("r")

@@ -48,7 +48,8 @@ esac
 
 // A run that ends early may leave a handler pending, such as the restart of sshd. Its new login then proves
 // little, and the run that does restart sshd has changed no file. So the file "pending" lists such runs and
-// their handlers. While one of those is pending, the next watcher undoes these runs along with its own.
+// their handlers. While one of those is pending, the next watcher undoes these runs along with its own. A
+// marker that is newer than the list is that of a run without a watcher, whose changes must not be overwritten.
 const (
 	notePending sh.Script = `handlers=$(cd "$hrun_state/owed" 2>/dev/null && for handler in to-*; do
 	[ -e "$handler" ] || continue
@@ -58,7 +59,7 @@ done)
 `
 	listEarlier sh.Script = `earlier= waits=
 [ ! -e "${dir%/*}/pending" ] || while read -r kind name; do
-	if [ "$kind" = handler ] && [ -e "$hrun_state/owed/$name" ]; then waits=yes; fi
+	if [ "$kind" = handler ] && [ -e "$hrun_state/owed/$name" ] && [ ! "$hrun_state/owed/$name" -nt "${dir%/*}/pending" ]; then waits=yes; fi
 	if [ "$kind" = run ] && [ "$name" != "$run" ]; then earlier="$earlier $name"; fi
 done <"${dir%/*}/pending"
 printf %s "${waits:+$earlier}" >"$dir/earlier" || exit
