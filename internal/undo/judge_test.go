@@ -57,6 +57,16 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestContentThatACommandHasWrittenIsNotShown(t *testing.T) {
+	for digest, want := range map[string]bool{"planned": true, "with a password": false} {
+		now := file(digest, 0o644, 0)
+		path := target{before: file("old", 0o644, 0), left: now, now: restore.Found{State: now}, planned: []string{"first", "planned", ""}}
+		if got := path.task().Show; got != want {
+			t.Errorf("%s: shown: %v", digest, got)
+		}
+	}
+}
+
 func TestWhatIsDoneWithUnits(t *testing.T) {
 	web := hostrecord.Unit{Manager: hostrecord.Systemd, Name: "web.service"}
 	was := func(state string) hostrecord.Change {

@@ -112,8 +112,18 @@ func (t *target) task() restore.Path {
 	isPublic := func(s hostrecord.State) bool { return s.Type == hostrecord.File && s.Mode&0o004 != 0 }
 	return restore.Path{
 		Path: t.path, From: t.now.State, To: t.before, Copy: t.copy, Detach: t.linkedSince(),
-		Show: !t.sensitive && !t.edited && isPublic(t.before) && isPublic(t.now.State),
+		Show: !t.sensitive && !t.edited && !t.rewritten() && isPublic(t.before) && isPublic(t.now.State),
 	}
+}
+
+// rewritten reports whether the file has another content than the run last planned for it, as after a command.
+func (t *target) rewritten() bool {
+	for _, digest := range slices.Backward(t.planned) {
+		if digest != "" {
+			return digest != t.now.Digest
+		}
+	}
+	return false
 }
 
 // linkedSince reports whether the path has become a hard link to another file, which must keep its attributes.
