@@ -117,7 +117,11 @@ _rec_open() {
 _rec_begin() {
   _rec_bad= _rec_unlisted= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums
   [ -n "$_rec_log$_rec_shut" ] || _rec_open
-  [ $_rec_n -lt $_rec_maxpaths ] || { _rec_flush; _rec_log= _rec_shut='the run changes too many paths'; }
+  if [ $_rec_n -ge $_rec_maxpaths ]; then
+    _rec_flush
+    _rec_do _rec_print 'change\tlimit\t0\t-\tthe rest of the run\t-\t-\ttoo many paths to record\t-\t-\t.\n'
+    _rec_log= _rec_shut='the run changes too many paths'
+  fi
   [ -n "$_rec_log" ] || _rec_fail "$_rec_shut"
   _rec_do _rec_print %s "$1"
 }
