@@ -54,6 +54,10 @@ type Description struct {
 	// Incomplete means that the host has left out work about which nothing is known.
 	Incomplete bool
 
+	// LacksVariables means that a task has not defined the variables that it may define in another run. Any
+	// loop may then be too short, so a task that has run keeps all that it has ever made.
+	LacksVariables bool
+
 	// Variant stands for the inputs that differ between runs of the same code, such as extra variables. A
 	// claim is only released by a variant that has once described it.
 	Variant Key
@@ -206,7 +210,7 @@ func (d *Description) inDoubt(c claim) bool {
 	case d.Incomplete || doubted(c.Task) || slices.ContainsFunc(c.Within, doubted):
 		return true
 	case d.ran[c.Task]:
-		return false
+		return d.LacksVariables
 	case slices.ContainsFunc(c.Like, doubted):
 		return true
 	}

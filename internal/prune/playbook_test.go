@@ -101,7 +101,33 @@ func kept() map[string]edit {
 	const stat = `{stat: {path: "{{ r }}/f"}, register: s}, `
 	const waits = `{command: echo, register: c}, `
 	inc := map[string]string{"inc.yml": `[{FILE(f)}]`, "other.yml": "[]"}
+	const more = `{FILE({{ item }}), loop: "{{ more | default([]) }}"}`
+	sources := map[string]string{"src/more.yml": "more: [f]", "inc.yml": `[{FILE(f)}]`}
+	// The playbook stays as it is, but the checkout lacks a directory.
+	withoutSources := func(tasks string) edit {
+		return edit{files: sources, before: tasks, after: tasks, host: func(l *lab) { l.must(os.RemoveAll(l.project + "/src")) }}
+	}
+	const setByHandler = "- {hosts: all, gather_facts: false, tasks: [{FILE(g), notify: h}], handlers: [{name: h, set_fact: {more: [f]}}], post_tasks: [" + more + "]}"
 	return map[string]edit{
+		"a glob without matches":        withoutSources(`{copy: {src: "{{ item }}", dest: "{{ r }}/d/"}, with_fileglob: ["src/*"]}`),
+		"a tree with a hidden failure":  withoutSources(`{copy: {src: src/, dest: "{{ r }}/d/"}, failed_when: false}`),
+		"variables, an ignored failure": withoutSources(`{include_vars: src/more.yml, ignore_errors: true}, ` + more),
+		"variables, a hidden failure":   withoutSources(`{include_vars: src/more.yml, failed_when: false}, ` + more),
+		"variables for an include": withoutSources(
+			`{include_vars: src/more.yml, ignore_errors: true}, {include_tasks: inc.yml, loop: "{{ more | default([]) }}"}`),
+		"variables after a failure": withoutSources(
+			`{block: [{debug: {msg: "{{ lookup('file', 'src/more.yml') }}"}}, {include_vars: src/more.yml}], rescue: [{debug: {}}]}, ` + more),
+		"facts that are not gathered": {
+			before: `{setup: {gather_subset: min}}, {FILE(f{{ ansible_system is defined }})}`,
+			after:  `{setup: {gather_subset: wrong}, ignore_errors: true}, {FILE(f{{ ansible_system is defined }})}`,
+		},
+		"a list that a handler sets": {before: setByHandler, after: setByHandler},
+		"the environment names the variables": {
+			files:  sources,
+			before: `- {hosts: all, gather_facts: false, vars_files: ["src/more{{ lookup('env', 'UNSET') }}.yml"], tasks: [` + more + "]}",
+			after:  "- {hosts: all, gather_facts: false, tasks: [" + more + "]}",
+		},
+
 		"when":                       {before: `{name: T, FILE(f)}`, after: `{name: T, FILE(f), when: false}`},
 		"skipped and renamed":        {before: `{name: T, FILE(f)}`, after: `{name: U, template: {src: none, dest: "{{ r }}/./f"}, when: false}`},
 		"skipped with a new path":    {before: `{name: T, FILE(f)}`, after: `{name: T, FILE(g), when: false}`},

@@ -11,6 +11,7 @@ import (
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // To find leftovers, a run notes what each call manages, and which tasks it has left out:
@@ -85,8 +86,41 @@ func (d describer) startPlay() {
 	for _, q := range w.tree.Prompts {
 		w.run.vars.Mark(q.Name, vars.Varies)
 	}
+	for _, h := range w.tree.Handlers { // before a task reads what they set
+		w.forEachWithin(h, w.scope(), func(found foundTask) { d.markSet(found.task) })
+	}
 	if w.run.options.StartAt != "" || w.run.options.Step {
 		d.to.Incomplete = true
+	}
+}
+
+// varsFile follows the reading of one of a play's vars_files, given the marks of its name.
+func (d describer) varsFile(variables value.Node, name vars.Marks) {
+	if d.to != nil && name.Has(unstable) {
+		d.markKeys(variables)
+	}
+}
+
+// markSet notes that the next run may lack the variables of a set_fact. It ignores other tasks.
+func (d describer) markSet(t *project.Task) {
+	if t.Module == "set_fact" {
+		d.markKeys(t.Args...)
+	}
+}
+
+func (d describer) markKeys(mappings ...value.Node) {
+	for _, m := range mappings {
+		for _, e := range m.Pairs {
+			d.walker.run.vars.Mark(e.Key, vars.Varies)
+		}
+	}
+}
+
+// missVariables follows a task that may not have succeeded. If it loads variables, their names are not known.
+func (d describer) missVariables(t *project.Task) {
+	if slices.Contains([]string{"include_vars", "setup", "gather_facts"}, t.Module) {
+		d.to.LacksVariables = true
+		d.to.Doubt(included) // the loop of an include may be empty
 	}
 }
 
@@ -113,6 +147,11 @@ func (d describer) passOver(tasks []*project.Task, outer *scope) {
 	}
 	for _, t := range tasks {
 		d.leaveOut(t, outer, true)
+		d.walker.forEachWithin(t, outer, func(found foundTask) {
+			if found.task.Module == "include_vars" { // a handler that gathers facts again adds no variables
+				d.missVariables(found.task)
+			}
+		})
 	}
 }
 
@@ -126,12 +165,8 @@ func (d describer) leaveOut(t *project.Task, outer *scope, mayRun bool) {
 			d.to.Doubt(included)
 			d.to.MayManage(effects.Wildcard)
 		}
-		if t.Module == "set_fact" && mayRun {
-			for _, args := range t.Args {
-				for _, e := range args.Pairs {
-					w.run.vars.Mark(e.Key, vars.Varies)
-				}
-			}
+		if mayRun {
+			d.markSet(t)
 		}
 		if t.Block == nil && w.run.actions[t.Module].run == nil {
 			own, like := d.taskKeys(t, found.scope)
@@ -170,7 +205,8 @@ func (d describer) loop(l *loop, o *outcome) {
 	c := &l.template
 	own, _ := d.taskKeys(c.task, c.scope)
 	d.to.Ran(own)
-	varies := c.itemMarks.Has(unstable)
+	mayLackFiles := len(l.items) == 0 && c.itemMarks.Has(vars.Output) // a glob is silent about a missing directory
+	varies := c.itemMarks.Has(unstable) || mayLackFiles
 	mayBreak := len(c.task.Loop.BreakWhen) > 0
 	skipped := o.skipped
 	if len(l.items) == 0 { // a condition on the item fails, and decides nothing
@@ -219,10 +255,16 @@ func (d describer) call(c *call, o *outcome) {
 	if o.skipped || unfinished {
 		d.mayManage(t, n)
 	}
+	if mayHaveFailed(c) && !o.skipped {
+		d.missVariables(t)
+	}
 	if action.run == nil || len(c.work) > 0 {
 		d.manage(c, n, varies)
 	}
 }
+
+// mayHaveFailed reports whether a call has failed, or has a failed_when that would hide it.
+func mayHaveFailed(c *call) bool { return c.failed || len(c.task.FailedWhen) > 0 }
 
 // manage notes what the steps of a call declare.
 func (d describer) manage(c *call, n naming, varies bool) {
@@ -238,9 +280,9 @@ func (d describer) manage(c *call, n naming, varies bool) {
 	d.to.Ran(own)
 
 	// While a call is made, it keeps what it has ever made: a module may declare less once it is in sync. A copy
-	// from the control node always declares each file.
+	// from the control node declares each file, unless it fails.
 	declaresAll := c.task.Module == "copy" && c.bridged == nil && len(n.places) > 0 && !hasKey(c.task.Args, "remote_src")
-	if !declaresAll {
+	if !declaresAll || mayHaveFailed(c) {
 		d.to.Doubt(n.key)
 	}
 	for _, work := range c.work {

@@ -40,6 +40,7 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 	}
 	w.run.reads.varsFiles.Store(found, true)
 	read, err := asVariables(k.View.ReadYAML(found))
+	describerOf(w).varsFile(read, k.View.Marks())
 	w.files = append(slices.Clip(w.files), read)
 	return err
 }
