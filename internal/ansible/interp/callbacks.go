@@ -2,6 +2,7 @@ package interp
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -72,6 +73,13 @@ func (p *Play) listedVariables(host string, extra bool, mask observe.Mask) map[s
 		if n.Place.Extra == extra {
 			listed.Pairs = append(listed.Pairs, value.Pair(n.Place, name, n))
 		}
+	}
+	file := hosts.File(h)
+	if file != "" && !extra {
+		file = paths.Abs(file)
+		listed.Pairs = append(listed.Pairs,
+			value.Pair(value.Place{}, "inventory_file", value.Node{Kind: value.Verbatim, Text: file}),
+			value.Pair(value.Place{}, "inventory_dir", value.Node{Kind: value.Verbatim, Text: filepath.Dir(file)}))
 	}
 	return p.definer(mask).Variables(listed)
 }

@@ -81,8 +81,8 @@ func (g Plugins) isNativeOutput(name string) bool {
 }
 
 func (g Plugins) hasCore() bool {
-	_, err := g.Index.Core()
-	return err == nil
+	core, err := g.Index.Core()
+	return err == nil && !core.IsTooOld()
 }
 
 func (g Plugins) ignores(p plugins.Plugin) bool {
@@ -95,7 +95,7 @@ func (g Plugins) whyNot(able bool) string {
 	case !able:
 		return "this kind of run does not load it"
 	case !g.hasCore():
-		return "it needs ansible-core"
+		return "it needs ansible-core 2.14 or later"
 	}
 	return "ignore_settings lists it"
 }

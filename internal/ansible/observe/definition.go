@@ -3,6 +3,7 @@ package observe
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/paths"
@@ -31,7 +32,40 @@ func (d Definer) Value(name string, n value.Node) any {
 	if d.Unlogged[name] {
 		d.Mask = withoutUnusual(d.Mask)
 	}
-	return d.masked(n.Typed().Plain(name, true))
+	n = n.Typed()
+	return d.masked(markUnsafe(n, n.Plain(name, true)))
+}
+
+// unsafeText is a text that must not be evaluated. [Definer.masked] gives it the form that Ansible's JSON has for that.
+type unsafeText string
+
+// markUnsafe wraps each text that only looks like a template. Plain is the node's value.
+// A template from a dynamic inventory counts too, since a callback would evaluate it without hrun's restrictions.
+func markUnsafe(n value.Node, plain any) any {
+	switch v := plain.(type) {
+	case string:
+		isTrusted := n.IsTemplate() && n.Form != value.FinalText && !n.Place.Generated
+		if looksLikeTemplate(v) && !isTrusted {
+			return unsafeText(v)
+		}
+	case []any:
+		for i, item := range n.Items {
+			v[i] = markUnsafe(item, v[i])
+		}
+	case map[string]any:
+		latest := map[string]value.Node{} // a key may be written twice
+		for _, e := range n.Pairs {
+			latest[e.Key] = e.Value
+		}
+		for key, item := range v {
+			v[key] = markUnsafe(latest[key], item)
+		}
+	}
+	return plain
+}
+
+func looksLikeTemplate(text string) bool {
+	return strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#") || strings.HasPrefix(text, "#jinja2:")
 }
 
 // withoutUnusual also hides each text that a run would take for a secret if a task with no_log had printed it.
@@ -48,6 +82,8 @@ func (d Definer) masked(plain any) any {
 	switch v := plain.(type) {
 	case string:
 		return redact.Code(d.Mask(v))
+	case unsafeText:
+		return map[string]any{"__ansible_unsafe": d.masked(string(v))}
 	case json.Number:
 		if text := d.Mask(v.String()); text != v.String() {
 			return text

@@ -230,6 +230,47 @@ func TestCallbacksSeeNoSecrets(t *testing.T) {
 	}
 }
 
+func TestACallbackCanEvaluateOnlyTheProjectsTemplates(t *testing.T) {
+	evaluateInACallback(withCallbacks(t), "ansible-playbook")
+}
+
+func evaluateInACallback(p project, program string) {
+	p.callback("templates",
+		"def show(self, *values):",
+		"    from ansible.template import Templar",
+		"    note(*(Templar(loader=self.manager._loader, variables={}).template(value) for value in values))",
+		"def v2_playbook_on_play_start(self, play):",
+		"    self.manager = play.get_variable_manager()",
+		"    found = self.manager.get_vars(play=play, host=self.manager._inventory.get_host(play.hosts[0]))",
+		"    if play.serial == [1]: self.show(found['own'], found['extra'], found['raw'][0]['text'], os.path.basename(found['inventory_file']))",
+		"    else: self.show(found['said'], play.name)",
+		"def v2_runner_on_ok(self, r):",
+		"    if 'msg' in r._result and not r._result['changed']: self.show(r._result['msg'], r._task.name)",
+		"def v2_playbook_on_stats(self, stats): self.show(stats.custom['_run']['said'])")
+	p.write("said", "{{6*7}}")
+	p.write("site.yml", `
+- hosts: a
+  gather_facts: false
+  serial: 1
+  vars: {own: "{{ 1 + 1 }}", raw: [{text: !unsafe "{{2+2}}"}]}
+  tasks:
+    - {command: "cat {{ playbook_dir }}/said", register: out}
+    - {name: "{{ out.stdout }}", debug: {msg: "{{ out.stdout }}"}}
+    - {set_stats: {data: {said: "{{ out.stdout }}"}}}
+    - {add_host: {name: added, said: "{{ out.stdout }}"}}
+- {name: second, hosts: added, gather_facts: false}`)
+	p.expect(program+` -i one site.yml -e '{"extra": "{{ 1 + 2 }}"}'`, 0)
+	p.lines("templates.log", "2 3 {{2+2}} one {{6*7}} {{6*7}} {{6*7}} second {{6*7}}")
+}
+
+func TestCallbacksWithAnOldAnsible(t *testing.T) {
+	p := withCallbacks(t)
+	p.write("old/lib/python3/dist-packages/ansible/release.py", "__version__ = '2.10.8'\n")
+	p.write("old/bin/ansible", "#!/absent/python3\nimport ansible\n")
+	p.must(os.Chmod(p.path("old/bin/ansible"), 0o755))
+	p.expect("ANSIBLE_CALLBACKS_ENABLED=junit PATH=$PWD/old/bin:$PATH ansible-playbook -i one site.yml", 0, "ok=3", "it needs ansible-core 2.14 or later")
+}
+
 func TestCallbacksWithoutAnsibleCore(t *testing.T) {
 	p := withCallbacks(t)
 	programs, err := filepath.Glob("/usr/bin/*")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/callback"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
@@ -24,6 +25,7 @@ type plugins struct {
 
 	// While a terminal shows the progress, these wait for the end.
 	printed  bytes.Buffer
+	mu       sync.Mutex // the run and the plugins both add warnings
 	warnings []string
 }
 
@@ -40,6 +42,8 @@ func withPlugins(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 }
 
 func (p *plugins) warn(labeled string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.in.OnTerminal() {
 		p.warnings = append(p.warnings, labeled)
 	} else {

@@ -30,6 +30,7 @@ from ansible.vars import manager
 from hrun_bridge import runtime
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
+EVALUATED = ("name", "hosts")  # the keywords of a play that may hold what a host has said
 Result = getattr(task_result, "_RawTaskResult", None) or task_result.TaskResult
 
 
@@ -74,6 +75,17 @@ def _copy(value):
     return [_copy(item) for item in value] if isinstance(value, list) else value
 
 
+def _written(value):
+    """Returns a value of the project in which only its own templates can be evaluated."""
+    if isinstance(value, list):
+        return [_written(item) for item in value]
+    if isinstance(value, dict):
+        text = value.get("__ansible_unsafe")
+        is_marked = len(value) == 1 and isinstance(text, str)
+        return runtime.final(text) if is_marked else {key: _written(item) for key, item in value.items()}
+    return runtime.trusted(value) if isinstance(value, str) and "{" in value else value
+
+
 class Host(inventory_host.Host):
     """Fetches its variables when a plugin first reads them."""
 
@@ -106,10 +118,10 @@ class VariableManager(manager.VariableManager):
 
     def get_vars(self, play=None, host=None, task=None, *_args, **_kwargs):
         described = self._world.described.get(id(play), {})
-        found = dict(described.get("defaults") or {})
+        found = _written(described.get("defaults") or {})
         if host:
             found.update(host.get_vars())
-        found.update(described.get("variables") or {})
+        found.update(_written(described.get("variables") or {}))
         for owner in (play, task):
             found.update(owner.vars if owner else {})
         found.update(self._extra_vars)
@@ -161,10 +173,10 @@ class World:
         self.loader = DataLoader()
         self.loader._FILE_CACHE = _FileCache()
         self.inventory = InventoryManager(self.loader, sources=list(request["cli"]["inventory"]), parse=False)
-        self.variables = VariableManager(self, request["extra"])
+        self.variables = VariableManager(self, _written(request["extra"]))
         self._arguments = context.CLIARGS
         self._always_watched = [
-            Snapshot("the extra variables", request["extra"]),
+            Snapshot("the extra variables", self.variables._extra_vars),
             Snapshot("the variable manager", vars(self.variables)),
             Snapshot("the command line", vars(self._arguments)),
         ]
@@ -192,7 +204,7 @@ class World:
         return self._hosts[name]
 
     def host_variables(self, name):
-        found = self._ask(name)
+        found = _written(self._ask(name))
         self._watched_hosts.append(Snapshot("the host " + name, found))
         return found
 
@@ -226,6 +238,7 @@ class World:
         play = Play()
         play._uuid = self._plays.setdefault(described["key"], play._uuid)
         self._fill(play, described)
+        play.serial = [int(size) if size.isdecimal() else size for size in play.serial]
         self.described[id(play)] = dict(described, play=play)  # it must stay alive, or another gets its id
         for section in SECTIONS:
             setattr(play, section, [self._block(play, None, entry) for entry in described[section] or ()])
@@ -281,7 +294,7 @@ class World:
         subject._loader, subject._variable_manager = self.loader, self.variables
         for name, value in described["keywords"].items():
             if name in subject.fattributes:
-                setattr(subject, name, _copy(value))
+                setattr(subject, name, runtime.final(value) if name in EVALUATED else _written(value))
         subject._ds = _Source(described["keywords"], described["file"], described["line"])
         if runtime.TAGS_TRUST and os.path.isabs(described["file"]):
             origin = importlib.import_module("ansible._internal._datatag._tags").Origin
@@ -313,7 +326,7 @@ def rename(task, title):
     """Gives a task the name that it has on one host."""
     name = title.removeprefix(task._role.get_name() + " : ") if task._role else title
     if task.name:
-        task.name = name
+        task.name = runtime.final(name)
     elif isinstance(task, IncludeRole):
         task._role_name = name.removeprefix(task.action + " : ")
 
@@ -322,10 +335,10 @@ def result(host, started, message):
     """Returns a result, whose task has the keywords as they have turned out for the host."""
     task = copy.copy(started)
     rename(task, message["title"])
-    task.no_log, task.ignore_errors, task.delegate_to = message["hidden"], message["ignored"], message["delegate"] or None
+    task.no_log, task.ignore_errors, task.delegate_to = message["hidden"], message["ignored"], runtime.final(message["delegate"]) or None
     if message["hidden"]:
         task.args = {}
-    values = message["values"]
+    values = runtime.final(message["values"])
     for part in [values, *(values["results"] if message["loops"] else ())]:
         item = part.get(part.get("ansible_loop_var"))
         if "_ansible_item_label" in part and part["_ansible_item_label"] == str(item):  # hrun has it as text
@@ -359,7 +372,7 @@ def _defaults(kind):
 
 
 def included_file(task, message, hosts):
-    variables = {} if message["label"] is None else {"_ansible_item_label": message["label"]}
+    variables = {} if message["label"] is None else {"_ansible_item_label": runtime.final(message["label"])}
     included = IncludedFile(message["name"], {}, variables, task, isinstance(task, IncludeRole))
     included._hosts = hosts
     return included
@@ -372,5 +385,5 @@ def stats(message):
             if count:
                 made.processed[host] = 1
                 getattr(made, "dark" if name == "unreachable" else name)[host] = count
-    made.custom = {host or "_run": values for host, values in (message["custom"] or {}).items()}
+    made.custom = {host or "_run": runtime.final(values) for host, values in (message["custom"] or {}).items()}
     return made

@@ -62,9 +62,9 @@ def is_ansibles(path):
     return os.path.realpath(path).startswith(os.path.dirname(os.path.realpath(constants.__file__)) + os.sep)
 
 
-def final(text):
-    """Returns text that is not a template, whichever delimiters a plugin uses."""
-    return text if TAGS_TRUST else wrap_var(text)
+def final(value):
+    """Returns a value in which no text is a template, whichever delimiters a plugin uses."""
+    return value if TAGS_TRUST else wrap_var(value)
 
 
 def trusted(text):
