@@ -268,17 +268,22 @@ first_state() {
 	printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$unit" "$manager" "$boot" "$active" "$mask" "$verb"
 }
 
+# limited runs a program for at most two minutes, so that a unit which hangs cannot keep the host locked out.
+limited() {
+	if command -v timeout >/dev/null; then timeout 120 "$@"; else "$@"; fi
+}
+
 # control runs a verb of systemctl, or its equivalent.
 control() {
 	case $manager,$1 in
-	systemd,start | systemd,restart) systemctl reset-failed "$unit" 2>/dev/null; systemctl "$1" "$unit" ;;
-	systemd,reload) if systemctl -q is-failed "$unit"; then control restart; else systemctl try-reload-or-restart "$unit"; fi ;;
-	systemd,*) systemctl "$1" "$unit" ;;
+	systemd,start | systemd,restart) systemctl reset-failed "$unit" 2>/dev/null; limited systemctl "$1" "$unit" ;;
+	systemd,reload) if systemctl -q is-failed "$unit"; then control restart; else limited systemctl try-reload-or-restart "$unit"; fi ;;
+	systemd,*) limited systemctl "$1" "$unit" ;;
 	openrc,enable) rc-update add "$unit" ;;
 	openrc,disable) ! rc-update show | grep -q "^ *$unit |" || rc-update -a delete "$unit" ;;
 	*,enable | *,disable)
 		if command -v update-rc.d >/dev/null; then update-rc.d "$unit" "$1"; elif [ "$1" = enable ]; then chkconfig "$unit" on; else chkconfig "$unit" off; fi ;;
-	*) "/etc/init.d/$unit" "$1" ;;
+	*) limited "/etc/init.d/$unit" "$1" ;;
 	esac >"$output" 2>&1 || { tail -n 1 "$output"; return 1; }
 }
 

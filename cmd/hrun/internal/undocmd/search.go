@@ -124,6 +124,9 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 			accounts = append(accounts, second)
 		}
 	}
+	if user := cmp.Or(host.Connection.Become.User, "root"); user != "root" && rootHasRecord && !shared {
+		warnings = append(warnings, fmt.Sprintf("%s: become leads to %s, so no change that the run has made as root is undone", host.Name, user))
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hosts[host.Name] = accounts

@@ -114,6 +114,10 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 		return cmp.Or(unread, ctx.Err())
 	}
 	run, err := found.choose(cmp.Or(past.id, args[0]))
+	isGuessed := args[0] == last && past.id == ""
+	if err == nil && isGuessed && f.yes && !f.check {
+		err = refuseOthers(run, in.Actor())
+	}
 	if err != nil {
 		return errors.Join(unread, err)
 	}
@@ -126,6 +130,15 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 	}
 	lacking := found.lacking(in, run.ID, past)
 	return errors.Join(unread, lacking, f.undo(ctx, in, client, recipe))
+}
+
+// refuseOthers returns an error for a run that someone else has started, and that nobody has looked at.
+func refuseOthers(run hostrecord.Run, person string) error {
+	if run.Person == person {
+		return nil
+	}
+	return fmt.Errorf("your history has no such run, and the last one on these hosts, %s, was started by %s: name it to undo it",
+		run.ID, cmp.Or(run.Person, "a program"))
 }
 
 // hosts returns those that may have a record of the run.
