@@ -19,7 +19,7 @@ type origin struct {
 	dirs   []varsDir // in the order in which they were read
 	extras []extra
 
-	plugins *varsPlugins // nil unless it is from [Load]
+	plugins *varsPlugins `definition:"-"` // nil unless it is from [Load]
 
 	// disputed has the own variables of each host to which a playbook gives other values than a
 	// Go recipe; see [precedence].

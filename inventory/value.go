@@ -42,7 +42,7 @@ type Value struct {
 	owner      *owner // nil if a program set it
 	overridden *Value // the next weaker value, if any
 
-	unmerged *value.Node // what the node was before hash_behaviour = merge, or nil
+	unmerged *value.Node `definition:"-"` // what the node was before hash_behaviour = merge, or nil
 }
 
 // NewValue converts a Go value, so that a program can set variables. Its strings may come

@@ -27,14 +27,14 @@ type Playbook struct {
 	FactCache                  FactCache
 	FactModules                []string            // that gather facts; empty means setup
 	PluginPaths                map[string][]string // by the name of the setting, such as library
-	Plugins                    Plugins
-	Vars                       VarsPlugins
-	Tags, SkipTags             []string          // besides those of the command line
-	BecomeSameUser             bool              // the become method also runs for the login user
-	Profile                    bool              // a callback asks for the slowest tasks
-	UniqueKeys                 bool              // a duplicate key in YAML is an error
-	PatternsMustMatch          bool              // a part of a play's hosts that names nothing is an error
-	Variables                  map[string]string // what modules use if a variable such as ansible_async_dir is not set
+	Plugins                    Plugins             `definition:"-"`
+	Vars                       VarsPlugins         `definition:"-"`
+	Tags, SkipTags             []string            // besides those of the command line
+	BecomeSameUser             bool                // the become method also runs for the login user
+	Profile                    bool                // a callback asks for the slowest tasks
+	UniqueKeys                 bool                // a duplicate key in YAML is an error
+	PatternsMustMatch          bool                // a part of a play's hosts that names nothing is an error
+	Variables                  map[string]string   // what modules use if a variable such as ansible_async_dir is not set
 
 	Warnings []string  // about settings that have no effect
 	Lacking  []Lacking // those of them that stop a playbook where they matter

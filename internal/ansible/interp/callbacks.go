@@ -179,6 +179,9 @@ func (ob observation) notified(handlers []int) {
 
 // observeHalt shows that a failure ends the play for all hosts.
 func observeHalt(w *walker, byPercentage bool) {
+	if w.others == nil { // it stands for a host of another worker
+		return
+	}
 	if plugins := observe.Running(w.others.observer(w)); plugins != nil {
 		plugins.Halt(byPercentage)
 	}
