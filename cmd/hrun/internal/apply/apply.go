@@ -138,7 +138,7 @@ not exist, pass -i and repeat each -e.
 }
 
 func addRefuseEdited(cmd *cobra.Command, f *applyFlags) {
-	cmd.Flags().BoolVar(&f.refuseEdited, "refuse-edited", false, "stop a host at a change of a path that was edited there since hrun last changed it; needs hrun_record")
+	cmd.Flags().BoolVar(&f.refuseEdited, "refuse-edited", false, "stop a host at a change of a path that was edited there since a run last changed it; needs hrun_record")
 }
 
 // addAccept adds --accept. When starts its help.

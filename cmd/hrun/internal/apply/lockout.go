@@ -17,7 +17,7 @@ type lockoutFlags struct {
 
 func (f *lockoutFlags) register(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.undo, "undo-on-lockout", false, "make each changed host undo the run unless a new login works after its handlers; requires hrun_record. With --check, name what it could not reverse")
-	fs.DurationVar(&f.timeout, "lockout-timeout", 0, "with --undo-on-lockout, how long a host waits for hrun before it undoes the run (default: 1m)")
+	fs.DurationVar(&f.timeout, "lockout-timeout", 0, "with --undo-on-lockout, how long a host waits for the control node before it undoes the run (default: 1m)")
 }
 
 func (f *lockoutFlags) validate() error {
