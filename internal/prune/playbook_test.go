@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // edit is a playbook that is applied, and what becomes of it. Each also loses a task that writes the
@@ -197,7 +199,7 @@ func TestKept(t *testing.T)      { tryEdits(t, kept()) }
 
 func tryEdits(t *testing.T, edits map[string]edit) {
 	t.Parallel()
-	for name, e := range edits {
+	for name, e := range soak.Entries(t, min(10, len(edits)), edits) {
 		t.Run(name, func(t *testing.T) { e.try(newLab(t)) })
 	}
 }
