@@ -82,7 +82,7 @@ func TestSoakSops(t *testing.T) {
 			p.write("ansible.cfg", "[defaults]\nvars_plugins_enabled = host_group_vars,community.sops.sops\n")
 			p.write("one", "[web]\na ansible_connection=local\n[parent:children]\nweb\n")
 			p.write("group_vars/web.yml", "{word: nearer, plain: harbour}")
-			p.write("group_vars/parent.sops.yml", "word: marmalade\nsite: {phrase: correct horse, pin: 7305, replicas: 1, tls: true}\n")
+			p.write("group_vars/parent.sops.yml", "word: marmalade\nsite: {phrase: correct horse, pin: 730519462, replicas: 1, tls: true}\n")
 			p.write("host_vars/a/secret.sops.yaml", "url: 'db://{{ inventory_hostname }}:{{ word }}'\nbraces: \"{{ '{{ 6 * 7 }}' }}\"\n")
 			collections, err := filepath.Glob(current + "/../lib/python3*/site-packages")
 			p.must(err)
@@ -90,8 +90,8 @@ func TestSoakSops(t *testing.T) {
 			encrypt := "sops --encrypt --in-place --age " + recipient
 			p.expect(env+encrypt+" group_vars/parent.sops.yml && "+encrypt+" host_vars/a/secret.sops.yaml", 0)
 
-			const want = "marmalade|correct horse|7305|1|True|db://a:marmalade|harbour|{{ 6 * 7 }}|a"
-			secrets := []string{"marmalade", "correct horse", "7305"}
+			const want = "marmalade|correct horse|730519462|1|True|db://a:marmalade|harbour|{{ 6 * 7 }}|a"
+			secrets := []string{"marmalade", "correct horse", "730519462"}
 			written := func(by string) {
 				if got := p.read("out"); got != want {
 					t.Errorf("%s writes %q, want %q", by, got, want)
