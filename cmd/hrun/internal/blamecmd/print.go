@@ -103,7 +103,7 @@ func (a answer) state() string {
 func (a answer) whyUnknown() string {
 	why := "No recorded run has changed " + describe.Line(a.path)
 	if !a.hasRecord {
-		why = "There is no record; " + hostrecord.Variable + " turns it on"
+		why = "This account keeps no record; set " + hostrecord.Variable + " to start one"
 	}
 	if a.lacksRoot {
 		return why + ". With -b, hrun also reads root's record."

@@ -132,7 +132,7 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 	return errors.Join(unread, lacking, f.undo(ctx, in, client, recipe))
 }
 
-// refuseOthers returns an error for a run that someone else has started, and that nobody has looked at.
+// refuseOthers returns an error if someone else started the run.
 func refuseOthers(run hostrecord.Run, person string) error {
 	if run.Person == person {
 		return nil
