@@ -149,16 +149,21 @@ func vetForMac() error {
 	return sh.RunWithV(env, "go", append([]string{"vet", "-overlay", overlay.Name()}, dirs...)...)
 }
 
-// Quick vets and tests the packages that differ from a commit, and those that import them
-// directly. -since=COMMIT defaults to HEAD. It needs no root.
+// Quick vets and tests the packages that cover the changes since a commit. -since=COMMIT
+// defaults to HEAD. It skips the tests for which root or a program is missing.
 func Quick(since *string) error {
 	return attend(goRun("./cmd/internal/testrun", "quick", cmp.Or(given(since), "HEAD")))
 }
 
-// Test runs the package tests and the lab tests. The latter use a cluster of local
-// containers, and need root or sudo. It installs missing system packages, and prints the
-// time of each package and the slowest tests. -run=packages or -run=labs selects one part.
-func Test(run *string) error { return runTests("test", given(run)) }
+// Test runs the package tests. It needs root or sudo, and installs missing system packages.
+// -run=slow runs the other tests: labs of local containers, the race detector, the manual and
+// Temporal. -run=labs, race or manual selects one of those, and -run=packages all but the labs.
+func Test(run *string) error {
+	if part := given(run); part == "slow" || part == "labs" {
+		return runTests("test", part, "tests", "labs")
+	}
+	return runTests("test", given(run), "tests")
+}
 
 // Soak lists the parts of the exhaustive tests, and -run=PART,... runs a selection. They try
 // all cases instead of a sample, and also boot virtual machines and larger clusters.
@@ -166,10 +171,7 @@ func Soak(run *string) error {
 	if given(run) == "" {
 		return attend(goRun("./cmd/internal/testrun", "soak"))
 	}
-	if err := install("soak"); err != nil {
-		return err
-	}
-	return runTests("soak", *run)
+	return runTests("soak", *run, "tests", "labs", "soak")
 }
 
 // Bare lists the systems with only Go and git on which it can try the README's two commands,
@@ -190,10 +192,13 @@ func given(flag *string) string {
 	return *flag
 }
 
-// goRun returns the command that runs one of the module's tools.
-func goRun(args ...string) []string {
-	return append([]string{"env", "CGO_ENABLED=0", "GOGC=" + settings()["GOGC"], "GOFLAGS=" + testFlags(), "go", "run", "-trimpath"}, args...)
+// goForTests returns a go command with the settings of the tests.
+func goForTests(verb string, args ...string) []string {
+	return append([]string{"env", "CGO_ENABLED=0", "GOGC=" + settings()["GOGC"], "GOFLAGS=" + testFlags(), "go", verb, "-trimpath"}, args...)
 }
+
+// goRun returns the command that runs one of the module's tools.
+func goRun(args ...string) []string { return goForTests("run", args...) }
 
 // attend runs a command, and waits for it also after Ctrl-C. Mage would give it only five
 // seconds to remove its labs.
@@ -207,21 +212,42 @@ func attend(command []string) error {
 	return errors.New("the run has failed") // it has said why
 }
 
-// runTests passes the binary to the tests, so that no lab has to build its own.
-func runTests(args ...string) error {
+// compileTests fills the build cache for the package tests, which report any errors themselves.
+func compileTests() {
+	fmt.Println("Compiling the tests.")
+	command := goForTests("list", "-export", "-deps", "-test", "./...")
+	_ = exec.Command(command[0], command[1:]...).Run()
+}
+
+// runTests installs some lists of packages, and runs a target of testrun. It passes the binary
+// to the tests, so that no lab has to build its own.
+func runTests(target, selection string, lists ...string) error {
 	syscall.Umask(0o022) // tests run the binary as other users, too
-	// Installing takes one processor, and the binary the other. Both need these packages.
+	// Installing takes one processor, and compiling the other. Both need these packages.
 	if err := sh.RunWithV(settings(), "go", "build", "-o", os.DevNull, "./cmd/internal/install"); err != nil {
 		return err
 	}
-	mg.Deps(Build, func() error { return install("tests") })
+	compile := func() {
+		mg.Deps(Build)
+		if selection == "" && os.Geteuid() == 0 { // with sudo, the tests use another cache
+			compileTests()
+		}
+	}
+	mg.Deps(compile, func() error {
+		for _, list := range lists {
+			if err := install(list); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 	path, err := filepath.Abs(binary)
 	if err != nil {
 		return err
 	}
-	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path}, goRun("./cmd/internal/testrun"), args)
+	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path}, goRun("./cmd/internal/testrun", target, selection))
 	if os.Geteuid() != 0 {
-		fmt.Println("Running the tests with sudo, because they create containers and networks.")
+		fmt.Println("Running the tests with sudo, because they create accounts, mounts and networks.")
 		if command, err = asRoot(command); err != nil {
 			return err
 		}

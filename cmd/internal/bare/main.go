@@ -19,18 +19,22 @@ import (
 )
 
 // table has a part for each release, account and job; its work is the arguments of mage. The
-// tests come in two halves, because such a system also has to build Temporal's server.
+// slow tests come in two halves, because such a system also has to build Temporal's server.
 const table = `
 bookworm/root/cluster   ~7   cluster:up cluster:verify cluster:down
+bookworm/root/test      ~15  test
 bookworm/root/packages  ~22  test -run=packages
 bookworm/root/labs      ~20  test -run=labs
 bookworm/user/cluster   ~7   cluster:up cluster:verify cluster:down
+bookworm/user/test      ~15  test
 bookworm/user/packages  ~23  test -run=packages
 bookworm/user/labs      ~21  test -run=labs
 trixie/root/cluster     ~7   cluster:up cluster:verify cluster:down
+trixie/root/test        ~15  test
 trixie/root/packages    ~22  test -run=packages
 trixie/root/labs        ~20  test -run=labs
 trixie/user/cluster     ~7   cluster:up cluster:verify cluster:down
+trixie/user/test        ~15  test
 trixie/user/packages    ~23  test -run=packages
 trixie/user/labs        ~21  test -run=labs
 `

@@ -15,33 +15,52 @@ import (
 // failure is a test that failed, was skipped or never ended. If test is empty, the package
 // failed outside its tests, as when it does not build.
 type failure struct {
-	pkg, test string
-	flags     string // of "go test", as far as they decide what is built
+	subject
+	flags string // of "go test", as far as they decide what is built
+	text  string // its own output
 }
 
-// printFailures names what has failed since the last call, and prints the command that repeats
-// it. If none is given, it prints one for each package.
+func (s subject) String() string { return s.pkg + ": " + cmp.Or(s.test, "outside its tests") }
+
+func (f failure) print(to io.Writer) { fmt.Fprintf(to, "--- FAIL %s\n%s", f.subject, f.text) }
+
+// encloses reports whether another failure is that of a test of this package, or of a subtest.
+func (f failure) encloses(other failure) bool {
+	if other.pkg != f.pkg || other.flags != f.flags || other.test == f.test {
+		return false
+	}
+	return f.test == "" || strings.HasPrefix(other.test, f.test+"/")
+}
+
+// innermost returns the failures that enclose no other.
+func (r *results) innermost() []failure {
+	return slices.DeleteFunc(slices.Clone(r.failed), func(f failure) bool { return slices.ContainsFunc(r.failed, f.encloses) })
+}
+
+// printFailures prints what has failed since the last call, each with its own output, and the
+// command that repeats it. If none is given, it prints one for each package.
 func (r *results) printFailures(to io.Writer, command string) {
 	if len(r.failed) == 0 {
 		return
 	}
 	defer func() { r.failed = nil }()
 	slices.SortFunc(r.failed, func(a, b failure) int { return cmp.Or(cmp.Compare(a.pkg, b.pkg), cmp.Compare(a.test, b.test)) })
-	tests := map[failure][]string{} // top-level, by package and flags
-	fmt.Fprintln(to, "\nFailed:")
+	innermost := r.innermost()
 	for _, f := range r.failed {
-		inner := func(o failure) bool {
-			return o.pkg == f.pkg && o.flags == f.flags && o != f && (f.test == "" || strings.HasPrefix(o.test, f.test+"/"))
+		// A test may have an error besides those of its subtests. The output of a package,
+		// such as the log of its lab, would only hide those of its tests.
+		if slices.Contains(innermost, f) || f.test != "" && f.text != "" {
+			fmt.Fprintln(to)
+			f.print(to)
 		}
-		if slices.ContainsFunc(r.failed, inner) { // that one says more
-			continue
-		}
-		fmt.Fprintf(to, "    %s: %s\n", f.pkg, cmp.Or(f.test, "outside its tests"))
+	}
+	tests := map[failure][]string{} // top-level, by package and flags
+	for _, f := range innermost {
 		top, _, _ := strings.Cut(f.test, "/") // subtests may depend on each other
-		key := failure{pkg: f.pkg, flags: f.flags}
+		key := failure{subject: subject{pkg: f.pkg}, flags: f.flags}
 		tests[key] = append(tests[key], top)
 	}
-	fmt.Fprintln(to, "\nTo repeat them, as root:")
+	fmt.Fprintln(to, "\nTo repeat them:")
 	if command != "" {
 		fmt.Fprintf(to, "    %s\n", command)
 		return

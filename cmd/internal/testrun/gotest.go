@@ -110,18 +110,15 @@ func (r *results) goTest(ctx context.Context, j job) error {
 	if j.tags == "" { // the work of a lab is not done by its test's processes
 		go r.watch(watching, cmd.Process.Pid)
 	}
-	reading := r.read(out, j.buildFlags())
+	events := r.readerFor(j)
+	reading := events.read(out)
 	err = cmd.Wait()
 	r.took(j.what, began, cmd.ProcessState)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	skipped := r.skipped
-	r.skipped = nil
 	if err := cmp.Or(reading, err); err != nil {
 		return fmt.Errorf("go test: %w", cmp.Or(context.Cause(ctx), err))
 	}
-	if len(skipped) > 0 {
-		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(skipped, ", "))
+	if len(events.skips) > 0 {
+		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(events.skips, ", "))
 	}
 	return nil
 }

@@ -2,17 +2,17 @@ package main
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path"
+	"runtime"
 	"slices"
 	"strings"
 )
 
-// quick vets and tests the packages that differ from a commit, and those that import them.
+// quick vets and tests the packages that cover the changes since a commit.
 func (s *suite) quick(ctx context.Context, commit string) error {
 	changed, err := changedFiles(ctx, commit)
 	if err != nil {
@@ -30,6 +30,8 @@ func (s *suite) quick(ctx context.Context, commit string) error {
 	if _, err := isolate(1); err != nil { // a new seed would defeat the cache
 		return err
 	}
+	s.maySkip = true
+	defer s.summarize()
 	var failed error
 	own, temporal := split(touched, isNested)
 	for _, packages := range [][]string{own, temporal} {
@@ -39,40 +41,9 @@ func (s *suite) quick(ctx context.Context, commit string) error {
 		dir, names := within(packages)
 		failed = errors.Join(failed, goCommand(ctx, append([]string{"vet", "-C", dir, "-tags", "lab,soak,mage"}, names...)...).Run())
 		tests := slices.DeleteFunc(s.declared(plain), func(d declaration) bool { return !slices.Contains(packages, d.pkg) })
-		var skip string
-		if names := needingRoot(tests); os.Geteuid() != 0 && len(names) > 0 {
-			fmt.Fprintln(s.out, "Leaving out what needs root:", strings.Join(names, " "))
-			tests, skip = without(tests, names)
-		}
-		failed = errors.Join(failed, s.goTest(ctx, job{what: "The tests", packages: packagesOf(tests), skip: skip}))
+		failed = errors.Join(failed, s.goTest(ctx, job{what: "The tests", packages: packagesOf(tests), lanes: 2 * runtime.NumCPU()}))
 	}
 	return failed
-}
-
-//go:embed root.txt
-var rootTable string
-
-// rootTests returns the tests in root.txt, as PACKAGE.TEST.
-func rootTests() (tests []string) {
-	for line := range strings.Lines(rootTable) {
-		if fields := strings.Fields(line); len(fields) > 0 && fields[0] != "#" {
-			for _, name := range fields[1:] {
-				tests = append(tests, fields[0]+".Test"+name)
-			}
-		}
-	}
-	return tests
-}
-
-// needingRoot returns the names of those tests that only root can run.
-func needingRoot(tests []declaration) (names []string) {
-	listed := rootTests()
-	for _, d := range tests {
-		if slices.Contains(listed, d.String()) {
-			names = append(names, d.name)
-		}
-	}
-	return names
 }
 
 // changedFiles returns the files that differ between a commit and the working tree, including
@@ -93,8 +64,8 @@ func changedFiles(ctx context.Context, commit string) (files []string, err error
 	return files, nil
 }
 
-// touched returns the packages that have the files, and those that import one whose code has
-// changed. Non-Go files belong to the nearest enclosing package.
+// touched returns the packages that have the files, and those that cover one whose code has
+// changed. Other files than Go's belong to the nearest enclosing package.
 func (s *source) touched(files []string) (packages []string) {
 	for _, file := range files {
 		pkg, onlyTests := path.Dir(file), strings.HasSuffix(file, "_test.go") || strings.Contains("/"+file, "/testdata/")
@@ -102,12 +73,53 @@ func (s *source) touched(files []string) (packages []string) {
 		for !deleted && pkg != "." && s.imports[pkg] == nil {
 			pkg = path.Dir(pkg)
 		}
-		for other, imported := range s.imports {
-			if other == pkg || imported[pkg] && !onlyTests {
+		packages = append(packages, pkg)
+		if !onlyTests {
+			packages = slices.Concat(packages, s.importers(pkg), s.enclosing(pkg))
+		}
+		if !onlyTests && path.Ext(file) == ".md" {
+			packages = append(packages, "docs") // its tests read all pages
+		}
+	}
+	packages = slices.DeleteFunc(packages, func(pkg string) bool { return s.imports[pkg] == nil })
+	slices.Sort(packages)
+	return slices.Compact(packages)
+}
+
+// importers returns a package and those that import it, directly or through packages that have
+// no tests.
+func (s *source) importers(pkg string) []string {
+	tested := packagesOf(s.declared(plain))
+	return s.dependents(pkg, func(importer string) bool { return !slices.Contains(tested, importer) })
+}
+
+// enclosing returns the packages that test a part of the tree as a whole: those of the enclosing
+// directories, and their subdirectories such as "clitest", if they depend on the package.
+func (s *source) enclosing(pkg string) (packages []string) {
+	dependents := s.dependents(pkg, func(string) bool { return true })
+	for dir := pkg; dir != "."; dir = path.Dir(dir) {
+		packages = append(packages, path.Dir(dir))
+		for _, other := range dependents {
+			if path.Dir(other) == dir && strings.HasSuffix(other, "test") {
 				packages = append(packages, other)
 			}
 		}
 	}
-	slices.Sort(packages)
-	return slices.Compact(packages)
+	return packages
+}
+
+// dependents returns a package and its importers, and repeats that for the importers to follow.
+func (s *source) dependents(pkg string, follow func(string) bool) []string {
+	found := []string{pkg}
+	for i := 0; i < len(found); i++ {
+		if i > 0 && !follow(found[i]) {
+			continue
+		}
+		for other, imported := range s.imports {
+			if imported[found[i]] && !slices.Contains(found, other) {
+				found = append(found, other)
+			}
+		}
+	}
+	return found
 }

@@ -51,8 +51,8 @@ func (p pool) members(tests []declaration) (members [][]declaration) {
 	return members
 }
 
-// sample returns the tests that a run tries, and a pattern for the others in their packages.
-func sample(tests []declaration, pools []pool, random *rand.Rand) (chosen []declaration, skip string) {
+// omit returns the members of the pools that a run leaves out.
+func omit(tests []declaration, pools []pool, random *rand.Rand) map[declaration]bool {
 	omitted := map[declaration]bool{}
 	for _, p := range pools {
 		members := p.members(tests)
@@ -62,26 +62,31 @@ func sample(tests []declaration, pools []pool, random *rand.Rand) (chosen []decl
 			}
 		}
 	}
-	running, wanted := map[string]bool{}, map[string]bool{}
-	for _, d := range tests {
-		if !omitted[d] {
-			running[d.pkg], wanted[d.name] = true, true
-		}
-	}
-	var names []string
-	for _, d := range tests {
-		if running[d.pkg] && !wanted[d.name] { // the pattern applies to all packages, so a namesake keeps a test
-			names = append(names, d.name)
-		}
-	}
-	return without(slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return !running[d.pkg] }), names)
+	return omitted
 }
 
-// without returns the tests that have none of the names, and a pattern for those that have.
-func without(tests []declaration, names []string) (rest []declaration, skip string) {
-	if len(names) == 0 {
-		return tests, ""
+// choose returns the wanted tests, and a pattern for the others in their packages. The pattern
+// applies to all packages, so a test is also chosen if it has the name of a wanted one.
+func choose(tests []declaration, wanted func(declaration) bool) (chosen []declaration, skip string) {
+	running, names := map[declaration]bool{}, map[string]bool{}
+	group := func(d declaration) declaration { return declaration{pkg: d.pkg, kind: d.kind} }
+	for _, d := range tests {
+		if wanted(d) {
+			running[group(d)], names[d.name] = true, true
+		}
 	}
-	rest = slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return slices.Contains(names, d.name) })
-	return rest, "^(" + strings.Join(names, "|") + ")$"
+	var others []string
+	for _, d := range tests {
+		switch {
+		case !running[group(d)]:
+		case names[d.name]:
+			chosen = append(chosen, d)
+		default:
+			others = append(others, d.name)
+		}
+	}
+	if len(others) == 0 {
+		return chosen, ""
+	}
+	return chosen, "^(" + strings.Join(others, "|") + ")$"
 }

@@ -14,7 +14,8 @@ func TestSamplesReachEveryTest(t *testing.T) {
 	}
 	runs := map[string]int{}
 	for seed := range uint64(30) {
-		chosen, skip := sample(tests, []pool{{1, []string{`a\..*`}}, {1, []string{`c\..*`, `d\..*`}}}, rand.New(rand.NewPCG(seed, 0)))
+		omitted := omit(tests, []pool{{1, []string{`a\..*`}}, {1, []string{`c\..*`, `d\..*`}}}, rand.New(rand.NewPCG(seed, 0)))
+		chosen, skip := choose(tests, func(d declaration) bool { return !omitted[d] })
 		for _, d := range tests {
 			if slices.Contains(packagesOf(chosen), d.pkg) && regexp.MustCompile(skip).MatchString(d.name) == slices.Contains(chosen, d) {
 				t.Fatalf("seed %d: %s does not agree with %v", seed, skip, chosen)

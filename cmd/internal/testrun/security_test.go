@@ -13,7 +13,7 @@ import (
 // scriptRunners has the test that runs all scripts of a directory.
 var scriptRunners = map[string]string{"cmd/hrun/clitest/testdata": "TestScripts", "cmd/hrun/clitest/testdata/ssh": "TestSSHScripts"}
 
-// Each claim has tests, which "go tool mage test" always runs. It counts a skipped test as a failure,
+// Each claim has tests, which .ci/run always runs. It counts a skipped test as a failure,
 // so they must pass.
 func TestSecurityClaimsHaveTests(t *testing.T) {
 	const root = "../../.."
@@ -39,7 +39,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 	for i := range none {
 		none[i].n = 0
 	}
-	always, _ := sample(s.declared(plain, lab), none, rand.New(rand.NewPCG(0, 0)))
+	omitted := omit(s.declared(plain, lab), none, rand.New(rand.NewPCG(0, 0)))
 	for claim, names := range tests {
 		if !claimed[claim] {
 			t.Errorf("SECURITY.md no longer says %q", claim)
@@ -51,7 +51,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 				}
 				name = dir + "." + scriptRunners[filepath.Dir(name)]
 			}
-			if !slices.ContainsFunc(always, func(d declaration) bool { return d.String() == name }) {
+			if !slices.ContainsFunc(s.declared(plain, lab), func(d declaration) bool { return d.String() == name && !omitted[d] }) {
 				t.Errorf("%s does not exist, or is not part of every run; it should show %q", name, claim)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,40 +19,36 @@ const labTests = "^Test(Lab|Soak)"
 
 var errNotRoot = errors.New("the tests against real clusters need root, and have not run")
 
-// test runs the package tests and the labs, or only one of those parts.
-func (s *suite) test(ctx context.Context, part string) error {
-	var kinds []kind
-	switch part {
-	case "":
-		kinds = []kind{plain, lab}
-	case "packages":
-		kinds = []kind{plain}
-	case "labs":
-		kinds = []kind{lab}
-	default:
-		return fmt.Errorf("no part is named %q; use packages or labs", part)
+// test runs a sample of the tests of a part.
+func (s *suite) test(ctx context.Context, name string) error {
+	p, err := partNamed(name)
+	if err != nil {
+		return err
 	}
 	seed, err := isolate(seedOfSource(ctx, "."))
 	if err != nil {
 		return err
 	}
-	all, skip := sample(s.declared(plain, lab), pools(), rand.New(rand.NewPCG(seed, 0)))
-	fmt.Fprintf(s.out, "The sample of HRUN_SEED=%d leaves %d slow tests to the soak tests.\n", seed, len(s.declared(plain, lab))-len(all))
-	s.tests = slices.DeleteFunc(all, func(d declaration) bool { return !slices.Contains(kinds, d.kind) })
 	if err := os.Setenv("HRUN_TEST_ROTATION", fmt.Sprint(seed)); err != nil { // see soak.InRotation
 		return err
 	}
+	all := s.declared(plain, lab)
+	omitted := omit(all, pools(), rand.New(rand.NewPCG(seed, 0)))
+	common := job{timeout: 15 * time.Minute}
+	s.tests, common.skip = choose(all, func(d declaration) bool { return s.includes(p, d) && !omitted[d] })
+	fmt.Fprintf(s.out, "Running %d tests in %d packages, with HRUN_SEED=%d.\n", len(s.tests), len(packagesOf(s.tests)), seed)
 	defer s.summarize()
 
-	common := job{skip: skip, timeout: 15 * time.Minute}
-	packages := s.packageJobs(common)
+	packages := s.packageJobs(common, s.tests, p.race)
 	// Labs measure outages, so only the compiler runs beside them, with what they leave of the processors.
 	var compiling sync.WaitGroup
-	compiling.Go(func() {
-		for _, j := range packages {
-			s.compile(ctx, j)
-		}
-	})
+	if p.labs || p.temporal { // a single job compiles while its first tests run
+		compiling.Go(func() {
+			for _, j := range packages {
+				s.compile(ctx, j)
+			}
+		})
+	}
 	err = s.testLabs(ctx, common)
 	compiling.Wait()
 	if err := errors.Join(err, s.together(ctx, packages...)); err != nil {
@@ -62,29 +57,19 @@ func (s *suite) test(ctx context.Context, part string) error {
 	return s.requirePassed(s.tests)
 }
 
-// packageJobs returns the jobs for the tests that have no tags.
-func (s *suite) packageJobs(common job) []job {
-	own, temporal := split(packagesOf(s.declared(plain)), isNested)
-	others, racing := split(own, s.alwaysRacing)
+// packageJobs returns the jobs for those of the tests that have no tags.
+func (s *source) packageJobs(common job, tests []declaration, race bool) []job {
+	tests = slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return d.kind != plain })
+	own, temporal := split(packagesOf(tests), isNested)
+	others, racing := split(own, func(pkg string) bool { return race && s.alwaysRacing(pkg) })
 	// Tests also wait, so there are twice as many at work as there are processors.
 	jobs := []job{
-		common.of("Packages with goroutines", racing, 1),
-		common.of("All other packages", others, 2*runtime.NumCPU()),
+		common.of("The race detector", racing, runtime.NumCPU()),
+		common.of("The package tests", others, 2*runtime.NumCPU()),
 		common.of("Temporal", temporal, 1), // each package starts servers
 	}
 	jobs[0].race = true
 	return jobs
-}
-
-// alwaysRacing reports whether "test" uses the race detector on a package. That takes a second
-// build of all that its tests import, so those with playbooks or clusters are left to "soak".
-// The simulation stands in for the tests of the runner.
-func (s *source) alwaysRacing(pkg string) bool {
-	if pkg == "runner/simulation" {
-		return true
-	}
-	large := pkg == "runner" || pkg == "runner/internal/journal" || pkg == "runner/internal/spread" || pkg == "internal/jinja" || strings.HasPrefix(pkg, "internal/ansible/")
-	return s.racing(pkg) && !large && (strings.HasPrefix(pkg, "runner/") || strings.HasPrefix(pkg, "internal/"))
 }
 
 // testLabs runs the tests that have the tag lab.

@@ -37,7 +37,7 @@ import (
 	"testing"
 )
 
-func TestMain(m *testing.M)      { m.Run() }
+func TestMain(m *testing.M)      { fmt.Println("the log of a lab"); m.Run() }
 func TestGood(t *testing.T)      { t.Log("chatter"); t.Run("part", func(*testing.T) {}) }
 func Testify(t *testing.T)       {}
 func FuzzBytes(f *testing.F)     { f.Fuzz(func(*testing.T, []byte) {}) }
@@ -106,7 +106,8 @@ func TestTablesMatchTheSource(t *testing.T) {
 	}
 	t.Run("parts", s.partsCoverAllTests)
 	t.Run("pools", s.poolsExceedTheirSamples)
-	t.Run("root", s.rootTestsExist)
+	t.Run("commands", s.twoCommandsCoverAllTests)
+	t.Run("quick", s.quickCoversTheEngine)
 }
 
 // "go test" runs exactly the tests that were found in the source.
@@ -129,12 +130,12 @@ func TestResultsOfARealRun(t *testing.T) {
 		t.Errorf("got the error %v, want one about the tests with tags", err)
 	}
 	r.summarize()
-	for _, want := range []string{"ok  \t" + module + "/p", " s  p\n", " s  p.TestGood\n", "of the processors"} {
+	for _, want := range []string{"1/1  ok ", "Tests: 4 passed, 0 failed, 0 skipped", " s  p\n", " s  p.TestGood\n", "of the processors"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in:\n%s", want, out.String())
 		}
 	}
-	for _, never := range []string{"chatter", "TestGood/part"} {
+	for _, never := range []string{"chatter", "TestGood/part", "the log of a lab", "PASS"} {
 		if strings.Contains(out.String(), never) {
 			t.Errorf("%q is in:\n%s", never, out.String())
 		}
@@ -143,9 +144,12 @@ func TestResultsOfARealRun(t *testing.T) {
 
 func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 	for name, c := range map[string]struct{ body, reason, shown string }{
-		"failed":         {`t.Error("the cause")`, "exit status 1", "the cause"},
-		"skipped":        {`t.Skip("not now")`, "skipped, which counts as failed: p.TestIt", ""},
-		"does not build": {`undefined()`, "exit status 1", "undefined: undefined"},
+		"failed":              {`t.Error("the cause")`, "exit status 1", "the cause"},
+		"skipped":             {`t.Skip("not now")`, "skipped, which counts as failed: p.TestIt", "not now"},
+		"panics":              {`panic("the cause")`, "exit status 1", "panic: the cause"},
+		"panics elsewhere":    {`go panic("the cause"); select {}`, "exit status 1", "panic: the cause"},
+		"panics in a subtest": {`t.Run("a", func(*testing.T) { panic("the cause") })`, "exit status 1", "panic: the cause"},
+		"does not build":      {`undefined()`, "exit status 1", "undefined: undefined"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inModule(t, map[string]string{"p/p_test.go": "package p\nimport \"testing\"\nfunc TestIt(t *testing.T) {" + c.body + "}\n"})
@@ -155,6 +159,8 @@ func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c.reason) {
 				t.Errorf("got the error %v, want %q", err, c.reason)
 			}
+			out.Reset()
+			r.printFailures(&out, "")
 			if !strings.Contains(out.String(), c.shown) {
 				t.Errorf("%q is not in:\n%s", c.shown, out.String())
 			}
@@ -165,7 +171,19 @@ func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 	}
 }
 
-func TestFailedRunEndsWithTheCommandThatRepeatsIt(t *testing.T) {
+func TestPermittedSkipIsNamedAndCounted(t *testing.T) {
+	inModule(t, map[string]string{"p/p_test.go": `package p; import "testing"; func TestIt(t *testing.T) { t.Skip("needs root") }`})
+	var out strings.Builder
+	r := newResults(&out)
+	r.maySkip = true
+	err := r.goTest(t.Context(), job{what: "All", packages: []string{"p"}})
+	r.summarize()
+	if err != nil || !strings.Contains(out.String(), "needs root") || !strings.Contains(out.String(), "0 passed, 0 failed, 1 skipped") {
+		t.Errorf("got the error %v and\n%s", err, &out)
+	}
+}
+
+func TestFailedRunEndsWithEachFailureAndItsCommand(t *testing.T) {
 	inModule(t, map[string]string{
 		"p/p_test.go": `//go:build lab
 
@@ -181,7 +199,7 @@ func TestBad(t *testing.T) {
 	t.Run("bad", func(t *testing.T) { t.Error("the seed is " + os.Getenv("HRUN_SEED")) })
 }
 func TestBadly(t *testing.T)   { t.Log("not wanted") }
-func TestSkipped(t *testing.T) { t.Skip() }
+func TestSkipped(t *testing.T) { t.Skip("needs root") }
 func TestWaiting(t *testing.T) { t.Parallel() }
 func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
 `,
@@ -198,13 +216,22 @@ func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
 	r.printFailures(&end, "")
 	const repeat = "HRUN_SEED=4711 go test -count=1 -tags lab -run '^(TestBad|TestCrash|TestSkipped)$' ./p"
 	want := `
-Failed:
-    p: TestBad/bad
-    p: TestCrash
-    p: TestSkipped
-    q: outside its tests
+--- FAIL p: TestBad/bad
+    p_test.go:12: the seed is 4711
 
-To repeat them, as root:
+--- FAIL p: TestCrash
+last words
+    The test did not end.
+
+--- FAIL p: TestSkipped
+    p_test.go:15: needs root
+    The test was skipped, which counts as a failure.
+
+--- FAIL q: outside its tests
+# ` + module + `/q [` + module + `/q.test]
+q/q_test.go:2:15: undefined: undefined
+
+To repeat them:
     ` + repeat + `
     HRUN_SEED=4711 go test -count=1 -tags lab ./q
 `
