@@ -3,6 +3,7 @@ package playbook_test
 import "testing"
 
 func TestAnyModuleRunsInTheBackground(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.planAndApply(l.play(`
 vars: {ansible_async_dir: "{{ dir }}/jobs"}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
@@ -40,6 +41,7 @@ func TestCheckCommandsReachWorkers(t *testing.T) {
 }
 
 func TestSavedPlanApprovesWhatItsCheckHasRun(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
 	l := newLab(t, "a")

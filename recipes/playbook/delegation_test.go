@@ -71,7 +71,7 @@ func TestDelegateThatIsLostBetweenCommandsIsReachedAgain(t *testing.T) {
 	l.apply(l.plays(l.onWeb(`
 - {shell: 'read -r s </proc/self/stat; set -- $s; echo $5 >{{ dir }}/shell; ` + meet(2) + `', delegate_to: lb, timeout: 100}
 - {shell: ` + strconv.Quote(procgroup.Signal+"signal_group KILL $(cat {{ dir }}/shell)") + `}
-- {wait_for: {timeout: 1}}
+- {shell: 'while [ -e /proc/$(cat {{ dir }}/shell) ]; do sleep 0.05; done', timeout: 100}
 - {shell: 'echo next >>{{ there }}/log', delegate_to: lb}`)))
 	l.expect(l.read("lb/log"), "next next")
 }
@@ -244,6 +244,9 @@ func TestDelegatedModulesRunAtTheSameTime(t *testing.T) {
 		"after a warm-up": "\n- {python_api: {name: first, calls: 1}, delegate_to: lb, run_once: true}\n- {python_api: " + call + ", delegate_to: lb}",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.Contains(tasks, "python_api") {
+				needAnsible(t)
+			}
 			l, web := newCrowd(t, 4)
 			l.rendezvous()
 			result := l.apply(l.plays(l.onWeb(tasks)))

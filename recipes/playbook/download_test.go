@@ -1,8 +1,13 @@
 package playbook_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
+)
 
 func TestCheckWaitsOnlyForWhatIsDownloadedOrAwaited(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	l := newLab(t, "a")
 	l.write("source", "text")
 	l.write("a/in/other", "")

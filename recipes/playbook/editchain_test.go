@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -202,6 +203,9 @@ func TestEditSeesWhatTheChainHasDone(t *testing.T) {
 		"same file":     "\n- copy: {content: new, dest: '{{ dir }}/out'}\n- copy: {content: old, dest: '{{ dir }}/out', force: false}",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.Contains(tasks, "owner:") {
+				testenv.NeedRoot(t)
+			}
 			l := newSeriesLab(t, "a")
 			l.write("t.j2", "{% include 'part' %}")
 			l.write("part", "old")

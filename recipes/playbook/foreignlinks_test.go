@@ -8,11 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // withForeignLinks returns a lab in which links of the user daemon lead into a private directory.
 func withForeignLinks(t *testing.T) *lab {
+	testenv.NeedRoot(t)
 	l := newLab(t, "a")
 	l.must(os.Chmod(l.write("private/f", "old\n"), 0o600), os.Mkdir(filepath.Join(l.dir, "home"), 0o755))
 	for name, target := range map[string]string{"directory": "../private", "file": "../private/f", "dangling": "../private/new"} {
@@ -33,6 +35,7 @@ func (l *lab) linkWarnings() (all []string) {
 }
 
 func TestForeignLinksAreReportedOrRefused(t *testing.T) {
+	testenv.NeedPrograms(t, "curl", "ssh-keygen")
 	for _, task := range []string{
 		"file: {path: '{{ playbook_dir }}/home/directory/f', mode: '0644'}",
 		"file: {path: home/file, mode: '0644'}",

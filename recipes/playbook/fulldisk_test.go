@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -36,6 +37,7 @@ var diskFaults = map[string]struct{ cause, repair string }{
 }
 
 func newSmallDisk(t *testing.T) smallDisk {
+	testenv.NeedRoot(t)
 	l := newLab(t, "a")
 	holder := exec.Command("unshare", "-m", "sh", "-ec", `cd "$0"
 for dir in /mnt /run /tmp /dev/shm; do mount -n -t tmpfs -o size=256k,nr_inodes=64 none $dir; done
@@ -58,6 +60,7 @@ mkdir -p "$0"; mount -n -c --bind . "$0"; echo ready; read -r line`, l.dir)
 
 // useShell makes a program the host's sh.
 func (d smallDisk) useShell(name string) {
+	testenv.NeedPrograms(d, name)
 	d.sh(fmt.Sprintf(`mkdir %[1]s/bin && ln -s "$(command -v %[2]s)" %[1]s/bin/sh`, d.dir, name))
 	prefix := slices.Concat(d.enter, []string{"env", "PATH=" + d.dir + "/bin:" + os.Getenv("PATH")})
 	d.options.Dialers = transport.ByKind{inventory.Local: local.Prefix(func(inventory.Host) []string { return prefix })}

@@ -78,6 +78,7 @@ func TestALackingSettingStopsARoleInARecipe(t *testing.T) {
 }
 
 func TestUnsafeWritesMatterOnlyIfTheRenameFails(t *testing.T) {
+	needAnsible(t)
 	l := newSerialLab(t, "a")
 	book := l.play(`
 environment: {PATH: "{{ playbook_dir }}/bin:/usr/bin:/bin"}

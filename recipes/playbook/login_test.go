@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -54,6 +55,7 @@ tasks:
 }
 
 func TestEachOtherUserIsProbedInOneRoundTrip(t *testing.T) {
+	testenv.NeedRoot(t)
 	l := newSerialLab(t, "a")
 	l.sudo(`echo "$4" >>$dir/log; user=$4; shift 5; exec setpriv --reuid "$user" "$@"`)
 	var tasks strings.Builder
@@ -71,6 +73,7 @@ func TestEachOtherUserIsProbedInOneRoundTrip(t *testing.T) {
 }
 
 func TestRootNeedsNoSudo(t *testing.T) {
+	testenv.NeedRoot(t)
 	l := newSerialLab(t, "a")
 	bin := filepath.Dir(l.write("a/bin/empty", ""))
 	for dir := bin; dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) { // the other user needs sh

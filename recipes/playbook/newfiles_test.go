@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -88,6 +89,7 @@ func (l *lab) modeOf(pattern string) string {
 
 // All paths are relative, and so this shows too that they start from the playbook's directory.
 func TestNewFilesGetTheModesThatAnsibleGives(t *testing.T) {
+	testenv.NeedPrograms(t, "curl", "ssh-keygen")
 	for column, c := range []struct{ name, umask, acl string }{{"027", "027", ""}, {"077", "077", ""}, {"default ACL", "027", sharedACL}} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab(t, "localhost") // fetch then takes no lock but the lab's
@@ -112,6 +114,7 @@ func TestNewFilesGetTheModesThatAnsibleGives(t *testing.T) {
 }
 
 func TestRelativePathsStartFromThePlaybook(t *testing.T) {
+	testenv.NeedPrograms(t, "rsync")
 	l := newLab(t, "localhost")
 	l.write("hrun-from/f", "x\n")
 	l.apply(l.play(`
@@ -143,6 +146,8 @@ tasks:
 }
 
 func TestReplacedFilesAndBackupsKeepTheirAttributes(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
+	testenv.NeedRoot(t)
 	l := newLab(t, "a")
 	l.loginWith("077")
 	l.write("src", "x\n")
@@ -176,6 +181,8 @@ func TestReplacedFilesAndBackupsKeepTheirAttributes(t *testing.T) {
 }
 
 func TestDownloadOverALinkInheritsFromItsTarget(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
+	testenv.NeedRoot(t)
 	l := newLab(t, "a")
 	l.write("src", "new")
 	target, link := l.write("target", "old"), filepath.Join(l.dir, "link")

@@ -25,6 +25,7 @@ tasks:
 }
 
 func TestNullIsNotTrueByDefault(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.write("a/kept", "old")
 	l.apply(l.play(`

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -64,6 +65,7 @@ func (s *server) fill(tasks string) string {
 }
 
 func TestSkippedTaskSendsNothing(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	for name, task := range map[string]string{
 		"get_url":           `get_url: {url: URL/file, dest: "{{ dir }}"}`,
 		"wait_for":          `wait_for: {port: PORT}`,
@@ -104,6 +106,7 @@ func TestSkippedTaskLogsInToNoOtherMachine(t *testing.T) {
 }
 
 func TestOneDownloadIsOneRequest(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	past, future := time.Unix(1e9, 0), time.Unix(4e9, 0)
 	for name, c := range map[string]struct {
 		has, args        string
@@ -144,6 +147,7 @@ handlers: [{name: h, command: "true"}]` + primed + `
 }
 
 func TestKeysAreFetchedOnce(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	for name, c := range map[string]struct{ key, task string }{
 		"authorized_key": {
 			"ssh-ed25519 AAAA test\n", `authorized_key: {user: "{{ lookup('pipe', 'id -un') }}", path: "{{ dir }}/k/keys", key: URL/key}`,
@@ -173,6 +177,7 @@ func (l *lab) fake(name, script string) {
 }
 
 func TestPackageIsDownloadedOnce(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	l := newLab(t, "a")
 	s := l.serve("archive", time.Time{})
 	l.fake("dpkg-deb", `printf 'toy:all|1'`)

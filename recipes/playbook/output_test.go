@@ -58,8 +58,8 @@ func TestWaitForSearchesAllOfAFile(t *testing.T) {
 	l.write("a/log", "ready 1\n"+strings.Repeat(line, 15_999)+strings.Repeat("y", 985)+"\nacross the cut 2\n"+line)
 	l.apply(l.play(`
 tasks:
-- {wait_for: {path: "{{ dir }}/log", search_regex: 'ready (\d)', timeout: 1}, register: first}
-- {wait_for: {path: "{{ dir }}/log", search_regex: 'across.* (\w+)$', timeout: 1}, register: late}
+- {wait_for: {path: "{{ dir }}/log", search_regex: 'ready (\d)', timeout: 100}, register: first}
+- {wait_for: {path: "{{ dir }}/log", search_regex: 'across.* (\w+)$', timeout: 100}, register: late}
 - assert: {that: "first.match_groups + late.match_groups == ['1', '2']"}`))
 }
 

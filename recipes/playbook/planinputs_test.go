@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
@@ -86,6 +87,9 @@ var planInputs = map[string]planInput{
 // inputProject writes a playbook with some of the inputs to the directory job. Each of them is known to a
 // check or not, and may be in a file that a check cannot find.
 func inputProject(l *lab, r *rand.Rand, names []string, computed bool) {
+	if slices.Contains(names, "rsync") {
+		testenv.NeedPrograms(l, "rsync")
+	}
 	l.Setenv("APP_v2", "reviewed")
 	l.Setenv("CI_JOB", "reviewed")
 	l.Setenv("APP_TOKEN_v2", "reviewed")

@@ -5,6 +5,7 @@ import "testing"
 func TestFiltersInPythonReadOnDemand(t *testing.T) { lazyArguments(newLab(t, "a")) }
 
 func lazyArguments(l *lab) {
+	needAnsible(l)
 	l.write("hosts", l.read("hosts")+"\nb port=81 ansible_connection=local hrun_state="+l.dir+"/b\n")
 	l.write("host_vars/b.yml", `unused: "{{ lookup('pipe', 'echo unused >>log') }}"`)
 	l.load()

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
 
@@ -13,6 +14,7 @@ import (
 // result also has the ID of the resident that has forked it, or 0. The hosts get the system's
 // Python, and a directory for temporary files.
 func (l *lab) withPython() {
+	needAnsible(l)
 	l.write("library/py.py", `#!/usr/bin/python
 import os, sys
 from ansible.module_utils import basic
@@ -137,6 +139,7 @@ tasks:` + tasks + `
 
 // The shell has a host name of its own.
 func forksSeeTheHostName(l *lab) {
+	testenv.NeedRoot(l)
 	l.withPython()
 	l.write("a/lib/sitecustomize.py", "import platform\nplatform.node()\n")
 	l.write("a/.bashrc", `export PYTHONPATH=$dir/lib PYTHONDONTWRITEBYTECODE=1; set -- unshare --uts "$@"`)
@@ -252,6 +255,7 @@ raise SystemExit
 
 // The second user of the host looks at the resident, and tries to open its descriptors.
 func residentsArePrivate(l *lab) {
+	testenv.NeedRoot(l)
 	l.withPython()
 	l.write("a/other.sh", `cd /proc/$1 || exit
 tr '\0' ' ' <cmdline
@@ -277,6 +281,7 @@ tasks:
 
 // Another user gets a new login for each call, and keeps no process.
 func otherUsersHaveNoResident(l *lab) {
+	testenv.NeedRoot(l)
 	l.withPython()
 	l.write("library/who.py", `#!/usr/bin/python
 import os

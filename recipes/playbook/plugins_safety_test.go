@@ -27,6 +27,7 @@ func (l *lab) silentPort() int {
 
 // untrustedValues has a host return facts and text that must stay data.
 func untrustedValues(l *lab) {
+	needAnsible(l)
 	l.write("hosts", l.read("hosts")+"\nb ansible_connection=local hrun_state="+l.dir+"/b\n")
 	l.load()
 	l.withPlugins()
@@ -67,6 +68,7 @@ tasks:
 func TestUntrustedValuesOfPlugins(t *testing.T) { untrustedValues(newLab(t, "a")) }
 
 func TestConfinedInventoryReachesNoPlugin(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.withPlugins()
 	var err error

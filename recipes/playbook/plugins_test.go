@@ -44,6 +44,7 @@ func (l *lab) event(task string) report.Event {
 
 // The playbook has its own assertions.
 func pluginsOfEveryKind(l *lab) {
+	needAnsible(l)
 	l.write("hosts", l.read("hosts")+"\nb ansible_connection=local hrun_state="+l.dir+"/b\n") // to delegate to
 	l.load()
 	l.apply(l.withPlugins())
@@ -52,6 +53,7 @@ func pluginsOfEveryKind(l *lab) {
 }
 
 func checkOfBridgedModules(l *lab) {
+	needAnsible(l)
 	l.withPlugins()
 	play := l.play(`
 tasks:
@@ -73,6 +75,7 @@ handlers:
 
 // Python would compile each file of a module's payload twice.
 func importsOfAModule(l *lab) {
+	needAnsible(l)
 	l.write("module_utils/spare.py", "")
 	l.write("library/count.py", `#!/usr/bin/python
 import sys
@@ -91,11 +94,15 @@ func TestCheckOfBridgedModules(t *testing.T) { checkOfBridgedModules(newLab(t, "
 
 // hasEnded waits until the processes that the plugin stumble has listed are gone.
 func (l *lab) hasEnded(pids []string) {
+	deadline := time.Now().Add(2 * time.Minute)
 	for _, pid := range pids {
 		for {
 			stat, err := os.ReadFile("/proc/" + pid + "/stat")
 			if err != nil || strings.Contains(string(stat), ") Z ") {
 				break
+			}
+			if time.Now().After(deadline) {
+				l.Fatalf("the process %s has not ended: %s", pid, stat)
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
@@ -103,6 +110,7 @@ func (l *lab) hasEnded(pids []string) {
 }
 
 func deathsOfTheBridge(l *lab) {
+	needAnsible(l)
 	l.withPlugins()
 	l.apply(l.play(`
 tasks:
@@ -184,6 +192,7 @@ func TestMissingContentNamesItsCommand(t *testing.T) {
 }
 
 func TestFactsOfOtherModules(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.write("library/rack.sh", "#!/bin/sh\n# WANT_JSON\necho '{\"ansible_facts\": {\"rack\": 7}}'\n")
 	l.apply(l.play(`

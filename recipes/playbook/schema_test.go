@@ -73,6 +73,7 @@ tasks:
 }
 
 func TestChoiceThatOnlyAnsibleHasIsBridged(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.apply(l.play(`
 tasks:
@@ -83,6 +84,7 @@ tasks:
 }
 
 func TestNullInPlaceOfADefaultIsBridged(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.apply(l.play(`
 tasks:

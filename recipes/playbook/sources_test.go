@@ -17,6 +17,7 @@ import (
 // hideTemplates has the hosts find the directory "templates" as "mount", and only there. Their uptime stands
 // still, so no chain ends because the machine is slow.
 func (l *lab) hideTemplates() {
+	needUserNamespaces(l)
 	l.must(os.Mkdir(filepath.Join(l.dir, "mount"), 0o755))
 	l.write("uptime", "100.00 100.00\n")
 	l.options.Dialers = transport.ByKind{inventory.SSH: local.Prefix(func(inventory.Host) []string {

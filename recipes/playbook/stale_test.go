@@ -87,6 +87,9 @@ func TestLookupWithEffectsEndsObservations(t *testing.T) {
 		"bridged":  `lookup('touch', playbook_dir ~ '/made')`,
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "bridged" {
+				needAnsible(t)
+			}
 			l := newLab(t, "a", "b")
 			l.write("lookup_plugins/touch.py", `from ansible.plugins.lookup import LookupBase
 class LookupModule(LookupBase):

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -15,6 +16,7 @@ import (
 // newRemoteLab has one host that counts as another machine, so only hrun's connection reaches it.
 // Its login directory is {{ dir }}, and its login prints a greeting.
 func newRemoteLab(t *testing.T) *lab {
+	testenv.NeedPrograms(t, "rsync")
 	l := newLab(t, "a")
 	home := filepath.Join(l.dir, "a")
 	l.write("hosts", fmt.Sprintf("a ansible_host=a.invalid dir=%[1]s hrun_state=%[1]s/state\n", home))

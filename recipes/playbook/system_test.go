@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -50,6 +51,8 @@ while IFS== read -r name value; do echo "$value" >/proc/sys/$name; done`
 )
 
 func newScratchSystem(t *testing.T) scratchSystem {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "apt-get", "dpkg", "useradd")
 	s := scratchSystem{newLab(t, "a"), debiantest.NewHost(t, "dash")}
 	for name, text := range map[string]string{
 		"etc/login.defs": "USERGROUPS_ENAB yes\n", "etc/shadow": "root:*:1::::::\n", "home/.keep": "", "var/spool/cron/.keep": "",

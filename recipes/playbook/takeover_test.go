@@ -237,6 +237,7 @@ func TestTakeoverRepeatsOnlyHarmlessLookupsWhoseTermsHaveMoved(t *testing.T) {
 }
 
 func TestTakeoverKeepsWhatPluginsInPythonHaveAnswered(t *testing.T) {
+	needAnsible(t)
 	f := newFleet(t, map[string]string{
 		"lookup_plugins/counted.py": `from ansible.plugins.lookup import LookupBase
 

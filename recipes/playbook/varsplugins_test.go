@@ -16,6 +16,7 @@ class VarsModule(BaseVarsPlugin):
 `
 
 func TestWorkersGetTheValuesOfVarsPlugins(t *testing.T) {
+	needAnsible(t)
 	f := newFleet(t, map[string]string{"roles/r/vars_plugins/own.py": ownValue, "site.yml": site(`
 - hosts: all
   roles: [r]
@@ -32,6 +33,7 @@ func TestWorkersGetTheValuesOfVarsPlugins(t *testing.T) {
 }
 
 func TestWorkersRefuseTheVarsPluginOfAnIncludedRole(t *testing.T) {
+	needAnsible(t)
 	f := newFleet(t, map[string]string{"roles/r/vars_plugins/own.py": ownValue, "site.yml": site(`
 - hosts: all
   tasks:

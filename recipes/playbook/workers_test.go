@@ -254,6 +254,7 @@ func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
 }
 
 func TestTakeoverRebuildsResultsWithoutRunningAnythingAgain(t *testing.T) {
+	needAnsible(t)
 	f := newFleet(t, map[string]string{
 		"action_plugins/scratch.py": `from ansible.plugins.action import ActionBase
 
