@@ -2,11 +2,13 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/recording"
 )
@@ -18,6 +20,7 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 		o = *given
 	}
 	o.Required = o.Required || q.options.UndoOnLockout > 0
+	q.warnOfUnclearSetting()
 	keepsRecord := func(h inventory.Host) bool {
 		_, recorded := o.For(h)
 		return recorded
@@ -27,6 +30,19 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 		return nil
 	}
 	return new(recording.Complete(ctx, o))
+}
+
+// warnOfUnclearSetting warns of a value that leaves the record off, in case it was meant as a name.
+func (q *request) warnOfUnclearSetting() {
+	if q.inv == nil {
+		return
+	}
+	for _, h := range hostsOrLocalhost(q.inv) {
+		if text := hostrecord.SettingOf(h).Unclear; text != "" && !q.accepts(h.Name, warning.HostRecord) {
+			q.warn(errors.New(warning.HostRecord.Labelf(
+				"%s is %q, which counts as false; write false, or choose another name for the project", hostrecord.Variable, q.mask.Text(text))))
+		}
+	}
 }
 
 // hostsOrLocalhost returns the hosts of an inventory or, if it has none, a playbook's implicit localhost.

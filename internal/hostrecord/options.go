@@ -1,13 +1,10 @@
 package hostrecord
 
 import (
-	"strings"
+	"cmp"
 
 	"github.com/hrun-dev/hrun/inventory"
 )
-
-// Variable is the inventory variable that turns the record on. It is a boolean, or the name of the project.
-const Variable = "hrun_record"
 
 // Options say how a run writes the records of its hosts. The runner fills in what the zero value lacks.
 type Options struct {
@@ -16,6 +13,8 @@ type Options struct {
 
 	Always bool // the run is recorded on all hosts, whatever [Variable] says
 	Prune  bool // it also removes leftovers
+
+	PrunePaths []string // leftovers that it removes even if they are in doubt, with or without Prune
 
 	RefuseEdited bool // a change of a path that was edited on the host is refused
 
@@ -26,15 +25,8 @@ type Options struct {
 
 // For returns the run as the record of a host has it, and false if the host keeps none.
 func (o Options) For(host inventory.Host) (run Run, recorded bool) {
+	setting := SettingOf(host)
 	run = o.Run
-	var setting string
-	_ = host.Decode(Variable, &setting) // the inventory has validated it
-	switch strings.ToLower(setting) {
-	case "", "false", "no", "n", "off", "f", "0":
-		return run, o.Always
-	case "true", "yes", "y", "on", "t", "1":
-	default:
-		run.Project = setting
-	}
-	return run, true
+	run.Project = cmp.Or(setting.Project, run.Project)
+	return run, setting.On || o.Always
 }

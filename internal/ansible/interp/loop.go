@@ -30,6 +30,7 @@ type loop struct {
 func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome {
 	c := call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), keywordErr: invalid}
 	c.newView()
+	c.warnOfRecordSetting()
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate()
 		return c.execute()

@@ -268,6 +268,17 @@ func (v *View) Setting(name string) (any, error) {
 	return nil, nil
 }
 
+// SetByPlaybook reports whether a setting has a value from somewhere other than the inventory and the command
+// line. The place is zero if a task has set it.
+func (v *View) SetByPlaybook(name string) (at value.Place, isSet bool) {
+	for d := range v.declarations(name) {
+		if _, unknown := d.final.(jinja.Unknown); !unknown {
+			return d.node.Place, !d.listed
+		}
+	}
+	return at, false
+}
+
 // All returns the variables as a mapping, whose values are evaluated on first use.
 func (v *View) All() jinja.Mapping { return variables{v} }
 

@@ -1,0 +1,25 @@
+package hostrecord
+
+import "testing"
+
+func TestSetting(t *testing.T) {
+	want := map[string]Setting{"": {}, "False": {}, " no ": {}, "0": {}, "true": {On: true}, "Yes": {On: true}}
+	for _, text := range []string{
+		"false # not yet", "no ; ask Ann", "off#later", "# shop", "false,", `"false"`, "false until May", "None", "null", "~", "-", "0.0",
+		"disabled", "disbaled", "never", "not yet", "n/a", "don't record", "no_record", "turned off",
+		"flase", "Fasle", "fals", "fale", "falsee", "dalse", "fa;se", "fsale", "fal se", "flase # later",
+	} {
+		want[text] = Setting{Unclear: text}
+	}
+	for _, name := range []string{
+		"shop", "shop # no", "no-code", "none-x3fa2k", "false-positives", "off site", "office", "nova", "node", "notes",
+		"flask", "pulse", "files", "sales", "leafs", "a", "record", "2024", "магазин",
+	} {
+		want[name] = Setting{On: true, Project: name}
+	}
+	for text, setting := range want {
+		if got := parseSetting(text); got != setting {
+			t.Errorf("%q: got %+v, want %+v", text, got, setting)
+		}
+	}
+}
