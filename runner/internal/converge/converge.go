@@ -40,7 +40,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	}
 	plans := planAll(items)
 	for ; len(plans) > 0; plans = plans[1:] {
-		if h.fleet.cfg.Check && (!plans[0].item.forecast().Empty() || h.forecasts.lists.mayHideUpgrades(plans[0])) {
+		if h.fleet.cfg.Check && (!plans[0].item.forecast().Empty() || h.forecasts.lists.mayAffect(plans[0])) {
 			var err error
 			plans[0], err = plans[0].item.planWithHostReads(ctx)
 			if err != nil {

@@ -50,6 +50,12 @@ func (l *oldLists) mayHideUpgrades(p plan) bool {
 	return has(reads, effect.PackageLists) && has(reads, effect.Package)
 }
 
+// mayAffect reports whether old lists may account for a plan, which was perhaps made before their refresh
+// was reported.
+func (l *oldLists) mayAffect(p plan) bool {
+	return l.mayHideUpgrades(p) || l.refresh != "" && p.fixable()
+}
+
 // readNewLists prepares for [oldLists.byNewLists].
 func (l *oldLists) readNewLists(ctx context.Context, it *item) error {
 	if _, asked := l.outputs[it.probeKey()]; asked {
