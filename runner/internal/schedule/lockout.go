@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -12,15 +13,22 @@ import (
 // uses. But a batch is confirmed at once, so that the next one is not locked out too. A later change arms
 // its hosts again.
 
+// automaticUndo is the part of [converge.Fleet] that needs real logins.
+type automaticUndo interface {
+	Armed(*converge.Host) bool
+	Disarm(ctx context.Context, h *converge.Host, stage string) (kept bool)
+}
+
 // disarm confirms the changes on those of the hosts that are armed. If one undoes them, the run stops.
 func (st *stage) disarm(ctx context.Context, hosts []*converge.Host) {
-	armed := filter(hosts, st.fleet.Armed)
+	undo := cmp.Or[automaticUndo](st.scheduler.undo, st.fleet)
+	armed := filter(hosts, undo.Armed)
 	if len(armed) == 0 {
 		return
 	}
 	var lockedOut atomic.Bool
 	st.each(converge.Forks, armed, func(h *converge.Host) {
-		kept := st.fleet.Disarm(ctx, h, st.spec.Name)
+		kept := undo.Disarm(ctx, h, st.spec.Name)
 		if !kept {
 			lockedOut.Store(true)
 		}

@@ -27,7 +27,8 @@ type Scheduler struct {
 	counted      sync.Map // the hosts whose failure some stage has counted
 	failedStages []string // stages that failed on all their hosts without stopping the run, until a warning says so
 
-	last *stage // that has started; may be nil
+	last *stage        // that has started; may be nil
+	undo automaticUndo // for tests; nil means Fleet
 
 	transaction transaction
 }
