@@ -1,0 +1,3 @@
+- name: announce
+  shell: echo {{ inventory_hostname }} >> {{ top | quote }}/hub/announced
+  delegate_to: hub

@@ -1,0 +1,4 @@
+- template:
+    src: app.j2
+    dest: "{{ dir }}/app"
+  notify: announce
