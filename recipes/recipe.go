@@ -61,6 +61,8 @@ type Play struct {
 	aside    *aside     // while a variant of a recipe is being built
 	given    secret.Set // secrets in parameters and variables
 
+	final bool // see [Play.RefuseUndo]
+
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
 	expansion sync.Mutex // held while a function of [Host.After] runs
@@ -127,6 +129,7 @@ func (p *Play) build(rs []Recipe) error {
 	for _, r := range rs {
 		from := len(p.Stages)
 		p.Unreachable = Unreachable{}
+		p.final = false
 		name, r := unwrap(r)
 		p.give(r)
 		if err := p.buildRecipe(r); err != nil {
@@ -155,5 +158,12 @@ func (p *Play) finish(s *Stage) {
 	if !s.Unreachable.IsSet() {
 		s.Unreachable = p.Unreachable
 	}
+	s.final = p.final
 	p.declareTags(s.Tags)
 }
+
+// RefuseUndo declares that the current recipe is not to be undone, because only the recipe itself can
+// make its changes in a safe order, as in a cluster. "hrun undo" then refuses a run in which it has changed
+// something, and says to revert the inventory and apply. After a lockout, a host still restores the
+// recipe's files, but leaves its handlers pending.
+func (p *Play) RefuseUndo() { p.final = true }

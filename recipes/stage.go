@@ -54,8 +54,9 @@ type Stage struct {
 
 	Tags []string // apply to all tasks of the stage; see [Filter]
 
-	play *Play
-	late *program.Flow // the stage's work, if that chooses its hosts during the run
+	play  *Play
+	final bool          // see [Play.RefuseUndo]
+	late  *program.Flow // the stage's work, if that chooses its hosts during the run
 }
 
 // Play returns the play that the stage belongs to, or nil if there is none.

@@ -74,7 +74,17 @@ type Effects struct {
 	prefix   string
 	traits   Trait
 	consults []Resource
+	members  []string
 }
+
+// WithMembers returns the effects of a task that writes only some paths in its trees, and their directories.
+func WithMembers(e Effects, paths []string) Effects {
+	e.members = paths
+	return e
+}
+
+// MembersOf returns the paths from [WithMembers], or nil.
+func MembersOf(e Effects) []string { return e.members }
 
 // Manages returns the effects of a task that reads and alters the same resources.
 func Manages(resources ...[]Resource) Effects {

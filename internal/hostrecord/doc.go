@@ -10,6 +10,8 @@
 //	    000041.index       the latest entry of each path and unit, as of run 41
 //	    000042-ID/log      what run 42 has done; ID is [Run.ID]
 //	    000042-ID/kept/    copies of the files that it has replaced or removed
+//	    000042-ID/ends     a line for each end line of the log, which shows whether that is cut
+//	    000042-ID/written  the files whose content is the run's own, and so is never copied
 //	    claims/            see [Record.Claims]
 //
 // The numbers give the order of the runs on this host, whatever the clocks say. An index stands for
@@ -23,25 +25,35 @@
 // and \n, which printf %b undoes. Times are seconds since 1970, by the control node's clock.
 //
 //	run     ID TIME PROJECT PERSON COMMIT UNDOES SOURCE...
-//	change  CHANGE TIME HOST TASK PLACE FLAGS IRREVERSIBLE ACCOUNT DIGEST
+//	login   USER PORT KEYFILE...
+//	change  CHANGE TIME HOST TASK PLACE FLAGS IRREVERSIBLE ACCOUNT PLANNED [FIRST]
 //	unit    CHANGE MANAGER UNIT BOOT ACTIVE MASK BOOT ACTIVE MASK
 //	repeat  CHANGE MANAGER UNIT VERB
+//	notify  CHANGE MARKER NOTES
+//	handles CHANGE MARKER
 //	before  CHANGE STATE COPY PATH NAME [INODE LINKS]
 //	tree    CHANGE PATH
 //	lost    CHANGE REASON PATH
 //	done    CHANGE STATUS
-//	after   STATE PATH
+//	other   CHANGE PATH
+//	after   STATE PATH [CHANGE]
+//	end
 //
-// The lines from change to lost are written before the change starts. CHANGE is a word that is unique
-// within the run, since several shells may write to one log. FLAGS has "h" for a handler, and "s" for
-// [Change.Sensitive]. A unit has its state before the change, and then the planned one. COPY is
-// relative to the run's directory. Parents come before what is in them.
+// The lines from change to lost are written before the change starts, the next three right after it, and an end
+// line after each round trip. CHANGE is a word that is unique within the run, since several shells may write to
+// one log. FLAGS has the letter of a [Scope], "h" for a handler, "s" for [Change.Sensitive], and "f" for
+// [Change.Final]. A unit has its state before the change, and then the planned one. COPY is relative to the run's
+// directory. Parents come before what is in them.
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost
-// line says that what is below PATH, or in it, is not recorded.
+// line says that what is below PATH, or in it, is not recorded. An other line says that the change has not written
+// a path of its tree, although something else may have.
 //
-// An after line says what the run has left at a path, and replaces earlier ones. It may come long after
-// its change, and is repeated if a later command of the run alters the path.
+// An after line with a CHANGE says what that has left. One without says what a command which names the path has
+// left, so that this does not count as an edit on the host.
+//
+// A log whose changes have no scope is from an earlier build. It has no end lines, and no after line has a CHANGE:
+// those were written at the end of a round trip, and again for all paths after any command.
 //
 // STATE is seven fields, of which an absent or unknown path has only the first:
 //

@@ -31,7 +31,8 @@ func escape(text string) string {
 	return strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`, "\x00", "").Replace(text)
 }
 
-func unescape(field string) string {
+// Unescape returns the text of a field.
+func Unescape(field string) string {
 	if !strings.Contains(field, `\`) {
 		return field
 	}
@@ -45,10 +46,21 @@ func (r Run) Line() string {
 	return line(append([]string{"run", r.ID, seconds(r.Time), r.Project, r.Person, r.Commit, r.Undoes}, r.Sources...)...)
 }
 
-// Lines returns what a log has of the change before the host has read its paths. Digest is as in [Intent].
-func (c Change) Lines(digest string) string {
-	flags := flag(c.Handler, "h") + flag(c.Sensitive, "s")
-	text := line("change", c.ID, seconds(c.Time), c.Host, c.Task, c.Place, flags, c.Irreversible, c.Account, digest)
+// Line returns the line of a log for the login.
+func (l Login) Line() string {
+	return line(append([]string{"login", l.User, strconv.Itoa(l.Port)}, l.KeyFiles...)...)
+}
+
+// Lines returns what a log has of the change before the host has read its paths. Planned is as in [Intent].
+func (c Change) Lines(planned string) string {
+	flags := c.Scope.Letter() + flag(c.Handler, "h") + flag(c.Sensitive, "s") + flag(c.Final, "f")
+	text := line("change", c.ID, seconds(c.Time), c.Host, c.Task, c.Place, flags, c.Irreversible, c.Account, planned, c.First)
+	for _, m := range c.Notifies {
+		text += line("notify", c.ID, m.File, m.Notes)
+	}
+	for _, file := range c.Handles {
+		text += line("handles", c.ID, file)
+	}
 	for _, u := range c.Units {
 		text += u.Line(c.ID)
 	}
@@ -104,7 +116,7 @@ func (f *fields) raw() string {
 	}
 	field := f.rest[0]
 	f.rest = f.rest[1:]
-	return unescape(field)
+	return Unescape(field)
 }
 
 func (f *fields) text() string {

@@ -3,7 +3,6 @@ package hostrecord
 import (
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -25,7 +24,6 @@ func (l *Log) read(text string) (damaged int) {
 	l.sightings = map[string]State{}
 	r := logReader{Log: l, changes: map[string]int{}, digests: map[int]string{}, latest: map[string]position{}, trees: map[string]int{}}
 	damaged = eachLine(text, r.line)
-	l.listed = r.latest
 	for i := range l.Changes {
 		c := &l.Changes[i]
 		c.Entries = slices.DeleteFunc(c.Entries, Entry.unchanged)
@@ -51,6 +49,14 @@ func (r *logReader) line(kind string, f *fields) {
 		f.require(run.ID == r.ID)
 		if !f.damaged && r.Time.IsZero() {
 			r.Run = run
+		}
+	case "login":
+		login := Login{User: f.text(), Port: int(f.number(10))}
+		for len(f.rest) > 0 {
+			login.KeyFiles = append(login.KeyFiles, f.text())
+		}
+		if !f.damaged {
+			r.Logins = append(r.Logins, login)
 		}
 	case "change":
 		r.change(f)
@@ -101,14 +107,12 @@ func (r *logReader) detail(kind string, i int, f *fields) {
 		r.before(i, f)
 	case "tree":
 		if e := r.entryOf(i, f); e != nil {
-			e.Tree = true
 			r.trees[e.Path] = i
 		}
 	case "lost":
 		why := f.text()
 		if e := r.entryOf(i, f); e != nil {
 			e.Lost = why
-			e.Tree = false
 			delete(r.trees, e.Path)
 		}
 	case "done":
@@ -135,10 +139,6 @@ func (r *logReader) entryOf(change int, f *fields) *Entry {
 
 func (r *logReader) before(change int, f *fields) {
 	e := Entry{Before: f.state(), Copy: f.text(), Path: f.path(), Name: f.text()}
-	if len(f.rest) >= 2 {
-		e.Inode, _ = strconv.ParseUint(f.raw(), 10, 64) // both are optional
-		e.Links, _ = strconv.Atoi(f.raw())
-	}
 	f.require(e.Copy == "" || strings.HasPrefix(e.Copy, "kept/") && isCleanPath("/"+e.Copy))
 	previous, repeated := r.latest[e.Path]
 	if f.damaged || repeated && previous.change == change {
@@ -179,7 +179,7 @@ func (r *logReader) add(change int, e Entry) {
 func (r *logReader) after(name string, state State) {
 	if p, known := r.latest[name]; known {
 		e := r.at(p)
-		if state.Digest == "" && state.Same(e.After) { // the host reads a tree twice, but hashes only so much
+		if state.Digest == "" && state.Same(e.After) { // the host hashes only so much
 			state.Digest = e.After.Digest
 		}
 		e.After = state

@@ -64,22 +64,23 @@ type Run struct {
 type Log struct {
 	Run
 	Dir     string   // relative to [Record.Dir]
+	Logins  []Login  // one for each shell that has written to the log
 	Changes []Change // in the order in which they started
 
 	// Dropped means that its copies have been removed. No entry has a [Entry.Copy] then.
 	Dropped bool
 
 	number    int
-	size      int                 // of its text, in bytes
-	copied    int64               // the size of its copies, in bytes
-	sightings map[string]State    // what it has left at paths for which it has no entry
-	listed    map[string]position // only its keys hold
+	size      int              // of its text, in bytes
+	copied    int64            // the size of its copies, in bytes
+	sightings map[string]State // what it has left at paths for which it has no entry
 }
 
-// Lists reports whether the run has recorded a path, even one that has stayed as it was.
-func (l *Log) Lists(path string) bool {
-	_, listed := l.listed[path]
-	return listed
+// Login is a way in which a run has logged in.
+type Login struct {
+	User     string
+	Port     int
+	KeyFiles []string // on the control node
 }
 
 // Change is one try of one task.
@@ -102,6 +103,13 @@ type Change struct {
 	Entries []Entry // parents first; without the paths that are known to have stayed as they were
 	Units   []UnitChange
 	Repeats []Repeat
+
+	// The rest is only written. The host reads it when it decides on an undo; see package restore.
+	Scope    Scope
+	First    string   // the ID of the first change of its task, if a module has made several
+	Final    bool     // its recipe is not to be undone
+	Notifies []Marker // the handlers that it makes pending
+	Handles  []string // the files of the markers whose whole work its task is
 }
 
 // Outcome says how far a change has got.
@@ -119,7 +127,7 @@ type Entry struct {
 	Path string // absolute, without links above it
 	Name string // what the task calls it, if that is something else, such as a link that leads there
 
-	// After is what the next entry of the run has found at the path, or else what the run has left there. It
+	// After is what the next entry of the run has found at the path, or else what the run has last seen there. It
 	// is unknown if the run was interrupted. Both are unknown if another account has made the change.
 	Before, After State
 
@@ -131,16 +139,8 @@ type Entry struct {
 	// not synced, so compare it with its digest.
 	Copy string
 
-	// Inode and Links, its number of hard links, are those of the file from before. They are 0 if unknown.
-	Inode uint64
-	Links int
-
 	// Lost says why the old content of the file, or what is below the directory, is not recorded.
 	Lost string
-
-	// Tree means that the change may have reached all below the path, and that each path which was there
-	// before has been recorded. Unless After is known, new paths there have no entries.
-	Tree bool
 }
 
 // Latest is the last that the record knows of a path or a unit.

@@ -88,18 +88,52 @@ const (
 	DaemonReload Verb = "daemon-reload"
 )
 
+// Scope is the most that a change does to its paths. Any other difference is another program's work.
+type Scope int
+
+// The scopes.
+const (
+	Writes         Scope = iota // "w" in a log
+	SetsAttributes              // "a": owners, modes and the like, but no content
+	Removes                     // "r"
+)
+
+// Letter returns the flag of the scope in a log.
+func (s Scope) Letter() string { return [...]string{Writes: "w", SetsAttributes: "a", Removes: "r"}[s] }
+
+// LinkTo starts the [Intent.Planned] of a symbolic link.
+const LinkTo = "link to "
+
+// UnknownFiles is the one [Change.Irreversible] that stands for no live state, so the other paths of its task
+// can be restored.
+const UnknownFiles = "files that are not known in advance"
+
+// Marker is the file by which a handler is pending.
+type Marker struct {
+	File  string // its base name
+	Notes string // its lines after the first
+}
+
 // Intent is what a change is about to do.
 type Intent struct {
 	Paths []string // absolute
 	Trees []string // absolute; each stands for itself and all below it
 
-	Digest string // that the first of Paths is to have; may be empty
+	Scope Scope
+
+	// Planned is the digest that the first of Paths is to have, or [LinkTo] and its target. It may be empty.
+	Planned string
+
+	// Keep means that the change fails before it starts unless it is recorded, with a copy of each file that it
+	// may replace or remove. Only the free space limits those copies.
+	Keep bool
 
 	// NoFollow means that a link at one of the paths is changed itself. Otherwise what it leads to is recorded too.
 	NoFollow bool
 
 	Units        []UnitChange
 	Repeats      []Repeat
+	Notifies     []Marker
 	Irreversible string // see [Change.Irreversible]
 }
 

@@ -56,6 +56,9 @@ func WithNotes(m Marker, notes []string) Marker {
 	return m
 }
 
+// Notes returns the lines of a marker that are from [Record.Notes].
+func Notes(m Marker) string { return m.notes }
+
 var _ tasks.Sampler = Marker{}
 
 // What the probe of a marker prints.

@@ -37,6 +37,7 @@ type Step struct {
 
 	Caller        Caller // that has added the step
 	IgnoreFailure bool
+	Final         bool // its recipe is not to be undone
 
 	// Exclusive means that On may be at work itself, so the task has to wait until all
 	// hosts have paused or finished.
@@ -107,6 +108,9 @@ type Ordering struct {
 	// RemovesRecords are the records that the flow removes next if the step, which always runs, succeeds. The host
 	// may do that at once.
 	RemovesRecords []Record
+
+	// Settles are the records of a handler, if the step's task is all that it does.
+	Settles []Record
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

@@ -1,5 +1,8 @@
-// Package restore puts paths back into a state that the host record has kept. [Path] is the task for one
-// of them, and [OnHost] lets a host undo whole runs by itself. Both use the same scripts, which follow no link.
+// Package restore takes runs back, from the host record.
+//
+// One shell script decides what is restored, since a host that has locked everyone out must decide alone. [OnHost]
+// acts on that decision at once. "hrun undo" asks for it with [Decide], and turns it into tasks such as [Path]. Both
+// change paths with the same scripts, which follow no link.
 package restore
 
 import (
@@ -20,6 +23,12 @@ type Path struct {
 	Path     string // absolute, without a link on the way
 	From, To hostrecord.State
 	Copy     string // absolute; has the content of To, if that is a file
+	Copied   string // MODE:UID:GID of that file when it was copied
+
+	// KeepsContent means that only the owner and the mode are set, whatever another program writes meanwhile.
+	KeepsContent bool
+
+	Time, ParentTime string // see [setTimes]
 
 	// Detach replaces the file even if it has the right content, since it is a hard link to another one.
 	Detach bool
@@ -51,14 +60,27 @@ func (p Path) Effects(string) tasks.Effects { return tasks.Effects{Alters: tasks
 
 // Intent implements [hostrecord.Describer].
 func (p Path) Intent(string) hostrecord.Intent {
-	return hostrecord.Intent{Paths: []string{p.Path}, Digest: p.To.Digest, NoFollow: true}
+	in := hostrecord.Intent{Paths: []string{p.Path}, Planned: p.To.Digest, NoFollow: true, Keep: true}
+	switch {
+	case p.KeepsContent:
+		in.Scope = hostrecord.SetsAttributes
+	case p.To.Type == hostrecord.Absent:
+		in.Scope = hostrecord.Removes
+	case p.To.Type == hostrecord.Link:
+		in.Planned = hostrecord.LinkTo + p.To.Target
+	}
+	return in
 }
 
 // Probe prints the state, the present content and the copy's, each ended by a NUL. It leaves out the size
 // and the links of a directory, which change with its entries.
 func (p Path) Probe() sh.Script {
-	script := defineLook + p.variables() + `look || exit
-[ $kind = file ] || now_size=0 now_modified=0 now_links=0
+	script := defineLook + p.variables()
+	if p.ignoresContent() {
+		script += "shallow=yes\n"
+	}
+	script += `look || exit
+[ $kind = file ] && [ -z "${shallow-}" ] || now_size=0 now_modified=0 now_links=0
 printf '%s\0' "$kind $now_mode $now_uid $now_gid $now_size $now_modified $now_links" "$value"
 `
 	if !p.Show {
@@ -70,9 +92,15 @@ printf '\0'
 [ -z "$copy" ] || [ ` + sh.Script(strconv.FormatInt(p.To.Size, 10)) + ` -gt ` + sh.Script(strconv.Itoa(shown)) + ` ] || cat "$copy"`
 }
 
+// ignoresContent reports whether the path may have any content. A set-ID file must have the one that was judged.
+func (p Path) ignoresContent() bool {
+	return p.KeepsContent && p.To.Type == hostrecord.File && (p.To.Mode&0o6000 == 0 || p.To.Digest == "")
+}
+
 func (p Path) variables() sh.Script {
 	return "path=" + sh.Word(p.Path) + " mode=" + sh.Word(octal(p.To.Mode)) + " owner=" + sh.Word(owner(p.To)) +
-		" copy=" + sh.Word(p.Copy) + " sum=" + sh.Word(p.To.Digest) + " target=" + sh.Word(p.To.Target) + "\n"
+		" copy=" + sh.Word(p.Copy) + " sum=" + sh.Word(p.To.Digest) + " target=" + sh.Word(p.To.Target) +
+		" copied=" + sh.Word(p.Copied) + " time=" + sh.Word(p.Time) + " parent_time=" + sh.Word(p.ParentTime) + "\n"
 }
 
 // Sample implements [tasks.Sampler].
@@ -111,17 +139,17 @@ func (p Path) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	sameContent := SameContent(now.State, p.To)
+	hasContent := sameContent(now.State, p.To) || p.ignoresContent() && now.Type == hostrecord.File
 	switch {
-	case sameContent && p.Detach && now.links > 1:
+	case hasContent && p.Detach && now.links > 1:
 		c.Add(tasks.Step{Field: "links", Was: strconv.Itoa(now.links), Want: "1", Do: p.variables() + writeFile(), Private: !p.Show})
 		p.addAttributes(&c, now.State, ":")
-	case now.Same(p.To):
-	case sameContent && now.Type == hostrecord.Link:
+	case now.Same(p.To), p.KeepsContent && now.Type != p.To.Type:
+	case hasContent && now.Type == hostrecord.Link:
 		p.addAttributes(&c, now.State, p.variables()+writeLink())
-	case sameContent:
+	case hasContent:
 		p.addAttributes(&c, now.State, p.variables()+setAttributes)
-	case now.Exists() && !SameContent(now.State, p.From):
+	case now.Exists() && !sameContent(now.State, p.From):
 		return c, &tasks.FinalError{Err: fmt.Errorf("%s has changed while the undo was underway, and is left as it is", p.Path)}
 	default:
 		c.Steps = []tasks.Step{p.replacement(now)}
@@ -145,7 +173,7 @@ func (p Path) addAttributes(c *tasks.Change, now hostrecord.State, do sh.Script)
 
 // replacement returns the step that gives the path another type, content or target.
 func (p Path) replacement(now observed) tasks.Step {
-	s := tasks.Step{Field: "path", Was: Describe(now.State), Want: Describe(p.To), Do: p.variables() + p.script()}
+	s := tasks.Step{Field: "path", Was: describe(now.State), Want: describe(p.To), Do: p.variables() + p.script() + " && " + setTimes}
 	withFile := now.Type == hostrecord.File || p.To.Type == hostrecord.File
 	s.Private = withFile && !p.Show
 	switch {
@@ -192,8 +220,8 @@ func (p Path) texts(now observed) (was, want string) {
 	return sum(now.State), sum(p.To)
 }
 
-// Describe returns the type of a state in a few words.
-func Describe(s hostrecord.State) string {
+// describe returns the type of a state in a few words.
+func describe(s hostrecord.State) string {
 	switch s.Type {
 	case hostrecord.Link:
 		return "link to " + s.Target

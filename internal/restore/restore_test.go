@@ -2,10 +2,12 @@ package restore_test
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
@@ -20,17 +22,64 @@ const name = "-a b\t'$c\\n*\nd"
 // host has the directory "site", and a record with the run "r1".
 type host struct {
 	*taskstest.Host
-	t   *testing.T
-	log string
+	t      *testing.T
+	log    string
+	change string // the ID of the last one
 }
 
 func newHost(t *testing.T, kind string, commands map[string]string) *host {
 	t.Helper()
 	h := &host{Host: taskstest.NewHost(t, kind, commands), t: t}
 	h.must(`cd "$ROOT" && mkdir -p site/elsewhere state && mkdir -m 700 state/record-1 && mkdir -p state/record-1/000007-r1/kept`)
-	h.line("run", "r1", "1", "-", "-", "-", "-")
-	h.line("change", "c", "1", "web", "task", "-", "-", "-", "-", "-")
+	h.restart()
 	return h
+}
+
+// restart empties the log, and begins a change that writes.
+func (h *host) restart() {
+	h.log = ""
+	h.line("run", "r1", "1", "-", "-", "-", "-")
+	h.begin("c", "w", "-")
+}
+
+// begin starts a change, whose title is its ID.
+func (h *host) begin(id, flags, irreversible string) {
+	h.change = id
+	h.line("change", id, "1", "web", id, "-", flags, irreversible, "-", "-", "-")
+}
+
+// in runs a script in the site.
+func (h *host) in(script sh.Script) string {
+	h.t.Helper()
+	return h.must(`cd "$ROOT/site" && umask 022 && ` + script)
+}
+
+// do records a script as the work of the last change on some paths.
+func (h *host) do(script sh.Script, names ...string) {
+	h.t.Helper()
+	for _, name := range names {
+		h.record(h.path(name))
+	}
+	h.in(script)
+	for _, name := range names {
+		h.leave(h.path(name))
+	}
+}
+
+func (h *host) decide(force bool) restore.Decision {
+	h.t.Helper()
+	d, err := restore.ParseDecision(h.must("hrun_state=$ROOT/state\n"+restore.Decide("r1", force)), filepath.Dir(h.dir()))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return d
+}
+
+func eachShell(t *testing.T, commands map[string]string, test func(*testing.T, *host)) {
+	t.Parallel()
+	for _, kind := range taskstest.Kinds() {
+		t.Run(kind, func(t *testing.T) { test(t, newHost(t, kind, commands)) })
+	}
 }
 
 func (h *host) must(script sh.Script) string {
@@ -52,19 +101,35 @@ func (h *host) line(fields ...string) {
 		h.log += strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`).Replace(field) + "\t"
 	}
 	h.log += ".\n"
-	if err := os.WriteFile(h.dir()+"/log", []byte(h.log), 0o600); err != nil {
+	if err := os.WriteFile(h.dir()+"/log", []byte(h.log+"end\t.\n"), 0o600); err != nil {
 		h.t.Fatal(err)
 	}
 }
 
 func (h *host) state(path string) hostrecord.State {
 	h.t.Helper()
-	queries := []restore.Query{{Path: path}}
-	found, _, err := restore.ParseSurvey(h.must(restore.Survey(h.dir()+"/log", queries)), queries)
+	info, err := os.Lstat(path)
+	if err != nil {
+		return hostrecord.State{Type: hostrecord.Absent}
+	}
+	raw := info.Sys().(*syscall.Stat_t)
+	s := hostrecord.State{Type: hostrecord.Directory, Mode: uint32(raw.Mode) & 0o7777, Size: info.Size()}
+	_, err = fmt.Sscan(h.must(sh.Cmd("stat", "-c", "%u %g", path)), &s.UID, &s.GID) // as the host sees them
+	switch {
+	case err != nil:
+	case info.Mode().IsRegular():
+		var body []byte
+		body, err = os.ReadFile(path)
+		s.Type = hostrecord.File
+		s.Digest = fmt.Sprintf("%x", sha256.Sum256(body))
+	case !info.IsDir():
+		s.Type = hostrecord.Link
+		s.Target, err = os.Readlink(path)
+	}
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	return found[path].State
+	return s
 }
 
 // record writes a before line for the present state of a path, and returns that state and its copy.
@@ -81,12 +146,14 @@ func (h *host) record(path string) (s hostrecord.State, kept string) {
 	if value == "" {
 		value = "-"
 	}
-	h.line("before", "c", string(s.Type), fmt.Sprintf("%o", s.Mode), fmt.Sprint(s.UID), fmt.Sprint(s.GID), fmt.Sprint(s.Size), "1", value, relative, path, "-")
+	h.line("before", h.change, string(s.Type), fmt.Sprintf("%o", s.Mode), fmt.Sprint(s.UID), fmt.Sprint(s.GID), fmt.Sprint(s.Size), "1", value, relative, path, "-")
 	return s, kept
 }
 
-func (h *host) undo() taskstest.Result {
-	return h.Run(`hrun_state=$ROOT/state` + "\n" + restore.OnHost() + "undo_runs r1")
+func (h *host) undo() taskstest.Result { return h.undoWith("") }
+
+func (h *host) undoWith(functions sh.Script) taskstest.Result {
+	return h.Run("hrun_state=$ROOT/state\n" + restore.OnHost() + functions + "\nundo_runs r1")
 }
 
 // states put something at "$p".
@@ -114,10 +181,16 @@ func eachTransition(t *testing.T, back func(h *host, task restore.Path)) {
 				p := h.path(name)
 				put := func(state sh.Script) { h.must("p=" + sh.Word(p) + `; rm -rf "$p" && ` + state) }
 				put(before)
-				want, kept := h.record(p)
+				want, _ := h.record(p)
+				recorded := h.log
 				for _, after := range states() {
 					put(after)
-					back(h, restore.Path{Path: p, From: h.state(p), To: want, Copy: kept, Show: true})
+					h.log = recorded
+					h.leave(p)
+					for _, target := range h.decide(false).Paths {
+						target.Task.Show = true
+						back(h, target.Task)
+					}
 					if got := h.state(p); !got.Same(want) {
 						t.Errorf("after %s, the path is %+v, want %+v", after, got, want)
 					}
@@ -143,7 +216,7 @@ func TestTaskRestoresEachState(t *testing.T) {
 
 func TestHostRestoresEachState(t *testing.T) {
 	eachTransition(t, func(h *host, task restore.Path) {
-		if r := h.undo(); r.Status != 0 || r.Stdout+r.Stderr != "" {
+		if r := h.undo(); r.Status != 0 || r.Stderr != "" || !strings.HasPrefix(r.Stdout, "restored /") {
 			h.t.Errorf("from %+v: %+v", task.From, r)
 		}
 		record, err := hostrecord.Parse(h.must(`hrun_state=$ROOT/state` + "\n" + hostrecord.Read))
@@ -156,83 +229,55 @@ func TestHostRestoresEachState(t *testing.T) {
 	})
 }
 
-func TestNoLinkIsFollowed(t *testing.T) {
-	for _, kind := range taskstest.Kinds() {
-		h := newHost(t, kind, nil)
-		h.must(`cd "$ROOT/site" && mkdir etc && echo old >etc/changed`)
-		want, kept := h.record(h.path("etc/changed"))
-		h.record(h.path("etc/created"))
-		h.must(`cd "$ROOT/site" && rm -r etc && ln -s elsewhere etc && echo other | tee elsewhere/changed >elsewhere/created`)
-		if _, r := h.Apply(restore.Path{Path: h.path("etc/changed"), To: want, Copy: kept}); r.Status == 0 {
-			t.Errorf("%s: the task has succeeded", kind)
-		}
-		if r := h.undo(); r.Status != 1 || !strings.Contains(r.Stdout, "without a link") {
-			t.Errorf("%s: the host says %+v", kind, r)
-		}
-		if got := h.must(`cat "$ROOT"/site/elsewhere/*`); got != "other\nother\n" {
-			t.Errorf("%s: the files behind the link have %q", kind, got)
-		}
-	}
-}
-
-func TestDamagedCopyIsNotRestored(t *testing.T) {
-	h := newHost(t, "dash", nil)
-	h.must(`echo old >"$ROOT/site/file"`)
-	want, kept := h.record(h.path("file"))
-	h.must(`echo new >"$ROOT/site/file"; echo odd >` + sh.Word(kept))
-	if _, r := h.Apply(restore.Path{Path: h.path("file"), From: h.state(h.path("file")), To: want, Copy: kept}); !strings.Contains(r.Stderr, "is damaged") {
-		t.Errorf("the task says %+v", r)
-	}
-	if got := h.must(`cat "$ROOT/site/file"`); got != "new\n" {
-		t.Errorf("the file has %q", got)
-	}
-}
-
-func TestModeComesFromTheLogAndNotFromTheCopy(t *testing.T) {
-	for _, kind := range taskstest.Kinds() {
-		h := newHost(t, kind, nil)
-		h.must(`echo old >"$ROOT/site/file" && chmod 4757 "$ROOT/site/file"`)
-		want, kept := h.record(h.path("file"))
-		h.must(`rm "$ROOT/site/file" && chmod 755 ` + sh.Word(kept))
-		r := h.undo()
-		if got := h.state(h.path("file")); !got.Same(want) {
-			t.Errorf("%s: the file is %+v, want %+v; the host says %+v", kind, got, want, r)
-		}
-	}
-}
-
 // leave writes an after line for the present state of a path.
 func (h *host) leave(path string) {
 	h.t.Helper()
 	s := h.state(path)
-	h.line("after", string(s.Type), fmt.Sprintf("%o", s.Mode), fmt.Sprint(s.UID), fmt.Sprint(s.GID), fmt.Sprint(s.Size), "1", cmp.Or(s.Digest+s.Target, "-"), path)
+	h.line("after", string(s.Type), fmt.Sprintf("%o", s.Mode), fmt.Sprint(s.UID), fmt.Sprint(s.GID), fmt.Sprint(s.Size), "1", cmp.Or(s.Digest+s.Target, "-"), path, h.change)
 }
 
-func TestHostLeavesWhatTheRunHasNotChanged(t *testing.T) {
-	for _, kind := range taskstest.Kinds() {
-		h := newHost(t, kind, nil)
-		in := func(script sh.Script) string { return h.must(`cd "$ROOT/site" && ` + script) }
-		names := []string{"absent", "content", "killed", "mode", "same", "setuid"}
-		in(`echo old | tee content killed mode same setuid && chmod 644 content killed mode same && chmod 4755 setuid`)
-		for _, name := range names {
-			h.record(h.path(name))
+func TestNoLinkIsFollowed(t *testing.T) {
+	eachShell(t, nil, func(t *testing.T, h *host) {
+		h.in(`mkdir etc && echo old >etc/changed`)
+		h.do(`echo other | tee etc/changed >etc/created`, "etc/changed", "etc/created")
+		task := h.decide(false).Paths[0].Task
+		h.in(`mv etc/* elsewhere && rmdir etc && ln -s elsewhere etc`)
+		if _, r := h.Apply(task); !strings.Contains(r.Stderr, "without a link") {
+			t.Errorf("the task says %+v", r)
 		}
-		in(`echo run >content && chmod 600 mode setuid`)
-		for _, name := range names {
-			h.leave(h.path(name))
+		if r := h.undoWith("gives_access() { true; }"); r.Status != 1 || !strings.Contains(r.Stdout, "a link leads to that") {
+			t.Errorf("the host says %+v", r)
 		}
-		h.record(h.path("killed"))
-		in(`echo later | tee absent content killed mode same setuid && chmod 640 absent same`)
+		if got := h.in(`cat elsewhere/*`); got != "other\nother\n" {
+			t.Errorf("the files behind the link have %q", got)
+		}
+	})
+}
 
-		if r := h.undo(); r.Status != 0 || r.Stdout+r.Stderr != "" {
-			t.Errorf("%s: the host says %+v", kind, r)
-		}
-		got := in(`for f in ` + sh.Script(strings.Join(names, " ")) + `; do echo $f $(stat -c %a $f) $(cat $f); done`)
-		const want = "absent 640 later\ncontent 644 old\nkilled 644 old\nmode 644 later\nsame 640 later\nsetuid 4755 old\n"
-		if got != want {
-			t.Errorf("%s: the files are\n%swant\n%s", kind, got, want)
-		}
+func TestDamagedCopyIsNotRestored(t *testing.T) {
+	h := newHost(t, "dash", nil)
+	h.in(`echo old >file`)
+	h.do(`echo new >file`, "file")
+	task := h.decide(false).Paths[0].Task
+	h.must(`echo odd >` + sh.Word(task.Copy))
+	if _, r := h.Apply(task); !strings.Contains(r.Stderr, "is damaged") {
+		t.Errorf("the task says %+v", r)
 	}
+	if r := h.undo(); r.Status != 1 || h.in(`cat file`) != "new\n" {
+		t.Errorf("the file has %q; the host says %+v", h.in(`cat file`), r)
+	}
+}
+
+func TestModeComesFromTheLogAndNotFromTheCopy(t *testing.T) {
+	eachShell(t, nil, func(t *testing.T, h *host) {
+		h.in(`echo old >file && chmod 4757 file`)
+		want, kept := h.record(h.path("file"))
+		h.in(`rm file && chmod 755 ` + sh.Word(kept))
+		r := h.undo()
+		if got := h.state(h.path("file")); !got.Same(want) {
+			t.Errorf("the file is %+v, want %+v; the host says %+v", got, want, r)
+		}
+	})
 }
 
 func TestHostFindsACopyWithAnOddName(t *testing.T) {
@@ -248,48 +293,63 @@ func TestHostFindsACopyWithAnOddName(t *testing.T) {
 	}
 }
 
-func TestHostKeepsNoCopyOfALargeFile(t *testing.T) {
+func TestHostRemovesOnlyWhatItHasKept(t *testing.T) {
 	h := newHost(t, "dash", nil)
-	h.record(h.path("image"))
-	h.must(`truncate -s 65M "$ROOT/site/image"`)
-	r := h.undo()
-	if left := h.must(`find "$ROOT/site" "$ROOT/state" -type f -size +1000`); r.Status != 0 || left != "" {
-		t.Errorf("there is still %q; the host says %+v", left, r)
+	h.do(`echo new >file`, "file")
+	if r := h.undoWith("cp() { false; }; ln() { false; }"); r.Status != 1 || !h.state(h.path("file")).Exists() {
+		t.Fatalf("without a copy, the host says %+v", r)
+	}
+	r := h.undoWith("cp() { false; }") // as on a full disk
+	if r.Status != 0 || h.state(h.path("file")).Exists() || h.must(`cat "$ROOT"/state/record-1/*-undo-r1/kept/*`) != "new\n" {
+		t.Errorf("the host says %+v", r)
 	}
 }
 
 func TestHostUndoesARunInOrder(t *testing.T) {
 	systemctl := map[string]string{"systemctl": `case $1 in show | reset-failed) ;; -q) exit 1 ;; *) echo "$*: $(cat "$ROOT/site/twice")" >>"$ROOT/calls" ;; esac`}
-	for _, kind := range taskstest.Kinds() {
-		h := newHost(t, kind, systemctl)
-		in := func(script sh.Script) { h.must(`cd "$ROOT/site" && ` + script) }
-		in(`echo 1 >twice && mkdir -p gone/sub tree && echo g >gone/sub/file && echo t >tree/old`)
-		for _, name := range []string{"twice", "gone", "gone/sub", "gone/sub/file", "tree", "tree/old", "new", "new/file", "shared"} {
-			h.record(h.path(name))
-		}
-		h.line("tree", "c", h.path("tree"))
-		in(`echo 2 >twice && rm -r gone && mkdir new shared && touch new/file shared/foreign tree/added`)
-		h.line("after", "file", "644", "0", "0", "0", "1", "-", h.path("tree/added"))
-		h.record(h.path("twice"))
-		in(`echo 3 >twice`)
-		h.line("change", "d", "1", "web", "install it", "-", "-", "package", "-", "-")
+	eachShell(t, systemctl, func(t *testing.T, h *host) {
+		h.in(`echo 1 >twice && mkdir -p gone/sub tree && echo g >gone/sub/key && echo t >tree/old`)
+		h.do(`echo 2 >twice && rm -r gone && mkdir new shared && touch new/file shared/foreign tree/added`,
+			"twice", "gone", "gone/sub", "gone/sub/key", "tree", "tree/old", "new", "new/file", "shared")
+		h.leave(h.path("tree/added"))
+		h.begin("d", "w", "-")
+		h.do(`echo 3 >twice`, "twice")
+		h.line("notify", "d", "to-tell", "-")
 		h.line("unit", "d", "systemd", "new.service", "disabled", "inactive", "-", "enabled", "active", "-")
 		h.line("repeat", "d", "systemd", "new.service", "restart")
 		h.line("unit", "d", "systemd", "old.service", "enabled", "active", "-", "disabled", "inactive", "-")
 		h.line("repeat", "d", "systemd", "ssh.service", "reload")
+		h.begin("install", "w", "package")
 
-		r := h.undo()
-		said := strings.Split(r.Stdout, "\n")
-		if r.Status != 1 || len(said) != 3 || said[0] != "install it: not reversed (package)" || !strings.HasPrefix(said[1], h.path("shared")) {
-			t.Errorf("%s: the host says %+v", kind, r)
+		r := h.undoWith(`gives_access() { case $2 in */key | ssh.*) ;; *) false ;; esac; }; access_restored() { echo access; }`)
+		const said = `not restored: install (package)
+not restored: shared is not empty: it has 1 entry that undo may not remove
+pending: to-tell
+restored gone
+restored gone/sub
+restored gone/sub/key
+restored unit ssh.service
+access
+restored unit new.service
+restored tree/added
+restored new/file
+restored new
+restored twice
+restored unit old.service
+`
+		if got := strings.ReplaceAll(r.Stdout+r.Stderr, h.path("")+"/", ""); r.Status != 0 || got != said {
+			t.Errorf("status %d, and the host says\n%s", r.Status, got)
 		}
-		const tree = ". ./elsewhere ./gone ./gone/sub ./gone/sub/file ./shared ./shared/foreign ./tree ./tree/old ./twice"
-		if got := strings.Join(strings.Fields(h.must(`cd "$ROOT/site" && find . | sort`)), " "); got != tree {
-			t.Errorf("%s: the tree is %s, want %s", kind, got, tree)
+		const tree = ". ./elsewhere ./gone ./gone/sub ./gone/sub/key ./shared ./shared/foreign ./tree ./tree/old ./twice"
+		if got := strings.Join(strings.Fields(h.in(`find . | sort`)), " "); got != tree {
+			t.Errorf("the tree is %s, want %s", got, tree)
 		}
-		const calls = "stop new.service: 3\ndisable new.service: 3\nenable old.service: 1\nstart old.service: 1\ntry-reload-or-restart ssh.service: 1\n"
+		const calls = "try-reload-or-restart ssh.service: 3\nstop new.service: 3\ndisable new.service: 3\nenable old.service: 1\nstart old.service: 1\n"
 		if got := h.must(`cat "$ROOT/calls"`); got != calls {
-			t.Errorf("%s: systemctl was called with\n%swant\n%s", kind, got, calls)
+			t.Errorf("systemctl was called with\n%swant\n%s", got, calls)
 		}
-	}
+		if got := h.in(`stat -c %Y gone gone/sub; ls ../state/owed`); got != "1\n1\nto-tell\n" {
+			t.Errorf("the times of the directories, and the pending handlers: %q", got)
+		}
+	})
 }

@@ -12,6 +12,7 @@ import (
 //	$mode    in octal
 //	$owner   UID:GID
 //	$copy    the file that has the content, whose SHA-256 digest is $sum unless that is empty
+//	$copied  MODE:UID:GID of the file when it was copied
 //	$target  of a link
 
 // enter changes to the directory of $path, and sets $d and $n to that and the name. The record has
@@ -62,8 +63,8 @@ func writeFile() sh.Script {
 // that a user has swapped in while it was copied. Only root can keep owners. The record clears the set-ID bits of a
 // copy, and the permission for others to write.
 func intact(file sh.Script) sh.Script {
-	sameAttributes := `copied=$(stat -c %u:%g:%a ` + file + `) && [ "${copied%:*}" = "$owner" ] &&
-	case $mode in *[!0-7]*) false ;; *) [ $((0${copied##*:} | 06002)) = $((0$mode | 06002)) ] ;; esac`
+	sameAttributes := `stated=$(stat -c %a:%u:%g ` + file + `) && [ "${stated#*:}" = "${copied#*:}" ] &&
+	case ${copied%%:*} in *[!0-7]*) false ;; *) [ $((0${stated%%:*} | 06002)) = $((0${copied%%:*} | 06002)) ] ;; esac`
 	return `{ [ -f ` + file + ` ] && [ ! -L ` + file + ` ] && { [ ! -O / ] || { ` + sameAttributes + `; }; } &&
 	{ [ -z "$sum" ] || [ "$(sha256sum <` + file + `)" = "$sum  -" ]; }; }`
 }
@@ -76,14 +77,18 @@ func writeLink() sh.Script {
 	) + "\n)"
 }
 
-// NewDirectoryMode is the mode of a directory that has been created, and has yet to get its own.
-const NewDirectoryMode = 0o700
+// setTimes follows a change. It gives a directory that the run has removed its old time, since programs go by that
+// to find the oldest release, for example. $time is that of $path, and $parent_time that of its directory, in
+// seconds since 1970. Either may be empty.
+const setTimes = `{ [ -z "$time$parent_time" ] || (` + enter + `[ -z "$time" ] || touch -c -h -d "@$time" "./$n"
+[ -z "$parent_time" ] || touch -c -d "@$parent_time" .
+) 2>/dev/null || :; }`
 
 // makeDirectory replaces a file or a link, if there is one.
 func makeDirectory() sh.Script {
 	return "(\n" + enter + sh.Lines(
 		`rm -f "./$n"`,
-		sh.Cmd("mkdir", "-m", octal(NewDirectoryMode))+` "./$n"`,
+		`mkdir -m 700 "./$n"`,
 		stage.LabelDirectory(`"./$n"`),
 		inPlace,
 	) + "\n)"

@@ -1,16 +1,15 @@
 // Package undo is the recipe that takes a run back, from the records of its hosts.
 //
-// It reduces the run to two states of each path and unit: the one from before its first change, and the one that
-// it has left. So a path is restored once however often it was written, and an undo that was interrupted only has
-// to be repeated. All paths of a host are read and judged before the first one is changed.
+// Each host decides what it restores before its first change; see package restore. This package turns that into
+// tasks, warnings and refusals. A path is restored once however often it was written, so an undo that was
+// interrupted only has to be repeated.
 package undo
 
 import (
-	"fmt"
-	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/restore"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -24,7 +23,7 @@ type Recipe struct {
 	// AsRoot are the hosts on which root has a record of the run, besides another account. They come last.
 	AsRoot []inventory.Host
 
-	Partial bool // leave the paths that cannot be restored, and restore the others
+	Partial bool // leave the tasks that cannot be reversed, and reverse the others
 	Force   bool // also restore the paths that have changed since
 
 	// Serial replaces the default: one host at a time if the undo stops or restarts a unit, and otherwise all at once.
@@ -36,21 +35,31 @@ func (r Recipe) Build(p *recipes.Play) error {
 	var notes notes
 	asRoot := map[string]work{}
 	interrupts := false
-	stages := []*recipes.Stage{p.Stage("undo "+r.Run, r.Hosts, recipes.RoleFunc(func(h *recipes.Host) error {
+	stages := []*recipes.Stage{p.Stage("undo "+r.Run, r.Hosts)}
+	decided := map[string][2]work{}
+	final := false
+	for _, h := range stages[0].Hosts {
 		first, second, known := r.readBoth(h)
+		if known {
+			decided[h.Name] = [2]work{first, second}
+			final = final || first.Final || second.Final
+		}
+	}
+	for _, h := range stages[0].Hosts {
+		both, known := decided[h.Name]
 		if !known {
-			return nil
+			continue
 		}
-		notes.add(h.Name, slices.Concat(first.notReversed(r.Partial), second.notReversed(r.Partial)))
-		if refused := slices.Concat(first.refused(), second.refused()); refused != nil && !r.Partial {
-			h.Do(refusal{Run: r.Run, Paths: refused})
-			return nil
+		first, second := both[0], both[1]
+		if refusal, refused := r.refusal(final, first, second); refused {
+			h.Do(refusal)
+			continue
 		}
+		notes.add(h.Name, slices.Concat(first.notReversed(), second.notReversed()))
 		interrupts = interrupts || slices.ContainsFunc(slices.Concat(first.units, second.units), unit.interrupts)
 		asRoot[h.Name] = second
 		first.addTo(h)
-		return nil
-	}))}
+	}
 	if r.AsRoot != nil {
 		stages = append(stages, p.Stage("undo "+r.Run+" as root", r.AsRoot, recipes.RoleFunc(func(h *recipes.Host) error {
 			if w, known := asRoot[h.Name]; known {
@@ -86,19 +95,19 @@ func (r Recipe) readBoth(h *recipes.Host) (first, second work, known bool) {
 
 // work is the undo of one run in one account.
 type work struct {
+	restore.Decision
 	record *hostrecord.Record
 	log    *hostrecord.Log // nil if the account has not recorded the run
-	paths  []*target       // in the order in which they are restored
+	paths  []restore.Path  // in the order in which they are restored
 	units  []unit
 
-	hasSystemd    bool // only known if it matters
-	reloadsForAll bool // the run has had systemd reload, so a generator may read any of its files
+	hasSystemd bool // only known if it matters
 }
 
 // read asks for the facts of a host, and returns false until it has them all.
 func (r Recipe) read(h *recipes.Host, account string) (w work, known bool) {
 	name := "record of " + account
-	printed, known := h.Fact(name, hostrecord.Read)
+	printed, known := h.Fact(name, hostrecord.ReadPresent)
 	if !known {
 		return w, false
 	}
@@ -112,52 +121,39 @@ func (r Recipe) read(h *recipes.Host, account string) (w work, known bool) {
 	if w.log == nil {
 		return w, true
 	}
-	w.paths = targets(w.log)
-	inheritSecrecy(w.paths, w.record.Logs)
-	if trees := unfinishedTrees(w.log); trees != nil {
-		printed, known := h.Fact("trees of "+account, listTrees(trees))
-		if !known {
-			return w, false
-		}
-		w.paths = append(w.paths, unlisted(w.log, printed)...)
-	}
-	if !w.survey(h, "paths of "+account, r.Force) {
+	name = "paths of " + account
+	printed, known = h.Fact(name, restore.Decide(r.Run, r.Force))
+	if !known {
 		return w, false
 	}
-	w.paths = arrange(w.paths)
-	w.units = units(w.log, w.paths)
+	w.Decision, err = restore.ParseDecision(printed, w.record.Dir)
+	if err != nil {
+		h.RefuseFact(name, err)
+		return w, false
+	}
+	w.paths = w.pathTasks()
+	for _, u := range w.Units {
+		w.units = append(w.units, unit{Unit: u})
+	}
+	w.completeEarlierLog()
+	if !slices.ContainsFunc(w.Pending, isHandler) { // a rolling update would have no work
+		w.Pending = nil
+	}
 	known = w.askSystemd(h, "systemd of "+account)
 	return w, known
 }
 
-// survey reads and judges all paths. It returns false while the fact is not known.
-func (w work) survey(h *recipes.Host, name string, force bool) bool {
-	var queries []restore.Query
-	for _, t := range w.paths {
-		if t.copy != "" {
-			t.copy = path.Join(w.record.Dir, t.copy)
-		}
-		queries = append(queries, restore.Query{Path: t.path, Copy: t.copy, Was: t.before})
-	}
-	printed, known := h.Fact(name, restore.Survey(path.Join(w.record.Dir, w.log.Dir, "log"), queries))
-	if !known {
-		return false
-	}
-	found, logged, err := restore.ParseSurvey(printed, queries)
-	if err != nil {
-		h.RefuseFact(name, err)
-		return false
-	}
-	for _, t := range w.paths {
-		t.now = found[t.path]
-	}
-	judge{work: w, logged: logged, force: force}.all()
-	return true
+func isHandler(m hostrecord.Marker) bool {
+	marker, _ := program.MarkerOf(m.File)
+	return !marker.IsUpdate()
 }
 
 // addTo gives the host its tasks. Each change marks the restarts as pending before it starts, so they
 // survive an undo that is killed.
 func (w work) addTo(h *recipes.Host) {
+	for _, m := range w.Pending {
+		h.Task(restore.Pending{Marker: m})
+	}
 	var changes []recipes.Step
 	for _, u := range w.units {
 		if t := u.shutDown(); t != nil {
@@ -165,9 +161,7 @@ func (w work) addTo(h *recipes.Host) {
 		}
 	}
 	for _, t := range w.paths {
-		if t.verdict == restorable {
-			changes = append(changes, h.Task(t.task()).Notify(w.daemonReload(h, t.path)))
-		}
+		changes = append(changes, h.Task(t).Notify(w.daemonReload(h)))
 	}
 	if slices.ContainsFunc(w.units, func(u unit) bool { return u.bringUp() != nil }) {
 		h.Flush()
@@ -186,15 +180,4 @@ func (w work) addTo(h *recipes.Host) {
 	if len(h.Work) == 0 {
 		h.Do(recipes.Message{Name: "record", Text: "nothing to restore"})
 	}
-}
-
-// refused describes the paths that stop the undo.
-func (w work) refused() (lines []string) {
-	for _, t := range w.paths {
-		if t.verdict == refused {
-			lines = append(lines, fmt.Sprintf("%s %s", t.path, t.why))
-		}
-	}
-	slices.Sort(lines)
-	return lines
 }

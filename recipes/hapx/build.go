@@ -12,6 +12,7 @@ import (
 // Build adds the stages: read-only preflight checks, the nodes, and the cluster
 // resources. Removed nodes leave in extra stages after preflight.
 func (r Recipe) Build(p *recipes.Play) error {
+	p.RefuseUndo()
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err

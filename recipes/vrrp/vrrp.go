@@ -129,6 +129,7 @@ func (r Recipe) VIPs() []vip.Address {
 // two for the nodes, one for kubeadm's file if that goes to other hosts, and two that
 // check the result.
 func (r Recipe) Build(p *recipes.Play) error {
+	p.RefuseUndo()
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err

@@ -12,7 +12,9 @@ const rules tasks.Kind = "ufw rule"
 
 // Effects implements [tasks.Declarer].
 func (Firewall) Effects(string) tasks.Effects {
-	return effect.Manages(tasks.Path.Of("/etc/default/ufw", "/etc/ufw/ufw.conf"))
+	e := effect.Manages(tasks.Path.Of("/etc/default/ufw", "/etc/ufw/ufw.conf"))
+	e.Alters = append(e.Alters, tasks.Kind("ufw setting").All()...) // in the kernel
+	return e
 }
 
 // Effects implements [tasks.Declarer].

@@ -109,6 +109,14 @@ type lastRun struct {
 	records []program.Record
 }
 
+// settledBy implements [program.Ordering.Settles]. The run may be nil.
+func (run *lastRun) settledBy(c *call) []program.Record {
+	if run == nil || run.task != c.task {
+		return nil
+	}
+	return run.records
+}
+
 // removedBy implements [program.Ordering.RemovesRecords]. The call must be all that the handler does, and only
 // its exit status may decide whether that has succeeded. The run may be nil.
 func (run *lastRun) removedBy(c *call) []program.Record {

@@ -76,6 +76,7 @@ func (b *stepBuilder) readOrdering(ts []tasks.Task) {
 	h := b.host
 	c := h.call
 	b.ordering.RemovesRecords = c.scope.lastRun.removedBy(c)
+	b.ordering.Settles = c.scope.lastRun.settledBy(c)
 	isWholeCall := c.stepCount == 0 && h.request != nil && h.request.Sole
 	if editor, ok := soleEditor(ts); ok && isWholeCall {
 		b.ordering.Edit = editor.Edit

@@ -54,6 +54,7 @@ func (r Recipe) WithDefaults() Recipe {
 // Build adds the stages that refuse a split cluster, refresh the package lists, and
 // perform a rolling update of the nodes that have upgrades available.
 func (r Recipe) Build(p *recipes.Play) error {
+	p.RefuseUndo()
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err

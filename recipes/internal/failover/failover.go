@@ -49,6 +49,7 @@ type Leaving struct {
 // Build adds the stages of both tests. The crash test runs only after a successful
 // graceful failover.
 func (t Trial) Build(p *recipes.Play) error {
+	p.RefuseUndo()
 	if p.Filtered() {
 		return errors.New("failover: --stage, --tags and --skip-tags could skip the recovery from a disruption; to skip the crash, set failover.crash_machines to no")
 	}

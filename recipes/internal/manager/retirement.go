@@ -32,6 +32,7 @@ type Retirement struct {
 // The manager stays enabled until the VIPs are gone, so that [Sole] refuses a node that
 // is half retired. Its configuration goes last, because it tells a resumed run what to do.
 func (r Retirement) Build(p *recipes.Play) error {
+	p.RefuseUndo()
 	all := slices.Concat(r.Nodes, r.Removed)
 	check := func(name string, hosts []inventory.Host) *recipes.Stage {
 		s := p.StageReadOnly(name, hosts, recipes.RoleFunc(r.check))

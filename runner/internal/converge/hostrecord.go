@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -80,8 +82,12 @@ func (r *hostRecord) forget() {
 }
 
 // readWith adds the script that reads the record to a batch, unless that is not needed. It returns a
-// function for the batch's results, which passes all others on to each.
+// function for the batch's results, which passes all others on to each. If the record is off, the batch's
+// first script drops the expired copies instead.
 func (r *hostRecord) readWith(b *session.Batch, each func(session.Result)) func(session.Result) {
+	if !r.on && r.host.Lock.Required() {
+		b.Scripts[0].Body = recording.ExpireUnused() + b.Scripts[0].Body
+	}
 	if !r.on || r.account().read {
 		return each
 	}
@@ -135,14 +141,16 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 	recorded := false
 	for i := range b.Chain {
 		if p := plans[i]; !p.change.Empty() {
-			b.Chain[i].Record = a.writer.Entry(r.identify(p), p.work().Watching(a.record))
+			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), r.identify(p), p.work(), a.record)
 			recorded = recorded || b.Chain[i].Record != nil
 		}
 	}
 	if !recorded {
 		return
 	}
-	b.Record = &recording.Chain{Run: r.run, Failed: func(reason string) {
+	to := r.host.inventory.Connection
+	login := hostrecord.Login{User: to.User, Port: to.Port, KeyFiles: to.KeyFiles}
+	b.Record = &recording.Chain{Run: r.run, Login: login, Failed: func(reason string) {
 		r.warn("is incomplete, so this run cannot be undone in full: " + reason)
 	}}
 	if a.read && a.record != nil && !a.folded {
@@ -175,7 +183,34 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 		c.Sensitive = c.Sensitive || mask.Text(w.Body) != w.Body
 	}
 	c.Account = it.otherAccount()
+	c.Final = it.final || s.Final
+	for _, m := range it.notify {
+		c.Notifies = append(c.Notifies, hostrecord.Marker{File: m.File(), Notes: program.Notes(m)})
+	}
+	if it.owner == it.host { // only that has the markers
+		c.Handles = it.settledMarkers()
+	}
 	return c
+}
+
+// settledMarkers returns the files of the markers whose work the item's task is.
+func (it *item) settledMarkers() (files []string) {
+	if m := it.marker(); m != nil {
+		files = append(files, m.File())
+	}
+	if it.when != nil {
+		files = append(files, it.when.marker().File())
+	}
+	for _, r := range it.step.Ordering().Settles {
+		files = append(files, r.Marker().File())
+	}
+	return files
+}
+
+// taskKey is the same for all steps of one call of a module, and for all tries of a step.
+func (it *item) taskKey() string {
+	call, _, _ := strings.Cut(it.step.ID, "[#")
+	return strings.Join([]string{it.owner.Name, it.stage, call, it.step.Title}, "\n")
 }
 
 // otherAccount returns the user in whose own shell the item's scripts run, or "".

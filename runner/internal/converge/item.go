@@ -76,6 +76,7 @@ type scope struct {
 	inBlock  bool
 	handled  bool // a failure is ignored, or a block recovers from it
 	cleansUp bool // it is in the Rescue or Always of a block
+	final    bool // its recipe is not to be undone
 	dynamic  bool // it is added while hosts are at work
 }
 
@@ -107,6 +108,7 @@ func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 func (h *Host) newItem(s *program.Step, in scope) *item {
 	it := &item{step: s, scope: in, task: s.Task, host: h, owner: h}
 	it.notify = slices.Concat(s.Notify, in.notify)
+	it.final = in.final || s.Final
 	it.handled = in.handled || s.IgnoreFailure
 	switch s.Kind {
 	case program.Try:

@@ -25,7 +25,7 @@ func TestRecordAddsNoRoundTrip(t *testing.T) {
 		if last := batches[len(batches)-2]; strings.Contains(last, "claims") && !strings.Contains(last, "_rec_") {
 			trips[variables]--
 		}
-		mentioned := strings.Contains(l.sent.String(), "_rec_") || strings.Contains(l.sent.String(), hostrecord.Name)
+		mentioned := strings.Contains(l.sent.String(), "_rec_")
 		if on := variables == "hrun_record=shop"; mentioned != on || on && l.lastLog().Project != "shop" {
 			t.Errorf("with %q, the scripts mention the record: %t", variables, mentioned)
 		}
@@ -41,8 +41,8 @@ func TestRecordIsOffByDefault(t *testing.T) {
 	l.variables = ""
 	l.sh(oldFiles)
 	l.apply(l.recipe())
-	if sent := l.sent.String(); strings.Contains(sent, "_rec_") || strings.Contains(sent, hostrecord.Name) {
-		t.Error("the scripts mention the record")
+	if sent := l.sent.String(); strings.Contains(sent, "_rec_") || l.record().Dir != "" {
+		t.Error("the scripts write a record")
 	}
 }
 

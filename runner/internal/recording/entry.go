@@ -1,9 +1,8 @@
 // Package recording writes the record that a host keeps; package hostrecord defines its format. It finds
 // out what a change is about to do, and builds the scripts that a chain runs around that change.
 //
-// Before a change, the host writes what is at each of its paths, and copies the files. It reads what the
-// changes have left once for the whole chain, since that takes two processes for any number of paths. It
-// does so earlier only before work that may take long, or after the change of a tree.
+// Before a change, the host writes what is at each of its paths, and copies the files. Right after it, the host
+// reads what the change has left, so that nothing which is written later counts as its work.
 package recording
 
 import (
@@ -17,24 +16,23 @@ import (
 // Entry is what a chain records of one link.
 type Entry struct {
 	Work
-	change   hostrecord.Change // has no ID if the link only makes the host look at its paths again
-	flush    bool              // the paths of earlier changes are read first
+	change   hostrecord.Change // has no ID if the link only makes the host look at some paths
+	watched  []string          // see [Writer.watched]
 	required bool              // see [hostrecord.Options]
 }
 
 // Before returns what the shell runs between the link's guard and its change.
 func (e *Entry) Before() sh.Script {
-	var lines []sh.Script
-	if e.flush {
-		lines = append(lines, "_rec_flush")
-	}
-	if e.Wide {
-		lines = append(lines, "_rec_dirty=1")
-	}
-	if e.change.ID == "" {
-		lines = append(lines, `[ -n "$_rec_log$_rec_shut" ] || _rec_open`)
-	} else {
-		lines = append(lines, sh.Cmd("_rec_begin", e.change.Lines(e.Digest)), "_rec_c="+sh.Script(e.change.ID))
+	lines := []sh.Script{"_rec_begin '' w"}
+	if e.change.ID != "" {
+		how := e.Scope.Letter()
+		if e.Keep {
+			how += "k"
+		}
+		if e.checksOut {
+			how += "g"
+		}
+		lines = []sh.Script{sh.Cmd("_rec_begin", e.change.Lines(e.Planned), how), "_rec_c=" + sh.Script(e.change.ID)}
 	}
 	for _, unit := range e.mayStart {
 		started := hostrecord.UnitChange{Unit: unit, Before: hostrecord.UnitState{Active: "inactive"}, After: hostrecord.UnitState{Active: "active"}}
@@ -48,16 +46,37 @@ func (e *Entry) Before() sh.Script {
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow, tidy(name), path.Clean(name)))
 	}
 	for _, name := range e.Trees {
+		lines = append(lines, "_rec_members="+sh.Word(e.membersBelow(name)))
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow+"t", tidy(name), path.Clean(name)))
 	}
 	for _, name := range e.watched {
-		watch := sh.Cmd("_rec_watch", name)
+		watch := sh.Cmd("_rec_do", "_rec_named", name)
 		if !e.Wide {
 			watch = `[ -z "$_rec_unlisted" ] || ` + watch
 		}
 		lines = append(lines, watch)
 	}
+	for _, r := range e.named {
+		if e.Wide {
+			lines = append(lines, sh.Cmd("_rec_missing", path.Clean(r.Name)))
+		}
+	}
 	return join(lines)
+}
+
+// membersBelow returns the paths that the change may write in a tree, without its top and each between
+// newlines. It returns "" if that may be any path.
+func (e *Entry) membersBelow(tree string) string {
+	if e.members == nil || len(e.members) > maxTreePaths {
+		return ""
+	}
+	var list strings.Builder
+	for _, name := range e.members {
+		if rest, isBelow := strings.CutPrefix(path.Clean(name), path.Clean(tree)+"/"); isBelow {
+			list.WriteString(rest + "\n")
+		}
+	}
+	return "\n" + list.String()
 }
 
 // tidy is like [path.Clean], but keeps each "..", since that may follow a link.
@@ -83,21 +102,18 @@ func join(lines []sh.Script) (s sh.Script) {
 const Recorded sh.Script = `[ -z "$_rec_bad" ]`
 
 // Required reports whether the change must not start unless it is [Recorded].
-func (e *Entry) Required() bool { return e.required && e.change.ID != "" }
+func (e *Entry) Required() bool { return (e.required || e.Keep) && e.change.ID != "" }
 
 // Refuse is the start of the apply script of such a change.
 const Refuse = Recorded + ` || { echo "the change cannot be recorded, and so was not made: $_rec_bad" >&2; exit 1; }` + "\n"
 
-// Done returns the command that follows the changes of the entries, whose status is in $_rc, or nothing. It keeps $?.
+// Done returns the command that follows the changes of the entries, whose status is in $_rc. It keeps $?.
 func Done(entries ...*Entry) sh.Script {
 	var ids []string
 	for _, e := range entries {
 		if e.change.ID != "" {
 			ids = append(ids, e.change.ID)
 		}
-	}
-	if ids == nil {
-		return ""
 	}
 	return sh.Cmd("_rec_done", ids...)
 }
@@ -107,18 +123,14 @@ func BeforeSeries(entries []*Entry, files []string) sh.Script {
 	var lines strings.Builder
 	args := []string{"_rec_files", strings.TrimSuffix(path.Dir(files[0]), "/")}
 	for i, e := range entries {
-		lines.WriteString(e.change.Lines(e.Digest))
+		lines.WriteString(e.change.Lines(e.Planned))
 		name := ""
 		if len(e.Paths) > 0 && path.Clean(e.Paths[0]) != files[i] {
 			name = path.Clean(e.Paths[0])
 		}
 		args = append(args, e.change.ID, path.Base(files[i]), name)
 	}
-	script := join([]sh.Script{sh.Cmd("_rec_begin", lines.String()), sh.Cmd("_rec_do", args...)})
-	if entries[0].flush {
-		return "_rec_flush\n" + script
-	}
-	return script
+	return join([]sh.Script{sh.Cmd("_rec_begin", lines.String(), "w"), sh.Cmd("_rec_do", args...)})
 }
 
 // Elsewhere returns the script that notes changes which another account is about to make. It reads no path.
@@ -139,11 +151,8 @@ func Elsewhere(entries []*Entry) sh.Script {
 	if lines.Len() == 0 {
 		return ""
 	}
-	return sh.Cmd("_rec_begin", lines.String()) + "\n"
+	return sh.Cmd("_rec_begin", lines.String(), "w") + "\n"
 }
 
 // End ends the recording of a chain. It prints why that is incomplete, or nothing.
 const End sh.Script = "_rec_end"
-
-// LookAgain makes the next chain of the shell read all paths of the run again.
-const LookAgain sh.Script = "_rec_dirty=1"

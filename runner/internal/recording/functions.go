@@ -17,7 +17,6 @@ const (
 	// all of a large tree would exceed the time that the host has for its record.
 	maxDigestBytes = 256 << 20
 
-	leastFreeToLog  = 16 << 20  // bytes
 	leastFreeToCopy = 128 << 20 // bytes; a chain also uses at most a tenth of what is free beyond that
 	leastFreeInodes = 4 * maxTreePaths
 )
@@ -25,22 +24,24 @@ const (
 // Functions defines the shell functions that write the record. A shell needs them once.
 //
 // They run in the shell itself, so that a new file costs no process, and so that they can remember the
-// paths of the run. So nothing in them may exit, read standard input, or leave a setting changed. All
+// paths of a change. So nothing in them may exit, read standard input, or leave a setting changed. All
 // names start with _rec_. Path number N has these variables:
 //
 //	_rec_pN  the path
-//	_rec_cN  the change that it belongs to
+//	_rec_cN  the change that it belongs to, or "-"
 //	_rec_aN  its task's name for it, escaped, or "-"
 //	_rec_tN  what stat(1) has just printed, "absent", or nothing if that has failed
-//	_rec_sN  the same, when the log last got an after line
+//	_rec_bN  its digest from before the change, if it was a file
+//	_rec_mN  of a tree: its members; see [Entry.membersBelow]
 //	_rec_hN  its digest
 //	_rec_kN  its copy
 //
 // _rec_why is the first problem of the chain, and _rec_bad that of the present change. _rec_unlisted is set
-// if that change has a tree that could not be listed.
+// if that change has a tree that could not be listed. _rec_how has the letter of its scope, "k" if it must keep
+// all its files, and "g" if it is a checkout of git.
 func Functions() string {
 	return source + fmt.Sprintf("_rec_maxchange=%d _rec_maxrun=%d _rec_maxtree=%d _rec_maxpaths=%d _rec_maxsums=%d _rec_tolog=%d _rec_tocopy=%d _rec_inodes=%d\n",
-		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, maxDigestBytes, leastFreeToLog>>10, leastFreeToCopy>>10, leastFreeInodes)
+		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, maxDigestBytes, hostrecord.LeastFree>>10, leastFreeToCopy>>10, leastFreeInodes)
 }
 
 const source = basics + opening + reading + locating + keeping + leaving
@@ -52,7 +53,7 @@ const source = basics + opening + reading + locating + keeping + leaving
 //	_rec_escape TEXT   sets _rec_e to the text as a field
 //	_rec_watch PATH    gives the path the next number, _rec_n
 const basics = `_rec_tab='	' _rec_nl='
-' _rec_n=0 _rec_from=1 _rec_log= _rec_why= _rec_bad= _rec_dirty= _rec_trees= _rec_todo= _rec_room= _rec_shut=
+' _rec_n=0 _rec_total=0 _rec_log= _rec_why= _rec_bad= _rec_begun= _rec_made= _rec_trees= _rec_todo= _rec_room= _rec_shut=
 _rec_fail() { _rec_bad=${_rec_bad:-$1} _rec_why=${_rec_why:-$1}; }
 _rec_do() { [ -z "$_rec_log" ] || { { "$@"; :; } >>"$_rec_log" || _rec_fail 'its log cannot be opened'; } </dev/null 2>/dev/null; }
 _rec_print() { printf "$@" || _rec_fail 'its log cannot be written'; }
@@ -65,14 +66,14 @@ _rec_escape() {
     _rec_e=$_rec_e$_rec_y
   done
 }
-_rec_watch() { _rec_n=$((_rec_n + 1)); eval "_rec_p$_rec_n=\$1 _rec_s$_rec_n="; }
+_rec_watch() { _rec_n=$((_rec_n + 1)); eval "_rec_p$_rec_n=\$1 _rec_c$_rec_n=\$_rec_c _rec_b$_rec_n="; }
 `
 
 // opening defines these functions:
 //
 //	_rec_free          sets _rec_x to the KiB that are free in the current directory, and _rec_y to the inodes
-//	_rec_open          sets _rec_dir and _rec_log, given _rec_id and _rec_head; a shell that joins a log also watches its paths
-//	_rec_begin LINES   starts a change
+//	_rec_open          sets _rec_dir and _rec_log, given _rec_id and _rec_head
+//	_rec_begin LINES HOW   starts a change
 //	_rec_stopped UNIT LINE   writes the line if systemd has the unit, and that does not run
 //
 // A limit on the size of files would kill the shell itself once the log has reached it.
@@ -99,9 +100,8 @@ _rec_find() {
   _rec_x=$((1$_rec_x + 1)) _rec_y=0
   if [ -n "$_rec_dir" ]; then _rec_y=$(du -sk "$_rec_dir"); else _rec_dir=${_rec_x#?}-$_rec_id; fi
   [ -d "$_rec_dir/kept" ] || mkdir -p "$_rec_dir/kept" || exit
-  printf '\n%s' "$_rec_head" >>"$_rec_dir/log" || exit
+  printf '\n%s' "$_rec_head" 3>>"$_rec_dir/ends" 4>>"$_rec_dir/written" >>"$_rec_dir/log" || exit
   printf 'opened\n%s\n%s\n' "$_rec_dir" "0${_rec_y%%[!0-9]*}"
-  [ "$_rec_y" = 0 ] || sed -n 's/^after.*	\(\/[^	\\]*\)	\.$/\1/p' "$_rec_dir/log" | sort -u
   exit 0
 }
 _rec_open() {
@@ -110,16 +110,13 @@ _rec_open() {
   set -f; IFS=$_rec_nl; set -- $_rec_x; set +f; IFS=" $_rec_tab$_rec_nl"
   _rec_dir=` + string(hostrecord.Place) + `/$1
   _rec_log=$_rec_dir/log _rec_left=$((_rec_maxrun - (${2#0} + 0) * 1024))
-  shift 2
-  for _rec_x do case $_rec_x in /*) _rec_watch "$_rec_x" ;; esac; done
-  _rec_from=$((_rec_n + 1))
 }
 _rec_begin() {
-  _rec_bad= _rec_unlisted= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums
+  _rec_flush
+  _rec_bad= _rec_unlisted= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums _rec_how=$2 _rec_c=- _rec_begun=1
   [ -n "$_rec_log$_rec_shut" ] || _rec_open
-  if [ $_rec_n -ge $_rec_maxpaths ]; then
-    _rec_flush
-    _rec_do _rec_print 'change\tlimit\t0\t-\tthe rest of the run\t-\t-\ttoo many paths to record\t-\t-\t.\n'
+  if [ $_rec_total -ge $_rec_maxpaths ]; then
+    _rec_do _rec_print 'change\tlimit\t0\t-\tthe rest of the run\t-\tw\ttoo many paths to record\t-\t-\t.\nend\t.\n'
     _rec_log= _rec_shut='the run changes too many paths'
   fi
   [ -n "$_rec_log" ] || _rec_fail "$_rec_shut"
@@ -138,6 +135,7 @@ _rec_stopped() {
 //	_rec_sum N...    sets _rec_hN
 //	_rec_state N     sets _rec_state to the fields of a state, and _rec_e to the escaped path
 //
+// A path in a live directory may vanish at any time, so stat(1) is repeated for each path if it fails for one.
 // In the output of sha256sum(1), GNU starts a line with a backslash if it has escaped the name, and BusyBox
 // leaves a newline as it is.
 const reading = `_rec_stat() {
@@ -147,17 +145,22 @@ const reading = `_rec_stat() {
     if [ -e "$_rec_p" ] || [ -L "$_rec_p" ]; then _rec_words="$_rec_words \"\$_rec_p$_rec_i\"" _rec_list="$_rec_list $_rec_i"; fi
   done
   [ -n "$_rec_list" ] || return 0
-  _rec_x=$(eval "exec stat -c '%f:%s|%a	%u	%g	%s	%Y|%i	%h %z' $_rec_words") || _rec_x=
+  _rec_x=$(eval "exec stat -c '%f:%s|%a	%u	%g	%s	%Y|%i	%h %z' $_rec_words") || {
+    [ $# = 1 ] || { for _rec_i do _rec_stat $_rec_i; done; return 0; }
+    [ -e "$_rec_p" ] || [ -L "$_rec_p" ] || return 0
+    _rec_x=
+  }
   set -f; IFS=$_rec_nl; set -- $_rec_x; set +f; IFS=" $_rec_tab$_rec_nl"
   for _rec_i in $_rec_list; do eval "_rec_t$_rec_i=\${1-}"; [ $# = 0 ] || shift; done
 }
-_rec_size() { _rec_size=${1%%|*}; _rec_size=${_rec_size#*:}; case $1 in 8???:*) [ "$_rec_size" -le $_rec_maxchange ] ;; *) return 1 ;; esac; }
+_rec_size() { _rec_size=${1%%|*}; _rec_size=${_rec_size#*:}; case $1 in 8???:*) _rec_must || [ "$_rec_size" -le $_rec_maxchange ] ;; *) return 1 ;; esac; }
+_rec_must() { case $_rec_how in [wr]k) ;; *) return 1 ;; esac; }
 _rec_sum() {
   _rec_words= _rec_list=
   for _rec_i do
     eval "_rec_p=\$_rec_p$_rec_i _rec_x=\$_rec_t$_rec_i _rec_h$_rec_i=-"
     _rec_size "$_rec_x" && [ -r "$_rec_p" ] || continue
-    if [ "$_rec_size" -gt 1048576 ]; then
+    if [ "$_rec_size" -gt 1048576 ] && ! _rec_must; then
       [ "$_rec_size" -le $_rec_sums ] || continue
       _rec_sums=$((_rec_sums - _rec_size))
     fi
@@ -192,12 +195,16 @@ _rec_state() {
 //	_rec_locate PATH       sets _rec_at to the path without links above it, and records its missing parents
 //	_rec_list N            watches all below the last path, or fails and sets _rec_x to the reason
 //	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
+//	_rec_named PATH        has it read after the change, which names it but has no entry for it
+//	_rec_missing PATH      notes that a command may create it; such a file is not recorded when a task removes it
 //	_rec_files DIR (CHANGE BASE NAME)...   for the files of a series
-const locating = `_rec_add() {
+const locating = `_rec_missing() { [ -e "$1" ] || _rec_made=$_rec_made$_rec_nl$1$_rec_nl; }
+_rec_named() { [ -e "$1" ] || [ -L "$1" ] || return 0; _rec_locate "$1" && _rec_watch "$_rec_at" && eval "_rec_c$_rec_n=-"; }
+_rec_add() {
   _rec_watch "$1"
   _rec_a=-
   [ "$1" = "$2" ] || { _rec_escape "$2"; _rec_a=$_rec_e; }
-  if [ -e "$1" ] || [ -L "$1" ]; then eval "_rec_c$_rec_n=\$_rec_c _rec_a$_rec_n=\$_rec_a"; _rec_todo="$_rec_todo $_rec_n"; return 0; fi
+  if [ -e "$1" ] || [ -L "$1" ]; then eval "_rec_a$_rec_n=\$_rec_a"; _rec_todo="$_rec_todo $_rec_n"; return 0; fi
   _rec_escape "$1"
   _rec_print 'before\t%s\tabsent\t-\t-\t-\t-\t-\t-\t-\t%s\t%s\t.\n' "$_rec_c" "$_rec_e" "$_rec_a"
 }
@@ -236,18 +243,19 @@ _rec_list() {
   done
 }
 _rec_tree() {
-  _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; _rec_unlisted=1 _rec_dirty=1; return 0; }
+  _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; _rec_unlisted=1; return 0; }
   _rec_j=$_rec_top _rec_d=
   while [ $_rec_j -lt $_rec_n ]; do
     _rec_j=$((_rec_j + 1))
-    eval "_rec_q=\$_rec_p$_rec_j _rec_c$_rec_j=\$_rec_c _rec_a$_rec_j=-"
+    eval "_rec_q=\$_rec_p$_rec_j _rec_a$_rec_j=-"
     [ "${_rec_q%/*}" = "$_rec_d" ] || _rec_keep
     _rec_d=${_rec_q%/*} _rec_todo="$_rec_todo $_rec_j"
   done
   _rec_keep
+  case $_rec_how in w*) ;; *) return 0 ;; esac
   _rec_escape "$_rec_at"
   _rec_print 'tree\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
-  eval "_rec_c$_rec_top=\$_rec_c"
+  eval "_rec_m$_rec_top=\$_rec_members"
   _rec_trees="$_rec_trees $_rec_top"
 }
 _rec_path() {
@@ -258,6 +266,9 @@ _rec_path() {
     _rec_lose 'it cannot be read' "$3"
     return 0
   fi
+  case $_rec_how:$_rec_made in r:*"$_rec_nl$3$_rec_nl"*)
+    if [ -f "$_rec_at" ] && [ ! "$_rec_dir" -nt "$_rec_at" ]; then _rec_named "$_rec_at"; return 0; fi
+  esac
   _rec_add "$_rec_at" "$3"
   case $1 in *f*)
     if [ -L "$_rec_at" ] && _rec_x=$(readlink -f "$_rec_at" && echo .); then _rec_at=${_rec_x%?.}; _rec_add "$_rec_at" "$3"; fi
@@ -276,14 +287,25 @@ _rec_files() {
 `
 
 // keeping defines _rec_keep, which copies the files among the paths _rec_todo, and then writes the before lines of
-// all. Those files have different base names. A line names a copy only once that is complete.
+// all. Those files have different base names. A line names a copy only once that is complete. _rec_wanted tests
+// whether an undo needs the file _rec_p, whose status is _rec_x, and whether that is within the limits.
 //
 // Hardening roles search the whole disk for files that are set-ID, writable by all or without an owner, and
 // change them. So that they come to an end, a copy is never copied again, and _rec_disarm COPY STAT clears
 // those bits. It fails for a copy with another mode, which may be of a file that a user has swapped in.
 const keeping = `_rec_space() {
   [ -z "$_rec_room" ] || return 0
-  _rec_room=$(cd "$_rec_dir" && _rec_free && [ "$_rec_y" -ge $_rec_inodes ] && echo $(((_rec_x - _rec_tocopy) * 102))) || _rec_room=0
+  _rec_room=$(cd "$_rec_dir" && _rec_free &&
+    if _rec_must; then echo $(((_rec_x - _rec_tolog) * 1024)); else [ "$_rec_y" -ge $_rec_inodes ] && echo $(((_rec_x - _rec_tocopy) * 102)); fi) || _rec_room=0
+}
+_rec_wanted() {
+  _rec_size "$_rec_x" || return
+  ! _rec_must || return 0
+  case $_rec_how:$_rec_p in a* | */` + hostrecord.Name + `/[0-9]*/kept/*) return 1 ;; esac
+  _rec_escape "$_rec_p"
+  [ -n "$_rec_own" ] || [ ! -s "$_rec_dir/written" ] || _rec_own=$_rec_nl$(exec grep -F "${_rec_e%/*}/" "$_rec_dir/written")$_rec_nl
+  case $_rec_own in *"$_rec_nl$_rec_e$_rec_nl"*) return 1 ;; esac
+  [ "$_rec_size" -le $_rec_budget ] && [ "$_rec_size" -le $_rec_left ]
 }
 _rec_disarm() {
   set -- "$1" "${2#*|}"
@@ -295,12 +317,11 @@ _rec_keep() {
   [ -n "$_rec_todo" ] || return 0
   _rec_stat $_rec_todo
   _rec_sum $_rec_todo
-  _rec_words= _rec_list= _rec_count=0
+  _rec_words= _rec_list= _rec_count=0 _rec_own=
   for _rec_i in $_rec_todo; do
     eval "_rec_p=\$_rec_p$_rec_i _rec_x=\$_rec_t$_rec_i _rec_k$_rec_i=-"
     [ -n "$_rec_x" ] || _rec_fail 'a path cannot be read'
-    case $_rec_p in */` + hostrecord.Name + `/[0-9]*/kept/*) continue ;; esac
-    _rec_size "$_rec_x" && [ "$_rec_size" -le $_rec_budget ] && [ "$_rec_size" -le $_rec_left ] || continue
+    _rec_wanted || continue
     _rec_space
     [ $((_rec_size + 4096)) -le $_rec_room ] || { _rec_fail 'its disk has too little room for copies'; continue; }
     _rec_budget=$((_rec_budget - _rec_size)) _rec_left=$((_rec_left - _rec_size)) _rec_room=$((_rec_room - _rec_size - 4096))
@@ -321,47 +342,9 @@ _rec_keep() {
   for _rec_i in $_rec_todo; do
     _rec_state $_rec_i
     eval "_rec_x=\$_rec_c$_rec_i _rec_y=\$_rec_k$_rec_i _rec_a=\$_rec_a$_rec_i"
-    case $_rec_state in file*) _rec_t=${_rec_t##*|}; _rec_a="$_rec_a	${_rec_t%% *}" ;; esac
+    case $_rec_state in file*) _rec_t=${_rec_t##*|}; _rec_a="$_rec_a	${_rec_t%% *}"; eval "_rec_b$_rec_i=\$_rec_h$_rec_i" ;; esac
     _rec_print 'before\t%s\t%s\t%s\t%s\t%s\t.\n' "$_rec_x" "$_rec_state" "$_rec_y" "$_rec_e" "$_rec_a"
   done
   _rec_todo=
-}
-`
-
-// leaving defines these functions:
-//
-//	_rec_done CHANGE...   writes that the changes have ended with $_rc, and keeps $?
-//	_rec_flush            writes the after lines of the paths from _rec_from on, which have none yet
-//	_rec_end              ends a chain; if a command has run, it looks at all paths again; it prints any problem
-const leaving = `_rec_done() { _rec_status=$?; _rec_do _rec_print "done\\t%s\\t$_rc\\t.\\n" "$@"; return $_rec_status; }
-_rec_after() {
-  _rec_sums=$_rec_maxsums
-  for _rec_q in $_rec_trees; do
-    eval "_rec_at=\$_rec_p$_rec_q _rec_c=\$_rec_c$_rec_q"
-    _rec_watch "$_rec_at"
-    _rec_list || _rec_lose "$_rec_x" "$_rec_at"
-  done
-  _rec_trees=
-  while [ $_rec_from -le $_rec_n ]; do
-    _rec_q= _rec_j=$((_rec_from + 400))
-    while [ $_rec_from -le $_rec_n ] && [ $_rec_from -lt $_rec_j ]; do _rec_q="$_rec_q $_rec_from" _rec_from=$((_rec_from + 1)); done
-    _rec_stat $_rec_q
-    _rec_todo=
-    for _rec_i in $_rec_q; do
-      eval "_rec_x=\$_rec_t$_rec_i _rec_y=\$_rec_s$_rec_i _rec_s$_rec_i=\$_rec_t$_rec_i"
-      [ -z "$_rec_x" ] || [ "$_rec_x" = "$_rec_y" ] || _rec_todo="$_rec_todo $_rec_i"
-    done
-    _rec_sum $_rec_todo
-    for _rec_i in $_rec_todo; do _rec_state $_rec_i; _rec_print 'after\t%s\t%s\t.\n' "$_rec_state" "$_rec_e"; done
-    _rec_todo=
-  done
-}
-_rec_flush() { _rec_do _rec_after; }
-_rec_end() {
-  [ -z "$_rec_dirty" ] || _rec_from=1
-  _rec_flush
-  printf %s "$_rec_why"
-  _rec_dirty= _rec_why= _rec_room=
-  [ $_rec_n -ge $_rec_maxpaths ] || _rec_shut=
 }
 `

@@ -242,7 +242,7 @@ func (l *lab) stateOf(name string) hostrecord.State {
 	return s
 }
 
-// mustDescribe checks that the last log has all that differs from a snapshot, with a copy of each old file.
+// mustDescribe checks that the last log has all that differs from a snapshot, with a copy of each old content.
 // Unless the run is complete, the log need not know what it has left.
 func (l *lab) mustDescribe(before snapshot, complete bool) {
 	l.t.Helper()
@@ -274,7 +274,8 @@ func (l *lab) mustDescribe(before snapshot, complete bool) {
 		}
 		copied := before.of(name)
 		copied.Mode &^= 0o6002
-		if e.Before.Type == hostrecord.File && (e.Copy == "" || !l.stateOf(r.Dir+"/"+e.Copy).Same(copied)) {
+		replaced := e.Before.Digest != after.of(name).Digest
+		if e.Before.Type == hostrecord.File && (replaced || e.Copy != "") && (e.Copy == "" || !l.stateOf(r.Dir+"/"+e.Copy).Same(copied)) {
 			l.t.Errorf("%q has no good copy: %+v", name, e)
 		}
 	}

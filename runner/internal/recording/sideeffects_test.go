@@ -11,14 +11,14 @@ func TestSearchForRiskyFilesFindsNoCopy(t *testing.T) {
 	l.sh(`mkdir tree && touch setuid tree/setgid tree/open tree/plain && chmod 4755 setuid && chmod 2755 tree/setgid && chmod 666 tree/open`)
 	before := l.snapshot()
 	l.apply(l.playbook(`  tasks:
-  - file: {path: "{{ dir }}/setuid", mode: a-s}
+  - file: {path: "{{ dir }}/setuid", state: absent}
   - file: {path: "{{ dir }}/tree", state: absent}
 `))
 	l.mustDescribe(before, true)
 	l.sh(`! find "$record" -type f -perm /6002 | grep .`)
 
 	kept := l.record().Dir + "/" + l.lastLog().Changes[0].Entries[0].Copy
-	l.apply(l.playbook(`  tasks: [{file: {path: "` + kept + `", mode: "0600"}}]`))
+	l.apply(l.playbook(`  tasks: [{file: {path: "` + kept + `", state: absent}}]`))
 	if again := l.lastLog().Changes[0].Entries[0]; again.Path != kept || again.Copy != "" {
 		t.Errorf("a copy has been copied: %+v", again)
 	}

@@ -2,8 +2,6 @@ package recording
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -25,40 +23,14 @@ type Work struct {
 	// recorded only after other work, so a run that changes nothing leaves no log.
 	Minor bool
 
-	named    []effect.Resource // its trees, and the paths that wide work declares or mentions
-	watched  []string          // see [Work.Watching]
-	mayStart []hostrecord.Unit // that it restarts, although their states are not known
+	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
+	members   []string          // see [effect.WithMembers]
+	checksOut bool              // its trees are those of git
+	mayStart  []hostrecord.Unit // that it restarts, although their states are not known
 }
 
 func (w Work) isEmpty() bool {
-	return len(w.Paths)+len(w.Trees)+len(w.Units)+len(w.Repeats) == 0 && w.Irreversible == ""
-}
-
-// maxWatched is how many paths of earlier runs one change may have the host look at.
-const maxWatched = 200
-
-// Watching returns the work with the paths of earlier runs that it names, such as a file that a command edits, or
-// one in a tree that is too large to list. The host notes what is there afterwards, which would otherwise look
-// like an edit by hand. A path that is edited already stays so. The record may be nil.
-func (w Work) Watching(r *hostrecord.Record) Work {
-	if r == nil || len(w.named) == 0 {
-		return w
-	}
-	for name, latest := range r.Paths {
-		covers := func(named effect.Resource) bool {
-			top := path.Clean(named.Name)
-			return top == name || top == latest.Name || named.Kind != effect.Path && strings.HasPrefix(name, top+"/")
-		}
-		if !slices.ContainsFunc(w.named, covers) {
-			continue
-		}
-		if _, edited := r.Edited(latest); !edited && latest.Left.Exists() {
-			w.watched = append(w.watched, name)
-		}
-	}
-	slices.Sort(w.watched)
-	w.watched = w.watched[:min(len(w.watched), maxWatched)]
-	return w
+	return len(w.Paths)+len(w.Trees)+len(w.Units)+len(w.Repeats)+len(w.Notifies) == 0 && w.Irreversible == ""
 }
 
 // Plan is a change that is about to be made.
@@ -82,7 +54,8 @@ func Describe(p Plan) Work {
 			w.named = append(w.named, r)
 		}
 	}
-	harmless := !p.Counts || p.Step.Harmless || p.Step.ReadOnly
+	followsUp := strings.Contains(p.Step.ID, "[#") && w.Irreversible != "command" // as when a module loads the file that it has written
+	harmless := !p.Counts || p.Step.Harmless && !followsUp || p.Step.ReadOnly
 	if harmless && len(w.Paths)+len(w.Trees)+len(w.Units) == 0 {
 		w.Irreversible = ""
 	}
@@ -135,6 +108,7 @@ func namesForFiles() []effect.Kind {
 
 func ofDeclaration(p Plan) (w Work) {
 	var units []string
+	unknownFiles := false
 	note := func(what string) { w.Irreversible = cmp.Or(w.Irreversible, what) }
 	for _, r := range p.Effects.Alters {
 		switch {
@@ -143,11 +117,13 @@ func ofDeclaration(p Plan) (w Work) {
 		case r.Kind == effect.Tree && isRecordable(r.Name):
 			w.Trees = append(w.Trees, r.Name)
 		case r.Kind == effect.Path, r.Kind == effect.Tree:
-			note("files that are not known in advance")
+			unknownFiles = true
 		case r.Kind == effect.Unit:
 			units = append(units, r.Name)
 		case r.Kind == effect.Undeclared:
-			note("undeclared effects")
+			if !onlyWrites(p.Change) {
+				note("undeclared effects")
+			}
 		case r.Kind != effect.PackageLists && !slices.Contains(namesForFiles(), r.Kind):
 			note(string(r.Kind))
 		}
@@ -158,16 +134,22 @@ func ofDeclaration(p Plan) (w Work) {
 	if write := p.Change.Write; write != nil && len(w.Paths)+len(w.Trees) == 0 && isRecordable(write.Path) {
 		w.Paths = []string{write.Path}
 	}
-	if write := p.Change.Write; write != nil && len(w.Paths) == 1 && len(w.Trees) == 0 {
-		w.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(write.Body)))
+	if len(w.Paths) == 1 && len(w.Trees) == 0 {
+		w.Planned = planned(p.Change)
 	}
-	w.NoFollow = !slices.ContainsFunc(p.Change.Steps, func(s tasks.Step) bool { return s.Operation() != tasks.Remove || s.Field != "path" })
+	w.Scope = scopeOf(p.Change)
+	w.NoFollow = w.Scope == hostrecord.Removes
+	w.members = effect.MembersOf(p.Effects)
+	w.checksOut = slices.ContainsFunc(p.Change.Steps, func(s tasks.Step) bool { return s.Field == "commit" })
 	switch len(units) {
 	case 0:
 	case 1:
 		addUnit(&w.Intent, units[0], p)
 	default:
 		note("units")
+	}
+	if unknownFiles {
+		note(hostrecord.UnknownFiles)
 	}
 	w.Wide = w.Irreversible != "" || len(units) > 0
 	return w

@@ -217,7 +217,7 @@ func (c *chain) change(i int) {
 	}
 	applied, probed := script{Applied, l.Task}, script{Probed, l.Task}
 	c.runs(applied)
-	fmt.Fprintf(&c.b, "%s; [ $_rc = 0 ] ", recordDone(l, fmt.Sprintf("_r '%s' %s", applied, sh.Quote(string(apply)))))
+	fmt.Fprintf(&c.b, "%s; [ $_rc = 0 ] ", runRecorded(l, applied, apply))
 	byStatus := l.Edit != nil && !l.Always && i+1 < len(c.links)
 	switch {
 	case l.Always:

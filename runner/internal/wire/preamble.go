@@ -44,7 +44,8 @@ type Options struct {
 // without /proc, the local transport sets hrun_tools to a directory of substitutes, followed by a colon.
 //
 //	_m TEXT               print a mark on both outputs
-//	_r NAME SCRIPT        run a script between two marks; its status is left in _rc
+//	_r NAME SCRIPT        run a script between two marks; its status is left in _rc. A third argument is a
+//	                      simple command to run before the second mark
 //	_g SCRIPT DIGEST      succeed if the script does, and prints what has that digest
 //	_v NAME SCRIPT DIGEST as _r, and succeed if the script does, and prints anything else
 //
@@ -69,7 +70,7 @@ case $_s in "$hrun_umask") _s= ;; esac
 umask 022
 case $_s in '' | *[!0-9]*) _began=0 hrun_ahead= ;; *) _began=$_s hrun_ahead=$((_s-%d)) ;; esac
 %s` + procgroup.Generations + procgroup.LastScript + `_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
-_r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; case $1 in probe*) ;; *) _next ;; esac; _m "end $1 $_rc"; }
+_r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; ${3-}; case $1 in probe*) ;; *) _next ;; esac; _m "end $1 $_rc"; }
 _g() {
   [ -n "$1" ] || { [ "$2" = ` + emptyDigest + ` ]; return; }
   _d=$( { { ( _e "$1" ) </dev/null 7>&-; echo $? >&7; } | sha256sum 7>&-; } 7>&1 2>/dev/null 9>&- )

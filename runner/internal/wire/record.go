@@ -27,7 +27,7 @@ func (b *Batch) StartRecording(c recording.Chain) {
 
 // RecordElsewhere takes the place of a chain that another shell runs.
 func (b *Batch) RecordElsewhere(script sh.Script) {
-	take := b.writeRecord(script + recording.End + "; " + recording.LookAgain + "\n")
+	take := b.writeRecord(script + recording.End + "\n")
 	b.steps = append(b.steps, take)
 }
 
@@ -68,9 +68,19 @@ func (c *chain) recordBefore(l Link, apply sh.Script) sh.Script {
 	return apply
 }
 
+// runRecorded returns the command that runs an apply script. The host records the result before it writes the
+// end mark, since that kills the shell if hrun is gone.
+func runRecorded(l Link, applied script, apply sh.Script) string {
+	command := fmt.Sprintf("_r '%s' %s", applied, sh.Quote(string(apply)))
+	if l.Record == nil {
+		return command
+	}
+	return command + " " + sh.Quote(string(recording.Done(l.Record)))
+}
+
 // recordDone returns the command that runs an apply script, followed by what records its status.
 func recordDone(l Link, command string) string {
-	if l.Record == nil || recording.Done(l.Record) == "" {
+	if l.Record == nil {
 		return command
 	}
 	return fmt.Sprintf("{ %s; %s; }", command, recording.Done(l.Record))

@@ -77,13 +77,18 @@ fi | sha256sum`
 // Effects names the top of each tree in the archive, since other files may share the directory.
 func (u unpack) Effects(got string) effect.Effects {
 	dest := hostfile.Look{Path: u.Dest}.Resources(effect.Path, got)
-	var tops []string
+	if len(dest) == 0 {
+		return effect.Effects{}
+	}
+	var tops, members []string
 	for _, m := range u.members() {
-		if !strings.Contains(m.Name, "/") && len(dest) > 0 {
-			tops = append(tops, hostfile.Join(dest[0].Name, m.Name))
+		name := hostfile.Join(dest[0].Name, m.Name)
+		members = append(members, name)
+		if !strings.Contains(m.Name, "/") {
+			tops = append(tops, name)
 		}
 	}
-	return effect.Manages(effect.Tree.Of(tops...))
+	return effect.WithMembers(effect.Manages(effect.Tree.Of(tops...)), members)
 }
 
 func (u unpack) Plan(got string) (c tasks.Change, err error) {

@@ -1,0 +1,156 @@
+package restore
+
+import (
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// defineChanges defines read_changes, the first step of the decision. See package hostrecord for the lines of
+// a log. A task goes by the ID of its first change, and IDs are part of the names of variables:
+//
+//	flags_CHANGE, planned_CHANGE, status_CHANGE, task_CHANGE
+//	title_TASK
+//	held_TASK    set once it is known that the task is not reversed: "wholly" from the start, or else "yes"
+//	units_TASK   set if it has changed, restarted or reloaded a unit
+//
+// The lines about units and handlers are collected in $unit_lines and $marker_lines, with the task in place of the change.
+const defineChanges sh.Script = `
+read_changes() {
+	unit_lines= marker_lines= reloads=
+	for dir in $logs; do
+		number=0 ends=0 cut= last= scoped= changed=
+		while IFS= read -r line || [ -n "$line" ]; do
+			number=$((number + 1))
+			case $line in '') ;; *"$tab.") read_line $line ;; *) cut=yes ;; esac
+		done <"$record/$dir/log"
+		if is_cut; then
+			say refused "the log of run ${dir#*-} is cut short, so some of its changes are not known"
+		elif [ -n "$scoped" ] && [ "$last" != end ] || [ "$last" = before ]; then
+			say stays "the log of run ${dir#*-} lacks its end: the run was interrupted, and is undone as far as it is recorded"
+		fi
+	done
+}
+
+is_id() { case $1 in '' | *[!a-zA-Z0-9]*) return 1 ;; esac; }
+
+# take_change fails unless the change is to be undone.
+take_change() {
+	is_id "$1" || return
+	eval "task=\${task_$1-} flags=\${flags_$1-} planned=\${planned_$1-} exited=\${status_$1-}"
+	[ -n "$task" ]
+}
+
+read_line() {
+	last=$1
+	case $1 in
+	end) ends=$((ends + 1)) ;;
+	change) if is_id "$2" && [ $# -ge 11 ]; then read_change "$@"; else cut=yes; fi ;;
+	before | after | other | tree | run | login) ;;
+	*) ! take_change "$2" || read_detail "$@" ;;
+	esac
+}
+
+read_change() {
+	changed=yes task=${11}
+	eval "flags_$2=\$7"
+	case $7 in [war]*) scoped=yes ;; esac
+	[ $number -gt "${undo_skip:-0}" ] || return 0
+	is_id "$task" || task=$2
+	eval "task_$2=$task planned_$2=\${10} title_$task=\$5"
+	case $7 in *f*) say final ;; esac
+	[ "$8" != - ] && ! ask reverses "$8" || return 0
+	case $7 in *h*) say stays "$5 ($8) is not repeated" ;; *) say stays "$5 ($8)" ;; esac
+	case $7,$8 in a*,undeclared* | *,'` + hostrecord.UnknownFiles + `') ;; *) eval "held_$task=wholly" ;; esac
+}
+
+read_detail() {
+	case $1 in
+	done) eval "status_$2=\$3" ;;
+	lost)
+		say stays "what is in $4: $3"
+		eval "held_$task=wholly lost_$2=yes" ;;
+	notify | handles) marker_lines=$marker_lines$1$tab$task$tab$3$tab$4$newline ;;
+	unit | repeat)
+		[ "$5" != daemon-reload ] || reloads=yes
+		case $1,$flags in repeat,*f*) return 0 ;; esac
+		eval "units_$task=yes"
+		unit_lines=$unit_lines$1$tab$task$tab${line#*"$tab"*"$tab"}$newline
+	esac
+}
+
+# is_cut also finds a log that has lost whole lines, by the files beside it.
+is_cut() (
+	[ -z "$cut" ] && [ -n "$changed" ] || exit 0
+	[ ! -f "$record/$dir/ends" ] || [ $(($(wc -l <"$record/$dir/ends"))) -le $ends ] || exit 0
+	set +f
+	for copy in "$record/$dir"/kept/*.*; do
+		copy=${copy##*/}
+		! is_id "${copy%%.*}" || eval "[ -n \"\${flags_${copy%%.*}-}\" ]" || exit 0
+	done
+	exit 1
+)
+`
+
+// defineUnits defines the last steps of the decision, which need to know the tasks that are reversed. Besides
+// the variables of [defineChanges], they use paths_TASK, which is "due" if a path of the task is still to be
+// restored, and "done" if it has only others.
+const defineUnits sh.Script = `
+is_held() { eval "[ -n \"\${held_$1-}\" ]"; }
+
+# print_units prints the first state of each unit, and what has to be repeated.
+print_units() {
+	seen=$newline
+	printf %s "$unit_lines" | while read -r _ task manager unit _; do
+		case $seen in *"$newline${unit%.service}$newline"*) continue ;; esac
+		[ "$unit" != - ] && ! is_held $task || continue
+		seen=$seen${unit%.service}$newline
+		printf %s "$unit_lines" | first_state
+	done
+	[ -z "$reloads" ] || say reload
+}
+
+first_state() {
+	boot=- active=- mask=- verb=-
+	while read -r word task _ name f1 f2 f3 _; do
+		[ "${name%.service}" = "${unit%.service}" ] && ! is_held $task || continue
+		if [ "$word" = repeat ]; then
+			[ "$verb" = restart ] || verb=$f1
+			continue
+		fi
+		[ "$active$f2" != activeinactive ] || verb=restart
+		[ "$boot" != - ] || boot=$f1
+		[ "$active" != - ] || active=$f2
+		[ "$mask" != - ] || mask=$f3
+	done
+	case $active,$verb,$new_units in -,re*"/$unit/"*) active=inactive ;; esac
+	say unit "$unit" "$manager" "$boot" "$active" "$mask" "$verb"
+}
+
+# print_markers prints the handlers that the reversed tasks have notified. One that has run without a notification
+# in this log counts too, since that was on another host or in another account.
+print_markers() {
+	seen=$newline
+	printf %s "$marker_lines" | while read -r _ _ marker _; do
+		case $seen in *"$newline$marker$newline"*) continue ;; esac
+		seen=$seen$marker$newline
+		case $marker in */*) ;; to-*) printf %s "$marker_lines" | grep -F "$tab$marker$tab" | judge_marker ;; esac
+	done
+}
+
+judge_marker() {
+	notes=- notified= due= verdict=
+	while read -r word task _ text; do
+		eval "paths=\${paths_$task-} units=\${units_$task-}"
+		if [ "$word" = notify ]; then
+			notes=$text notified=yes
+			is_held $task || [ "$paths" = done ] || due=yes
+		elif [ -n "$units" ] && [ -n "$restores" ] && ! is_held $task; then
+			verdict=${verdict:-repeated}
+		else
+			verdict=pending
+		fi
+	done
+	[ -n "$due" ] || { [ -z "$notified" ] && [ -n "$restores$no_paths" ]; } || return 0
+	say "${verdict:-pending}" "$marker" "$notes"
+}
+`

@@ -1,0 +1,90 @@
+package recording
+
+// leaving defines these functions:
+//
+//	_rec_done CHANGE...   writes that the changes have ended with $_rc and what they have left, and keeps $?
+//	_rec_flush            writes the after lines of all paths, and forgets those
+//	_rec_end              ends a chain, and prints any problem
+const leaving = relisting + `_rec_done() {
+  _rec_status=$?
+  [ $# = 0 ] || _rec_do _rec_print "done\\t%s\\t$_rc\\t.\\n" "$@"
+  _rec_flush "$_rc"
+  return $_rec_status
+}
+_rec_after() {
+  _rec_sums=$_rec_maxsums _rec_from=1
+  for _rec_q in $_rec_trees; do _rec_relist $_rec_q; done
+  while [ $_rec_from -le $_rec_n ]; do
+    _rec_q= _rec_j=$((_rec_from + 400))
+    while [ $_rec_from -le $_rec_n ] && [ $_rec_from -lt $_rec_j ]; do _rec_q="$_rec_q $_rec_from" _rec_from=$((_rec_from + 1)); done
+    _rec_stat $_rec_q
+    _rec_sum $_rec_q
+    for _rec_i in $_rec_q; do
+      _rec_state $_rec_i
+      [ -n "$_rec_t" ] || continue
+      eval "_rec_c=\$_rec_c$_rec_i _rec_x=\$_rec_b$_rec_i _rec_y=\$_rec_h$_rec_i"
+      _rec_print 'after\t%s\t%s\t%s\t.\n' "$_rec_state" "$_rec_e" "$_rec_c"
+      case $_rec_state in file*) ;; *) _rec_y= ;; esac
+      case $1:$_rec_how:$_rec_c in 0:w*:[!-]*) [ "$_rec_x" = "$_rec_y" ] || printf '%s\n' "$_rec_e" >>"$_rec_dir/written" ;; esac
+    done
+  done
+}
+_rec_flush() {
+  [ $_rec_n = 0 ] || _rec_do _rec_after "${1-}"
+  _rec_total=$((_rec_total + _rec_n)) _rec_n=0 _rec_trees=
+}
+_rec_close() { _rec_print 'end\t.\n'; echo >>"$_rec_dir/ends"; }
+_rec_end() {
+  _rec_flush
+  [ -z "$_rec_begun" ] || _rec_do _rec_close
+  printf %s "$_rec_why"
+  _rec_begun= _rec_why= _rec_room=
+  [ $_rec_total -ge $_rec_maxpaths ] || _rec_shut=
+}
+`
+
+// relisting defines these functions for the tree _rec_at, in which other programs may have written during its change:
+//
+//	_rec_relist N   watches the paths that the change has added to tree N, and disowns those of other programs
+//	_rec_tracked    sets _rec_index to the index of git, in which each tracked path ends a line, or to nothing
+//	_rec_other      tests whether the path _rec_p is neither a member of the archive nor tracked by git
+//
+// Git itself is not run, since the repository may be another user's. Only versions 2 and 3 of its index have
+// whole paths, and none has those of submodules.
+const relisting = `_rec_tracked() {
+  _rec_index=
+  set -- "$_rec_at"/.git/sharedindex.*
+  [ "$_rec_how" = wg ] && [ -f "$_rec_at/.git/index" ] && [ ! -e "$1" ] && [ ! -e "$_rec_at/.gitmodules" ] || return 0
+  _rec_index=$(exec tr '\000\002\003' '\n22' <"$_rec_at/.git/index")
+  case $_rec_index in DIRC???2*) ;; *) _rec_index= ;; esac
+}
+_rec_other() {
+  _rec_x=${_rec_p#"$_rec_at"/}
+  if [ -n "$_rec_members" ]; then
+    case $_rec_members in *"$_rec_nl$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
+  else
+    [ -n "$_rec_index" ] && [ -e "$_rec_p" ] && [ "${_rec_x%%/*}" != .git ] || return
+    case $_rec_index in *"$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
+  fi
+}
+_rec_relist() {
+  eval "_rec_at=\$_rec_p$1 _rec_c=\$_rec_c$1 _rec_members=\$_rec_m$1"
+  _rec_tracked
+  _rec_i=$1 _rec_known=//
+  while [ $((_rec_i += 1)) -le $_rec_n ]; do
+    eval "_rec_p=\$_rec_p$_rec_i"
+    case $_rec_p in "$_rec_at"/*) _rec_known=$_rec_known${_rec_p#"$_rec_at"/}// ;; *) break ;; esac
+    _rec_other || continue
+    _rec_escape "$_rec_p"
+    _rec_print 'other\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
+    eval "_rec_c$_rec_i=-"
+  done
+  _rec_watch "$_rec_at"
+  _rec_list || _rec_lose "$_rec_x" "$_rec_at"
+  _rec_i=$_rec_top _rec_j=$_rec_n _rec_n=$((_rec_top - 1))
+  while [ $((_rec_i += 1)) -le $_rec_j ]; do
+    eval "_rec_p=\$_rec_p$_rec_i"
+    case $_rec_known in *"//${_rec_p#"$_rec_at"/}//"*) ;; *) _rec_other || _rec_watch "$_rec_p" ;; esac
+  done
+}
+`
