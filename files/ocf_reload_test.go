@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // extend appends to the configuration.
@@ -80,6 +82,7 @@ func TestAgentDiagnosisNeverStarts(t *testing.T) {
 
 func TestAgentInheritsHaproxy(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/haproxy")
 	a := newAgent(t)
 	if err := os.Mkdir(filepath.Join(a.dir, "run"), 0o755); err != nil {
 		t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestAgentLifecycle(t *testing.T) {
@@ -78,6 +80,7 @@ func TestAgentTellsItsOwnProcesses(t *testing.T) {
 // A haproxy that someone else runs, with the same configuration and the same
 // pid file, is not counted and not stopped.
 func TestAgentLeavesForeignHaproxyAlone(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	a := newAgent(t)
 	if err := os.Mkdir(filepath.Join(a.dir, "run"), 0o755); err != nil {
 		t.Fatal(err)
@@ -234,6 +237,7 @@ func TestAgentMetaData(t *testing.T) {
 
 // The framework's own tester, which also checks the meta data against its DTD.
 func TestAgentPassesOCFTester(t *testing.T) {
+	testenv.NeedPrograms(t, "ocf-tester")
 	a := newAgent(t)
 	body, err := Text("ocf/haproxy")
 	if err != nil {

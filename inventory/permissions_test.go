@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // Who can change an inventory can have it run commands.
@@ -34,14 +35,14 @@ func TestWarnOfFilesThatOthersCanChange(t *testing.T) {
 	expect("hosts (and 1 more): other users can edit it to run commands as you (mode 0666); fix this with chmod go-w [file-permissions]")
 }
 
-// Only root can give files away.
-func TestWarnOfFilesOfOthers(t *testing.T) {
-	if os.Geteuid() != 0 {
-		if fileowner.Trusted(os.Geteuid() + 1) {
-			t.Error("another user is trusted")
-		}
-		return
+func TestAnotherUserIsNotTrusted(t *testing.T) {
+	if fileowner.Trusted(os.Geteuid() + 64321) {
+		t.Error("another user is trusted")
 	}
+}
+
+func TestWarnOfFilesOfOthers(t *testing.T) {
+	testenv.NeedRoot(t)
 	t.Chdir(t.TempDir())
 	write(t, "hosts", "h\n")
 	own := func(path string, uid, gid int) {
@@ -95,20 +96,20 @@ func TestPlantedFiles(t *testing.T) {
 		if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 3 || said != nil {
 			t.Errorf("own files in %s: %v, %q", c.public, inv.Hosts()[0].Vars, said)
 		}
-		if os.Geteuid() != 0 { // only root can give files away
-			continue
-		}
-		if err := os.Chown(c.planted, 64321, 0); err != nil {
-			t.Fatal(err)
-		}
-		if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 2 || len(said) != 1 || !strings.HasPrefix(said[0], c.planted+": ignored") {
-			t.Errorf("%s: %v, %q", c.planted, inv.Hosts()[0].Vars, said)
-		}
-		if err := os.Chmod(c.public, 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := (Sources{}).Load("hosts"); err == nil || !strings.Contains(err.Error(), c.planted+": it belongs to") {
-			t.Errorf("%s, without the sticky bit: %v", c.planted, err)
-		}
+		t.Run(c.planted+" of another user", func(t *testing.T) {
+			testenv.NeedRoot(t)
+			if err := os.Chown(c.planted, 64321, 0); err != nil {
+				t.Fatal(err)
+			}
+			if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 2 || len(said) != 1 || !strings.HasPrefix(said[0], c.planted+": ignored") {
+				t.Errorf("%s: %v, %q", c.planted, inv.Hosts()[0].Vars, said)
+			}
+			if err := os.Chmod(c.public, 0o777); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := (Sources{}).Load("hosts"); err == nil || !strings.Contains(err.Error(), c.planted+": it belongs to") {
+				t.Errorf("%s, without the sticky bit: %v", c.planted, err)
+			}
+		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -19,6 +20,7 @@ import (
 // The host has only BusyBox.
 func TestHostNeedsOnlyAShell(t *testing.T) {
 	t.Parallel()
+	testenv.NeedNamespaces(t)
 	root := busyboxSystem(t)
 	host := inventory.Host{Name: "tiny"}
 	l := &lab{t: t, host: []inventory.Host{host}}
@@ -55,6 +57,7 @@ func TestHostNeedsOnlyAShell(t *testing.T) {
 // busyboxSystem returns a root directory with only busybox and its libraries.
 func busyboxSystem(t *testing.T) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "busybox")
 	root := t.TempDir()
 	busybox, err := exec.LookPath("busybox")
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
@@ -332,6 +333,7 @@ func TestClientServesConcurrentRuns(t *testing.T) {
 // The prefix enters a mount namespace in which the host's directory is another one.
 func TestClientUploadsBehindAPrefix(t *testing.T) {
 	t.Parallel()
+	testenv.NeedNamespaces(t)
 	inv, inside := clientHosts(t, "box ansible_connection=box"), t.TempDir()
 	body := strings.Repeat("x", 1<<20+1) // too long for a script
 	c := runner.New(inv, runner.Options{Dialers: transport.ByKind{"box": local.Prefix(func(h inventory.Host) []string {

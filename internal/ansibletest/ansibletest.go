@@ -9,12 +9,15 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // Ask runs a script with the request as JSON on its standard input, and decodes its output
 // into answer. Any error fails the test.
 func Ask(t *testing.T, script string, request, answer any) {
 	t.Helper()
+	testenv.NeedPrograms(t, "ansible-inventory")
 	program, err := exec.LookPath("ansible-inventory")
 	if err != nil {
 		t.Fatalf("this test compares with ansible-core: %v", err)

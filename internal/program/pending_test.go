@@ -18,24 +18,26 @@ sync() { [ "$2" != "$file" ] || echo synced; }
 		show = ` && sed '1s/.* //; s/.*"task":"\(.*\)".*/\1/' "$file"`
 	)
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for _, c := range []struct {
-			before     sh.Script
-			task, note string
-			want       string
-		}{
-			{":", "first", ` it's \n`, `written synced changed - it's \n first`},
-			{":", "second", ` it's \n`, `synced changed - it's \n first`},
-			{":", "third", "other", "written synced changed - other first"},
-			{`sed -i '1s/^/earlier-boot/' "$file"`, "fourth", "other", "written synced changed - other first"},
-			{`sed -i '$d' "$file"`, "fifth", "other", "written synced changed - other fifth"},
-		} {
-			record := program.Record{Name: "reload", Notes: []string{c.note}, Origin: program.Origin{Task: c.task}}
-			r := h.Run(start + c.before + "\n" + program.MarkPending([]program.Marker{record.Marker()}, "echo changed", "false") + show)
-			if got := strings.Join(strings.Fields(r.Stdout), " "); got != c.want || r.Status != 0 {
-				t.Errorf("%s, the %s change: got %q, want %q: %v", kind, c.task, got, c.want, r.Err())
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			for _, c := range []struct {
+				before     sh.Script
+				task, note string
+				want       string
+			}{
+				{":", "first", ` it's \n`, `written synced changed - it's \n first`},
+				{":", "second", ` it's \n`, `synced changed - it's \n first`},
+				{":", "third", "other", "written synced changed - other first"},
+				{`sed -i '1s/^/earlier-boot/' "$file"`, "fourth", "other", "written synced changed - other first"},
+				{`sed -i '$d' "$file"`, "fifth", "other", "written synced changed - other fifth"},
+			} {
+				record := program.Record{Name: "reload", Notes: []string{c.note}, Origin: program.Origin{Task: c.task}}
+				r := h.Run(start + c.before + "\n" + program.MarkPending([]program.Marker{record.Marker()}, "echo changed", "false") + show)
+				if got := strings.Join(strings.Fields(r.Stdout), " "); got != c.want || r.Status != 0 {
+					t.Errorf("%s, the %s change: got %q, want %q: %v", kind, c.task, got, c.want, r.Err())
+				}
 			}
-		}
+		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,6 +19,8 @@ const cache = "/var/cache/hrun-releases"
 // release reaches its end of life.
 func Build(t testing.TB, name string, r image.Release, packages string, options ...string) string {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "mmdebstrap")
 	dir := filepath.Join(cache, name)
 	recipe := strings.Join(append([]string{packages}, options...), " ")
 	options = append(options, "--dpkgopt=force-unsafe-io", "--aptopt=APT::Default-Release "+r.Suite)

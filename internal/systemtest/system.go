@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // System is a shell and a set of utilities that hosts have.
@@ -90,6 +92,8 @@ read -r _ || :`
 // Start returns a machine that lasts until the test ends.
 func (s System) Start(t testing.TB) Machine {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	cmd := exec.Command("unshare", "--mount", "--net", "--uts", "sh", "-c", start, "sh", s.Root(t), t.TempDir(), os.TempDir(), string(s))
 	var stderr strings.Builder
 	cmd.Stderr = &stderr

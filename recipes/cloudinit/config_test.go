@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
@@ -18,6 +19,7 @@ type object = map[string]any
 // pyYAML reads text as cloud-init does.
 func pyYAML(t *testing.T, text string) object {
 	t.Helper()
+	testenv.NeedPrograms(t, "python3")
 	cmd := exec.CommandContext(t.Context(), "python3", "-c", "import sys, yaml, json; json.dump(yaml.safe_load(sys.stdin), sys.stdout)")
 	cmd.Stdin = strings.NewReader(text)
 	var complaint strings.Builder

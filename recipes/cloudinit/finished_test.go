@@ -84,11 +84,13 @@ const running = `echo running`
 func TestFinishedTellsTheState(t *testing.T) {
 	for want, files := range states {
 		for _, kind := range taskstest.Kinds() {
-			h := taskstest.NewHost(t, kind, map[string]string{"systemctl": running})
-			machine(files...)(t, h.Root)
-			if got, _, _ := strings.Cut(h.Probe(finished(h.Root)), "\n"); got != strings.TrimSpace(want) {
-				t.Errorf("%s: %q tells %q", kind, want, got)
-			}
+			t.Run(kind, func(t *testing.T) {
+				h := taskstest.NewHost(t, kind, map[string]string{"systemctl": running})
+				machine(files...)(t, h.Root)
+				if got, _, _ := strings.Cut(h.Probe(finished(h.Root)), "\n"); got != strings.TrimSpace(want) {
+					t.Errorf("%s: %q tells %q", kind, want, got)
+				}
+			})
 		}
 	}
 }

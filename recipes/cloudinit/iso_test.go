@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
 // isoinfo asks the real tool about an image.
 func isoinfo(t *testing.T, image []byte, args ...string) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "isoinfo")
 	file := filepath.Join(t.TempDir(), "seed.iso")
 	if err := os.WriteFile(file, image, 0o600); err != nil {
 		t.Fatal(err)
@@ -79,6 +81,7 @@ func TestISOIsReadBack(t *testing.T) {
 
 // It is by blkid that cloud-init finds the volume (see ds-identify).
 func TestISOIsFoundByItsLabel(t *testing.T) {
+	testenv.NeedPrograms(t, "blkid")
 	file := filepath.Join(t.TempDir(), "seed.iso")
 	if err := os.WriteFile(file, iso(t, seeds()["all"]), 0o600); err != nil {
 		t.Fatal(err)

@@ -27,10 +27,12 @@ func TestApart(t *testing.T) {
 		"no answer":         {with("active", silent()), 1, ""},
 	} {
 		for _, kind := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, kind, c.host).Run(task.Holds)
-			if r.Status != c.status || !strings.Contains(r.Stdout, c.says) {
-				t.Errorf("%s in %s: status %d: %s%s, want %d and %q", name, kind, r.Status, r.Stdout, r.Stderr, c.status, c.says)
-			}
+			t.Run(kind, func(t *testing.T) {
+				r := taskstest.NewHost(t, kind, c.host).Run(task.Holds)
+				if r.Status != c.status || !strings.Contains(r.Stdout, c.says) {
+					t.Errorf("%s in %s: status %d: %s%s, want %d and %q", name, kind, r.Status, r.Stdout, r.Stderr, c.status, c.says)
+				}
+			})
 		}
 	}
 }

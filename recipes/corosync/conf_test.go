@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -66,6 +67,7 @@ func local(t *testing.T, m Member, keySize int) string {
 
 // The real corosync accepts each of them.
 func TestCorosyncAcceptsConfigurations(t *testing.T) {
+	testenv.NeedPrograms(t, "corosync")
 	for name, m := range configurations() {
 		conf := local(t, m, 128)
 		if out, err := exec.Command("corosync", "-t", "-c", conf).CombinedOutput(); err != nil {
@@ -77,6 +79,7 @@ func TestCorosyncAcceptsConfigurations(t *testing.T) {
 
 // corosync refuses the same key as the role.
 func TestCorosyncRefusesShortKey(t *testing.T) {
+	testenv.NeedPrograms(t, "corosync")
 	if err := exec.Command("corosync", "-t", "-c", local(t, pair(), 64)).Run(); err == nil {
 		t.Error("corosync accepts a key of 64 bytes")
 	}

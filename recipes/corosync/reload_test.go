@@ -46,10 +46,12 @@ func TestReload(t *testing.T) {
 		"id 12 is not id 1 or 2":    {of(" 1 2 ", 1), cluster("ours", "0", []int{12}, []int{1, 2}), "with IDs 12:"},
 	} {
 		for _, kind := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, kind, c.host).Run(c.action.Do())
-			if reloaded := r.Stdout == "reloaded\n"; reloaded != (c.want == "") || !strings.Contains(r.Stdout+r.Stderr, c.want) {
-				t.Errorf("%s in %s: status %d, want %q: %s%s", name, kind, r.Status, c.want, r.Stdout, r.Stderr)
-			}
+			t.Run(kind, func(t *testing.T) {
+				r := taskstest.NewHost(t, kind, c.host).Run(c.action.Do())
+				if reloaded := r.Stdout == "reloaded\n"; reloaded != (c.want == "") || !strings.Contains(r.Stdout+r.Stderr, c.want) {
+					t.Errorf("%s in %s: status %d, want %q: %s%s", name, kind, r.Status, c.want, r.Stdout, r.Stderr)
+				}
+			})
 		}
 	}
 }

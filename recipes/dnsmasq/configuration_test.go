@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -48,6 +49,7 @@ func configurations() map[string]Server {
 }
 
 func TestConfigurations(t *testing.T) {
+	testenv.NeedPrograms(t, "dnsmasq")
 	for name, server := range configurations() {
 		if err := server.check(); err != nil {
 			t.Errorf("%s: %v", name, err)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // namespace is a network of its own, which ends with the test.
@@ -158,6 +160,7 @@ func TestNames(t *testing.T) {
 
 // The address appears at the one moment at which dnsmasq misses it.
 func TestAddressAddedDuringStartup(t *testing.T) {
+	testenv.NeedPrograms(t, "gcc")
 	library := filepath.Join(t.TempDir(), "meanwhile.so")
 	if out, err := exec.Command("gcc", "-shared", "-fPIC", "-o", library, "testdata/meanwhile.c").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -39,6 +40,7 @@ func ask[T any](t *testing.T, f Fact[T], check func(T) bool) {
 // applets returns a directory that has the commands of busybox, and no others.
 func applets(t *testing.T) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "busybox")
 	busybox, err := exec.LookPath("busybox")
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -87,6 +88,7 @@ func TestConfigurationGolden(t *testing.T) {
 
 // The real haproxy accepts each of them, without a warning.
 func TestHaproxyAcceptsConfigurations(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	for name := range configurations() {
 		out, err := exec.Command("haproxy", "-c", "-q", "-f", filepath.Join("testdata", name+".cfg")).CombinedOutput()
 		if err != nil || strings.Contains(string(out), "WARNING") {

@@ -27,19 +27,21 @@ func TestLeaveAndReturn(t *testing.T) {
 	taskstest.Golden(t, "leave", pacemaker.Leave())
 	taskstest.Golden(t, "return", pacemaker.Return())
 	for _, kind := range taskstest.Kinds() {
-		h := leaving(t, kind)
-		for _, script := range []string{"leave", "leave", "return", "return"} {
-			run, want := pacemaker.Leave(), "standby\n"
-			if script == "return" {
-				run, want = pacemaker.Return(), ""
+		t.Run(kind, func(t *testing.T) {
+			h := leaving(t, kind)
+			for _, script := range []string{"leave", "leave", "return", "return"} {
+				run, want := pacemaker.Leave(), "standby\n"
+				if script == "return" {
+					run, want = pacemaker.Return(), ""
+				}
+				if r := h.Run(run); r.Status != 0 || r.Stdout != "" {
+					t.Errorf("%s: %s: %+v", kind, script, r)
+				}
+				if r := h.Run(`if [ -e "$ROOT/attributes" ]; then cat "$ROOT/attributes"; fi`); r.Stdout != want {
+					t.Errorf("%s: after %s the node has %q", kind, script, r.Stdout)
+				}
 			}
-			if r := h.Run(run); r.Status != 0 || r.Stdout != "" {
-				t.Errorf("%s: %s: %+v", kind, script, r)
-			}
-			if r := h.Run(`if [ -e "$ROOT/attributes" ]; then cat "$ROOT/attributes"; fi`); r.Stdout != want {
-				t.Errorf("%s: after %s the node has %q", kind, script, r.Stdout)
-			}
-		}
+		})
 	}
 }
 
@@ -47,17 +49,19 @@ func TestLeaveAndReturn(t *testing.T) {
 // retried.
 func TestReturnWithoutPacemaker(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := leaving(t, kind)
-		h.Run(`echo >"$ROOT/stopped"`)
-		if r := h.Run(pacemaker.Return()); r.Status != 0 {
-			t.Errorf("%s: %+v", kind, r)
-		}
-		if r := h.Run(pacemaker.Leave()); r.Status != 102 {
-			t.Errorf("%s: %+v", kind, r)
-		}
-		h = taskstest.NewHost(t, kind, map[string]string{"crm_node": "exit 102", "systemctl": "exit 0"})
-		if r := h.Run(pacemaker.Return()); r.Status != 102 {
-			t.Errorf("%s: %+v", kind, r)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := leaving(t, kind)
+			h.Run(`echo >"$ROOT/stopped"`)
+			if r := h.Run(pacemaker.Return()); r.Status != 0 {
+				t.Errorf("%s: %+v", kind, r)
+			}
+			if r := h.Run(pacemaker.Leave()); r.Status != 102 {
+				t.Errorf("%s: %+v", kind, r)
+			}
+			h = taskstest.NewHost(t, kind, map[string]string{"crm_node": "exit 102", "systemctl": "exit 0"})
+			if r := h.Run(pacemaker.Return()); r.Status != 102 {
+				t.Errorf("%s: %+v", kind, r)
+			}
+		})
 	}
 }

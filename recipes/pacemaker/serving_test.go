@@ -52,13 +52,15 @@ func TestServing(t *testing.T) {
 			{ID: "haproxy-resource"}, {ID: "virtual-ip-resource", Address: netip.MustParseAddr("192.0.2.9")}, {ID: "fence", Optional: true},
 		}}
 		for _, shell := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, shell, commands).Run(task.Probe())
-			if r.Status != 0 || r.Stderr != "" || !strings.HasPrefix(r.Stdout, c.want) {
-				t.Errorf("%s, %s: %+v, want %q", name, shell, r, c.want)
-			}
-			if change, err := task.Plan(r.Stdout); (err == nil && change.Empty()) != (c.want == "started") {
-				t.Errorf("%s: %d steps, %v", name, len(change.Steps), err)
-			}
+			t.Run(shell, func(t *testing.T) {
+				r := taskstest.NewHost(t, shell, commands).Run(task.Probe())
+				if r.Status != 0 || r.Stderr != "" || !strings.HasPrefix(r.Stdout, c.want) {
+					t.Errorf("%s, %s: %+v, want %q", name, shell, r, c.want)
+				}
+				if change, err := task.Plan(r.Stdout); (err == nil && change.Empty()) != (c.want == "started") {
+					t.Errorf("%s: %d steps, %v", name, len(change.Steps), err)
+				}
+			})
 		}
 	}
 }
@@ -82,13 +84,15 @@ func TestServingNamesStrayAddresses(t *testing.T) {
 		}
 		commands := map[string]string{"crm_mon": "printf %s " + sh.Quote(string(status)), "ip": "echo " + sh.Quote(c.shown)}
 		for _, shell := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, shell, commands).Run(task.Probe())
-			if r.Status != 0 || !strings.HasPrefix(r.Stdout, c.word) || !strings.HasSuffix(r.Stdout, c.ends+"\n") {
-				t.Errorf("%s, %s: %+v, want %s ... %s", c.shown, shell, r, c.word, c.ends)
-			}
-			if _, err := task.Plan(r.Stdout); (err != nil) != (c.word == "refused") {
-				t.Errorf("%s: %v", c.shown, err)
-			}
+			t.Run(shell, func(t *testing.T) {
+				r := taskstest.NewHost(t, shell, commands).Run(task.Probe())
+				if r.Status != 0 || !strings.HasPrefix(r.Stdout, c.word) || !strings.HasSuffix(r.Stdout, c.ends+"\n") {
+					t.Errorf("%s, %s: %+v, want %s ... %s", c.shown, shell, r, c.word, c.ends)
+				}
+				if _, err := task.Plan(r.Stdout); (err != nil) != (c.word == "refused") {
+					t.Errorf("%s: %v", c.shown, err)
+				}
+			})
 		}
 	}
 }

@@ -34,10 +34,12 @@ func TestClockConforms(t *testing.T) {
 
 func TestClockCouldNotLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		for _, said := range []string{"", "-", "soon", "1.5"} {
-			if r := off(said)(t, kind).Run(preflight.Clock{}.Probe()); r.Status == 0 || r.Stderr == "" {
-				t.Errorf("%s: the shell says %q, and the probe prints %q", kind, said, r.Stdout)
+		t.Run(kind, func(t *testing.T) {
+			for _, said := range []string{"", "-", "soon", "1.5"} {
+				if r := off(said)(t, kind).Run(preflight.Clock{}.Probe()); r.Status == 0 || r.Stderr == "" {
+					t.Errorf("%s: the shell says %q, and the probe prints %q", kind, said, r.Stdout)
+				}
 			}
-		}
+		})
 	}
 }

@@ -45,9 +45,11 @@ func TestInterfaceConforms(t *testing.T) {
 // An interface that cannot be read is not reported as absent.
 func TestInterfaceCouldNotLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		r := taskstest.NewHost(t, kind, map[string]string{"ip": "exit 1"}).Run(preflight.Interface{Name: "eno1"}.Probe())
-		if r.Status == 0 {
-			t.Errorf("%s: ip fails, and the probe prints %q", kind, r.Stdout)
-		}
+		t.Run(kind, func(t *testing.T) {
+			r := taskstest.NewHost(t, kind, map[string]string{"ip": "exit 1"}).Run(preflight.Interface{Name: "eno1"}.Probe())
+			if r.Status == 0 {
+				t.Errorf("%s: ip fails, and the probe prints %q", kind, r.Stdout)
+			}
+		})
 	}
 }

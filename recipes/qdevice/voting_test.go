@@ -52,10 +52,12 @@ func cases(t *testing.T, script sh.Script, all map[string]outcome) {
 	t.Helper()
 	for name, c := range all {
 		for _, kind := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, kind, c.commands).Run(script)
-			if r.Status != c.status || !strings.Contains(r.Stdout, c.said) {
-				t.Errorf("%s, %s: exit %d, %q; want %d, %q", name, kind, r.Status, r.Stdout, c.status, c.said)
-			}
+			t.Run(kind, func(t *testing.T) {
+				r := taskstest.NewHost(t, kind, c.commands).Run(script)
+				if r.Status != c.status || !strings.Contains(r.Stdout, c.said) {
+					t.Errorf("%s, %s: exit %d, %q; want %d, %q", name, kind, r.Status, r.Stdout, c.status, c.said)
+				}
+			})
 		}
 	}
 }

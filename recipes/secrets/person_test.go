@@ -13,6 +13,7 @@ import (
 	"filippo.io/age/armor"
 	"filippo.io/age/plugin"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -78,6 +79,7 @@ func withPassphrase(t *testing.T, text []byte, armored bool) []byte {
 }
 
 func TestIdentitiesWithAPassphrase(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	dir, clear := sealed(t)
 	key := filepath.Join(t.TempDir(), "key")
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-a", "1", "-N", "hunter22", "-f", key).CombinedOutput(); err != nil {

@@ -10,12 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // startAgent starts a real ssh-agent, and points SSH_AUTH_SOCK at it.
 func startAgent(t *testing.T) {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-agent")
 	socket := filepath.Join(t.TempDir(), "s")
 	cmd := exec.CommandContext(t.Context(), "ssh-agent", "-D", "-a", socket)
 	out, err := cmd.StdoutPipe()
@@ -34,6 +36,7 @@ func startAgent(t *testing.T) {
 
 // A key that exists only in the agent signs hrun's logins and a bastion's certificate.
 func TestKeyInAnAgent(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-add")
 	startAgent(t)
 	h, at := machine(t)
 	var ca CA

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -24,6 +25,7 @@ var (
 // keygen runs the real ssh-keygen, whose clock is in UTC.
 func keygen(t *testing.T, args ...string) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen")
 	cmd := exec.Command("ssh-keygen", args...)
 	cmd.Env = append(os.Environ(), "TZ=UTC", "LC_ALL=C")
 	out, err := cmd.CombinedOutput()

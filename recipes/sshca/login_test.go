@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -170,30 +171,32 @@ func compare(was, want string) string {
 // owner can read; the second time nothing changes, hours later either.
 func TestLogin(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		dir := filepath.Join(h.Root, ".ssh")
-		names := []string{".ssh", "id_ed25519", "id_ed25519.pub", "id_ed25519-cert.pub"}
-		all := work(t, login(t, dir, nil))
-		for _, name := range names {
-			if c, r := h.Apply(all[name]); r.Status != 0 || c.Empty() {
-				t.Fatalf("%s: %v", name, r.Err())
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			dir := filepath.Join(h.Root, ".ssh")
+			names := []string{".ssh", "id_ed25519", "id_ed25519.pub", "id_ed25519-cert.pub"}
+			all := work(t, login(t, dir, nil))
+			for _, name := range names {
+				if c, r := h.Apply(all[name]); r.Status != 0 || c.Empty() {
+					t.Fatalf("%s: %v", name, r.Err())
+				}
 			}
-		}
-		later := work(t, login(t, dir, func(l *Login) { l.Now = noon.Add(5 * time.Hour) }))
-		for _, name := range names {
-			if c, err := h.Plan(later[name]); err != nil || !c.Empty() {
-				t.Errorf("%s: not done: %v, %v", name, c, err)
+			later := work(t, login(t, dir, func(l *Login) { l.Now = noon.Add(5 * time.Hour) }))
+			for _, name := range names {
+				if c, err := h.Plan(later[name]); err != nil || !c.Empty() {
+					t.Errorf("%s: not done: %v, %v", name, c, err)
+				}
 			}
-		}
-		for name, mode := range map[string]os.FileMode{"": os.ModeDir | 0o700, "id_ed25519": 0o600, "id_ed25519.pub": 0o644, "id_ed25519-cert.pub": 0o644} {
-			if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Mode() != mode {
-				t.Errorf("%s: %v, %v, want %v", name, info, err, mode)
+			for name, mode := range map[string]os.FileMode{"": os.ModeDir | 0o700, "id_ed25519": 0o600, "id_ed25519.pub": 0o644, "id_ed25519-cert.pub": 0o644} {
+				if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Mode() != mode {
+					t.Errorf("%s: %v, %v, want %v", name, info, err, mode)
+				}
 			}
-		}
-		key := fingerprint(t, filepath.Join(dir, "id_ed25519"))
-		if public, cert := fingerprint(t, filepath.Join(dir, "id_ed25519.pub")), fingerprint(t, filepath.Join(dir, "id_ed25519-cert.pub")); public != key || cert != key {
-			t.Errorf("key %s, public %s, certificate %s", key, public, cert)
-		}
+			key := fingerprint(t, filepath.Join(dir, "id_ed25519"))
+			if public, cert := fingerprint(t, filepath.Join(dir, "id_ed25519.pub")), fingerprint(t, filepath.Join(dir, "id_ed25519-cert.pub")); public != key || cert != key {
+				t.Errorf("key %s, public %s, certificate %s", key, public, cert)
+			}
+		})
 	}
 }
 
@@ -220,6 +223,7 @@ func TestNoLogin(t *testing.T) {
 
 func fingerprint(t *testing.T, file string) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen")
 	out, err := exec.Command("ssh-keygen", "-l", "-f", file).Output()
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -101,6 +102,7 @@ func TestSSHDTrustsTheAuthority(t *testing.T) {
 // for it. On the host, sshd stands for that command line.
 func newSSHD(t *testing.T, before string) (*taskstest.Host, []string) {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen")
 	if os.Getuid() == 0 { // sshd wants its empty directory, which the machine's own may not have made
 		if err := os.MkdirAll("/run/sshd", 0o755); err != nil {
 			t.Fatal(err)

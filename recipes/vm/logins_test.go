@@ -10,11 +10,13 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
 // New machines refuse unused kinds of login, and the real sshd accepts their configuration.
 func TestLoginsThatNobodyUses(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil && os.Getuid() == 0 { // sshd wants its empty directory
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -150,15 +151,15 @@ func TestIntoALink(t *testing.T) {
 		if _, err := h.Plan(x); err == nil || !strings.Contains(err.Error(), "which is replaced as a whole") {
 			t.Errorf("an archive in the directory: %v", err)
 		}
-		if os.Getuid() != 0 {
-			return // only root can make a link that is someone else's
-		}
-		if err := os.Lchown(h.Root+"/next", 4, 4); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := h.Plan(x); err == nil || !strings.Contains(err.Error(), "app is a link to next, not a directory") {
-			t.Errorf("a link of someone else: %v", err)
-		}
+		t.Run("a link of someone else", func(t *testing.T) {
+			testenv.NeedRoot(t)
+			if err := os.Lchown(h.Root+"/next", 4, 4); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := h.Plan(x); err == nil || !strings.Contains(err.Error(), "app is a link to next, not a directory") {
+				t.Errorf("a link of someone else: %v", err)
+			}
+		})
 	})
 }
 
@@ -291,15 +292,17 @@ func TestUnknownOwnerIsTyped(t *testing.T) {
 // On a host without the program, check still shows the planned steps.
 func TestWithoutTheProgram(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for name, want := range map[string]string{"a.zip": "no unzip to", "a.tar.zst": "no zstd to", "a.tar": ""} {
-			x := archive.Extracted{Source: h.Root + "/" + name, Into: h.Root + "/app"}
-			put(t, x.Source, nil)
-			r := h.Run(`command() { case $2 in unzip|zstd) return 1 ;; *) echo "/bin/$2" ;; esac; }` + "\n" + x.Probe())
-			if c, err := x.Plan(r.Stdout); c.Empty() || (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
-				t.Errorf("%s: %s: %+v, %v, %s", kind, name, c, err, r.Stderr)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			for name, want := range map[string]string{"a.zip": "no unzip to", "a.tar.zst": "no zstd to", "a.tar": ""} {
+				x := archive.Extracted{Source: h.Root + "/" + name, Into: h.Root + "/app"}
+				put(t, x.Source, nil)
+				r := h.Run(`command() { case $2 in unzip|zstd) return 1 ;; *) echo "/bin/$2" ;; esac; }` + "\n" + x.Probe())
+				if c, err := x.Plan(r.Stdout); c.Empty() || (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
+					t.Errorf("%s: %s: %+v, %v, %s", kind, name, c, err, r.Stderr)
+				}
 			}
-		}
+		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -145,6 +146,7 @@ func TestNotAllInOneDirectory(t *testing.T) {
 // own runs the apply scripts on a file system of its own, with the old directory.
 func own(t *testing.T, h *taskstest.Host, x archive.Extracted, options string, prepare sh.Script) taskstest.Result {
 	t.Helper()
+	testenv.NeedNamespaces(t)
 	c, err := h.Plan(x)
 	if err != nil || c.Empty() {
 		t.Fatalf("%v, %v", c, err)
@@ -161,6 +163,7 @@ exit $rc`)
 
 func TestFullReadOnlyAndMounted(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
+		testenv.NeedNamespaces(t)
 		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/d/app", Force: true}
 		put(t, x.Source, tarball(t, "gzip", member{name: "f", mode: 0o644, body: strings.Repeat("new\n", 20000)}))
 		put(t, x.Into+"/f", []byte("old\n"))

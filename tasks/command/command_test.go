@@ -48,15 +48,17 @@ func TestCommandConforms(t *testing.T) {
 
 func TestUnlessCannotLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		c := command.Command{Name: "x", Script: "true", Unless: "echo no database >&2; exit 2"}
-		r := taskstest.NewHost(t, kind, nil).Run(c.Probe())
-		if r.Status != 2 || r.Stderr != "no database\n" {
-			t.Errorf("%s: probe exited with %d and %q", kind, r.Status, r.Stderr)
-		}
-		c.Unless = "exit 3" // as "service nginx status" does
-		if r := taskstest.NewHost(t, kind, nil).Run(c.Probe()); r.Status != 3 || !strings.Contains(r.Stderr, "add || exit 1") {
-			t.Errorf("%s: probe exited with %d and %q", kind, r.Status, r.Stderr)
-		}
+		t.Run(kind, func(t *testing.T) {
+			c := command.Command{Name: "x", Script: "true", Unless: "echo no database >&2; exit 2"}
+			r := taskstest.NewHost(t, kind, nil).Run(c.Probe())
+			if r.Status != 2 || r.Stderr != "no database\n" {
+				t.Errorf("%s: probe exited with %d and %q", kind, r.Status, r.Stderr)
+			}
+			c.Unless = "exit 3" // as "service nginx status" does
+			if r := taskstest.NewHost(t, kind, nil).Run(c.Probe()); r.Status != 3 || !strings.Contains(r.Stderr, "add || exit 1") {
+				t.Errorf("%s: probe exited with %d and %q", kind, r.Status, r.Stderr)
+			}
+		})
 	}
 }
 

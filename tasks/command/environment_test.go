@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -53,40 +54,42 @@ func TestEnvironmentConforms(t *testing.T) {
 
 func TestSecretsAreNoArguments(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		c := command.Command{
-			Name: "x", Creates: h.Root + "/seen", SecretEnvironment: map[string]sh.Secret{"HIDDEN": sh.NewSecret("unguessable2")}, Input: sh.NewSecret("unguessable3"),
-			Script: `for p in /proc/[0-9]*; do tr '\0' ' ' <"$p/cmdline"; done 2>/dev/null >"$ROOT/seen" || :`,
-		}
-		if _, r := h.Apply(c); r.Err() != nil {
-			t.Fatal(r.Err())
-		}
-		seen, err := os.ReadFile(h.Root + "/seen")
-		if err != nil || len(seen) == 0 || strings.Contains(string(seen), "unguessable") {
-			t.Errorf("%s: arguments have a secret, or %v", kind, err)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			c := command.Command{
+				Name: "x", Creates: h.Root + "/seen", SecretEnvironment: map[string]sh.Secret{"HIDDEN": sh.NewSecret("unguessable2")}, Input: sh.NewSecret("unguessable3"),
+				Script: `for p in /proc/[0-9]*; do tr '\0' ' ' <"$p/cmdline"; done 2>/dev/null >"$ROOT/seen" || :`,
+			}
+			if _, r := h.Apply(c); r.Err() != nil {
+				t.Fatal(r.Err())
+			}
+			seen, err := os.ReadFile(h.Root + "/seen")
+			if err != nil || len(seen) == 0 || strings.Contains(string(seen), "unguessable") {
+				t.Errorf("%s: arguments have a secret, or %v", kind, err)
+			}
+		})
 	}
 }
 
 // Some programs name what they do after the directory that they are started in.
 func TestDirectoryBelowALinkKeepsItsName(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		if err := errors.Join(os.Mkdir(h.Root+"/app-1.2", 0o755), os.Symlink("app-1.2", h.Root+"/app")); err != nil {
-			t.Fatal(err)
-		}
-		c := command.Command{Name: "x", Directory: h.Root + "/app", Script: "env | sed -n 's/^PWD=//p' >name", Creates: h.Root + "/app-1.2/name"}
-		_, r := h.Apply(c)
-		if name, err := os.ReadFile(c.Creates); err != nil || string(name) != c.Directory+"\n" {
-			t.Errorf("%s: started in %q, %v, %v", kind, name, err, r.Err())
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			if err := errors.Join(os.Mkdir(h.Root+"/app-1.2", 0o755), os.Symlink("app-1.2", h.Root+"/app")); err != nil {
+				t.Fatal(err)
+			}
+			c := command.Command{Name: "x", Directory: h.Root + "/app", Script: "env | sed -n 's/^PWD=//p' >name", Creates: h.Root + "/app-1.2/name"}
+			_, r := h.Apply(c)
+			if name, err := os.ReadFile(c.Creates); err != nil || string(name) != c.Directory+"\n" {
+				t.Errorf("%s: started in %q, %v, %v", kind, name, err, r.Err())
+			}
+		})
 	}
 }
 
 func TestAsAnotherUser(t *testing.T) {
-	if os.Geteuid() != 0 {
-		return // only root can be another user
-	}
+	testenv.NeedRoot(t)
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)
 		if err := os.WriteFile(h.Root+"/who", nil, 0o666); err != nil {
@@ -137,10 +140,12 @@ func TestLocal(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, kind := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, kind, nil).Run(script)
-			if r.Status != 3 || r.Stdout != "it's 2\n" {
-				t.Errorf("%s on %s: %d, %q, %s", name, kind, r.Status, r.Stdout, r.Stderr)
-			}
+			t.Run(kind, func(t *testing.T) {
+				r := taskstest.NewHost(t, kind, nil).Run(script)
+				if r.Status != 3 || r.Stdout != "it's 2\n" {
+					t.Errorf("%s on %s: %d, %q, %s", name, kind, r.Status, r.Stdout, r.Stderr)
+				}
+			})
 		}
 	}
 	for name, body := range map[string]string{"binary": "\x7fELF\x00", "large": strings.Repeat("#", 2<<20), "nothing": "#!\n"} {

@@ -21,19 +21,21 @@ func TestReadConforms(t *testing.T) {
 
 func TestReadAddsNothingToItsScript(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for _, user := range []string{"", strings.TrimSpace(h.Run("id -un").Stdout)} {
-			for _, status := range []string{"0", "1", "3"} {
-				task := command.Read{
-					Name: "a", Script: `printf '%s\n\n%s' "$PWD" "$PLAIN"; printf warning >&2; exit ` + sh.Script(status) + " # why",
-					User: user, Directory: "/usr", Environment: map[string]string{"PLAIN": value},
-				}
-				want := taskstest.Result{Stdout: "/usr\n\n" + value, Stderr: "warning", Status: int(status[0] - '0')}
-				if r := h.Run(task.Probe()); r != want {
-					t.Errorf("%s, user %q: the result is %+v, want %+v", kind, user, r, want)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			for _, user := range []string{"", strings.TrimSpace(h.Run("id -un").Stdout)} {
+				for _, status := range []string{"0", "1", "3"} {
+					task := command.Read{
+						Name: "a", Script: `printf '%s\n\n%s' "$PWD" "$PLAIN"; printf warning >&2; exit ` + sh.Script(status) + " # why",
+						User: user, Directory: "/usr", Environment: map[string]string{"PLAIN": value},
+					}
+					want := taskstest.Result{Stdout: "/usr\n\n" + value, Stderr: "warning", Status: int(status[0] - '0')}
+					if r := h.Run(task.Probe()); r != want {
+						t.Errorf("%s, user %q: the result is %+v, want %+v", kind, user, r, want)
+					}
 				}
 			}
-		}
+		})
 	}
 }
 

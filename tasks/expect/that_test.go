@@ -29,10 +29,12 @@ func TestThatConforms(t *testing.T) {
 
 func TestThatCannotLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		r := taskstest.NewHost(t, kind, nil).Run(that("echo why >&2; exit 7").Probe())
-		if r.Status != 2 || r.Stderr != "why\n\n" && r.Stderr != "why\n" {
-			t.Errorf("%s: exited with %d and %q", kind, r.Status, r.Stderr)
-		}
+		t.Run(kind, func(t *testing.T) {
+			r := taskstest.NewHost(t, kind, nil).Run(that("echo why >&2; exit 7").Probe())
+			if r.Status != 2 || r.Stderr != "why\n\n" && r.Stderr != "why\n" {
+				t.Errorf("%s: exited with %d and %q", kind, r.Status, r.Stderr)
+			}
+		})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -49,6 +50,7 @@ func TestAbsentSparesTheSystem(t *testing.T) {
 // Removal stops at the border of another file system.
 func TestAbsentSparesWhatIsMounted(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
+		testenv.NeedNamespaces(t)
 		h.Shell.Argv = append([]string{"unshare", "-rm"}, h.Shell.Argv...)
 		mkdir(t, h.Root+"/d/mounted")
 		c, err := file.Absent{Path: h.Root + "/d", Recursive: true}.Plan("directory 755 0:0 root:root\nfull\n")

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -125,9 +126,7 @@ func TestNameSwappedBeforeOwnerOrModeAreSet(t *testing.T) {
 // A link counts as the directory that it leads to only if root or this user has
 // made it.
 func TestDirectoryIsALinkOfSomeoneElse(t *testing.T) {
-	if os.Getuid() != 0 {
-		return // only root can make a link that is someone else's
-	}
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("precious/f", "kept", 0o600)(t, h.Root)
 		mkdir(t, h.Root+"/home")

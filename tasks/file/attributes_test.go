@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -35,9 +36,7 @@ func TestAttributesConform(t *testing.T) {
 
 // The owner changes for links themselves, but not for their targets or for mounts.
 func TestAttributesStayBelow(t *testing.T) {
-	if os.Getuid() != 0 {
-		return // only root can give files away
-	}
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("precious/f", "kept", 0o600)(t, h.Root)
 		write("d/e/f", "", 0o600)(t, h.Root)

@@ -129,13 +129,15 @@ func TestNoBackupOfWhatStays(t *testing.T) {
 		unchanged(t, h, c.Script(), "")
 	})
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, map[string]string{"ln": "echo 'no space left' >&2; exit 1"})
-		write("f", "old", 0o644)(t, h.Root)
-		c, err := h.Plan(file.Content{Path: h.Root + "/f", Body: "new", Backup: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		unchanged(t, h, c.Script(), "no space left")
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, map[string]string{"ln": "echo 'no space left' >&2; exit 1"})
+			write("f", "old", 0o644)(t, h.Root)
+			c, err := h.Plan(file.Content{Path: h.Root + "/f", Body: "new", Backup: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			unchanged(t, h, c.Script(), "no space left")
+		})
 	}
 }
 

@@ -147,14 +147,16 @@ func TestDownloadRefused(t *testing.T) {
 
 func TestDownloadWithoutFetcher(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		without(t, h, "curl", "wget")
-		write("f", "old\n", 0o640)(t, h.Root)
-		c, err := h.Plan(file.Download{Path: h.Root + "/f", URL: "http://127.0.0.1/", SHA256: sumOf(release)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		unchanged(t, h, c.Script(), "neither curl nor wget is installed")
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			without(t, h, "curl", "wget")
+			write("f", "old\n", 0o640)(t, h.Root)
+			c, err := h.Plan(file.Download{Path: h.Root + "/f", URL: "http://127.0.0.1/", SHA256: sumOf(release)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			unchanged(t, h, c.Script(), "neither curl nor wget is installed")
+		})
 	}
 }
 

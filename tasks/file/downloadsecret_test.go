@@ -68,28 +68,32 @@ func TestDownloadWithPasswordOrToken(t *testing.T) {
 
 func TestSecretsOfDownloadsAreNoArguments(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, map[string]string{"curl": `echo "$*" >"$ROOT/arguments"; cat >"$ROOT/input"; exit 22`})
-		task := file.Download{Path: h.Root + "/f", URL: "https://127.0.0.1/", SHA256: sumOf(release), User: "me", Password: sh.NewSecret("hunter2")}
-		if _, r := h.Apply(task); r.Status == 0 {
-			t.Error("the stand-in fails, the task does not")
-		}
-		arguments, err := os.ReadFile(h.Root + "/arguments")
-		if err != nil || strings.Contains(string(arguments), "hunter2") {
-			t.Errorf("arguments %q, %v", arguments, err)
-		}
-		if input, err := os.ReadFile(h.Root + "/input"); err != nil || !strings.Contains(string(input), `user = "me:hunter2"`) {
-			t.Errorf("input %q, %v", input, err)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, map[string]string{"curl": `echo "$*" >"$ROOT/arguments"; cat >"$ROOT/input"; exit 22`})
+			task := file.Download{Path: h.Root + "/f", URL: "https://127.0.0.1/", SHA256: sumOf(release), User: "me", Password: sh.NewSecret("hunter2")}
+			if _, r := h.Apply(task); r.Status == 0 {
+				t.Error("the stand-in fails, the task does not")
+			}
+			arguments, err := os.ReadFile(h.Root + "/arguments")
+			if err != nil || strings.Contains(string(arguments), "hunter2") {
+				t.Errorf("arguments %q, %v", arguments, err)
+			}
+			if input, err := os.ReadFile(h.Root + "/input"); err != nil || !strings.Contains(string(input), `user = "me:hunter2"`) {
+				t.Errorf("input %q, %v", input, err)
+			}
+		})
 	}
 }
 
 func TestDownloadTrustsNoWgetWithSecrets(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := without(t, taskstest.NewHost(t, kind, nil), "curl")
-		_, r := h.Apply(file.Download{Path: h.Root + "/f", URL: "http://127.0.0.1/", SHA256: sumOf(release), Token: sh.NewSecret("hunter2")})
-		if r.Status == 0 || !strings.Contains(r.Stderr, "curl is not installed") {
-			t.Errorf("status %d, %s", r.Status, r.Stderr)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := without(t, taskstest.NewHost(t, kind, nil), "curl")
+			_, r := h.Apply(file.Download{Path: h.Root + "/f", URL: "http://127.0.0.1/", SHA256: sumOf(release), Token: sh.NewSecret("hunter2")})
+			if r.Status == 0 || !strings.Contains(r.Stderr, "curl is not installed") {
+				t.Errorf("status %d, %s", r.Status, r.Stderr)
+			}
+		})
 	}
 }
 

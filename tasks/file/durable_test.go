@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -19,6 +20,7 @@ import (
 // d afterwards.
 func onTmpfs(t *testing.T, h *taskstest.Host, options string, prepare sh.Script, task tasks.Task) (r taskstest.Result) {
 	t.Helper()
+	testenv.NeedNamespaces(t)
 	write("d/f", "old\n", 0o640)(t, h.Root)
 	c, err := h.Plan(task)
 	if err != nil || c.Empty() {
@@ -73,16 +75,18 @@ func TestReadOnlyFileSystemKeepsTheOldFile(t *testing.T) {
 // The file is synchronized before the rename, the directory after it.
 func TestSynchronizedInOrder(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, map[string]string{
-			"sync": `echo "sync $* $(cat ../f)" >>"$ROOT/log"; exec /bin/sync "$@"`,
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, map[string]string{
+				"sync": `echo "sync $* $(cat ../f)" >>"$ROOT/log"; exec /bin/sync "$@"`,
+			})
+			write("f", "old", 0o644)(t, h.Root)
+			if _, r := h.Apply(file.Content{Path: h.Root + "/f", Body: "new"}); r.Err() != nil {
+				t.Fatal(r.Err())
+			}
+			if log, err := os.ReadFile(h.Root + "/log"); err != nil || string(log) != "sync -d ./f old\nsync -d .. new\n" {
+				t.Errorf("%s: %q, %v", kind, log, err)
+			}
 		})
-		write("f", "old", 0o644)(t, h.Root)
-		if _, r := h.Apply(file.Content{Path: h.Root + "/f", Body: "new"}); r.Err() != nil {
-			t.Fatal(r.Err())
-		}
-		if log, err := os.ReadFile(h.Root + "/log"); err != nil || string(log) != "sync -d ./f old\nsync -d .. new\n" {
-			t.Errorf("%s: %q, %v", kind, log, err)
-		}
 	}
 }
 

@@ -22,29 +22,31 @@ func unprivileged(h *taskstest.Host) {
 // A path in an unsearchable directory is unknown, not absent.
 func TestCannotLook(t *testing.T) {
 	for _, kind := range []string{"dash", "ash"} {
-		h := taskstest.NewHost(t, kind, nil)
-		mkdir(t, h.Root+"/closed")
-		if err := os.Chmod(h.Root+"/closed", 0); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = os.Chmod(h.Root+"/closed", 0o700) })
-		unprivileged(h)
-		for _, p := range []string{h.Root + "/closed/a", h.Root + "/closed/a/b/c"} {
-			for _, task := range []tasks.Task{
-				file.Content{Path: p},
-				file.Secret{Path: p, Body: sh.NewSecret("x")},
-				file.Directory{Path: p},
-				file.Absent{Path: p},
-				file.Link{Path: p, Target: "x"},
-				file.Line{Path: p, Line: "x"},
-				file.Block{Path: p, Name: "x"},
-			} {
-				r := h.Run(task.Probe())
-				if r.Status == 0 || !strings.Contains(r.Stderr, "cannot look into ") {
-					t.Errorf("%s: probe of %s exited with %d and printed %q, %q", kind, task, r.Status, r.Stdout, r.Stderr)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			mkdir(t, h.Root+"/closed")
+			if err := os.Chmod(h.Root+"/closed", 0); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = os.Chmod(h.Root+"/closed", 0o700) })
+			unprivileged(h)
+			for _, p := range []string{h.Root + "/closed/a", h.Root + "/closed/a/b/c"} {
+				for _, task := range []tasks.Task{
+					file.Content{Path: p},
+					file.Secret{Path: p, Body: sh.NewSecret("x")},
+					file.Directory{Path: p},
+					file.Absent{Path: p},
+					file.Link{Path: p, Target: "x"},
+					file.Line{Path: p, Line: "x"},
+					file.Block{Path: p, Name: "x"},
+				} {
+					r := h.Run(task.Probe())
+					if r.Status == 0 || !strings.Contains(r.Stderr, "cannot look into ") {
+						t.Errorf("%s: probe of %s exited with %d and printed %q, %q", kind, task, r.Status, r.Stdout, r.Stderr)
+					}
 				}
 			}
-		}
+		})
 	}
 }
 

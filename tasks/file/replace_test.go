@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -127,6 +128,7 @@ func mkdir(t testing.TB, path string) {
 
 func TestReadOnlyFileSystem(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
+		testenv.NeedNamespaces(t)
 		h.Shell.Argv = append([]string{"unshare", "-rm"}, h.Shell.Argv...)
 		mkdir(t, h.Root+"/d")
 		for _, task := range []tasks.Task{

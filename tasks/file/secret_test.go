@@ -38,15 +38,17 @@ func TestSecretConforms(t *testing.T) {
 func TestSecretIsNeverReadableByOthers(t *testing.T) {
 	spy := map[string]string{"sha256sum": `case $PWD in */.hrun.*) stat -c %a . "./$(ls)" >&2 ;; esac; exec /usr/bin/sha256sum "$@"`}
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, spy)
-		write("key", "old", 0o644)(t, h.Root)
-		_, r := h.Apply(file.Secret{Path: h.Root + "/key", Body: sh.NewSecret("new"), Mode: 0o640})
-		if r.Status != 0 || r.Stderr != "700\n600\n" {
-			t.Errorf("%s: exited with %d, modes of the directory and the candidate while it is written are %q", kind, r.Status, r.Stderr)
-		}
-		if info, err := os.Stat(h.Root + "/key"); err != nil || info.Mode() != 0o640 {
-			t.Errorf("%s: afterwards there is %v, %v", kind, info, err)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, spy)
+			write("key", "old", 0o644)(t, h.Root)
+			_, r := h.Apply(file.Secret{Path: h.Root + "/key", Body: sh.NewSecret("new"), Mode: 0o640})
+			if r.Status != 0 || r.Stderr != "700\n600\n" {
+				t.Errorf("%s: exited with %d, modes of the directory and the candidate while it is written are %q", kind, r.Status, r.Stderr)
+			}
+			if info, err := os.Stat(h.Root + "/key"); err != nil || info.Mode() != 0o640 {
+				t.Errorf("%s: afterwards there is %v, %v", kind, info, err)
+			}
+		})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -76,6 +77,7 @@ for name in sys.argv[1:]:
 }
 
 func TestSSHDReadsSettings(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	key := t.TempDir() + "/host"
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -166,6 +167,7 @@ func TestPurgeStaysInTheTree(t *testing.T) {
 // Mounts in the tree stay, and check says so.
 func TestPurgeSparesWhatIsMounted(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host) {
+		testenv.NeedNamespaces(t)
 		h.Shell.Argv = append([]string{"unshare", "-rm"}, h.Shell.Argv...)
 		write("d/mounted/f", "", 0o644)(t, h.Root)
 		write("elsewhere/f", "", 0o600)(t, h.Root)

@@ -12,26 +12,28 @@ import (
 // A verifier resolves paths relative to the file, in check and in apply, and leaves nothing behind.
 func TestVerifierFindsTheNeighbours(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		write("etc/parts/admins", "root ALL=(ALL) ALL\n", 0o440)(t, h.Root)
-		write("etc/main", "old\n", 0o440)(t, h.Root)
-		for body, want := range map[string]bool{"@include parts/admins\n": true, "@include parts/none\n": false} {
-			task := file.Content{Path: h.Root + "/etc/main", Body: body, Verify: "visudo -c -s -f"}
-			before := h.Snapshot()
-			c, err := h.Plan(task)
-			if err != nil {
-				t.Fatal(err)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			write("etc/parts/admins", "root ALL=(ALL) ALL\n", 0o440)(t, h.Root)
+			write("etc/main", "old\n", 0o440)(t, h.Root)
+			for body, want := range map[string]bool{"@include parts/admins\n": true, "@include parts/none\n": false} {
+				task := file.Content{Path: h.Root + "/etc/main", Body: body, Verify: "visudo -c -s -f"}
+				before := h.Snapshot()
+				c, err := h.Plan(task)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if r := h.Run(c.Steps[0].Preview); (r.Status == 0) != want || h.Snapshot() != before {
+					t.Errorf("%s: %q in check: %+v", kind, body, r)
+				}
+				if r := h.Run(c.Script()); (r.Status == 0) != want {
+					t.Errorf("%s: %q: %+v", kind, body, r)
+				}
+				if r := h.Run(sh.Cmd("ls", "-A", h.Root+"/etc")); r.Stdout != "main\nparts\n" {
+					t.Errorf("%s: %q leaves %q", kind, body, r.Stdout)
+				}
 			}
-			if r := h.Run(c.Steps[0].Preview); (r.Status == 0) != want || h.Snapshot() != before {
-				t.Errorf("%s: %q in check: %+v", kind, body, r)
-			}
-			if r := h.Run(c.Script()); (r.Status == 0) != want {
-				t.Errorf("%s: %q: %+v", kind, body, r)
-			}
-			if r := h.Run(sh.Cmd("ls", "-A", h.Root+"/etc")); r.Stdout != "main\nparts\n" {
-				t.Errorf("%s: %q leaves %q", kind, body, r.Stdout)
-			}
-		}
+		})
 	}
 }
 

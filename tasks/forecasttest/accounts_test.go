@@ -3,13 +3,14 @@ package forecasttest
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/user"
 )
 
 // These tasks would change this machine, so they are only checked.
 func TestPlannedAccountsOwnFiles(t *testing.T) {
-	needRoot(t)
+	testenv.NeedRoot(t)
 	d := directory(t)
 	found, _ := check(t, prepare(t, inTurn{
 		user.Group{Name: "hrun-team"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/hosts"
@@ -124,7 +125,7 @@ func TestFileTasksArePlannedFromEachOther(t *testing.T) {
 }
 
 func TestOwnersAreForeseen(t *testing.T) {
-	needRoot(t)
+	testenv.NeedRoot(t)
 	d := prepared(t, "mkdir a shared; touch a/f; chmod 4755 a/f; chgrp 4321 shared; chmod 2775 shared")
 	agree(t, inTurn{
 		file.Content{Path: d + "/a/g", Owner: "1234:1234"},

@@ -2,7 +2,6 @@
 package forecasttest
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -114,12 +113,5 @@ func agree(t *testing.T, r recipes.Recipe, want string) {
 		case e.Result == report.Planned && !slices.EqualFunc(e.Steps, now.Steps, same):
 			t.Errorf("%s: check has the steps %+v, and apply %+v", e.Task, e.Steps, now.Steps)
 		}
-	}
-}
-
-func needRoot(t *testing.T) {
-	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Fatal("this test needs root")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/git"
@@ -169,19 +170,19 @@ func TestThroughALink(t *testing.T) {
 		if target, err := os.Readlink(c.Path); target != "../real" || read(t, h.Root+"/real/f") != "3" {
 			t.Errorf("the link leads to %q, %v", target, err)
 		}
-		if os.Getuid() != 0 {
-			return // only root can make a link that is someone else's
-		}
-		if err := os.Lchown(c.Path, 4, 4); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := h.Plan(c); err == nil || !strings.Contains(err.Error(), "is a link to ../real, not a directory") {
-			t.Error(err)
-		}
-		h.Shell.Env = append(h.Shell.Env, "SUDO_UID=4") // who needs no link to lead root anywhere
-		if change, err := h.Plan(c); err != nil || !change.Empty() {
-			t.Errorf("%+v, %v", change, err)
-		}
+		t.Run("a link of someone else", func(t *testing.T) {
+			testenv.NeedRoot(t)
+			if err := os.Lchown(c.Path, 4, 4); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := h.Plan(c); err == nil || !strings.Contains(err.Error(), "is a link to ../real, not a directory") {
+				t.Error(err)
+			}
+			h.Shell.Env = append(h.Shell.Env, "SUDO_UID=4") // who needs no link to lead root anywhere
+			if change, err := h.Plan(c); err != nil || !change.Empty() {
+				t.Errorf("%+v, %v", change, err)
+			}
+		})
 	})
 }
 

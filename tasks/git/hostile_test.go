@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/git"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -54,9 +55,7 @@ func TestNoHookIsRun(t *testing.T) {
 // A repository of another user is not looked into, not even where that user has
 // become root by sudo; nor is one above the directory.
 func TestRepositoryOfAnotherUser(t *testing.T) {
-	if os.Geteuid() != 0 {
-		return // only root can make one
-	}
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
 		applied(t, h, c, 1)
 		hooked(t, h.Root, c.Path)
@@ -88,9 +87,7 @@ func TestRepositoryAboveIsNotMeant(t *testing.T) {
 }
 
 func TestAsAnotherUser(t *testing.T) {
-	if os.Geteuid() != 0 {
-		return // only root can be another user
-	}
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, first, _ string) {
 		for dir := h.Root; dir != "/tmp" && dir != "/"; dir = filepath.Dir(dir) {
 			if err := os.Chmod(dir, 0o755); err != nil {
@@ -174,17 +171,20 @@ func TestSubmodules(t *testing.T) {
 
 func TestNobodyIsAskedForAPassword(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, map[string]string{"ssh": `echo "ssh was told $*" >&2; exit 255`})
-		_, err := h.Plan(git.Checkout{URL: "git@127.0.0.1:x.git", Path: h.Root + "/x", Version: "main"})
-		if err == nil || !strings.Contains(err.Error(), "BatchMode=yes") {
-			t.Errorf("%s: %v", kind, err)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, map[string]string{"ssh": `echo "ssh was told $*" >&2; exit 255`})
+			_, err := h.Plan(git.Checkout{URL: "git@127.0.0.1:x.git", Path: h.Root + "/x", Version: "main"})
+			if err == nil || !strings.Contains(err.Error(), "BatchMode=yes") {
+				t.Errorf("%s: %v", kind, err)
+			}
+		})
 	}
 }
 
 // If the first checkout runs out of space, it leaves nothing behind.
 func TestFullAndReadOnly(t *testing.T) {
 	each(t, func(t *testing.T, h *taskstest.Host, c git.Checkout, _, _ string) {
+		testenv.NeedNamespaces(t)
 		change, err := h.Plan(c)
 		if err != nil {
 			t.Fatal(err)

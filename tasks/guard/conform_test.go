@@ -88,10 +88,12 @@ func TestGuardedConforms(t *testing.T) {
 		taskstest.Case{Name: "left", Task: task(""), Setup: left, Refused: "exited without rolling it back\nno reply"},
 	)
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		if r := h.Run(task("echo broken; exit 7")(h.Root).Probe()); r.Status != 2 || r.Stderr != "broken\n" {
-			t.Errorf("%s: exited with %d and %q where it could not look", kind, r.Status, r.Stderr)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			if r := h.Run(task("echo broken; exit 7")(h.Root).Probe()); r.Status != 2 || r.Stderr != "broken\n" {
+				t.Errorf("%s: exited with %d and %q where it could not look", kind, r.Status, r.Stderr)
+			}
+		})
 	}
 }
 

@@ -137,18 +137,20 @@ func TestBlacklistConforms(t *testing.T) {
 // A module that is in use is not removed by force.
 func TestModuleInUse(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, commands())
-		machine(live, "live\n", "/sys/module/br_netfilter/busy", "", "/sys/module/br_netfilter/refcnt", "1\n", "/sys/module/br_netfilter/holders/bridge", "", boot, "br_netfilter\n")(t, h.Root)
-		c, r := h.Apply(Module{Name: "br_netfilter", Absent: true, root: h.Root})
-		if r.Status == 0 {
-			t.Errorf("%s: a module that is in use is gone", kind)
-		}
-		if r := h.Run(c.Steps[0].Preview); r.Status == 0 || r.Stderr != "the module is in use by bridge\n" {
-			t.Errorf("%s: check exited with %d and %q", kind, r.Status, r.Stderr)
-		}
-		if _, err := os.Stat(h.Root + boot); err != nil {
-			t.Errorf("%s: what could not be removed now is not loaded at boot: %v", kind, err)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, commands())
+			machine(live, "live\n", "/sys/module/br_netfilter/busy", "", "/sys/module/br_netfilter/refcnt", "1\n", "/sys/module/br_netfilter/holders/bridge", "", boot, "br_netfilter\n")(t, h.Root)
+			c, r := h.Apply(Module{Name: "br_netfilter", Absent: true, root: h.Root})
+			if r.Status == 0 {
+				t.Errorf("%s: a module that is in use is gone", kind)
+			}
+			if r := h.Run(c.Steps[0].Preview); r.Status == 0 || r.Stderr != "the module is in use by bridge\n" {
+				t.Errorf("%s: check exited with %d and %q", kind, r.Status, r.Stderr)
+			}
+			if _, err := os.Stat(h.Root + boot); err != nil {
+				t.Errorf("%s: what could not be removed now is not loaded at boot: %v", kind, err)
+			}
+		})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -150,6 +151,7 @@ func TestSecretsOfOthersAreNotRead(t *testing.T) {
 
 // ssh-keygen reads what the task has written.
 func TestOpenSSHReadsIt(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	h := taskstest.NewHost(t, "dash", nil)
 	home(nil)(t, h.Root)
 	if _, r := h.Apply(authorized(hostile)(h.Root)); r.Err() != nil {

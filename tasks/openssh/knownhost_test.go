@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -88,6 +89,7 @@ func TestRewrite(t *testing.T) {
 
 // ssh-keygen hashes the names and finds them; so does the task.
 func TestHashedBySSHKeygen(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	path := t.TempDir() + "/known"
 	text := KnownHost.rewrite(node, "")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

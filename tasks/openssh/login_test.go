@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -13,6 +14,7 @@ import (
 // a pipe. It returns the output of both.
 func login(t *testing.T, h *taskstest.Host) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh")
 	files := h.Root + "/" + keysFile
 	server := "/usr/sbin/sshd -i -f /dev/null -h " + h.Root + "/key -o StrictModes=no -o 'AuthorizedKeysFile=" + files + " " + files + "2'"
 	cmd := exec.Command("ssh", "-F", "none", "-i", h.Root+"/key", "-o", "IdentitiesOnly=yes", "-o", "BatchMode=yes", "-o", "LogLevel=ERROR",
@@ -24,6 +26,7 @@ func login(t *testing.T, h *taskstest.Host) string {
 // The real sshd must behave as the task promises. It reads a second file, and tries the next line if
 // one does not match the client.
 func TestLogin(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // sshd wants it
 		t.Fatal(err)
 	}

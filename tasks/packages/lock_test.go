@@ -51,19 +51,21 @@ func hold(t *testing.T, file string) func() {
 
 func TestAwaitNamesTheHolder(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		files, release := locked(t)
-		h := taskstest.NewHost(t, kind, nil)
-		r := h.Run(installer.Await(files, "", time.Second))
-		who := fmt.Sprintf("process %d (%s", os.Getpid(), os.Args[0])
-		for _, want := range []string{"waiting up to 1 s for " + who, "gave up after 1 s of waiting for " + who, "which holds " + files[1]} {
-			if r.Status != 100 || !strings.Contains(r.Stderr, want) {
-				t.Errorf("%s: exited with %d and printed %q, want %q", kind, r.Status, r.Stderr, want)
+		t.Run(kind, func(t *testing.T) {
+			files, release := locked(t)
+			h := taskstest.NewHost(t, kind, nil)
+			r := h.Run(installer.Await(files, "", time.Second))
+			who := fmt.Sprintf("process %d (%s", os.Getpid(), os.Args[0])
+			for _, want := range []string{"waiting up to 1 s for " + who, "gave up after 1 s of waiting for " + who, "which holds " + files[1]} {
+				if r.Status != 100 || !strings.Contains(r.Stderr, want) {
+					t.Errorf("%s: exited with %d and printed %q, want %q", kind, r.Status, r.Stderr, want)
+				}
 			}
-		}
-		release()
-		if r := h.Run(installer.Await(files, "", time.Second)); r.Status != 0 || r.Stderr != "" {
-			t.Errorf("%s: after the release exited with %d and printed %q", kind, r.Status, r.Stderr)
-		}
+			release()
+			if r := h.Run(installer.Await(files, "", time.Second)); r.Status != 0 || r.Stderr != "" {
+				t.Errorf("%s: after the release exited with %d and printed %q", kind, r.Status, r.Stderr)
+			}
+		})
 	}
 }
 

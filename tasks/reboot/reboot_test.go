@@ -37,21 +37,23 @@ func TestScripts(t *testing.T) {
 
 func TestProbeSaysWhyAndWhetherItCouldLook(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for when, want := range map[sh.Script]string{
-			"echo 'a new kernel'": "yes\na new kernel\n",
-			"echo unasked\nfalse": "no\n",
-			"exit 0":              "yes\n\n",
-		} {
-			if got := h.Probe(reboot.Host{When: when}); got != want {
-				t.Errorf("%s: %q prints %q, want %q", kind, when, got, want)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			for when, want := range map[sh.Script]string{
+				"echo 'a new kernel'": "yes\na new kernel\n",
+				"echo unasked\nfalse": "no\n",
+				"exit 0":              "yes\n\n",
+			} {
+				if got := h.Probe(reboot.Host{When: when}); got != want {
+					t.Errorf("%s: %q prints %q, want %q", kind, when, got, want)
+				}
 			}
-		}
-		for _, when := range []sh.Script{"exit 2", "nothing-of-that-name", "kill -9 $$"} {
-			if r := h.Run(reboot.Host{When: when}.Probe()); r.Status == 0 {
-				t.Errorf("%s: %q could not look and printed %q", kind, when, r.Stdout)
+			for _, when := range []sh.Script{"exit 2", "nothing-of-that-name", "kill -9 $$"} {
+				if r := h.Run(reboot.Host{When: when}.Probe()); r.Status == 0 {
+					t.Errorf("%s: %q could not look and printed %q", kind, when, r.Stdout)
+				}
 			}
-		}
+		})
 	}
 }
 
@@ -85,17 +87,19 @@ func TestApplyScriptNeverSucceeds(t *testing.T) {
 		"only the command is killed": {"( sleep 0.2; pkill -P $PPID sleep ) >/dev/null 2>&1 &", "did not go down"},
 	} {
 		for _, kind := range taskstest.Kinds() {
-			h := taskstest.NewHost(t, kind, map[string]string{"systemctl": c.reboot, "reboot": c.reboot})
-			if err := os.WriteFile(filepath.Join(h.Root, "it's needed"), nil, 0o600); err != nil {
-				t.Fatal(err)
-			}
-			change, err := h.Plan(marked(h.Root))
-			if err != nil || change.Reboots != time.Second {
-				t.Fatal(err, change)
-			}
-			if err := h.Run(sh.Lines(change.Script(), "echo went on")).Err(); err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Errorf("%s, %s: %v, want %q", name, kind, err, c.want)
-			}
+			t.Run(kind, func(t *testing.T) {
+				h := taskstest.NewHost(t, kind, map[string]string{"systemctl": c.reboot, "reboot": c.reboot})
+				if err := os.WriteFile(filepath.Join(h.Root, "it's needed"), nil, 0o600); err != nil {
+					t.Fatal(err)
+				}
+				change, err := h.Plan(marked(h.Root))
+				if err != nil || change.Reboots != time.Second {
+					t.Fatal(err, change)
+				}
+				if err := h.Run(sh.Lines(change.Script(), "echo went on")).Err(); err == nil || !strings.Contains(err.Error(), c.want) {
+					t.Errorf("%s, %s: %v, want %q", name, kind, err, c.want)
+				}
+			})
 		}
 	}
 }
@@ -106,12 +110,14 @@ func TestPaidByAnotherBoot(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		for boot, want := range map[string]int{strings.TrimSpace(string(now)): 1, "b1946ac9": 0} {
-			if r := h.Run("owed_boot=" + sh.Word(boot) + " owed_at=-\n" + reboot.Now{}.Paid()); r.Status != want {
-				t.Errorf("%s: pending since boot %s: status %d, want %d", kind, boot, r.Status, want)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			for boot, want := range map[string]int{strings.TrimSpace(string(now)): 1, "b1946ac9": 0} {
+				if r := h.Run("owed_boot=" + sh.Word(boot) + " owed_at=-\n" + reboot.Now{}.Paid()); r.Status != want {
+					t.Errorf("%s: pending since boot %s: status %d, want %d", kind, boot, r.Status, want)
+				}
 			}
-		}
+		})
 	}
 }
 

@@ -64,22 +64,24 @@ func TestValueWithoutProc(t *testing.T) {
 
 func TestValueRefusedByTheKernel(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		tree(map[string]string{conf: "# mine\n", "/proc/sys/a/b/c": "1\n"})(t, h.Root)
-		// A directory in its place refuses every write, whoever writes.
-		task := Value{Key: "a.b", Value: "1", File: h.Root + conf, proc: h.Root + "/proc/sys"}
-		c, err := task.Plan("live 0\nfile 644 0:0 root:root\ntext\n# mine\n")
-		if err != nil {
-			t.Fatal(err)
-		}
-		before := h.Snapshot()
-		r := h.Run(c.Script())
-		if r.Status == 0 || !strings.Contains(r.Stderr, `the kernel refuses "1" for a.b`) {
-			t.Errorf("%s: exited with %d and %q", kind, r.Status, r.Stderr)
-		}
-		if h.Snapshot() != before {
-			t.Errorf("%s: a refused value was written to the file", kind)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			tree(map[string]string{conf: "# mine\n", "/proc/sys/a/b/c": "1\n"})(t, h.Root)
+			// A directory in its place refuses every write, whoever writes.
+			task := Value{Key: "a.b", Value: "1", File: h.Root + conf, proc: h.Root + "/proc/sys"}
+			c, err := task.Plan("live 0\nfile 644 0:0 root:root\ntext\n# mine\n")
+			if err != nil {
+				t.Fatal(err)
+			}
+			before := h.Snapshot()
+			r := h.Run(c.Script())
+			if r.Status == 0 || !strings.Contains(r.Stderr, `the kernel refuses "1" for a.b`) {
+				t.Errorf("%s: exited with %d and %q", kind, r.Status, r.Stderr)
+			}
+			if h.Snapshot() != before {
+				t.Errorf("%s: a refused value was written to the file", kind)
+			}
+		})
 	}
 }
 

@@ -48,16 +48,18 @@ func TestPaid(t *testing.T) {
 		"on its way down":            {boot, "10000", "deactivating", "200000000", 1, 1},
 	} {
 		for _, kind := range taskstest.Kinds() {
-			h := taskstest.NewHost(t, kind, map[string]string{
-				"systemctl": "echo ActiveState=" + c.state + "\necho InactiveExitTimestampMonotonic=" + c.began,
+			t.Run(kind, func(t *testing.T) {
+				h := taskstest.NewHost(t, kind, map[string]string{
+					"systemctl": "echo ActiveState=" + c.state + "\necho InactiveExitTimestampMonotonic=" + c.began,
+				})
+				owed := "owed_boot=" + sh.Word(c.boot) + " owed_at=" + sh.Word(c.at) + "\n"
+				if r := h.Run(owed + Restart("x").Paid()); r.Status != c.restart {
+					t.Errorf("%s: restart is %d, want %d: %s", name, r.Status, c.restart, r.Stderr)
+				}
+				if r := h.Run(owed + Reload("x").Paid()); r.Status != c.reload {
+					t.Errorf("%s: reload is %d, want %d: %s", name, r.Status, c.reload, r.Stderr)
+				}
 			})
-			owed := "owed_boot=" + sh.Word(c.boot) + " owed_at=" + sh.Word(c.at) + "\n"
-			if r := h.Run(owed + Restart("x").Paid()); r.Status != c.restart {
-				t.Errorf("%s: restart is %d, want %d: %s", name, r.Status, c.restart, r.Stderr)
-			}
-			if r := h.Run(owed + Reload("x").Paid()); r.Status != c.reload {
-				t.Errorf("%s: reload is %d, want %d: %s", name, r.Status, c.reload, r.Stderr)
-			}
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -42,14 +43,17 @@ func NewHost(t testing.TB, kind string, commands map[string]string) *Host {
 	h.Shell = Shell{Argv: []string{"busybox", "sh"}, Env: []string{"ROOT=" + h.Root}}
 	switch kind {
 	case "dash":
+		testenv.NeedPrograms(t, "dash")
 		h.Shell.Argv = []string{"dash"}
 	case "busybox":
+		testenv.NeedPrograms(t, "busybox")
 		tools := t.TempDir()
 		h.Shell.Path = []string{tools}
 		if err := busyboxTools(tools); err != nil {
 			t.Fatal(err)
 		}
 	case "ash":
+		testenv.NeedPrograms(t, "busybox")
 	default:
 		if !isSystem(kind) {
 			t.Fatalf("unknown kind of host %q", kind)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -29,6 +30,7 @@ func (h *Host) Mount(script sh.Script) {
 // enters them.
 func (h *Host) hold(script sh.Script, flags ...string) []string {
 	h.t.Helper()
+	testenv.NeedRoot(h.t)
 	// The holder exits when its input closes, even if the test is killed.
 	argv := slices.Concat(h.Shell.enter, []string{"unshare"}, flags, []string{"sh", "-c", "{ " + string(script) + "\n} && echo held && exec cat"})
 	hold := exec.Command(argv[0], argv[1:]...)

@@ -9,20 +9,22 @@ import (
 // The test shell gives scripts the same guarantees as the runner.
 func TestShellIsLikeTheRunners(t *testing.T) {
 	for _, kind := range []string{"dash", "busybox", "ash"} {
-		h := NewHost(t, kind, map[string]string{"where": `echo "$PATH" | sed 's|.*:/usr/local/sbin|/usr/local/sbin|'`})
-		for script, want := range map[sh.Script]Result{
-			"where":                            {Stdout: basePath + "\n"},
-			"pwd; umask; echo $LC_ALL":         {Stdout: "/\n0022\nC\n"},
-			"cat; exit 7":                      {Status: 7},
-			"x=1; echo out; echo err >&2":      {Stdout: "out\n", Stderr: "err\n"},
-			`test -d "$ROOT" && echo $((6*7))`: {Stdout: "42\n"},
-			"kill -KILL $$":                    {Status: 137},
-			"# a comment at the end":           {},
-		} {
-			if got := h.Run(script); got != want {
-				t.Errorf("%s: %s: got %+v, want %+v", kind, script, got, want)
+		t.Run(kind, func(t *testing.T) {
+			h := NewHost(t, kind, map[string]string{"where": `echo "$PATH" | sed 's|.*:/usr/local/sbin|/usr/local/sbin|'`})
+			for script, want := range map[sh.Script]Result{
+				"where":                            {Stdout: basePath + "\n"},
+				"pwd; umask; echo $LC_ALL":         {Stdout: "/\n0022\nC\n"},
+				"cat; exit 7":                      {Status: 7},
+				"x=1; echo out; echo err >&2":      {Stdout: "out\n", Stderr: "err\n"},
+				`test -d "$ROOT" && echo $((6*7))`: {Stdout: "42\n"},
+				"kill -KILL $$":                    {Status: 137},
+				"# a comment at the end":           {},
+			} {
+				if got := h.Run(script); got != want {
+					t.Errorf("%s: %s: got %+v, want %+v", kind, script, got, want)
+				}
 			}
-		}
+		})
 	}
 }
 

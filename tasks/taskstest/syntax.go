@@ -8,6 +8,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -17,11 +18,15 @@ func Syntax(t testing.TB, what string, script sh.Script) {
 	t.Helper()
 	posix(t, what, script)
 	for _, argv := range [][]string{{"dash", "-n"}, {"busybox", "sh", "-n"}} {
-		cmd := exec.Command(argv[0], argv[1:]...)
-		cmd.Stdin = strings.NewReader(string(script) + "\n")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%s: %s: %v: %s\n%s", what, strings.Join(argv, " "), err, out, script)
-		}
+		testenv.Part(t, argv[0], func(t testing.TB) {
+			t.Helper()
+			testenv.NeedPrograms(t, argv[0])
+			cmd := exec.Command(argv[0], argv[1:]...)
+			cmd.Stdin = strings.NewReader(string(script) + "\n")
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Errorf("%s: %s: %v: %s\n%s", what, strings.Join(argv, " "), err, out, script)
+			}
+		})
 	}
 }
 

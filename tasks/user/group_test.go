@@ -94,10 +94,12 @@ func TestNoTools(t *testing.T) {
 		}
 	}
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		having(deploy("*"))(t, h.Root)
-		if r := h.Run("PATH=/nowhere\n" + User{Name: "nobody", etc: h.Root + "/etc"}.Probe()); r.Status != 0 || r.Stdout != "absent\nprimary \nmember\nknown\nno tools\n" {
-			t.Errorf("%s: %d, %q, %q", kind, r.Status, r.Stdout, r.Stderr)
-		}
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			having(deploy("*"))(t, h.Root)
+			if r := h.Run("PATH=/nowhere\n" + User{Name: "nobody", etc: h.Root + "/etc"}.Probe()); r.Status != 0 || r.Stdout != "absent\nprimary \nmember\nknown\nno tools\n" {
+				t.Errorf("%s: %d, %q, %q", kind, r.Status, r.Stdout, r.Stderr)
+			}
+		})
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -63,6 +64,7 @@ func newAuthority(dir string) (string, error) {
 // process a connection. It trusts the authority alone.
 func listen(t *testing.T, authority string) int {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	dir := t.TempDir()
 	key, config := filepath.Join(dir, "key"), filepath.Join(dir, "sshd_config")
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {

@@ -2,9 +2,7 @@ package playbooktest
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -12,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
@@ -32,9 +31,6 @@ type debian struct {
 }
 
 func (d *debian) prepare() error {
-	if os.Geteuid() != 0 {
-		return errors.New("containers need root")
-	}
 	labs := lab.Lab{Cache: "/var/cache/hrun", Image: lab.Image{Distribution: "debian", Suite: "bookworm"}}
 	for _, task := range (nspawn.Provider{}).Prepare(labs) {
 		var err error
@@ -83,6 +79,8 @@ mv new layer`
 // layers returns the lower directories of an overlay that has the packages installed.
 func (d *debian) layers(t testing.TB, packages []string) string {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "mmdebstrap", "systemd-nspawn")
 	d.once.Do(func() { d.err = d.prepare() })
 	must(t, d.err)
 	names := strings.Join(slices.Compact(slices.Sorted(slices.Values(packages))), " ")

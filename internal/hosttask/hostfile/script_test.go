@@ -7,23 +7,27 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestBackUpKeepsEarlierBackups(t *testing.T) {
 	for _, shell := range []string{"dash", "busybox"} {
-		h := scratchtest.New(t, shell, nil, map[string]string{"date": "echo now"})
-		r := h.Run(`f="$ROOT/a b"; echo 1 >"$f"; ` + stage.BackUp(`"$f"`) + `; first=$backup; echo 2 >"$f"; ` + stage.BackUp(`"$f"`) + `; cat "$first" "$backup"`)
-		if r.Stdout != "1\n2\n" {
-			t.Errorf("%s: got %+v, want both versions", shell, r)
-		}
-		if h.Run(stage.BackUp(`"$ROOT/missing"`)).Status == 0 {
-			t.Errorf("%s: a failed copy succeeds", shell)
-		}
+		t.Run(shell, func(t *testing.T) {
+			h := scratchtest.New(t, shell, nil, map[string]string{"date": "echo now"})
+			r := h.Run(`f="$ROOT/a b"; echo 1 >"$f"; ` + stage.BackUp(`"$f"`) + `; first=$backup; echo 2 >"$f"; ` + stage.BackUp(`"$f"`) + `; cat "$first" "$backup"`)
+			if r.Stdout != "1\n2\n" {
+				t.Errorf("%s: got %+v, want both versions", shell, r)
+			}
+			if h.Run(stage.BackUp(`"$ROOT/missing"`)).Status == 0 {
+				t.Errorf("%s: a failed copy succeeds", shell)
+			}
+		})
 	}
 }
 
 func TestVisible(t *testing.T) {
+	testenv.NeedNamespaces(t)
 	h := scratchtest.New(t, "dash", nil, nil)
 	if err := os.Mkdir(h.Root+"/closed", 0o600); err != nil {
 		t.Fatal(err)

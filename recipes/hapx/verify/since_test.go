@@ -24,9 +24,11 @@ func TestSinceWhereTheClusterKnowsNothing(t *testing.T) {
 		c.commands["ip"] = "echo '2: eth0    inet 192.0.2.20/24 scope global eth0'"
 		source := health.Holders{Address: netip.MustParsePrefix("192.0.2.20/24"), Since: since("vip")}.Of([]inventory.Host{{Name: "a"}}).Source
 		for _, kind := range taskstest.Kinds() {
-			if r := taskstest.NewHost(t, kind, c.commands).Run(source); r.Stdout != "0\neth0 192.0.2.20/24 "+c.want+"\n" {
-				t.Errorf("%s: %q, want %q at its end", kind, r.Stdout, c.want)
-			}
+			t.Run(kind, func(t *testing.T) {
+				if r := taskstest.NewHost(t, kind, c.commands).Run(source); r.Stdout != "0\neth0 192.0.2.20/24 "+c.want+"\n" {
+					t.Errorf("%s: %q, want %q at its end", kind, r.Stdout, c.want)
+				}
+			})
 		}
 	}
 }

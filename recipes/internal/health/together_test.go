@@ -81,10 +81,12 @@ func TestTogetherTellsHowSourcesEnd(t *testing.T) {
 	} {
 		l := health.Together("x", nodes, source, nil)
 		for _, kind := range taskstest.Kinds() {
-			r := taskstest.NewHost(t, kind, nil).Run(l.Source)
-			if r.Status != 0 || !strings.HasPrefix(r.Stdout, want) || r.Stderr != "" {
-				t.Errorf("%s: %s: %+v", kind, source, r)
-			}
+			t.Run(kind, func(t *testing.T) {
+				r := taskstest.NewHost(t, kind, nil).Run(l.Source)
+				if r.Status != 0 || !strings.HasPrefix(r.Stdout, want) || r.Stderr != "" {
+					t.Errorf("%s: %s: %+v", kind, source, r)
+				}
+			})
 		}
 	}
 }
@@ -148,16 +150,18 @@ func TestHoldersAreLookedFor(t *testing.T) {
 	l := health.Holders{Address: netip.MustParsePrefix("192.0.2.20/24"), NIC: "eth0", Since: "echo 17"}.Of(nodes)
 	taskstest.Golden(t, "holders-source", l.Source)
 	for _, kind := range taskstest.Kinds() {
-		for shown, want := range map[string]string{
-			":": "0\n\n",
-			"echo '2: eth0    inet 192.0.2.20/24 brd 192.0.2.255 scope global eth0'; echo '1: lo inet 192.0.2.20/32 scope global lo'": "0\neth0 192.0.2.20/24 17\nlo 192.0.2.20/32 17\n",
-			"echo broken >&2; exit 1": "1\nbroken\n",
-		} {
-			r := taskstest.NewHost(t, kind, map[string]string{"ip": `[ "$*" = '-o addr show to 192.0.2.20' ] || exit 9; ` + shown}).Run(l.Source)
-			if r.Status != 0 || r.Stdout != want {
-				t.Errorf("%s: %s: %+v", kind, shown, r)
+		t.Run(kind, func(t *testing.T) {
+			for shown, want := range map[string]string{
+				":": "0\n\n",
+				"echo '2: eth0    inet 192.0.2.20/24 brd 192.0.2.255 scope global eth0'; echo '1: lo inet 192.0.2.20/32 scope global lo'": "0\neth0 192.0.2.20/24 17\nlo 192.0.2.20/32 17\n",
+				"echo broken >&2; exit 1": "1\nbroken\n",
+			} {
+				r := taskstest.NewHost(t, kind, map[string]string{"ip": `[ "$*" = '-o addr show to 192.0.2.20' ] || exit 9; ` + shown}).Run(l.Source)
+				if r.Status != 0 || r.Stdout != want {
+					t.Errorf("%s: %s: %+v", kind, shown, r)
+				}
 			}
-		}
+		})
 	}
 }
 

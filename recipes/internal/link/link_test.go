@@ -23,28 +23,30 @@ func TestUp(t *testing.T) {
 		"gone":   "gone is down on a: there is no such interface | restore the interface gone in the network configuration of a",
 	} {
 		for _, shell := range taskstest.Kinds() {
-			h := taskstest.NewHost(t, shell, nil)
-			taskstest.Files(map[string]string{
-				"good/operstate": "up\n", "tunnel/operstate": "unknown\n",
-				"off/operstate": "down\n", "off/flags": "0x1002\n",
-				"cut/operstate": "down\n", "cut/flags": "0x1003\n",
-				"vlan/operstate": "lowerlayerdown\n", "vlan/flags": "0x1003\n", "vlan/lower_off/flags": "0x1002\n",
-			})(t, h.Root+"/")
-			run := func(s sh.Script) taskstest.Result {
-				return h.Run(sh.Script(strings.ReplaceAll(string(s), "/sys/class/net", h.Root)))
-			}
-			task, got := Up{Host: "a", NICs: []string{"good", nic}}, ""
-			r := run(task.Probe())
-			_, err := task.Plan(r.Stdout)
-			if down, ok := errors.AsType[Error](err); ok {
-				got = down.Error() + " | " + down.Hint()
-			}
-			if r.Err() != nil || got != want {
-				t.Errorf("%s, %s: %+v gives %q, want %q", nic, shell, r, got, want)
-			}
-			if down := run(IsDown(nic)).Status == 0; down != (want != "" && nic != "gone") {
-				t.Errorf("%s, %s: IsDown is %t", nic, shell, down)
-			}
+			t.Run(shell, func(t *testing.T) {
+				h := taskstest.NewHost(t, shell, nil)
+				taskstest.Files(map[string]string{
+					"good/operstate": "up\n", "tunnel/operstate": "unknown\n",
+					"off/operstate": "down\n", "off/flags": "0x1002\n",
+					"cut/operstate": "down\n", "cut/flags": "0x1003\n",
+					"vlan/operstate": "lowerlayerdown\n", "vlan/flags": "0x1003\n", "vlan/lower_off/flags": "0x1002\n",
+				})(t, h.Root+"/")
+				run := func(s sh.Script) taskstest.Result {
+					return h.Run(sh.Script(strings.ReplaceAll(string(s), "/sys/class/net", h.Root)))
+				}
+				task, got := Up{Host: "a", NICs: []string{"good", nic}}, ""
+				r := run(task.Probe())
+				_, err := task.Plan(r.Stdout)
+				if down, ok := errors.AsType[Error](err); ok {
+					got = down.Error() + " | " + down.Hint()
+				}
+				if r.Err() != nil || got != want {
+					t.Errorf("%s, %s: %+v gives %q, want %q", nic, shell, r, got, want)
+				}
+				if down := run(IsDown(nic)).Status == 0; down != (want != "" && nic != "gone") {
+					t.Errorf("%s, %s: IsDown is %t", nic, shell, down)
+				}
+			})
 		}
 	}
 }

@@ -9,11 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	h := taskstest.NewHost(t, "dash", nil)
 	config, pidfile := filepath.Join(h.Root, "cfg"), filepath.Join(h.Root, "pid")
 	if err := os.WriteFile(config, fmt.Appendf(nil, "global\n stats socket %s/admin\nlisten a\n bind %[1]s/a\n", h.Root), 0o600); err != nil {

@@ -41,22 +41,26 @@ func TestProxyTrialUsesTheNewFiles(t *testing.T) {
 		}
 		p.Extra.Sections = "listen more\n  " + extra
 		for _, shell := range taskstest.Kinds() {
-			if got := tried(t, taskstest.NewHost(t, shell, nil), ProxyTrial(p)); !strings.Contains(got, want) || (got == "") != (want == "") {
-				t.Errorf("%s, %s: got %q, want %q", extra, shell, got, want)
-			}
+			t.Run(shell, func(t *testing.T) {
+				if got := tried(t, taskstest.NewHost(t, shell, nil), ProxyTrial(p)); !strings.Contains(got, want) || (got == "") != (want == "") {
+					t.Errorf("%s, %s: got %q, want %q", extra, shell, got, want)
+				}
+			})
 		}
 	}
 }
 
 func TestStagedKeepsTheOtherFiles(t *testing.T) {
 	for _, shell := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, shell, nil)
-		dir := h.Root + "/etc"
-		taskstest.Files(map[string]string{"/etc/main": "old", "/etc/sub/replaced": "old", "/etc/sub/kept": "kept "})(t, h.Root)
-		files := map[string]string{"main": "cat " + dir + "/sub/kept " + dir + "/sub/replaced; exit 1\n", "sub/replaced": "new"}
-		if got := tried(t, h, Trial{Subject: "it", Script: Staged(dir, "main", files, "sh")}); got != "it would fail: kept new" {
-			t.Errorf("%s: %q", shell, got)
-		}
+		t.Run(shell, func(t *testing.T) {
+			h := taskstest.NewHost(t, shell, nil)
+			dir := h.Root + "/etc"
+			taskstest.Files(map[string]string{"/etc/main": "old", "/etc/sub/replaced": "old", "/etc/sub/kept": "kept "})(t, h.Root)
+			files := map[string]string{"main": "cat " + dir + "/sub/kept " + dir + "/sub/replaced; exit 1\n", "sub/replaced": "new"}
+			if got := tried(t, h, Trial{Subject: "it", Script: Staged(dir, "main", files, "sh")}); got != "it would fail: kept new" {
+				t.Errorf("%s: %q", shell, got)
+			}
+		})
 	}
 }
 

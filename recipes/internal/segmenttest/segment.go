@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -21,6 +22,8 @@ type Node struct {
 
 func newNode(t testing.TB) *Node {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	// The process that holds the namespaces ends when its input does, so also
 	// when the test is killed.
 	hold := exec.Command("unshare", "-n", "-m", "sh", "-c", "mount -t tmpfs tmpfs /run && ip link set lo up && echo held && exec cat")

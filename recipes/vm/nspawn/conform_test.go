@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	vmimage "github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/nspawn"
@@ -97,6 +98,7 @@ func TestRootSeed(t *testing.T) {
 
 // If programs are missing, the error names their packages.
 func TestPreflight(t *testing.T) {
+	testenv.NeedPrograms(t, "busybox")
 	h, tools := taskstest.NewHost(t, "dash", nil), t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "busybox", "--install", "-s", tools).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

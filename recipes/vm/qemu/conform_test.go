@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
@@ -131,6 +132,7 @@ func TestConformDisks(t *testing.T) {
 
 // A disk that existed before the machine keeps its data.
 func TestDisksKeepData(t *testing.T) {
+	testenv.NeedPrograms(t, "qemu-img")
 	h := taskstest.NewHost(t, "dash", nil)
 	task := machine(h.Root)
 	write(t, h.Root+"/a base.raw", strings.Repeat("\x00", 1<<20))
@@ -190,6 +192,7 @@ func TestConformSeedDisk(t *testing.T) {
 
 // The error names the packages of missing programs, and a missing image.
 func TestPreflight(t *testing.T) {
+	testenv.NeedPrograms(t, "busybox")
 	h, tools := taskstest.NewHost(t, "dash", nil), t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "busybox", "--install", "-s", tools).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -108,6 +109,7 @@ func TestWatchAfterABatchSeesTheChangesOfTheNext(t *testing.T) {
 
 func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
+		testenv.NeedNamespaces(t)
 		groups := filepath.Join(t.TempDir(), "group")
 		if err := os.WriteFile(groups, []byte("ann:x:1000:\n"), 0o644); err != nil {
 			t.Fatal(err)
@@ -133,6 +135,7 @@ func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 
 func TestChainEndsAfterAnEditOfTheGroupsUnderAnotherName(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
+		testenv.NeedNamespaces(t)
 		groups := filepath.Join(t.TempDir(), "group")
 		if err := os.WriteFile(groups, []byte("ann:x:1000:\n"), 0o644); err != nil {
 			t.Fatal(err)
@@ -162,6 +165,7 @@ func TestWholeSecondsHideNoChangeOfTheLogin(t *testing.T) {
 shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000000 +0000 9999999999' -- "$@"
 `
 	inEveryShell(t, func(t *testing.T) {
+		testenv.NeedNamespaces(t)
 		for _, c := range []struct {
 			file, text string
 			outdated   bool

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
@@ -219,6 +220,7 @@ func (s *server) logins() int {
 }
 
 func TestHashedNamesAreFoundAgain(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	w := newWorld(t)
 	w.configure(t, "HashKnownHosts yes")
 	for _, name := range []string{"a", "b"} {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -36,6 +37,7 @@ func (w *world) unvouched(t *testing.T, err error, key ssh.PublicKey) {
 // The real sshd hears of a password only when its key is on record, or when new
 // keys are trusted by name.
 func TestFirstContactWithOpenSSH(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keyscan")
 	w := newWorld(t)
 	hostKey, public := newKeyFile(t)
 	d := newSSHD(t, hostKey, "AuthorizedKeysFile none", "KbdInteractiveAuthentication no", "LogLevel DEBUG1")

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func newSigner(t *testing.T) ssh.Signer {
@@ -43,6 +45,7 @@ func newKeyFile(t *testing.T) (file string, public ssh.PublicKey) {
 
 func keygen(t *testing.T, arguments ...string) {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen")
 	if out, err := exec.Command("ssh-keygen", append([]string{"-q"}, arguments...)...).CombinedOutput(); err != nil {
 		t.Fatalf("ssh-keygen: %v: %s", err, out)
 	}

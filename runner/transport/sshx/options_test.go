@@ -11,11 +11,13 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
 // ssh refuses a private key that others can read; the agent may hold it.
 func TestExposedKey(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	w := newWorld(t)
 	w.outside["node:22"] = newServer(t, w.authorize).address
 	h := w.host("node")

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // sshd is the real OpenSSH, one process a connection, without a port.
@@ -28,6 +30,7 @@ type sshd struct {
 // newSSHD configures an sshd with the host key in keyFile and the given lines.
 func newSSHD(t *testing.T, keyFile string, lines ...string) *sshd {
 	t.Helper()
+	testenv.NeedPrograms(t, "/usr/sbin/sshd")
 	me, err := user.Current()
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -164,6 +165,7 @@ func (w *world) agree(t *testing.T, h inventory.Host, form, text, want string) {
 // admittedBySSH reports whether ssh(1) accepts the host with this file.
 func (w *world) admittedBySSH(t *testing.T, host, port, knownHosts string) bool {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh")
 	out, err := exec.Command("ssh", "-F", "none", "-i", w.keyFile, "-p", port, "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=accept-new",
 		"-o", "UserKnownHostsFile="+knownHosts, "-o", "GlobalKnownHostsFile="+w.global, host, "true").CombinedOutput()
 	if err != nil && !strings.Contains(string(out), "Host key verification failed") {

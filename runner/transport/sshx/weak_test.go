@@ -6,11 +6,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // A host that signs only with SHA-1 is refused as by ssh, unless an option allows
 // it by name.
 func TestHostThatSignsOnlyWithSHA1(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh")
 	w := newWorld(t)
 	hostKey := filepath.Join(t.TempDir(), "id_rsa")
 	keygen(t, "-t", "rsa", "-b", "1024", "-N", "", "-f", hostKey)

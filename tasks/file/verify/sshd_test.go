@@ -5,11 +5,13 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestSSHD(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	key := t.TempDir() + "/host"
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -40,6 +41,7 @@ func Each(t *testing.T, f func(t *testing.T, shell ...string)) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			if kind == "busybox" {
+				testenv.NeedPrograms(t, kind)
 				f(t, kind, "sh")
 			} else {
 				f(t, kind)

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -66,6 +67,7 @@ func NewHost(t testing.TB, kind string) *taskstest.Host {
 // test ends. It needs root.
 func Bare(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedRoot(t)
 	if kind == "busybox" {
 		kind = "ash"
 	}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
@@ -35,6 +36,7 @@ var files = map[string]string{
 // packages in its only repository, /repo.
 func NewHost(t testing.TB, kind string, packages ...Package) *taskstest.Host {
 	t.Helper()
+	testenv.NeedPrograms(t, "rpm", "dnf")
 	h := debiantest.Bare(t, kind)
 	for name, body := range files {
 		debiantest.Write(t, h, name, body)
@@ -67,6 +69,7 @@ func Build(t testing.TB, packages ...Package) string {
 
 func publish(t testing.TB, dir string, packages []Package) {
 	t.Helper()
+	testenv.NeedPrograms(t, "createrepo_c")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}

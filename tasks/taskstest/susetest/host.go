@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
@@ -31,6 +32,7 @@ var files = map[string]string{
 // debiantest host.
 func NewHost(t testing.TB, kind, repository string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedPrograms(t, "rpm", "zypper")
 	h := debiantest.NewHost(t, kind)
 	must(t, os.RemoveAll(filepath.Join(h.Root, "var/lib/dpkg")))
 	must(t, os.RemoveAll(filepath.Join(h.Root, "repo")))

@@ -17,11 +17,14 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // listen has the real sshd answer on the loopback interface, for the file "key". It returns the
 // port and the user.
 func (p project) listen() (port, login string) {
+	testenv.NeedPrograms(p, "/usr/sbin/sshd", "ssh")
 	public, private, err := ed25519.GenerateKey(nil)
 	p.must(err)
 	block, err := ssh.MarshalPrivateKey(private, "")

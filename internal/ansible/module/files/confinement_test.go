@@ -81,19 +81,21 @@ func TestTheHostDoesNotNameAFetchedFile(t *testing.T) {
 
 func TestNamesCannotAddLinesToAProbe(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		if err := h.Run(`cd "$ROOT" && n=$(printf 'a\ndangling') && mkdir "$n" && ln -s "$n" link && echo x >f && touch "f.1$n@00:00:00~"`).Err(); err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range []string{"/link", "/link/below"} {
-			task := removal{Path: at(h.Root, name)}
-			if _, answered := h.Answer(task); answered || !strings.Contains(h.Run(task.Probe()).Stderr, "newline") {
-				t.Errorf("%s, %s: answered %t, %+v", kind, name, answered, h.Run(task.Probe()))
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			if err := h.Run(`cd "$ROOT" && n=$(printf 'a\ndangling') && mkdir "$n" && ln -s "$n" link && echo x >f && touch "f.1$n@00:00:00~"`).Err(); err != nil {
+				t.Fatal(err)
 			}
-		}
-		task := put{Dest: at(h.Root, "/f"), Body: bodyOf("x\n"), Writer: writer{Backup: true}}
-		if answer, ok := h.Answer(task); !ok || answer != h.Probe(task) || strings.Contains(answer, "dangling") {
-			t.Errorf("%s: answered %t, %q; the probe prints %q", kind, ok, answer, h.Probe(task))
-		}
+			for _, name := range []string{"/link", "/link/below"} {
+				task := removal{Path: at(h.Root, name)}
+				if _, answered := h.Answer(task); answered || !strings.Contains(h.Run(task.Probe()).Stderr, "newline") {
+					t.Errorf("%s, %s: answered %t, %+v", kind, name, answered, h.Run(task.Probe()))
+				}
+			}
+			task := put{Dest: at(h.Root, "/f"), Body: bodyOf("x\n"), Writer: writer{Backup: true}}
+			if answer, ok := h.Answer(task); !ok || answer != h.Probe(task) || strings.Contains(answer, "dangling") {
+				t.Errorf("%s: answered %t, %q; the probe prints %q", kind, ok, answer, h.Probe(task))
+			}
+		})
 	}
 }

@@ -129,22 +129,24 @@ func TestSynchronizeDeletesWhenItIsToldTo(t *testing.T) {
 // Whatever the probe prints for one file is put into another.
 func TestContentCannotPassForAnotherFile(t *testing.T) {
 	for _, kind := range []string{"dash", "busybox"} {
-		s := newScene(t, kind, `mkdir parts && echo forged >parts/a`)
-		var printed string
-		spy := spy{on: s.Host, printed: &printed}
-		bound, err := assembleModule().Bind(jinja.DictOf("src", s.Root+"/parts"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := remoteFragments(&module.Call{Host: spy, Args: bound}); err != nil {
-			t.Fatal(err)
-		}
-		s.prints("echo true >parts/a && : >parts/c && "+sh.Feed([]byte(printed), "cat >parts/b"), "")
-		s.Expect("assemble", args{"src": s.Root + "/parts", "dest": "all"}, nil)
-		if got, err := os.ReadFile(s.Root + "/all"); !strings.HasPrefix(string(got), "true\n"+printed) {
-			t.Errorf("%s: got %q, %v", kind, got, err)
-		}
-		s.Expect("find", args{"paths": "parts", "contains": "true"}, module.Result{"matched": 1})
+		t.Run(kind, func(t *testing.T) {
+			s := newScene(t, kind, `mkdir parts && echo forged >parts/a`)
+			var printed string
+			spy := spy{on: s.Host, printed: &printed}
+			bound, err := assembleModule().Bind(jinja.DictOf("src", s.Root+"/parts"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := remoteFragments(&module.Call{Host: spy, Args: bound}); err != nil {
+				t.Fatal(err)
+			}
+			s.prints("echo true >parts/a && : >parts/c && "+sh.Feed([]byte(printed), "cat >parts/b"), "")
+			s.Expect("assemble", args{"src": s.Root + "/parts", "dest": "all"}, nil)
+			if got, err := os.ReadFile(s.Root + "/all"); !strings.HasPrefix(string(got), "true\n"+printed) {
+				t.Errorf("%s: got %q, %v", kind, got, err)
+			}
+			s.Expect("find", args{"paths": "parts", "contains": "true"}, module.Result{"matched": 1})
+		})
 	}
 }
 

@@ -14,11 +14,13 @@ import (
 // The expectations are those of ansible-core 2.20.
 func TestRemoteFileReplacesModeOwnerAndTime(t *testing.T) {
 	for _, kind := range []string{"dash", "busybox"} {
-		s := newScene(t, kind, `echo key >key && chmod 600 key && touch -d '2020-01-02 03:04:05' key && echo old >old && chown 1:1 old`)
-		for _, dest := range []string{"old", "new"} {
-			s.Expect("copy", args{"src": "key", "dest": dest, "remote_src": true}, module.Result{"changed": true})
-		}
-		s.prints(`stat -c '%a %u' old new && date -r old +%Y && date -r new +%Y`, "600 0 644 0 2020 2020")
+		t.Run(kind, func(t *testing.T) {
+			s := newScene(t, kind, `echo key >key && chmod 600 key && touch -d '2020-01-02 03:04:05' key && echo old >old && chown 1:1 old`)
+			for _, dest := range []string{"old", "new"} {
+				s.Expect("copy", args{"src": "key", "dest": dest, "remote_src": true}, module.Result{"changed": true})
+			}
+			s.prints(`stat -c '%a %u' old new && date -r old +%Y && date -r new +%Y`, "600 0 644 0 2020 2020")
+		})
 	}
 }
 

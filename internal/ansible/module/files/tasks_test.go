@@ -57,29 +57,31 @@ func TestTasksConform(t *testing.T) {
 
 func TestArchivesOnEveryKindOfHost(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		for _, name := range []string{"/a.tgz", "/a.zip"} {
-			h := taskstest.NewHost(t, kind, nil)
-			if err := taskstest.NewHost(t, "dash", nil).Run("ROOT=" + sh.Word(h.Root) + "\n" + fixture + " && rm d/out && ln -s f d/l && ln d/f d/h && tar czf a.tgz d && zip -qry a.zip d && mkdir to").Err(); err != nil {
-				t.Fatal(err)
-			}
-			u := unpack{Dest: at(h.Root, "/to"), Archive: body{Remote: h.Root + name}, Attributes: fileattr.Attributes{Group: "daemon"}}
-			_, rest, err := hostfile.Parse(h.Probe(reading{Script: u.Selection.list(at(h.Root, name))}))
-			if err == nil {
-				u.Manifest, err = u.Selection.parse(rest)
-			}
-			if err != nil || len(u.Manifest.Members) != 6 {
-				t.Fatalf("%s, %s: %+v, %v", kind, name, u.Manifest, err)
-			}
-			for _, damage := range []sh.Script{":", `echo z >"$ROOT/to/d/sub/x"`} {
-				h.Run(damage)
-				if c, r := h.Apply(u); c.Empty() || r.Err() != nil {
-					t.Errorf("%s, %s, after %s: %v, %v", kind, name, damage, c, r.Err())
+		t.Run(kind, func(t *testing.T) {
+			for _, name := range []string{"/a.tgz", "/a.zip"} {
+				h := taskstest.NewHost(t, kind, nil)
+				if err := taskstest.NewHost(t, "dash", nil).Run("ROOT=" + sh.Word(h.Root) + "\n" + fixture + " && rm d/out && ln -s f d/l && ln d/f d/h && tar czf a.tgz d && zip -qry a.zip d && mkdir to").Err(); err != nil {
+					t.Fatal(err)
 				}
-				if c, err := h.Plan(u); err != nil || !c.Empty() {
-					t.Errorf("%s, %s: left %s, %v", kind, name, taskstest.Differences(c), err)
+				u := unpack{Dest: at(h.Root, "/to"), Archive: body{Remote: h.Root + name}, Attributes: fileattr.Attributes{Group: "daemon"}}
+				_, rest, err := hostfile.Parse(h.Probe(reading{Script: u.Selection.list(at(h.Root, name))}))
+				if err == nil {
+					u.Manifest, err = u.Selection.parse(rest)
+				}
+				if err != nil || len(u.Manifest.Members) != 6 {
+					t.Fatalf("%s, %s: %+v, %v", kind, name, u.Manifest, err)
+				}
+				for _, damage := range []sh.Script{":", `echo z >"$ROOT/to/d/sub/x"`} {
+					h.Run(damage)
+					if c, r := h.Apply(u); c.Empty() || r.Err() != nil {
+						t.Errorf("%s, %s, after %s: %v, %v", kind, name, damage, c, r.Err())
+					}
+					if c, err := h.Plan(u); err != nil || !c.Empty() {
+						t.Errorf("%s, %s: left %s, %v", kind, name, taskstest.Differences(c), err)
+					}
 				}
 			}
-		}
+		})
 	}
 }
 
@@ -106,20 +108,22 @@ func TestUsualTasksAreAnsweredWithoutTheirProbes(t *testing.T) {
 
 func TestOwnersAreAnsweredWithoutTheProbes(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		h.Run(fixture)
-		var all []tasks.Task
-		owners := []struct{ name, id string }{{"daemon", "1"}, {"daemon", "1"}, {"no such", ""}, {"bin", "2"}, {"daemon", "1"}}
-		for i, o := range owners {
-			a := fileattr.Attributes{Owner: o.name, Group: o.name}
-			all = append(all, put{Dest: at(h.Root, []string{"/d/f", "/new"}[i%2]), Body: bodyOf("b\n"), Writer: writer{Attributes: a}})
-		}
-		for i, task := range all {
-			answer, ok := h.Answer(task, all...)
-			if id := owners[i].id; !ok || answer != h.Probe(task) || !strings.Contains(answer, "\nuser "+id+"\ngroup "+id+"\n") {
-				t.Errorf("%s, %s: answered %t, %q; the probe prints %q", kind, owners[i].name, ok, answer, h.Probe(task))
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			h.Run(fixture)
+			var all []tasks.Task
+			owners := []struct{ name, id string }{{"daemon", "1"}, {"daemon", "1"}, {"no such", ""}, {"bin", "2"}, {"daemon", "1"}}
+			for i, o := range owners {
+				a := fileattr.Attributes{Owner: o.name, Group: o.name}
+				all = append(all, put{Dest: at(h.Root, []string{"/d/f", "/new"}[i%2]), Body: bodyOf("b\n"), Writer: writer{Attributes: a}})
 			}
-		}
+			for i, task := range all {
+				answer, ok := h.Answer(task, all...)
+				if id := owners[i].id; !ok || answer != h.Probe(task) || !strings.Contains(answer, "\nuser "+id+"\ngroup "+id+"\n") {
+					t.Errorf("%s, %s: answered %t, %q; the probe prints %q", kind, owners[i].name, ok, answer, h.Probe(task))
+				}
+			}
+		})
 	}
 }
 
@@ -132,17 +136,19 @@ func TestGroupIsFoundWithoutGetent(t *testing.T) {
 
 func TestStatIsAnsweredForManyPaths(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
-		h.Run(fixture + ` && touch -a -d @4000000000 d d/f e/y`) // so that reading leaves the access times
-		var all []tasks.Task
-		for _, name := range []string{"/no/such", "/d/", "/d/f", "/e/y", "/link", "/d/f/below"} {
-			all = append(all, inquiry{checksum: true, algorithm: "sha1", mime: name != "/d/f", attributes: true}.reading(at(h.Root, name)))
-		}
-		for i, task := range all {
-			if answer, ok := h.Answer(task, all...); ok != (i < 4) || ok && answer != h.Probe(task) {
-				t.Errorf("%s, %s: answered %t, %q; the probe prints %q", kind, task, ok, answer, h.Run(task.Probe()).Stdout)
+		t.Run(kind, func(t *testing.T) {
+			h := taskstest.NewHost(t, kind, nil)
+			h.Run(fixture + ` && touch -a -d @4000000000 d d/f e/y`) // so that reading leaves the access times
+			var all []tasks.Task
+			for _, name := range []string{"/no/such", "/d/", "/d/f", "/e/y", "/link", "/d/f/below"} {
+				all = append(all, inquiry{checksum: true, algorithm: "sha1", mime: name != "/d/f", attributes: true}.reading(at(h.Root, name)))
 			}
-		}
+			for i, task := range all {
+				if answer, ok := h.Answer(task, all...); ok != (i < 4) || ok && answer != h.Probe(task) {
+					t.Errorf("%s, %s: answered %t, %q; the probe prints %q", kind, task, ok, answer, h.Run(task.Probe()).Stdout)
+				}
+			}
+		})
 	}
 }
 
