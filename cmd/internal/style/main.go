@@ -1,5 +1,6 @@
-// Command style checks a rule that vet and staticcheck lack: the header of an if or a switch
-// does not hide an effect. It reads all Go files below the current directory.
+// Command style checks rules that vet and staticcheck lack: the header of an if or a switch does
+// not hide an effect, and a test neither skips silently nor depends on luck. It reads all Go files
+// below the current directory.
 package main
 
 import (
@@ -43,6 +44,9 @@ func check(tree fs.FS) error {
 		}
 		for _, statement := range hiddenEffects(file) {
 			violations = append(violations, fmt.Errorf("%s: move this statement out of the header", positions.Position(statement.Pos())))
+		}
+		for _, v := range unreliableTests(name, file) {
+			violations = append(violations, fmt.Errorf("%s: %s", positions.Position(v.at.Pos()), v.advice))
 		}
 		return nil
 	})

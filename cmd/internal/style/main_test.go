@@ -25,3 +25,26 @@ func TestHeaders(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreliableTests(t *testing.T) {
+	const listen = `l, _ := net.Listen("tcp", ":0"); `
+	for body, allowed := range map[string]bool{
+		"t.Skip()":                        false,
+		"h.t.Skipf(why)":                  false,
+		"part.Skip()":                     true,
+		"if os.Geteuid() != 0 { return }": false,
+		"for { if os.Getuid() != 0 { continue } }": false,
+		"if os.Geteuid() == 0 { return 65534 }":    true,
+		listen + "defer l.Close()":                 false,
+		listen + "_ = l.Close()":                   false,
+		listen + "t.Cleanup(func() { l.Close() })": true,
+		`on("pgrep -n -x ` + `haproxy")`:           false,
+		`on("pgrep -n " + liveness.Processes)`:     true,
+	} {
+		source := "package a\nimport \"testing\"\nfunc _() (port int) {\n" + body + "\n}\n"
+		err := check(fstest.MapFS{"a/a_test.go": {Data: []byte(source)}})
+		if (err == nil) != allowed {
+			t.Errorf("%s: got %v, want it allowed: %t", body, err, allowed)
+		}
+	}
+}
