@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -21,7 +22,7 @@ if held; then
 else
 	case $status in ''|*' online="false"'*) ! taken || echo 'taken: yes' ;; esac
 fi
-if worker=$(pgrep -n -x haproxy) && ! grep -qs '^State:.T' "/proc/$worker/status"; then echo 'proxy: yes'; fi
+if worker=$(pgrep -n ` + liveness.Processes + `) && ! grep -qs '^State:.T' "/proc/$worker/status"; then echo 'proxy: yes'; fi
 [ -n "$status" ] || exit 0
 (property ` + maintenance.Mark + ` && echo "mark: $said")
 timeout 20 cibadmin --query --xpath "//node[.//nvpair[@name='hrun-standby']]" 2>/dev/null | sed -n 's/.*<node .* uname="\([^"]*\)".*/upgrading \1: yes/p'

@@ -9,8 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -107,7 +109,7 @@ func TestServersConform(t *testing.T) {
 			t.Errorf("%s: an answer that is none: %+v", kind, r)
 		}
 	}
-	const run = `"$0" 60 & until read -r comm </proc/$!/comm && [ "$comm" = haproxy ]; do :; done`
+	const run = `"$0" 600 & ` + awaitHaproxy
 	h := alone(run, nil)(t, "dash")
 	if r := h.Run(task("none")(h.Root).Probe()); r.Status == 0 || !strings.Contains(r.Stderr, "haproxy runs, and tells nothing of its servers at") {
 		t.Errorf("a haproxy without its socket: %+v", r)
@@ -126,12 +128,29 @@ func TestServersConform(t *testing.T) {
 	}
 }
 
+const (
+	awaitHaproxy = `until grep -qx haproxy /proc/$!/comm && grep -q . /proc/$!/cmdline; do :; done`
+	runAgent     = `"${0%/*}/resource.d/haproxy" monitor & ` + awaitHaproxy
+)
+
+func TestResourceAgentIsNoHaproxy(t *testing.T) {
+	h := alone(runAgent, nil)(t, "dash")
+	if got := h.Probe(health.Servers{Socket: h.Root + "/admin.sock", Backend: "api"}); got != "away\n" {
+		t.Errorf("the probe printed %q", got)
+	}
+}
+
 // alone returns hosts that each have a private PID namespace.
 func alone(start string, commands map[string]string) func(t testing.TB, kind string) *taskstest.Host {
 	return func(t testing.TB, kind string) *taskstest.Host {
+		testenv.NeedRoot(t)
 		h := taskstest.NewHost(t, kind, commands)
 		program := filepath.Join(t.TempDir(), "haproxy")
 		if err := os.Symlink("/bin/sleep", program); err != nil {
+			t.Fatal(err)
+		}
+		agent := filepath.Join(filepath.Dir(program), "resource.d", "haproxy")
+		if err := h.Run(sh.Cmd("mkdir", filepath.Dir(agent)) + ` && printf '#!/bin/sh\nsleep 600; :\n' >` + sh.Word(agent) + " && " + sh.Cmd("chmod", "+x", agent)).Err(); err != nil {
 			t.Fatal(err)
 		}
 		h.Shell.Argv = append([]string{"unshare", "-pf", "--mount-proc", "sh", "-c", start + `; exec "$@"`, program}, h.Shell.Argv...)
@@ -146,10 +165,12 @@ func TestFollowsConforms(t *testing.T) {
 	}
 	const (
 		here = "echo '2: eth0    inet 192.0.2.20/24 scope global eth0'"
-		run  = `"$0" 60 & until read -r comm </proc/$!/comm && [ "$comm" = haproxy ]; do :; done`
+		run  = `"$0" 600 & ` + awaitHaproxy
 	)
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "neither", Task: task, Host: alone(":", ip(":")), InSync: true},
+		taskstest.Case{Name: "only the resource agent", Task: task, Host: alone(runAgent, ip(":")), InSync: true},
+		taskstest.Case{Name: "address and resource agent", Task: task, Host: alone(runAgent, ip(here)), Refused: "haproxy does not run here"},
 		taskstest.Case{Name: "both", Task: task, Host: alone(run, ip(here)), InSync: true},
 		taskstest.Case{Name: "address", Task: task, Host: alone(":", ip(here)), Refused: "192.0.2.20 is here, and haproxy does not run here"},
 		taskstest.Case{Name: "haproxy", Task: task, Host: alone(run, ip(":")), Refused: "haproxy runs here, and 192.0.2.20 is not here"},

@@ -20,6 +20,10 @@ exit 1`,
 	}
 }
 
+// namesakes matches the command lines of processes that are named haproxy but serve nobody: the
+// resource agent, a check of a configuration, and the agent's request to the stats socket.
+const namesakes = `/resource[.]d/| -c | /dev/stdin `
+
 // Follows checks that haproxy runs on the node with the VIP and nowhere else. It
 // is for proxies that move with the VIP.
 func Follows(address netip.Addr) Look {
@@ -28,7 +32,8 @@ func Follows(address netip.Addr) Look {
 		Script: `shown=$(` + sh.Cmd("ip", "-o", "addr", "show", "to", address.String()) + `) || exit 2
 runs=no
 for dir in /proc/[0-9]*; do
-	if { read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ]; then runs=yes; break; fi
+	{ read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ] || continue
+	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '` + namesakes + `'; then runs=yes; break; fi
 done
 case $runs,$shown in
 yes,?*) echo "both are on this node" ;;

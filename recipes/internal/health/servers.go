@@ -81,7 +81,10 @@ if (!$haproxy) {
 	for (glob "/proc/[0-9]*") {
 		next if (readlink("$_/ns/pid") // "") ne readlink "/proc/self/ns/pid";
 		open my $comm, "<", "$_/comm" or next;
-		die "haproxy runs, and tells nothing of its servers at $path: $why\n" if (<$comm> // "") eq "haproxy\n";
+		next if (<$comm> // "") ne "haproxy\n";
+		open my $cmdline, "<", "$_/cmdline" or next;
+		my $command = (<$cmdline> // "") =~ tr/\0/ /r;
+		die "haproxy runs, and tells nothing of its servers at $path: $why\n" if $command && $command !~ m{` + namesakes + `};
 	}
 	print "away\n";
 	exit;

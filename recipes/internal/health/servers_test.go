@@ -5,18 +5,19 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestServersNamesUnreadyAPIServer(t *testing.T) {
 	stat := "# pxname,svname,status,check_status,last_chk,addr\n"
+	unique := porttest.Reserve(t) // the port is fixed, so the addresses must differ from those of other runs
 	for i, answer := range []string{"ok", "Unauthorized", "[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n"} {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.64.%d.%d:6443", os.Getpid()%256, i+1))
+		l, err := net.Listen("tcp", fmt.Sprintf("127.%d.%d.%d:6443", 64+i, unique/256, unique%256))
 		if err != nil {
 			t.Fatal(err)
 		}

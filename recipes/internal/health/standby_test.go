@@ -3,11 +3,11 @@ package health
 import (
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/backends"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -49,11 +49,7 @@ func TestPassiveNodesMustAdmitClients(t *testing.T) {
 }
 
 func TestResetCountsAsArrival(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
+	l := porttest.Listen(t)
 	a := admitted{Ports: []uint16{netip.MustParseAddrPort(l.Addr().String()).Port()}, Doors: []door{
 		{Node: "listens", Address: netip.MustParseAddr("127.0.0.1")}, {Node: "resets", Address: netip.MustParseAddr("127.0.0.2")},
 	}}

@@ -49,6 +49,11 @@ const check = `#!/bin/sh
 { read -r _ name state _ <"/proc/$master/stat"; } 2>/dev/null && [ "$name" = '(haproxy)' ] && [ "$state" != Z ]
 `
 
+// Processes are the arguments with which pgrep and pkill select haproxy's master and workers. The
+// name alone also matches the resource agent, and a haproxy that only checks or asks something.
+// Those have no pid file.
+const Processes = `-f '^[^ ]*haproxy .*-p /'`
+
 // Serves is the condition that haproxy runs, and that no signal has stopped its current worker.
 const Serves sh.Script = `(
 set +f

@@ -50,6 +50,9 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 	worker := "until read -r master <" + sh.Word(pidfile) + " && worker=$(pgrep -P $master); do sleep 0.1; done\n"
 	t.Cleanup(func() { h.Run(worker + "kill -s KILL $master $worker") })
 	h.Run(worker)
+	if r := h.Run(worker + "pgrep " + Processes + " | grep -cx -e $master -e $worker"); r.Stdout != "2\n" {
+		t.Errorf("Processes does not select the master and its worker: %+v", r)
+	}
 	expect("after the start", "", true, true)
 	h.Run(worker + `kill -s STOP $worker; while grep -L '^State:.T' /proc/$worker/task/*/status | grep -q .; do sleep 0.1; done`)
 	expect("frozen", "its worker is frozen\n", true, false)
@@ -87,5 +90,13 @@ func TestYields(t *testing.T) {
 		if r := h.Run(sh.Script(strings.ReplaceAll(string(Yields), ContestedPath, list)) + "\nyields"); (r.Status == 0) != c.want {
 			t.Errorf("%s: %+v", name, r)
 		}
+	}
+}
+
+func TestProcessesLeaveOutTheResourceAgent(t *testing.T) {
+	testenv.NeedPrograms(t, "pgrep")
+	h := taskstest.NewHost(t, "dash", map[string]string{"haproxy": "cat /proc/$$/comm; pgrep " + Processes + " | grep -cx $$"})
+	if r := h.Run("haproxy monitor"); r.Stdout != "haproxy\n0\n" {
+		t.Errorf("%+v", r)
 	}
 }

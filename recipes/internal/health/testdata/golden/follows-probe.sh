@@ -2,7 +2,8 @@ said=$(
 { shown=$(ip -o addr show to 192.0.2.20) || exit 2
 runs=no
 for dir in /proc/[0-9]*; do
-	if { read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ]; then runs=yes; break; fi
+	{ read -r comm <"$dir/comm"; } 2>/dev/null && [ "$comm" = haproxy ] || continue
+	if tr '\0' ' ' 2>/dev/null <"$dir/cmdline" | grep -qvE '/resource[.]d/| -c | /dev/stdin '; then runs=yes; break; fi
 done
 case $runs,$shown in
 yes,?*) echo "both are on this node" ;;
