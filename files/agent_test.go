@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -12,7 +11,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 // Exit statuses of the Open Cluster Framework's resource agent API 1.1.
@@ -39,26 +41,17 @@ type agent struct {
 // newAgent needs haproxy, and the shell functions of resource-agents.
 func newAgent(t *testing.T) *agent {
 	t.Helper()
-	a := &agent{t: t, dir: t.TempDir(), port: freePort(t)}
+	testenv.NeedPrograms(t, "/usr/sbin/haproxy", "ocf-tester", "pgrep")
+	a := &agent{t: t, dir: t.TempDir(), port: porttest.Reserve(t)}
 	a.pidfile = filepath.Join(a.dir, "pid")
 	a.env = append(os.Environ(),
-		"OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=test", "OCF_RESKEY_CRM_meta_timeout=4000",
+		"OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=test", "OCF_RESKEY_CRM_meta_timeout=20000",
 		"OCF_RESKEY_config="+filepath.Join(a.dir, "haproxy.cfg"), "OCF_RESKEY_pidfile="+a.pidfile,
 		"OCF_RESKEY_rundir="+filepath.Join(a.dir, "run"),
 		"OCF_RESKEY_owner="+strconv.Itoa(os.Getuid())+":"+strconv.Itoa(os.Getgid()))
 	a.configure("one")
 	t.Cleanup(func() { a.want("stop", success) })
 	return a
-}
-
-func freePort(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
 }
 
 // configure makes haproxy answer every request with the word.
@@ -68,7 +61,7 @@ func (a *agent) configure(word string) {
   stats socket %s/run/admin.sock mode 660 level admin
 defaults
   mode http
-  timeout client 2s
+  timeout client 2m
   timeout server 2s
   timeout connect 2s
 frontend test
@@ -109,7 +102,7 @@ func (a *agent) want(action string, status int, parameters ...string) string {
 // answer is what a client gets, or "" if nobody answers.
 func (a *agent) answer() string {
 	a.t.Helper()
-	client := http.Client{Timeout: 2 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := http.Client{Timeout: waittest.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
 	r, err := client.Get("http://127.0.0.1:" + strconv.Itoa(a.port) + "/")
 	if err != nil {
 		return ""

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 // extend appends to the configuration.
@@ -128,7 +129,7 @@ sh ocf/haproxy stop
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	_ = log.SetDeadline(time.Now().Add(10 * time.Second))
+	_ = log.SetDeadline(time.Now().Add(waittest.Limit))
 	for line := make([]byte, 1024); !strings.Contains(string(line), "GET /logged"); {
 		if _, _, err := log.ReadFrom(line); err != nil {
 			t.Fatalf("the request was not logged: %v", err)

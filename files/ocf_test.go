@@ -10,9 +10,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 func TestAgentLifecycle(t *testing.T) {
@@ -47,11 +47,7 @@ func TestAgentReload(t *testing.T) {
 		a.configure(word)
 		a.want("reload", success)
 		// The old worker may take a connection or two of those that wait.
-		for end := time.Now().Add(3 * time.Second); a.answer() != word; {
-			if time.Now().After(end) {
-				t.Fatalf("answer is %q, want %q", a.answer(), word)
-			}
-		}
+		waittest.Until(t, "the answer is "+word, func() bool { return a.answer() == word })
 	}
 	a.write("haproxy.cfg", "nonsense\n")
 	if out := a.want("reload", badArguments); !strings.Contains(out, "unknown keyword 'nonsense'") {
@@ -93,12 +89,7 @@ func TestAgentLeavesForeignHaproxyAlone(t *testing.T) {
 		_ = foreign.Process.Signal(syscall.SIGTERM)
 		_ = foreign.Wait()
 	}()
-	for end := time.Now().Add(5 * time.Second); a.answer() != "one"; {
-		if time.Now().After(end) {
-			t.Fatal("the other haproxy does not answer")
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	waittest.Until(t, "the other haproxy answers", func() bool { return a.answer() == "one" })
 	a.want("monitor", notRunning)
 	a.want("stop", success)
 	if got := a.answer(); got != "one" {
@@ -130,13 +121,10 @@ func TestAgentNoticesDeath(t *testing.T) {
 	if err := syscall.Kill(a.pid(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(5 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-		if status, out := a.run("monitor"); status == notRunning {
-			break
-		} else if time.Now().After(end) {
-			t.Fatalf("monitor returned %d: %s", status, out)
-		}
-	}
+	waittest.Until(t, "monitor reports that haproxy is not running", func() bool {
+		status, _ := a.run("monitor")
+		return status == notRunning
+	})
 	a.want("start", success)
 	a.want("monitor", success)
 }

@@ -154,7 +154,7 @@ func TestFactThatHangs(t *testing.T) {
 		{Name: "3", Probe: "echo 3", JSON: text},
 	}
 	named := local.Prefix(func(h inventory.Host) []string { return []string{"env", "HOST=" + h.Name} })
-	hosts, err := l.client(runner.Options{Dialers: via(named), FactTimeout: time.Second}).Select(t.Context(), "all")
+	hosts, err := l.client(runner.Options{Dialers: via(named), FactTimeout: 3 * time.Second}).Select(t.Context(), "all")
 	if err != nil {
 		t.Fatal(err)
 	}

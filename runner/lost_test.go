@@ -16,17 +16,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// noticed is a cell whose probe leaves a mark after it has looked.
+type noticed struct {
+	cell
+	mark sh.Script
+}
+
+func (n noticed) Probe() sh.Script { return n.cell.Probe() + "; : >" + n.mark }
+
 // A lost host may have changed anything, so earlier observations are stale.
 func TestObservationsAreStaleAfterALoss(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	shared := l.path("b", "shared")
 	l.write("b", "shared", "right\n")
+	seen := sh.Word(l.path("b", "seen"))
 	one := l.stage("one", func(h *recipes.Host) {
 		if h.Name == "a" {
-			h.Do(cell{Path: l.path("a", "x"), Want: "1", Do: "sleep 0.3; echo gone >" + sh.Word(shared) + "; kill -9 $$"})
+			h.Do(cell{Path: l.path("a", "x"), Want: "1", Do: "until [ -e " + seen + " ]; do sleep 0.05; done; echo gone >" + sh.Word(shared) + "; kill -9 $$"})
 		} else {
-			h.Do(cell{Path: shared, Want: "right"})
+			h.Do(noticed{cell{Path: shared, Want: "right"}, seen})
 		}
 	})
 	two := l.stage("two", func(h *recipes.Host) {

@@ -157,12 +157,12 @@ func TestProbeThatHangsIsAskedOnceWhileOthersWork(t *testing.T) {
 	l := newLab(t, "a", "b")
 	_, err := l.apply(t.Context(), runner.Options{Dialers: via(far{})}, playOf(l.stage("s", func(h *recipes.Host) {
 		if h.Name == "a" {
-			h.Task(restless{Look: "echo x >>" + sh.Word(l.path("a", "asked")) + "; sleep 600"}).Timeout(300 * time.Millisecond)
+			h.Task(restless{Look: "echo x >>" + sh.Word(l.path("a", "asked")) + "; sleep 600"}).Timeout(3 * time.Second)
 			return
 		}
 		for i := range 60 { // is busy for much longer than the probe may take
 			path := l.path("b", fmt.Sprint(i))
-			h.Do(cell{Path: path, Want: "1", Do: "sleep 0.02; echo 1 >" + sh.Word(path)})
+			h.Do(cell{Path: path, Want: "1", Do: "sleep 0.15; echo 1 >" + sh.Word(path)})
 		}
 	})))
 	var late *runner.TimeoutError

@@ -120,7 +120,7 @@ func TestFreeHostsGoAtOnceWhateverTheForks(t *testing.T) {
 	l := newLab(t, "one", "two")
 	st := l.stage("s", func(h *recipes.Host) {
 		other := map[string]string{"one": "two", "two": "one"}[h.Name]
-		meet := sh.Script("touch " + sh.Quote(l.path(h.Name, "here")) + "; n=0; until [ -e " + sh.Quote(l.path(other, "here")) + " ]; do n=$((n+1)); [ $n -lt 50 ] || exit 1; sleep 0.1; done")
+		meet := sh.Script("touch " + sh.Quote(l.path(h.Name, "here")) + "; n=0; until [ -e " + sh.Quote(l.path(other, "here")) + " ]; do n=$((n+1)); [ $n -lt 1200 ] || exit 1; sleep 0.1; done")
 		hd := h.Handler("meet", meeting{meet})
 		hd.Rolling = &recipes.Rolling{Name: "c", Rank: "echo free"}
 		h.DoThen(cell{Path: l.path(h.Name, "conf"), Want: "1"}, hd)

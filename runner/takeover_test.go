@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -74,9 +75,10 @@ func TestLockOfARunThatWasKilledIsTakenOver(t *testing.T) {
 	if err := dead.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for l.read("a", "pid") == "" || strings.HasPrefix(l.read("a", "pid"), "(") {
-		time.Sleep(time.Millisecond)
-	}
+	waittest.Until(t, "the first run is at work", func() bool {
+		pid := l.read("a", "pid")
+		return pid != "" && !strings.HasPrefix(pid, "(")
+	})
 	if _, _, err := l.run(false, pinned(l, "")); !errors.As(err, new(*runner.LockedError)) {
 		t.Errorf("the run is at work: %v", err)
 	}

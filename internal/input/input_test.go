@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 var errStopped = errors.New("interrupted by SIGTERM")
@@ -119,7 +120,7 @@ func TestProgramsOfASession(t *testing.T) {
 
 func endsWithTheRun(t *testing.T) {
 	if os.Getenv("HRUN_TEST_SESSION") == "terminal" {
-		asks := input.Program{Args: []string{"head", "-n1", "/dev/tty"}, Limit: 1000, Time: 20 * time.Second}
+		asks := input.Program{Args: []string{"head", "-n1", "/dev/tty"}, Limit: 1000, Time: waittest.Limit}
 		if got, err := asks.Output(t.Context()); string(got) != "typed\n" || err != nil {
 			t.Errorf("got %q, %v", got, err)
 		}
@@ -128,7 +129,7 @@ func endsWithTheRun(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
 	go func() {
-		for range 1000 {
+		for ctx.Err() == nil {
 			if _, err := os.Stat(file); err == nil {
 				break
 			}
@@ -145,14 +146,10 @@ func endsWithTheRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	id := strings.TrimSpace(string(written))
-	for range 1000 { // until the system has buried it
+	waittest.Until(t, "the program's child has ended", func() bool {
 		stat, err := os.ReadFile("/proc/" + id + "/stat")
-		if err != nil || strings.Contains(string(stat), ") Z ") {
-			return
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	t.Error("what the program has started runs on")
+		return err != nil || strings.Contains(string(stat), ") Z ")
+	})
 }
 
 // A terminal interrupts a program in the foreground as well, and possibly first.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 // namespace is a network of its own, which ends with the test.
@@ -113,7 +114,7 @@ const connect = `ip addr add 192.168.4.30/27 dev lan && ip link set lan up`
 
 func eventually(t *testing.T, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !holds(); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(waittest.Limit); !holds(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("it does not happen")
 		}

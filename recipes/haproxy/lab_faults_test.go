@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -119,21 +120,21 @@ func (p proxies) tracked(t *testing.T) {
 }
 
 func (p proxies) frozen(t *testing.T) {
-	const noneStopped = "! pgrep -x -r T haproxy && pgrep -x haproxy"
+	const noneStopped = "! pgrep -r T " + liveness.Processes + " && pgrep " + liveness.Processes
 	for _, c := range []struct {
 		name, fault string
 		served      bool // all along
 	}{
-		{"all", "pkill -STOP -x haproxy", false},
-		{"worker", "pkill -STOP -n -x haproxy", false},
-		{"master", "pkill -STOP -o -x haproxy", true},
-		{"old worker", `old=$(pgrep -n -x haproxy)
+		{"all", "pkill -STOP " + liveness.Processes, false},
+		{"worker", "pkill -STOP -n " + liveness.Processes, false},
+		{"master", "pkill -STOP -o " + liveness.Processes, true},
+		{"old worker", `old=$(pgrep -n ` + liveness.Processes + `)
 systemd-run -q bash -c 'exec 3<>/dev/tcp/127.0.0.1/6443; sleep 60'
 until ss -Htnp src 127.0.0.1:6443 | grep -q pid=$old,; do sleep 0.1; done
-pkill -USR2 -o -x haproxy
-until [ $(pgrep -n -x haproxy) != $old ] && ! ss -Hltnp | grep -q pid=$old,; do sleep 0.1; done
+pkill -USR2 -o ` + liveness.Processes + `
+until [ $(pgrep -n ` + liveness.Processes + `) != $old ] && ! ss -Hltnp | grep -q pid=$old,; do sleep 0.1; done
 kill -STOP $old`, true},
-		{"nowhere to write", "mount -t tmpfs -o size=4k,ro full /tmp && mount -t tmpfs -o size=4k,ro full /var/tmp && pkill -STOP -x haproxy", false},
+		{"nowhere to write", "mount -t tmpfs -o size=4k,ro full /tmp && mount -t tmpfs -o size=4k,ro full /var/tmp && pkill -STOP " + liveness.Processes, false},
 	} {
 		node := p.active(t)
 		clients := p.Watch(t, "busybox", p.url(), 2*time.Second)
@@ -149,11 +150,11 @@ kill -STOP $old`, true},
 		p.Apply(t, p.recipe) // which waits for the VIP to return
 	}
 	node := p.active(t)
-	p.On(t, node, "pkill -STOP -x haproxy")
+	p.On(t, node, "pkill -STOP "+liveness.Processes)
 	p.Apply(t, p.recipe)
 	p.On(t, node, noneStopped)
 	if p.recipe == "hapx" { // a failed stop would block the resource
-		p.On(t, node, "pkill -STOP -x haproxy; crm_standby -v on && timeout 60 crm_resource --wait && ! pgrep -x haproxy && crm_standby -D")
+		p.On(t, node, "pkill -STOP "+liveness.Processes+"; crm_standby -v on && timeout 60 crm_resource --wait && ! pgrep "+liveness.Processes+" && crm_standby -D")
 		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
 	}
 }
@@ -170,13 +171,13 @@ func (p proxies) busy(t *testing.T) {
 		"frontend few\n mode http\n bind :81\n maxconn 2\n timeout client 10m\nfrontend many\n mode http\n bind :82\n timeout client 10m")
 	p.Apply(t, p.recipe)
 	node := p.active(t)
-	const processes = "pgrep -x -P 1 -f '^/usr/sbin/haproxy.*'; pgrep -n -f '^/usr/sbin/haproxy'"
+	const processes = "pgrep -P 1 " + liveness.Processes + "; pgrep -n " + liveness.Processes
 	before := p.On(t, node, processes)
 	p.On(t, node, background(`push @all, IO::Socket::INET->new("127.0.0.1:$_") || die $@ for (81) x 2, (82) x 19`))
 	p.Eventually(t, node, `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show info\n"; print <$s>' | grep CurrConns | tee /dev/stderr | grep -q ' 20$'`)
 	p.On(t, node, `systemd-run -q --unit=burner nice -n 15 taskset 1 timeout 60 sh -c 'while :; do :; done'
 owner='setpriv --reuid=haproxy --regid=haproxy --clear-groups' # root in a container may not reschedule another user's process
-for thread in /proc/$(pgrep -n -f '^/usr/sbin/haproxy')/task/*; do $owner chrt -i -p 0 ${thread##*/} && $owner taskset -p 1 ${thread##*/}; done`)
+for thread in /proc/$(pgrep -n `+liveness.Processes+`)/task/*; do $owner chrt -i -p 0 ${thread##*/} && $owner taskset -p 1 ${thread##*/}; done`)
 	time.Sleep(25 * time.Second) // longer than the interval of any monitor
 	p.On(t, node, background(`for (1 .. 10) { push @all, IO::Socket::UNIX->new("/run/haproxy/admin.sock") || die $!; print {$all[-1]} "prompt\n" }`))
 	time.Sleep(45 * time.Second)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/internal/certtest"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -89,14 +90,8 @@ func (l live) agent(action string) {
 	}
 }
 
-// unused returns an address that refuses connections. Its port stays reserved on
-// 127.0.0.1, so no other test gets it.
-func unused(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	t.Cleanup(func() { _ = l.Close() })
-	return strings.Replace(l.Addr().String(), "127.0.0.1", "127.0.0.2", 1)
-}
+// unused returns an address that refuses connections.
+func unused(t *testing.T) string { return fmt.Sprint("127.0.0.2:", porttest.Reserve(t)) }
 
 // origin starts a server that answers with its name and the header X-Forwarded-For.
 // It fails /readyz if it is named "unready", and uses TLS if it has a certificate.

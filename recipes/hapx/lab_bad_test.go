@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 )
 
 // run runs a program on this machine.
@@ -167,12 +169,12 @@ func TestLabSudoPassword(t *testing.T) {
 
 func TestLabBadProxyConfigurationIsRefusedAndHaproxyGoesOn(t *testing.T) {
 	active, _ := cluster.active(t)
-	before := cluster.On(t, active, "pgrep -x haproxy; sha256sum /etc/haproxy/haproxy.cfg")
+	before := cluster.On(t, active, "pgrep "+liveness.Processes+"; sha256sum /etc/haproxy/haproxy.cfg")
 	out, code := cluster.apply(t, "-e", `{"hapx": {"proxy": {"balance": "nonsense"}}}`)
 	if code != 2 || !strings.Contains(out, "balance only supports") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
-	if after := cluster.On(t, active, "pgrep -x haproxy; sha256sum /etc/haproxy/haproxy.cfg"); after != before {
+	if after := cluster.On(t, active, "pgrep "+liveness.Processes+"; sha256sum /etc/haproxy/haproxy.cfg"); after != before {
 		t.Errorf("%q became %q", before, after)
 	}
 	cluster.converge(t)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -43,7 +44,7 @@ func TestLabStatsPageInABrowser(t *testing.T) {
 	second := b.servers(page)
 	b.picture(filepath.Join(pictures(t), "stats-page-moved.png"))
 
-	if pids := strings.Fields(cluster.On(t, passive, "pgrep -x haproxy")); first == second || !slices.Contains(pids, second) {
+	if pids := strings.Fields(cluster.On(t, passive, "pgrep "+liveness.Processes)); first == second || !slices.Contains(pids, second) {
 		t.Errorf("the pages are of the processes %s and %s; on %s haproxy is %q", first, second, passive, pids)
 	}
 }

@@ -7,14 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 func TestLabDriftIsSeenExactlyAndCuredExactly(t *testing.T) {
 	active, passive := cluster.active(t)
 	pids := cluster.On(t, active, "pidof corosync; pidof pacemakerd")
-	master := cluster.On(t, active, "pgrep -o -x haproxy")
-	worker := cluster.On(t, active, "pgrep -n -x haproxy")
+	master := cluster.On(t, active, "pgrep -o "+liveness.Processes)
+	worker := cluster.On(t, active, "pgrep -n "+liveness.Processes)
 
 	cluster.On(t, active, "sed -i 's/timeout connect 4s/timeout connect 9s/' /etc/haproxy/haproxy.cfg")
 	cluster.On(t, passive, "sed -i 's/timeout connect 4s/timeout connect 9s/' /etc/haproxy/haproxy.cfg")
@@ -51,13 +52,13 @@ func TestLabDriftIsSeenExactlyAndCuredExactly(t *testing.T) {
 	if now := cluster.On(t, active, "pidof corosync; pidof pacemakerd"); now != pids {
 		t.Errorf("corosync or pacemaker was restarted: %q became %q", pids, now)
 	}
-	if now := cluster.On(t, active, "pgrep -o -x haproxy"); now != master {
+	if now := cluster.On(t, active, "pgrep -o "+liveness.Processes); now != master {
 		t.Errorf("haproxy was restarted, not reloaded: master %s became %s", master, now)
 	}
-	if now := cluster.On(t, active, "pgrep -n -x haproxy"); now == worker {
+	if now := cluster.On(t, active, "pgrep -n "+liveness.Processes); now == worker {
 		t.Errorf("haproxy was not reloaded: its worker is still %s", worker)
 	}
-	if out, _ := cluster.Try(t, passive, "pgrep -x haproxy"); strings.TrimSpace(out) != "" {
+	if out, _ := cluster.Try(t, passive, "pgrep "+liveness.Processes); strings.TrimSpace(out) != "" {
 		t.Errorf("haproxy was started where it must not run: %s", out)
 	}
 	if out, code := cluster.apply(t, "-C", "--exit-code"); code != 0 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/recipes/internal/segmenttest"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -105,7 +106,7 @@ func settles(t *testing.T, when string, a, b *daemon, first, second bool) {
 	t.Helper()
 	began := time.Now()
 	for a.Holds("192.0.2.100") != first || b.Holds("192.0.2.100") != second {
-		if time.Since(began) > 15*time.Second {
+		if time.Since(began) > waittest.Limit {
 			t.Fatalf("%s: the first holds it: %v, the second: %v", when, a.Holds("192.0.2.100"), b.Holds("192.0.2.100"))
 		}
 		time.Sleep(50 * time.Millisecond)
@@ -173,7 +174,5 @@ func TestLiveReload(t *testing.T) {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	if !a.Holds("192.0.2.101") {
-		t.Error("the first does not hold the new address")
-	}
+	waittest.Until(t, "the first holds the new address", func() bool { return a.Holds("192.0.2.101") })
 }

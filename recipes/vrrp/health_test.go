@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -23,17 +24,6 @@ func listener(t *testing.T) (port int) {
 	return l.Addr().(*net.TCPAddr).Port
 }
 
-// closed returns a port at which nobody listens.
-func closed(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port
-}
-
 func TestHealth(t *testing.T) {
 	const (
 		here      = `echo "2: eno1    inet 127.0.0.1/8 scope global eno1"`
@@ -41,7 +31,7 @@ func TestHealth(t *testing.T) {
 		active    = "exit 0"
 		stopped   = `case $* in *keepalived) exit 3 ;; esac`
 	)
-	open, shut := listener(t), closed(t)
+	open, shut := listener(t), porttest.Reserve(t)
 	for _, c := range []struct {
 		name          string
 		port          int

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -26,6 +27,10 @@ while () {
 // fault is something wrong with one of the machines.
 type fault struct{ on, inject, cure, want string }
 
+// awaitDown waits until haproxy has noticed that pc3 is down.
+const awaitDown = `until perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show stat\n"; print <$s>' |
+	grep -q ',pc3,.*,DOWN'; do sleep 0.2; done`
+
 // faults are injected in groups; holds is who has the address meanwhile. Every run tries
 // the first group, and some of the others.
 var faults = []struct {
@@ -40,7 +45,9 @@ var faults = []struct {
 		{"lb1", "mount -t tmpfs -o size=1m tmpfs /var/tmp && head -c 2000000 /dev/zero >/var/tmp/full || :", "umount /var/tmp", "/var/tmp is full: 100 % of its blocks are used"},
 		{"lb2", "cp /etc/haproxy/haproxy.cfg /root/kept && echo nonsense >>/etc/haproxy/haproxy.cfg", "mv /root/kept /etc/haproxy/haproxy.cfg", "haproxy accepts its configuration: it would not start"},
 		{"lb2", lateClock, rightClock, "the clock of lb2 is 1h0m"},
-		{"busybox", "systemctl stop api3; sleep 7", serve("api3", "6003"), "1 of 3 servers are not up: pc3 DOWN"},
+		{"busybox", "systemctl stop api3", serve("api3", "6003"), "1 of 3 servers are not up: pc3 DOWN"},
+		{"lb1", awaitDown, ":", "pc3 DOWN"},
+		{"lb2", awaitDown, ":", "pc3 DOWN"},
 	}},
 	{"a priority was changed", "lb1", []fault{
 		{"lb1", "sed -i.kept 's/priority 101/priority 103/' " + conf + "; systemctl reload keepalived; sleep 1; mv " + conf + ".kept " + conf, "systemctl reload keepalived",
@@ -48,7 +55,7 @@ var faults = []struct {
 	}},
 	{"daemons that do not answer", "", []fault{
 		{"lb2", "systemctl stop keepalived", "systemctl start keepalived", "lb2: machines: keepalived takes part: keepalived does not run"},
-		{"lb1", "systemctl stop proxy-watchdog && pkill -STOP -x haproxy", "pkill -CONT -x haproxy && systemctl start proxy-watchdog", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
+		{"lb1", "systemctl stop proxy-watchdog && pkill -STOP " + liveness.Processes, "pkill -CONT " + liveness.Processes + " && systemctl start proxy-watchdog", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
 	}},
 	{"a password differs", "lb1lb2", []fault{
 		{"lb2", "sed -i.kept 's/auth_pass .*/auth_pass Zq7xW2/' " + conf + "; systemctl reload keepalived", "mv " + conf + ".kept " + conf + "; systemctl reload keepalived",

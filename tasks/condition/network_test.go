@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -15,19 +16,7 @@ import (
 // ports returns an open port and a closed one.
 func ports(t *testing.T) (open, closed uint16) {
 	t.Helper()
-	var numbers [2]uint16
-	for i := range numbers {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = l.Close() })
-		numbers[i] = uint16(l.Addr().(*net.TCPAddr).Port)
-		if i == 1 {
-			_ = l.Close()
-		}
-	}
-	return numbers[0], numbers[1]
+	return uint16(porttest.Listen(t).Addr().(*net.TCPAddr).Port), uint16(porttest.Reserve(t))
 }
 
 func TestPort(t *testing.T) {

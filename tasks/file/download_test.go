@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -118,12 +119,7 @@ func TestDownloadFetchers(t *testing.T) {
 // After any failure, the old file stays, and no temporary file does.
 func TestDownloadRefused(t *testing.T) {
 	url := serve(t)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed := "http://" + l.Addr().String() + "/"
-	_ = l.Close()
+	closed := "http://" + porttest.Address(t) + "/"
 	fetchers(t, func(t *testing.T, h *taskstest.Host) {
 		write("f", "old\n", 0o640)(t, h.Root)
 		for address, reason := range map[string]string{
@@ -135,7 +131,10 @@ func TestDownloadRefused(t *testing.T) {
 			closed:                         "cannot fetch " + closed,
 			"http://no-such-host.invalid/": "cannot fetch http://no-such-host.invalid/",
 		} {
-			task := file.Download{Path: h.Root + "/f", URL: address, SHA256: sumOf(release), Within: time.Second}
+			task := file.Download{Path: h.Root + "/f", URL: address, SHA256: sumOf(release), Within: waittest.Limit}
+			if address == url+"/slow" || strings.Contains(address, ".invalid") {
+				task.Within = time.Second
+			}
 			c, err := h.Plan(task)
 			if err != nil || len(c.Steps) != 2 {
 				t.Fatalf("%v, %v", c, err)

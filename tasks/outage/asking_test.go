@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/guard/guardtest"
 	"github.com/hrun-dev/hrun/tasks/outage"
@@ -49,7 +50,7 @@ type service struct {
 
 func serve(t testing.TB, password string) *service {
 	s := &service{}
-	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.begun.Add(1)
 		s.most.Store(max(s.most.Load(), s.atOnce.Add(1)))
 		defer s.atOnce.Add(-1)
@@ -61,6 +62,9 @@ func serve(t testing.TB, password string) *service {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
 	}))
+	_ = s.Listener.Close()
+	s.Listener = porttest.Listen(t) // a test closes the service, and expects refusals
+	s.Start()
 	t.Cleanup(s.Close)
 	return s
 }

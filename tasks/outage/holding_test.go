@@ -35,8 +35,9 @@ func TestHolding(t *testing.T) {
 		r.Do(steps(t, holding(r, false), "none\n"))
 		r.Do(holding(r, false).First())
 		r.Until("it is seen every second", func() bool { return strings.Count(prints(t, r, holding(r, false).Log()), "\nat ") >= 2 })
-		r.Do(`ip address del 192.0.2.1/27 dev eth0 && ip address add 192.0.2.10/27 dev eth0 && sleep 0.2 &&
-ip address add 192.0.2.1/27 dev eth0 && ip address del 192.0.2.1/27 dev eth0 && ip address add 2001:db8::1/64 dev eth0`)
+		r.Do(`ip address del 192.0.2.1/27 dev eth0 && ip address add 192.0.2.10/27 dev eth0`)
+		r.Until("the removal has its time", func() bool { return strings.Contains(prints(t, r, holding(r, false).Log()), "192.0.2.10/") })
+		r.Do(`sleep 0.2 && ip address add 192.0.2.1/27 dev eth0 && ip address del 192.0.2.1/27 dev eth0 && ip address add 2001:db8::1/64 dev eth0`)
 		r.Do(holding(r, false).First())
 		r.Until("it is told", func() bool { return strings.Contains(prints(t, r, holding(r, false).Log()), "2001:db8::1") })
 		h := hold(t, "a", prints(t, r, holding(r, false).Log()))

@@ -81,14 +81,14 @@ func TestOtherSystems(t *testing.T) {
 
 // Commands after the reboot must not run before the host is down.
 func TestApplyScriptNeverSucceeds(t *testing.T) {
-	for name, c := range map[string]struct{ reboot, want string }{
-		"nothing happens":            {":", "the host did not go down within 1 s"},
-		"it is refused":              {"echo access denied >&2; exit 1", "access denied"},
-		"only the command is killed": {"( sleep 0.2; pkill -P $PPID sleep ) >/dev/null 2>&1 &", "did not go down"},
+	for name, c := range map[string]struct{ reboot, sleep, want string }{
+		"nothing happens":            {":", ":", "the host did not go down within 1 s"},
+		"it is refused":              {"echo access denied >&2; exit 1", ":", "access denied"},
+		"only the command is killed": {":", "kill $$", "did not go down"},
 	} {
 		for _, kind := range taskstest.Kinds() {
 			t.Run(kind, func(t *testing.T) {
-				h := taskstest.NewHost(t, kind, map[string]string{"systemctl": c.reboot, "reboot": c.reboot})
+				h := taskstest.NewHost(t, kind, map[string]string{"systemctl": c.reboot, "reboot": c.reboot, "sleep": c.sleep})
 				if err := os.WriteFile(filepath.Join(h.Root, "it's needed"), nil, 0o600); err != nil {
 					t.Fatal(err)
 				}

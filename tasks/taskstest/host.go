@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
@@ -74,6 +75,9 @@ func (h *Host) stand(commands map[string]string) {
 		return
 	}
 	dir := h.t.TempDir()
+	// A process that a parallel test forks meanwhile would keep the files open, and "busy" for exec.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	for _, name := range slices.Sorted(maps.Keys(commands)) {
 		body := "#!/bin/sh\n" + commands[name] + "\n"
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(body), 0o755); err != nil {

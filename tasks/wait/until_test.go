@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -57,7 +58,7 @@ func TestUntilGivesUp(t *testing.T) {
 				if r.Status != test.status || !strings.HasSuffix(r.Stderr, test.wantErr) && test.status == 1 || !strings.Contains(r.Stderr, test.wantErr) {
 					t.Errorf("exited with %d and %q, want %d and %q", r.Status, r.Stderr, test.status, test.wantErr)
 				}
-				if took := time.Since(began); took > 10*time.Second {
+				if took := time.Since(began); took > waittest.Limit {
 					t.Errorf("took %v", took)
 				}
 			})

@@ -10,11 +10,12 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 )
 
 func TestWithoutAServer(t *testing.T) {
 	t.Parallel()
-	nowhere := "127.0.0.1:" + servertest.FreePort(t)
+	nowhere := porttest.Address(t)
 	keyless := newMachine(t).with("TEMPORAL_ADDRESS=" + nowhere)
 	m := keyless.project("eu")
 	keyless.start("worker").expect(64, "no key: pass --key-file")

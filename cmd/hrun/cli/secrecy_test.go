@@ -318,10 +318,10 @@ func TestShortSecretsStayOutOfExplanations(t *testing.T) {
 		p.writeSite(`
 - hosts: a
   gather_facts: false
-  tasks: [{command: echo Zq1, register: made, no_log: true}]
+  tasks: [{command: echo Z~1, register: made, no_log: true}]
 - hosts: b
   gather_facts: false
-  vars: {pin: Zq2, db_pw: Zqxy}
+  vars: {pin: Z~2, db_pw: Z~xy}
   roles: [app]
   tasks: [{include_tasks: each.yml, loop: [0, 1], vars: {v: "{{ [hostvars.a.made.stdout, db_pw][item] }}"}}]
 `)
@@ -330,7 +330,7 @@ func TestShortSecretsStayOutOfExplanations(t *testing.T) {
 		p.write("roles/app/tasks/main.yml", strings.NewReplacer("v =", "pin =", " v ", " pin ").Replace(tasks))
 		p.write("roles/app/meta/argument_specs.yml", "argument_specs: {main: {options: {pin: {no_log: true}}}}")
 		text := p.outputs("hrun apply SITE -vv -o json", workers) + p.outputs("hrun explain ./site.yml b pin -i ./hosts.yaml", false) + p.stored()
-		if strings.Contains(text, "Zq") || !strings.Contains(text, `"pin":"(hidden by no_log)"`) {
+		if strings.Contains(text, "Z~") || !strings.Contains(text, `"pin":"(hidden by no_log)"`) {
 			t.Errorf("with workers: %t\n%s", workers, text)
 		}
 	}

@@ -17,10 +17,11 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
-	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 )
 
 func TestMain(m *testing.M) {
@@ -62,12 +63,33 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata",
 		Setup: setup,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits":  exits,
-			"ndjson": ndjson,
-			"await":  await,
-		},
+		Cmds:  commands(),
 	})
+}
+
+func commands() map[string]func(*testscript.TestScript, bool, []string) {
+	return map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "ndjson": ndjson, "await": await, "need": need}
+}
+
+// scriptTest is the key of a script's own test among its values.
+type scriptTest struct{}
+
+// need WHAT... skips the rest of the script unless this machine has each: root, namespaces or a program.
+func need(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) == 0 {
+		ts.Fatalf("usage: need what...")
+	}
+	t := ts.Value(scriptTest{}).(testing.TB)
+	for _, what := range args {
+		switch what {
+		case "root":
+			testenv.NeedRoot(t)
+		case "namespaces":
+			testenv.NeedNamespaces(t)
+		default:
+			testenv.NeedPrograms(t, what)
+		}
+	}
 }
 
 // setup makes a home, the directory of the toy's files and that of the host's
@@ -75,10 +97,8 @@ func TestScripts(t *testing.T) {
 func setup(env *testscript.Env) error {
 	env.Setenv("HOME", filepath.Join(env.WorkDir, "home"))
 	env.Setenv("HRUN_HISTORY", "on")
-	port, err := shutPort(env)
-	if err != nil {
-		return err
-	}
+	port := strconv.Itoa(porttest.Reserve(env.T().(testing.TB)))
+	env.Values[scriptTest{}] = env.T()
 	env.Setenv("SHUT", port)
 	env.Setenv("GORACE", os.Getenv("GORACE"))
 	for _, dir := range []string{"home", "out", "state"} {
@@ -97,24 +117,6 @@ func setup(env *testscript.Env) error {
 		written := strings.NewReplacer("$WORK", env.WorkDir, "$SHUT", port).Replace(string(text))
 		return os.WriteFile(path, []byte(written), 0o600)
 	})
-}
-
-// shutPort returns a port of 127.0.0.1 that refuses connections until the script
-// ends: it is bound, and nothing listens.
-func shutPort(env *testscript.Env) (string, error) {
-	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return "", err
-	}
-	env.Defer(func() { _ = unix.Close(socket) })
-	if err := unix.Bind(socket, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
-		return "", err
-	}
-	address, err := unix.Getsockname(socket)
-	if err != nil {
-		return "", err
-	}
-	return strconv.Itoa(address.(*unix.SockaddrInet4).Port), nil
 }
 
 // exits STATUS COMMAND... runs the command, which must exit with that status.
@@ -167,10 +169,10 @@ func await(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: await file")
 	}
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(waittest.Limit); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if _, err := os.Stat(ts.MkAbs(args[0])); err == nil {
 			return
 		}
 	}
-	ts.Fatalf("%s did not come into being within 20 seconds", args[0])
+	ts.Fatalf("%s did not appear within %v", args[0], waittest.Limit)
 }

@@ -23,9 +23,11 @@ import (
 func TestSSHScripts(t *testing.T) { runWithSSHD(t, "testdata/ssh") }
 
 func runWithSSHD(t *testing.T, dir string) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ssh", "ssh-keygen", "/usr/sbin/sshd")
 	testscript.Run(t, testscript.Params{
 		Dir:  dir,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "ndjson": ndjson, "await": await},
+		Cmds: commands(),
 		Setup: func(env *testscript.Env) error {
 			authority, err := newAuthority(env.WorkDir)
 			if err != nil {
@@ -64,6 +66,7 @@ func newAuthority(dir string) (string, error) {
 // process a connection. It trusts the authority alone.
 func listen(t *testing.T, authority string) int {
 	t.Helper()
+	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	dir := t.TempDir()
 	key, config := filepath.Join(dir, "key"), filepath.Join(dir, "sshd_config")

@@ -178,7 +178,7 @@ func (l line) Effects(string) tasks.Effects {
 	return tasks.Effects{Reads: tasks.Path.Of(l.path), Alters: tasks.Path.Of(l.path)}
 }
 
-// sleep is done when it has slept.
+// sleep is done when it has slept, and its directory has no entry "held".
 type sleep struct {
 	dir      string
 	duration time.Duration
@@ -189,7 +189,7 @@ func (sleep) String() string { return "sleep" }
 func (s sleep) Probe() sh.Script { return "ls " + sh.Word(s.dir) + " | grep -x rested || :" }
 
 func (s sleep) Plan(got string) (c tasks.Change, err error) {
-	do := sh.Script(fmt.Sprintf("echo asleep; touch %[1]s/asleep; sleep %[2]v; touch %[1]s/rested", sh.Quote(s.dir), s.duration.Seconds()))
+	do := sh.Script(fmt.Sprintf("echo asleep; touch %[1]s/asleep; sleep %[2]v; while [ -e %[1]s/held ]; do sleep 0.05; done; touch %[1]s/rested", sh.Quote(s.dir), s.duration.Seconds()))
 	c.Differ("rested", got, "rested\n", do)
 	return c, nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 )
 
@@ -103,11 +104,7 @@ func nameserver(t *testing.T) []netip.AddrPort {
 }
 
 func TestReach(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
+	l := porttest.Listen(t)
 	port, dns := netip.MustParseAddrPort(l.Addr().String()).Port(), nameserver(t)
 	all := Servers{
 		{Host: "127.0.0.2", Port: port},

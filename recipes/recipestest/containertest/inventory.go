@@ -2,12 +2,12 @@ package containertest
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -23,7 +23,7 @@ func load(t testing.TB, dir, hosts string) (known, lab *inventory.Inventory) {
 	var ways, machines strings.Builder
 	for i, h := range inv.Hosts() {
 		fmt.Fprintf(&machines, "        %s: {}\n", h.Name)
-		fmt.Fprintf(&ways, "    %s:\n      ansible_port: %d\n", h.Name, freePort(t))
+		fmt.Fprintf(&ways, "    %s:\n      ansible_port: %d\n", h.Name, porttest.Reserve(t))
 		if !h.Address.IsValid() {
 			fmt.Fprintf(&ways, "      hrun_address: 192.168.99.%d/24\n", i+1)
 		}
@@ -57,15 +57,4 @@ func write(t testing.TB, dir, name, text string) string {
 		t.Fatal(err)
 	}
 	return file
-}
-
-// freePort returns an unused port on 127.0.0.1.
-func freePort(t testing.TB) int {
-	t.Helper()
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -66,8 +67,8 @@ func rounds() []round {
 			{"read-only disk", "ACTIVE", "mount -t tmpfs -o ro none /var/tmp", "umount /var/tmp", "ACTIVE: machines: room on the file systems: /var/tmp cannot be written to"},
 		}},
 		{"haproxy and the address", []fault{
-			{"haproxy hangs", "ACTIVE", "crm_attribute --name maintenance-mode --update true" + settle + " && pkill -STOP -x haproxy", // or it would be replaced
-				"pkill -CONT -x haproxy && crm_attribute --name maintenance-mode --delete" + settle, "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
+			{"haproxy hangs", "ACTIVE", "crm_attribute --name maintenance-mode --update true" + settle + " && pkill -STOP " + liveness.Processes, // or it would be replaced
+				"pkill -CONT " + liveness.Processes + " && crm_attribute --name maintenance-mode --delete" + settle, "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
 			{"second haproxy", "PASSIVE", "systemctl start haproxy", "systemctl stop haproxy", "PASSIVE: machines: haproxy is where the address is: haproxy runs here, and 192.168.4.20 is not here"},
 			{"address on another interface", "ACTIVE", "ip addr add 192.168.4.20/32 dev lo", "ip addr del 192.168.4.20/32 dev lo",
 				"ACTIVE has 192.168.4.20/32 on lo and 192.168.4.20/27 on enp0s3.41, want 192.168.4.20/27 on enp0s3.41 and nowhere else"},

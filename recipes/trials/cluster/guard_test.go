@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -46,7 +47,7 @@ func TestSoakGuard(t *testing.T) {
 // every request until the new daemons have settled.
 func (c *cluster) servesThrough(t *testing.T, fault string) {
 	t.Helper()
-	before := strings.Fields(c.On(t, c.active, "pidof -s corosync; pidof -s haproxy"))
+	before := strings.Fields(c.On(t, c.active, "pidof -s corosync; pgrep -n "+liveness.Processes))
 	lost := c.lost(t, func() {
 		c.On(t, c.active, fault)
 		c.Eventually(t, c.active, "! kill -0 "+before[0]+" && pidof corosync")
@@ -101,7 +102,7 @@ func (c *cluster) unsavedMaintenance(t *testing.T) {
 
 // pacemakerd replaces the daemon, and nothing else is restarted.
 func (c *cluster) frozenDaemon(t *testing.T) {
-	const others = "pidof corosync pacemakerd haproxy"
+	const others = "pidof corosync pacemakerd; pgrep " + liveness.Processes
 	before := c.On(t, c.active, others)
 	lost := c.lost(t, func() {
 		frozen := c.On(t, c.active, "pidof pacemaker-attrd && pkill -STOP -x pacemaker-attrd")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -107,7 +108,7 @@ func (c *cluster) passiveBanned(t *testing.T) {
 // apply does not rely on a monitor that has yet to notice a fault.
 func (c *cluster) mistaken(t *testing.T) {
 	active, _ := c.roles(t)
-	c.On(t, active, "kill -9 $(pidof haproxy)")
+	c.On(t, active, "kill -9 $(pgrep "+liveness.Processes+")")
 	c.lost(t, func() { c.Apply(t, "hapx") })
 	c.On(t, arbiter, served)
 	_, passive := c.roles(t)

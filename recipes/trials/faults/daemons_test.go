@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 )
 
 // releaseLimit is how long a node may keep a VIP that another has taken over, once a
@@ -16,7 +18,7 @@ const releaseLimit = time.Minute
 // daemon is a program that must come back by itself.
 type daemon struct {
 	name    string
-	pattern string // matches the names of all its processes
+	pattern string // the arguments of pgrep that select all its processes
 	unit    string // empty for haproxy, which may come back on another node
 	in      func(layout) bool
 	stays   bool // frozen, until a run resumes it: that does not affect clients
@@ -26,11 +28,11 @@ type daemon struct {
 func daemonFaults() (all []fault) {
 	hapx := func(l layout) bool { return l.recipe == "hapx" }
 	for _, d := range []daemon{
-		{"haproxy", "^haproxy$", "", nil, false},
-		{"corosync", "^corosync$", "corosync", hapx, false},
-		{"pacemaker", "^pacemaker", "pacemaker", hapx, true},
-		{"qdevice", "^corosync-qdevic", "corosync-qdevice", func(l layout) bool { return l.arbiter }, true},
-		{"keepalived", "^keepalived$", "keepalived", func(l layout) bool { return l.recipe == "vrrp" }, false},
+		{"haproxy", liveness.Processes, "", nil, false},
+		{"corosync", "'^corosync$'", "corosync", hapx, false},
+		{"pacemaker", "'^pacemaker'", "pacemaker", hapx, true},
+		{"qdevice", "'^corosync-qdevic'", "corosync-qdevice", func(l layout) bool { return l.arbiter }, true},
+		{"keepalived", "'^keepalived$'", "keepalived", func(l layout) bool { return l.recipe == "vrrp" }, false},
 	} {
 		all = append(all,
 			fault{name: "killed_" + d.name, inject: d.signal(true), in: d.in, daemon: &d},
@@ -44,7 +46,7 @@ func daemonFaults() (all []fault) {
 // Undoing it starts nothing: that is up to the node, or to the next apply.
 func (d daemon) signal(kill bool) func(*testing.T, *cluster, string) func() {
 	return func(t *testing.T, c *cluster, node string) func() {
-		send := func(name string) string { return "pkill -" + name + " '" + d.pattern + "'; [ $? -le 1 ]\n" }
+		send := func(name string) string { return "pkill -" + name + " " + d.pattern + "; [ $? -le 1 ]\n" }
 		script := send("STOP") // or a process could clean up after its killed parent
 		if kill {
 			script += send("KILL")
@@ -62,8 +64,8 @@ func (p *play) expectRecovery() (await func()) {
 	if d == nil || d.unit == "" || d.stays && strings.HasPrefix(p.fault.name, "frozen_") {
 		return func() {}
 	}
-	runs := "systemctl is-active --quiet " + d.unit + " && pgrep -r D,R,S '" + d.pattern + "'"
-	recovered := "! pgrep -r T '" + d.pattern + "'"
+	runs := "systemctl is-active --quiet " + d.unit + " && pgrep -r D,R,S " + d.pattern
+	recovered := "! pgrep -r T " + d.pattern
 	// The killed run's last script may still be stopping a node that leaves.
 	if ran := p.Eventually(p.t, p.broken, runs+" || :"); strings.TrimSpace(ran) != "" && !p.round.after()["node3_removed"] {
 		recovered += " && " + runs

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -57,15 +58,15 @@ func comparisons() []comparison {
 			{name: "backends lost", strike: lasting(cutBackend), window: long, gain: served},
 		}},
 		{name: "fenced", layout: layout{recipe: "hapx", nodes: nodes, arbiter: true}, fenced: true, mishaps: []mishap{
-			{name: "attrd frozen for 15 s, peer standby", before: standby, strike: pauses("pacemaker-attrd", 15*time.Second), window: short},
+			{name: "attrd frozen for 15 s, peer standby", before: standby, strike: pauses("-x pacemaker-attrd", 15*time.Second), window: short},
 		}},
 		{name: "vrrp", layout: vrrp, mishaps: []mishap{
 			{name: "keepalived killed", strike: runs(killKeepalived), window: short, gain: oneHolder},
 			{name: "keepalived killed, last node", before: last, strike: runs(killKeepalived), window: short},
 			{name: "keepalived frozen", strike: runs("pkill -STOP -x keepalived"), window: long, gain: oneHolder},
 			{name: "keepalived frozen, last node", before: last, strike: runs("pkill -STOP -x keepalived"), window: short},
-			{name: "haproxy frozen", strike: runs("pkill -STOP -x haproxy"), window: short, gain: served},
-			{name: "haproxy frozen for 5 s, last node", before: last, strike: pauses("haproxy", 5*time.Second), window: short},
+			{name: "haproxy frozen", strike: runs("pkill -STOP " + liveness.Processes), window: short, gain: served},
+			{name: "haproxy frozen for 5 s, last node", before: last, strike: pauses(liveness.Processes, 5*time.Second), window: short},
 			{name: "backends lost", strike: lasting(cutBackend), window: long, gain: served},
 		}},
 	}
@@ -139,12 +140,12 @@ func runs(script string) func(scene) func() {
 	}
 }
 
-// pauses freezes a program of the active node for a while.
-func pauses(program string, d time.Duration) func(scene) func() {
+// pauses freezes processes of the active node for a while. They are given as arguments of pkill.
+func pauses(processes string, d time.Duration) func(scene) func() {
 	return func(s scene) func() {
-		s.On(s.t, s.active, "pkill -STOP -x "+program)
+		s.On(s.t, s.active, "pkill -STOP "+processes)
 		time.Sleep(d)
-		s.On(s.t, s.active, "pkill -CONT -x "+program+" || :")
+		s.On(s.t, s.active, "pkill -CONT "+processes+" || :")
 		return nil
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -132,7 +133,7 @@ func (l trial) activeLeaves(t *testing.T) {
 	clients := l.Watch(t, "busybox", statsPage, time.Second)
 	l.Apply(t, "hapx")
 	t.Logf("%+v", clients.End(t))
-	l.On(t, name(3), "! pgrep -x haproxy && ! ip -o address | grep -F 192.168.4.20/")
+	l.On(t, name(3), "! pgrep "+liveness.Processes+" && ! ip -o address | grep -F 192.168.4.20/")
 	l.managed(t, 2)
 }
 

@@ -23,13 +23,8 @@ func (l trial) cutOff(t *testing.T, nodes []string) {
 		for _, n := range others {
 			l.Cut(t, active, n)
 		}
-		time.Sleep(30 * time.Second)
-		if now := l.active(t, others[0]); now == active {
-			t.Errorf("%s is cut off, and still counts as active", active)
-		}
-		if out, err := l.Try(t, active, "ip -o -4 addr show | grep ' 192.168.4.20/'"); err == nil {
-			t.Errorf("%s is cut off and still has the address: %s", active, out)
-		}
+		l.Eventually(t, others[0], "crm_resource --resource haproxy-resource --locate | grep 'running on' | grep -v "+active)
+		l.Eventually(t, active, "! ip -o -4 addr show | grep ' 192.168.4.20/'")
 		l.Mend(t, nodes...)
 		l.Eventually(t, active, "crm_mon -1 | grep -q 'Online: .*"+nodes[0]+" "+nodes[1]+" "+nodes[2]+"'")
 	})

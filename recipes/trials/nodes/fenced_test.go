@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -67,11 +68,11 @@ func (f fenced) passiveIsFenced(step func(*testing.T)) func(*testing.T) {
 // A stop that failed would get the node fenced.
 func (f fenced) frozenProxy(t *testing.T) {
 	active, _ := f.roles(t)
-	seen := f.outage(t, "frozen proxy", func() { f.On(t, active, "pkill -STOP -x haproxy") })
+	seen := f.outage(t, "frozen proxy", func() { f.On(t, active, "pkill -STOP "+liveness.Processes) })
 	if seen.Longest > 30*time.Second {
 		t.Errorf("clients waited for %v", seen.Longest)
 	}
-	f.On(t, active, "pkill -STOP -x haproxy; crm_standby -v on && timeout 60 crm_resource --wait && ! pgrep -x haproxy && crm_standby -D")
+	f.On(t, active, "pkill -STOP "+liveness.Processes+"; crm_standby -v on && timeout 60 crm_resource --wait && ! pgrep "+liveness.Processes+" && crm_standby -D")
 	f.recovers(t)
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -216,7 +217,7 @@ func (l trial) rebootsWithNewKey(t *testing.T) {
 func (l trial) twoHolders(t *testing.T) {
 	_, passive := l.roles(t)
 	l.On(t, passive, "systemctl stop pacemaker corosync && head -c 128 /dev/urandom >/etc/corosync/authkey && systemctl start corosync pacemaker")
-	l.Eventually(t, passive, holds+" && pgrep -x haproxy")
+	l.Eventually(t, passive, holds+" && pgrep "+liveness.Processes)
 	l.recovers(t)
 }
 

@@ -21,7 +21,7 @@ func TestLockIsExclusiveAndEndsWithItsOwner(t *testing.T) {
 		dir := t.TempDir()
 		first := open(t, wire.Options{State: dir, Owner: "the first"})
 		// A program that outlives its script must not keep the lock.
-		left := probe(t, first, "(trap '' HUP; exec sleep 30) >/dev/null 2>&1 & echo $!")[0].Stdout
+		left := probe(t, first, "(trap '' HUP; exec sleep 600) >/dev/null 2>&1 & echo $!")[0].Stdout
 		pid, err := strconv.Atoi(strings.TrimSpace(left))
 		if err != nil {
 			t.Fatal(err)

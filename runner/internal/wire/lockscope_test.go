@@ -69,7 +69,7 @@ func TestLockOfAScope(t *testing.T) {
 		refused("3", "blue", "owner of 2")
 		refused("3", "", "owner of 1; owner of 2")
 		// A script can leave a program behind, which must not keep the lock.
-		left := probe(t, red, "(trap '' HUP; exec sleep 30) >/dev/null 2>&1 & echo $!")[0].Stdout
+		left := probe(t, red, "(trap '' HUP; exec sleep 600) >/dev/null 2>&1 & echo $!")[0].Stdout
 		pid, err := strconv.Atoi(strings.TrimSpace(left))
 		if err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -29,7 +30,7 @@ func hung(t *testing.T, dir string, script sh.Script) (s *wire.Session, ended ch
 	}()
 	select {
 	case <-running:
-	case <-time.After(30 * time.Second):
+	case <-time.After(waittest.Limit):
 		t.Fatal("the script does not run")
 	}
 	t.Cleanup(func() { _ = syscall.Kill(-s.Group(), syscall.SIGKILL) })
@@ -50,7 +51,7 @@ func TestLockIsTakenBackFromTheShellThatWasLost(t *testing.T) {
 		if !errors.As(err, &over) || over.Stdout != "working\n" {
 			t.Errorf("%v: %+v", err, over)
 		}
-	case <-time.After(30 * time.Second):
+	case <-time.After(waittest.Limit):
 		t.Error("the lost shell goes on")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -12,7 +13,9 @@ import (
 )
 
 // An upload that does not move is given up, and leaves nothing once it does.
-func TestUploadThatStandsStill(t *testing.T) {
+func TestUploadThatStandsStill(t *testing.T) { synctest.Test(t, uploadStandsStill) }
+
+func uploadStandsStill(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	const limit = 50 * time.Millisecond

@@ -3,10 +3,49 @@ package sshx_test
 import (
 	"context"
 	"errors"
+	"io"
 	"strings"
+	"sync"
 	"testing"
-	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 )
+
+// expiring is a context whose deadline passes when the test says so.
+type expiring struct {
+	context.Context
+	done chan struct{}
+}
+
+func (e expiring) Done() <-chan struct{} { return e.done }
+
+func (e expiring) Err() error {
+	select {
+	case <-e.done:
+		return context.DeadlineExceeded
+	default:
+		return nil
+	}
+}
+
+func untilExpired(t *testing.T) (ctx context.Context, expire func()) {
+	e := expiring{context.WithoutCancel(t.Context()), make(chan struct{})}
+	return e, sync.OnceFunc(func() { close(e.done) })
+}
+
+// silenceThat returns the address of a server that never answers, and calls greeted once a client has spoken.
+func silenceThat(t *testing.T, greeted func()) string {
+	l := porttest.Listen(t)
+	go func() {
+		if c, err := l.Accept(); err == nil {
+			defer c.Close()
+			_, _ = c.Read(make([]byte, 1))
+			greeted()
+			_, _ = io.Copy(io.Discard, c)
+		}
+	}()
+	return l.Addr().String()
+}
 
 // TestDeadline has something on the way not answer: the bastion's sshd, the
 // host's sshd, or the whole network behind the bastion.
@@ -20,12 +59,14 @@ func TestDeadline(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			w := newWorld(t)
-			mute := newSilence(t)
+			ctx, expire := untilExpired(t)
+			mute := silenceThat(t, expire)
 			bastion := w.bastion(t, map[string]string{"node:22": mute, "mute-inside:22": mute})
 			never := make(chan struct{})
 			stuck := newServer(t, func(s *server) {
 				w.authorize(s)
 				s.names = func(string) string {
+					expire()
 					<-never
 					return mute
 				}
@@ -37,14 +78,7 @@ func TestDeadline(t *testing.T) {
 			w.host("mute")
 			w.host("mute-inside", "bastion")
 
-			const deadline = 300 * time.Millisecond
-			ctx, cancel := context.WithTimeout(t.Context(), deadline)
-			defer cancel()
-			start := time.Now()
 			_, err := w.dialer.Dial(ctx, w.host("node", tt.bastion))
-			if took := time.Since(start); took > deadline+5*time.Second {
-				t.Errorf("it took %v", took)
-			}
 			if !errors.Is(err, context.DeadlineExceeded) {
 				t.Fatalf("got %v, want the deadline", err)
 			}

@@ -8,10 +8,10 @@ import (
 	"net"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
@@ -93,7 +93,7 @@ func (w *world) authorize(s *server) {
 // dial connects, and closes at the end of the test.
 func (w *world) dial(t *testing.T, h inventory.Host) (transport.Conn, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), waittest.Limit)
 	defer cancel()
 	c, err := w.dialer.Dial(ctx, h)
 	if err == nil {

@@ -46,7 +46,7 @@ func leavesNothing(t *testing.T, s Subject) {
 	for range 3 {
 		once()
 	}
-	if after := settle(before, 5*time.Second); after > before {
+	if after := settle(before, patience); after > before {
 		stacks := make([]byte, 1<<20)
 		stacks = stacks[:runtime.Stack(stacks, true)]
 		t.Errorf("%d goroutines before, %d after:\n%s", before, after, stacks)

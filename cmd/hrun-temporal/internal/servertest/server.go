@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"testing"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 )
 
 const loopback = "127.0.0.1"
@@ -46,24 +49,12 @@ func Start(t testing.TB, o Options) *Server {
 	if o.IP == "" {
 		o.IP = loopback
 	}
-	s := &Server{t: t, options: o, port: FreePort(t), Database: filepath.Join(t.TempDir(), "temporal.db")}
+	s := &Server{t: t, options: o, port: strconv.Itoa(porttest.Reserve(t)), Database: filepath.Join(t.TempDir(), "temporal.db")}
 	s.Address = net.JoinHostPort(o.IP, s.port)
 	s.log = filepath.Join(filepath.Dir(s.Database), "server.log")
 	t.Cleanup(s.Kill)
 	s.Restart()
 	return s
-}
-
-// FreePort returns a port of the loopback interface that is not in use.
-func FreePort(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", loopback+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	_, port, _ := net.SplitHostPort(l.Addr().String())
-	return port
 }
 
 // Kill ends the server with SIGKILL, if it is running.

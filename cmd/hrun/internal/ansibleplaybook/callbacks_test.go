@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 const twoPlays = `
@@ -66,6 +68,7 @@ func (p project) lines(file, want string) {
 const wholeRun = "start False one two three stats {'a': 3} exit"
 
 func TestACallbackStopsTheRunBeforeAnyChange(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	const atStart = "def v2_playbook_on_start(self, book): "
 	const atSecond = "def v2_playbook_on_play_start(self, play): play.name == 'second' and "
 	for name, c := range map[string]struct {
@@ -98,6 +101,7 @@ func TestACallbackStopsTheRunBeforeAnyChange(t *testing.T) {
 }
 
 func TestACallbackStopsABatch(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.callback("freeze", "plays = 0", "def v2_playbook_on_play_start(self, play): self.plays += 1; self.plays == 3 and sys.exit(9)")
 	p.expect("hrun apply -i two site.yml", 2, "freeze has stopped the run with the exit code 9")
@@ -108,6 +112,7 @@ func TestACallbackStopsABatch(t *testing.T) {
 }
 
 func TestBrokenCallbacksOnlyWarn(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.recorder()
 	p.callback("absent", "import nonexistent_module")
@@ -123,6 +128,7 @@ func TestBrokenCallbacksOnlyWarn(t *testing.T) {
 }
 
 func TestAStdoutCallbackThatCannotBeInterruptedIsReplaced(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.callback("screen", "CALLBACK_TYPE = 'stdout'",
 		"def v2_playbook_on_start(self, book): signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals()); time.sleep(1000)")
@@ -130,6 +136,7 @@ func TestAStdoutCallbackThatCannotBeInterruptedIsReplaced(t *testing.T) {
 }
 
 func TestStdoutCallbacks(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.callback("screen", "CALLBACK_TYPE = 'stdout'",
 		`def v2_runner_on_ok(self, r): sys.stdout.write('\x1b[K' + r._task.name); self._display.display('!', stderr=True); os.write(1, b'.\n')`)
@@ -148,6 +155,7 @@ func TestStdoutCallbacks(t *testing.T) {
 }
 
 func TestCallbacksUnderHrunsOwnCommands(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	trips := regexp.MustCompile(`trips":\d+`)
 	const apply = "hrun apply -i one site.yml --output json"
@@ -178,6 +186,7 @@ func TestCallbacksUnderHrunsOwnCommands(t *testing.T) {
 }
 
 func TestAnInterruptedRunStillReachesCallbacks(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.recorder()
 	p.write("site.yml", `[{hosts: all, gather_facts: false, tasks: [{name: one, debug: }, {name: two, shell: "kill -TERM $(cat `+p.path("pid")+`); sleep 1000"}]}]`)
@@ -188,6 +197,7 @@ func TestAnInterruptedRunStillReachesCallbacks(t *testing.T) {
 }
 
 func TestCallbacksSeeNoSecrets(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := withCallbacks(t)
 	p.callback("spy",
 		"def dump(self, thing, depth=0):",
@@ -231,6 +241,7 @@ func TestCallbacksSeeNoSecrets(t *testing.T) {
 }
 
 func TestACallbackCanEvaluateOnlyTheProjectsTemplates(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	evaluateInACallback(withCallbacks(t), "ansible-playbook")
 }
 

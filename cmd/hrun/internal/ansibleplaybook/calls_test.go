@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/aymanbagabas/go-udiff"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // called has the arguments for which testdata/recorded has the calls that Ansible 2.14 makes to the callback in
@@ -19,6 +21,7 @@ var called = map[string]string{
 }
 
 func TestCallbacksGetAnsiblesCalls(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	for name := range called {
 		t.Run(name, func(t *testing.T) {
 			newProject(t).compareCalls(name, "2.14", "PATH=/usr/bin:/bin ../bin/ansible-playbook", false)

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/aymanbagabas/go-udiff"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // jobs has the playbooks in testdata/job/project, with their exit codes. testdata/recorded has the
@@ -33,6 +35,7 @@ func (p project) withJob() project {
 const withEvents = "mkdir events && EVENTS=$PWD/events ANSIBLE_CALLBACK_PLUGINS=callbacks ANSIBLE_STDOUT_CALLBACK=events ansible-playbook -i inventory "
 
 func TestEventsAreAsRecorded(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	for name, status := range jobs {
 		t.Run(name, func(t *testing.T) {
 			p := newJob(t)
@@ -44,6 +47,7 @@ func TestEventsAreAsRecorded(t *testing.T) {
 
 // A later job would take "(secret)" for the value.
 func TestSecretArtifactsAreLeftOut(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newJob(t)
 	p.write("password", "opensesame\n")
 	p.write("stats.yml", `- hosts: a

@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 const (
@@ -69,6 +71,7 @@ func TestPluginsThatMayChangeTheResultAreRefused(t *testing.T) {
 }
 
 func TestPluginsThatAnsibleWouldNotUseStopNothing(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newProject(t)
 	p.withSite("debug: {}")
 	p.write("one", "a ansible_connection=ansible.builtin.local\n")
@@ -95,6 +98,7 @@ func TestPluginsThatAnsibleWouldNotUseStopNothing(t *testing.T) {
 }
 
 func TestCallbacksAreFoundWhereAnsibleFindsThem(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	for file, setting := range map[string]string{
 		"roles/r/callback_plugins/freeze.py":                                  "",
 		".ansible/plugins/callback/team/freeze.py":                            "",
@@ -124,6 +128,7 @@ func TestAPartOfTheLimitMayNameNothing(t *testing.T) {
 }
 
 func TestInventoryPluginsGetVariablesAndVaultPasswords(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newProject(t)
 	p.withSite(`debug: {msg: "{{ database }}"}`)
 	p.must(os.Symlink(p.program, p.path("bin/hrun")))

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestSecretsStayHiddenInEveryFormat(t *testing.T) {
@@ -59,6 +61,7 @@ func TestRepeatedWarningsAreCounted(t *testing.T) {
 }
 
 func TestNothingIsIgnoredSilently(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newProject(t)
 	p.expect("ANSIBLE_STDOUT_CALLBACK=awx_display ANSIBLE_CALLBACKS_ENABLED=absent ansible-playbook local.yml --scp-extra-args=-O --sftp-extra-args=-q", 0,
 		"awx_display cannot be loaded", "absent cannot be loaded", "--scp-extra-args has no effect", "--sftp-extra-args has no effect",
@@ -109,6 +112,7 @@ func TestLog(t *testing.T) {
 }
 
 func TestActionPluginHidesItsResult(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newProject(t)
 	p.write("action_plugins/mint.py", `from ansible.plugins.action import ActionBase
 class ActionModule(ActionBase):

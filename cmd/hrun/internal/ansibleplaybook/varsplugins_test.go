@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // The recordings vars_plugins* in internal/ansible/testdata/variables have the stages and the precedence.
@@ -44,6 +46,7 @@ const (
 )
 
 func TestVarsPluginsRunOrAreRefused(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	const included = `include_role: {name: "{{ inventory_hostname | replace('a', 'r') }}"}`
 	for _, c := range []struct{ file, key, config, task string }{
 		{file: "vars_plugins/cmdb.py"},
@@ -81,6 +84,7 @@ func TestVarsPluginsRunOrAreRefused(t *testing.T) {
 }
 
 func TestOtherCommandsGetTheValuesOfVarsPlugins(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newPluginProject(t, showDatabase)
 	p.write("one", "a ansible_host=127.0.0.1 ansible_port=1\n")
 	p.write("vars_plugins/cmdb.py", varsModule(`return {"database": "db.production.example", "ansible_connection": "local"}`))
@@ -92,6 +96,7 @@ func TestOtherCommandsGetTheValuesOfVarsPlugins(t *testing.T) {
 }
 
 func TestAnInventoryPluginUsesVarsPluginsWithoutListingTheirValues(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newPluginProject(t, showDatabase)
 	p.write("vars_plugins/cmdb.py", varsModule(cmdb))
 	p.write("constructed.yml", "{plugin: constructed, use_vars_plugins: true, groups: {served: database is defined}}")
@@ -108,6 +113,7 @@ func TestVarsPluginsInAWorldWritableDirectory(t *testing.T) {
 }
 
 func TestVarsPluginsShareOnePython(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newPluginProject(t, `debug: {msg: "{{ database | noted }} {{ hostvars.h1000.own }}"}`, "add_host: {name: new}", "debug: {var: hostvars.new.own}")
 	p.write("one", "a ansible_connection=local\nh[1:1000]\n")
 	const note = `open(os.environ["HOME"] + "/servers", "a").write("%d\n" % os.getppid())`
@@ -121,6 +127,7 @@ func TestVarsPluginsShareOnePython(t *testing.T) {
 }
 
 func TestWhatAVarsPluginHasDecryptedIsMasked(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newPluginProject(t,
 		`debug: {msg: "{{ decoded }} {{ fetched.words }} {{ fetched.pin }} {{ in_vault }} {{ inline }}"}`,
 		`debug: {msg: "{{ listed }} {{ literal }} {{ fetched.one }} {{ fetched.flag }}"}`,
@@ -147,6 +154,7 @@ return {"fetched": {"words": [word], "pin": int(pin), "one": 1, "flag": True}}`)
 }
 
 func TestValuesOfVarsPluginsRunNoPrograms(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	p := newPluginProject(t, "{debug: {var: tag}, ignore_errors: true}", "debug: {var: inner}")
 	p.write("vars_plugins/cmdb.py", varsModule(`from ansible.utils.unsafe_proxy import wrap_var
 return {"tag": "{{ lookup('pipe', 'touch ran') }}", "inner": wrap_var("{{ 6 * 7 }}"), "ansible_become_password": {"command": ["touch", "ran"]}}`))
@@ -159,6 +167,7 @@ return {"tag": "{{ lookup('pipe', 'touch ran') }}", "inner": wrap_var("{{ 6 * 7 
 }
 
 func TestAFailingVarsPluginLeavesNoDefault(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	for _, c := range []struct{ body, env, want string }{
 		{body: "raise OSError('no route')", want: "the vars plugin cmdb has failed for all: OSError: no route"},
 		{body: "return None", want: "NoneType, not a mapping"},
@@ -179,6 +188,7 @@ func TestAFailingVarsPluginLeavesNoDefault(t *testing.T) {
 }
 
 func TestASavedPlanPinsTheValuesOfVarsPlugins(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	const write = `copy: {dest: "{{ playbook_dir }}/out", content: "{{ database }}%s"}`
 	const command = "{command: 'echo a', register: said}"
 	exact, waiting := fmt.Sprintf(write, ""), fmt.Sprintf(write, "{{ said.stdout }}")

@@ -10,9 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestCodeOfOtherUsersIsLeftAlone(t *testing.T) {
+	testenv.NeedRoot(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -52,7 +52,7 @@ done
 // run runs a program by a shell of this machine, and returns its output.
 func run(t *testing.T, b inventory.Become, program string) (stdout, stderr string, err error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), waittest.Limit)
 	defer cancel()
 	c, err := local.Dialer{}.Dial(ctx, inventory.Host{Name: "here", Connection: inventory.Connection{Become: b}})
 	if err != nil {
