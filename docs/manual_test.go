@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // A walk is what a reader does in one shell. Each of its pages is a subtest, and
@@ -94,6 +95,8 @@ func exemptionOf(s step) *exemption {
 }
 
 func TestManual(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ssh", "/usr/sbin/sshd", "ip")
 	hrun := prepare(t)
 	hosts, err := filepath.Abs("testdata/hosts.sh")
 	must(t, err)

@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
 func TestInventoryPlugins(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"inventory_plugins/counted.py": `from ansible.plugins.inventory import BaseInventoryPlugin

@@ -7,9 +7,11 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/moduledoc"
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestReturnValues(t *testing.T) {
+	testenv.NeedRoot(t)
 	cases := playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Area == "files" && c.Name == "read" })
 	compareReturnValues(t, cases, func(module string) bool { return module == "slurp" || module == "stat" })
 }

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestEverySettingIsClassified(t *testing.T) { checkSettings(t, "ansible-config") }
@@ -59,6 +60,7 @@ func checkSettings(t *testing.T, program string) {
 
 // listSettings returns Ansible's settings, and as PLUGIN.NAME those of the plugins that hrun replaces.
 func listSettings(t *testing.T, program string) map[string]definition {
+	testenv.NeedPrograms(t, program)
 	cmd := exec.CommandContext(t.Context(), program, "list", "--type", "all")
 	cmd.Dir = t.TempDir()
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + cmd.Dir, "LC_ALL=C.UTF-8", "ANSIBLE_COLLECTIONS_SCAN_SYS_PATH=0"}

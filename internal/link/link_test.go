@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -43,6 +44,7 @@ func newHost(t *testing.T, kind string, commands map[string]string) *taskstest.H
 }
 
 func TestOnlyOwnLinksAreFollowed(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range append(taskstest.Kinds(), "ash") {
 		h := newHost(t, kind, nil)
 		var all, want strings.Builder
@@ -79,6 +81,7 @@ func TestOnlyOwnLinksAreFollowed(t *testing.T) {
 
 // Missing directories and dangling links are left for the probe to report.
 func TestMissingDirectories(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range taskstest.Kinds() {
 		h := newHost(t, kind, nil)
 		for _, dir := range []string{"/none", "/loop/a", "/nowhere/a", "/relative/none"} {
@@ -93,6 +96,7 @@ func TestMissingDirectories(t *testing.T) {
 // The user to whom the directory belongs has a link that root has made, and shows it to
 // whoever looks at it, but another one to whoever follows or reads it.
 func TestLinkExchangedWhileItIsLookedAt(t *testing.T) {
+	testenv.NeedRoot(t)
 	const exchange = `mv "$ROOT/shown" "$ROOT/aside" && mv "$ROOT/hidden4" "$ROOT/shown"
 /bin/busybox readlink "$@"
 mv "$ROOT/shown" "$ROOT/hidden4" && mv "$ROOT/aside" "$ROOT/shown"`

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func must(t testing.TB, err error) {
@@ -27,6 +29,7 @@ func write(t testing.TB, path, text string) string {
 }
 
 func TestAgainstOpenSSH(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh")
 	dir := t.TempDir()
 	t.Setenv("DIR", dir)
 	t.Setenv("SHELL", "/bin/sh")

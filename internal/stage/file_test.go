@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestSetIDBitsGoWithTheOwner(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)
 		for dir := h.Root; dir != os.TempDir() && dir != "/"; dir = filepath.Dir(dir) {

@@ -45,6 +45,21 @@ func NeedNamespaces(t testing.TB) {
 	Need(t, "user namespaces", err == nil)
 }
 
+// NeedListed is for scripts and tables. Each word is "root", "namespaces" or a program.
+func NeedListed(t testing.TB, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		switch word {
+		case "root":
+			NeedRoot(t)
+		case "namespaces":
+			NeedNamespaces(t)
+		default:
+			NeedPrograms(t, word)
+		}
+	}
+}
+
 // Part runs a part of a helper that may skip, without ending the test. It is a subtest, except
 // in users' tests.
 func Part(t testing.TB, name string, part func(testing.TB)) {

@@ -36,7 +36,7 @@ func TestSkipSaysWhatIsMissing(t *testing.T) {
 		expect("needs root", NeedRoot)
 	}
 	t.Setenv("PATH", t.TempDir())
-	expect("needs user namespaces", NeedNamespaces)
+	expect("needs user namespaces", func(t testing.TB) { NeedListed(t, "namespaces", "/bin/sh") })
 }
 
 const usersTest = `package user

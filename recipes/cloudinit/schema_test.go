@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -18,6 +19,8 @@ import (
 // Cloud-init itself has nothing against anything that is written here, be it
 // the host's own or one in a root.
 func TestCloudInitAcceptsWhatIsWritten(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "cloud-init")
 	all := cloudinit.Instance{Name: "all", UserData: everything(), VendorData: cloudinit.Config{HostKeys: []cloudinit.HostKey{hostKey()}}}
 	parts := instance()
 	parts.VendorFiles = cloudinit.TrustedUserCA("ssh-ed25519 AAAA ca")
@@ -43,6 +46,8 @@ func TestCloudInitAcceptsWhatIsWritten(t *testing.T) {
 
 // cloud-init's errors are reported with their location.
 func TestCloudInitRefuses(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "cloud-init")
 	task := cloudinit.Schema{Name: "lab", Seeds: []cloudinit.NamedSeed{
 		{Machine: "good", Seed: seed(t, instance())},
 		{Machine: "bad", Seed: cloudinit.Seed{

@@ -87,6 +87,7 @@ func TestCorosyncRefusesShortKey(t *testing.T) {
 
 // The role's configurations pass its verifier, which is stricter than corosync.
 func TestVerifierAcceptsConfigurations(t *testing.T) {
+	testenv.NeedPrograms(t, "corosync")
 	h := taskstest.NewHost(t, "dash", nil)
 	for name, m := range configurations() {
 		if r := h.Run(verify.Corosync() + " " + sh.Word(local(t, m, 128))); r.Status != 0 || r.Stderr != "" {

@@ -20,6 +20,8 @@ type namespace struct{ pid string }
 
 func newNamespace(t *testing.T) namespace {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip", "dnsmasq", "busybox")
 	hold := exec.Command("unshare", "-n", "sh", "-c", "echo held; exec cat")
 	in, err := hold.StdinPipe()
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -12,6 +13,8 @@ import (
 )
 
 func TestBindable(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	const (
 		node      = "ip link set lo up && ip address add 192.0.2.1/32 dev lo && ip address add 2001:db8::1/128 dev lo || exit\n"
 		nonlocal4 = "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind\n"
@@ -62,6 +65,7 @@ func TestDirectoryHintSurvivesBoot(t *testing.T) {
 }
 
 func TestBindableNamesThePortsUser(t *testing.T) {
+	testenv.NeedPrograms(t, "ip", "ss")
 	taken := origin(t, "other").Address
 	task := bindableOf("lb1", Proxy{Servers: []Server{}, Extra: Extra{Sections: "listen a\n bind " + taken}, NoStats: true}.sections(), vip.Kernel{})
 	_, err := taskstest.NewHost(t, "dash", nil).Plan(task)

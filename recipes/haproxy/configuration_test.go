@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -109,6 +110,7 @@ func TestPasswordOfAnotherHandIsNotShown(t *testing.T) {
 
 // The real haproxy refuses the new file: the old one stays as it is.
 func TestRefusedConfigurationLeavesTheOldOne(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	h := taskstest.NewHost(t, "dash", nil)
 	c, err := at(h.Root, Proxy{})
 	if err != nil {

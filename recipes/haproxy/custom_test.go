@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/certtest"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -102,6 +103,7 @@ func TestInvalidShapes(t *testing.T) {
 }
 
 func TestTakenPortIsRefused(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	taken := origin(t, "other").Address
 	_, port, _ := strings.Cut(taken, ":")
 	for bind, refused := range map[string]bool{taken: true, "*:" + port: true, "127.0.0.2:" + port: false} {
@@ -115,6 +117,7 @@ func TestTakenPortIsRefused(t *testing.T) {
 }
 
 func TestBrokenPartIsRefused(t *testing.T) {
+	testenv.NeedPrograms(t, "haproxy")
 	h := taskstest.NewHost(t, "dash", nil)
 	config, part := filepath.Join(h.Root, "haproxy.cfg"), filepath.Join(h.Root, "office")
 	must(t, os.WriteFile(config, []byte("listen a\n bind :1\n acl a src -f "+part+".v6 -f "+part+"\n"), 0o600))

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/internal/certtest"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -36,6 +37,8 @@ type live struct {
 
 func start(t *testing.T, p Proxy) live {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "haproxy", "ocf-tester")
 	l := live{t, t.TempDir()}
 	p.NoResolvers = p.Nameservers == nil
 	l.install(p)

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/internal/certtest"
 )
 
@@ -165,6 +166,8 @@ func TestQuietConnection(t *testing.T) {
 // The test has a network of its own, in which the default name server does not answer.
 func TestAbsentDefaultNameserver(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "haproxy", "ip")
 	l := live{t, t.TempDir()}
 	l.install(Proxy{
 		Resolver: Resolver{Retries: 1, Retry: 100 * time.Millisecond, HoldFailed: time.Millisecond},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -54,6 +55,7 @@ func statusOf(name, online, standby, resources string) string {
 }
 
 func TestResumeEndsOnlyHrunsMaintenance(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	const mode = "crm_attribute --type crm_config --name maintenance-mode "
 	const state = mode + "--query --quiet --default false; if " + Paused + "; then echo paused; fi"
 	for _, before := range []sh.Script{"false", "true"} {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -73,6 +74,7 @@ func TestResources(t *testing.T) {
 
 // The real cibadmin is asked about a file, as about a live cluster.
 func TestAConfiguredClusterIsWaitedForAfterARestart(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	c, err := pacemaker.Service{Address: pacemaker.VirtualIP{Address: netip.MustParsePrefix("192.168.4.20/27")}}.Configuration()
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -44,6 +45,8 @@ func tools(t testing.TB) map[string]string {
 // The real certutil and pk12util make the databases, and each reason to replace
 // one is a case of its own.
 func TestDatabaseConforms(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "certutil")
 	at := func(name string, inSync bool, then string, task func(root string) tasks.Task) taskstest.Case {
 		return taskstest.Case{Name: name, InSync: inSync, Task: task, Setup: made(then), MachineTools: true, Commands: tools(t)}
 	}
@@ -72,6 +75,8 @@ func TestDatabaseConforms(t *testing.T) {
 }
 
 func TestDatabaseCannotLook(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "certutil")
 	h := taskstest.NewHost(t, "dash", tools(t))
 	task := node(t, h.Root+"/nssdb", "hapx-node01", "\x01", noon)
 	made("")(t, h.Root)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -89,6 +90,7 @@ const encrypted = `$ANSIBLE_VAULT;1.1;AES256
 
 // Every file of text on the control node means the same, however it was saved.
 func TestReadersOfText(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	dir := t.TempDir()
 	t.Chdir(dir)
 	t.Setenv("HOME", dir)

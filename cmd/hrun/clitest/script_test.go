@@ -79,17 +79,7 @@ func need(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: need what...")
 	}
-	t := ts.Value(scriptTest{}).(testing.TB)
-	for _, what := range args {
-		switch what {
-		case "root":
-			testenv.NeedRoot(t)
-		case "namespaces":
-			testenv.NeedNamespaces(t)
-		default:
-			testenv.NeedPrograms(t, what)
-		}
-	}
+	testenv.NeedListed(ts.Value(scriptTest{}).(testing.TB), args...)
 }
 
 // setup makes a home, the directory of the toy's files and that of the host's

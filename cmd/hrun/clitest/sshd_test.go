@@ -66,7 +66,6 @@ func newAuthority(dir string) (string, error) {
 // process a connection. It trusts the authority alone.
 func listen(t *testing.T, authority string) int {
 	t.Helper()
-	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	dir := t.TempDir()
 	key, config := filepath.Join(dir, "key"), filepath.Join(dir, "sshd_config")

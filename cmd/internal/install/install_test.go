@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // stubs puts programs in front of the real ones: apt-get and sudo write down
@@ -82,6 +84,7 @@ func TestForTests(t *testing.T) {
 
 // The machine has all programs but one.
 func TestForMachines(t *testing.T) {
+	testenv.NeedPrograms(t, "socat", "apt-ftparchive")
 	dir := t.TempDir()
 	for _, from := range []string{"/usr/bin", "/bin"} {
 		programs, err := os.ReadDir(from)

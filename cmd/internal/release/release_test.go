@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func shell(t *testing.T, script string) string {
@@ -26,6 +28,7 @@ func shell(t *testing.T, script string) string {
 // repository changes to a new repository with two tiny programs and a throwaway key.
 func repository(t *testing.T) release {
 	t.Helper()
+	testenv.NeedPrograms(t, "ssh-keygen")
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("SSH_AUTH_SOCK", "")

@@ -28,7 +28,7 @@ type Case struct {
 	fails, check, twice  bool
 	current, old, legacy bool
 	installed, available []string
-	uses                 []string
+	uses, needs          []string
 	alone, local         bool
 	hardened, generated  bool
 	moved                bool // to a hardened host; see [Hardened]
@@ -99,7 +99,7 @@ func (c *Case) set(option string) error {
 		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak, "hardened": &c.hardened, "local": &c.local,
 		"generated": &c.generated,
 	}
-	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available, "uses": &c.uses}
+	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available, "uses": &c.uses, "needs": &c.needs}
 	switch {
 	case switches[name] != nil && rest == "":
 		*switches[name] = true

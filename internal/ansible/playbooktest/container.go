@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 )
 
@@ -24,6 +25,7 @@ type containers struct {
 func (cs *containers) workspace(t testing.TB, c Case, user, tools string) workspace {
 	t.Helper()
 	if !c.Container {
+		testenv.NeedListed(t, c.needs...)
 		return newWorkspace(t, c, machine{})
 	}
 	layers := cs.debian.layers(t, slices.Concat(cs.with, c.packages()))

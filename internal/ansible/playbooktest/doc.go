@@ -29,6 +29,7 @@
 //	current          record with the current release only, which has the community collections
 //	old              record with 2.14 only
 //	legacy           the same, and give hrun the values of 2.18 and earlier
+//	needs WHAT...    skip unless this machine has these: root, or programs
 //	container        run as root on Debian 12, with systemd and without a route out
 //	installed PKG... a container with these packages, less what they recommend
 //	available PKG... a container in which apt can install these packages

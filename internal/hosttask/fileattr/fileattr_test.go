@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -51,16 +52,23 @@ func TestSet(t *testing.T) {
 	one := taskstest.Files(map[string]string{"/d/it's a": "x"})
 	taskstest.Conform(t,
 		taskstest.Case{Name: "mode", Setup: one, Task: set("/d/it's a", fileattr.Attributes{Mode: "0"})},
-		taskstest.Case{Name: "group alone", Setup: one, Task: set("/d/", fileattr.Attributes{Group: "daemon", Mode: "g+s"})},
-		taskstest.Case{Name: "set-id survives chown", Setup: one, Prepare: `chmod 4755 "$ROOT"/d/*`, Task: set("/d/it's a", fileattr.Attributes{Owner: "daemon", Mode: "4755"})},
-		taskstest.Case{Name: "through links", Setup: one, Prepare: `cd "$ROOT"; ln -s d e; ln -s "../e/it's a" d/l`, Task: set("/e/../e/l", fileattr.Attributes{Owner: "4711"})},
-		taskstest.Case{Name: "in sync", Setup: one, InSync: true, Task: set("/d/it's a", fileattr.Attributes{Mode: "u+r", Owner: "root", Group: "0"})},
 		taskstest.Case{Name: "unknown owner", Setup: one, Refused: "has no user nosuch", Task: set("/d", fileattr.Attributes{Owner: "nosuch"})},
 		taskstest.Case{Name: "unknown group", Setup: one, Refused: "has no group nosuch", Task: set("/d", fileattr.Attributes{Group: "nosuch"})},
 		taskstest.Case{Name: "absent", Refused: "does not exist", Task: set("/no/such", fileattr.Attributes{Mode: "600"})},
 		taskstest.Case{Name: "flags", Setup: one, MachineTools: true, Task: set("/d", fileattr.Attributes{Flags: "+i"}), Commands: map[string]string{
 			"lsattr": `echo "--$(cat "$ROOT/flags")--e- $2"`, "chattr": `echo "${1#+}" >"$ROOT/flags"`,
 		}},
+	)
+}
+
+func TestSetOwner(t *testing.T) {
+	testenv.NeedRoot(t)
+	one := taskstest.Files(map[string]string{"/d/it's a": "x"})
+	taskstest.Conform(t,
+		taskstest.Case{Name: "group alone", Setup: one, Task: set("/d/", fileattr.Attributes{Group: "daemon", Mode: "g+s"})},
+		taskstest.Case{Name: "set-id survives chown", Setup: one, Prepare: `chmod 4755 "$ROOT"/d/*`, Task: set("/d/it's a", fileattr.Attributes{Owner: "daemon", Mode: "4755"})},
+		taskstest.Case{Name: "through links", Setup: one, Prepare: `cd "$ROOT"; ln -s d e; ln -s "../e/it's a" d/l`, Task: set("/e/../e/l", fileattr.Attributes{Owner: "4711"})},
+		taskstest.Case{Name: "in sync", Setup: one, InSync: true, Task: set("/d/it's a", fileattr.Attributes{Mode: "u+r", Owner: "root", Group: "0"})},
 	)
 }
 

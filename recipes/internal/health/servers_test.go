@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestServersNamesUnreadyAPIServer(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	stat := "# pxname,svname,status,check_status,last_chk,addr\n"
 	unique := porttest.Reserve(t) // the port is fixed, so the addresses must differ from those of other runs
 	for i, answer := range []string{"ok", "Unauthorized", "[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n"} {

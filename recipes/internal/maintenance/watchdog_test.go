@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -57,6 +58,7 @@ const (
 
 func TestWatchdogEndsMaintenanceOnlyIfThatIsSafe(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	serving := network{link: up, arp: "REACHABLE", proxy: "alive"}
 	for _, tc := range []struct {
 		name, status string
@@ -87,6 +89,7 @@ func TestWatchdogEndsMaintenanceOnlyIfThatIsSafe(t *testing.T) {
 
 func TestWatchdogKeepsAnAdministratorsMaintenance(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	if got := onNode(t, quorate, network{}, "owner=administrator\n"+set+"; finish"+show); got != "true administrator\n" {
 		t.Errorf("got %q", got)
 	}
@@ -112,6 +115,7 @@ func TestWatchdogWaitsLongerForARunThatHoldsTheLock(t *testing.T) {
 
 func TestWatchdogKeepsALoneNodeFromATakenVIP(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	for _, tc := range []struct {
 		policy  sh.Script
 		network network
@@ -131,6 +135,7 @@ func TestWatchdogKeepsALoneNodeFromATakenVIP(t *testing.T) {
 // The majority has taken over, and cannot tell a node with another key.
 func TestWatchdogReleasesTheVIPOfANodeThatWasAway(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	for _, tc := range []struct {
 		link    string
 		seconds sh.Script
@@ -146,6 +151,7 @@ func TestWatchdogReleasesTheVIPOfANodeThatWasAway(t *testing.T) {
 // A future cibadmin will not expand "admin_epoch++".
 func TestEnterWritesTheNextAdminEpoch(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "/usr/sbin/crm_attribute")
 	script := Enter(nil)
 	if got := onNode(t, quorate, network{}, script+"cibadmin --query"); !strings.Contains(got, `admin_epoch="5"`) || strings.Contains(string(script), "++") {
 		t.Errorf("got %s", got)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/certtest"
 	"github.com/hrun-dev/hrun/tasks/nftables"
@@ -26,6 +27,7 @@ func tried(t *testing.T, h *taskstest.Host, trials ...Trial) string {
 }
 
 func TestProxyTrialUsesTheNewFiles(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/haproxy")
 	pair := certtest.NewCA(t).Issue(t, "lb")
 	for extra, want := range map[string]string{
 		"bind *:8443 ssl crt /etc/haproxy/certificates/new.pem ca-file /etc/haproxy/files/ca": "",

@@ -28,6 +28,7 @@ type onAll func(*recipes.Host) error
 func (role onAll) Build(p *recipes.Play) error { return p.On("all", recipes.RoleFunc(role)) }
 
 func TestPluginsAndLookupsOfTheRole(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{
 		"role.go":                 {},

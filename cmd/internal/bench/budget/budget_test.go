@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
@@ -26,6 +27,8 @@ const (
 )
 
 func TestBudgets(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	t.Setenv("ANSIBLE_CONFIG", os.DevNull)
 	t.Setenv("SSH_AUTH_SOCK", "")
 	budgets := readTable(t, path)

@@ -2,9 +2,15 @@
 
 package sandbox
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
+)
 
 func TestCountIsExact(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	h, err := Start(Memory)
 	if err != nil {
 		t.Fatal(err)

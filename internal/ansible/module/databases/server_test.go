@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,6 +21,8 @@ type (
 // names it, with a port that is not the default.
 func postgres(t *testing.T) *scratchtest.Host {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "psql")
 	dir, err := os.MkdirTemp("", "hrun-postgresql")
 	if err != nil {
 		t.Fatal(err)

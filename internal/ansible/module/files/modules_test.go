@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -86,6 +87,7 @@ func TestArchiveOptionsStillSelectMembers(t *testing.T) {
 }
 
 func TestUnarchiveNamesAMissingProgram(t *testing.T) {
+	testenv.NeedPrograms(t, "zip")
 	s := scene{scratchtest.New(t, "dash", Modules(), map[string]string{"unzip": "echo unzip: not found >&2; exit 127"}), t}
 	s.prints("echo x >x && zip -q a.zip x", "")
 	s.refuses("unarchive", args{"src": "a.zip", "dest": s.Root, "remote_src": true}, "is missing; install it")
@@ -163,6 +165,7 @@ func (s spy) Do(all ...tasks.Task) (module.Outcome, error) {
 }
 
 func TestAUserReplacesTheFileOfAnother(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range []string{"dash", "busybox"} {
 		s := newScene(t, kind, `mkdir -m 777 d && cd d && touch a b c && chmod 4666 a && chown 1:12 b c && chmod 664 b c`)
 		s.drop()
@@ -178,6 +181,7 @@ func TestAUserReplacesTheFileOfAnother(t *testing.T) {
 }
 
 func TestWhatCannotBeReadIsReported(t *testing.T) {
+	testenv.NeedRoot(t)
 	s := newScene(t, "dash", `mkdir -m 700 closed && mkdir d && echo x >closed/f && echo x >d/open && echo x >d/private && chmod 600 d/private && printf '\351' >d/latin`)
 	s.drop()
 	s.refuses("slurp", args{"src": "closed/f"}, "is not readable")

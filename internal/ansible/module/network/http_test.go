@@ -22,6 +22,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/transfer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -42,6 +43,7 @@ func withClients(t *testing.T, clients string, test func(*testing.T, *scratchtes
 	for client := range strings.FieldsSeq(clients) {
 		t.Run(client, func(t *testing.T) {
 			t.Parallel()
+			testenv.NeedPrograms(t, client)
 			h := scratchtest.New(t, "busybox", Modules(), nil)
 			path := strings.Join(h.Shell.Path, ":")
 			if client != "busybox" {
@@ -207,6 +209,7 @@ func TestDownloads(t *testing.T) {
 }
 
 func TestPreviewOfADownload(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	h := taskstest.NewHost(t, "dash", nil)
 	base, _ := serve(t)
 	for path, status := range map[string]int{"/file": 0, "/private": 0, "/redirect?to=/nosuch": 1} {
@@ -217,6 +220,7 @@ func TestPreviewOfADownload(t *testing.T) {
 }
 
 func TestDryRunOfADownload(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	base, _ := serve(t)
 	h.Check, h.Call.DryRun = true, true
@@ -225,6 +229,7 @@ func TestDryRunOfADownload(t *testing.T) {
 }
 
 func TestChecksumOfSHA3(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	base, _ := serve(t)
 	h.Expect("get_url", args{"url": base + "/file", "dest": "file", "checksum": fmt.Sprintf("sha3_256:%x", sha3.Sum256([]byte("hello")))}, want{"changed": true})

@@ -10,10 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestKeypairWithPassphrase(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	args := scratchtest.Args{"path": h.Root + "/key", "type": "ed25519", "passphrase": "open sesame", "mode": "0640"}
 	first := h.Expect("openssh_keypair", args, module.Result{"changed": true})
@@ -32,6 +34,8 @@ func TestExclusiveNeedsAKey(t *testing.T) {
 
 // mv(1) kills the script, so that nothing cleans up, before or after one of its renames.
 func TestTheNextRunFinishesAKeypair(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ssh-keygen")
 	for _, crash := range []string{"before key.pub", "after key.pub", "after key"} {
 		h := scratchtest.New(t, "dash", Modules(), map[string]string{"mv": `read -r crash <"$ROOT/crash"
 [ "$crash" != "before $2" ] || { kill -9 $PPID; exit 1; }
@@ -50,6 +54,7 @@ func TestTheNextRunFinishesAKeypair(t *testing.T) {
 }
 
 func TestHalfOfAnInterruptedPairIsNoKey(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keygen")
 	h := scratchtest.New(t, "dash", nil, map[string]string{"mv": `[ "$2" != key ] && /bin/mv "$@"`})
 	const paths = `owner= key=$ROOT/id public=$ROOT/id.pub; `
 	h.Run(paths + keyfile.Generator{Type: "ed25519", Comment: "x"}.Script())
@@ -64,6 +69,7 @@ func TestKnownHostsRefusesTheKeyOfAnotherHost(t *testing.T) {
 }
 
 func TestCredentialsOfAKeyURLStayOutOfArguments(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, password, _ := r.BasicAuth(); password != "hunter2" {
 			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)

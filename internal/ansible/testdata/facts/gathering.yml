@@ -1,3 +1,4 @@
+# test: needs ip
 # test: check
 - hosts: all
   tasks:

@@ -1,3 +1,4 @@
+# test: needs root zip unzip
 # test: uses zip unzip
 # test: current
 - hosts: all

@@ -1,3 +1,4 @@
+# test: needs root
 # test: legacy
 - hosts: all
   gather_facts: false

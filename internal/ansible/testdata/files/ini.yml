@@ -1,3 +1,4 @@
+# test: needs root
 # test: current
 - hosts: all
   gather_facts: false

@@ -1,3 +1,4 @@
+# test: needs root rsync
 # test: local
 # test: current
 - hosts: all

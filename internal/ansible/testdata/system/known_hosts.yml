@@ -1,3 +1,4 @@
+# test: needs ssh-keygen
 - hosts: all
   gather_facts: false
   vars:

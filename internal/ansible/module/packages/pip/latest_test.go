@@ -8,10 +8,12 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestCheckAsksForLaterVersions(t *testing.T) {
+	testenv.NeedPrograms(t, "python3")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	taskstest.Files(map[string]string{"/toy-1.0.dist-info/METADATA": "Name: toy\nVersion: 1.0\n"})(t, h.Root)
 	h.Shell.Env, h.Check = append(h.Shell.Env, "PYTHONPATH="+h.Root), true

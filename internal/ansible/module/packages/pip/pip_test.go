@@ -5,6 +5,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -13,6 +14,7 @@ type args = scratchtest.Args
 
 // TestWhenPipRuns uses check mode, in which a call is changed exactly if pip would run.
 func TestWhenPipRuns(t *testing.T) {
+	testenv.NeedPrograms(t, "python3")
 	h := scratchtest.New(t, "dash", Modules(), nil)
 	taskstest.Files(map[string]string{
 		"/toy-1.0.dist-info/METADATA": "Name: toy\nVersion: 1.0\n",
@@ -45,6 +47,7 @@ func TestWhenPipRuns(t *testing.T) {
 
 // TestPythonImportsNothingFromTmp gives the scripts a /tmp of their own, by way of cd.
 func TestPythonImportsNothingFromTmp(t *testing.T) {
+	testenv.NeedPrograms(t, "python3")
 	h := taskstest.NewHost(t, "dash", nil)
 	taskstest.Files(map[string]string{
 		"/lib/pip/__init__.py": "",
