@@ -6,12 +6,14 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestOtherUsersCannotReachImages(t *testing.T) {
+	testenv.NeedRoot(t)
 	h := taskstest.NewHost(t, "dash", nil)
 	if err := h.Run(sh.Cmd("cd", h.Root) + " && mkdir -p images/one && : >images/one/sudo && chmod -R 755 .").Err(); err != nil {
 		t.Fatal(err)

@@ -70,6 +70,7 @@ func TestConform(t *testing.T) {
 
 // The trial boots with KVM, and caches the result for this machine.
 func TestConformTrial(t *testing.T) {
+	testenv.NeedPrograms(t, "qemu-img")
 	for name, c := range map[string]struct{ system, want string }{
 		"boots":  {`for log; do case $log in file:*) echo hrun-trial >"${log#file:}"; exec sleep 60 ;; esac; done`, "kvm\n"},
 		"fails":  {`exit 1`, "tcg\n"},
@@ -106,6 +107,7 @@ func machine(root string) qemu.Disks {
 }
 
 func TestConformDisks(t *testing.T) {
+	testenv.NeedPrograms(t, "qemu-img")
 	base := func(t testing.TB, root string) { write(t, root+"/a base.raw", strings.Repeat("\x00", 1<<20)) }
 	disks := func(root string) tasks.Task { return machine(root) }
 	remade := func(root string) tasks.Task {
@@ -150,6 +152,7 @@ func TestDisksKeepData(t *testing.T) {
 
 // Other users of the hypervisor cannot read a machine's disks, which hold its host key.
 func TestDisksArePrivate(t *testing.T) {
+	testenv.NeedPrograms(t, "qemu-img")
 	h := taskstest.NewHost(t, "dash", nil)
 	task := machine(h.Root)
 	write(t, h.Root+"/a base.raw", strings.Repeat("\x00", 1<<20))

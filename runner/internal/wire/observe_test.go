@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks"
@@ -50,6 +51,8 @@ func onSystems(t *testing.T, test func(*testing.T, system)) {
 // namespace. So process IDs count its processes, and none of them outlives it.
 func (sys system) open(t testing.TB, state string, prefix ...string) *wire.Session {
 	t.Helper()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, strings.Fields(string(sys))[0])
 	cmd := exec.Command("unshare", slices.Concat([]string{"--pid", "--kill-child", "--mount-proc"}, prefix, strings.Fields(string(sys)))...)
 	stdin, err := cmd.StdinPipe()
 	must(t, err)
