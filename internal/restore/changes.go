@@ -18,14 +18,14 @@ const defineChanges sh.Script = `
 read_changes() {
 	unit_lines= marker_lines= reloads=
 	for dir in $logs; do
-		number=0 ends=0 cut= last= scoped= changed=
+		number=0 ends=0 cut= last= scoped= changed= unread=
 		while IFS= read -r line || [ -n "$line" ]; do
 			number=$((number + 1))
 			case $line in '') ;; *"$tab.") read_line $line ;; *) cut=yes ;; esac
 		done <"$record/$dir/log"
 		if is_cut; then
 			say refused "the log of run ${dir#*-} is cut short, so some of its changes are not known"
-		elif [ -n "$scoped" ] && [ "$last" != end ] || [ "$last" = before ]; then
+		elif lacks_end; then
 			say stays "the log of run ${dir#*-} lacks its end: the run was interrupted, and is undone as far as it is recorded"
 		fi
 	done
@@ -45,7 +45,9 @@ read_line() {
 	case $1 in
 	end) ends=$((ends + 1)) ;;
 	change) if is_id "$2" && [ $# -ge 11 ]; then read_change "$@"; else cut=yes; fi ;;
-	before | after | other | tree | run | login) ;;
+	before) [ "$3" = - ] || unread=yes ;;
+	after) unread= ;;
+	other | tree | run | login) ;;
 	*) ! take_change "$2" || read_detail "$@" ;;
 	esac
 }
@@ -76,6 +78,11 @@ read_detail() {
 		eval "units_$task=yes"
 		unit_lines=$unit_lines$1$tab$task$tab${line#*"$tab"*"$tab"}$newline
 	esac
+}
+
+# lacks_end takes the last after lines for the end of a log from an earlier build.
+lacks_end() {
+	if [ -n "$scoped" ]; then [ "$last" != end ]; else [ -n "$unread" ] || [ "$last" = change ]; fi
 }
 
 # is_cut also finds a log that has lost whole lines, by the files beside it.

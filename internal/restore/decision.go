@@ -90,7 +90,9 @@ printf '%s\n' "$decision"
 printf '%s\n' "$decision" | {
 	needed=0
 	while IFS=$tab read -r word _ traits _ _ _ _ _ _ _ _ _ now _; do
-		case $word,$traits,$now in restore,*c*,file*) now=${now#* } && needed=$((needed + ${now%%:*} / 1024 + 5)) ;; esac
+		case $word,$traits,$now in restore,*c*,file\ * | restore,*c*,link\ * | restore,*c*,directory\ *)
+			now=${now#* } && needed=$((needed + ${now%%:*} / 1024 + 5))
+		esac
 	done
 	set -- $(df -Pk . | tail -n 1)
 	[ $needed = 0 ] || [ $((needed + ` + sh.Script(strconv.Itoa(hostrecord.LeastFree>>10)) + `)) -le "${4:-0}" ] || echo full

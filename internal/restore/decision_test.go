@@ -155,13 +155,16 @@ func TestTaskIsReversedWhollyOrNotAtAll(t *testing.T) {
 		h.line("unit", "c", "systemd", "web.service", "-", "inactive", "-", "-", "active", "-")
 		h.begin("allow", "w", "ufw rule")
 		h.do("echo 1 >rules", "rules")
+		h.begin("edit", "w", "-")
+		h.do("echo 2 >rules", "rules")
 		h.begin("sysctl", "w", "-")
 		h.do("echo 1 >settings", "settings")
 		h.line("change", "load", "1", "web", "sysctl", "-", "w", "kernel parameter", "-", "-", "sysctl")
 		h.begin("apart", "w", "-")
 		h.do("echo 1 >z", "z")
 		h.in("echo 2 >b")
-		h.expect("z absent 0; refused: b has changed since; allow (ufw rule); sysctl (kernel parameter); c: a task is only reversed as a whole, and b stays")
+		h.expect("z absent 0; refused: b has changed since; allow (ufw rule); sysctl (kernel parameter); " +
+			"edit: a task is only reversed as a whole, and rules stays; c: a task is only reversed as a whole, and b stays")
 	})
 }
 

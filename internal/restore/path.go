@@ -60,7 +60,8 @@ func (p Path) Effects(string) tasks.Effects { return tasks.Effects{Alters: tasks
 
 // Intent implements [hostrecord.Describer].
 func (p Path) Intent(string) hostrecord.Intent {
-	in := hostrecord.Intent{Paths: []string{p.Path}, Planned: p.To.Digest, NoFollow: true, Keep: true}
+	in := hostrecord.Intent{Paths: []string{p.Path}, Planned: p.To.Digest, NoFollow: true}
+	in.Keep = p.From.Exists() && !p.KeepsContent
 	switch {
 	case p.KeepsContent:
 		in.Scope = hostrecord.SetsAttributes

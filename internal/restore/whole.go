@@ -100,7 +100,7 @@ revise() {
 
 with_others() {
 	if [ $verdict = restore ] && ! has_trait a; then
-		for task in $tasks; do ! is_held $task || leave_with $task; done
+		for task in $tasks; do ! is_held $task || { revise held ''; name_task $task; }; done
 	fi
 	if [ $verdict = restore ] && has_trait p; then
 		take_parent
@@ -116,12 +116,14 @@ with_others() {
 	fi
 	case $verdict,$traits in restore,* | same,*) return 0 ;; *h*) ;; *) return 0 ;; esac
 	if has_trait r && [ $since -gt $lost_at ]; then lost_at=$since again=yes; fi
-	for task in $tasks; do is_held $task || eval "held_$task=yes because_$task=\$name again=yes"; done
+	for task in $tasks; do
+		is_held $task || eval "held_$task=yes because_$task=\$name again=yes"
+		[ $verdict != held ] || name_task $task
+	done
 }
 
-# leave_with keeps the path as it is, and names the task the first time.
-leave_with() {
-	revise held ''
+# name_task says once why a task is not reversed.
+name_task() {
 	eval "title=\$title_$1 because=\${because_$1-} because_$1="
 	[ -z "$because" ] || say stays "$title: a task is only reversed as a whole, and $because stays"
 }

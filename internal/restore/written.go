@@ -115,7 +115,8 @@ settle() {
 		mixed=yes
 	fi
 	[ -n "$wrote" ] || return 0
-	left=$wrote from_code=${planned#-}
+	left=$wrote from_code=
+	! is_id "$planned" || from_code=yes
 	[ "${left%% *}" != absent ] || mixed=
 	[ "${left%% *}" != absent ] || eval "[ -z \"\${lost_$settled-}\" ]" || note_loss $at
 }
@@ -129,7 +130,7 @@ split() {
 # attribute_content corrects $wrote, unless the content that differs is known to be the work of the change.
 attribute_content() {
 	case ${is%% *},$planned in
-	absent,* | directory,* | link,"` + hostrecord.LinkTo + `${is#* * }") return 0 ;;
+	absent,* | directory,* | file,"maybe ${is##* }" | link,"` + hostrecord.LinkTo + `${is#* * }") return 0 ;;
 	esac
 	if [ "${is%% *}" = file ] && [ ${#planned} = 64 ] && is_id "$planned" && [ "${is##* }" != - ]; then
 		wrote="file - $planned"

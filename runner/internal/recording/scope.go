@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -16,7 +17,7 @@ import (
 
 var (
 	attributeField   = lazyregexp.New(`(^| )(owner|group|mode|permissions|secontext|attributes|labels|mtime|atime)($| of )`)
-	attributeCommand = lazyregexp.New(`^$|^\(?\s*:(\s|$)|\b(chmod|chown|chgrp|chcon|chattr|restorecon|touch)\b`)
+	attributeCommand = lazyregexp.New(`\b(chmod|chown|chgrp|chcon|chattr|restorecon|touch)\b`)
 )
 
 func scopeOf(c tasks.Change) hostrecord.Scope {
@@ -24,7 +25,7 @@ func scopeOf(c tasks.Change) hostrecord.Scope {
 		return !slices.ContainsFunc(c.Steps, func(s tasks.Step) bool { return !is(s) })
 	}
 	switch {
-	case all(setsAttribute):
+	case all(isAttribute) && attributeCommand().MatchString(string(c.Script())): // a setting in a file may be called "mode" too
 		return hostrecord.SetsAttributes
 	case all(func(s tasks.Step) bool { return s.Operation() == tasks.Remove && s.Field == "path" }):
 		return hostrecord.Removes
@@ -32,10 +33,8 @@ func scopeOf(c tasks.Change) hostrecord.Scope {
 	return hostrecord.Writes
 }
 
-// setsAttribute also looks at the script, since a setting in a file may be called "mode" too.
-func setsAttribute(s tasks.Step) bool {
-	isNamedSo := attributeField().MatchString(s.Field) && !strings.HasSuffix(s.Field, " content")
-	return isNamedSo && attributeCommand().MatchString(string(s.Do))
+func isAttribute(s tasks.Step) bool {
+	return attributeField().MatchString(s.Field) && !strings.HasSuffix(s.Field, " content")
 }
 
 // onlyWrites reports whether a change does nothing but write one file.
@@ -43,15 +42,37 @@ func onlyWrites(c tasks.Change) bool {
 	return c.Write != nil && slices.EqualFunc(c.Steps, c.Write.Steps, func(a, b tasks.Step) bool { return a.Do == b.Do })
 }
 
-// planned returns [hostrecord.Intent.Planned] for the change of one path.
-func planned(c tasks.Change) string {
-	if onlyWrites(c) {
-		return fmt.Sprintf("%x", sha256.Sum256([]byte(c.Write.Body)))
+// A writingModel is the [effect.Model] of a task that can tell the digest of the one file that it writes, and
+// whether that content is from another file on the host. The digest is empty if it writes none.
+type writingModel interface {
+	Written(got string) (digest string, copied bool)
+}
+
+// maybe comes before a planned digest that the change need not write.
+const maybe = "maybe "
+
+func digestOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+
+// planned returns [hostrecord.Intent.Planned] for the change of one path. With that, an undo knows what the
+// task has written even if another program writes right after it, or the host cannot record the result.
+func planned(p Plan) string {
+	if onlyWrites(p.Change) {
+		return digestOf(p.Change.Write.Body)
 	}
-	for _, s := range c.Steps {
+	model, rest := effect.ModelOf(p.Effects)
+	if m, is := model.(writingModel); is && len(rest.Alters) == 0 {
+		digest, copied := m.Written(p.Got)
+		if copied {
+			return maybe + digest
+		}
+		return digest
+	}
+	for _, s := range p.Change.Steps {
 		switch {
 		case s.Field == "content" && s.Upload != nil:
 			return s.Upload.SHA256
+		case s.Field == "content": // a diff need not show all of it
+			return maybe + digestOf(s.Want)
 		case s.Field == "link" && strings.HasPrefix(s.Want, hostrecord.LinkTo):
 			return s.Want
 		case s.Field == "target", s.Field == "src":

@@ -135,7 +135,7 @@ func ofDeclaration(p Plan) (w Work) {
 		w.Paths = []string{write.Path}
 	}
 	if len(w.Paths) == 1 && len(w.Trees) == 0 {
-		w.Planned = planned(p.Change)
+		w.Planned = planned(p)
 	}
 	w.Scope = scopeOf(p.Change)
 	w.NoFollow = w.Scope == hostrecord.Removes

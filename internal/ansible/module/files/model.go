@@ -58,6 +58,15 @@ func (p put) Apply(got string, s effect.State) error {
 	return p.writer(f).apply(s, f, c)
 }
 
+// Written tells the host record which content the task writes.
+func (p put) Written(got string) (digest string, copied bool) {
+	_, resolved, err := p.parse(got)
+	if err != nil {
+		return "", false
+	}
+	return resolved.Body.SHA256, p.remote() || p.Body.Remote != ""
+}
+
 // apply is the counterpart of [writer.plan].
 func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
 	old, a := f.Final, w.Attributes.OfNewFile(f.Umask)
@@ -90,6 +99,19 @@ func (r rewrite) Effects(got string) effect.Effects {
 
 func (r rewrite) Predict(got string, s effect.State) (string, error) {
 	return r.look().PredictAll(got, s)
+}
+
+// Written tells the host record which content the task writes.
+func (r rewrite) Written(got string) (digest string, copied bool) {
+	f, _, err := hostfile.Parse(got)
+	if err != nil {
+		return "", false
+	}
+	e, err := r.edit(f)
+	if err != nil || !e.changed {
+		return "", false
+	}
+	return editedBody(e.data).SHA256, false
 }
 
 func (r rewrite) Apply(got string, s effect.State) error {

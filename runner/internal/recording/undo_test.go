@@ -1,0 +1,272 @@
+package recording_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/undo"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// These tests show that the record has what an undo needs. Package restore tests the decision itself.
+
+type recipeFunc func(*recipes.Play) error
+
+func (f recipeFunc) Build(p *recipes.Play) error { return f(p) }
+
+// undo undoes the last run, and returns the warnings.
+func (l *lab) undo(r undo.Recipe) (string, error) {
+	r.Run = l.lastLog().ID
+	l.options.Run.Undoes = r.Run
+	result, err := l.run(false, recipeFunc(func(p *recipes.Play) error {
+		r.Hosts = p.Inventory.Hosts()
+		return r.Build(p)
+	}))
+	l.options.Run.Undoes = ""
+	return strings.Join(result.Warnings, "\n"), err
+}
+
+func (l *lab) mustUndo(r undo.Recipe) (warnings string) {
+	l.t.Helper()
+	warnings, err := l.undo(r)
+	must(l.t, err)
+	return warnings
+}
+
+func (l *lab) mustRefuse(r undo.Recipe, reason string) {
+	l.t.Helper()
+	before := l.snapshot()
+	_, err := l.undo(r)
+	if err == nil || !strings.Contains(err.Error(), reason) || !maps.Equal(before, l.snapshot()) {
+		l.t.Fatalf("error %v, want %q and no change", err, reason)
+	}
+}
+
+// writeDuring has the host add a row to some files whenever it starts a program.
+func (l *lab) writeDuring(program, files string) {
+	l.sh(fmt.Sprintf(`mkdir ../state.tools && cd ../state.tools && cat >%[1]s <<END
+#!/bin/sh
+[ ! -d "$record"/000002* ] || (cd %[2]s && echo row | tee -a ../rows %[3]s >/dev/null)
+exec $(command -v %[1]s) "\$@"
+END
+printf '#!/bin/sh\necho $PPID boot\n' >hrun-self && chmod +x *`, program, l.dir, files))
+	l.prelude = "hrun_tools=" + l.state + ".tools: PATH=" + l.state + ".tools:$PATH"
+}
+
+func TestUndoLeavesWhatAProgramWritesDuringATask(t *testing.T) {
+	t.Parallel()
+	const commit = "git -C ../app -c user.name=a -c user.email=a@example.com commit -q"
+	for name, c := range map[string]struct{ program, task string }{
+		"mode":      {"chmod", `file: {path: "{{ dir }}/app/db", mode: "0600"}`},
+		"touch":     {"touch", `file: {path: "{{ dir }}/app/db", state: touch, mode: "0600"}`},
+		"recursive": {"chmod", `file: {path: "{{ dir }}/app", mode: o-rx, recurse: true}`},
+		"archive":   {"tar", `unarchive: {src: "{{ dir }}/../app.tar", dest: "{{ dir }}", remote_src: true}`},
+		"checkout":  {"git", `git: {repo: "{{ dir }}/../app", dest: "{{ dir }}/app"}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testenv.NeedPrograms(t, "git", "tar")
+			l := newLab(t)
+			l.sh(`git init -q --template= ../app; echo 1 >../app/code; git -C ../app add .; ` + commit + ` -m 1
+git clone -q --template= --no-local "$PWD/../app"; touch app/db
+echo 2 >../app/code; mkdir ../app/lib; echo 2 >../app/lib/more; git -C ../app add .; ` + commit + ` -m 2
+tar -C .. -cf ../app.tar app/code app/lib/more`)
+			l.apply(l.playbook(`  tasks: [{command: "true"}]`))
+			l.writeDuring(c.program, "app/db app/journal")
+			l.apply(l.playbook("  tasks:\n  - " + c.task))
+			l.sh(`[ -s ../rows ]`)
+			if strings.HasPrefix(c.task, "file:") {
+				l.sh(`[ -z "$(find "$record" -path '*/kept/*')" ]`)
+			}
+			l.mustUndo(undo.Recipe{})
+			l.sh(`set -x; cmp ../rows app/db; cmp ../rows app/journal; grep 1 app/code; [ ! -e app/lib ]; [ $(stat -c %a app/db) = 644 ]`)
+		})
+	}
+}
+
+func TestUndoTakesNoContentOfACommandForTheRuns(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.apply(l.playbook(`  tasks:
+  - {copy: {dest: "{{ dir }}/{{ item }}", content: new}, loop: [db, tool]}
+  - {shell: "echo row >>{{ dir }}/db; chmod +x {{ dir }}/tool", changed_when: false}
+`))
+	l.mustRefuse(undo.Recipe{}, "db has changed since")
+	l.mustUndo(undo.Recipe{Partial: true})
+	l.sh(`grep row db; [ ! -e tool ]`)
+}
+
+func TestRecordKeepsOnlyContentFromBeforeTheRun(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`echo old >conf`)
+	before := l.snapshot()
+	l.apply(l.playbook(`  tasks:
+  - file: {path: "{{ dir }}/conf", mode: "0600"}
+  - {copy: {dest: "{{ dir }}/{{ item }}", content: sesame}, loop: [conf, pass]}
+  - copy: {src: "{{ dir }}/pass", dest: "{{ dir }}/tree/", remote_src: true}
+  - meta: reset_connection
+  - shell: cat {{ dir }}/pass >{{ dir }}/derived
+  - copy: {dest: "{{ dir }}/conf", content: new}
+  - {file: {path: "{{ dir }}/{{ item }}", state: absent}, loop: [pass, tree, derived]}
+`))
+	l.sh(`! grep -r sesame "$record"`)
+	l.mustUndo(undo.Recipe{})
+	if after := l.snapshot(); !maps.Equal(before, after) {
+		t.Errorf("got %v, want %v", after, before)
+	}
+}
+
+func TestUndoLeavesTheLastCopy(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`mkdir old; truncate -s 65M old/db; echo 1 >old/small`)
+	l.apply(l.playbook(`  tasks:
+  - {file: {src: "{{ dir }}/old/{{ item }}", dest: "{{ dir }}/{{ item }}", state: hard}, loop: [db, small]}
+  - file: {path: "{{ dir }}/old", state: absent}
+`))
+	l.mustRefuse(undo.Recipe{Force: true}, "no copy was kept")
+	l.mustUndo(undo.Recipe{Force: true, Partial: true})
+	l.sh(`[ -s db ] && [ -s small ]`)
+}
+
+func TestUndoReplacesOnlyWhatItHasKept(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.apply(l.playbook(`  tasks: [{copy: {dest: "{{ dir }}/db", content: new}}]`))
+	l.sh(`truncate -s 65M db`)
+	l.prelude = `df() { echo disk 1 1 70000; }`
+	l.mustRefuse(undo.Recipe{Force: true}, "no room")
+	l.prelude = `cp() { false; }`
+	l.mustRefuse(undo.Recipe{Force: true}, "a file cannot be copied")
+	l.prelude = ""
+	l.sh(`rm -r "$record"/000002-*`)
+	l.mustUndo(undo.Recipe{Force: true})
+	l.sh(`[ ! -e db ] && find "$record" -size +64M | grep .`)
+}
+
+func TestRestoredDirectoryHasItsTime(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`mkdir -p release/empty; echo 1 >release/code; touch -d @1000 release release/empty`)
+	l.apply(l.playbook(`  tasks: [{file: {path: "{{ dir }}/release", state: absent}}]`))
+	l.mustUndo(undo.Recipe{})
+	l.sh(`[ "$(stat -c %Y release release/empty | uniq)" = 1000 ]`)
+}
+
+type script sh.Script
+
+func (s script) Do() sh.Script { return sh.Script(s) }
+func (script) Paid() sh.Script { return "" }
+
+func TestNextRunDoesWhatAnUndoHasNotRepeated(t *testing.T) {
+	t.Parallel()
+	for name, version := range map[string]func(l *lab, v string) recipes.Recipe{
+		"recipe": func(l *lab, v string) recipes.Recipe {
+			return work(func(h *recipes.Host) {
+				h.DoThen(file.Content{Path: l.path("conf"), Body: v, Mode: 0o644}, h.Handler("load", script(sh.Cmd("cp", l.path("conf"), l.path("loaded")))))
+			})
+		},
+		"playbook": func(l *lab, v string) recipes.Recipe {
+			return l.playbook(`  tasks: [{copy: {dest: "{{ dir }}/conf", content: ` + v + `}, notify: topic, register: conf}]
+  handlers:
+  - {name: test, listen: topic, command: "true", when: conf is changed, notify: load}
+  - {name: load, command: "cp {{ dir }}/conf {{ dir }}/loaded", changed_when: false}
+`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLab(t)
+			a, b := version(l, "A"), version(l, "B")
+			l.apply(a)
+			l.apply(b)
+			l.mustUndo(undo.Recipe{})
+			l.sh(`grep A conf; grep B loaded`)
+			l.apply(a)
+			l.sh(`grep A loaded; [ -z "$(ls ../state/owed)" ]`)
+		})
+	}
+}
+
+func TestRecipeRefusesAnUndo(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(oldFiles)
+	l.apply(recipeFunc(func(p *recipes.Play) error {
+		p.RefuseUndo()
+		return l.recipe().Build(p)
+	}))
+	l.mustRefuse(undo.Recipe{Force: true, Partial: true}, "is not to be undone")
+}
+
+func TestUndoOfACutLogNeedsPartial(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.apply(l.playbook(`  tasks:
+  - copy: {dest: "{{ dir }}/first", content: new}
+  - meta: reset_connection
+  - copy: {dest: "{{ dir }}/second", content: new}
+`))
+	l.sh(`sed -i '/^end/q' "$record"/0*/log`)
+	l.mustRefuse(undo.Recipe{Force: true}, "is cut short")
+	l.mustUndo(undo.Recipe{Partial: true})
+	l.sh(`[ "$(ls)" = second ]`)
+}
+
+func TestCopiesExpireOnceTheRecordIsOff(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh("echo old >f")
+	var last work
+	for _, age := range []time.Duration{hostrecord.MaxAge + time.Hour, hostrecord.MaxAge - time.Hour} {
+		last = func(h *recipes.Host) { h.Do(file.Content{Path: l.path("f"), Body: age.String(), Mode: 0o644}) }
+		l.options.Run.Time = time.Now().Add(-age)
+		l.apply(last)
+	}
+	l.variables = "hrun_record=false"
+	for _, check := range []bool{true, false} {
+		result, err := l.run(check, last)
+		must(t, err)
+		logs := l.record().Logs
+		if trips := result.Hosts["a"].Trips; logs[0].Dropped == check || logs[1].Dropped || trips != 1 {
+			t.Errorf("check %t: %d round trips, and %+v", check, trips, logs)
+		}
+	}
+}
+
+// The sample is what build 02efbcd0 has left on a host, and must not change.
+func TestUndoFromTheRecordOfAnEarlierBuild(t *testing.T) {
+	t.Parallel()
+	sample := func(edit string) *lab {
+		l := newLab(t)
+		must(t, os.CopyFS(l.dir, os.DirFS("testdata/02efbcd0/work")))
+		must(t, os.CopyFS(l.state+"/record-1", os.DirFS("testdata/02efbcd0/record-1")))
+		l.sh(`chmod 700 "$record"; chmod 600 db
+sed -i "s|/srv/site|$PWD|; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"/0*/log; sed -i '` + edit + `' "$record"/0*/log`)
+		return l
+	}
+	l := sample("")
+	warnings := strings.Split(l.mustUndo(undo.Recipe{}), "\n")
+	isDoubt := func(w string) bool { return strings.Contains(w, "live/code stays: its record") }
+	if len(warnings) != 3 || !slices.ContainsFunc(warnings, isDoubt) {
+		t.Errorf("warnings: %q", warnings)
+	}
+	l.sh(`set -x; [ "$(echo $(cat conf lines gone/file db live/code))" = 'old old old old row new' ]
+[ $(stat -c %a db) = 644 ]; [ ! -e release ]; [ -f ../state/owed/to-reload+app ]`)
+
+	sample("/^run/s/site.yml/hapx/").mustRefuse(undo.Recipe{}, "is not to be undone")
+	sample("5q").mustRefuse(undo.Recipe{}, "is cut short")
+	if warnings := sample("/^done.mcmst56/q").mustUndo(undo.Recipe{}); !strings.Contains(warnings, "lacks its end") {
+		t.Errorf("warnings: %s", warnings)
+	}
+}
