@@ -39,6 +39,8 @@ type memorySession struct {
 	broken  error
 	pinned  bool
 	defined map[int]session.Probe // the probes that the shell has cached
+	batches []session.Batch // all so far
+	closed int // how many connections
 	done    []string              // in the current round trip
 }
 
@@ -116,6 +118,7 @@ func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errors.New("there is no shell")}
 	}
 	s.status.Trips++
+	s.batches = append(s.batches, b)
 	s.roundTrip(func() {
 		s.broken = s.attempt("send")
 		if s.broken != nil {
@@ -267,7 +270,7 @@ func (s *memorySession) script(index int, script session.Script, withProbes bool
 			s.unmark(script.Body)
 		}
 		return a
-	case script.Body == program.ListRecords:
+	case strings.HasSuffix(what, string(program.ListRecords)):
 		what = "list"
 		r.Stdout = s.listing()
 	case strings.Contains(what, "\n") && script.Purpose == session.Preview:
@@ -351,7 +354,11 @@ func (s *memorySession) Release() {
 	s.status = session.Status{Trips: s.status.Trips, Responded: s.status.Responded, LockID: s.status.LockID}
 }
 
-func (s *memorySession) Close()                 { s.Release() }
+func (s *memorySession) Close() {
+s.Release()
+s.closed++
+}
+
 func (s *memorySession) Pin(pinned bool)        { s.pinned = pinned }
 func (s *memorySession) SetLock(l session.Lock) { s.lock = l }
 func (s *memorySession) Status() session.Status { return s.status }
