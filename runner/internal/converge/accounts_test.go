@@ -83,6 +83,51 @@ func TestFlowMayWorkInSeveralAccounts(t *testing.T) {
 		results: "web1: host unreachable; web2: a ok",
 		err:     "...alice...",
 		took:    converge.LockGrace,
+	}, {
+		rule: "a stage does not keep the login that a playbook has left",
+		work: steps{flow(func(d program.Driver) error {
+			d.Login(inventory.Host{Name: "web1", Connection: inventory.Connection{User: "other"}})
+			return nil
+		})},
+		run: func(w *world) {
+			w.stage()
+			w.fleet.BeginStage([]*recipes.Host{{Host: account("web1", false)}})
+			w.expect("user", w.host("web1").Login().Connection.User, "")
+		},
+	}, {
+		rule:    "a module after tasks in YAML is in the recipe's account",
+		work:    steps{module(inSync("a", asRoot), inYAML), module(inSync("b", asRoot), inYAML), module(inSync("c"))},
+		trips:   "list | root: probe a | root: probe b | probe c",
+		results: "a ok, b ok, c ok",
+	}, {
+		rule: "a later stage does not return to the account of an earlier one",
+		work: steps{module(inSync("a"))},
+		run: func(w *world) {
+			w.stage()
+			w.fleet.BeginStage([]*recipes.Host{{Host: account("web1", true)}})
+			w.stage()
+		},
+		trips:   "probe a | root: probe a",
+		results: "a ok, a ok",
+	}, {
+		rule: "a delegate only stays root if the current stage has made it so",
+		work: steps{inSync("d", delegatedTo("lb"))},
+		run: func(w *world) {
+			w.host("lb")
+			w.fleet.BeginStage([]*recipes.Host{{Host: account("lb", true)}})
+			w.stage()
+			w.fleet.BeginStage(nil)
+			w.stage()
+		},
+		trips:   "lb: root: probe d | lb: probe d",
+		results: "d ok, d ok",
+	}, {
+		rule:  "hosts that delegate to different accounts never share an extra shell",
+		hosts: "web1 web2",
+		workOf: map[string]steps{"web1": {playbook(inSync("a", delegatedTo("web2")))},
+			"web2": {playbook(inSync("b", func(s *program.Step) { s.On = new(account("web2", true)) }))}},
+		trips:   "web2: probe a | web2: root: probe b",
+		results: "web1: a ok; web2: b ok",
 	}})
 }
 
@@ -116,5 +161,16 @@ func TestRefusalOfSudoFailsOnlyTheStepsThatNeedIt(t *testing.T) {
 		}),
 		trips:   "lb: root: no connection | lb: probe ...b",
 		results: "b ok",
+	}, {
+		rule:    "a refusal while locking does not concern another account",
+		work:    steps{playbook(inSync("a", asRoot))},
+		on:      incidents{"connect": {sudoRefuses}},
+		run:     withLock(func(w *world, l *converge.Lock, p *converge.Part) { l.Try(w.ctx, p) }),
+		results: "a ok",
+	}, {
+		rule:    "a new connection leaves it to the next step",
+		on:      incidents{"connect": {works, sudoRefuses}},
+		run:     between(func(d program.Driver) error { return d.Reconnect(0) }),
+		results: "a ok",
 	}})
 }

@@ -109,6 +109,29 @@ func TestCheckReportsARescueAsFarAsItMayRun(t *testing.T) {
 		check:   true,
 		work:    steps{try(inSync("early", waits), differs("a"), inSync("late", waits)), inSync("outside", waits)},
 		results: "early ok, a planned, late waiting, rescue waiting, outside ok",
+	}, {
+		rule:    "the known result may be that of a delegate",
+		check:   true,
+		work:    steps{try(differs("a", delegatedTo("lb")))},
+		results: "a planned, rescue ok provisionally",
+	}, {
+		rule:  "only its tasks are reported",
+		check: true,
+		work: steps{
+			block(program.Block{Body: steps{differs("a")}, Rescue: steps{try(inSync("b"))}}),
+			block(program.Block{Body: steps{script("c")}, Rescue: steps{try(inSync("d"))}}),
+		},
+		results: "a planned, b ok provisionally, rescue ok provisionally, c planned, d waiting, rescue waiting",
+	}, {
+		rule:    "the changes after a known one or an ignored script are made",
+		check:   true,
+		work:    steps{try(differs("a"), script("s", ignored, harmless, declares(only("s"))), differs("b")), differs("b2", manages("b"))},
+		results: "a planned, s planned, b planned, rescue waiting, b2 ok",
+	}, {
+		rule:    "a task in sync after a script stays known",
+		check:   true,
+		work:    steps{try(script("s", harmless, declares(only("s"))), inSync("a"), differs("b")), inSync("a2", manages("a")), differs("b2", manages("b"))},
+		results: "s planned, a ok, b planned, rescue waiting, a2 ok, b2 waiting",
 	}})
 }
 
@@ -203,6 +226,36 @@ func TestBranchFollowsTheRealResult(t *testing.T) {
 		rule:    "such a change is expected to succeed if its result is known",
 		check:   true,
 		work:    steps{differs("a", named, ignored), either},
+		results: "a planned, yes planned",
+	}, {
+		rule:    "the secrets of its tasks are masked",
+		work:    steps{inSync("a", named), ifChanged("a", nil, inSync("b", hasSecret("hunter2"), finds("hunter2")))},
+		results: "a ok, b ok",
+		shows:   fields{"b.Found": "(secret)"},
+	}, {
+		rule:  "a task of a rescue that has not run is skipped",
+		work:  steps{block(program.Block{Rescue: steps{differs("a", named)}}), echo},
+		warns: "false true 0 \"\" \"\" \"\"",
+	}, {
+		rule:    "it is told if an output was cut",
+		work:    steps{script("a", named), echo},
+		on:      incidents{"apply a": {func(a *action) { a.Cut = true }}},
+		results: "a changed",
+		warns:   "true false 0 \"\" \"\" \"\" cut",
+	}, {
+		rule: "the play gets no result of its tasks, and does not hear of dropped ones",
+		work: steps{differs("x"), inSync("a", named), ifChanged("a", inSync("yes", named), inSync("no", named))},
+		on:   incidents{"apply x": {sets("a", "other")}},
+		run: func(w *world) {
+			w.stage()
+			_, unknown := w.host("web1").StepResults()
+			w.expect("unknown", unknown, "[yes]")
+		},
+		results: "x changed, a changed, yes ok",
+	}, {
+		rule:    "a change whose failure is not ignored is always expected to succeed",
+		check:   true,
+		work:    steps{differs("a", named, unmodeled), either},
 		results: "a planned, yes planned",
 	}})
 }

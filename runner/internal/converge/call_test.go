@@ -75,6 +75,24 @@ func TestHandlersOfACallFollowItsResult(t *testing.T) {
 		check:   true,
 		work:    steps{differs("x", unmodeled), module(differs("a", manages("x")), notifies("h")), handler("h")},
 		results: "x planned, a waiting, h waiting",
+	}, {
+		rule:    "they also wait if it cannot tell its result",
+		check:   true,
+		work:    steps{returns(program.Result{}, false, notifies("h")), handler("h")},
+		results: "h waiting",
+	}, {
+		rule: "they are taken back whichever of its steps has recorded them",
+		work: steps{call("a", func(d program.Driver, _ *program.Surroundings) error {
+			return interpret(d, script("a", readOnly), inSync("b"))
+		}, inYAML, notifies("h"))},
+		results: "a ok, b ok",
+	}, {
+		rule:    "it does not start if they cannot be listed",
+		work:    steps{module(differs("a"), notifies("h"))},
+		on:      incidents{"connect": {isDown}},
+		trips:   "no connection",
+		results: "host unreachable",
+		err:     "...no route",
 	}})
 }
 
@@ -115,6 +133,19 @@ func TestCallIsATaskOfTheRecipe(t *testing.T) {
 		rule:    "they do not look past a barrier",
 		work:    steps{looksAhead, barrier("x"), inSync("b")},
 		trips:   "probe b a | apply a | probe b",
+		results: "b ok",
+	}, {
+		rule: "the play gets its output",
+		work: steps{returns(program.Result{Stdout: "out"}, true, named)},
+		run: func(w *world) {
+			w.stage()
+			known, _ := w.host("web1").StepResults()
+			w.expect("result", known["a"], program.Result{Stdout: "out"}.Fact())
+		},
+	}, {
+		rule:    "a condition that is already known to be unmet keeps it from starting, and from being probed",
+		work:    steps{looksAhead, module(differs("b"), conditional)},
+		trips:   "probe if a | apply a, probe if",
 		results: "b ok",
 	}})
 }
@@ -193,5 +224,20 @@ func TestCallKnowsWhichHandlersArePending(t *testing.T) {
 		work:    steps{says(program.Notice{Maybe: "it depends on x"}), notice(), handler("h")},
 		results: "maybe ok, h waiting",
 		shows:   fields{"h.Err": "it depends on x"},
+	}, {
+		rule:    "it does not start without that knowledge",
+		work:    steps{notice()},
+		on:      incidents{"connect": {isDown}},
+		results: "host unreachable",
+		err:     "...no route",
 	}})
+}
+
+// returns is a call without steps that has a result.
+func returns(r program.Result, known bool, options ...option) *program.Step {
+	s := call("a", nil, options...)
+	s.Flow.Call.Run = func(context.Context, program.Driver, *program.Surroundings) (program.Result, bool, error) {
+		return r, known, nil
+	}
+	return s
 }

@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -56,6 +57,24 @@ func TestResultIsProvisionalIfAChangeMayReachIt(t *testing.T) {
 		check:   true,
 		work:    steps{differs("a"), inSync("b", managesUnit, notifies("h")), handler("h")},
 		results: "a planned, b ok provisionally, h ok provisionally",
+	}, {
+		rule:    "using a certain result changes nothing",
+		check:   true,
+		work:    steps{inSync("x", named), differs("a"), inSync("b"), inSync("c", managesUnit, named), inSync("d")},
+		results: "x ok, a planned, b ok, c ok provisionally, d ok provisionally",
+	}, {
+		rule:  "a flow is told which change is the cause",
+		check: true,
+		run: driven(func(w *world, d program.Driver) error {
+			err := interpret(d, differs("a"))
+			w.expect("cause before", d.ProvisionalCause(), "")
+			_, failed := d.Do(inSync("b", managesUnit), nil)
+			w.expect("cause of the step", d.ProvisionalCause(), "a")
+			err = errors.Join(err, failed, d.Report(program.Verdict{Title: "b", Kept: true}))
+			w.expect("cause once it is kept", d.ProvisionalCause(), "a")
+			return err
+		}),
+		results: "a planned, b ok provisionally",
 	}})
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
@@ -90,6 +91,54 @@ func TestUnreachableHostIsAwaitedAsTheStageAllows(t *testing.T) {
 		results: "host unreachable, a skipped",
 		err:     "...cannot become root...",
 		shows:   fields{"host.BecomeFailed": true, "web1.BecomeFailed": true},
+	}, {
+		rule:    "a host that boots is awaited, too",
+		policy:  recipes.AwaitBoot(time.Minute),
+		work:    steps{inSync("a")},
+		on:      incidents{"connect": {isDown}},
+		results: "a ok",
+		took:    time.Second,
+	}, {
+		rule:   "the policy ends with the stage",
+		policy: patient,
+		on:     incidents{"connect": {isDown}},
+		run: func(w *world) {
+			w.stage()
+			w.fleet.Barrier()
+			gather("a", false, "")(w)
+		},
+		results: "host unreachable",
+		err:     "...no route",
+	}, {
+		rule:   "canceling the run ends the wait",
+		policy: patient,
+		work:   steps{inSync("a")},
+		on:     incidents{"connect": always(isDown)},
+		run: func(w *world) {
+			time.AfterFunc(time.Second/2, w.cancel)
+			w.stage()
+		},
+		trips:   "no connection",
+		results: "a skipped",
+		err:     "context canceled",
+	}, {
+		rule:    "one that was down for its lock is dialed again while the stage waits",
+		work:    steps{inSync("a")},
+		policy:  patient,
+		on:      incidents{"connect": {isDown}},
+		run:     withLock(func(w *world, l *converge.Lock, p *converge.Part) { l.Try(w.ctx, p) }),
+		results: "a ok",
+		took:    time.Second,
+	}, {
+		rule: "one that may not exist yet is asked once, without failing",
+		on:   incidents{"connect": {isDown}},
+		run: func(w *world) {
+			h := w.host("web1")
+			w.expect("responds", []bool{h.Responds(w.ctx), h.Responds(w.ctx)}, "[false true]")
+			h.PinShell(true)
+			h.Disconnect()
+			w.expect("pinned, closed", []any{w.sessions[0].pinned, w.sessions[0].closed}, "[true 1]")
+		},
 	}})
 }
 

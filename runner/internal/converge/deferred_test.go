@@ -119,5 +119,28 @@ func TestDeferredTaskIsBuiltFromWhatHostsPrint(t *testing.T) {
 		},
 		trips:   "probe x",
 		results: "x planned, a waiting",
+	}, {
+		rule:    "its handler waits with it",
+		check:   true,
+		work:    steps{differs("x"), deferred("a", "db", notifies("h")), inSync("b"), handler("h")},
+		on:      incidents{"run token": {fails}},
+		results: "x planned, a waiting, b ok provisionally, h waiting",
+	}, {
+		rule:    "a delegated one also waits for its source",
+		check:   true,
+		work:    steps{differs("x"), deferred("a", "web1", delegatedTo("lb"))},
+		results: "x planned, a waiting",
+	}, {
+		rule:    "it is not blamed if a task before it fails",
+		work:    steps{deferred("a", "db1"), deferred("b", "db2")},
+		on:      incidents{"probe a": {fails}, "db2: connect": {isDown}},
+		results: "a failed, b skipped",
+		err:     "...a: ...boom",
+	}, {
+		rule:    "nor if the run is canceled",
+		work:    steps{deferred("a", "db")},
+		on:      incidents{"run token": {isCanceled}},
+		results: "a skipped",
+		err:     "context canceled",
 	}})
 }

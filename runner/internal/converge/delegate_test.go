@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -117,6 +118,37 @@ func TestDelegatedTaskRunsElsewhereButBelongsToItsOwner(t *testing.T) {
 			w.stage()
 		},
 		results: "d waiting, h waiting",
+	}, {
+		rule:    "it does not run while the owner is lost",
+		work:    steps{differs("d", lb, notifies("h"))},
+		on:      incidents{"mark": {disconnects}},
+		trips:   "lb: probe d | ping | mark h | lb: apply d",
+		results: "d changed",
+		pending: "h",
+	}, {
+		rule:    "work that does not count records none",
+		work:    steps{script("d", lb, finds(uncounted.Note), notifies("h"))},
+		results: "d ok",
+	}, {
+		rule: "the owner's progress hides output that a branch reads, and ends",
+		work: steps{script("d", lb, named), ifChanged("d", barrier("x"), nil)},
+		on:   incidents{"apply d": {prints("out")}},
+		run: func(w *world) {
+			w.stage()
+			w.expect("progress", w.progress(), "probing, idle, probing, d, d, idle, idle")
+		},
+		results: "d changed",
+	}, {
+		rule:    "in sync, it plans no handler",
+		check:   true,
+		work:    steps{inSync("d", lb, notifies("h")), handler("h")},
+		results: "d ok, h ok",
+	}, {
+		rule:    "its handler waits if it does",
+		check:   true,
+		work:    steps{differs("a"), differs("d", lb, notifies("h")), handler("h")},
+		on:      incidents{"probe d": {fails}},
+		results: "a planned, d waiting, h waiting",
 	}})
 }
 
@@ -197,5 +229,55 @@ func TestFlowsQueueAtTheirDelegate(t *testing.T) {
 			return nil
 		}),
 		trips: "lb: no connection",
+	}, {
+		rule:    "a dry run may be in sync, or fail",
+		work:    steps{playbook(inSync("d", lb, dryRun), differs("e", lb, dryRun))},
+		on:      incidents{"probe e": {fails}},
+		results: "d ok, e failed",
+		err:     "...boom",
+	}, {
+		rule:   "with one fork, the delegate uses its own shell",
+		config: converge.Config{Forks: 1},
+		hosts:  "web1 web2",
+		work:   steps{playbook(differs("d", delegatedTo("web2")))},
+		run: func(w *world) {
+			w.stage()
+			w.expect("shells", len(w.sessions), 2)
+		},
+		results: "web1: d changed; web2: d ok",
+	}, {
+		rule:    "a delegate that is lost meanwhile does no more work",
+		config:  converge.Config{Forks: 1},
+		hosts:   "web1 web2",
+		workOf:  map[string]steps{"web1": {playbook(differs("d", delegatedTo("web2")))}, "web2": {playbook(inSync("a"), differs("b"))}},
+		on:      incidents{"apply d": {disconnects}},
+		results: "web1: d failed; web2: a ok, host lost",
+		err:     "...connection reset",
+	}, {
+		rule:  "a step in an extra shell outdates what the delegate has seen",
+		hosts: "web1 web2",
+		workOf: map[string]steps{
+			"web1": {playbook(differs("d", delegatedTo("web2"), free))},
+			"web2": {playbook(inSync("a", manages("d"), free), inSync("slow", free), differs("b", manages("d"), free))},
+		},
+		on:      incidents{"probe slow": {takes(time.Second)}},
+		trips:   "... | web2: probe a slow | web2: apply a...",
+		results: "web1: d changed; web2: a changed, slow ok, b changed",
+		took:    time.Second,
+	}, {
+		rule:  "the steps in a queue take the delegate's lock, too",
+		hosts: "web1 web2",
+		work:  steps{playbook(inSync("d", lb, isValue))},
+		run: func(w *world) {
+			w.stage()
+			w.expect("locked", w.host("lb").Lock.Held(), true)
+		},
+		trips:   "lb: ping | lb: probe d | lb: probe d",
+		results: "web1: d ok; web2: d ok",
+	}, {
+		rule:    "the start account gets a copy of the handlers",
+		work:    steps{playbook(differs("d", lb, asRoot, notifies("h")))},
+		results: "d changed",
+		pending: "h, h@root",
 	}})
 }

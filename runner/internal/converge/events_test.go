@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,43 @@ func TestEventExplainsAResult(t *testing.T) {
 		on:      incidents{"apply a": {denied}, "apply b": {denied}},
 		results: "a rescued, b rescued",
 		shows:   fields{"a.Hint": "...become...", "b.Hint": ""},
+	}, {
+		rule:    "a program may have done something else than was planned",
+		work:    steps{script("a", func(s *program.Step) { s.Task = upgrade{s.Task} })},
+		on:      incidents{"apply a": {prints("more")}},
+		results: "a changed",
+		shows:   fields{"a.Steps.0.Want": "more"},
+	}, {
+		rule:    "a check shows its plan",
+		check:   true,
+		work:    steps{script("a", func(s *program.Step) { s.Task = upgrade{s.Task} })},
+		results: "a planned",
+		shows:   fields{"a.Steps.0.Want": "a"},
+	}, {
+		rule:    "an error brings its hint",
+		work:    steps{differs("a")},
+		on:      incidents{"guard a": always(fails)},
+		results: "a failed",
+		err:     "...keeps changing",
+		shows:   fields{"a.Hint": "a probe must print the same text..."},
+	}, {
+		rule:    "a failed probe is shown if the recipe has written it",
+		work:    steps{newStep("a", program.Step{Task: command.Read{Name: "a", Script: "uptime"}}, nil)},
+		on:      incidents{"probe a": {func(a *action) { a.Err = &fault.ScriptError{What: "probe", Status: 2} }}},
+		results: "a failed",
+		err:     "...status 2",
+		shows:   fields{"a.Command": &report.Command{Line: "uptime", Status: 2}},
+	}, {
+		rule:    "only a literal path is named, and not for a script",
+		work:    steps{differs("a", hasContent), differs("b", hasContent, managesFile("/"+effect.Wildcard)), playbook(script("run /c", managesFile("/c")))},
+		results: "a changed, b changed, run /c changed",
+		shows:   fields{"a.Steps.0.Path": "", "b.Steps.0.Path": "", "run /c.Steps.0.Path": ""},
+	}, {
+		rule:    "a failure that is ignored counts as one try",
+		work:    steps{differs("a", ignored)},
+		on:      incidents{"apply a": {fails}},
+		results: "a rescued",
+		shows:   fields{"a.Tries": 1},
 	}})
 }
 
@@ -127,4 +165,12 @@ func TestWorkThatLeavesTheHostAsItIsCountsAsOK(t *testing.T) {
 		on:      incidents{"apply a": {changesNothing}},
 		results: "a changed",
 	}})
+}
+
+// upgrade is a task whose program prints what it has done.
+type upgrade struct{ tasks.Task }
+
+func (upgrade) Performed(s tasks.Step, output string) tasks.Step {
+	s.Want = output
+	return s
 }

@@ -160,6 +160,11 @@ func TestFlowDecidesHowItsHostEnds(t *testing.T) {
 		err:     "kept: ...boom; locked...alice...",
 		shows:   fields{"failed.Failed": 0, "failed.Rescued": 1, "down.Unreachable": false},
 		took:    converge.LockGrace,
+	}, {
+		rule: "a canceled run ends it at its next task",
+		run:  between(func(program.Driver) error { return nil }, inSync("a")),
+		on:   incidents{"probe a": {func(a *action) { a.session.lab.cancel() }}},
+		err:  "context canceled",
 	}})
 }
 
@@ -224,6 +229,12 @@ func TestWaitingOutdatesWhatAFlowHasSeen(t *testing.T) {
 		results: "host unreachable",
 		err:     "...no route",
 		took:    time.Minute,
+	}, {
+		rule:    "one such test is enough",
+		run:     between(sleep, inSync("a"), script("b")),
+		trips:   "probe a | probe a | apply b",
+		results: "a ok, a ok, b changed",
+		took:    time.Second,
 	}})
 }
 
@@ -284,5 +295,20 @@ func TestFlowTellsACheckWhatItCannotPlan(t *testing.T) {
 		work:    steps{playbook(differs("a"), inSync("b", managesUnit), inSync("c"), inSync("d", managesUnit, named), inSync("e"))},
 		results: "a planned, b ok provisionally, c ok, d ok provisionally, e ok provisionally",
 		shows:   fields{"web1.Provisional": 3},
+	}, {
+		rule:    "a value without creates is read in any case",
+		check:   true,
+		work:    steps{unforeseen(script("a"), inSync("b", isValue, managesFile("/etc/done")))},
+		results: "a planned, b ok provisionally",
+	}, {
+		rule:  "the host's files are read for a declared step, and a lost connection does not matter there",
+		check: true,
+		on:    incidents{"read": {disconnects}},
+		run: between(func(d program.Driver) error {
+			d.DeclareEffects(differs("b", managesFile("/b")), true)
+			return nil
+		}, inSync("c")),
+		trips:   "probe a | read | probe c",
+		results: "a ok, c ok",
 	}})
 }

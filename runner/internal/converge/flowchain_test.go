@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestCertainStepsOfAFlowJoinAChain(t *testing.T) {
@@ -76,6 +79,31 @@ func TestCertainStepsOfAFlowJoinAChain(t *testing.T) {
 		work:    steps{playbook(slices.Concat(steps{script("a")}, numbered("s", 17, inSync), steps{script("b")})...)},
 		trips:   "... s17 | apply b",
 		results: "...b changed",
+	}, {
+		rule:    "none follows a change that only hrun can verify",
+		work:    steps{playbook(edit("a", tries(2)), edit("b"))},
+		trips:   "probe a b | apply a, probe b | apply b",
+		results: "a changed, b changed",
+	}, {
+		rule:    "nor does a chain pass such a change",
+		work:    steps{playbook(script("a"), differs("b", dryRun), script("c"))},
+		trips:   "probe b a | apply a, probe b | apply c",
+		results: "a changed, b planned, c changed",
+	}, {
+		rule:    "it ends after 8 MiB of scripts",
+		work:    steps{playbook(script("a", uploads, withStep(func(s *tasks.Step) { s.Do = sh.Script(strings.Repeat(":", 8<<20)) })), script("b"))},
+		trips:   "probe a | apply a | apply b",
+		results: "a changed, b changed",
+	}, {
+		rule: "a guard proves nothing for a step that turns out to be different",
+		run: driven(func(_ *world, d program.Driver) error {
+			err := interpret(d, inSync("b"), inSync("c"))
+			_, failed := d.Do(script("a"), func(_ bool, speculate program.Speculate) {
+				lookAhead(steps{inSync("b"), inSync("c"), script("d")}, program.Certain, speculate)
+			})
+			return errors.Join(err, failed, interpret(d, differs("b"), inSync("c", manages("b"))))
+		}),
+		results: "b ok, c ok, a changed, b changed, c changed, d changed",
 	}})
 }
 
@@ -183,6 +211,13 @@ func TestChainGoesOnAfterAQuestionOnlyWithTheExpectedReply(t *testing.T) {
 		on:      incidents{"apply q1": {prints("x")}},
 		trips:   "... | apply q2 q3 | apply q4",
 		results: "...q4 ok",
+	}, {
+		rule:    "an expected reply may be a failure, which the flow still gets",
+		work:    steps{playbook(question("q", ignored), question("r", at("q"), ignored), script("b"))},
+		on:      incidents{"apply q": {exitsSilently}, "apply r": {exitsSilently}},
+		trips:   "... | apply r b",
+		results: "q rescued, r rescued, b changed",
+		shows:   fields{"r.Tries": 1},
 	}})
 }
 
@@ -244,4 +279,9 @@ func TestStepDoesNotJoinAChainThatMayAlterItsSource(t *testing.T) {
 		trips:   "..., apply c, probe t u | apply b, probe u | apply c",
 		results: "a ok, t ok, b ok, u ok, c ok",
 	}})
+}
+
+func exitsSilently(a *action) {
+	fails(a)
+	a.Stderr = ""
 }

@@ -134,5 +134,29 @@ func TestReadOnlyStageEvaluatesAllAndAppliesNothing(t *testing.T) {
 		},
 		trips:   "none",
 		results: "a waiting",
+	}, {
+		rule:    "a shortcut that cannot be probed proves nothing",
+		work:    steps{deferred("a", "db", unless(inSync("u").Task))},
+		on:      incidents{"probe a": {fails}},
+		run:     inspect,
+		trips:   "probe a | db: run token | probe a",
+		results: "a ok",
+	}, {
+		rule:    "a panic is not tried again",
+		work:    steps{inSync("a", tries(2))},
+		on:      incidents{"probe a": {prints("panic")}},
+		run:     inspect,
+		results: "a failed",
+		err:     "...a bug...",
+	}, {
+		rule: "the work of a branch takes no lock, and has results",
+		work: steps{barrier("x"), ifChanged("none", nil, inSync("a", delegatedTo("lb")))},
+		run: func(w *world) {
+			parts := w.parts()
+			w.each((*converge.Part).Inspect, parts...)
+			parts[0].RequireResults()
+			w.expect("locked", w.host("lb").Lock.Held(), false)
+		},
+		results: "a ok",
 	}})
 }

@@ -157,5 +157,12 @@ func TestWorkerDoesItsOwnHostsAndMirrorsTheOthers(t *testing.T) {
 		work:    steps{script("a")},
 		run:     onWorkers(thenStage(inSync("b"))),
 		results: "db1: a planned; web1: b ok provisionally",
+	}, {
+		rule:    "a read-only stage does not reach another worker's host either",
+		work:    steps{inSync("a", delegatedTo("local")), ifChanged("none", nil, inSync("b", delegatedTo("db1")))},
+		run:     onWorkers(inspect),
+		trips:   "local: probe a",
+		results: "a ok, b failed",
+		err:     "...put both hosts in one queue",
 	}})
 }

@@ -260,6 +260,23 @@ func TestLostConnectionIsReplacedIfThatIsSafe(t *testing.T) {
 		trips:   "probe a",
 		results: "a skipped",
 		err:     "context canceled",
+	}, {
+		rule: "the host's error names the task, and the run counts as having changed something",
+		work: steps{differs("a")},
+		on:   incidents{"apply a": {disconnects}},
+		run: func(w *world) {
+			w.stage()
+			w.expect("task", w.host("web1").Outcome.Errors()[0].(*fault.HostError).Task, "a")
+			w.expect("changed", w.fleet.Changed(), true)
+		},
+		results: "a failed, host lost",
+		err:     "...connection reset",
+	}, {
+		rule:    "a guard that hangs leaves no doubt about later scripts",
+		work:    steps{script("a"), inSync("b", tries(2)), script("c")},
+		on:      incidents{"guard b": {hangs}},
+		results: "a changed, b ok, c changed",
+		took:    61 * time.Second,
 	}})
 }
 
@@ -306,5 +323,31 @@ func TestRebootIsAwaitedAndVerified(t *testing.T) {
 		on:      incidents{"apply a": times(4, disconnects)},
 		results: "a failed",
 		err:     "...still...",
+	}, {
+		rule:    "a script that hangs is not waited for again",
+		work:    steps{differs("a", reboots)},
+		on:      incidents{"apply a": {hangs}},
+		trips:   "probe a | apply a",
+		results: "a failed",
+		err:     "web1: main: a: script ...1m...",
+		took:    time.Minute,
+	}, {
+		rule:    "a wait that fails has its own error",
+		work:    steps{differs("a", reboots, waits)},
+		on:      incidents{"apply a": {fails}},
+		results: "a failed",
+		err:     "web1: main: a: script exited...",
+	}, {
+		rule:    "a canceled run does not wait",
+		work:    steps{differs("a", reboots)},
+		on:      incidents{"apply a": {isCanceled}},
+		trips:   "probe a | apply a",
+		results: "a failed",
+		err:     "context canceled",
+	}, {
+		rule:    "the connection may break again afterwards",
+		work:    steps{differs("a", reboots)},
+		on:      incidents{"apply a": {both(disconnects, takesEffect)}, "probe a": {works, disconnects}},
+		results: "a changed",
 	}})
 }

@@ -128,6 +128,35 @@ func TestHostsInStepRunAheadOnlyWhereNoneCanTell(t *testing.T) {
 		work:    steps{playbook(edit("a", free), edit("b", free))},
 		trips:   onBoth("probe a b", "apply a b"),
 		results: allChanged,
+	}, {
+		rule:    "they run ahead up to the task before a conflict",
+		hosts:   "web1 web2",
+		work:    steps{playbook(edit("a"), edit("b"), differs("c", edits("/etc/a")))},
+		trips:   onBoth("probe a b c", "apply a b", "apply c"),
+		results: "...; web2: a changed, b changed, c changed",
+	}, {
+		rule:    "a path of one host may be the common one of an earlier task",
+		hosts:   "web1 web2",
+		work:    steps{playbook(edit("a"), edit("b"))},
+		workOf:  map[string]steps{"web2": {playbook(edit("a"), differs("b", edits("/mnt/a")))}},
+		trips:   onBoth("probe a b", "apply a", "apply b"),
+		results: allChanged,
+	}, {
+		rule:    "even hosts that are not in step stop at what may reach further",
+		hosts:   "web1 web2",
+		work:    steps{playbook(edit("a", free), differs("b", edits("/b", isWide), free), edit("c", free))},
+		trips:   onBoth("probe a b c", "apply a", "apply b", "apply c"),
+		results: "...; web2: a changed, b changed, c changed",
+	}, {
+		rule:  "and they heed a limit on failures",
+		hosts: "web1 web2",
+		work:  steps{playbook(edit("a", free), edit("b", free))},
+		run: func(w *world) {
+			w.stopped = stopsAt(1)
+			w.stage()
+		},
+		trips:   onBoth("probe a b", "apply a", "apply b"),
+		results: allChanged,
 	}})
 }
 

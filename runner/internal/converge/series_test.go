@@ -64,5 +64,11 @@ func TestFileThatMayHaveBeenWrittenIsNeverUnchanged(t *testing.T) {
 		on:      incidents{"apply a": {both(fails, sets("b", "new"))}},
 		results: "a changed, b ok",
 		took:    time.Second,
+	}, {
+		rule:    "one that is known to be written fails if it cannot be verified",
+		work:    steps{differs("a", writes("/a"))},
+		on:      incidents{"verify a": {disconnects}},
+		results: "a failed, host lost",
+		err:     "...connection reset",
 	}})
 }

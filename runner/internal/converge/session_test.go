@@ -39,8 +39,8 @@ type memorySession struct {
 	broken  error
 	pinned  bool
 	defined map[int]session.Probe // the probes that the shell has cached
-	batches []session.Batch // all so far
-	closed int // how many connections
+	batches []session.Batch       // all so far
+	closed  int                   // how many connections
 	done    []string              // in the current round trip
 }
 
@@ -355,8 +355,8 @@ func (s *memorySession) Release() {
 }
 
 func (s *memorySession) Close() {
-s.Release()
-s.closed++
+	s.Release()
+	s.closed++
 }
 
 func (s *memorySession) Pin(pinned bool)        { s.pinned = pinned }

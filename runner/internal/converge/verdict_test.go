@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"errors"
 	"io"
 	"slices"
 	"testing"
@@ -136,6 +137,23 @@ func TestVerdictDecidesTheResultOfATask(t *testing.T) {
 		on:      incidents{"apply a": {takes(time.Second)}},
 		results: "web1: a changed; web2: x ok, y ok",
 		shows:   fields{"y.Spent": "1ms"},
+		took:    time.Second,
+	}, {
+		rule: "it supplies the evidence",
+		work: steps{
+			judge(program.Verdict{
+				Command: &program.Command{Stdout: "out"}, Condition: &program.Condition{Text: "c"}, Quote: &program.Quote{Text: "q"}, YAML: "y",
+			}),
+		},
+		results: "t ok",
+		shows:   fields{"t.Command.Stdout": "out", "t.Stdout": "", "t.Condition.Text": "c", "t.Quote.Text": "q", "t.YAML": "y"},
+	}, {
+		rule: "a sleep drops the steps before it",
+		work: steps{flow(func(d program.Driver) error {
+			_, err := d.Do(script("first try"), nil)
+			return errors.Join(err, sleep(d), interpret(d, script("a")))
+		})},
+		results: "a changed",
 		took:    time.Second,
 	}})
 }
