@@ -69,3 +69,18 @@ func TestContentOfAnUnknownFileIsUnknown(t *testing.T) {
 	_, err := h.Content(effect.File{Path: "/etc/app/notes"})
 	equal(t, "error", err.Error(), "it depends on the earlier change of script")
 }
+
+func TestUnknownDirectoryCanStillBeEntered(t *testing.T) {
+	h := newHost(t)
+	h.plan("create", mkdir("/srv/new"), write("/srv/new/a", "text"))
+	h.declare("script", effect.Path.Of("/srv/new"))
+	h.wantFiles(paths{"/srv/new/a": "file 640 alice:users text", "/srv/new/b": "absent"})
+	equal(t, "listing it", showPaths(h.Below("/srv/new")), "unknown after script")
+}
+
+func TestUnknownFileInANewDirectoryLeavesItsNeighborsKnown(t *testing.T) {
+	h := newHost(t)
+	h.plan("create", mkdir("/srv/new"))
+	h.declare("script", effect.Path.Of("/srv/new/a"))
+	h.wantFiles(paths{"/srv/new/a": "unknown after script", "/srv/new/b": "absent"})
+}

@@ -12,7 +12,7 @@ func TestIncompleteNameAltersEveryPathThatItMayStandFor(t *testing.T) {
 		"./../../notes":   {"/etc/app/notes": "script"},
 		"~bob/.profile":   {"/srv/bob/.profile": "script", "/srv/bob/.bashrc": ""},
 		"*/notes":         {"/notes": "script", "/etc/app/notes": "script"},
-		"/etc/a*-b*-c*.d": {"/etc/a1-b2-c3.d": "script", "/etc/a-b-c.d": "script", "/etc/a-c-b.d": "", "/etc/a-c.d": "", "/srv/a-b-c.d": "", "/etc/a-b-c.e": ""},
+		"/etc/a*-b*-c*.d": {"/etc/a1-b2-c3.d": "script", "/etc/a-b-c.d": "script", "/etc/a-c-b.d": "", "/etc/a-c.d": "", "/etc/x-b-c.d": "", "/srv/a-b-c.d": "", "/etc/a-b-c.e": ""},
 		"/etc/*":          {"/etc/group": ""}, // these say too little
 		"*.*":             {"/etc/app/app.conf": ""},
 		"~":               {"/etc/group": ""},

@@ -75,20 +75,23 @@ func TestChangeThatMakesNoDifferenceIsIgnored(t *testing.T) {
 		edit    edit
 		changed string
 	}{
-		"the same file":      {write("/etc/new", "text"), ""},
-		"another text":       {write("/etc/new", "more"), "/etc/new"},
-		"another mode":       {writeWith(effect.Attributes{Mode: 0o600}), "/etc/new"},
-		"another owner":      {writeWith(effect.Attributes{Mode: 0o640, Owner: "bob"}), "/etc/new"},
-		"another group":      {writeWith(effect.Attributes{Mode: 0o640, Group: "staff"}), "/etc/new"},
-		"a text never read":  {write("/etc/own", "text"), "/etc/own"},
-		"the same link":      {symlink("/etc/link", "a"), ""},
-		"another target":     {symlink("/etc/link", "b"), "/etc/link"},
-		"the same hard link": {hardLink("/srv/data/one", "/srv/backup/one"), ""},
-		"another hard link":  {hardLink("/etc/a", "/etc/group"), "/etc/a /etc/group"},
-		"the same mode":      {chmod("/etc/group", 0o644), ""},
-		"other times":        {set("/etc/group", effect.Attributes{Mode: 0o644, Touched: true}), "/etc/group"},
-		"nothing to remove":  {remove("/etc/missing"), ""},
-		"a file to remove":   {remove("/etc/group"), "/etc/group"},
+		"the same file":            {write("/etc/new", "text"), ""},
+		"another text":             {write("/etc/new", "more"), "/etc/new"},
+		"another mode":             {writeWith(effect.Attributes{Mode: 0o600}), "/etc/new"},
+		"another owner":            {writeWith(effect.Attributes{Mode: 0o640, Owner: "bob"}), "/etc/new"},
+		"another group":            {writeWith(effect.Attributes{Mode: 0o640, Group: "staff"}), "/etc/new"},
+		"a text never read":        {write("/etc/own", "text"), "/etc/own"},
+		"the same link":            {symlink("/etc/link", "a"), ""},
+		"another target":           {symlink("/etc/link", "b"), "/etc/link"},
+		"the same hard link":       {hardLink("/srv/data/one", "/srv/backup/one"), ""},
+		"a file with one name":     {write("/etc/group", "text"), "/etc/group"},
+		"a later name":             {hardLink("/srv/z", "/etc/group"), "/etc/group /srv/z"},
+		"a directory in its place": {func(s effect.State) error { return s.Mkdir("/etc/new", effect.Attributes{Mode: 0o640}) }, "/etc/new"},
+		"another hard link":        {hardLink("/etc/a", "/etc/group"), "/etc/a /etc/group"},
+		"the same mode":            {chmod("/etc/group", 0o644), ""},
+		"other times":              {set("/etc/group", effect.Attributes{Mode: 0o644, Touched: true}), "/etc/group"},
+		"nothing to remove":        {remove("/etc/missing"), ""},
+		"a file to remove":         {remove("/etc/group"), "/etc/group"},
 	} {
 		h := newHost(t)
 		h.files["/etc/own"] = diskFile{mode: 0o100640, owner: "1000 100 alice:users"}

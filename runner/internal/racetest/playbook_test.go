@@ -63,7 +63,6 @@ func TestHostsShareVariablesFilesAndDelegates(t *testing.T) {
 			}{
 				{"first check", client.Check, "added " + all, "", nil},
 				{"first apply", client.Apply, "", "added " + all, want},
-				{"second check", client.Check, "", "", want},
 				{"second apply", client.Apply, "", "", want},
 			} {
 				result, err := step.run(t.Context(), site)

@@ -17,6 +17,12 @@ func TestCreatedHostsDependOnTheStageThatCreatesThem(t *testing.T) {
 	creating("they are reached and locked anew after it", func(r *trial) {
 		r.wantDetails("a:lock | a:create | b:disconnect c:disconnect | a:unlock | b:lock c:lock | b:y c:y", "")
 	})
+	rule(t, "all are locked before any of them works", func(r *trial) {
+		r.stage("create", "a").Creates = named("bc")
+		r.stage("y", "b")
+		r.stage("z", "bc")
+		r.wantDetails("a:lock | a:create | b:disconnect c:disconnect | a:unlock | b:lock c:lock | b:y | b:z c:z", "")
+	})
 	creating("they keep their connections if it had nothing to do", func(r *trial) {
 		r.on("a", hasDone("create"))
 		r.stage("x", "a")

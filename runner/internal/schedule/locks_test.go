@@ -29,6 +29,18 @@ func TestHostsAreLockedFromTheStartUntilTheirLastStage(t *testing.T) {
 		r.equal("c is to be locked", r.hosts["c"].lock.Take, false)
 		r.wantDetails("a:lock b:lock | a:x b:x | a:unlock | c:lock d:lock | b:y c:y d:y", "")
 	})
+	rule(t, "the host of a stage that runs once is locked with the others", func(r *trial) {
+		r.stage("x", "a")
+		r.stage("y", "bc").Once = true
+		r.wantDetails("a:lock b:lock | a:x | a:unlock | b:y", "")
+	})
+	rule(t, "a check contacts no host before its stage", func(r *trial) {
+		r.config.Check = true
+		r.on("ab", down)
+		r.stage("x", "a")
+		r.stage("y", "b")
+		r.wantDetails("a:down | b:down", "a unreachable, b unreachable")
+	})
 	rule(t, "a standby is locked when it takes over", func(r *trial) {
 		r.on("a", down)
 		r.stage("x", "abc").Once = true
@@ -81,10 +93,12 @@ func TestConflictMakesTheRunTakeAllLocksInOrder(t *testing.T) {
 	})
 	rule(t, "without one of them, nothing is changed", func(r *trial) {
 		r.on("b", busyFor(4*time.Second))
+		delegate := func(h *recipes.Host) { h.DoOn(named("b")[0], task{"delegated"}) }
 		r.stage("x", "ac")
+		r.stageOf("delegated", "a", delegate)
 		r.stage("y", "b")
 		r.stage("z", "b")
-		r.stageOf("delegated", "a", func(h *recipes.Host) { h.DoOn(named("b")[0], task{"delegated"}) })
+		r.stageOf("delegated again", "a", delegate)
 		r.wantDetails("a:lock b:busy c:lock | a:unlock c:unlock | a:lock | b:busy | a:unlock", "a stopped by the lock of b, b locked, c stopped by the lock of b")
 		locked := slices.IndexFunc(r.events, func(e report.Event) bool { return e.Locked })
 		r.equal("stage of the failure", r.events[locked].Stage, "y")
@@ -99,6 +113,13 @@ func TestConflictMakesTheRunTakeAllLocksInOrder(t *testing.T) {
 			r.equal("outcomes", r.outcomes(), want)
 		})
 	}
+	rule(t, "a canceled run does not start over", func(r *trial) {
+		time.AfterFunc(time.Millisecond*3/2, r.cancel)
+		r.config.Forks = 1
+		r.on("a", busyFor(time.Hour))
+		r.stage("x", "ab")
+		r.wantDetails("a:busy | b:lock", "")
+	})
 	rule(t, "a canceled wait is no conflict", func(r *trial) {
 		r.LockWait = time.Minute
 		time.AfterFunc(15*time.Second, r.cancel)

@@ -3,6 +3,7 @@ package schedule
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -28,6 +29,27 @@ func TestStagesRunInOrderAndTheirHostsTogether(t *testing.T) {
 		})
 		r.run()
 		r.equal("become", r.hosts["a"].login.Become.Enabled, true)
+	})
+	rule(t, "a host that has failed in an earlier stage is not queried", func(r *trial) {
+		r.on("a", fails("x"))
+		r.stage("x", "ab")
+		query := func(answers []recipes.Answer) (recipes.Resolved, error) {
+			r.equal("hosts without an answer", []bool{answers[0].Err != nil, answers[1].Err != nil}, []bool{true, false})
+			return recipes.Resolved{Task: task{"y"}}, nil
+		}
+		r.stageOf("y", "c", func(h *recipes.Host) {
+			h.Do(recipes.Deferred{Name: "y", From: named("ab"), Source: "query", Make: query})
+		})
+		r.want("a:x b:x | c:y", "a failed")
+	})
+	rule(t, "work that the engine has overlooked counts as a failure", func(r *trial) {
+		r.on("a", after("x", func() {
+			h := r.Fleet.Lookup("a")
+			r.last.segments[0].parts[h] = h.Add("x", program.Part{Work: []*program.Step{{Task: task{"overlooked"}}}}, true)
+		}))
+		r.stage("x", "a").MaxFail = recipes.Hosts(0)
+		r.stage("y", "b")
+		r.want("a:x", "a failed, b stopped in y")
 	})
 	rule(t, "a check changes and locks nothing", func(r *trial) {
 		r.config.Check = true

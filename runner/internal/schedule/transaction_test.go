@@ -58,6 +58,7 @@ func TestTransactionRollsBackIfTheRunStopsBeforeItsCommit(t *testing.T) {
 		r.wantWarnings(`[a "output" <nil>][b "" b: no route]`)
 	})
 	transacting("a canceled run does not wait for it", func(r *trial) {
+		r.MaxFail = recipes.Size{}
 		r.on("c", after("verify", r.cancel))
 		r.want(verified, "c canceled")
 		r.wantWarnings("interrupted")
@@ -70,7 +71,7 @@ func TestTransactionRollsBackIfTheRunStopsBeforeItsCommit(t *testing.T) {
 	})
 	for name, setUp := range map[string]func(*trial){
 		"not after a failure before it":  func(r *trial) { r.on("d", fails("x")) },
-		"not if canceled before it":      func(r *trial) { r.on("d", after("x", r.cancel)) },
+		"not if canceled before it":      func(r *trial) { r.MaxFail = recipes.Size{}; r.on("d", after("x", r.cancel)) },
 		"not once the commit has begun":  func(r *trial) { r.on("a", fails("commit")) },
 		"not after a failure later on":   func(r *trial) { r.on("d", fails("y")) },
 		"not after a failure in a check": func(r *trial) { r.config.Check = true; r.on("c", down) },

@@ -60,6 +60,7 @@ func TestFirstBatchTakesTheLock(t *testing.T) {
 		other.Close()
 		r.fake.locks = []reply{heldBy(other.id)}
 		r.want(scripts("a"), "run 0", "dial, 1 lock, 1 closed, 2 lock, 2 a")
+		r.equal("the user is told", strings.Contains(fmt.Sprint(r.events), "from a dead run: alice"), true)
 		r.wantSent(2, "_end "+sh.Quote(other.id)+"\n", 1)
 		r.Release()
 		r.given(Batch{})
@@ -104,7 +105,7 @@ func needProc(t *testing.T) {
 	testenv.Need(t, "/proc", err == nil)
 }
 
-// The test starts itself again below four shells, each of which has a file open as a shell of hrun does.
+// The test starts itself again below several shells, each of which has a file open as a shell of hrun does.
 func TestRunKnowsTheRunsWhoseTasksHaveStartedIt(t *testing.T) {
 	needProc(t)
 	if os.Getenv("HRUN_TEST_NESTED") != "" {
@@ -116,7 +117,7 @@ func TestRunKnowsTheRunsWhoseTasksHaveStartedIt(t *testing.T) {
 	const hold = `exec 9>>"$0"; printf 'owner\tgroup\t%s\t1\t%s\n' "$1" $$ >&9; shift; "$@"; exit`
 	dir := t.TempDir()
 	var args []string
-	for _, holder := range [][2]string{{"lock", "outer"}, {"lock", "outer"}, {"log", "unrelated"}, {"lock", "inner"}} {
+	for _, holder := range [][2]string{{"lock", "outer"}, {"lock", "outer"}, {"log", "unrelated"}, {"lock", ""}, {"lock", "inner"}} {
 		args = append(args, "sh", "-c", hold, filepath.Join(dir, holder[0]), holder[1])
 	}
 	args = append(args, os.Args[0], "-test.run=^"+t.Name()+"$")

@@ -1,11 +1,15 @@
 package session
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -66,4 +70,17 @@ func TestPairedScriptReachesTheHostAsThroughSSH(t *testing.T) {
 	})
 	equal(t, "shell of a plain rsync", interpreter("rsync --server"), sh.Script("sh"))
 	equal(t, "another command gets the user's shell", strings.Contains(string(interpreter("cd a && rsync --server")), "SHELL"), true)
+}
+
+// A process does not run on the clock of package synctest. This one never ends by itself, and under load
+// it may not even start in time.
+func TestPairedScriptEndsWithItsTimeoutOrTheRun(t *testing.T) {
+	s, p := &shell{cfg: &Config{Events: &event.Emitter{}}}, Probe{Timeout: 50 * time.Millisecond}
+	got := s.runPaired(t.Context(), p, Applied, "read -r status <&5")
+	if !got.TimedOut() && !errors.Is(got.Err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want a timeout", got.Err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	equal(t, "canceled", s.runPaired(ctx, p, Applied, ":").Err, context.Canceled)
 }

@@ -58,7 +58,7 @@ func TestTaskOfAPlaybookSeesANewLogin(t *testing.T) {
 		r.given(chain(usermod))
 		r.fake.shellErrors = []error{errRefused}
 		r.want(chain(look), "unreachable: "+errRefused.Error(), "1 outdated")
-		r.equal("unsent", Unsent(r.err), false)
+		r.equal("unsent, open", []bool{Unsent(r.err), r.Status().Open}, []bool{false, false})
 	})
 	rule(t, "if it is lost, the chain counts as unsent", func(r *trial) {
 		r.given(chain(usermod))

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestSessionKeepsOneConnectionAndOneShell(t *testing.T) {
@@ -80,8 +81,13 @@ func TestOnlyAHostThatHasRespondedIsDialedAgain(t *testing.T) {
 	})
 }
 
-func TestLoginGetsTheScopeAndReportsNewHostKeys(t *testing.T) {
-	rule(t, "on dialing", func(r *trial) {
+func TestDialingPreparesTheLogin(t *testing.T) {
+	rule(t, "its password is masked from then on", func(r *trial) {
+		r.host.Connection.Password = "swordfish"
+		r.given(Batch{})
+		r.equal("password", r.cfg.Events.Mask.Text("swordfish"), sh.Masked)
+	})
+	rule(t, "it gets the lock's scope, and reports new host keys", func(r *trial) {
 		r.SetLock(Lock{Scope: "lab"})
 		r.fake.onDial = func(ctx context.Context, in inventory.Host) error {
 			r.equal("scope", in.Connection.Scope, "lab")

@@ -69,6 +69,7 @@ func TestChainOfAnotherUserLeavesItsStateWithTheSession(t *testing.T) {
 	rule(t, "without them, nothing is changed", func(r *trial) {
 		r.fake.diskFull = 2
 		r.want(notifying(chain(edit)), "unreachable: "+strings.Trim(failure(Notification.String(), program.Unrecorded), "()"), "dial, 1 notify, 2 notify, 2 watch")
+		r.want(scripts("a"), "run 0", "2 a")
 	})
 	rule(t, "only that user's later tasks are probed", func(r *trial) {
 		b := chain(edit)

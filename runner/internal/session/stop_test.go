@@ -38,6 +38,15 @@ func TestCanceledRunStopsItsScript(t *testing.T) {
 			r.wantWarnings(c.warnings...)
 		})
 	}
+	rule(t, "what it still prints is not reported", func(r *trial) {
+		r.fake.unkillable = true
+		time.AfterFunc(time.Second, r.cancel)
+		b := chain(probe(1, "echo before; sleep 2s; echo after"))
+		var lines string
+		b.Printed = func(_ int, line string) { lines += line }
+		r.send(b)
+		r.equal("lines", lines, "before\n")
+	})
 	rule(t, "a shell that has not started has nothing to stop", func(r *trial) {
 		r.fake.hangsAt, r.cfg.Timing.KillWait = "hello", 2*time.Second
 		time.AfterFunc(time.Second, r.cancel)

@@ -191,3 +191,20 @@ func TestPrepareChoosesHowAChangeIsApplied(t *testing.T) {
 		r.equal("without handlers", prepared(r, Link{Change: judged}).wire.Script, applyScript(judged))
 	})
 }
+
+func TestProgressIsReportedFourTimesASecond(t *testing.T) {
+	rule(t, "from the first read on", func(r *trial) {
+		var reported []int64
+		src, err := openSource(*r.uploading("text and more", probe(1, "")).Chain[0].Change.Upload(), func(sent, _ int64) { reported = append(reported, sent) })
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		defer func() { _ = src.file.Close() }()
+		for range 5 {
+			_, err = src.Read(make([]byte, 1))
+			time.Sleep(125 * time.Millisecond)
+		}
+		r.equal("bytes reported", reported, []int64{1, 3})
+		r.equal("the first byte too many is an error", fault.Is[*fault.ChangedFileError](err), true)
+	})
+}
