@@ -88,7 +88,8 @@ func TestConflictMakesTheRunTakeAllLocksInOrder(t *testing.T) {
 		r.on("a", isMachine("z"))
 		r.on("c", busyFor(2*time.Second))
 		r.on("d", down)
-		r.stage("x", "abcd")
+		r.stage("unreached", "d") // beside a change, it might be dialed again
+		r.stage("x", "abc")
 		r.wantDetails("a:lock b:lock c:busy d:down | a:unlock b:unlock | b:lock | c:lock | a:lock | a:x b:x c:x", "d unreachable")
 	})
 	rule(t, "without one of them, nothing is changed", func(r *trial) {
