@@ -63,6 +63,7 @@ func (s *Stage) adoptFlow(roles []Role) {
 				s.late.Adopted(s.late, len(stages) == 0 || slices.Contains(stages, s.Name))
 			}
 			s.play.declareFlow(*s.late)
+			s.late.Filter = r.Flow().Filter // lowering adds the play's again
 		}
 	}
 }
