@@ -63,6 +63,7 @@ func TestAccountIsAskedForHandlersBeforeADelegatedTask(t *testing.T) {
 }
 
 func TestDialerUnderTheNameOfAPlugin(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []inventory.Kind{"community.docker.docker", "community.general.docker", "containers.podman.podman"} {
 		t.Run(string(kind), func(t *testing.T) {
 			l := newLab(t, "a")

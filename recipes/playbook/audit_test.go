@@ -14,6 +14,7 @@ func audit(script string) string {
 }
 
 func TestAuditThatFindsNothingEndsNoChain(t *testing.T) {
+	t.Parallel()
 	const fix, last = `{shell: "echo {{ item }} >>{{ dir }}/log", loop: "{{ r.stdout_lines }}"}`, `{shell: "echo last >>{{ dir }}/log"}`
 	for name, c := range map[string]struct {
 		tasks, log string
@@ -41,6 +42,7 @@ func TestAuditThatFindsNothingEndsNoChain(t *testing.T) {
 }
 
 func TestNothingFollowsAnAuditThatFails(t *testing.T) {
+	t.Parallel()
 	for name, task := range map[string]string{
 		"status":         audit("exit 2"),
 		"as assumed":     `{command: "true", register: r, changed_when: false, failed_when: r.stdout == ''}`,
@@ -58,6 +60,7 @@ func TestNothingFollowsAnAuditThatFails(t *testing.T) {
 
 // A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestSpeculatedRepliesChangeNoResult(t *testing.T) {
+	t.Parallel()
 	parts := []string{
 		audit("LOG"), audit("LOG"), audit("LOG; cat {{ dir }}/flag"), audit("LOG; test -e {{ dir }}/flag"), audit("LOG; echo {{ round }}"),
 		audit("LOG; exit {{ round // 4 }}"), audit("LOG; echo 0; exit {{ 1 - round // 4 }}"),

@@ -127,12 +127,6 @@ func TestChainEndsAtHandlers(t *testing.T) {
 	}
 }
 
-func TestChainEndsAtAFailedItemOfAPendingHandler(t *testing.T) {
-	l := newLab(t, "a")
-	l.fails("point", leavePending(l, `loop: [{point: first}, {}, {point: never}], register: r, when: "item.get('point') != 'never' or r is not failed"`))
-	l.expect(l.read("a/log"), "first")
-}
-
 func TestChainRunsNoModuleThatReplacesACommand(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("library/shell", "#!/bin/sh\n. \"$1\"\necho own >>\"$chdir/log\"\necho '{\"changed\": true}'\n")
@@ -146,6 +140,7 @@ tasks:
 
 // A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestChainsChangeNoResult(t *testing.T) {
+	t.Parallel()
 	parts := []string{
 		`{shell: "LOG"}`,
 		`{shell: "LOG; echo out", register: r, changed_when: false}`,
@@ -265,19 +260,12 @@ tasks:
 }
 
 func TestChainRunsNothingThatThePlayWouldNot(t *testing.T) {
+	t.Parallel()
 	const first, never = `{shell: "echo out; echo first >>{{ dir }}/log", register: r}`, `shell: "echo never >>{{ dir }}/log"`
 	for name, tasks := range map[string]string{
 		"failed block":      `{block: [{fail: }], always: [` + first + `]}, {` + never + `}`,
-		"failed rescue":     `{block: [{fail: }], rescue: [{fail: }], always: [` + first + `]}, {` + never + `}`,
-		"skipped loop":      first + `, {command: x, loop: "{{ r.stdout_lines }}", when: false, register: s}, {` + never + `, when: s.results is undefined}`,
-		"invalid keyword":   first + `, {` + never + `, run_once: "{{ undefined_name }}"}`,
 		"include result":    `{include_tasks: first.yml, register: r}, {` + never + `, when: r.rc is undefined}`,
 		"role that has run": `{import_role: {name: once, allow_duplicates: false}}, {import_role: {name: once, allow_duplicates: false}}`,
-		"broken loop":       `{shell: "echo {{ item }} >>{{ dir }}/log", loop: [first, never], register: r, loop_control: {break_when: r.rc == 0}}`,
-		"loop result":       `{shell: "echo {{ item }} >>{{ dir }}/log", loop: [first], register: r}, {` + never + `, when: r is not changed}`,
-		"unknown message":   first + `, {fail: {msg: "{{ r }}"}}, {` + never + `}`,
-		"missing handler":   `{shell: "echo first >>{{ dir }}/log", notify: "{{ 'nobody' }}"}, {` + never + `}`,
-		"templated action":  first + `, {action: "{{ 'group_by' }} key=web"}, {` + never + `, when: "'web' not in group_names"}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")

@@ -78,6 +78,7 @@ func TestSavedPlanApprovesWhatWasWaiting(t *testing.T) {
 }
 
 func TestSavedPlanRefusesAnotherCommand(t *testing.T) {
+	t.Parallel()
 	for _, keywords := range []string{"", "changed_when: false", "no_log: true", "when: first.stdout == ''"} {
 		t.Run(keywords, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -136,31 +137,9 @@ tasks:
 }
 
 func TestCheckWaitsForWhatIsOnlyPlanned(t *testing.T) {
+	t.Parallel()
 	const run = "\n- {name: run, command: echo other, register: out}"
 	for name, c := range map[string]struct{ tasks, want string }{
-		"a file of variables with an unknown name": {run + `
-- {name: vars, include_vars: "{{ out.stdout }}.yml"}
-- {name: port, debug: {var: port}}`, "run=planned vars=waiting port=waiting"},
-		"a file of variables that may be included": {run + `
-- {name: vars, include_vars: other.yml, when: out.stdout != ""}
-- {name: port, debug: {var: port}}
-- {name: dir, debug: {var: dir}}`, "run=planned vars=waiting port=waiting dir=ok"},
-		"tasks that may be included": {run + `
-- {name: include, include_tasks: more.yml, when: out.stdout != ""}
-- {name: port, debug: {var: port}}
-- {name: dir, debug: {var: dir}}
-- {name: absent, debug: {}, when: absent is defined}
-handlers: [{name: notified, debug: {}}, {name: other, debug: {}}]`,
-			"run=planned include=waiting set=waiting each=waiting again=waiting set=waiting each=waiting again=waiting port=waiting dir=ok notified=waiting"},
-		"a role that may be included for unknown items": {run + `
-- {name: include, include_role: {name: web, public: true}, loop: "{{ out.stdout_lines }}"}
-- {name: root, debug: {var: root}}
-- {name: port, debug: {var: port}}`, "run=planned include=waiting web : item=waiting root=waiting port=ok"},
-		"tasks with an unknown name": {run + `
-- {name: known, set_fact: {port: 3}}
-- {name: include, include_tasks: "{{ out.stdout }}_tasks.yml"}
-- {name: port, debug: {var: port}}
-handlers: [{name: notified, debug: {}}]`, "run=planned known=ok include=waiting hosts of later plays=waiting port=waiting notified=waiting"},
 		"the end of the play": {run + `
 - {name: end, meta: end_host, when: out.stdout != ""}
 - {name: later, file: {path: "{{ dir }}/sub", state: directory}}`, "run=planned end=waiting later=waiting"},
@@ -178,15 +157,7 @@ handlers: [{name: notified, debug: {}}]`, "run=planned known=ok include=waiting 
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a", "b")
-			l.write("other.yml", "port: 2")
-			l.write("other_tasks.yml", "[]")
-			l.write("more.yml", `
-- {name: set, set_fact: {port: "{{ port + 1 }}", list: [1]}, changed_when: true, notify: notified}
-- {name: each, debug: {}, loop: "{{ list }}"}
-- {name: again, include_tasks: more.yml, when: port < 3}`)
-			l.write("roles/web/defaults/main.yml", "root: /srv")
-			l.write("roles/web/tasks/main.yml", "- {name: item, debug: {var: item}}")
-			site := l.play("\nvars: {port: 1}\ntasks:" + c.tasks)
+			site := l.play("\ntasks:" + c.tasks)
 			l.check(site)
 			l.expect(l.results(), c.want)
 			l.apply(site)

@@ -32,6 +32,7 @@ func checkModeLab(t *testing.T) *lab {
 
 // Each playbook writes a file in a run, and hides that from a check.
 func TestCheckModeHidesNoDrift(t *testing.T) {
+	t.Parallel()
 	managed := `{` + writeGood + `, when: manage | default(false)}`
 	for name, tasks := range map[string]string{
 		"end_host":     `{meta: end_host, when: ansible_check_mode}, ` + writeGood,
@@ -68,17 +69,10 @@ func TestCheckModeHidesNoDrift(t *testing.T) {
 }
 
 func TestCheckModeThatHidesNothing(t *testing.T) {
+	t.Parallel()
 	for name, tasks := range map[string]string{
-		"end_play":  writeGood + `, {meta: end_play, when: ansible_check_mode}, ` + smokeTest,
-		"set_fact":  setManage + `, {` + smokeTest + `, when: manage}, ` + writeGood,
-		"set again": setManage + `, set_fact: {manage: false}, {shell: "true", when: manage}`,
-		"register":  `{` + readsState + `, ` + onlyInRun + `}, {assert: {that: state.rc == 0}, ` + onlyInRun + `}`,
-		"same":      `set_fact: {manage: "{{ not ansible_check_mode and false }}"}, {shell: "true", when: manage}`,
-		"keywords":  `{` + writeGood + `, ignore_errors: "{{ ansible_check_mode }}", check_mode: "{{ ansible_check_mode }}"}`,
-		"other key": `set_fact: {dry: "{{ ansible_check_mode }}", text: good}, copy: {dest: "{{ dir }}/settings", content: "{{ text }}"}`,
-		"either":    setManage + `, {` + writeGood + `, when: manage or true}`,
-		"message":   `debug: {msg: "{{ ansible_check_mode }}"}, ` + writeGood,
-		"loop":      `{` + smokeTest + `, loop: "{{ [] if ansible_check_mode else [1] }}"}`,
+		"end_play": writeGood + `, {meta: end_play, when: ansible_check_mode}, ` + smokeTest,
+		"register": `{` + readsState + `, ` + onlyInRun + `}, {assert: {that: state.rc == 0}, ` + onlyInRun + `}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := checkModeLab(t)

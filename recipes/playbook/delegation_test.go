@@ -34,6 +34,7 @@ func meet(n int) string {
 }
 
 func TestDelegatedCommandsRunAtTheSameTime(t *testing.T) {
+	t.Parallel()
 	for _, delegate := range []string{"lb", "localhost"} {
 		t.Run(delegate, func(t *testing.T) {
 			l, web := newCrowd(t, 6)
@@ -78,6 +79,7 @@ func TestDelegateThatIsLostBetweenCommandsIsReachedAgain(t *testing.T) {
 
 // The shells that are open when the file "cut" gets a line lose their next program, and only then end.
 func TestDelegateThatIsLostSilentlyIsReachedAgain(t *testing.T) {
+	t.Parallel()
 	const link = `dir=$1; shift; before=$(cat $dir/cut)
 while IFS= read -r line; do [ ! -s $dir/cut ] || [ -n "$before" ] || break; printf '%s\n' "$line"; done | "$@"`
 	for name, c := range map[string]struct {
@@ -136,6 +138,7 @@ func TestHostsThatDelegateToEachOther(t *testing.T) {
 }
 
 func TestDelegatedCommandsKeepToThrottleAndForks(t *testing.T) {
+	t.Parallel()
 	for keyword, forks := range map[string]int{"throttle: 2": 0, "throttle: 0": 2} {
 		t.Run(keyword, func(t *testing.T) {
 			l, _ := newCrowd(t, 4)
@@ -175,6 +178,7 @@ func TestDelegatedCommandsThatShareAGuardRunOnce(t *testing.T) {
 }
 
 func TestDelegatedCommandFailsOnlyItsOwnHost(t *testing.T) {
+	t.Parallel()
 	for name, end := range map[string]string{"status": "exit 1", "lost shell": "kill -KILL 0"} {
 		t.Run(name, func(t *testing.T) {
 			l, _ := newCrowd(t, 3)
@@ -237,6 +241,7 @@ module.exit_json(changed=True)`, l.dir))
 }
 
 func TestDelegatedModulesRunAtTheSameTime(t *testing.T) {
+	t.Parallel()
 	const call = "{name: '{{ inventory_hostname }}', url: 'https://api.example.org/v1'}, timeout: 100"
 	for name, tasks := range map[string]string{
 		"standalone":      "\n- {shell_api: " + call + ", delegate_to: localhost}",
@@ -260,6 +265,7 @@ func TestDelegatedModulesRunAtTheSameTime(t *testing.T) {
 }
 
 func TestDelegatedModulesThatNameAPathLoseNoUpdate(t *testing.T) {
+	t.Parallel()
 	for _, strategy := range []string{"linear", "free"} {
 		t.Run(strategy, func(t *testing.T) {
 			l, _ := newCrowd(t, 6)
@@ -278,6 +284,7 @@ strategy: ` + strategy)))
 
 // Each host waits, at a delegate, for something that the other does only after delegated tasks of its own.
 func TestFreeHostsDoNotWaitForTheDelegatedTasksOfOthers(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ of00, of01 string }{
 		"one delegate":  {"localhost", "localhost"},
 		"two delegates": {"lb", "localhost"},

@@ -55,6 +55,7 @@ func put(name string, keywords ...string) string {
 const tell = "\nhandlers: [{name: tell, shell: 'echo told >>{{ dir }}/log'}]"
 
 func TestChangedFilesShareARoundTrip(t *testing.T) {
+	t.Parallel()
 	var hosts []string
 	for i := range soak.Cases(2, 20) {
 		hosts = append(hosts, string(rune('a'+i)))
@@ -137,6 +138,7 @@ tasks:
 }
 
 func TestTaskProbedEarlySeesTheChangesOfAllHosts(t *testing.T) {
+	t.Parallel()
 	for name, keyword := range map[string]string{"own": "", "delegated": ", delegate_to: localhost"} {
 		t.Run(name, func(t *testing.T) {
 			l := newSeriesLab(t, "a", "b")
@@ -166,6 +168,7 @@ tasks:
 }
 
 func TestNoEditFollowsOneThatHasFailed(t *testing.T) {
+	t.Parallel()
 	const last = "\n- {shell: 'echo ran >>{{ dir }}/log'}"
 	for name, c := range map[string]struct{ program, script, task string }{
 		"rename":            {"mv", `case $* in *bad*) exit 1 ;; esac; real "$@"`, put("bad")},
@@ -190,6 +193,7 @@ func TestNoEditFollowsOneThatHasFailed(t *testing.T) {
 }
 
 func TestEditSeesWhatTheChainHasDone(t *testing.T) {
+	t.Parallel()
 	const show = "\n- {template: {src: t.j2, dest: '{{ dir }}/out'}}"
 	for name, tasks := range map[string]string{
 		"template":      "\n- copy: {content: new, dest: '{{ playbook_dir }}/t.j2'}" + show,
@@ -218,6 +222,7 @@ func TestEditSeesWhatTheChainHasDone(t *testing.T) {
 }
 
 func TestEditFollowsAChangeOfTheLogin(t *testing.T) {
+	t.Parallel()
 	const profile = "\n- copy: {content: umask 077, dest: '{{ dir }}/.profile'}"
 	for name, c := range map[string]struct{ tasks, files string }{
 		"same series": {profile, "y, z"},
@@ -262,6 +267,7 @@ func TestSeriesThatEndsHalfwayLosesNoChange(t *testing.T) {
 
 // The shell is killed at each rename in turn, which are those of the files and of the handler's record.
 func TestKilledChainLosesNoHandler(t *testing.T) {
+	t.Parallel()
 	for _, at := range soak.Sample(t, 3, 1, 2, 3, 4, 5) {
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
 			l := newSeriesLab(t, "a")
@@ -290,6 +296,7 @@ func TestAccountOfTheStartKnowsOfAnEditBeforeItIsMade(t *testing.T) {
 
 // Host b is slow, and cannot write the file "fails".
 func TestNoHostPassesATaskThatItCouldTellFrom(t *testing.T) {
+	t.Parallel()
 	const (
 		onA, onB = "when: inventory_hostname == 'a'", "when: inventory_hostname == 'b'"
 		look     = "shell: 'cat {{ playbook_dir }}/a/later >{{ playbook_dir }}/a/log || :'"
@@ -344,6 +351,7 @@ func TestOneForkKeepsTheOrderOfTheHosts(t *testing.T) {
 
 // A play with ignore_unreachable chains nothing, so it gives the expected result of a chain.
 func TestChainsOfEditsChangeNoResult(t *testing.T) {
+	t.Parallel()
 	tasks := []string{
 		`copy: {content: "N {{ inventory_hostname }}", dest: PATH}`, `copy: {content: N, dest: PATH, force: false}`, `copy: {content: same, dest: PATH, mode: "0640"}`,
 		`template: {src: t.j2, dest: PATH, follow: true}`, `copy: {src: source, dest: PATH}`, `copy: {content: N, dest: "{{ playbook_dir }}/w/source"}`,

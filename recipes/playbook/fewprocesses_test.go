@@ -12,6 +12,7 @@ import (
 
 // A chain tests the login again only after an edit of a path that it depends on, under any name.
 func TestEditFollowsAnIndirectChangeOfTheLogin(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ profile, task string }{
 		"target of a link":  {"[ ! -f ~/link ] || . ~/link", "copy: {content: umask 077, dest: '{{ dir }}/real/target'}"},
 		"early in a series": {"[ ! -f ~/link ] || . ~/link", "copy: {content: umask 077, dest: '{{ dir }}/real/target'}" + put("real/next")},
@@ -34,6 +35,7 @@ func TestEditFollowsAnIndirectChangeOfTheLogin(t *testing.T) {
 
 // Short new files are compared by the shell, and get their mode from the umask.
 func TestSeriesRenamesNoNewFileThatIsWrong(t *testing.T) {
+	t.Parallel()
 	for name, damage := range map[string]string{
 		"other text":  "printf tw0 >two",
 		"cut short":   "printf tw >two",

@@ -8,6 +8,7 @@ import (
 )
 
 func TestCheckPlansFromEarlierChanges(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ tasks, want string }{
 		"one file": {`
 - {name: base, copy: {content: "[s]\na=1\n", dest: "{{ dir }}/old/f"}}
@@ -130,6 +131,7 @@ tasks:
 }
 
 func TestHiddenContentStaysOutOfLaterDiffs(t *testing.T) {
+	t.Parallel()
 	for _, keyword := range []string{"no_log: true", "diff: false"} {
 		t.Run(keyword, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -143,16 +145,4 @@ tasks:
 			}
 		})
 	}
-}
-
-func TestCheckRunsNoLookupOfARescue(t *testing.T) {
-	l := newLab(t, "a")
-	l.check(l.play(`
-tasks:
-- block:
-  - {name: run, command: "true"}
-  rescue:
-  - {name: undo, debug: {}, with_lines: "echo ran | tee {{ dir }}/marker"}`))
-	l.expect(l.results(), "run=planned rescue=waiting")
-	l.expect(l.read("a/marker"), "")
 }

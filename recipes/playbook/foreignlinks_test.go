@@ -35,6 +35,7 @@ func (l *lab) linkWarnings() (all []string) {
 }
 
 func TestForeignLinksAreReportedOrRefused(t *testing.T) {
+	t.Parallel()
 	testenv.NeedPrograms(t, "curl", "ssh-keygen")
 	for _, task := range []string{
 		"file: {path: '{{ playbook_dir }}/home/directory/f', mode: '0644'}",

@@ -88,6 +88,7 @@ func (d smallDisk) expectWarning(text string) {
 const noteHandler = "\nhandlers: [{name: note, shell: 'test ! -e {{ dir }}/broken && echo handled >>{{ dir }}/log'}]"
 
 func TestUnwritableStateLosesNoHandler(t *testing.T) {
+	t.Parallel()
 	for name, fault := range diskFaults {
 		t.Run(name, func(t *testing.T) {
 			d := newSmallDisk(t)
@@ -117,6 +118,7 @@ func TestUnwritableStateLosesNoHandler(t *testing.T) {
 }
 
 func TestDiskThatFillsUpDuringTheRun(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"full", "no inodes"} { // the open lock keeps it from becoming read-only
 		fault := diskFaults[name]
 		t.Run(name, func(t *testing.T) {
@@ -150,6 +152,7 @@ func TestPlayRunsIfNothingCanBeWritten(t *testing.T) {
 
 // The second run starts from a task of the first, and so while that holds the lock.
 func TestUnwritableStateKeepsASecondRunOut(t *testing.T) {
+	t.Parallel()
 	fault := diskFaults["no inodes"]
 	for name, c := range map[string]struct{ before, during string }{
 		"throughout":       {fault.cause, "true"},

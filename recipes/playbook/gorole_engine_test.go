@@ -88,17 +88,6 @@ func TestGoRoleBecomesAsThePlaySays(t *testing.T) {
 	}
 }
 
-func TestTextFromAGoRoleIsNeverATemplate(t *testing.T) {
-	l := newLab(t, "a")
-	const text = "{{ lookup('pipe', 'echo ran >>' ~ dir ~ '/log') }}"
-	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
-		h.Task(command.Run{Name: text, Script: "true"}).Notify(h.Handler(text, s.logs("handled")))
-		return nil
-	})
-	l.apply(l.play("\nroles: [app]"))
-	l.expect(l.read("a/log"), "handled")
-}
-
 func TestSecretsOfAGoRoleAreMasked(t *testing.T) {
 	l := newLab(t, "a")
 	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
@@ -200,30 +189,4 @@ func TestTaskOfARecipeImportsAGoRole(t *testing.T) {
 	l.apply(site("app"))
 	l.apply(site("app"))
 	l.expect(l.read("a/log")+l.records(), "7 theirs restart")
-}
-
-func TestGoRolesWarnOfHandlersThatShareAName(t *testing.T) {
-	const one, two = "{role: app, app_name: one}", "{role: app, app_name: two}"
-	for name, c := range map[string]struct{ play, log, warning string }{
-		"two uses": {"roles: [" + one + ", " + two + "]", "two", "runs in place of this one"},
-		"loop":     {"tasks: [{include_role: {name: app}, loop: [one, two], loop_control: {loop_var: app_name}}]", "two", "has replaced its notified handler"},
-		"alike":    {"roles: [" + one + ", {role: app, app_port: 1}]", "one", ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newLab(t, "a")
-			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
-				s.conf(h).Notify(h.Handler("restart", s.logs(s.Name)))
-				return nil
-			})
-			l.apply(l.play("\n" + c.play))
-			var warnings string
-			for _, e := range l.events {
-				warnings += e.Warning
-			}
-			l.expect(l.read("a/log"), c.log)
-			if !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
-				t.Errorf("the warnings are %q", warnings)
-			}
-		})
-	}
 }

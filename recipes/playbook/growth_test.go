@@ -98,18 +98,6 @@ func BenchmarkGrowingPlays(b *testing.B) {
 	}
 }
 
-func TestLongLoopOverSetFactKeepsWhatThePlayCanSee(t *testing.T) {
-	l := newLab(t, "a", "b")
-	l.apply(l.play(`
-tasks:
-- {set_fact: {all: "{{ all | default([]) + [item] }}"}, loop: "{{ range(40) | list }}", register: r}
-- {set_fact: {"v{{ item % 3 }}": "{{ item }}"}, loop: "{{ range(40) | list }}", run_once: true}
-- {set_fact: {sum: "{{ sum | default(0) + item }}"}, loop: "{{ range(40) | list }}", run_once: true}
-- assert: {that: ["r.results[1].ansible_facts.all == [0, 1]", "[v0, v1, v2] == [39, 37, 38]", "sum == 780"]}
-- block: [{set_fact: {x: "{{ 1 // (39 - item) }}"}, loop: "{{ range(40) | list }}"}]
-  rescue: [{assert: {that: "ansible_failed_result.results[0].ansible_facts.x == 0"}}]`))
-}
-
 func TestCheckKnowsTheChecksumOfAnEditedFile(t *testing.T) {
 	l := newLab(t, "a")
 	l.check(l.play(`

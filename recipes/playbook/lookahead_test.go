@@ -32,6 +32,7 @@ func TestRunWithNothingToDoTakesFewRoundTrips(t *testing.T) {
 
 // An early probe must not outlive a change on any host.
 func TestProbesAheadDoNotHideChanges(t *testing.T) {
+	t.Parallel()
 	for _, hosts := range [][]string{{"a"}, {"a", "b", "c"}} {
 		t.Run(strings.Join(hosts, ""), func(t *testing.T) {
 			l := newLab(t, hosts...)

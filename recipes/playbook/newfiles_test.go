@@ -89,6 +89,7 @@ func (l *lab) modeOf(pattern string) string {
 
 // All paths are relative, and so this shows too that they start from the playbook's directory.
 func TestNewFilesGetTheModesThatAnsibleGives(t *testing.T) {
+	t.Parallel()
 	testenv.NeedPrograms(t, "curl", "ssh-keygen")
 	for column, c := range []struct{ name, umask, acl string }{{"027", "027", ""}, {"077", "077", ""}, {"default ACL", "027", sharedACL}} {
 		t.Run(c.name, func(t *testing.T) {

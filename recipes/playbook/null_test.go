@@ -35,13 +35,3 @@ tasks:
 	l.expect(l.read("a/kept"), "old")
 	l.expect(l.bridged(), "boolean")
 }
-
-func TestLoopsLeaveOutOmittedItems(t *testing.T) {
-	l := newLab(t, "a")
-	l.apply(l.play(`
-vars: {all: [a, "{{ nope | default(omit) }}"]}
-tasks:
-- {shell: "echo '<{{ item }}>' >>{{ dir }}/log", loop: "{{ all }}"}
-- {shell: "echo '<{{ item }}>' >>{{ dir }}/log", with_items: ["{{ omit }}", b]}`))
-	l.expect(l.read("a/log"), "<a> <b>")
-}

@@ -40,6 +40,7 @@ func (s *spy) Build(p *recipes.Play) error {
 
 // A new field of program.Options needs a way to set it from Go, or a place in commandsOwn.
 func TestEveryOptionIsSettableFromGoOrTheCommandsOwn(t *testing.T) {
+	t.Parallel()
 	prepare := func(l *lab, o runner.Options, r recipes.Recipe) *runner.Job {
 		job, err := runner.New(l.inv, o).Prepare(l.T.Context(), r)
 		if err != nil {
@@ -106,6 +107,7 @@ func (l *lab) withGoRole(create func() recipes.Role) runner.Options {
 }
 
 func TestClientRunsGoRoles(t *testing.T) {
+	t.Parallel()
 	pointer := func() recipes.Role { return &app{Port: 80, work: logPort} }
 	inPlaybook := func(l *lab) recipes.Recipe { return l.play("\nroles: [{role: app, dir: " + l.dir + "}]") }
 	for name, c := range map[string]struct {

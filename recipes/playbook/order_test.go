@@ -4,7 +4,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
@@ -26,36 +25,6 @@ tasks:
 	l.expect(l.read("a/log")+", "+l.read("b/log"), "always, always")
 }
 
-func TestMistakesInKeywordsFail(t *testing.T) {
-	for _, keyword := range []string{
-		`run_once: "{{ typo }}"`, `throttle: "{{ typo }}"`, `tags: "{{ typo }}"`, `any_errors_fatal: "{{ typo }}"`,
-		`delegate_facts: "{{ typo }}"`, `loop: [1], loop_control: {pause: "{{ typo }}"}`,
-	} {
-		t.Run(keyword[:4], func(t *testing.T) {
-			l := newLab(t, "a", "b")
-			l.fails("'typo' is undefined", l.play("\ntasks: [{shell: 'echo ran >>{{ dir }}/log', "+keyword+"}]"))
-			l.expect(l.read("a/log")+l.read("b/log"), "")
-		})
-	}
-	t.Run("break_when", func(t *testing.T) {
-		l := newLab(t, "a")
-		l.fails("'typo' is undefined", l.play("\ntasks: [{shell: 'echo {{ item }} >>{{ dir }}/log', loop: [1, 2, 3], loop_control: {break_when: typo}}]"))
-		l.expect(l.read("a/log"), "1")
-	})
-}
-
-func TestStartAtAppliesToLaterPlaysOnOtherHosts(t *testing.T) {
-	l := newLab(t, "a", "b")
-	site := l.plays(`
-- hosts: a
-  tasks: [{shell: "echo first >>{{ dir }}/log"}, {name: second, shell: "echo second >>{{ dir }}/log"}]
-- hosts: b
-  tasks: [{shell: "echo third >>{{ dir }}/log"}]`)
-	site.StartAt = "second"
-	l.apply(site)
-	l.expect(l.read("a/log")+" "+l.read("b/log"), "second third")
-}
-
 func TestAllHostsSeeWhatChangedDuringAPause(t *testing.T) {
 	l := newLab(t, "a", "b")
 	site := l.play(`
@@ -66,18 +35,6 @@ tasks:
 - assert: {that: after.stat.exists}`)
 	site.Ask = func(string, bool) (string, error) { return "", os.WriteFile(l.dir+"/by-hand", nil, 0o644) }
 	l.apply(site)
-}
-
-func TestIncludeReadsWhatAnEarlierTaskHasWritten(t *testing.T) {
-	l := newLab(t, "a")
-	if err := os.Chtimes(l.write("old.yml", "- fail:"), time.Time{}, time.Unix(1, 0)); err != nil {
-		t.Fatal(err)
-	}
-	l.apply(l.play(`
-tasks:
-- {copy: {content: "- {name: '{{ item }}', debug: {}}", dest: "{{ dir }}/../{{ item }}.yml"}, loop: [old, new]}
-- {include_tasks: "{{ item }}.yml", loop: [old, new]}`))
-	l.expect(l.results(), "copy (item=old)=changed copy (item=new)=changed old=ok new=ok")
 }
 
 func TestDelegationToAHostWhoseTaskHasFailed(t *testing.T) {
@@ -98,14 +55,4 @@ tasks:
 - {copy: {content: x, dest: "{{ dir }}/conf"}, check_mode: true, register: conf}
 - {shell: "echo ran >>{{ dir }}/log", when: [dry is skipped, dry.stdout | default("") == "", conf is changed]}`))
 	l.expect(l.read("a/log")+l.read("a/conf"), "ran")
-}
-
-func TestOmittedKeywordIsInherited(t *testing.T) {
-	l := newLab(t, "a")
-	l.fails("second", l.play(`
-ignore_errors: true
-tasks:
-- block: [{fail: {msg: first}, ignore_errors: "{{ unset | default(omit) }}"}]
-  ignore_errors: "{{ omit }}"
-- {fail: {msg: second}, ignore_errors: "{{ 1 > 2 }}"}`))
 }

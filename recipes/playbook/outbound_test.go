@@ -65,6 +65,7 @@ func (s *server) fill(tasks string) string {
 }
 
 func TestSkippedTaskSendsNothing(t *testing.T) {
+	t.Parallel()
 	testenv.NeedPrograms(t, "curl")
 	for name, task := range map[string]string{
 		"get_url":           `get_url: {url: URL/file, dest: "{{ dir }}"}`,
@@ -93,6 +94,7 @@ func TestSkippedTaskSendsNothing(t *testing.T) {
 }
 
 func TestSkippedTaskLogsInToNoOtherMachine(t *testing.T) {
+	t.Parallel()
 	for host, want := range map[string]string{"db.invalid": "", "127.0.0.1": "asked"} {
 		t.Run(host, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -106,6 +108,7 @@ func TestSkippedTaskLogsInToNoOtherMachine(t *testing.T) {
 }
 
 func TestOneDownloadIsOneRequest(t *testing.T) {
+	t.Parallel()
 	testenv.NeedPrograms(t, "curl")
 	past, future := time.Unix(1e9, 0), time.Unix(4e9, 0)
 	for name, c := range map[string]struct {
@@ -147,6 +150,7 @@ handlers: [{name: h, command: "true"}]` + primed + `
 }
 
 func TestKeysAreFetchedOnce(t *testing.T) {
+	t.Parallel()
 	testenv.NeedPrograms(t, "curl")
 	for name, c := range map[string]struct{ key, task string }{
 		"authorized_key": {
@@ -245,6 +249,7 @@ func (c countedRefusals) Dial(ctx context.Context, h inventory.Host) (transport.
 }
 
 func TestCheckWaitsForALoginThatAPlannedChangeOpens(t *testing.T) {
+	t.Parallel()
 	for name, first := range map[string]string{"wait_for_connection": "wait_for_connection: {timeout: 2}", "ping": "ping: {}"} {
 		t.Run(name, func(t *testing.T) {
 			l, dials := newLab(t, "a"), new(atomic.Int32)

@@ -13,15 +13,14 @@ import (
 const flood = "head -c 17000000 /dev/zero"
 
 func TestCutOutputIsNeverRead(t *testing.T) {
+	t.Parallel()
 	for name, task := range map[string]string{
 		"command": "command: " + flood,
 		"raw":     "raw: " + flood + " >&2",
-		"script":  "script: flood",
 		"failed":  "shell: " + flood + "; false",
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
-			l.write("flood", flood)
 			l.fails("16 MiB", l.play("\ntasks: [{"+task+", register: r, failed_when: false}]"))
 		})
 	}

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -84,37 +83,6 @@ func TestPlanPinsTheVariablesOfGoTasksThatAreBuiltLater(t *testing.T) {
 	set("reviewed")
 	l.must(l.applyPlan(made, site))
 	l.expect(l.read("a/log"), "reviewed")
-}
-
-func TestPlanPinsARoleOfAGoRecipe(t *testing.T) {
-	l := newLab(t, "a")
-	l.write("roles/web/tasks/main.yml", `
-- {command: echo 2, register: version}
-- template: {src: log.j2, dest: "{{ dir }}/log"}`)
-	l.write("roles/web/templates/log.j2", "{{ version.stdout }} {{ word }}")
-	site := func(vars string) recipe {
-		return func(p *recipes.Play) error {
-			return p.On("all", playbook.Role{Name: "web", Dir: l.dir, Vars: vars}.In(p))
-		}
-	}
-	made := l.pinned(site("word: reviewed"))
-	l.refuses("the parameter list of a role has changed", made, site("word: edited"))
-	l.write("roles/web/templates/log.j2", "{{ version.stdout }} edited")
-	l.refuses("file roles/web/templates/log.j2 has changed", made, site("word: reviewed"))
-}
-
-func TestPlanPinsTheAnswersToPrompts(t *testing.T) {
-	l := newLab(t, "a")
-	book := l.play(`
-vars_prompt: [{name: word, private: false}]
-tasks:
-  - {command: echo 2, register: version}
-  - shell: echo {{ version.stdout }} {{ word }} >{{ dir }}/log`)
-	answer := "reviewed"
-	book.Ask = func(string, bool) (string, error) { return answer, nil }
-	made := l.pinned(book)
-	answer = "other"
-	l.refuses("the answer for word has changed", made, book)
 }
 
 func TestPlanLeavesOutPrivateFilesOfGoTasks(t *testing.T) {

@@ -84,15 +84,23 @@ var planInputs = map[string]planInput{
 		map[string]string{"v2-job.j2": "{{ job }}"}, func(l *lab) { l.Setenv("CI_JOB", "altered") }},
 }
 
+// newInputLab returns a lab for some of the inputs. It is serial only if they come from the environment.
+func newInputLab(t *testing.T, names ...string) *lab {
+	if !slices.ContainsFunc(names, func(name string) bool { return strings.Contains(planInputs[name].task, "'env'") }) {
+		return newLab(t, "a")
+	}
+	for _, name := range []string{"APP_v2", "CI_JOB", "APP_TOKEN_v2"} {
+		t.Setenv(name, "reviewed")
+	}
+	return newSerialLab(t, "a")
+}
+
 // inputProject writes a playbook with some of the inputs to the directory job. Each of them is known to a
 // check or not, and may be in a file that a check cannot find.
 func inputProject(l *lab, r *rand.Rand, names []string, computed bool) {
 	if slices.Contains(names, "rsync") {
 		testenv.NeedPrograms(l, "rsync")
 	}
-	l.Setenv("APP_v2", "reviewed")
-	l.Setenv("CI_JOB", "reviewed")
-	l.Setenv("APP_TOKEN_v2", "reviewed")
 	setsVariables("setting: reviewed\nansible_host: reviewed")(l)
 	l.must(os.Mkdir(filepath.Join(l.dir, "a/out"), 0o755))
 	var tasks, hidden []string
@@ -179,7 +187,7 @@ func (l *lab) warnings() (all []string) {
 func TestPlanRefusesEachInputThatACheckCannotFind(t *testing.T) {
 	for name := range planInputs {
 		t.Run(name, func(t *testing.T) {
-			l := newSerialLab(t, "a")
+			l := newInputLab(t, name)
 			inputProject(l, nil, []string{name}, true)
 			l.alterAndApply(name, false)
 		})
@@ -189,8 +197,10 @@ func TestPlanRefusesEachInputThatACheckCannotFind(t *testing.T) {
 func TestPlanAppliesNoAlteredInputWithoutConsent(t *testing.T) {
 	r := soak.Random(t)
 	for i := range soak.Cases(8, 200) {
+		r := rand.New(rand.NewPCG(r.Uint64(), 0))
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
-			l, names := newSerialLab(t, "a"), someInputs(r, 4)
+			names := someInputs(r, 4)
+			l := newInputLab(t, names...)
 			inputProject(l, r, names, false)
 			l.alterAndApply(names[r.IntN(len(names))], r.IntN(3) == 0)
 		})
@@ -246,10 +256,11 @@ func TestPlanAppliesInAnotherDirectory(t *testing.T) {
 	r := soak.Random(t)
 	for i := range soak.Cases(4, 100) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
-			l, names := newSerialLab(t, "a"), someInputs(r, 6)
+			names := someInputs(r, 6)
 			if i == 0 {
 				names = someInputs(r, len(planInputs))
 			}
+			l := newInputLab(t, append(slices.Clone(names), "env")...) // it changes the environment
 			inputProject(l, r, names, i == 0)
 			made := l.pinned(l.checkout("job"))
 			other := strings.Repeat("other/", r.IntN(20)) + []string{"job", "job2", "x"}[r.IntN(3)] + "/job"

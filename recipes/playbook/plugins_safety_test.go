@@ -120,18 +120,8 @@ tasks:
 	l.expect(l.results(), "which=planned arguments=waiting fact=waiting independent=ok interpreter=waiting")
 }
 
-func TestSettingsAreKnownAfterVariablesThatWait(t *testing.T) {
-	l := newLab(t, "a")
-	l.check(l.play(`
-vars: {hrun_check_commands: true}
-tasks:
-- {name: which, command: echo, register: which}
-- {name: load, include_vars: "{{ which.stdout }}.yml"}
-- {name: root, file: {path: /, state: directory}}`))
-	l.expect(l.results(), "which=planned load=waiting root=ok")
-}
-
 func TestSavedPlanRefusesAnotherBridgedTask(t *testing.T) {
+	t.Parallel()
 	for name, result := range map[string]string{"planned": `{"changed": true}`, "waiting": `{"skipped": true}`} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a", "b")

@@ -46,6 +46,7 @@ func (l *lab) certainty() string {
 }
 
 func TestChangesThatReachAnotherMachine(t *testing.T) {
+	t.Parallel()
 	const (
 		ask   = `{name: ask, command: "cat {{ playbook_dir }}/b/version", register: r, changed_when: false, check_mode: false}`
 		note  = `{name: note, copy: {dest: "{{ dir }}/version", content: "{{ r.stdout }}\n"}}`
@@ -146,6 +147,7 @@ func TestWorkersShareWhatReachesOtherMachines(t *testing.T) {
 }
 
 func TestOnlyChangesToFilesLeaveResultsCertain(t *testing.T) {
+	t.Parallel()
 	const later = `{name: later, copy: {dest: /opt/kept, content: a, owner: app}}`
 	for name, c := range map[string]struct{ tasks, want string }{
 		"file":    {`{name: first, copy: {dest: /opt/other, content: a}}, ` + later, "first=planned later=ok"},

@@ -73,6 +73,7 @@ tasks: [copy: {content: "{{ 'WORD' | password_hash('md5') }}", dest: "{{ dir }}/
 
 // The conditions stand for a maintenance window that has ended with the plan's check.
 func TestConditionsGetThePresentTime(t *testing.T) {
+	t.Parallel()
 	for _, condition := range []string{"now(utc=true, fmt='%FT%T.%fZ') <= until", "ansible_date_time.iso8601_micro <= until"} {
 		t.Run(condition, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -95,18 +96,13 @@ const gatherTime = `setup: {gather_subset: ["!all", "!min", date_time]}`
 
 // A deadline passes between the plan and its run. The guard waits for a command, so only the run decides it.
 func TestGuardsGetThePresentThroughVariables(t *testing.T) {
+	t.Parallel()
 	const (
 		clock = `now(utc=true, fmt='%FT%T.%fZ')`
 		fact  = `ansible_facts.date_time.iso8601_micro`
 	)
 	for name, c := range map[string]struct{ before, guard string }{
-		"fact":             {"", `assert: {that: "` + fact + ` <= until.stdout"}`},
-		"variable":         {"", `assert: {that: time <= until.stdout}, vars: {time: "{{ ` + fact + ` }}"}`},
 		"clock variable":   {"", `assert: {that: time <= until.stdout}, vars: {time: "{{ ` + clock + ` }}"}`},
-		"set_fact":         {`set_fact: {time: "{{ ` + fact + ` }}"}, `, `assert: {that: time <= until.stdout}`},
-		"clock set_fact":   {`set_fact: {time: "{{ ` + clock + ` }}"}, set_fact: {copied: "{{ time }}"}, `, `fail: {}, when: copied > until.stdout`},
-		"hostvars":         {`set_fact: {time: "{{ ` + clock + ` }}"}, `, `assert: {that: hostvars.a.time <= until.stdout}`},
-		"failed_when":      {`set_fact: {time: "{{ ` + fact + ` }}"}, `, `command: "true", failed_when: time > until.stdout`},
 		"also for content": {`set_fact: {time: "{{ ` + fact + ` }}"}, copy: {content: "{{ time }}", dest: "{{ dir }}/time"}, `, `assert: {that: time <= until.stdout}`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -125,34 +121,8 @@ func TestGuardsGetThePresentThroughVariables(t *testing.T) {
 	}
 }
 
-// The plan's time names a file, and the deadline is the item of a loop.
-func TestGuardsInALoopGetThePresent(t *testing.T) {
-	for name, condition := range map[string]string{
-		"sum":       "item.deadline | float + grace > stamp | float",
-		"file time": "item.mtime | float > stamp | float",
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newLab(t, "a")
-			book := l.play(`
-vars: {grace: 0}
-tasks:
-  - set_fact: {stamp: "{{ now().timestamp() }}"}
-  - copy: {content: x, dest: "{{ dir }}/app-{{ stamp }}", mode: "0644"}
-  - {command: "cat {{ dir }}/until", register: until}
-  - name: guard
-    assert: {that: "` + condition + `"}
-    loop: [{deadline: "{{ until.stdout }}", mtime: "{{ until.stdout }}"}]`)
-			made := l.pinned(book)
-			l.write("a/until", fmt.Sprintf("%f", float64(time.Now().UnixMicro())/1e6))
-			err := l.applyPlan(made, book)
-			if err == nil || !strings.Contains(err.Error(), "the assertion is false") {
-				t.Errorf("the error is %v", err)
-			}
-		})
-	}
-}
-
 func TestConditionsRecognizeWhatThePlanHasNamed(t *testing.T) {
+	t.Parallel()
 	for name, condition := range map[string]string{
 		"other": "item.path != release", "older": "item.path < release", "parts": "(item.path | basename) != 'app-' ~ stamp",
 		"negative index": "item.path.split('/')[-1] != 'app-' ~ stamp",
@@ -182,6 +152,7 @@ tasks:
 }
 
 func TestPlanRepeatsNoTimeThatItHasNotShown(t *testing.T) {
+	t.Parallel()
 	const write = `copy: {dest: "{{ dir }}/time", mode: "0644", content: "{{ %s }}"}`
 	for name, tasks := range map[string]string{
 		"facts after a command": `command: "true", ` + gatherTime + ", " + fmt.Sprintf(write, "ansible_date_time.iso8601_micro"),

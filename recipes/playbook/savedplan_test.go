@@ -49,6 +49,7 @@ const statefulTasks = `
 - group_by: {key: sorted}`
 
 func TestPlanStartsWithoutTheStateOfItsCheck(t *testing.T) {
+	t.Parallel()
 	t.Run("playbook", func(t *testing.T) {
 		l := newLab(t, "a")
 		l.planAndApply(l.play("\ntasks:" + statefulTasks))

@@ -14,6 +14,7 @@ func (l *lab) countRecords() int {
 }
 
 func TestHandlerKeepsItsRecordUntilAllOfItHasSucceeded(t *testing.T) {
+	t.Parallel()
 	const broken = "test -e {{ dir }}/fixed"
 	for name, handler := range map[string]string{
 		"status":       "shell: '" + broken + "'",

@@ -28,6 +28,7 @@ mount --bind "$0/uptime" /proc/uptime && exec "$@"`
 }
 
 func TestTemplateFollowsReadOnlyCommandsInTheirChain(t *testing.T) {
+	t.Parallel()
 	const (
 		readOnly = ", changed_when: false, check_mode: false"
 		rewrite  = "echo new >{{ playbook_dir }}/mount/t.j2"

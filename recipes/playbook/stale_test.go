@@ -20,6 +20,7 @@ tasks:
 - {file: {path: "{{ dir }}/none", state: absent}}`
 
 func TestRoleIsIncludedAsItIsNow(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ change, want string }{
 		"tasks":            {"sed -i s/task/TASK/ roles/r/tasks/main.yml", "TASK default handler"},
 		"defaults":         {"echo 'word: other' >roles/r/defaults/main/a.yml", "task other handler"},
@@ -80,6 +81,7 @@ tasks:
 }
 
 func TestLookupWithEffectsEndsObservations(t *testing.T) {
+	t.Parallel()
 	for name, lookup := range map[string]string{
 		"password": `lookup('password', playbook_dir ~ '/made')`,
 		"pipe":     `lookup('pipe', 'touch made')`,
@@ -117,6 +119,7 @@ func TestStoredPasswordCostsNoRoundTrip(t *testing.T) {
 }
 
 func TestPromptEndsObservations(t *testing.T) {
+	t.Parallel()
 	const restore = `{name: restore, copy: {content: right, dest: "{{ dir }}/file"}}`
 	for name, step := range map[string]bool{"vars_prompt": false, "step": true} {
 		t.Run(name, func(t *testing.T) {
@@ -142,6 +145,7 @@ func TestPromptEndsObservations(t *testing.T) {
 
 // The wait's own probe creates the files, as if they had appeared just in time.
 func TestNoAnswerIsOlderThanAWait(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		hosts    []string
 		keywords string

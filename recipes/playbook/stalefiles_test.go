@@ -21,23 +21,11 @@ func TestWorkersVerifyTheFilesThatTheyRead(t *testing.T) {
 		different = "conf/app.conf is different"
 	)
 	for name, c := range map[string]struct{ task, changed, removed, want string }{
-		"item":                 {copyItem + "loop: [conf/app.conf]", "app.conf", "", different},
-		"template":             {`template: {src: "{{ name }}", ` + dest + "}", "app.conf", "", different},
-		"included template":    {`copy: {content: "{% include name ignore missing %}", ` + dest + "}", "app.conf", "", different},
-		"script":               {`script: "{{ name }}"`, "app.conf", "", different},
-		"variables":            {`include_vars: "{{ name }}"`, "app.conf", "", different},
 		"tasks":                {`include_tasks: "{{ name | dirname }}/tasks.yml"`, "tasks.yml", "", "conf/tasks.yml is different"},
-		"lookup":               {`copy: {content: "{{ lookup('file', name, errors='ignore') }}", ` + dest + "}", "app.conf", "", different},
-		"glob":                 {glob, "app.conf", "", different},
-		"glob, one more":       {glob, "old.conf", "", "conf/old.conf is left over"},
 		"glob, one less":       {glob, "", "app.conf", "conf/app.conf is missing"},
-		"glob, another file":   {glob, "worker.log", "", ""},
 		"first found, earlier": {first, "app.conf.local", "", "conf/app.conf.local is left over"},
-		"first found, later":   {first, "", "app.conf", "conf/app.conf is missing"},
 		"tree":                 {tree, "sub/deep", "", "conf/sub/deep is different"},
 		"tree, with clutter":   {tree, "app.conf~", "", ""},
-		"file tree":            {`debug: , with_filetree: "{{ name | dirname }}"`, "", "sub/deep", "conf/sub/deep is missing"},
-		"not read":             {copyItem + "loop: [conf/app.conf]", "other.conf", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, map[string]string{

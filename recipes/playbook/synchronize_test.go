@@ -39,6 +39,7 @@ func (l *lab) tree(dir string) string {
 }
 
 func TestSynchronizeObeysFilterFiles(t *testing.T) {
+	t.Parallel()
 	for name, task := range map[string]string{
 		"push":                 `synchronize: {src: src/, dest: "~/dest", delete: true}`,
 		"pull":                 `synchronize: {mode: pull, src: "{{ playbook_dir }}/src/", dest: a/dest, delete: true}`,

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
-	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -38,22 +37,6 @@ func TestHandlersOfBothKinds(t *testing.T) {
 	l.check(site("y"))
 	l.expect(strings.NewReplacer(l.dir, "", "Gathering Facts=ok ", "").Replace(l.results()),
 		"file /a/one=planned write=planned read=waiting handler restart=ok check=planned shell=planned idle=waiting handler restart=planned")
-}
-
-func TestAHandlerSeesWhatOnlyGoHasAssigned(t *testing.T) {
-	l := newLab(t, "a")
-	l.apply(onAll(func(h *recipes.Host) error {
-		var s struct {
-			vars.Flat
-			Color string    `hrun:"assigned"`
-			Shade vars.YAML `hrun:"assigned"`
-		}
-		err := vars.Bind(h, &s)
-		s.Color, s.Shade = "red", "dark {{ color }}"
-		h.Task(command.Run{Name: "change", Script: ":"}).Notify(playbook.Handler(h, `{name: say, shell: "echo {{ shade }} >>{{ dir }}/log"}`, &s))
-		return err
-	}))
-	l.expect(l.read("a/log"), "dark red")
 }
 
 func TestHandlersInYAMLStayPending(t *testing.T) {

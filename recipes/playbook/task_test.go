@@ -49,27 +49,6 @@ func TestTasksShareWhatTheySet(t *testing.T) {
 	l.expect(l.read("a/log"), "2-then-b Linux 2-then-a playbook")
 }
 
-func TestFieldsOfATaskHaveTheirRanks(t *testing.T) {
-	l := newLab(t, "a")
-	l.apply(onAll(func(h *recipes.Host) error {
-		r := struct {
-			vars.Flat
-			Default  string
-			Derived  string `default:"{{ default }}+"`
-			Assigned string `hrun:"assigned"`
-		}{Default: "default"}
-		err := vars.Bind(h, &r)
-		r.Assigned = "go"
-		playbook.Task(h, `{shell: "echo {{ derived }} {{ assigned }} >>{{ dir }}/log", vars: {default: own}}`, &r)
-		playbook.Task(h, `set_fact: {default: set, assigned: yaml}`, &r)
-		say(h, "{{ derived }} {{ assigned }}", &r)
-		r.Assigned = "again"
-		say(h, "{{ assigned }}", &r)
-		return err
-	}))
-	l.expect(l.read("a/log"), "own+ go set+ yaml again")
-}
-
 func TestResultOfATask(t *testing.T) {
 	l := newLab(t, "a")
 	l.apply(onAll(func(h *recipes.Host) error {
@@ -128,21 +107,6 @@ func TestBlocksAndIncludesInATask(t *testing.T) {
 	l.expect(l.read("a/log"), "included-1 included-2 role included-3 3 restart theirs")
 }
 
-func TestRunOnceAmongHostsWithDifferentSteps(t *testing.T) {
-	l := newLab(t, "a", "b", "c")
-	l.apply(onAll(func(h *recipes.Host) error {
-		if h.Name == "a" {
-			h.Do(command.Run{Name: "one", Script: ":"}, command.Run{Name: "two", Script: ":"})
-		} else if h.Name == "c" {
-			playbook.Task(h, `set_fact: {only: c}`)
-		}
-		playbook.Task(h, `{shell: "echo {{ hostvars.c.only }}{{ inventory_hostname }} | tee -a {{ dir }}/../once", run_once: true, register: once}`)
-		say(h, "{{ once.stdout }}")
-		return nil
-	}))
-	l.expect(l.read("once")+" "+l.read("b/log")+" "+l.read("c/log"), "ca ca ca")
-}
-
 func TestAnyErrorsFatalStopsTypedTasks(t *testing.T) {
 	l := newLab(t, "a", "b")
 	l.useConfig("[defaults]\nany_errors_fatal = true\n")
@@ -198,50 +162,6 @@ func TestTasksInAnotherAccount(t *testing.T) {
 	if trips := l.check(site).Hosts["b"].Trips; trips > 7 {
 		t.Errorf("the check takes %d round trips", trips)
 	}
-}
-
-func TestTagsOfATask(t *testing.T) {
-	l := newLab(t, "a")
-	l.options.Filter = recipes.Filter{Tags: []string{"on"}, SkipTags: []string{"off"}}
-	l.apply(onAll(func(h *recipes.Host) error {
-		l.restart(h)
-		say(h, "untagged")
-		say(h, "go").Tags("on")
-		playbook.Task(h, `
-			block:
-			  - {shell: "echo yaml >>{{ dir }}/log", tags: "on", notify: restart}
-			  - {fail: , tags: ["on", "off"]}
-			  - fail:`)
-		h.Try(func(h *recipes.Host) error { say(h, "body"); return nil }).Always(l.logs("always"))
-		return nil
-	}))
-	l.expect(l.read("a/log"), "go yaml restart")
-}
-
-func TestMistakesInATaskChangeNothing(t *testing.T) {
-	l := newLab(t, "a")
-	for text, want := range map[string]string{
-		"lineinfiel: {}":                          `did you mean "lineinfile"?`,
-		"\n\tping:\n\twen: true":                  "task_test.go:",
-		"- ping:":                                 "without a leading dash",
-		"import_tasks: missing.yml":               "missing.yml was not found",
-		"{meta: end_play, when: false}":           "meta: end_play cannot end the tasks of a Go recipe",
-		"block: [{meta: end_role}]":               "meta: end_role cannot",
-		"{name: x, debug: {msg: '{{ 1 | no }}'}}": "filter no",
-	} {
-		l.fails(want, onAll(func(h *recipes.Host) error {
-			err := l.logs("before")(h)
-			playbook.Task(h, text).Notify(l.restart(h))
-			return err
-		}))
-	}
-	for text, want := range map[string]string{"ping:": "needs a name", "{name: x, block: []}": "cannot be a block", "{name: restart, ping: }": "two different handlers"} {
-		l.fails(want, onAll(func(h *recipes.Host) error {
-			say(h, "task").Notify(l.restart(h), playbook.Handler(h, text))
-			return nil
-		}))
-	}
-	l.expect(l.read("a/log"), "")
 }
 
 func TestSavedPlanHoldsATaskToItsTextAndFields(t *testing.T) {

@@ -33,6 +33,7 @@ tasks:
 }
 
 func TestUnreachableHostStopsUnlessThatIsIgnored(t *testing.T) {
+	t.Parallel()
 	for name, task := range map[string]string{
 		"own":       `{command: "true", vars: {ansible_connection: ssh}, ignore_errors: true}`,
 		"delegated": `{command: "true", delegate_to: down.invalid}`,
@@ -43,15 +44,6 @@ func TestUnreachableHostStopsUnlessThatIsIgnored(t *testing.T) {
 			l.expect(l.read("a/log"), "")
 		})
 	}
-}
-
-func TestOtherHostsSeeThatOneWasUnreachable(t *testing.T) {
-	l := newLab(t, "a", "b").withoutSSH()
-	l.fails("no way in", l.play(`
-tasks:
-- {ping: {}, vars: {ansible_connection: "{{ 'ssh' if inventory_hostname == 'b' else 'local' }}"}, register: r}
-- {name: seen, assert: {that: hostvars.b.r is unreachable}}`))
-	l.expect(l.results(), "ping=ok seen=ok")
 }
 
 func TestClearHostErrorsReadmitsAnUnreachableHost(t *testing.T) {

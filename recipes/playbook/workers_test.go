@@ -235,14 +235,8 @@ func TestWorkersRefuseBeforeAnyChange(t *testing.T) {
 func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
 	t.Parallel()
 	for task, want := range map[string]string{
-		"pause: {prompt: sure}":          "pause cannot wait for input",
-		`pause: {seconds: "{{ omit }}"}`: "pause cannot wait for input",
-		"meta: clear_host_errors":        "clear_host_errors cannot be used",
-		"meta: refresh_inventory":        "refresh_inventory cannot be used",
-		"{ping: , delegate_to: b1}":      "a1 cannot delegate to b1",
-		"{set_fact: {x: 1}, delegate_to: localhost, delegate_facts: true}": "would set the facts of localhost at once",
-		`debug: {msg: "{{ vars['host' ~ 'vars'].b1.dir }}"}`:               "b1 is on another worker",
-		`debug: {msg: "{{ lookup('password', root ~ '/password') }}"}`:     "each worker would generate a different password",
+		"{ping: , delegate_to: b1}":                          "a1 cannot delegate to b1",
+		`debug: {msg: "{{ vars['host' ~ 'vars'].b1.dir }}"}`: "b1 is on another worker",
 	} {
 		t.Run(want, func(t *testing.T) {
 			f := newFleet(t, map[string]string{"site.yml": site("- hosts: all\n  tasks: [include_tasks: \"{{ 'late' }}.yml\"]"), "late.yml": "- " + task})

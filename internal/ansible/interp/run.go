@@ -25,6 +25,8 @@
 // within Go recipes (frame.go). On the workers of a distributed run, hosts publish what others can observe
 // (sharing.go), and what cannot mean the same there is refused (distributable.go). An [Analysis] follows
 // the variables of a play without running it.
+//
+// The tests state the rules of each subject, and need no shell; start with lab_test.go.
 package interp
 
 import (

@@ -1,4 +1,4 @@
-package interp
+package interp_test
 
 import (
 	"fmt"
@@ -7,48 +7,35 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansible/lint"
-	"github.com/hrun-dev/hrun/internal/ansible/walk"
-	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 )
 
-// taggedRun is the driver of a run with tags. It notes the titles of the tasks that run.
-type taggedRun struct {
-	pacer
-	filter program.Filter
-	titles []string
-}
-
-func (d *taggedRun) Filter() program.Filter { return d.filter }
-
-func (d *taggedRun) Report(v program.Verdict) error {
-	d.titles = append(d.titles, v.Title)
-	return v.Err
-}
+type files = map[string]string
 
 // listAndRun returns the calls of debug in a project's play: those that are listed, and those that run.
 func listAndRun(t *testing.T, content files, only, skip []string) (listed, ran []string) {
 	t.Helper()
-	filter := program.Filter{Tags: only, SkipTags: skip, Selects: func(tags []string) bool { return program.Selects(only, skip, tags) }}
-	run := newCheckout(t, content).run
-	play := run.plays[0]
-	for _, entry := range lint.OutlineOf(walk.Walker{Loader: run.NewLoader(nil), Selects: filter.Selects}, play.tree).Tasks {
-		if !strings.Contains(entry.Name, "include_") {
-			listed = append(listed, entry.Name)
+	l := newSerialLab(t, "a")
+	for name, text := range content {
+		l.write(name, text)
+	}
+	l.filter = recipes.Filter{Tags: only, SkipTags: skip}
+	site := playbook.Playbook{Files: []string{l.dir + "/site.yml"}}
+	for _, entry := range l.flowOf(site).Outline {
+		if !strings.Contains(entry.Title, "include_") {
+			listed = append(listed, entry.Title)
 		}
 	}
-	d := &taggedRun{filter: filter, pacer: pacer{
-		host: "a1", batch: &program.Batch{Hosts: []string{"a1"}, Size: 1}, pause: func([]int) bool { return true },
-	}}
-	if err := play.Flow().Run(t.Context(), d); err != nil {
-		t.Fatal(err)
+	for _, v := range l.apply(site).verdicts {
+		ran = append(ran, v.Title)
 	}
-	return listed, d.titles
+	return listed, ran
 }
 
 // The expected tasks are those that ansible-core 2.20 runs.
 func TestOnlyASingleTextIsSplitIntoTags(t *testing.T) {
-	const play = `- hosts: a1
+	const play = `- hosts: a
   gather_facts: false
   tasks:
   - {name: item, debug: , tags: [never, "reset,wipe"]}
@@ -68,7 +55,7 @@ func TestOnlyASingleTextIsSplitIntoTags(t *testing.T) {
 }
 
 func TestTaskWithATemplatedTagIsListedAndItsValueIsNotSplit(t *testing.T) {
-	const play = `- hosts: a1
+	const play = `- hosts: a
   gather_facts: false
   vars: {one: web, joined: "web,db", both: [web, db]}
   tasks:
@@ -86,7 +73,7 @@ func TestTaskWithATemplatedTagIsListedAndItsValueIsNotSplit(t *testing.T) {
 }
 
 func TestTextIsSplitIntoTagsBetweenItsTemplates(t *testing.T) {
-	const play = `- hosts: a1
+	const play = `- hosts: a
   gather_facts: false
   vars: {tier: web}
   tasks:
@@ -178,7 +165,7 @@ func TestListHasExactlyTheTasksThatRun(t *testing.T) {
 			p.content[fmt.Sprintf("roles/r%d/tasks/main.yml", i)] = p.tasks(1, i+1)
 			p.content[fmt.Sprintf("roles/r%d/meta/main.yml", i)] = fmt.Sprintf("{dependencies: %s, allow_duplicates: %t}", p.roles(i+1), p.IntN(4) == 0)
 		}
-		p.content["site.yml"] = "- {hosts: a1, gather_facts: false, roles: " + p.roles(0) + ", tasks: " + p.tasks(2, 0) + p.tags() + "}"
+		p.content["site.yml"] = "- {hosts: a, gather_facts: false, roles: " + p.roles(0) + ", tasks: " + p.tasks(2, 0) + p.tags() + "}"
 		only := p.selection()
 		skip := p.selection()
 		listed, ran := listAndRun(t, p.content, only, skip)
@@ -190,4 +177,27 @@ func TestListHasExactlyTheTasksThatRun(t *testing.T) {
 	if tasks < seeds {
 		t.Errorf("only %d tasks have run, so the projects test little", tasks)
 	}
+}
+
+func TestHostThatTheRunAddsSeesEachTagOnce(t *testing.T) {
+	l := newLab(t, "a")
+	l.filter = recipes.Filter{Tags: []string{"web"}, SkipTags: []string{"db"}}
+	l.apply(l.plays(`
+- hosts: a
+  tasks: [{add_host: {name: new}, tags: web}]
+- hosts: new
+  tasks: [{debug: {msg: "{{ ansible_run_tags + ansible_skip_tags }}"}, tags: web}]`))
+	l.expect(l.said("new"), "['web', 'db']")
+}
+
+func TestStartAtAppliesToLaterPlaysOnOtherHosts(t *testing.T) {
+	l := newLab(t, "a", "b")
+	site := l.plays(`
+- hosts: a
+  tasks: [{shell: "echo first >>{{ dir }}/log"}, {name: second, shell: "echo second >>{{ dir }}/log"}]
+- hosts: b
+  tasks: [{shell: "echo third >>{{ dir }}/log"}]`)
+	site.StartAt = "second"
+	l.apply(site)
+	l.expect(l.read("a/log")+" "+l.read("b/log"), "second third")
 }

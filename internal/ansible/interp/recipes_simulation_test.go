@@ -1,4 +1,4 @@
-package playbook_test
+package interp_test
 
 import (
 	"strings"

@@ -1,0 +1,131 @@
+package interp_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+)
+
+func TestHandlersCrossBetweenAPlaybookAndGo(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		restart := h.Handler("restart", s.logs(fmt.Sprint("restart", s.Port)))
+		h.Handler("idle", s.logs("idle"))
+		s.conf(h).Notify(playbook.Notified(h, "theirs"), restart)
+		s.log(h, "role")
+		return nil
+	})
+	b := l.play(`
+pre_tasks: [{copy: {content: x, dest: "{{ dir }}/early"}, notify: "app : restart"}]
+roles: [app]
+tasks: [{` + echo("task") + `}]
+post_tasks: [{copy: {content: x, dest: "{{ dir }}/late"}, notify: restart}]
+handlers: [{name: theirs, ` + echo("theirs") + `}]`)
+	l.check(b)
+	planned := strings.ReplaceAll(l.results(), "=planned", "=changed")
+	l.apply(b)
+	l.expect(l.results(), planned)
+	l.expect(l.read("a/log"), "restart80 role task restart80 theirs restart80")
+	l.write("a/log", "")
+	l.apply(b)
+	l.expect(l.read("a/log")+l.records(), "role task")
+}
+
+func TestGoRoleFlushesThePlaysHandlers(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		s.conf(h).Notify(playbook.Notified(h, "theirs"))
+		h.Flush()
+		s.log(h, "role")
+		return nil
+	})
+	l.fails(`no handler has the name or the topic "theirs"`, l.play("\nroles: [{role: app, app_name: two}]"))
+	l.apply(l.play("\nroles: [app]\nhandlers: [{name: theirs, " + echo("theirs") + "}]"))
+	l.expect(l.read("a/log"), "theirs role")
+}
+
+func TestPortRunsTheHandlerThatItsOriginalLeftPending(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("old/app/tasks/main.yml", "["+writeConf+", "+gate+"]")
+	l.write("old/app/handlers/main.yml", "[{name: restart, "+echo("old")+"}]")
+	b := l.play("\nroles: [app]")
+	b.RolesPath = []string{l.dir + "/old"}
+	l.fails("gate", b)
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		h.Handler("restart", s.logs("new"))
+		return nil
+	})
+	l.apply(b)
+	l.expect(l.read("a/log")+l.records(), "new")
+}
+
+func TestGoRolesWarnOfHandlersThatShareAName(t *testing.T) {
+	t.Parallel()
+	const one, two = "{role: app, app_name: one}", "{role: app, app_name: two}"
+	for name, c := range map[string]struct{ play, log, warning string }{
+		"two uses": {"roles: [" + one + ", " + two + "]", "two", "runs in place of this one"},
+		"loop":     {"tasks: [{include_role: {name: app}, loop: [one, two], loop_control: {loop_var: app_name}}]", "two", "has replaced its notified handler"},
+		"alike":    {"roles: [" + one + ", {role: app, app_port: 1}]", "one", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+				s.conf(h).Notify(h.Handler("restart", s.logs(s.Name)))
+				return nil
+			})
+			l.apply(l.play("\n" + c.play))
+			warnings := strings.Join(l.Warnings, "")
+			l.expect(l.read("a/log"), c.log)
+			if !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+				t.Errorf("the warnings are %q", warnings)
+			}
+		})
+	}
+}
+
+func TestEachUseOfAGoRoleHasItsOwnPendingTasks(t *testing.T) {
+	t.Parallel()
+	for name, play := range map[string]string{
+		"roles": "roles: [{role: app, app_name: p}, {role: app, app_name: q}]",
+		"loop":  "tasks: [{include_role: {name: app}, vars: {app_name: '{{ item }}'}, loop: [p, q]}]",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+				conf := s.conf(h)
+				if s.Name == "q" {
+					s.gate(h)
+				}
+				playbook.Task(h, echo("{{ app_name }}"), s).IfChanged(conf)
+				return nil
+			})
+			b := l.play("\n" + play)
+			l.fails("gate", b)
+			l.write("a/fixed", "")
+			l.apply(b)
+			l.apply(b)
+			l.expect(l.read("a/log")+l.records(), "p q")
+		})
+	}
+}
+
+func TestPendingWorkOfAGoRoleSurvivesAFailedRun(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		conf := s.conf(h).Notify(h.Handler("restart", s.logs("restart")), playbook.Notified(h, "theirs"))
+		s.gate(h)
+		s.log(h, "migrate").IfChanged(conf)
+		return nil
+	})
+	b := l.play("\nroles: [app]\nhandlers: [{name: theirs, " + echo("theirs") + "}]")
+	l.fails("gate", b)
+	l.fails("gate", b)
+	l.expect(l.read("a/log"), "")
+	l.write("a/fixed", "")
+	l.apply(b)
+	l.apply(b)
+	l.expect(l.read("a/log")+l.records(), "migrate restart theirs")
+}
