@@ -72,11 +72,11 @@ func TestPairedScriptReachesTheHostAsThroughSSH(t *testing.T) {
 	equal(t, "another command gets the user's shell", strings.Contains(string(interpreter("cd a && rsync --server")), "SHELL"), true)
 }
 
-// A process does not run on the clock of package synctest. This one never ends by itself, and under load
+// A process does not run on the clock of package synctest. This one waits for the host, and under load
 // it may not even start in time.
 func TestPairedScriptEndsWithItsTimeoutOrTheRun(t *testing.T) {
 	s, p := &shell{cfg: &Config{Events: &event.Emitter{}}}, Probe{Timeout: 50 * time.Millisecond}
-	got := s.runPaired(t.Context(), p, Applied, "read -r status <&5")
+	got := s.runPaired(t.Context(), p, Applied, "read -r status <&5; exit $status")
 	if !got.TimedOut() && !errors.Is(got.Err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want a timeout", got.Err)
 	}

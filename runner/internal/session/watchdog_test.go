@@ -66,14 +66,15 @@ func TestHostThatStopsRespondingIsGivenUp(t *testing.T) {
 		r.want(Batch{}, "unreachable: the login succeeded, but the shell did not respond within 15s", "1 closed, hang up")
 		r.wantElapsed(15)
 	})
+	// A third of the limit passes, then the program arrives, and then the limit counts.
 	for dialTimeout, seconds := range map[time.Duration]int{5 * time.Second: 5 + 7 + 15, time.Second: 3 + 7 + 10} {
 		rule(t, "one that stalls between scripts is killed, and not dialed again, with a dial timeout of "+dialTimeout.String(), func(r *trial) {
 			r.cfg.DialTimeout, r.fake.hangsAt, r.fake.arrival = dialTimeout, "_m done", 7*time.Second
-			stalled := r.send(Batch{})
+			r.send(scripts("sleep 1s")) // by then, sending no longer counts as a sign of life
 			r.equal("stalled", Stalled(r.err), true)
-			r.wantElapsed(seconds)
+			r.wantElapsed(1 + seconds)
 			r.Recover()
-			r.want(Batch{}, stalled, "dial, 2 stop 201 101, hang up")
+			r.want(Batch{}, show(r.err), "dial, 1 sleep 1s, 2 stop 201 101, hang up")
 		})
 	}
 }
