@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
@@ -115,7 +116,7 @@ func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error
 		j.book.Values().Record()
 		defer j.book.Values().Rest()
 	}
-	if err := j.setPruning(ctx, asksToPrune(ctx)); err != nil {
+	if err := j.setPruning(ctx, toPrune(ctx)); err != nil {
 		return Result{Check: true}, err
 	}
 	if err := j.prepareLogins(ctx); err != nil {
@@ -140,7 +141,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 	filter := j.request.options.Filter
 	made := plan.Plan{
 		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.BuildOf(ctx).CheckCommands,
-		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages, Prune: asksToPrune(ctx),
+		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages, Prune: toPrune(ctx).Safe, PrunePaths: toPrune(ctx).Picks,
 	}
 	for _, h := range j.request.inv.Hosts() {
 		made.Hosts = append(made.Hosts, h.Name)
@@ -175,7 +176,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if w := remote.WorkerOf(ctx); w != nil {
 		return Result{}, j.serve(ctx, w)
 	}
-	if err := j.readyToApply(ctx, asksToPrune(ctx)); err != nil {
+	if err := j.readyToApply(ctx, toPrune(ctx)); err != nil {
 		return Result{}, err
 	}
 	out := j.request.reporter(also)
@@ -203,7 +204,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
 	}
-	if err := j.readyToApply(ctx, made.Prune); err != nil {
+	if err := j.readyToApply(ctx, prune.Selection{Safe: made.Prune, Picks: made.PrunePaths}); err != nil {
 		return Result{}, err
 	}
 	if made.CheckCommands {
@@ -232,11 +233,11 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	return j.runPlan(ctx, made, found, out)
 }
 
-func (j *Job) readyToApply(ctx context.Context, prunes bool) error {
+func (j *Job) readyToApply(ctx context.Context, selection prune.Selection) error {
 	if j.preview {
 		return j.request.abort(errors.New("a preview cannot be applied, because its secrets are not stored: use Prepare"))
 	}
-	if err := j.setPruning(ctx, prunes); err != nil {
+	if err := j.setPruning(ctx, selection); err != nil {
 		return err
 	}
 	return j.prepareLogins(ctx)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -23,16 +24,19 @@ func (j *Job) leftovers(ctx context.Context, record *hostrecord.Options) *engine
 	return &engine.Leftovers{Inventory: j.play.Inventory, Partial: isPartial, Review: j.pruning}
 }
 
-// asksToPrune reports whether the command has --prune.
-func asksToPrune(ctx context.Context) bool {
+// toPrune returns what the command's --prune and --prune-path select.
+func toPrune(ctx context.Context) prune.Selection {
 	record := program.BuildOf(ctx).HostRecord
-	return record != nil && record.Prune
+	if record == nil {
+		return prune.Selection{}
+	}
+	return prune.Selection{Safe: record.Prune, Picks: record.PrunePaths}
 }
 
-// setPruning says whether the next check, and the apply that may follow it, remove leftovers.
-func (j *Job) setPruning(ctx context.Context, prunes bool) error {
+// setPruning says which leftovers the next check, and the apply that may follow it, remove.
+func (j *Job) setPruning(ctx context.Context, selection prune.Selection) error {
 	j.pruning = nil
-	if !prunes {
+	if selection.IsZero() {
 		return nil
 	}
 	var why string
@@ -46,7 +50,7 @@ func (j *Job) setPruning(ctx context.Context, prunes bool) error {
 	case !j.request.options.Filter.IsZero():
 		why = "only a full run can prune, so it cannot select tags or stages"
 	default:
-		j.pruning = &engine.Review{}
+		j.pruning = &engine.Review{Selection: selection}
 		return nil
 	}
 	return j.request.abort(errors.New(why))

@@ -13,6 +13,7 @@
 //	    000042-ID/ends     a line for each end line of the log, which shows whether that is cut
 //	    000042-ID/written  the files whose content is the run's own, and so is never copied
 //	    claims/            see [Record.Claims]
+//	    in-sync            see [Record.InSync]
 //
 // The numbers give the order of the runs on this host, whatever the clocks say. An index stands for
 // all runs up to its number, so readers ignore those and any lower index.
@@ -26,6 +27,7 @@
 //
 //	run     ID TIME PROJECT PERSON COMMIT UNDOES SOURCE...
 //	login   USER PORT KEYFILE...
+//	secret  TEXT
 //	change  CHANGE TIME HOST TASK PLACE FLAGS IRREVERSIBLE ACCOUNT PLANNED [FIRST]
 //	unit    CHANGE MANAGER UNIT BOOT ACTIVE MASK BOOT ACTIVE MASK
 //	repeat  CHANGE MANAGER UNIT VERB
@@ -63,7 +65,7 @@
 //
 // An index has these lines. Each run line holds for the paths and units that follow.
 //
-//	run          as in a log
+//	run, secret  as in a log
 //	path         TIME TASK PLACE FLAGS STATE PATH NAME
 //	latest-unit  TIME TASK PLACE UNIT BOOT ACTIVE MASK
 //

@@ -11,6 +11,7 @@ import (
 type summary struct {
 	number       int // of that run
 	paths, units map[string]Latest
+	secrets      []string
 }
 
 // with returns the summary after some more runs.
@@ -18,9 +19,13 @@ func (s summary) with(logs []Log) summary {
 	next := summary{number: s.number, paths: map[string]Latest{}, units: map[string]Latest{}}
 	maps.Copy(next.paths, s.paths)
 	maps.Copy(next.units, s.units)
+	next.secrets = slices.Clone(s.secrets)
 	for _, l := range logs {
 		next.add(l)
+		next.secrets = append(next.secrets, l.secrets...)
 	}
+	slices.Sort(next.secrets)
+	next.secrets = slices.Compact(next.secrets)
 	return next
 }
 
@@ -101,7 +106,10 @@ func (s summary) text() string {
 		introduce(l)
 		b.WriteString(line("latest-unit", seconds(l.Time), l.Task, l.Place, name, l.Unit.Boot, l.Unit.Active, l.Unit.Mask))
 	}
-	return b.String()
+	isGone := func(secret string) bool {
+		return !strings.Contains(b.String(), strings.TrimSuffix(line(secret), "\t.\n"))
+	}
+	return b.String() + secretLines(slices.DeleteFunc(slices.Clone(s.secrets), isGone))
 }
 
 // read fills in the summary from an index, and returns the number of damaged lines.
@@ -116,6 +124,8 @@ func (s *summary) read(text string) (damaged int) {
 		switch kind {
 		case "run":
 			run = f.run()
+		case "secret":
+			s.secrets = append(s.secrets, f.text())
 		case "path":
 			l := start(f)
 			flags := f.text()

@@ -58,6 +58,8 @@ func (r *logReader) line(kind string, f *fields) {
 		if !f.damaged {
 			r.Logins = append(r.Logins, login)
 		}
+	case "secret":
+		r.secrets = append(r.secrets, f.text())
 	case "change":
 		r.change(f)
 	case "after":

@@ -18,13 +18,17 @@ const PrintPresent = "(\n" + PrintAll + "\n) || exit\n{\n" + printStates + "\n} 
 // presentSection is the name under which the states come, among the files of the record.
 const presentSection = "present"
 
-// printStates takes the paths from the after lines and the index, except those with an escape. It hashes
-// files of up to 1 MiB, so that a log that has grown costs nothing, and gives up on a file system that hangs.
-// Others may control the target of a link, so that must not start a line.
+// printStates takes the paths from the after lines, the index and [inSyncFile], except those with an escape.
 const printStates sh.Script = `printf '\n==> ` + presentSection + ` <==\n'
 field='[^	]*	' name='\(\/[^	\\]*\)	.*'
-paths=$(sed -n -e "s/^after	\($field\)\{7\}$name/\2/p" -e "s/^path	\($field\)\{11\}$name/\2/p" [0-9]*.index [0-9]*-*/log | sort -u)
-IFS='
+paths=$(sed -n -e "s/^after	\($field\)\{7\}$name/\2/p" -e "s/^path	\($field\)\{11\}$name/\2/p" -e 's/^watch //p' \
+	[0-9]*.index [0-9]*-*/log ` + inSyncFile + ` | sort -u)
+` + statesOfPaths
+
+// statesOfPaths prints the state of each line of $paths. It hashes files of up to 1 MiB, so that a log that has
+// grown costs nothing, and gives up on a file system that hangs. Others may control the target of a link, so
+// that must not start a line.
+const statesOfPaths sh.Script = `IFS='
 '
 set -f
 limit=
@@ -138,7 +142,13 @@ func (r *Record) Edits(change Intent) (edits []Edit) {
 func (r *Record) readPresent(text string) {
 	r.present = parseStates(text)
 	r.edits = map[string]Edit{}
-	for name, l := range r.Paths {
+	known := maps.Clone(r.Paths)
+	for name := range r.inSync {
+		if l, found := r.InSync(name); found {
+			known[name] = l
+		}
+	}
+	for name, l := range known {
 		e, edited := r.Edited(l)
 		lostAtBoot := e.Removed && strings.HasPrefix(name, "/run/")
 		if edited && !lostAtBoot {

@@ -31,7 +31,7 @@ const Create sh.Script = `[ -e ` + Place + ` ] || mkdir -p -m 700 ` + Place + ` 
 const Read = Enter + PrintAll
 
 // PrintAll is the part of [Read] that follows [Enter].
-const PrintAll sh.Script = `set -- [0-9]*.index [0-9]*-*/log claims/[0-9a-f]*` + printFiles
+const PrintAll sh.Script = `set -- [0-9]*.index [0-9]*-*/log claims/[0-9a-f]* ` + inSyncFile + printFiles
 
 // ReadRun is like [Read], but leaves out the index and all other runs. So its output stays the same while
 // another run makes changes, as that of a probe must.
@@ -64,12 +64,13 @@ func Parse(output string) (*Record, error) {
 		}
 		r.Dir = dir
 		present = files[presentSection]
+		r.readInSync(files[inSyncFile])
 		r.readFiles(files, strings.Split(rest, "\n"))
 	}
 	latest := r.index.with(r.Logs)
 	r.Paths = latest.paths
 	r.Units = latest.units
-	r.readPresent(present)
+	r.Secrets = latest.secrets
 	r.names = map[string]string{}
 	for name, l := range r.Paths {
 		other, taken := r.Paths[r.names[l.Name]]
@@ -78,6 +79,7 @@ func Parse(output string) (*Record, error) {
 			r.names[l.Name] = name
 		}
 	}
+	r.readPresent(present)
 	return r, nil
 }
 

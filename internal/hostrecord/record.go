@@ -21,14 +21,17 @@ type Record struct {
 	// those. None of their lines may start with "==> ".
 	Claims map[string]string
 
+	Secrets []string // those of all changes, sorted; see [Change.Secrets]
+
 	// Damaged counts the lines that could not be read, apart from those that were cut short. If there
 	// are any, changes may be missing.
 	Damaged int
 
-	names   map[string]string // the path of each [Entry.Name]
-	present map[string]State  // see [ReadPresent]; by path
-	edits   map[string]Edit   // by path
-	index   summary           // of the runs that are no longer kept
+	names   map[string]string  // the path of each [Entry.Name]
+	present map[string]State   // see [ReadPresent]; by path
+	inSync  map[string]sighted // see [Record.InSync]
+	edits   map[string]Edit    // by path
+	index   summary            // of the runs that are no longer kept
 }
 
 // Log returns the log of the run with an ID, or nil.
@@ -71,8 +74,9 @@ type Log struct {
 	Dropped bool
 
 	number    int
-	size      int              // of its text, in bytes
-	copied    int64            // the size of its copies, in bytes
+	size      int   // of its text, in bytes
+	copied    int64 // the size of its copies, in bytes
+	secrets   []string
 	sightings map[string]State // what it has left at paths for which it has no entry
 }
 
@@ -95,6 +99,10 @@ type Change struct {
 
 	Sensitive bool   // its files may hold secrets, so their content must not be shown
 	Account   string // the user that has made it in a shell of its own, so that nothing was kept; usually empty
+
+	// Secrets are the parts of its paths, targets and units that the run has masked. A later run may not
+	// know them otherwise. Readers find them in [Record.Secrets].
+	Secrets []string
 
 	// Irreversible names what the change does besides its entries, units and repeats, in a few words such
 	// as "command" or "package". It is empty if those are all.

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"sync"
 
@@ -36,7 +35,7 @@ func (b *Book) Of(project, host string) *Description {
 	if b.byOwner[owner] == nil {
 		b.byOwner[owner] = &Description{
 			owner: owner, managed: map[string]map[effect.Resource]*use{host: {}}, needed: map[effect.Resource]bool{},
-			ran: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
+			ran: map[Key]bool{}, named: map[Key]bool{}, doubts: map[Key]bool{}, patterns: map[string]bool{}, awaited: map[any][]Key{},
 		}
 	}
 	return b.byOwner[owner]
@@ -67,6 +66,16 @@ type Site struct {
 	Record  *hostrecord.Record
 	Name    string   // of its machine in the inventory
 	Aliases []string // the names that the run may have for the machine, including that one
+
+	Records []*hostrecord.Record // of all accounts that the run has used there
+}
+
+// isChanged reports whether hrun has changed a path, in any account.
+func (s Site) isChanged(name string) bool {
+	return slices.ContainsFunc(s.Records, func(r *hostrecord.Record) bool {
+		_, found := r.Path(name)
+		return found
+	})
 }
 
 // file is the claims of one owner, under one name of the machine.
@@ -91,8 +100,43 @@ func (b *Book) files(s Site) (all []file) {
 	return all
 }
 
-// Store returns the script with which an apply brings a site's claims up to date, or "" if they are.
-func (b *Book) Store(s Site) sh.Script {
+// Store returns the script with which an apply stores what it has described on a site, or "" if that is nothing new.
+func (b *Book) Store(s Site, by hostrecord.Run) sh.Script {
+	script := s.Record.NoteInSync(by, b.findings(s)) + b.storeClaims(s)
+	if script == "" {
+		return ""
+	}
+	return hostrecord.Create + script
+}
+
+// findings returns what the run has found at the paths that it manages on a site.
+func (b *Book) findings(s Site) (found hostrecord.Findings) {
+	all := map[string]use{}
+	for _, d := range b.byMachine[s.Name] {
+		for r, u := range d.managed[s.Name] {
+			if isPath(r) {
+				sum := all[r.Name]
+				all[r.Name] = use{changed: sum.changed || u.changed, planned: sum.planned || u.planned, isOwn: sum.isOwn || u.isOwn}
+			}
+		}
+	}
+	for name, u := range all {
+		hasLeftOut := func(d *Description) bool { return d.Incomplete || d.mayManage(name) }
+		switch {
+		case u.changed || s.isChanged(name):
+			found.Changed = append(found.Changed, name)
+		case u.planned || !u.isOwn:
+		case slices.ContainsFunc(b.byMachine[s.Name], hasLeftOut):
+			found.Partly = append(found.Partly, name)
+		default:
+			found.InSync = append(found.InSync, name)
+		}
+	}
+	return found
+}
+
+// storeClaims returns the script that brings a site's claims up to date, or "" if they are.
+func (b *Book) storeClaims(s Site) sh.Script {
 	stored := map[*Description]file{}
 	elsewhere := map[effect.Resource]bool{}
 	for _, d := range b.byMachine[s.Name] {
@@ -120,7 +164,7 @@ func (b *Book) Store(s Site) sh.Script {
 		return ""
 	}
 	slices.Sort(writes)
-	return hostrecord.Create + "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(writes...)
+	return "{ [ -d claims ] || mkdir claims; } && cd claims || exit\n" + sh.Lines(writes...)
 }
 
 // renew returns the claims that a host has on a site after the run. Elsewhere has the resources that
@@ -137,7 +181,7 @@ func (d *Description) renew(s Site, old []claim, elsewhere map[effect.Resource]b
 				claims = append(claims, d.confirmed(c, c, u))
 			}
 		case elsewhere[c.Resource] && d.releases(c): // so that the last owner can release it
-		case d.inDoubt(c) || c.changed || isRecorded(s.Record, c):
+		case d.inDoubt(c) || mayBeLeftover(s.Record, c):
 			claims = append(claims, c)
 		}
 	}
@@ -163,10 +207,4 @@ func (d *Description) confirmed(c, earlier claim, u *use) claim {
 		c.variants = append(slices.Clone(latest), d.Variant)
 	}
 	return c
-}
-
-// isRecorded reports whether hrun has changed the path of a claim.
-func isRecorded(r *hostrecord.Record, c claim) bool {
-	_, found := r.Path(path.Clean(c.Name))
-	return found && isPath(c.Resource)
 }

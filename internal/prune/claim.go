@@ -16,8 +16,8 @@ import (
 //	KIND FLAGS TASK WITHIN LIKE VARIANTS "NAME"
 //	end
 //
-// Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], and "c" for
-// changed. "-" stands for nothing. The name is quoted as in Go.
+// Keys are hexadecimal, and commas join those of a list. FLAGS has "v" for [Maker.Varies], "c" for changed,
+// and "r" if WITHIN ends with [Maker.Role]. "-" stands for nothing. The name is quoted as in Go.
 const (
 	header  = "claims 1\n"
 	trailer = "end\n"
@@ -42,7 +42,12 @@ func (c claim) line() string {
 	if c.changed {
 		flags += "c"
 	}
-	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(c.Within), joinKeys(c.Like), joinKeys(c.variants), c.Name)
+	within := c.Within
+	if c.Role != 0 {
+		flags += "r"
+		within = append(slices.Clip(within), c.Role)
+	}
+	return fmt.Sprintf("%s %s %s %s %s %s %+q\n", c.Kind, flags, c.Task, joinKeys(within), joinKeys(c.Like), joinKeys(c.variants), c.Name)
 }
 
 func joinKeys(keys []Key) string {
@@ -109,6 +114,10 @@ func parseClaim(line string) (c claim, ok bool) {
 		return claim{}, false
 	}
 	c.Maker = Maker{Task: lists[0][0], Within: lists[1], Like: lists[2], Varies: strings.Contains(fields[1], "v")}
+	if last := len(c.Within) - 1; last >= 0 && strings.Contains(fields[1], "r") {
+		c.Role = c.Within[last]
+		c.Within = c.Within[:last]
+	}
 	c.variants = lists[3]
 	c.changed = strings.Contains(fields[1], "c")
 	c.Resource, ok = normalized(effect.Resource{Kind: effect.Kind(fields[0]), Name: name})

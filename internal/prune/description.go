@@ -28,19 +28,38 @@ func (k Key) String() string { return strconv.FormatUint(uint64(k), 16) }
 type Maker struct {
 	Task Key // as it is written
 
-	// Within has the keys of the one call, and of what the task is a part of, such as its play.
+	// Within has, for a task of a playbook, [Interpreted], the key of its play, that of the one call, and
+	// perhaps [Included].
 	Within []Key
+
+	Role Key // see [RoleKey]; 0 outside roles
 
 	// Like has the keys that the task may still have after an edit, such as that of its name. They only
 	// count once no task is written like it.
 	Like []Key
 
-	// Varies means that the task may name something else in each run, so nothing of it is ever a leftover.
+	// Varies means that the task may name something else in each run, so all that it has made is in doubt.
 	Varies bool
 }
 
 // Interpreted is among the [Maker.Within] of each task of a playbook or an Ansible role.
 const Interpreted Key = 1
+
+// Included is among those of each task that a dynamic include has brought.
+const Included Key = 2
+
+func (m Maker) isInterpreted() bool { return len(m.Within) >= 3 && m.Within[0] == Interpreted }
+
+// play returns the key of an interpreted task's play.
+func (m Maker) play() Key { return m.Within[1] }
+
+// call returns the key of the task with its arguments. A recipe has a task for each call.
+func (m Maker) call() Key {
+	if m.isInterpreted() {
+		return m.Within[2]
+	}
+	return m.Task
+}
 
 // Describer is a driver of a flow that may want a description.
 type Describer interface {
@@ -67,6 +86,7 @@ type Description struct {
 	needed  map[effect.Resource]bool            // on any of those machines
 
 	ran      map[Key]bool
+	named    map[Key]bool // see [Description.Named]
 	doubts   map[Key]bool
 	patterns map[string]bool
 	awaited  map[any][]Key
@@ -76,6 +96,8 @@ type Description struct {
 type use struct {
 	makers  []Maker
 	changed bool
+	planned bool // it differs from what a task describes
+	isOwn   bool // a task manages the path itself, and not as a part of an account, a package or a unit
 }
 
 // Work is one step of a task.
@@ -84,6 +106,8 @@ type Work struct {
 	Got     string // the output of its probe; may be empty
 	Machine string // the inventory name of the host that it runs on
 	Changed bool
+	Differs bool // its change was only planned, or it has failed
+	Skipped bool
 
 	// Unverified means that what it declares is not a state that the next run would describe again.
 	Unverified bool
@@ -101,12 +125,18 @@ func (d *Description) Add(w Work, by Maker) {
 	}
 	isCommand := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
 	by.Varies = by.Varies || w.Unverified
+	isAboutFiles := !slices.ContainsFunc(e.Alters, func(r effect.Resource) bool {
+		return slices.Contains([]effect.Kind{effect.User, effect.Group, effect.Package, effect.PackageLists, effect.Unit}, r.Kind)
+	})
 	for _, r := range e.Alters {
 		if isCommand {
 			d.Need(r)
-		} else {
-			d.Manage(w.Machine, r, by, w.Changed)
+			continue
 		}
+		u := d.manage(w.Machine, r, by)
+		u.changed = u.changed || w.Changed
+		u.planned = u.planned || w.Differs
+		u.isOwn = u.isOwn || isAboutFiles && !w.Skipped
 	}
 }
 
@@ -119,9 +149,14 @@ func effectsOf(w Work) (e effect.Effects, ok bool) {
 
 // Manage notes that a task manages a resource, and whether it has just changed it.
 func (d *Description) Manage(machine string, r effect.Resource, by Maker, changed bool) {
+	u := d.manage(machine, r, by)
+	u.changed = u.changed || changed
+}
+
+func (d *Description) manage(machine string, r effect.Resource, by Maker) *use {
 	r, ok := normalized(r)
 	if !ok {
-		return
+		return &use{}
 	}
 	if d.managed[machine] == nil {
 		d.managed[machine] = map[effect.Resource]*use{}
@@ -131,10 +166,10 @@ func (d *Description) Manage(machine string, r effect.Resource, by Maker, change
 		u = &use{}
 		d.managed[machine][r] = u
 	}
-	u.changed = u.changed || changed
 	if !slices.ContainsFunc(u.makers, by.equal) {
 		u.makers = append(u.makers, by)
 	}
+	return u
 }
 
 func (m Maker) equal(other Maker) bool {
@@ -142,13 +177,13 @@ func (m Maker) equal(other Maker) bool {
 }
 
 // Need keeps a resource that a task names without managing it. Of a tree, it keeps only the top: a task
-// that lists a directory does not need all that is in it.
+// that lists a directory does not need all that is in it. A user is still named if it only owns a file.
 func (d *Description) Need(r effect.Resource) {
 	if r.Kind == effect.Tree || r.Kind == effect.Mentioned {
 		r.Kind = effect.Path
 	}
 	r, ok := normalized(r)
-	if ok {
+	if ok && r.Kind != effect.User {
 		d.needed[r] = true
 	}
 }
@@ -176,6 +211,13 @@ func isPath(r effect.Resource) bool { return r.Kind == effect.Path || r.Kind == 
 // Ran notes that the host has reached a task, even if its loop has no items.
 func (d *Description) Ran(task Key) { d.ran[task] = true }
 
+// Named notes whether it is known what a call of a task works on, even if it is skipped. If that holds for
+// all calls, whatever else the task has once made is worth a warning.
+func (d *Description) Named(task Key, known bool) {
+	earlier, isNoted := d.named[task]
+	d.named[task] = known && (earlier || !isNoted)
+}
+
 // Doubt keeps all that was made with one of the keys.
 func (d *Description) Doubt(keys ...Key) {
 	for _, k := range keys {
@@ -202,39 +244,3 @@ func (d *Description) Await(part any, keys ...Key) {
 
 // Finish says that the host has gone through a part of the run.
 func (d *Description) Finish(part any) { d.awaited[part] = nil }
-
-// inDoubt reports whether the task of a claim may have been left out.
-func (d *Description) inDoubt(c claim) bool {
-	doubted := func(k Key) bool { return d.doubts[k] }
-	switch {
-	case d.Incomplete || doubted(c.Task) || slices.ContainsFunc(c.Within, doubted):
-		return true
-	case d.ran[c.Task]:
-		return d.LacksVariables
-	case slices.ContainsFunc(c.Like, doubted):
-		return true
-	}
-	for pattern := range d.patterns {
-		if pattern == effect.Wildcard || isPath(c.Resource) && covers(pattern, c.Name) {
-			return true
-		}
-	}
-	return false
-}
-
-// releases reports whether a claim has lapsed, provided that nothing describes its resource.
-func (d *Description) releases(c claim) bool {
-	return !c.Varies && slices.Contains(c.variants, d.Variant) && !d.inDoubt(c)
-}
-
-// covers reports whether a pattern matches a path, or a directory above it.
-func covers(pattern, name string) bool {
-	parts := strings.Split(strings.TrimSuffix(pattern, "/")+"/", effect.Wildcard)
-	rest, found := strings.CutPrefix(name+"/", parts[0])
-	for _, part := range parts[1:] {
-		if found {
-			_, rest, found = strings.Cut(rest, part)
-		}
-	}
-	return found
-}

@@ -7,5 +7,6 @@
 //
 // A path that no task names is not yet a leftover, since its task may have been skipped. So each claim says
 // which task has made it ([Maker]), and is only released if nothing that was left out could be that task. A
-// path is a leftover once all claims on it are released. Whatever is in doubt is kept.
+// path may be removed once all claims on it are released, and nothing that stays may need it. Whatever is in
+// doubt is named with its reason, and only removed if the user picks it ([Selection]).
 package prune

@@ -40,7 +40,7 @@ func (l *lab) site() prune.Site {
 func (l *lab) find(book *prune.Book) string {
 	l.Helper()
 	book.Close()
-	found, err := book.Find(l.site(), func(scripts ...sh.Script) (outputs []string, _ error) {
+	found, err := book.Find(l.site(), prune.Selection{}, func(scripts ...sh.Script) (outputs []string, _ error) {
 		for _, s := range scripts {
 			outputs = append(outputs, l.run(s))
 		}
@@ -51,28 +51,89 @@ func (l *lab) find(book *prune.Book) string {
 	for _, one := range found {
 		all = append(all, one.Kind+" "+one.Name+": "+one.Kept)
 	}
-	return strings.Join(all, "; ")
+	return strings.ReplaceAll(strings.Join(all, "; "), l.root+"/", "")
 }
 
 func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	l := newLab(t)
 	l.program("systemctl", `[ "$4" = app ]`)
+	l.write(l.root+"/.ssh/authorized_keys", "ssh-ed25519 AAAA\n")
+	l.program("id", `case $1$3 in -Gnbob) echo bob admins ;; *no-such-user) exit 1 ;; *) echo "$3" ;; esac`)
+	l.program("getent", `[ "$3" = bob ] && echo bob:x:5:5::`+l.root+`:`)
+	l.program("cat", `printf '# app\n%%admins ALL=(ALL) ALL\n'`)
 	book := prune.NewBook()
 	d := book.Of("shop", "a")
 	for _, r := range []effect.Resource{
 		{Kind: effect.Unit, Name: "app.service"}, {Kind: effect.Unit, Name: "stopped"},
-		{Kind: effect.User, Name: "root"}, {Kind: effect.User, Name: "no-such-user"}, {Kind: effect.Package, Name: "no-such-package"},
+		{Kind: effect.User, Name: "app"}, {Kind: effect.User, Name: "no-such-user"}, {Kind: effect.Package, Name: "no-such-package"},
 	} {
 		d.Manage("a", r, prune.Maker{}, true)
 	}
 	d.Manage("a", effect.Resource{Kind: effect.Group, Name: "root"}, prune.Maker{}, false)
+	d.Manage("a", effect.Resource{Kind: effect.User, Name: "bob"}, prune.Maker{}, false)
+	d.Manage("a", effect.Resource{Kind: effect.User, Name: "harmless"}, prune.Maker{}, false)
 	book.Close()
-	l.run(book.Store(l.site()))
+	l.run(book.Store(l.site(), hostrecord.Run{}))
 
 	book = prune.NewBook()
 	book.Of("shop", "a")
 	const why = ": only files, links and directories are pruned"
-	l.expect("found", l.find(book), "unit app"+why+"; user root"+why)
+	l.expect("found", l.find(book), "unit app"+why+"; user app"+why+"; user bob"+why+"; the account still has an SSH key and a sudo rule")
+}
+
+// abandon has hrun create some files, and returns a book that no longer describes them or the units.
+func (l *lab) abandon(files []string, units ...string) *prune.Book {
+	book := prune.NewBook()
+	d := book.Of("shop", "a")
+	for _, name := range files {
+		l.must(os.MkdirAll(filepath.Dir(l.root+"/"+name), 0o755))
+		d.Manage("a", effect.Resource{Kind: effect.Path, Name: l.root + "/" + name}, prune.Maker{}, true)
+	}
+	for _, name := range units {
+		d.Manage("a", effect.Resource{Kind: effect.Unit, Name: name}, prune.Maker{}, false)
+	}
+	l.tasks(`{FILE({{ item }}), loop: [` + strings.Join(files, ", ") + `]}`)
+	l.apply()
+	l.must(os.RemoveAll(l.state + "/record-1/claims"))
+	book.Close()
+	l.run(book.Store(l.site(), hostrecord.Run{}))
+	book = prune.NewBook()
+	book.Of("shop", "a")
+	return book
+}
+
+func TestUnitKeepsItsFiles(t *testing.T) {
+	l := newLab(t)
+	book := l.abandon([]string{"conf", "systemd/system/job.service"}, "app")
+	const unitFile = "; file systemd/system/job.service: "
+	const withApp = "the unit app of the same recipe stays"
+	for systemctl, want := range map[string]string{
+		`[ "$2" = is-enabled ] && echo static`: "file conf: " + unitFile,
+		`[ "$2 $4" = "is-active app" ]`:        "file conf: " + withApp + unitFile + withApp + "; unit app: only files, links and directories are pruned",
+		`[ "$2 $4" = "is-enabled job.timer" ]`: "file conf: systemd/system/job.service of the same recipe stays" +
+			unitFile + "the unit job.timer is enabled or running",
+	} {
+		l.program("systemctl", systemctl)
+		l.expect(systemctl, l.find(book), want)
+	}
+}
+
+func TestPackageManagerIsAskedOnce(t *testing.T) {
+	l := newLab(t)
+	book := l.abandon([]string{"a", "b"})
+	const owned = "file a: ; file b: a package owns it"
+	const unknown = "dpkg cannot tell whether a package owns it"
+	for _, c := range []struct{ program, body, want string }{
+		{"dpkg-query", `echo "app, lib:amd64: $3"; exit 1`, owned},
+		{"dpkg-query", "exit 2", "file a: " + unknown + "; file b: " + unknown},
+		{"apk", `echo "ERROR: $3: Could not find owner package"; echo "$4 is owned by app-1"`, owned},
+		{"pacman", `echo "$3 is owned by app 1"; exit 1`, owned},
+	} {
+		l.must(os.RemoveAll(l.project + "/bin"))
+		l.program(c.program, `echo asked >>"$0.log"; `+c.body)
+		l.expect(c.program, l.find(book), c.want)
+		l.expect("queries", l.run(sh.Cmd("cat", l.project+"/bin/"+c.program+".log")), "asked\n")
+	}
 }
 
 func TestRemovalLooksAgain(t *testing.T) {
@@ -80,10 +141,8 @@ func TestRemovalLooksAgain(t *testing.T) {
 		change func(l *lab)
 		want   string
 	}{
-		"unchanged":        {func(*lab) {}, "removed"},
-		"a package has it": {func(l *lab) { l.program("dpkg-query", "exit 0") }, "kept: a package owns it"},
-		"dpkg cannot tell": {func(l *lab) { l.program("dpkg-query", "exit 2") }, "kept: a package owns it"},
-		"apk has it":       {func(l *lab) { l.program("apk", "echo it is owned by app") }, "kept: a package owns it"},
+		"unchanged":          {func(*lab) {}, "removed"},
+		"it leads elsewhere": {func(l *lab) { l.run(sh.Cmd("ln", "-sfn", "other", l.root+"/d/line\nbreak")) }, "kept: it was edited on the host"},
 		"its directory is a link": {func(l *lab) {
 			l.must(os.Rename(l.root+"/d", l.root+"/e"))
 			l.must(os.Symlink("e", l.root+"/d"))

@@ -127,13 +127,13 @@ func (l *lab) check(change ...func(*settings)) runner.Result {
 func prunes(o *settings)   { o.record.Prune = true }
 func consents(o *settings) { o.AllowDestroy = true }
 
-var leftoverWarning = regexp.MustCompile(`no task describes the \w+ (.*) any more.*?(?:; it is not pruned: (.*))?$`)
+var leftoverWarning = regexp.MustCompile(`no task describes the \w+ (.*) any more.*?(?:; it is not pruned: (.*?)(?:; --prune-path .*)?)?$`)
 
 // listed returns the leftovers that a check names, each with the reason if it is kept.
-func (l *lab) listed() string {
+func (l *lab) listed(change ...func(*settings)) string {
 	l.Helper()
 	var all []string
-	for _, w := range l.check().Warnings {
+	for _, w := range l.check(change...).Warnings {
 		m := leftoverWarning.FindStringSubmatch(w)
 		switch {
 		case m == nil && strings.Contains(w, "leftover"):
@@ -142,7 +142,7 @@ func (l *lab) listed() string {
 		case m[2] == "":
 			all = append(all, strings.TrimPrefix(m[1], l.root+"/"))
 		default:
-			all = append(all, strings.TrimPrefix(m[1], l.root+"/")+" ("+m[2]+")")
+			all = append(all, strings.TrimPrefix(m[1], l.root+"/")+" ("+strings.ReplaceAll(m[2], l.root+"/", "")+")")
 		}
 	}
 	return strings.Join(all, ", ")

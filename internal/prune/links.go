@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -103,13 +104,20 @@ func (l links) physical(name string) string {
 // pathSet is paths without links above them, and trees.
 type pathSet struct{ paths, trees map[string]bool }
 
-// add adds all that a path needs in order to lead where it does.
-func (s pathSet) add(l links, name string, isTree bool) {
-	end, passed := l.resolve(name)
+func newPathSet() pathSet {
+	return pathSet{paths: map[string]bool{"/": true}, trees: map[string]bool{}}
+}
+
+// add adds all that a path needs in order to lead where it does. It ignores other resources.
+func (s pathSet) add(l links, r effect.Resource) {
+	if !isPath(r) {
+		return
+	}
+	end, passed := l.resolve(r.Name)
 	for _, p := range passed {
 		s.paths[p] = true
 	}
-	if isTree {
+	if r.Kind == effect.Tree {
 		s.trees[end] = true
 	}
 }

@@ -77,7 +77,7 @@ func TestPruningNeedsConsent(t *testing.T) {
 
 func TestOnlyWhatWasReviewedIsRemoved(t *testing.T) {
 	l := newLab(t)
-	l.tasks(`{FILE(edited)}, {FILE(gone)}, {FILE(late)}, {FILE(again)}`)
+	l.tasks(`{FILE({{ item }}), loop: [edited, gone, late, again]}`)
 	l.apply()
 	l.write(l.root+"/late", "y")
 	l.tasks(`{command: "echo {{ r | reverse }}", register: c}, {copy: {content: x, dest: "{{ c.stdout | reverse }}/again"}}`)
@@ -102,7 +102,8 @@ func (l *lab) plan(change ...func(*settings)) plan.Plan {
 
 func TestSavedPlan(t *testing.T) {
 	l := newLab(t)
-	l.tasks(`{command: "true"}, {file: {path: "{{ r }}/d", state: directory}}, {FILE(d/f)}, {FILE(late)}`)
+	l.write("roles/d/tasks/main.yml", expand(`[{file: {path: "{{ r }}/d", state: directory}}, {FILE(d/f)}]`))
+	l.tasks(`{command: "true"}, {import_role: {name: d}}, {FILE(late)}`)
 	l.apply()
 	l.write(l.root+"/late", "y")
 	l.tasks(`{command: "true"}`)
@@ -162,9 +163,11 @@ func TestExtraVariables(t *testing.T) {
 	}
 	l.tasks(release)
 	l.extra = nil
-	l.expect("without -e", l.listed(), "old")
+	const other = " (it is from a run with other extra variables or facts)"
+	l.expect("without -e", l.listed(), "old, release-2"+other+", release-3"+other)
 	l.extra = []string{"version=4"}
-	l.expect("with a new value", l.listed(), "")
+	l.expect("pruned with a new value", l.pruned(), "")
+	l.expect("picked", l.picked("release-2"), "release-2")
 }
 
 // The second owner finds the file in sync, so the record has no change of it.
@@ -187,6 +190,7 @@ func TestLastOwnerReleases(t *testing.T) {
 			become(l, false)
 			l.tasks(`{FILE(g)}`)
 			l.expect("listed for the first", l.listed(), "")
+			l.expect("with pruning", l.listed(l.picks("f")), "f (another project, playbook, inventory or host name still claims it)")
 			l.expect("pruned by the first", l.pruned(), "")
 			become(l, true)
 			l.tasks(`{FILE(g)}`)

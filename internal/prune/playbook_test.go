@@ -3,13 +3,14 @@ package prune_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
 )
 
-// edit is a playbook that is applied, and what becomes of it. Each also loses a task that writes the
+// edit is a playbook that is applied, and what becomes of it. Each also loses a role that writes the
 // file "old", unless it is a whole playbook, so a case in which nothing is ever found does not pass.
 type edit struct {
 	files         map[string]string // of the project
@@ -20,6 +21,14 @@ type edit struct {
 }
 
 const admins = `{name: Sudoers, FILE(sudoers-{{ item }}), loop: "{{ admins }}", vars: {admins: `
+
+const (
+	leftOut  = " (its task may only have been left out)"
+	varies   = " (its task may name other things in each run)"
+	unloaded = " (the variables of its task may not have been loaded)"
+)
+
+const includesRules = `{copy: {content: "include rules.conf;", dest: "{{ r }}/main.conf"}}`
 
 func found() map[string]edit {
 	return map[string]edit{
@@ -65,7 +74,10 @@ func found() map[string]edit {
 			before: `{copy: {src: src/, dest: "{{ r }}/d/"}}`, after: `{copy: {src: src/, dest: "{{ r }}/d/"}}`,
 			host: func(l *lab) { l.must(os.Remove(l.project + "/src/bob")) }, listed: "d/bob",
 		},
-		"it was removed by hand": {before: `{FILE(f)}`, host: func(l *lab) { l.must(os.Remove(l.root + "/f")) }},
+		"its include goes too":      {before: `{FILE(rules.conf)}, ` + includesRules, listed: "main.conf, rules.conf"},
+		"its include is rewritten":  {before: `{FILE(rules.conf)}, ` + includesRules, after: `{FILE(main.conf)}`, listed: "rules.conf"},
+		"a longer name is included": {before: `{FILE(s.conf)}, ` + includesRules, after: includesRules, listed: "s.conf"},
+		"it was removed by hand":    {before: `{FILE(f)}`, host: func(l *lab) { l.must(os.Remove(l.root + "/f")) }},
 	}
 }
 
@@ -82,6 +94,20 @@ func onlyNamed() map[string]edit {
 				l.apply()
 			},
 			listed: "f (it was edited on the host)",
+		},
+		"a file of the play stays": {
+			before: `{FILE(existing)}, {FILE(f)}`, listed: "existing (it existed before hrun changed it), f (existing of the same play stays)",
+		},
+		"an item of its loop stays": {before: `{FILE({{ item }}), loop: [existing, f]}`, listed: "existing (it existed before hrun changed it), f"},
+		"it is still included":      {before: `{FILE(rules.conf)}, ` + includesRules, after: includesRules, listed: "rules.conf (main.conf refers to it)"},
+		"the data of its role stays": {
+			files:  map[string]string{"roles/db/tasks/main.yml": `[{file: {path: "{{ r }}/d", state: directory}}, {FILE(key)}]`},
+			before: `{import_role: {name: db}}`, host: func(l *lab) { l.write(l.root+"/d/table", "rows") },
+			listed: "d (it is not empty), key (d of the same role stays)",
+		},
+		"playbook_dir in its source": {
+			before: `{copy: {src: "{{ playbook_dir }}/hosts", dest: "{{ r }}/{{ item }}"}, loop: [al, bob]}`,
+			after:  `{copy: {src: "{{ playbook_dir }}/hosts", dest: "{{ r }}/{{ item }}"}, loop: [al]}`, listed: "bob" + varies,
 		},
 		"existed before": {before: `{FILE(existing)}`, listed: "existing (it existed before hrun changed it)"},
 		"a directory with another file": {
@@ -106,24 +132,25 @@ func kept() map[string]edit {
 	const more = `{FILE({{ item }}), loop: "{{ more | default([]) }}"}`
 	sources := map[string]string{"src/more.yml": "more: [f]", "inc.yml": `[{FILE(f)}]`}
 	// The playbook stays as it is, but the checkout lacks a directory.
-	withoutSources := func(tasks string) edit {
-		return edit{files: sources, before: tasks, after: tasks, host: func(l *lab) { l.must(os.RemoveAll(l.project + "/src")) }}
+	withoutSources := func(listed, tasks string) edit {
+		return edit{files: sources, before: tasks, after: tasks, listed: listed, host: func(l *lab) { l.must(os.RemoveAll(l.project + "/src")) }}
 	}
 	const setByHandler = "- {hosts: all, gather_facts: false, tasks: [{FILE(g), notify: h}], handlers: [{name: h, set_fact: {more: [f]}}], post_tasks: [" + more + "]}"
 	return map[string]edit{
-		"a glob without matches":        withoutSources(`{copy: {src: "{{ item }}", dest: "{{ r }}/d/"}, with_fileglob: ["src/*"]}`),
-		"a tree with a hidden failure":  withoutSources(`{copy: {src: src/, dest: "{{ r }}/d/"}, failed_when: false}`),
-		"variables, an ignored failure": withoutSources(`{include_vars: src/more.yml, ignore_errors: true}, ` + more),
-		"variables, a hidden failure":   withoutSources(`{include_vars: src/more.yml, failed_when: false}, ` + more),
-		"variables for an include": withoutSources(
+		"a glob without matches":        withoutSources("d/more.yml"+leftOut, `{copy: {src: "{{ item }}", dest: "{{ r }}/d/"}, with_fileglob: ["src/*"]}`),
+		"a tree with a hidden failure":  withoutSources("", `{copy: {src: src/, dest: "{{ r }}/d/"}, failed_when: false}`),
+		"variables, an ignored failure": withoutSources("f"+unloaded, `{include_vars: src/more.yml, ignore_errors: true}, `+more),
+		"variables, a hidden failure":   withoutSources("f"+unloaded, `{include_vars: src/more.yml, failed_when: false}, `+more),
+		"variables for an include": withoutSources("",
 			`{include_vars: src/more.yml, ignore_errors: true}, {include_tasks: inc.yml, loop: "{{ more | default([]) }}"}`),
-		"variables after a failure": withoutSources(
-			`{block: [{debug: {msg: "{{ lookup('file', 'src/more.yml') }}"}}, {include_vars: src/more.yml}], rescue: [{debug: {}}]}, ` + more),
+		"variables after a failure": withoutSources("f"+unloaded,
+			`{block: [{debug: {msg: "{{ lookup('file', 'src/more.yml') }}"}}, {include_vars: src/more.yml}], rescue: [{debug: {}}]}, `+more),
 		"facts that are not gathered": {
+			listed: "fTrue" + unloaded,
 			before: `{setup: {gather_subset: min}}, {FILE(f{{ ansible_system is defined }})}`,
 			after:  `{setup: {gather_subset: wrong}, ignore_errors: true}, {FILE(f{{ ansible_system is defined }})}`,
 		},
-		"a list that a handler sets": {before: setByHandler, after: setByHandler},
+		"a list that a handler sets": {before: setByHandler, after: setByHandler, listed: "f" + varies},
 		"the environment names the variables": {
 			files:  sources,
 			before: `- {hosts: all, gather_facts: false, vars_files: ["src/more{{ lookup('env', 'UNSET') }}.yml"], tasks: [` + more + "]}",
@@ -132,17 +159,17 @@ func kept() map[string]edit {
 
 		"when":                       {before: `{name: T, FILE(f)}`, after: `{name: T, FILE(f), when: false}`},
 		"skipped and renamed":        {before: `{name: T, FILE(f)}`, after: `{name: U, template: {src: none, dest: "{{ r }}/./f"}, when: false}`},
-		"skipped with a new path":    {before: `{name: T, FILE(f)}`, after: `{name: T, FILE(g), when: false}`},
-		"skipped, undefined name":    {before: `{name: T, FILE(f-1)}`, after: `{name: U, FILE(f-{{ n }}), when: n is defined}`},
+		"skipped with a new path":    {before: `{name: T, FILE(f)}`, after: `{name: T, FILE(g), when: false}`, listed: "f" + leftOut},
+		"skipped, undefined name":    {before: `{name: T, FILE(f-1)}`, after: `{name: U, FILE(f-{{ n }}), when: n is defined}`, listed: "f-1" + leftOut},
 		"skipped with an empty loop": {before: admins + `[bob]}}`, after: admins + `[]}, when: false}`},
 		"a skipped item":             {before: admins + `[al, bob]}}`, after: admins + `[al, bob]}, when: item == "al"}`},
 		"break_when":                 {before: admins + `[al, bob]}}`, after: admins + `[al, bob]}, loop_control: {break_when: true}}`},
 		"the tag never":              {before: `{FILE(f)}`, after: `{FILE(f), tags: never}`},
 		"only if it is missing":      {before: stat + `{FILE(f), when: not s.stat.exists}`, after: `{FILE(f), when: false}`},
 		"creates":                    {before: `{FILE(f)}`, after: `{command: {cmd: "false", creates: "{{ r }}/f"}}`},
-		"waiting":                    {before: `{name: T, FILE(f)}`, after: waits + `{name: T, FILE({{ c.stdout }}f)}`},
+		"waiting":                    {before: `{name: T, FILE(f)}`, after: waits + `{name: T, FILE({{ c.stdout }}f)}`, listed: "f" + leftOut},
 		"a loop that waits":          {before: admins + `[bob]}}`, after: waits + admins + `"{{ c.stdout_lines }}"}}`},
-		"an ignored failure":         {before: `{name: T, FILE(f)}`, after: `{name: T, copy: {src: none, dest: "{{ r }}/g"}, ignore_errors: true}`},
+		"an ignored failure":         {before: `{name: T, FILE(f)}`, after: `{name: T, copy: {src: none, dest: "{{ r }}/g"}, ignore_errors: true}`, listed: "f" + leftOut},
 		"after a rescued failure":    {before: `{FILE(f)}`, after: `{block: [{fail: {}}, {FILE(f)}], rescue: [{debug: {}}]}`},
 		"a rescue that does not run": {before: `{block: [{fail: {}}], rescue: [{FILE(f)}]}`, after: `{block: [{debug: {}}], rescue: [{FILE(f)}]}`},
 		"end_play":                   {before: `{FILE(f)}`, after: `{meta: end_play}, {FILE(f)}`, keepsOld: true},
@@ -156,6 +183,7 @@ func kept() map[string]edit {
 			after:  "- {hosts: all, gather_facts: false, tasks: [{FILE(g), notify: h}], handlers: [{name: h, FILE(f)}]}",
 		},
 		"a play for other hosts": {
+			listed: "f" + leftOut,
 			before: "- {name: One, hosts: all, gather_facts: false, tasks: [{FILE(g)}]}\n- {name: Two, hosts: all, gather_facts: false, tasks: [{FILE(f)}]}",
 			after:  "- {name: One, hosts: all, gather_facts: false, tasks: [{FILE(g)}]}\n- {name: Two, hosts: db, gather_facts: false, tasks: [{FILE(f)}]}",
 		},
@@ -179,16 +207,17 @@ func kept() map[string]edit {
 			before: `{file: {path: "{{ r }}/d", state: directory}}, {FILE(d/f)}`, after: `{file: {path: "{{ r }}/d", state: directory, recurse: true, mode: u+r}}`,
 		},
 		"the directory of another file": {before: `{file: {path: "{{ r }}/d", state: directory}}`, after: `{FILE(d/f)}`},
-		"a random name":                 {before: `{FILE(f{{ 1000000 | random }})}`},
-		"the clock":                     {before: `{set_fact: {n: "{{ now().microsecond }}"}}, {FILE(f{{ n }})}`},
-		"the fact of the time":          {before: `{setup: {gather_subset: date_time}}, {FILE(f{{ ansible_facts.date_time.second }})}`},
-		"the environment":               {before: `{FILE(f{{ e }}), vars: {e: "{{ lookup('env', 'UNSET') }}"}}`},
-		"the output of a command":       {before: `{command: echo 7, register: c}, {FILE(f{{ c.stdout }})}`},
+		"a random name":                 {before: `{FILE(f{{ 1000000 | random }})}`, listed: "fN" + varies},
+		"the clock":                     {before: `{set_fact: {n: "{{ now().microsecond }}"}}, {FILE(f{{ n }})}`, listed: "fN" + varies},
+		"the fact of the time":          {before: `{setup: {gather_subset: date_time}}, {FILE(f{{ ansible_facts.date_time.second }})}`, listed: "fN" + varies},
+		"the environment":               {before: `{FILE(f{{ e }}), vars: {e: "{{ lookup('env', 'UNSET') }}"}}`, listed: "f" + varies},
+		"the output of a command":       {before: `{command: echo 7, register: c}, {FILE(f{{ c.stdout }})}`, listed: "fN" + varies},
 		"a list that a result extends": {
+			listed: "f" + varies,
 			before: stat + `{set_fact: {more: [f]}, when: not s.stat.exists}, {FILE({{ item }}), loop: "{{ more | default([]) }}"}`,
 			after:  `{FILE({{ item }}), loop: "{{ more | default([]) }}"}`,
 		},
-		"the hosts of the run": {before: `{FILE(f{{ item }}), loop: "{{ ansible_play_hosts }}"}`},
+		"the hosts of the run": {before: `{FILE(f{{ item }}), loop: "{{ ansible_play_hosts }}"}`, listed: "fa" + varies},
 		"a backup":             {before: `{FILE(f)}, {copy: {content: y, dest: "{{ r }}/f", backup: true}}`, after: `{FILE(f)}`},
 	}
 }
@@ -204,16 +233,22 @@ func tryEdits(t *testing.T, edits map[string]edit) {
 	}
 }
 
+// numbered matches the names that differ in each run.
+var numbered = regexp.MustCompile(`\bf\d+`)
+
 func (e edit) try(l *lab) {
 	for name, text := range e.files {
 		l.write(name, expand(text))
 	}
 	l.write(filepath.Join(l.root, "existing"), "")
+	l.write("roles/old/tasks/main.yml", expand(`[{name: Old, FILE(old)}]`))
 	listed := strings.Split(e.listed, ", ")
 	if !strings.HasPrefix(e.before, "- ") {
-		e.before = `{FILE(stays)}, {name: Old, FILE(old)}, ` + e.before
+		e.before = `{FILE(stays)}, {import_role: {name: old}}, ` + e.before
 		e.after = `{FILE(stays)}, ` + e.after
-		if !e.keepsOld {
+		if e.keepsOld {
+			listed = append(listed, "old"+leftOut)
+		} else {
 			listed = append(listed, "old")
 		}
 	}
@@ -235,7 +270,7 @@ func (e edit) try(l *lab) {
 		}
 	}
 	got := map[string]string{}
-	for entry := range strings.SplitSeq(l.listed(), ", ") {
+	for entry := range strings.SplitSeq(numbered.ReplaceAllString(l.listed(), "fN"), ", ") {
 		got[entry] = ""
 	}
 	delete(got, "")

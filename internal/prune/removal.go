@@ -15,7 +15,7 @@ import (
 )
 
 // Removal is the task that removes one leftover, if that is still as hrun has left it. Otherwise it warns
-// and changes nothing. It never follows a link.
+// and changes nothing. It never follows a link, and fails unless the record has a copy.
 type Removal struct {
 	Path  string // without links above it
 	Left  hostrecord.State
@@ -28,7 +28,12 @@ var (
 	_ hostrecord.Describer = Removal{}
 )
 
-const edited = "it was edited on the host"
+// Reasons to keep a leftover.
+const (
+	edited    = "it was edited on the host"
+	notEmpty  = "it is not empty"
+	onlyPaths = "only files, links and directories are pruned"
+)
 
 func (r Removal) String() string { return "leftover " + printable.Text(r.Path) }
 
@@ -37,7 +42,7 @@ func (r Removal) Effects(string) tasks.Effects { return effect.Manages(effect.Pa
 
 // Intent implements [hostrecord.Describer].
 func (r Removal) Intent(string) hostrecord.Intent {
-	return hostrecord.Intent{Paths: []string{r.Path}, NoFollow: true}
+	return hostrecord.Intent{Paths: []string{r.Path}, NoFollow: true, Scope: hostrecord.Removes, Keep: true}
 }
 
 // enter changes to the path's directory, or runs otherwise if a link has taken the place of one above it.
@@ -48,29 +53,17 @@ func (r Removal) enter(otherwise sh.Script) sh.Script {
 		"cd -P " + dir + ` 2>/dev/null && [ "$PWD" = ` + dir + " ] || { " + otherwise + "; }\n"
 }
 
-// packaged succeeds if a package owns $p, or if the package manager cannot tell. Packages may know a path
-// below /usr by the link at the top, such as /lib. Rpm is only asked if it has a database, or it would
-// create one.
-const packaged sh.Script = `packaged() {
-	if command -v dpkg-query; then
-		set -- "$(printf '%s\n' "$p" | sed 's/[][*?\\]/\\&/g')"
-		dpkg-query -S "$1"; [ $? = 1 ] || return 0
-		case $p in /usr/bin/* | /usr/sbin/* | /usr/lib*) dpkg-query -S "${1#/usr}" && return 0 ;; esac
-	fi
-	for db in /var/lib/rpm/* /usr/lib/sysimage/rpm/*; do
-		if [ -s "$db" ]; then rpm -qf "$p" && return 0; break; fi
-	done
-	apk info -W "$p" | grep 'is owned by' || pacman -Qo "$p"
-} >/dev/null 2>&1
-`
-
 // Probe prints the type, the attributes, the digest or the target, and then what stands in the way.
 func (r Removal) Probe() sh.Script {
 	gone := sh.Script(".|..")
 	for _, name := range r.After {
 		gone += "|" + sh.Word(name)
 	}
-	return r.enter("echo absent; exit 0") + packaged + `if [ -L "$f" ]; then
+	digest := sh.Script(`sum=$(sha256sum 2>/dev/null <"$f") || sum=unreadable`)
+	if r.Left.Type == hostrecord.File && r.Left.Digest == "" { // it is large, and there is nothing to compare with
+		digest = "sum="
+	}
+	return r.enter("echo absent; exit 0") + `if [ -L "$f" ]; then
 	stat -c 'link %a %u %g 0 0' "$f" || exit
 	readlink "$f" | ` + inHex + `
 elif [ -d "$f" ]; then
@@ -82,20 +75,19 @@ elif [ -d "$f" ]; then
 	done
 elif [ -f "$f" ]; then
 	stat -c 'file %a %u %g %s %Y' "$f" || exit
-	sum=$(sha256sum 2>/dev/null <"$f") || sum=unreadable
+	` + digest + `
 	echo "${sum%% *}"
 elif [ -e "$f" ]; then
 	stat -c 'special %a %u %g 0 0' "$f" || exit
 else
 	echo absent; exit 0
-fi
-if packaged; then echo packaged; fi`
+fi`
 }
 
 // sighting is what the probe has found.
 type sighting struct {
 	hostrecord.State
-	occupied, packaged bool
+	occupied bool
 }
 
 func parseSighting(got string) (s sighting, _ error) {
@@ -116,7 +108,6 @@ func parseSighting(got string) (s sighting, _ error) {
 		s.Target = strings.TrimSuffix(string(target), "\n")
 	}
 	s.occupied = strings.Contains(got, "\noccupied\n")
-	s.packaged = strings.Contains(got, "\npackaged\n")
 	return s, nil
 }
 
@@ -125,14 +116,12 @@ func (r Removal) objection(now sighting) string {
 	switch {
 	case r.Kept != "":
 		return r.Kept
-	case now.packaged:
-		return "a package owns it"
 	case !now.Same(r.Left):
 		return edited
 	case now.Type == hostrecord.Special:
-		return "only files, links and directories are pruned"
+		return onlyPaths
 	case now.occupied:
-		return "it is not empty"
+		return notEmpty
 	}
 	return ""
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Recipe undoes one run. A host whose record lacks the run is left alone.
@@ -117,6 +119,7 @@ func (r Recipe) read(h *recipes.Host, account string) (w work, known bool) {
 		h.RefuseFact(name, err)
 		return w, false
 	}
+	h.Conceal(secret.Convert(w.record.Secrets, sh.NewSecret)...)
 	w.log = w.record.Log(r.Run)
 	if w.log == nil {
 		return w, true

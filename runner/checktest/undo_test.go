@@ -41,6 +41,8 @@ func testUndo(t *testing.T, generate func(dice, string) scenario, l language) {
 			s := reversible(generate(d, at.root), isFileCommand)
 			if os.Geteuid() == 0 {
 				s.start = append(s.start, "chown -h 4:5 "+tree{d}.file(), "chown 5:4 "+pick(d, ".", "etc"), "chmod g+s "+pick(d, ".", "etc"))
+			} else {
+				t.Log("without root, all files have one owner")
 			}
 			host, _ := at.inventory.Host("a")
 			u := undoTrial{t: t, at: at, hosts: []inventory.Host{host}, killer: killer, onHost: seed%5 == 0}
@@ -107,6 +109,8 @@ type undoTrial struct {
 
 	// These say after which part of its processes a run is killed. 0 means never.
 	killApply, killUndo float64
+
+	atEvent func() // runs at each event of a run; may be nil
 
 	log []string // of all runs
 }
@@ -203,6 +207,9 @@ func (u *undoTrial) run(id string, r recipes.Recipe, action func(*runner.Job, co
 	}
 	u.log = append(u.log, id+":")
 	return action(job, ctx, report.Func(func(e report.Event) {
+		if u.atEvent != nil {
+			u.atEvent()
+		}
 		if e.Kind == report.Task {
 			u.log = append(u.log, "  "+show(e))
 		} else if e.Kind == report.Warning {

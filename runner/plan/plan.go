@@ -47,6 +47,9 @@ type Plan struct {
 	// Prune says that the plan also removes leftovers, as "hrun plan --prune" does.
 	Prune bool `json:"prune,omitempty"`
 
+	// PrunePaths are the leftovers that were picked with --prune-path, with or without Prune.
+	PrunePaths []string `json:"prune_paths,omitempty"`
+
 	// Verbosity is the value that ansible_verbosity had. It decides which tasks a playbook has, so
 	// it must be the same when the plan is applied.
 	Verbosity int `json:"verbosity,omitempty"`

@@ -24,9 +24,6 @@ import (
 //
 // Invariant: each task of a play is either described, or passed over, or in a play that is still awaited.
 
-// included is among the keys of each task that a dynamic include has brought.
-const included = prune.Interpreted + 1
-
 // describer adds to the description of a walker's host. Its methods do nothing if the run wants none, or
 // if the walker only looks ahead.
 type describer struct {
@@ -120,7 +117,7 @@ func (d describer) markKeys(mappings ...value.Node) {
 func (d describer) missVariables(t *project.Task) {
 	if slices.Contains([]string{"include_vars", "setup", "gather_facts"}, t.Module) {
 		d.to.LacksVariables = true
-		d.to.Doubt(included) // the loop of an include may be empty
+		d.to.Doubt(prune.Included) // the loop of an include may be empty
 	}
 }
 
@@ -162,7 +159,7 @@ func (d describer) leaveOut(t *project.Task, outer *scope, mayRun bool) {
 	w.forEachWithin(t, outer, func(found foundTask) {
 		t := found.task
 		if found.opaque && t.Module != project.GoHandlers {
-			d.to.Doubt(included)
+			d.to.Doubt(prune.Included)
 			d.to.MayManage(effects.Wildcard)
 		}
 		if mayRun {
@@ -171,7 +168,11 @@ func (d describer) leaveOut(t *project.Task, outer *scope, mayRun bool) {
 		if t.Block == nil && w.run.actions[t.Module].run == nil {
 			own, like := d.taskKeys(t, found.scope)
 			d.to.Doubt(append(like, own)...)
-			d.mayManage(t, nameCall(w, t, found.scope, nil))
+			n := nameCall(w, t, found.scope, nil)
+			d.mayManage(t, n)
+			if t.Loop == nil && !n.varies() {
+				d.to.Named(own, true)
+			}
 		}
 	})
 }
@@ -214,17 +215,21 @@ func (d describer) loop(l *loop, o *outcome) {
 		holds, _ := k.Conditions(c.scope.keywords.When)
 		skipped = !holds && (k.Err == nil || isUnknown(k.Err))
 	}
+	if mayBreak || len(l.items) == 0 && !skipped {
+		d.to.Named(own, !mayBreak)
+	}
 	if varies || mayBreak || skipped {
 		d.leaveOut(c.task, c.outer, varies || mayBreak)
 	}
 }
 
 // step keeps a step of a call for [describer.call].
-func (d describer) step(c *call, s *program.Step, o module.Outcome) {
+func (d describer) step(c *call, s *program.Step, o module.Outcome, err error) {
 	if d.to == nil || s.Bridged {
 		return
 	}
 	work := prune.Work{Task: s.Task, Got: o.Before, Machine: c.host, Changed: o.Changed && !o.Planned, Unverified: s.DryRun || o.Change.Always}
+	work.Differs = o.Planned || s.DryRun || err != nil
 	if s.On != nil {
 		work.Machine = s.On.Name
 	}
@@ -272,12 +277,16 @@ func (d describer) manage(c *call, n naming, varies bool) {
 	own, like := d.taskKeys(c.task, c.scope)
 	by := prune.Maker{Task: own, Within: []prune.Key{prune.Interpreted, play, n.key}, Like: append(like, likePlay...)}
 	if c.scope.includes > 0 {
-		by.Within = append(by.Within, included)
+		by.Within = append(by.Within, prune.Included)
+	}
+	if r := c.scope.role(); r != nil {
+		by.Role = prune.RoleKey(filepath.Base(r.Dir))
 	}
 	inCheckout := c.target != nil && c.target.local && n.marks.Has(vars.Checkout)
 	inGoRole := len(c.scope.steps) > 0 || c.task.Code != nil // its code may go by anything
 	by.Varies = varies || d.conditional || inCheckout || inGoRole
 	d.to.Ran(own)
+	d.to.Named(own, !n.unknown && c.keywordErr == nil)
 
 	// While a call is made, it keeps what it has ever made: a module may declare less once it is in sync. A copy
 	// from the control node declares each file, unless it fails.
@@ -287,6 +296,9 @@ func (d describer) manage(c *call, n naming, varies bool) {
 	}
 	for _, work := range c.work {
 		d.to.Add(work, by)
+	}
+	if c.bridged != nil && c.task.Module == "user" {
+		d.to.Manage(machineOf(c), effects.Resource{Kind: effects.User, Name: n.name}, by, false)
 	}
 	for _, place := range n.places {
 		d.to.Need(effects.Resource{Kind: effects.Path, Name: place})

@@ -65,7 +65,7 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 			c.lookAhead(submit, func(a *walker) error { return h.speculateRestOfCall(a, to, extend(steps[i+1:], h.next...), changing) })
 		})
 		c.attemptState.add(s, o, err)
-		describerOf(c.walker).step(c, s, o)
+		describerOf(c.walker).step(c, s, o, err)
 		c.warnOfForeignLinks(o)
 		plansChange := o.Planned && !s.DryRun && !s.Harmless
 		// Later tasks may read on the control node what this step would write there.

@@ -58,6 +58,7 @@ func writtenKey(t *project.Task) prune.Key {
 // naming is what the naming arguments of one call come to.
 type naming struct {
 	key     prune.Key
+	name    string   // the argument "name" or "user"
 	places  []string // absolute, or with a wildcard for each part that cannot be evaluated
 	unknown bool     // an argument cannot be evaluated
 	marks   vars.Marks
@@ -73,6 +74,9 @@ func nameCall(w *walker, t *project.Task, sc *scope, locals *jinja.Dict) (n nami
 	add := func(param string, v any) {
 		text, _ := jinja.String(v) // what cannot be printed names nothing
 		parts = append(parts, param+"="+text)
+		if param == "name" || param == "user" {
+			n.name = text
+		}
 		if isPlace(param) && path.IsAbs(text) {
 			n.places = append(n.places, text)
 		}

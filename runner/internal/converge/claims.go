@@ -18,6 +18,7 @@ type Leftovers struct {
 	Account inventory.Host
 	Machine string // the same for all names of one
 	Found   []prune.Leftover
+	Secrets []string // that their names may have
 }
 
 // site is the record of one account of a host.
@@ -36,6 +37,11 @@ func sitesOf(h *Host, aliases []string) (all []site) {
 	for _, read := range h.record.accounts {
 		if read.record != nil && session.SameLogin(read.account.Connection, h.inventory.Connection) {
 			all = append(all, site{Site: prune.Site{Record: read.record, Name: h.Name, Aliases: aliases}, host: h, account: read.account})
+		}
+	}
+	for i := range all {
+		for _, other := range all {
+			all[i].Records = append(all[i].Records, other.Record)
 		}
 	}
 	return all
@@ -75,7 +81,7 @@ func (s site) run(ctx context.Context, purpose session.Purpose, bodies ...sh.Scr
 func (f *Fleet) StoreClaims(ctx context.Context) {
 	f.Locally(Forks, f.Hosts(), func(h *Host) {
 		for _, s := range sitesOf(h, nil) {
-			script := f.cfg.Book.Store(s.Site)
+			script := f.cfg.Book.Store(s.Site, h.record.run)
 			if script == "" {
 				continue
 			}
@@ -87,24 +93,27 @@ func (f *Fleet) StoreClaims(ctx context.Context) {
 	})
 }
 
-// FindLeftovers returns those of the hosts within the limit, in the order of the hosts. With idle, it also
+// FindLeftovers returns those of the hosts within the limit, in the order of the hosts. If the run prunes, it also
 // contacts the hosts whose plays had nothing to ask them. Call [Fleet.CloseBook] first.
-func (f *Fleet) FindLeftovers(ctx context.Context, idle bool) []Leftovers {
+func (f *Fleet) FindLeftovers(ctx context.Context, selection prune.Selection) []Leftovers {
 	hosts := f.Hosts()
 	names := machineNames(hosts)
 	hosts = slices.DeleteFunc(hosts, func(h *Host) bool { return h.Failed() || !f.Selected(h.Name) })
 	found := make([][]Leftovers, len(hosts))
 	f.parallel(Forks, len(hosts), func(i int) {
 		h := hosts[i]
-		if idle && h.description.of != nil && !h.seen.primed && h.record.current() == nil {
+		if !selection.IsZero() && h.description.of != nil && !h.seen.primed && h.record.current() == nil {
 			readRecord(ctx, h)
 		}
 		for _, s := range sitesOf(h, names[h]) {
-			leftovers, err := f.cfg.Book.Find(s.Site, func(scripts ...sh.Script) ([]string, error) { return s.run(ctx, session.Preview, scripts...) })
+			leftovers, err := f.cfg.Book.Find(s.Site, selection, func(scripts ...sh.Script) ([]string, error) { return s.run(ctx, session.Preview, scripts...) })
 			if err != nil && ctx.Err() == nil {
 				warnOfSearch(h, err)
 			}
-			found[i] = append(found[i], Leftovers{Account: s.account, Machine: names[h][0], Found: leftovers})
+			if len(leftovers) > 0 { // inferred secrets leave the digests of a plan as they are
+				h.events.Mask.Infer(s.Record.Secrets...)
+			}
+			found[i] = append(found[i], Leftovers{Account: s.account, Machine: names[h][0], Found: leftovers, Secrets: s.Record.Secrets})
 		}
 	})
 	return withoutRepeats(slices.Concat(found...))

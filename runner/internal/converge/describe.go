@@ -59,6 +59,8 @@ func (d *description) finish(h *Host) *prune.Description {
 
 func (d *description) addTask(it *item) {
 	work := prune.Work{Task: it.task, Machine: it.host.Name, Changed: it.result.Changed && !it.differs}
+	work.Differs = it.differs || it.result.Err != nil
+	work.Skipped = !it.reported || it.result.Skipped
 	probed := it
 	if it.delegation != nil {
 		work.Machine = it.step.On.Name

@@ -141,7 +141,10 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 	recorded := false
 	for i := range b.Chain {
 		if p := plans[i]; !p.change.Empty() {
-			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), r.identify(p), p.work(), a.record)
+			work := p.work()
+			change := r.identify(p)
+			change.Secrets = hostrecord.SecretsIn(work.Names(p.change), r.host.events.Mask.Text)
+			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), change, work, a.record)
 			recorded = recorded || b.Chain[i].Record != nil
 		}
 	}

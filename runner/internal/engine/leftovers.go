@@ -80,11 +80,12 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 	if !r.engine.Check && l.Review == nil {
 		return nil, nil
 	}
-	found := r.fleet.FindLeftovers(ctx, l.Review != nil)
+	found := r.fleet.FindLeftovers(ctx, l.Review.selection())
 	r.warnOfLeftovers(found)
 	if l.Review == nil || ctx.Err() != nil {
 		return nil, nil
 	}
+	r.warnOfUnmatchedPicks(found)
 	if r.engine.Check {
 		l.Review.keep(found)
 	}
@@ -104,9 +105,8 @@ func (r *run) warnOfLeftovers(found []converge.Leftovers) {
 		for _, l := range of.Found {
 			host := of.Account.Name
 			name, text := leftoverWarning(l)
-			isRemoved := l.Kept == "" && r.engine.Leftovers.Review != nil
 			isAccepted := r.engine.Accepted != nil && r.engine.Accepted(host, name)
-			if isRemoved || isAccepted {
+			if l.Selected || isAccepted {
 				continue
 			}
 			text = name.Label(text)
@@ -121,10 +121,30 @@ func (r *run) warnOfLeftovers(found []converge.Leftovers) {
 	}
 }
 
+// warnOfUnmatchedPicks names the picked paths that are not leftovers on any host.
+func (r *run) warnOfUnmatchedPicks(found []converge.Leftovers) {
+	matched := map[string]bool{}
+	for _, of := range found {
+		for _, l := range of.Found {
+			for _, pick := range l.Picks {
+				matched[pick] = true
+			}
+		}
+	}
+	for _, pick := range r.engine.Leftovers.Review.Picks {
+		if !matched[pick] {
+			r.events.WarnOf("", warning.NoMatch.Labelf("--prune-path %s removes nothing, because no host has a leftover there", printable.Text(pick)))
+		}
+	}
+}
+
 func leftoverWarning(l prune.Leftover) (warning.Name, string) {
 	text := fmt.Sprintf("no task describes the %s %s any more", l.Kind, printable.Text(l.Name))
 	if l.Task != "" {
 		text += `; it is from "` + printable.Text(l.Task) + `"`
+	}
+	if l.Pickable {
+		return warning.LeftoverKept, text + "; it is not pruned: " + l.Kept + "; --prune-path removes it anyway"
 	}
 	if l.Kept != "" {
 		return warning.LeftoverKept, text + "; it is not pruned: " + l.Kept

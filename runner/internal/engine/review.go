@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -13,13 +14,24 @@ import (
 
 // Review carries the leftovers that a check plans to remove to the apply that follows it. That removes only
 // those, and only if it finds them to be leftovers itself. The zero value allows no removal.
-type Review struct{ planned []converge.Leftovers }
+type Review struct {
+	prune.Selection
+	planned []converge.Leftovers
+}
+
+// selection is zero for a nil review.
+func (r *Review) selection() prune.Selection {
+	if r == nil {
+		return prune.Selection{}
+	}
+	return r.Selection
+}
 
 // keep replaces what an earlier check has found.
 func (r *Review) keep(found []converge.Leftovers) {
 	r.planned = nil
 	for _, of := range found {
-		of.Found = slices.DeleteFunc(slices.Clone(of.Found), func(l prune.Leftover) bool { return l.Kept != "" })
+		of.Found = slices.DeleteFunc(slices.Clone(of.Found), func(l prune.Leftover) bool { return !l.Selected })
 		if len(of.Found) > 0 {
 			r.planned = append(r.planned, of)
 		}
@@ -29,8 +41,10 @@ func (r *Review) keep(found []converge.Leftovers) {
 // Paths returns the planned removals, each as HOST:PATH.
 func (r *Review) Paths() (all []string) {
 	for _, of := range r.planned {
+		var hidden secret.Set
+		hidden.Add(of.Secrets...)
 		for _, l := range of.Found {
-			all = append(all, of.Account.Name+":"+printable.Text(l.Name))
+			all = append(all, of.Account.Name+":"+printable.Text(hidden.Text(l.Name)))
 		}
 	}
 	return all

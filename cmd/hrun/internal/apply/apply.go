@@ -37,6 +37,7 @@ type applyFlags struct {
 	listTags         bool
 	yes              bool
 	prune            bool
+	prunePaths       hostPaths
 	unsigned         bool
 	finish           bool
 	strictPlan       bool
@@ -147,17 +148,12 @@ func addAccept(cmd *cobra.Command, f *applyFlags, when string) {
 	_ = cmd.MarkFlagFilename("accept", "yml", "yaml")
 }
 
-// addPrune adds --prune.
-func addPrune(cmd *cobra.Command, f *applyFlags) {
-	cmd.Flags().BoolVar(&f.prune, "prune", false, "also remove the files, links and empty directories that earlier runs have created and no task describes any more; needs hrun_record")
-}
-
 // validate returns an error for conflicting or out-of-range flags.
 func (f *applyFlags) validate() error {
 	switch {
 	case f.check && f.assertIdempotent:
 		return cmderr.Usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
-	case f.prune && (f.playbook.StartAt != "" || f.playbook.Step):
+	case f.prunes() && (f.playbook.StartAt != "" || f.playbook.Step):
 		return cmderr.Usagef("--prune needs a full run, so it cannot be combined with --start-at-task or --step")
 	case f.finish && f.strictPlan:
 		return cmderr.Usagef("choose one of --finish and --strict-plan")

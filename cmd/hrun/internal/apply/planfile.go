@@ -229,6 +229,7 @@ func printHeader(in *invocation.Invocation, f *applyFlags, saved plan.Plan) {
 	line("skip-tags", strings.Join(saved.SkipTags, ", "))
 	line("stages", saved.Stages...)
 	line("variables", saved.Extra...)
+	line("picked", strings.Join(saved.PrunePaths, ", "))
 	if saved.Prune {
 		line("prune", "removes leftovers")
 	}

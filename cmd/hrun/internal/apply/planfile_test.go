@@ -10,7 +10,7 @@ import (
 // Every flag of apply controls either how a plan is applied, or what it does.
 func TestFlagsWithPlan(t *testing.T) {
 	what := []string{"limit", "check", "check-commands", "exit-code", "detailed-exit-code", "strict-check",
-		"accept", "assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage", "start-at-task", "step", "syntax-check", "prune"}
+		"accept", "assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage", "start-at-task", "step", "syntax-check", "prune", "prune-path"}
 	var all []string
 	Command(false).Flags().VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
 	given := slices.Sorted(slices.Values(slices.Concat(what, withPlan)))

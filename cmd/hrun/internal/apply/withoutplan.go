@@ -50,6 +50,9 @@ func withoutPlan(in *invocation.Invocation, f *applyFlags, names []string, saved
 	if saved.Prune {
 		args = append(args, "--prune")
 	}
+	for _, name := range saved.PrunePaths {
+		add("--prune-path", name)
+	}
 	if saved.Verbosity > 0 {
 		args = append(args, "--verbose="+strconv.Itoa(saved.Verbosity))
 	}

@@ -104,6 +104,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
 	nameProject(&in.HostRecord, names, &f.inventory)
 	in.HostRecord.Prune = f.prune
+	in.HostRecord.PrunePaths = f.prunePaths
 	if f.listing() || remote.WorkerOf(ctx) != nil { // the client keeps the record
 		return w, nil
 	}

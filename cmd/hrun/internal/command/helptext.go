@@ -20,7 +20,7 @@ type flagGroup struct{ title, names string }
 func flagGroups() []flagGroup {
 	return []flagGroup{
 		{"Inventory", "inventory extra-vars playbook-dir vault-password-file vault-id ask-vault-pass"},
-		{"Selection", "limit tags skip-tags stage prune"},
+		{"Selection", "limit tags skip-tags stage prune prune-path"},
 		{"Preview", "check diff exit-code accept assert-idempotent list-hosts list-tasks list-tags syntax-check"},
 		{"Input", "stdin no-stdin"},
 		{"Module", "module-name args"},

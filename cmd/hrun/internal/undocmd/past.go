@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/adhoc"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/apply"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/history"
@@ -95,11 +96,31 @@ func (f *undoFlags) latest(files []history.File) (past, error) {
 				f.inventory.Files = run.Inventory
 			}
 			return past{run.Undoes, undone.run}, nil
-		case run.MayHaveChanged():
+		case run.MayHaveChanged() && !isShellCommand(run):
 			return past{file.ID, run}, nil
 		}
 	}
 	return past{}, nil
+}
+
+// isShellCommand reports whether a run is "hrun exec" with a command, of which nothing can be undone. People
+// look at their hosts with it before they undo.
+func isShellCommand(run *record.Run) bool {
+	verb := slices.IndexFunc(run.Command, func(word string) bool { return word == "exec" || isApplyOrUndo(word) })
+	if verb < 0 || run.Command[verb] != "exec" {
+		return false
+	}
+	given := adhoc.ExecCommand().Flags()
+	given.ParseErrorsAllowlist.UnknownFlags = true
+	if given.Parse(run.Command[verb+1:]) != nil {
+		return false
+	}
+	module := given.Lookup("module-name").Value.String()
+	return slices.Contains([]string{"", "command", "shell", "raw", "script"}, module[strings.LastIndexByte(module, '.')+1:])
+}
+
+func isApplyOrUndo(word string) bool {
+	return word == "apply" || word == "undo" || strings.HasSuffix(word, "-playbook")
 }
 
 func isHere(run *record.Run) bool { return paths.Real(run.Dir) == paths.Real(".") }
@@ -116,9 +137,7 @@ func adopted() []string {
 
 // adopt takes those flags from an earlier command line, unless they are given, and its playbooks for their group_vars.
 func (f *undoFlags) adopt(in *invocation.Invocation, words []string) {
-	verb := slices.IndexFunc(words, func(word string) bool {
-		return word == "apply" || word == "undo" || strings.HasSuffix(word, "-playbook")
-	})
+	verb := slices.IndexFunc(words, isApplyOrUndo)
 	earlier := apply.Command(false).Flags()
 	earlier.AddFlagSet(Command().Flags())
 	earlier.ParseErrorsAllowlist.UnknownFlags = true

@@ -1,0 +1,121 @@
+package hostrecord
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// The file inSyncFile has the paths that an apply has found in sync, and that no log knows. It consists of parts:
+//
+//	in-sync 1
+//	a run line, as in a log
+//	"watch PATH" for each path
+//	their states, as [statesOfPaths] prints them
+//
+// A later part replaces what an earlier one says of a path. A part of another version is ignored.
+const (
+	inSyncFile   = "in-sync"
+	inSyncHeader = "\nin-sync 1\n"
+	maxInSync    = 20000
+)
+
+// sighted is a path of that file.
+type sighted struct {
+	run   Run
+	lines string // all that are about it
+}
+
+// readInSync reads that file.
+func (r *Record) readInSync(text string) {
+	r.inSync = map[string]sighted{}
+	for _, part := range strings.Split(text, inSyncHeader)[1:] {
+		part, _, _ = strings.Cut(part, "\nin-sync ")
+		head, body, _ := strings.Cut(part, "\n")
+		var run Run
+		eachLine(head+"\n", func(_ string, f *fields) { run = f.run() })
+		for line := range strings.Lines(body) {
+			kind, rest, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " /")
+			name, _, _ := strings.Cut("/"+rest, "\t")
+			earlier, isWatched := r.inSync[name]
+			switch {
+			case !strings.HasSuffix(line, "\n") || !IsID(run.ID):
+			case kind == "watch":
+				r.inSync[name] = sighted{run, line}
+			case isWatched:
+				r.inSync[name] = sighted{run, earlier.lines + line}
+			}
+		}
+	}
+}
+
+// InSync returns what was at a path when an apply found it in sync. It returns false if nothing was, or if hrun
+// has changed the path. The name is the task's, so it may have links above it.
+func (r *Record) InSync(name string) (latest Latest, found bool) {
+	s := r.inSync[name]
+	_, isChanged := r.Path(name)
+	latest = Latest{Run: s.run, Time: s.run.Time, Path: name, Left: parseStates(s.lines)[name]}
+	return latest, latest.Left.Exists() && !isChanged
+}
+
+// Findings are the paths that the tasks of an apply manage.
+type Findings struct {
+	Changed []string
+	InSync  []string // for all tasks that manage them
+
+	// Partly are in sync for the tasks that have run. Another one might still overwrite an edit.
+	Partly []string
+}
+
+// NoteInSync returns the script that notes the states of the paths which a run has found in sync, so that a
+// later edit shows. It follows [Create], and is empty if the record is up to date.
+func (r *Record) NoteInSync(by Run, found Findings) sh.Script {
+	current := maps.Clone(r.inSync)
+	for _, name := range found.Changed {
+		delete(current, name)
+	}
+	for _, name := range found.InSync {
+		if _, isEdited := r.edits[name]; isEdited { // the code now agrees with the edit
+			delete(current, name)
+		}
+	}
+	added := slices.DeleteFunc(slices.Concat(found.InSync, found.Partly), func(name string) bool {
+		_, isNoted := current[name]
+		_, isChanged := r.Path(name)
+		return isNoted || isChanged || !isWatchable(name)
+	})
+	slices.Sort(added)
+	added = added[:min(len(added), max(maxInSync-len(current), 0))]
+
+	var script sh.Script
+	if len(current) < len(r.inSync) {
+		script = "printf %s " + sh.Word(formatInSync(current)) + " >.new$$ && mv -f .new$$ " + inSyncFile + " || { rm -f .new$$; exit 1; }\n"
+	}
+	if len(added) > 0 { // appended in one piece, since the other names of the machine may add theirs
+		script += "part=$(\nexec 2>/dev/null\npaths=" + sh.Word(strings.Join(added, "\n")) + `
+printf '%s\n' "$paths" | sed 's/^/watch /'
+` + statesOfPaths + "\n)\nprintf '%s%s\\n' " + sh.Word(inSyncHeader+by.Line()) + ` "$part" >>` + inSyncFile + " || exit\n"
+	}
+	return script
+}
+
+func isWatchable(name string) bool {
+	isVirtual := strings.HasPrefix(name, "/proc/") || strings.HasPrefix(name, "/sys/")
+	return isCleanPath(name) && name != "/" && !isVirtual && !strings.ContainsAny(name, "\t\n\\")
+}
+
+func formatInSync(paths map[string]sighted) string {
+	byRun := map[string][]string{}
+	for _, s := range paths {
+		head := s.run.Line()
+		byRun[head] = append(byRun[head], s.lines)
+	}
+	var b strings.Builder
+	for _, head := range slices.Sorted(maps.Keys(byRun)) {
+		slices.Sort(byRun[head])
+		b.WriteString(inSyncHeader + head + strings.Join(byRun[head], ""))
+	}
+	return b.String()
+}
