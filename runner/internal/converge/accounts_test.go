@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
 // inOwnShell has a step run in a shell of the user app, whichever account the host is in.
@@ -171,6 +172,17 @@ func TestRefusalOfSudoFailsOnlyTheStepsThatNeedIt(t *testing.T) {
 		rule:    "a new connection leaves it to the next step",
 		on:      incidents{"connect": {works, sudoRefuses}},
 		run:     between(func(d program.Driver) error { return d.Reconnect(0) }),
+		results: "a ok",
+	}, {
+		rule: "a step of root never falls back, even after one that has",
+		on:   incidents{"root: connect": always(sudoRefuses)},
+		run: driven(func(w *world, d program.Driver) error {
+			err := interpret(d, inSync("a", asRoot, inOwnShell))
+			_, refused := d.Do(script("b", func(s *program.Step) { s.Login = &program.Login{} }), nil)
+			w.expect("refused", fault.Is[*program.Refusal](refused), true)
+			return err
+		}),
+		trips:   "root: no connection | probe a | root: no connection",
 		results: "a ok",
 	}})
 }

@@ -132,6 +132,16 @@ func TestCheckReportsARescueAsFarAsItMayRun(t *testing.T) {
 		check:   true,
 		work:    steps{try(script("s", harmless, declares(only("s"))), inSync("a"), differs("b")), inSync("a2", manages("a")), differs("b2", manages("b"))},
 		results: "s planned, a ok, b planned, rescue waiting, a2 ok, b2 waiting",
+	}, {
+		rule:    "a branch in it may notify any handler",
+		check:   true,
+		work:    steps{block(program.Block{Body: steps{script("a")}, Rescue: steps{brokenBranch("a")}}), handler("h")},
+		results: "a planned, branch waiting, h waiting",
+	}, {
+		rule:    "other tasks in sync are ok",
+		check:   true,
+		work:    steps{try(differs("a"), inSync("b"))},
+		results: "a planned, b ok, rescue ok provisionally",
 	}})
 }
 
@@ -257,5 +267,18 @@ func TestBranchFollowsTheRealResult(t *testing.T) {
 		check:   true,
 		work:    steps{differs("a", named, unmodeled), either},
 		results: "a planned, yes planned",
+	}, {
+		rule: "its tasks after a failure are reported as skipped",
+		work: steps{branch("none", func(program.Result) (program.Expansion, error) {
+			return program.Expansion{Steps: steps{differs("a"), differs("b")}}, nil
+		})},
+		on:      incidents{"apply a": {fails}},
+		results: "a failed, b skipped",
+		err:     "...boom",
+	}, {
+		rule:    "a branch that waits does not trigger conditional tasks",
+		check:   true,
+		work:    steps{script("a", named), either, differs("b", conditional)},
+		results: "a planned, branch waiting, b ok provisionally",
 	}})
 }

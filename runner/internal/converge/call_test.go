@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
@@ -230,6 +231,47 @@ func TestCallKnowsWhichHandlersArePending(t *testing.T) {
 		on:      incidents{"connect": {isDown}},
 		results: "host unreachable",
 		err:     "...no route",
+	}, {
+		rule:    "a task in sync, or work that does not count, notifies none",
+		work:    steps{inSync("a", notifies("h")), script("b", finds(uncounted.Note), notifies("h")), notice()},
+		results: "a ok, b ok, idle ok",
+	}, {
+		rule:    "they are also listed for the cleanup after a failure",
+		work:    steps{block(program.Block{Body: steps{differs("a", notifies("h"))}, Always: steps{module(inSync("b", asRoot), inYAML), notice()}})},
+		on:      incidents{"apply a": {fails}},
+		results: "a failed, b ok, notified ok",
+		err:     "...boom",
+		pending: "h",
+	}, {
+		rule:    "a leftover that a call notifies is this run's",
+		left:    "h",
+		work:    steps{says(program.Notice{Now: true}), notice()},
+		results: "notified ok",
+		pending: "h",
+	}, {
+		rule:    "a handler that was notified again keeps its records",
+		left:    "h",
+		work:    steps{handler("h"), module(differs("a", asRoot), inYAML, notifies("h")), flush},
+		results: "h changed, a changed",
+		pending: "h, h@root",
+	}, {
+		rule:    "so does one that the recipe has not run",
+		left:    "h@root",
+		work:    steps{module(inSync("a", asRoot), inYAML), flush},
+		results: "a ok",
+		pending: "h@root",
+	}, {
+		rule:    "a leftover that a check has planned is done",
+		check:   true,
+		left:    "h",
+		work:    steps{handler("h"), notice()},
+		results: "h planned, idle ok provisionally",
+		pending: "h",
+	}, {
+		rule:    "a call may settle what was open",
+		check:   true,
+		work:    steps{says(program.Notice{Maybe: "it depends on x"}), says(program.Notice{}), handler("h")},
+		results: "h ok",
 	}})
 }
 

@@ -129,5 +129,21 @@ func TestHostsSeeEachOthersChangesOnlyBetweenRounds(t *testing.T) {
 		work:    steps{differs("a")},
 		run:     connected(inventory.Connection{Address: "web1", Port: 2222}, "web2", differs("a")),
 		results: "web1: a planned; web2: a planned",
+	}, {
+		rule:    "each round shares its changes, and the last host by name is named",
+		check:   true,
+		hosts:   "web3 web2 web1",
+		work:    steps{differs("a"), barrier("x"), script("b")},
+		workOf:  map[string]steps{"web1": {barrier("x"), barrier("y"), inSync("c"), inSync("d")}},
+		on:      incidents{"probe d": {fails}},
+		results: "web1: c ok provisionally, d waiting; ...",
+		shows:   fields{"d.Err": "...change of b on web3"},
+	}, {
+		rule:    "a task that declares nothing does not wait for its namesake on another name of the machine",
+		check:   true,
+		hosts:   "web2",
+		work:    steps{differs("a", declares(effect.Manages(effect.Undeclared.Of("a"))))},
+		run:     connected(inventory.Connection{Address: "shared"}, "web1 web2", differs("a", reads(effect.Undeclared.Of("a"), 0))),
+		results: "web1: a planned provisionally; web2: a planned",
 	}})
 }

@@ -114,6 +114,22 @@ func TestCheckPlansFromWhatEarlierChangesWillLeave(t *testing.T) {
 		},
 		trips:   "none",
 		results: "a waiting, h waiting",
+	}, {
+		rule:    "the content of a terse task is kept out of later diffs, too",
+		check:   true,
+		work:    steps{differs("a", hasContent, func(s *program.Step) { s.Terse = true }), inSync("b", manages("a"))},
+		results: "a planned, b waiting",
+	}, {
+		rule:    "a task that waits does not make its result known",
+		check:   true,
+		work:    steps{differs("a", unmodeled), differs("b", manages("a")), differs("c", manages("a"))},
+		results: "a planned, b waiting, c waiting",
+	}, {
+		rule:    "nor does one that was built from output which may change",
+		check:   true,
+		work:    steps{differs("x"), deferred("a", "web1"), inSync("b", manages("a"))},
+		on:      incidents{"run token": {prints("1")}},
+		results: "x planned, a planned, b waiting",
 	}})
 }
 
@@ -177,6 +193,13 @@ func TestCheckFailsOnlyForWhatNoPlannedChangeMayFix(t *testing.T) {
 		run:     thenStage(differs("b")),
 		results: "web1: b waiting; web2: a planned",
 		shows:   fields{"b.Err": "...change of a on web2"},
+	}, {
+		rule:    "no change fixes a panic",
+		check:   true,
+		work:    steps{differs("a", unmodeled), differs("b", manages("a"))},
+		on:      incidents{"probe b": {prints("panic")}},
+		results: "a planned, b failed",
+		err:     "...a bug...",
 	}})
 }
 
@@ -314,6 +337,29 @@ func TestCheckForDriftDoesNotRefreshPackageLists(t *testing.T) {
 		on:      incidents{"probe latest": {prints("missing")}, "probe other": {prints("missing")}},
 		results: "refresh ok, latest waiting, other failed",
 		err:     "...other: something is missing",
+	}, {
+		rule:    "a task may find the lists old itself, and each probe gets new ones only once",
+		check:   true,
+		config:  converge.Config{DriftOnly: true},
+		work:    steps{inSync("a", manages("latest"), finds(pkglists.Old), declares(*taskOf(latest).effects)), latest},
+		on:      incidents{"read": {prints("old")}},
+		trips:   "probe a latest | read",
+		results: "a ok, latest ok",
+	}, {
+		rule:    "one that cannot judge without lists is not checked",
+		check:   true,
+		config:  converge.Config{DriftOnly: true},
+		work:    steps{differs("a", finds(pkglists.Unknown)), playbook(differs("b", finds(pkglists.Unknown)))},
+		results: "a ok, b ok",
+		shows:   fields{"web1.Unchecked": 2},
+	}, {
+		rule:    "without a refresh an error fails",
+		check:   true,
+		config:  converge.Config{DriftOnly: true},
+		work:    steps{latest},
+		on:      incidents{"probe latest": {prints("missing")}},
+		results: "latest failed",
+		err:     "...missing",
 	}})
 }
 

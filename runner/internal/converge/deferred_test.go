@@ -142,5 +142,23 @@ func TestDeferredTaskIsBuiltFromWhatHostsPrint(t *testing.T) {
 		on:      incidents{"run token": {isCanceled}},
 		results: "a skipped",
 		err:     "context canceled",
+	}, {
+		rule:    "different scripts get their own answers",
+		work:    steps{deferred("a", "db"), deferred("b", "db", func(s *program.Step) { s.Query.Source = "key" })},
+		on:      incidents{"run token": {prints("1")}, "run key": {prints("2")}},
+		trips:   "db: run token key | ...",
+		results: "a changed, b changed",
+		shows:   fields{"a.Steps.0.Want": "1", "b.Steps.0.Want": "2"},
+	}, {
+		rule:    "a source that is lost is not asked again",
+		work:    steps{deferred("a", "db")},
+		on:      incidents{"run token": {disconnects}},
+		trips:   "db: run token",
+		results: "a failed",
+		err:     "...asking db: connection reset...",
+	}, {
+		rule:    "a branch may name a source that is new to the run",
+		work:    steps{ifChanged("none", nil, deferred("a", "db"))},
+		results: "a ok",
 	}})
 }

@@ -1,7 +1,6 @@
 package converge_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -140,6 +139,13 @@ func TestEventExplainsAResult(t *testing.T) {
 		on:      incidents{"apply a": {fails}},
 		results: "a rescued",
 		shows:   fields{"a.Tries": 1},
+	}, {
+		rule: "packages get a summary",
+		work: steps{script("a", withStep(func(s *tasks.Step) {
+			*s = tasks.Step{Field: "packages", Was: "jq absent", Want: "jq installed", Do: "apt"}
+		}))},
+		results: "a changed",
+		shows:   fields{"a.Steps.0.Summary.Done": "installed jq"},
 	}})
 }
 

@@ -165,6 +165,26 @@ func TestFlowDecidesHowItsHostEnds(t *testing.T) {
 		run:  between(func(program.Driver) error { return nil }, inSync("a")),
 		on:   incidents{"probe a": {func(a *action) { a.session.lab.cancel() }}},
 		err:  "context canceled",
+	}, {
+		rule:   "it cannot clear the findings of a read-only stage, or a stop",
+		hosts:  "found stopped",
+		workOf: map[string]steps{"found": {differs("a")}},
+		run: func(w *world) {
+			inspect(w)
+			w.workOf = nil
+			driven(func(_ *world, d program.Driver) error {
+				d.ClearFailures(d.Host(), true)
+				return nil
+			})(w)
+			w.host("stopped").Outcome.HoldBack(&fault.StoppedError{})
+			for _, h := range w.fleet.Hosts() {
+				h.Outcome.EnforceFindings()
+			}
+			w.fleet.Readmit()
+		},
+		results: "found: a failed",
+		err:     "found: ...; ...another host failed",
+		shows:   fields{"found.Failed": 1},
 	}})
 }
 

@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
@@ -84,6 +85,18 @@ func TestHandlerIsPendingFromBeforeAChangeUntilItHasRun(t *testing.T) {
 		work:    steps{script("a", judged, finds(uncounted.Note), notifies("h")), handler("h")},
 		trips:   "probe a h | mark h, apply a, stale h, probe h | apply h",
 		results: "a changed, h changed",
+	}, {
+		rule: "its marker gets the time, and keeps the notes of an earlier run",
+		left: "h",
+		work: steps{differs("a", notifies("h"))},
+		run: func(w *world) {
+			w.stage()
+			want := program.WithNotes(marker("h"), []string{"a note"})
+			want.Origin = program.Origin{Time: w.began.UTC(), Task: "a"}
+			w.expect("marker", fmt.Sprintf("%#v", w.machines["web1"].markers["h"]), fmt.Sprintf("%#v", want))
+		},
+		results: "a changed",
+		pending: "h",
 	}})
 }
 
@@ -130,6 +143,11 @@ func TestCheckPredictsHandlers(t *testing.T) {
 		work:    steps{differs("a", notifies("h")), asked},
 		on:      incidents{"run idle": {prints("it is stopped")}},
 		results: "a planned, h ok",
+	}, {
+		rule:    "a script is certain to notify",
+		check:   true,
+		work:    steps{script("a", notifies("h")), handler("h")},
+		results: "a planned, h planned provisionally",
 	}})
 }
 
@@ -201,5 +219,21 @@ func TestPendingHandlerThatTheRunLacksIsNamed(t *testing.T) {
 		warns:   "...--drop other",
 		pending: "other",
 		shows:   fields{"web1.Unchecked": 1, "web1.Skipped": 1, "handler other.Type": report.TypeHandler, "handler other.Unchecked": true},
+	}, {
+		rule:    "a recipe that has failed still knows its handlers",
+		left:    "other",
+		work:    steps{inSync("a")},
+		on:      incidents{"probe a": {fails}},
+		run:     warnOfLeftovers,
+		results: "a failed",
+		err:     "...boom",
+		warns:   "...--drop other",
+		pending: "other",
+	}, {
+		rule:    "a host that never had a marker lists nothing",
+		work:    steps{inSync("a")},
+		on:      incidents{"list": {prints("")}},
+		run:     warnOfLeftovers,
+		results: "a ok",
 	}})
 }

@@ -158,5 +158,28 @@ func TestReadOnlyStageEvaluatesAllAndAppliesNothing(t *testing.T) {
 			w.expect("locked", w.host("lb").Lock.Held(), false)
 		},
 		results: "a ok",
+	}, {
+		rule:    "a task whose condition is not met asks nobody",
+		work:    steps{differs("a", delegatedTo("lb"), conditional), deferred("b", "db", conditional)},
+		run:     inspect,
+		trips:   "probe if if",
+		results: "a ok, b ok",
+	}, {
+		rule:    "a task in sync is not built again when another is tried again",
+		work:    steps{deferred("a", "db"), inSync("b", delegatedTo("lb")), inSync("c", tries(2))},
+		on:      incidents{"probe c": {fails}},
+		run:     inspect,
+		trips:   "db: run token | probe a c | lb: probe b | probe c",
+		results: "a ok, b ok, c ok",
+		took:    time.Second,
+	}, {
+		rule:  "a task waits for a delegate that does not exist yet",
+		check: true,
+		work:  steps{differs("x")},
+		run: func(w *world) {
+			w.host("lb").MarkAbsent("create")
+			inspectAfter(inSync("a", delegatedTo("lb")))(w)
+		},
+		results: "x planned, a waiting",
 	}})
 }

@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -64,6 +65,29 @@ func TestForksLimitHowManyHostsWork(t *testing.T) {
 			return err
 		}),
 		results: "a: x failed; b: x ok, y ok",
+		err:     "...boom",
+	}, {
+		rule:    "with one fork, each host sees the changes of those before it",
+		config:  converge.Config{Forks: 1},
+		hosts:   "a b",
+		workOf:  map[string]steps{"a": {barrier("x"), differs("y")}, "b": {inSync("x"), barrier("x"), inSync("y")}},
+		trips:   "b: probe x y | a: probe y | a: apply y | b: probe y",
+		results: "a: y changed; b: x ok, y ok",
+	}, {
+		rule:   "the failures of a batch include the hosts that had failed before, and not those that have finished",
+		hosts:  "a b c",
+		workOf: map[string]steps{"a": {inSync("x")}},
+		on:     incidents{"probe x": {fails}},
+		run: func(w *world) {
+			w.stage()
+			w.workOf = map[string]steps{"b": {playbook()}}
+			driven(func(w *world, d program.Driver) error {
+				err := d.Wait([]int{0})
+				w.expect("batch", *d.Batch(), program.Batch{Hosts: []string{"b", "c"}, Size: 3, Failed: []string{"a"}})
+				return err
+			})(w)
+		},
+		results: "a: x failed, flow skipped",
 		err:     "...boom",
 	}})
 }
@@ -135,5 +159,30 @@ func TestBarrierWaitsForTheHostsThatHaveIt(t *testing.T) {
 		},
 		trips: "none",
 		err:   "...another host failed",
+	}, {
+		rule: "the cleanup of a block also goes on after a stop",
+		work: steps{block(program.Block{Always: steps{barrier("x"), differs("a")}})},
+		run: func(w *world) {
+			w.stopped = stopsAt(0)
+			w.stage()
+		},
+		results: "a changed",
+	}, {
+		rule:    "after it, a query knows that its source has failed",
+		hosts:   "web1 web2",
+		workOf:  map[string]steps{"web1": {inSync("a")}, "web2": {barrier("x"), deferred("b", "web1")}},
+		on:      incidents{"probe a": {fails}},
+		trips:   "web1: probe a",
+		results: "web1: a failed; web2: b failed",
+		err:     "...it failed earlier...",
+	}, {
+		rule:  "the flow at the earliest position goes first",
+		hosts: "web1 web2",
+		run: driven(func(_ *world, d program.Driver) error {
+			err := d.Wait(map[string][]int{"web1": {2}, "web2": {1, 5}}[d.Host()])
+			_, failed := d.Do(inSync("a"), nil)
+			return errors.Join(err, failed)
+		}),
+		trips: "web2: probe a | web1: probe a",
 	}})
 }

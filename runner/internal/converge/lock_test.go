@@ -143,5 +143,27 @@ func TestLockOfAnotherRunIsAwaitedOrReported(t *testing.T) {
 			w.each(complete, w.add("vm", program.Part{Work: steps{differs("start")}}))
 		}),
 		results: "vm: start changed; a ok",
+	}, {
+		rule: "an attempt leaves no trace for the next one, or for the stage",
+		work: steps{inSync("a")},
+		on:   incidents{"connect": {isDown}, "send": {disconnects, isLocked, isLocked}},
+		run: withLock(func(w *world, l *converge.Lock, p *converge.Part) {
+			l.Try(w.ctx, p)
+			w.expect("unreached", p.Host.Outcome.Unreached(), false)
+			l.Try(w.ctx, p)
+			w.expect("lost", l.Conflict().Lost, false)
+		}),
+		results: "host unreachable, a skipped",
+		err:     "...alice...",
+		shows:   fields{"host.Err": "...alice..."},
+		took:    converge.LockGrace,
+	}, {
+		rule:    "pending handlers are still found after a failed attempt",
+		left:    "h",
+		work:    steps{handler("h")},
+		on:      incidents{"send": {isLocked}},
+		run:     withLock(func(w *world, l *converge.Lock, p *converge.Part) { l.Try(w.ctx, p) }),
+		results: "h changed",
+		shows:   fields{"h.Leftover.Task": "an earlier task"},
 	}})
 }

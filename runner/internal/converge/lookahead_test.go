@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -119,5 +120,34 @@ func TestLaterStepsAreProbedEarly(t *testing.T) {
 		work:    steps{unforeseen(numbered("s", 1027, inSync)...)},
 		trips:   "probe s1 | probe s2 ... s1026 | probe s1027",
 		results: "...s1027 ok",
+	}, {
+		rule:    "a similar task shows nothing once its observation is outdated",
+		run:     between(func(d program.Driver) error { return interpret(d, inSync("like"), script("b")) }, inSync("c", outbound, similar)),
+		trips:   "... | apply b | probe c",
+		results: "a ok, like ok, b changed, c ok",
+	}, {
+		rule: "the shell is told which probes it may leave out",
+		work: steps{unforeseen(inSync("a"), inSync("b"), inSync("c"))},
+		run: func(w *world) {
+			w.stage()
+			probes := w.sessions[0].batches[1].Probes
+			w.expect("ahead", []bool{probes[0].Ahead, probes[1].Ahead}, "[false true]")
+		},
+		results: "a ok, b ok, c ok",
+	}, {
+		rule:    "the lookahead gets shorter while changes make its probes useless",
+		work:    steps{playbook(slices.Concat(numbered("d", 6, differs), numbered("s", 65, inSync))...)},
+		trips:   "... s64 | probe s65",
+		results: "...s65 ok",
+	}, {
+		rule: "steps with different logins share no observation",
+		work: steps{playbook(inSync("a"), inSync("b", manages("a"), inOwnShell))},
+		run: func(w *world) {
+			w.stage()
+			first := w.sessions[0].batches[0]
+			w.expect("watch, ahead", []bool{first.Watch, first.Probes[1].Ahead}, "[true true]")
+		},
+		trips:   "probe a b",
+		results: "a ok, b ok",
 	}})
 }

@@ -164,5 +164,46 @@ func TestWorkerDoesItsOwnHostsAndMirrorsTheOthers(t *testing.T) {
 		trips:   "local: probe a",
 		results: "a ok, b failed",
 		err:     "...put both hosts in one queue",
+	}, {
+		rule:  "findings, conflicts and absent hosts are mirrored, too",
+		hosts: "db1",
+		work:  steps{differs("a")},
+		on:    incidents{"db2: send": {isLocked}},
+		run: onWorkers(func(w *world) {
+			inspect(w)
+			w.each(func(p *converge.Part, ctx context.Context) {
+				p.Host.Lock.Try(ctx, p)
+				p.Host.MarkAbsent("create")
+			}, w.add("db2", program.Part{}))
+			w.expect("conflict", w.host("db2").Lock.Conflict(), "...alice...")
+			w.expect("absent", w.host("db2").Outcome.Absent(), true)
+		}),
+		results: "db1: a failed",
+		err:     "db1: main: a: ...",
+	}, {
+		rule:  "a change on another worker counts for the run",
+		hosts: "db1",
+		work:  steps{differs("a"), flow(sleep)},
+		run: onWorkers(func(w *world) {
+			w.stage()
+			w.expect("changed", w.fleet.Changed(), true)
+		}),
+		results: "db1: a changed",
+		took:    time.Second,
+	}, {
+		rule: "workers that give a job to different hosts abort",
+		run: onWorkers(func(w *world) {
+			theirs := slices.DeleteFunc([]*converge.Host{w.host("db1"), w.host("web1")}, func(h *converge.Host) bool { return !h.Elsewhere() })
+			w.fleet.Each(converge.Forks, theirs, nil)
+			w.expect("cause", context.Cause(w.ctx), "...different plays...")
+		}),
+	}, {
+		rule: "a run in one process shares nothing, but masks the same",
+		work: steps{flow(func(d program.Driver) error {
+			d.Infer("swordfish-42")
+			d.Warn(fmt.Sprint("swordfish-42 ", d.Shared(), d.Elsewhere("db1")))
+			return nil
+		})},
+		warns: "(secret) false false",
 	}})
 }

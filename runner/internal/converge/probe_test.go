@@ -50,6 +50,16 @@ func TestFirstRoundTripProbesAllStages(t *testing.T) {
 		},
 		trips:   "probe a",
 		results: "a ok",
+	}, {
+		rule:   "a host with a flow, or with any task of its own, is locked in advance",
+		hosts:  "web1 web2",
+		workOf: map[string]steps{"web1": {playbook()}, "web2": {inSync("a"), deferred("b", "db")}},
+		run: func(w *world) {
+			for _, p := range w.parts() {
+				w.expect("on demand", p.Host.OnDemand(), false)
+			}
+			w.expect("the source is part of the run", w.fleet.Lookup("db") != nil, true)
+		},
 	}})
 }
 
@@ -123,5 +133,21 @@ func TestHostThatHangsIsNotProbedForLong(t *testing.T) {
 		results: "host lost, a skipped",
 		err:     "...1m...",
 		took:    time.Minute,
+	}, {
+		rule:    "the probe of a flow's step is not repeated",
+		work:    steps{unforeseen(inSync("a"), inSync("b"))},
+		on:      incidents{"probe b": {hangs}},
+		trips:   "probe a | probe b",
+		results: "a ok, b failed",
+		err:     "...1m...",
+		took:    time.Minute,
+	}, {
+		rule:    "the change that may be the fix can be one of an earlier stage",
+		check:   true,
+		work:    steps{differs("a")},
+		on:      incidents{"probe b": times(2, hangs)},
+		run:     thenStage(inSync("b"), inSync("c")),
+		results: "a planned, b waiting, c ok",
+		took:    2 * time.Minute,
 	}})
 }

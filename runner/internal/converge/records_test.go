@@ -136,5 +136,38 @@ func TestRecordOfAHandlerIsKeptWhereTheNextRunWillLook(t *testing.T) {
 		results: "a failed",
 		err:     "...boom",
 		pending: "h",
+	}, {
+		rule:    "one that was written again after its handler is removed again",
+		left:    "h",
+		work:    steps{marking(false, script("restart", clears), script("b", notifies("h"), uncertain))},
+		results: "restart changed, b changed",
+	}, {
+		rule:  "one that the run has not seen is removed too, even over a new connection",
+		left:  "h",
+		work:  steps{marking(false)},
+		on:    incidents{"mark": {disconnects}},
+		trips: "ping | unmark h",
+	}, {
+		rule:    "one that was removed is no leftover",
+		left:    "h",
+		work:    steps{marking(false, inSync("a"))},
+		run:     warnOfLeftovers,
+		results: "a ok",
+	}, {
+		rule:    "a delegated handler does not touch those of its delegate",
+		left:    "h",
+		work:    steps{marking(false, script("restart", clears, delegatedTo("lb")))},
+		results: "restart changed",
+		pending: "lb: h",
+	}, {
+		rule:    "an edit that needs a copy is not sent on an outdated observation",
+		work:    steps{playbook(inSync("b", asRoot), script("a", asRoot), edit("b", asRoot, notifies("h")))},
+		trips:   "... | root: probe b | mark h | root: mark h, apply b",
+		results: "b ok, a changed, b changed",
+		pending: "h, h@root",
+	}, {
+		rule:    "a delegated task in sync gets no copy",
+		work:    steps{playbook(inSync("d", delegatedTo("lb"), asRoot, notifies("h")))},
+		results: "d ok",
 	}})
 }

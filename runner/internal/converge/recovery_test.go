@@ -96,6 +96,42 @@ func TestSuccessorContinuesWhereAWorkerWasLost(t *testing.T) {
 		on:      incidents{"run preview": {workerDies}},
 		run:     withTakeover(thenStage(differs("x", previewed), differs("a2", manages("a")), differs("b2", manages("b")), handler("h"))),
 		results: "a planned, b planned, x planned, a2 ok, b2 waiting, h planned",
+	}, {
+		rule:    "the marker of a finished conditional task is still removed",
+		left:    "condition of a",
+		work:    steps{differs("a", conditional)},
+		on:      incidents{"apply if": {workerDies}},
+		run:     resume,
+		results: "a changed",
+	}, {
+		rule: "a worker whose journal has failed sends no change",
+		work: steps{script("a")},
+		on:   incidents{"probe a": {losesJournal}},
+		run: takeover(func(w *world) {
+			w.stage()
+			w.expect("round trips of the first worker", w.roundTrips(), "probe a")
+		}, (*world).stage, "<nil>"),
+		results: "a changed",
+	}, {
+		rule:    "the wait for a reboot does not extend to later work",
+		work:    steps{inSync("a")},
+		on:      incidents{"apply b": {workerDies}, "connect": append([]incident{works}, always(isDown)...)},
+		run:     withTakeover(thenStage(differs("b", reboots))),
+		results: "a ok, host unreachable, b skipped",
+		err:     "...no route",
+		took:    time.Minute,
+	}, {
+		rule: "a finished stage keeps its branches, and reports nothing again",
+		work: steps{script("a", named), barrier("x"), ifChanged("a", script("yes"), nil)},
+		on:   incidents{"apply b": {workerDies}},
+		run: withTakeover(func(w *world) {
+			first := w.parts()[0]
+			w.each(complete, first)
+			first.RequireResults()
+			first.Skip()
+			w.each(complete, w.add("web1", program.Part{Work: steps{differs("b")}}))
+		}),
+		results: "a changed, yes changed, b changed",
 	}})
 }
 
@@ -154,6 +190,13 @@ func TestScriptThatMayHaveRunIsNotRepeatedByASuccessor(t *testing.T) {
 		run:     resume,
 		results: "a failed, host lost",
 		err:     "...during a command",
+	}, {
+		rule:    "a killed command whose creates is not satisfied runs again",
+		work:    steps{differs("a", guarded)},
+		on:      incidents{"apply a": {workerStops}},
+		run:     resume,
+		trips:   "probe a | apply a",
+		results: "a changed",
 	}})
 }
 
@@ -244,5 +287,32 @@ func TestFlowIsReplayedFromTheJournal(t *testing.T) {
 		on:      incidents{"run preview": {workerDies}},
 		run:     resume,
 		results: "a planned, b planned, c planned, d planned, x planned, a ok, b waiting, c waiting, d planned",
+	}, {
+		rule: "that of an earlier stage runs again to rebuild its variables, and its secrets stay masked",
+		on:   incidents{"apply b": {workerDies}},
+		run: func(w *world) {
+			runs := 0
+			w.work = steps{flow(func(d program.Driver) error {
+				runs++
+				if runs == 1 {
+					d.Conceal("hunter2")
+				}
+				return interpret(d, script("a"))
+			})}
+			withTakeover(thenStage(differs("b", wants("hunter2"))))(w)
+			w.expect("runs", runs, 2)
+		},
+		trips:   "ping | probe b | apply b",
+		results: "a changed, b changed",
+		shows:   fields{"b.Steps.0.Want": "(secret)"},
+	}, {
+		rule:   "a flow that waits at another position aborts the run",
+		hosts:  "web1 web2",
+		config: converge.Config{Forks: 1},
+		work:   steps{playbook(differs("a"))},
+		on:     incidents{"apply a": {workerDies}},
+		run:    takeover((*world).stage, driven(func(_ *world, d program.Driver) error { return d.Wait([]int{7}) }), "...takes another path..."),
+		trips:  "none",
+		err:    "...context canceled",
 	}})
 }

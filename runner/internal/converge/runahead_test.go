@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 const allChanged = "web1: a changed, b changed; web2: a changed, b changed"
@@ -205,6 +207,38 @@ func TestOutdatedObservationOnlySuggestsAChange(t *testing.T) {
 		hosts:   "web1 web2",
 		work:    steps{unforeseen(inSync("a"), script("d", delegatedTo("lb"), lockstep), edit("b"))},
 		trips:   "... | lb: probe d & web1: probe b & web2: probe b | ...lb: apply d | web1: apply b & web2: apply b",
+		results: "...; web2: a ok, d changed, b changed",
+	}, {
+		rule:    "a file expects the directory that an earlier task has created",
+		hosts:   "web1 web2",
+		work:    steps{playbook(script("a"), edit("b", expectsOld))},
+		on:      incidents{"probe b": times(2, prints("missing"))},
+		trips:   onBoth("probe b a", "apply a", "apply b"),
+		results: allChanged,
+	}, {
+		rule:    "a long script is not sent in vain",
+		hosts:   "web1 web2",
+		work:    steps{playbook(script("a"), edit("b", withStep(func(s *tasks.Step) { s.Do = sh.Script(strings.Repeat(":", 33<<10)) })))},
+		trips:   onBoth("probe b a", "apply a", "probe b", "apply b"),
+		results: allChanged,
+	}, {
+		rule:    "after a sleep the connection is tested first",
+		run:     between(sleep, edit("a")),
+		trips:   "probe a | probe a | apply a",
+		results: "a ok, a changed",
+		took:    time.Second,
+	}, {
+		rule:    "the next task is not probed early if it contacts a server, or is no edit",
+		hosts:   "web1 web2",
+		work:    steps{unforeseen(edit("a", lockstep), edit("b", lockstep, outbound), differs("c"))},
+		trips:   onBoth("probe a", "apply a", "probe b c", "apply b", "probe c", "apply c"),
+		results: "...; web2: a changed, b changed, c changed",
+	}, {
+		rule:    "a connection that breaks while a delegate works is replaced",
+		hosts:   "web1 web2",
+		work:    steps{unforeseen(inSync("a"), script("d", delegatedTo("lb"), lockstep), edit("b"))},
+		on:      incidents{"probe b": times(2, disconnects)},
+		trips:   "...lb: apply d | web1: probe b & web2: probe b | web1: apply b & web2: apply b",
 		results: "...; web2: a ok, d changed, b changed",
 	}})
 }

@@ -25,6 +25,9 @@ import (
 
 // Most tests of this package are tables of scenarios. A scenario gives work (steps_test.go) to hosts in
 // memory (session_test.go), and says what they do and what is reported. Its clock is simulated.
+//
+// That clock stands still while a goroutine waits for a mutex. So if the recipes of several hosts delegate
+// to the same one, the scenario needs a single fork.
 
 // scenario shows one rule.
 type scenario struct {
@@ -215,7 +218,11 @@ func (w *world) field(path string) any {
 			v = reflect.ValueOf(e)
 		}
 	}
-	for _, name := range names[1:] {
+	return fieldOf(v, names[1:])
+}
+
+func fieldOf(v reflect.Value, names []string) any {
+	for _, name := range names {
 		v = reflect.Indirect(v)
 		index, _ := strconv.Atoi(name)
 		switch {

@@ -27,6 +27,7 @@ import (
 //	mark h          the marker of h is written; "unmark h" removes it
 //	list            the markers are listed; left out of a round trip that has probes
 //	read            a check reads files for its forecast
+//	record          the host record is read or written
 //	run x           any other script
 //	ping            an empty batch
 type memorySession struct {

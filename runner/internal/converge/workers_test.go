@@ -144,14 +144,18 @@ func takeover(first, second func(*world), aborted string) func(*world) {
 	}
 }
 
-// workerDies ends the worker, once its records so far are stored.
-func workerDies(a *action) {
+// losesJournal keeps the worker from storing more than its records so far.
+func losesJournal(a *action) {
 	k := a.session.lab.worker
 	synctest.Wait()
 	k.expect("error of the journal", k.log.Commit(k.ctx), nil)
 	k.pages.mu.Lock()
 	k.lost = true
 	k.pages.mu.Unlock()
+}
+
+func workerDies(a *action) {
+	losesJournal(a)
 	isCanceled(a)
 }
 

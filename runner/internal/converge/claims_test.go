@@ -1,0 +1,112 @@
+package converge_test
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+func managesUser(s *program.Step) { declares(effect.Manages(effect.User.Of(s.Title)))(s) }
+
+// describe runs the stage with a new book, and returns the hosts whose description is incomplete.
+func (w *world) describe() (incomplete []string) {
+	w.config.Book = prune.NewBook()
+	w.config.HostRecord = cmp.Or(w.config.HostRecord, recorded())
+	w.start(nil)
+	w.stage()
+	w.fleet.CloseBook(func(host string, d *prune.Description) {
+		if d.Incomplete {
+			incomplete = append(incomplete, host)
+		}
+	})
+	return incomplete
+}
+
+func storeClaims(w *world) {
+	w.describe()
+	w.fleet.StoreClaims(w.ctx)
+}
+
+func TestApplyStoresWhatItHasDescribed(t *testing.T) {
+	play(t, []scenario{{
+		rule:    "that costs a round trip only where there are claims, which may be a delegate",
+		work:    steps{inSync("a"), inSync("ann", managesUser, delegatedTo("lb"))},
+		run:     storeClaims,
+		trips:   "probe a, record | lb: probe ann, record | lb: record",
+		results: "a ok, ann ok",
+	}, {
+		rule:    "a host without a record has none",
+		config:  converge.Config{HostRecord: &hostrecord.Options{}},
+		work:    steps{inSync("ann", managesUser)},
+		run:     storeClaims,
+		trips:   "probe ann",
+		results: "ann ok",
+	}, {
+		rule:    "each account gets them",
+		work:    steps{inSync("ann", managesUser), playbook(inSync("b", asRoot))},
+		run:     storeClaims,
+		trips:   "... | record | root: record",
+		results: "ann ok, b ok",
+	}, {
+		rule:    "a broken shell is replaced once",
+		work:    steps{inSync("ann", managesUser)},
+		on:      incidents{"record": {works, disconnects}},
+		run:     storeClaims,
+		trips:   "probe ann, record | record | record",
+		results: "ann ok",
+	}, {
+		rule:    "a failure is only a warning",
+		work:    steps{inSync("ann", managesUser)},
+		on:      incidents{"record": {works, fails}},
+		run:     storeClaims,
+		results: "ann ok",
+		warns:   "...leftovers may be missed: ...boom",
+	}, {
+		rule:    "a lost host is not contacted again",
+		work:    steps{differs("ann", managesUser)},
+		on:      incidents{"apply ann": {disconnects}},
+		run:     storeClaims,
+		trips:   "probe ann, record | apply ann",
+		results: "ann failed, host lost",
+		err:     "...connection reset",
+	}, {
+		rule:  "the description of a host that has failed is incomplete",
+		hosts: "web1 web2",
+		work:  steps{inSync("a")},
+		on:    incidents{"web2: probe a": {fails}},
+		run: func(w *world) {
+			w.expect("incomplete", w.describe(), "[web2]")
+		},
+		results: "web1: a ok; web2: a failed",
+		err:     "...boom",
+	}, {
+		rule: "so is that of a run that a flow has stopped",
+		work: steps{flow(func(d program.Driver) error {
+			d.Stop()
+			return nil
+		})},
+		run: func(w *world) {
+			w.expect("incomplete", w.describe(), "[web1]")
+		},
+	}, {
+		rule: "a flow is told if the next run may not reach it",
+		run: func(w *world) {
+			var got []bool
+			asks := flow(func(d program.Driver) error {
+				_, conditional := d.(prune.Describer).Description()
+				got = append(got, conditional)
+				return nil
+			})
+			w.work = steps{asks, ifChanged("none", nil, asks), block(program.Block{Body: steps{inSync("a")}, Rescue: steps{asks}, Recovers: true})}
+			w.describe()
+			w.expect("conditional", got, "[false true true]")
+		},
+		on:      incidents{"probe a": {fails}},
+		results: "a rescued",
+	}})
+}
