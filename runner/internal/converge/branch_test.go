@@ -76,6 +76,12 @@ func TestBlockDecidesWhatFollowsAFailure(t *testing.T) {
 		work:    steps{block(program.Block{Body: steps{inSync("a")}, Rescue: steps{differs("r", conditional)}})},
 		trips:   "probe a if | apply if",
 		results: "a ok",
+	}, {
+		rule:    "a rollback runs even after a panic",
+		work:    steps{try(false)},
+		on:      incidents{"probe a": {prints("panic")}},
+		results: "a failed, b skipped, rescue changed, always changed",
+		err:     "...a bug...",
 	}})
 }
 

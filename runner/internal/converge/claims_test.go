@@ -2,6 +2,8 @@ package converge_test
 
 import (
 	"cmp"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -108,5 +110,76 @@ func TestApplyStoresWhatItHasDescribed(t *testing.T) {
 		},
 		on:      incidents{"probe a": {fails}},
 		results: "a rescued",
+	}})
+}
+
+// afterAnn returns a run that first creates the user ann on each host, and then does the scenario's work,
+// which lacks that task. It expects the leftovers, as "MACHINE:NAME".
+func afterAnn(selection prune.Selection, answer incident, want string) func(*world) {
+	return func(w *world) {
+		work := w.work
+		w.work = steps{differs("ann", managesUser)}
+		storeClaims(w)
+		w.fleet.Close()
+		w.incidents["read"] = always(answer)
+		for _, s := range w.sessions {
+			store := s.batches[len(s.batches)-1].Scripts[0].Body
+			claims := regexp.MustCompile(`printf %s '([^']*)' .* ([0-9a-f]{40})`).FindStringSubmatch(string(store))
+			w.incidents[s.host.Name+": record"] = always(prints("record /r\n==> claims/" + claims[2] + " <==\n" + claims[1]))
+		}
+		w.events = nil
+		w.work = work
+		w.describe()
+		var got []string
+		for _, of := range w.fleet.FindLeftovers(w.ctx, selection) {
+			got = append(got, of.Machine+":"+of.Found[0].Name)
+		}
+		w.expect("leftovers", strings.Join(got, " "), want)
+	}
+}
+
+func TestLeftoversAreSoughtWhereTheRunHasSucceeded(t *testing.T) {
+	present := prints("present\n")
+	play(t, []scenario{{
+		rule:    "a host that has failed is left out",
+		hosts:   "web1 web2",
+		work:    steps{inSync("a")},
+		on:      incidents{"web1: probe a": {fails}},
+		run:     afterAnn(prune.Selection{}, present, "web2:ann"),
+		results: "web1: a failed; web2: a ok",
+		err:     "...boom",
+	}, {
+		rule:    "so is one outside the limit",
+		config:  converge.Config{Limit: onlyWeb1},
+		hosts:   "web1 web2",
+		work:    steps{inSync("a")},
+		run:     afterAnn(prune.Selection{}, present, "web1:ann"),
+		results: "web1: a ok; web2: a ok",
+	}, {
+		rule:    "names with the same state directory have each leftover once",
+		hosts:   "web1 web2",
+		work:    steps{inSync("a")},
+		on:      incidents{"list": always(prints("1:2\n/state/owed\n"))},
+		run:     afterAnn(prune.Selection{}, present, "web1:ann"),
+		results: "web1: a ok; web2: a ok",
+	}, {
+		rule:    "a task that is still there keeps what it has made",
+		work:    steps{inSync("ann", wants("new"))},
+		run:     afterAnn(prune.Selection{}, present, ""),
+		results: "ann ok",
+	}, {
+		rule: "a host without tasks is not contacted",
+		work: steps{playbook()},
+		run:  afterAnn(prune.Selection{}, present, ""),
+	}, {
+		rule: "a run that prunes does contact it",
+		work: steps{playbook()},
+		run:  afterAnn(prune.Selection{Safe: true}, present, "web1:ann"),
+	}, {
+		rule:    "an error is only a warning",
+		work:    steps{inSync("a")},
+		run:     afterAnn(prune.Selection{}, fails, ""),
+		results: "a ok",
+		warns:   "web1: leftovers were not looked for: ...boom",
 	}})
 }

@@ -160,5 +160,10 @@ func TestDeferredTaskIsBuiltFromWhatHostsPrint(t *testing.T) {
 		rule:    "a branch may name a source that is new to the run",
 		work:    steps{ifChanged("none", nil, deferred("a", "db"))},
 		results: "a ok",
+	}, {
+		rule:    "one whose condition is not met asks nobody",
+		work:    steps{deferred("a", "db1"), deferred("b", "db2", conditional)},
+		trips:   "db1: run token | probe a if",
+		results: "a ok, b ok",
 	}})
 }

@@ -149,6 +149,19 @@ func TestDelegatedTaskRunsElsewhereButBelongsToItsOwner(t *testing.T) {
 		work:    steps{differs("a"), differs("d", lb, notifies("h")), handler("h")},
 		on:      incidents{"probe d": {fails}},
 		results: "a planned, d waiting, h waiting",
+	}, {
+		rule:    "a change of the owner outdates what the delegate has seen",
+		work:    steps{inSync("d", lb), differs("a"), inSync("e", lb)},
+		trips:   "lb: probe d e | probe a | apply a | lb: probe e",
+		results: "d ok, a changed, e ok",
+	}, {
+		rule:    "a host that has failed does not serve a recipe",
+		hosts:   "lb",
+		work:    steps{inSync("a")},
+		on:      incidents{"probe a": {fails}},
+		run:     thenStage(differs("d", lb)),
+		results: "lb: a failed; web1: d failed",
+		err:     "...it failed earlier...",
 	}})
 }
 

@@ -52,8 +52,9 @@ type trip struct {
 func newLab(t *testing.T, s scenario) *lab {
 	l := &lab{
 		test: t, began: time.Now(), several: s.hosts != "",
-		incidents: maps.Clone(s.on), machines: map[string]*machine{}, links: map[string]session.Link{},
+		incidents: incidents{}, machines: map[string]*machine{}, links: map[string]session.Link{},
 	}
+	maps.Copy(l.incidents, s.on)
 	if s.left != "" {
 		l.initial = strings.Split(s.left, ", ")
 	}

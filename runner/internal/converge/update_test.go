@@ -2,7 +2,6 @@ package converge_test
 
 import (
 	"context"
-	"maps"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -16,8 +15,7 @@ func inUpdate(s *program.Step) { marks(program.UpdateMarker("app"))(s) }
 // rollingPart gives web1 the scenario's work as a rolling update.
 func (w *world) rollingPart() *converge.Part {
 	if w.incidents["run rank"] == nil {
-		w.incidents = incidents{"run rank": {prints("7\n")}}
-		maps.Copy(w.incidents, w.on)
+		w.incidents["run rank"] = []incident{prints("7\n")}
 	}
 	return w.add("web1", program.Part{
 		Before: steps{script("drain", inUpdate, harmless)}, Work: w.work, After: steps{script("undrain", harmless)}, Gate: steps{inSync("gate")},
