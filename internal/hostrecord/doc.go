@@ -45,7 +45,8 @@
 // line after each round trip. CHANGE is a word that is unique within the run, since several shells may write to
 // one log. FLAGS has the letter of a [Scope], "h" for a handler, "s" for [Change.Sensitive], and "f" for
 // [Change.Final]. A unit has its state before the change, and then the planned one. COPY is relative to the run's
-// directory. Parents come before what is in them.
+// directory. Parents come before what is in them. PLANNED is [Intent.Planned]; "maybe " before a digest means
+// that the change may write another content. FIRST is [Change.First].
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost
 // line says that what is below PATH, or in it, is not recorded. An other line says that the change has not written

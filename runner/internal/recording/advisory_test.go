@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -208,6 +209,7 @@ func TestOldRunsAreDroppedButOwnershipStays(t *testing.T) {
 
 // The state directory is on a file system of its own, and so is the spare one.
 func TestRecordOnAFullDisk(t *testing.T) {
+	testenv.NeedNamespaces(t)
 	t.Parallel()
 	l := newLab(t)
 	l.sh(oldFiles + "\nmkdir ../state")

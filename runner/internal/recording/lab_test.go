@@ -55,6 +55,8 @@ func newLab(t *testing.T) *lab {
 
 // onlyBusyBox gives the host a root directory with nothing but BusyBox.
 func (l *lab) onlyBusyBox() {
+	testenv.NeedPrograms(l.t, "busybox")
+	testenv.NeedNamespaces(l.t)
 	l.root = filepath.Dir(l.dir)
 	l.dir = "/work"
 	l.state = "/state"

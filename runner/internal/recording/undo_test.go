@@ -70,6 +70,7 @@ func TestUndoLeavesWhatAProgramWritesDuringATask(t *testing.T) {
 		"touch":     {"touch", `file: {path: "{{ dir }}/app/db", state: touch, mode: "0600"}`},
 		"recursive": {"chmod", `file: {path: "{{ dir }}/app", mode: o-rx, recurse: true}`},
 		"archive":   {"tar", `unarchive: {src: "{{ dir }}/../app.tar", dest: "{{ dir }}", remote_src: true}`},
+		"download":  {"tar", `unarchive: {src: "file://{{ dir | dirname }}/app.tar", dest: "{{ dir }}", remote_src: true}`},
 		"checkout":  {"git", `git: {repo: "{{ dir }}/../app", dest: "{{ dir }}/app"}`},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -128,7 +128,11 @@ func ofDeclaration(p Plan) (w Work) {
 			note(string(r.Kind))
 		}
 	}
-	if len(p.Effects.Alters) == 0 && p.Change.Always {
+	switch {
+	case len(p.Effects.Alters) > 0 || !p.Change.Always:
+	case isChore(p.Change):
+		unknownFiles = true
+	default:
 		note("command")
 	}
 	if write := p.Change.Write; write != nil && len(w.Paths)+len(w.Trees) == 0 && isRecordable(write.Path) {
@@ -154,6 +158,10 @@ func ofDeclaration(p Plan) (w Work) {
 	w.Wide = w.Irreversible != "" || len(units) > 0
 	return w
 }
+
+// isChore reports whether a change that declares no effect only prepares another one of its module, or cleans
+// up after that, like the download of an archive.
+func isChore(c tasks.Change) bool { return len(c.Steps) == 1 && c.Steps[0].Field == "run" }
 
 // isRecordable reports whether a declared name is that of one real file.
 func isRecordable(name string) bool {
