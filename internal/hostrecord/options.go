@@ -2,6 +2,7 @@ package hostrecord
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -15,6 +16,8 @@ type Options struct {
 	Prune  bool // it also removes leftovers
 
 	PrunePaths []string // leftovers that it removes even if they are in doubt, with or without Prune
+
+	LoginTest time.Duration // if positive, an undo or a prune takes itself back unless a new login works within this time
 
 	RefuseEdited bool // a change of a path that was edited on the host is refused
 

@@ -76,6 +76,8 @@ type Config struct {
 	Lockout    *lockout.Hosts      // nil unless hosts undo a run that locks hrun out
 	Book       *prune.Book         // gets what the hosts describe; may be nil
 
+	LoginOf func(inventory.Host) hostrecord.Login // for the host record; may be nil
+
 	Peers *Peers // nil unless the run is distributed
 
 	// Sequential does all work in the caller's goroutine, even that of hosts

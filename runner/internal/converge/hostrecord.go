@@ -39,6 +39,7 @@ type hostRecord struct {
 type accountRecord struct {
 	account inventory.Host
 	record  *hostrecord.Record // nil unless it has been read
+	login   hostrecord.Login   // zero until its first change
 	writer  *recording.Writer
 	read    bool
 	folded  bool // a chain has been sent to enforce its limits
@@ -151,9 +152,10 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 	if !recorded {
 		return
 	}
-	to := r.host.inventory.Connection
-	login := hostrecord.Login{User: to.User, Port: to.Port, KeyFiles: to.KeyFiles}
-	b.Record = &recording.Chain{Run: r.run, Login: login, Failed: func(reason string) {
+	if loginOf := r.host.fleet.cfg.LoginOf; loginOf != nil && a.login.Port == 0 {
+		a.login = loginOf(a.account)
+	}
+	b.Record = &recording.Chain{Run: r.run, Login: a.login, Failed: func(reason string) {
 		r.warn("is incomplete, so this run cannot be undone in full: " + reason)
 	}}
 	if a.read && a.record != nil && !a.folded {

@@ -4,12 +4,19 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/lockout"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // With [Config.Lockout], a host undoes the run unless a new login confirms it; see package lockout.
@@ -33,13 +40,12 @@ func protectionOf(h *Host) *lockout.Host {
 // armUndo is called before the plans are sent as a chain. If it cannot arm the host, it fails the first.
 func armUndo(ctx context.Context, h *Host, plans []plan) error {
 	protection := protectionOf(h)
-	alters := func(p plan) bool { return !p.change.Empty() && !p.change.Waits && !p.item.housekeeping() }
-	if protection == nil || !slices.ContainsFunc(plans, alters) {
+	if protection == nil || !slices.ContainsFunc(plans, plan.needsNewLogin) {
 		return nil
 	}
 	err := errNoRecord
 	if h.record.on {
-		err = protection.Arm(ctx, h.inventory)
+		err = protection.Arm(ctx, lockout.Change{Login: h.inventory, Accounts: alteredAccounts(plans), Former: formerLogins(h)})
 	}
 	if last := plans[len(plans)-1].change; err == nil && last.Reboots > 0 && !last.Waits {
 		var protected bool
@@ -55,6 +61,73 @@ func armUndo(ctx context.Context, h *Host, plans []plan) error {
 		return ctx.Err()
 	}
 	return plans[0].fail(&fault.RefusedError{Err: err})
+}
+
+// needsNewLogin reports whether the host has to be armed for the plan. Unless that was asked for, a local
+// connection without become is exempt, since it has no login.
+func (p plan) needsNewLogin() bool {
+	if p.change.Empty() || p.change.Waits || p.item.housekeeping() {
+		return false
+	}
+	h := p.item.host
+	logsIn := h.inventory.Connection.Kind != inventory.Local || h.inventory.Connection.Become.Enabled
+	switch h.fleet.cfg.Lockout.Scope() {
+	case lockout.Undo:
+		return logsIn
+	case lockout.Prune:
+		_, removes := p.item.task.(prune.Removal)
+		return logsIn && removes
+	}
+	return true
+}
+
+// alteredAccounts returns the users that the plans declare to alter.
+func alteredAccounts(plans []plan) (all []lockout.Account) {
+	setsPassword := func(s tasks.Step) bool { return s.Field == "password" && s.Want == sh.Masked }
+	for _, p := range plans {
+		if !p.needsNewLogin() {
+			continue
+		}
+		for _, r := range p.item.effects(p.from).Alters {
+			if r.Kind == effect.User {
+				all = append(all, lockout.Account{Name: r.Name, NewPassword: slices.ContainsFunc(p.change.Steps, setsPassword)})
+			}
+		}
+	}
+	return all
+}
+
+// formerLogins returns how the run that is being undone has reached the host's present account.
+func formerLogins(h *Host) []hostrecord.Login {
+	record := h.record.current()
+	if record == nil || h.record.run.Undoes == "" {
+		return nil
+	}
+	if log := record.Log(h.record.run.Undoes); log != nil {
+		return log.Logins
+	}
+	return nil
+}
+
+// describeLogin names what may set a former login apart.
+func describeLogin(c inventory.Connection) string {
+	user, port, key := "the default user", "the default port", ""
+	if c.User != "" {
+		user = "user " + c.User
+	}
+	if c.Port != 0 {
+		port = "port " + strconv.Itoa(c.Port)
+	}
+	if len(c.KeyFiles) > 0 {
+		key = ", key " + c.KeyFiles[0]
+	}
+	return printable.Text(user + ", " + port + key)
+}
+
+// ConfirmsEachBatch reports whether a batch gets its new login even if a later stage has work there. Half of
+// an undo may lock hrun out although the whole does not.
+func (f *Fleet) ConfirmsEachBatch() bool {
+	return f.cfg.Lockout == nil || f.cfg.Lockout.Scope() == lockout.WholeRun
 }
 
 // Armed reports whether the host will undo the run unless [Fleet.Disarm] is called.
@@ -82,6 +155,9 @@ func (f *Fleet) Disarm(ctx context.Context, h *Host, stage string) (kept bool) {
 		h.Outcome.findings = append(h.Outcome.findings, failure)
 		h.Outcome.tolerated = false
 		h.Outcome.EnforceFindings()
+	case v.Former != nil:
+		e.Found = "works as it did before the undone run, so the host keeps the changes"
+		h.events.WarnOf(h.Name, warning.FormerLogin.Labelf("%s now only accepts the login from before the undone run (%s): change the inventory back", h.Name, describeLogin(*v.Former)))
 	case v.Pending:
 		e.Found = "works, so the host keeps the changes; their handlers are still pending"
 	default:

@@ -4,24 +4,41 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/lockout"
-	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// protection returns nil unless hosts are to undo a run that locks hrun out.
-func (e Engine) protection(sessions *session.Manager) *lockout.Hosts {
-	if e.UndoOnLockout == 0 {
+// protection returns nil unless hosts are to take back changes that lock hrun out.
+func (r *run) protection() *lockout.Hosts {
+	e := r.engine
+	scope, within := e.protected()
+	if within <= 0 {
 		return nil
 	}
 	return lockout.New(lockout.Config{
-		Within: e.UndoOnLockout, Run: e.HostRecord.Run.ID, Sessions: sessions, Timing: e.Timing,
-		Undo: restore.OnHost() + "\nundo_runs \"$@\"", Writable: hostrecord.Create,
+		Scope: scope, Within: within, Run: e.HostRecord.Run.ID, Sessions: r.sessions, Timing: e.Timing,
+		Undo: restore.OnHost(), Writable: hostrecord.Create,
+		Warn: func(host, text string) { r.events.WarnOf(host, warning.UnprotectedLogin.Label(text)) },
 	})
+}
+
+// protected returns what the hosts take back, and how long they wait for a login. That is 0 if they do neither.
+func (e Engine) protected() (lockout.Scope, time.Duration) {
+	switch {
+	case e.UndoOnLockout > 0 || e.HostRecord == nil || e.Check:
+		return lockout.WholeRun, e.UndoOnLockout
+	case e.HostRecord.Run.Undoes != "":
+		return lockout.Undo, e.HostRecord.LoginTest
+	case e.Leftovers != nil && e.Leftovers.Review != nil:
+		return lockout.Prune, e.HostRecord.LoginTest
+	}
+	return lockout.WholeRun, 0
 }
 
 // requireRecords refuses stages whose hosts could not undo the run. A host that only joins later is refused

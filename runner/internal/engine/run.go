@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -60,7 +61,8 @@ func (e Engine) start(ctx context.Context) *run {
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Planned: e.Planned, Moved: e.Moved, DriftOnly: e.DriftOnly, StrictCheck: e.StrictCheck, Peers: peers, HostRecord: e.HostRecord,
-		Lockout: e.protection(r.sessions), Book: e.book(),
+		Lockout: r.protection(), Book: e.book(),
+		LoginOf: func(h inventory.Host) hostrecord.Login { return r.sessions.LoginOf(ctx, h) },
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
 	return r

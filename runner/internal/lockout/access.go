@@ -1,98 +1,67 @@
 package lockout
 
-// Restoring files does not always let hrun back in. An older file of firewall rules may only add to the live
-// ones, and a command that loaded the rules or restarted sshd is not repeated. So a watcher of root also
-// restores the live packet filter, and restarts sshd.
+import "github.com/hrun-dev/hrun/tasks/sh"
 
-// access defines these functions, of which the last two do nothing unless the first was called:
+// Restoring files does not always let hrun back in. The record has no accounts, an older file of firewall
+// rules may only add to the live ones, and a command that restarted sshd is not repeated. So a watcher of
+// root saves these before the run changes them.
+
+// access defines these functions, which need $dir:
 //
-//	save_access     before the run's first change
-//	note_sshd       before the files are restored
-//	restore_access  after that
-const access = firewall + sshd + `save_access() {
+//	save_access     saves the firewall and sshd, unless they have been saved
+//	restore_access  restores what has been saved and differs, accounts too; it may be called again
+//
+// Each thing that they restore gets a line that starts with [restoredPrefix].
+const access = accounts + liveRules + firewall + sshd + `same() { [ -e "$1" ] && [ -e "$2" ] && [ "$(cat "$1")" = "$(cat "$2")" ]; }
+save_access() {
 	[ ! -d "$dir/access" ] || return 0
-	save_firewall "$dir/access" && active_sshd >"$dir/access/sshd" || { rm -rf "$dir/access"; return 1; }
+	mkdir "$dir/access" && save_firewall && save_sshd || { rm -rf "$dir/access"; return 1; }
 }
-restore_access() {
-	[ -d "$dir/access" ] || return 0
-	failed=0
-	restore_sshd || failed=1
-	restore_firewall || failed=1
-	return $failed
-}
-`
-
-// firewall saves and restores the tables that filter packets, and leaves those that are unchanged alone.
-// nft cannot load all that it prints of the tables of iptables, so the table "filter" of those is left to
-// iptables-restore, and the others as they are. Each table is replaced atomically.
-const firewall = `save_firewall() {
-	rm -rf "$1" && mkdir "$1" || return
-	managed=
-	for tool in iptables ip6tables; do
-		rules=
-		if command -v $tool-save >/dev/null; then
-			managed=yes
-			rules=$($tool-save 2>/dev/null) || continue
-			rules=$(printf '%s\n' "$rules" | sed -n '/^\*filter/,/^COMMIT/{/^#/d;s/ \[[0-9]*:[0-9]*\]$/ [0:0]/;p;}')
-		fi
-		if [ -n "$rules" ]; then
-			printf '%s\n' "$rules"
-		else
-			printf '%s\n' '*filter' ':INPUT ACCEPT [0:0]' ':FORWARD ACCEPT [0:0]' ':OUTPUT ACCEPT [0:0]' COMMIT
-		fi >"$1/$tool" || return
-	done
-	nft list tables 2>/dev/null | while read -r word family name; do
-		rules=$(nft -s list table "$family" "$name" 2>/dev/null) || continue
-		case $rules in *'type filter hook '*) ;; *) continue ;; esac
-		case $managed,$family,$rules in yes,ip*,*'chain INPUT {'* | yes,ip*,*'chain OUTPUT {'* | yes,ip*,*'chain FORWARD {'* | yes,ip*,*'chain '*'ROUTING {'*) continue ;; esac
-		printf '%s\n' "$rules" >"$1/nft.$family.$(printf %s "$name" | tr / :)" || exit
-	done
-}
-same() { [ -e "$1" ] && [ -e "$2" ] && [ "$(cat "$1")" = "$(cat "$2")" ]; }
-restore_firewall() (
-	was=$dir/access is=$dir/live failed=0
-	save_firewall "$is" || exit
-	for tool in iptables ip6tables; do
-		[ -e "$was/$tool" ] && [ -e "$is/$tool" ] && ! same "$was/$tool" "$is/$tool" || continue
-		$tool-restore <"$was/$tool" && echo "restored the live rules of $tool" || failed=1
-	done
-	for file in "$was"/nft.* "$is"/nft.*; do
-		name=${file##*/}
-		[ -e "$file" ] && ! same "$was/$name" "$is/$name" || continue
-		[ "$file" = "$was/$name" ] || [ ! -e "$was/$name" ] || continue
-		read -r word family table rest <"$file"
-		{
-			printf '%s table %s %s\n' add "$family" "$table" delete "$family" "$table"
-			[ ! -e "$was/$name" ] || cat "$was/$name"
-		} >"$is/load" && nft -f "$is/load" && echo "restored the live rules of nftables: table $family $table" || failed=1
-	done
-	exit $failed
+restore_access() (
+	status=0
+	restore_accounts || status=1
+	[ -d "$dir/access" ] || exit $status
+	restore_firewall || status=1
+	restore_sshd || status=1
+	exit $status
 )
 `
 
-// sshd restarts the daemon if the undo has altered its configuration, and starts the units that were active
-// before the run. A daemon that has failed to start may have reached its unit's start limit.
-const sshd = `active_sshd() {
-	[ -d /run/systemd/system ] || return 0
-	for name in ssh.socket sshd.socket ssh.service sshd.service; do
-		! systemctl -q is-active $name || echo $name
-	done
+// hooks have undo_runs restore the files and units that decide a login, then access, and only then the rest.
+// The files of accounts are not among them, since others write to those too. What has been saved does not
+// reach back to earlier runs.
+const hooks = `with_access() (
+dir=$lockout_dir
+umask 077
+` + access + `"$@"
+) </dev/null
+gives_access() {
+	case $1:${2%.service}/ in
+	path:/etc/ssh/* | path:*/.ssh/* | path:/etc/default/ssh/ | path:/etc/sysconfig/sshd/ | path:*/systemd/system/ssh[./]* | path:*/systemd/system/sshd[./]*) ;;
+	path:/etc/sudo* | path:/etc/doas* | path:/etc/pam.d/* | path:/etc/security/* | path:/etc/nsswitch.conf/ | path:/etc/shells/ | path:/etc/nologin/) ;;
+	path:/etc/ufw/* | path:/etc/default/ufw/ | path:/etc/firewalld/* | path:/etc/nftables* | path:/etc/iptables/* | path:/etc/hosts.allow/ | path:/etc/hosts.deny/) ;;
+	path:/etc/network/* | path:/etc/netplan/* | path:/etc/systemd/network/* | path:/etc/NetworkManager/*) ;;
+	unit:ssh/ | unit:sshd/ | unit:ssh.socket/ | unit:sshd.socket/ | unit:networking/ | unit:systemd-networkd/ | unit:NetworkManager/) ;;
+	*) return 1 ;;
+	esac
 }
-sshd_config() { cat /etc/ssh/sshd_config /etc/ssh/sshd_config.d/* 2>/dev/null | sha256sum; }
-note_sshd() { [ ! -d "$dir/access" ] || [ -e "$dir/access/config" ] || sshd_config >"$dir/access/config"; }
-restore_sshd() {
-	altered=
-	[ "$(cat "$dir/access/config")" = "$(sshd_config)" ] || altered=yes
-	if [ ! -d /run/systemd/system ]; then
-		[ -n "$altered" ] && read -r daemon 2>/dev/null </var/run/sshd.pid && grep -qs '^sshd' "/proc/$daemon/comm" || return 0
-		kill -HUP "$daemon" && echo 'reloaded sshd'
-		return
-	fi
-	[ -n "$altered" ] || [ "$(cat "$dir/access/sshd")" != "$(active_sshd)" ] || return 0
-	set -- $(cat "$dir/access/sshd")
-	[ $# -gt 0 ] || return 0
-	systemctl daemon-reload
-	systemctl reset-failed "$@" 2>/dev/null
-	systemctl restart "$@" && echo 'restarted sshd'
+reverses() {
+	case $1 in ufw* | firewalld* | iptables* | nftables*) [ -d "$lockout_dir/access" ] && [ ! -s "$lockout_dir/earlier" ] ;; *) false ;; esac
 }
+leaves_unit() { with_access restarts_sshd "$1"; }
+access_restored() { with_access restore_access 2>/dev/null || :; }
 `
+
+// undo returns the script that undoes the runs whose IDs are its arguments. It restores access once more at
+// the end, since a service may have replaced the live rules. Only that attempt reports failures.
+func (w *watcher) undo() sh.Script {
+	skip := "0"
+	if w.cfg.Scope == Prune {
+		skip = w.logged
+	}
+	return w.cfg.Undo + "\nlockout_dir=" + sh.Word(w.dir()) + " undo_skip=" + sh.Word(skip) + "\n" + hooks + `with_access note_sshd
+undo_runs "$@"
+status=$?
+with_access restore_access || status=1
+exit $status`
+}

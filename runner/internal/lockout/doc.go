@@ -13,6 +13,9 @@
 //	armed -> kept
 //	armed -> undoing -> undone, or partial
 //
-// host.go arms, settle.go disarms, and watcher.go talks to one watcher, with the scripts in scripts.go.
-// program.go is the watcher itself, and access.go what it restores besides the record.
+// An undo and a prune take themselves back in the same way; see [Scope].
+//
+// arm.go arms, settle.go disarms, and logins.go decides which logins count. watcher.go talks to one watcher, with
+// the scripts in scripts.go or attended.go. program.go is the watcher itself, and access.go what it restores
+// besides the record.
 package lockout

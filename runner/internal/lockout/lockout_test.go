@@ -31,6 +31,9 @@ type machine struct {
 	*testing.T
 	state string
 	dials atomic.Int64
+
+	scope    Scope
+	warnings []string
 }
 
 func newMachine(t *testing.T) *machine {
@@ -71,7 +74,8 @@ func (m *machine) manager() *session.Manager {
 func (m *machine) run(id string) *Host {
 	all := New(Config{
 		Within: time.Hour, Run: id, Sessions: m.manager(), Timing: session.Timing{MaxPause: 100 * time.Millisecond}, Writable: ":",
-		Undo: `cd "$hrun_state" && while [ -e slow ]; do sleep 0.1; done; rm -f closed-22; echo "$*" >>undone; [ ! -e stuck ] || { echo left something; exit 1; }`,
+		Scope: m.scope, Warn: func(_, text string) { m.warnings = append(m.warnings, text) },
+		Undo: `undo_runs() (cd "$hrun_state" && while [ -e slow ]; do sleep 0.1; done; rm -f closed-22; echo "$*" >>undone; [ ! -e stuck ] || { cat stuck; exit 1; })`,
 	})
 	m.Cleanup(all.Close)
 	return all.Host("web")
@@ -80,7 +84,7 @@ func (m *machine) run(id string) *Host {
 func (m *machine) armed(id string) *Host {
 	m.Helper()
 	h := m.run(id)
-	if err := h.Arm(m.Context(), m.at(22)); err != nil {
+	if err := h.Arm(m.Context(), Change{Login: m.at(22)}); err != nil {
 		m.Fatal(err)
 	}
 	return h
@@ -157,9 +161,13 @@ func TestNewLoginDisarms(t *testing.T) {
 		t.Errorf("the next run: %v", err)
 	}
 
-	// A later change arms the host again.
-	if err := h.Arm(t.Context(), m.at(22)); err != nil {
+	// A later change arms the host again, over the same login.
+	before = m.dials.Load()
+	if err := h.Arm(t.Context(), Change{Login: m.at(22)}); err != nil {
 		t.Fatal(err)
+	}
+	if got := m.dials.Load() - before; got != 0 {
+		t.Errorf("%d new logins to arm it again", got)
 	}
 	m.write("closed-22", "")
 	m.wantOutcome(m.settle(h), Undone)
@@ -173,7 +181,7 @@ func TestRefusedLoginUndoes(t *testing.T) {
 	if e.Cause == nil || e.After != nil || m.read("undone") != "r" {
 		t.Errorf("%+v; undone: %q", e, m.read("undone"))
 	}
-	if err := h.Arm(t.Context(), m.at(22)); err != errFired {
+	if err := h.Arm(t.Context(), Change{Login: m.at(22)}); err != errFired {
 		t.Errorf("a change after the undo: %v", err)
 	}
 }
@@ -181,13 +189,13 @@ func TestRefusedLoginUndoes(t *testing.T) {
 func TestUndoThatDoesNotHelpSaysSo(t *testing.T) {
 	m := newMachine(t)
 	h := m.run("r")
-	if err := h.Arm(t.Context(), m.at(24)); err != nil {
+	if err := h.Arm(t.Context(), Change{Login: m.at(24)}); err != nil {
 		t.Fatal(err)
 	}
 	m.write("closed-24", "")
-	m.write("stuck", "")
+	m.write("stuck", "left something\nrestored this\n")
 	v := m.settle(h)
-	if e := m.wantOutcome(v, Partial); e.After == nil || v.Output != "left something" {
+	if e := m.wantOutcome(v, Partial); e.After == nil || v.Output != "restored this\nleft something" {
 		t.Errorf("%+v, %q", e, v.Output)
 	}
 }
@@ -249,7 +257,7 @@ func TestUndoStopsTheRunsScriptAndItsChanges(t *testing.T) {
 		t.Error("the script has finished")
 	}
 	h.watchers[0].last.Store(&answer{state: armed, asked: time.Now().Add(-time.Hour)})
-	if err := h.Arm(t.Context(), m.at(22)); err != errFired {
+	if err := h.Arm(t.Context(), Change{Login: m.at(22)}); err != errFired {
 		t.Errorf("the next change: %v", err)
 	}
 	if e := m.wantOutcome(m.settle(h), Undone); e.Cause != nil {
@@ -307,7 +315,7 @@ func TestLoginThatTheRunHasSwitchedToDisarms(t *testing.T) {
 func TestEarlierLoginDoesNotDisarm(t *testing.T) {
 	m := newMachine(t)
 	h := m.run("r")
-	if err := errors.Join(h.Arm(t.Context(), m.at(2222)), h.Arm(t.Context(), m.at(22))); err != nil {
+	if err := errors.Join(h.Arm(t.Context(), Change{Login: m.at(2222)}), h.Arm(t.Context(), Change{Login: m.at(22)})); err != nil {
 		t.Fatal(err)
 	}
 	m.write("closed-22", "")
@@ -318,7 +326,7 @@ func TestAccountsUndoTogether(t *testing.T) {
 	m := newMachine(t)
 	other := &machine{T: t, state: filepath.Join(m.state, "other")}
 	h := m.armed("r")
-	if err := h.Arm(t.Context(), other.at(22)); err != nil {
+	if err := h.Arm(t.Context(), Change{Login: other.at(22)}); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Rename(other.state+"/lockout/r-1/armed", other.state+"/lockout/r-1/undoing"); err != nil {
@@ -398,7 +406,7 @@ func TestStateDirectoryOfOthersIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := m.run("r")
-	err := h.Arm(t.Context(), m.at(22))
+	err := h.Arm(t.Context(), Change{Login: m.at(22)})
 	if err == nil || !strings.Contains(err.Error(), "other users can write to") || h.Armed() {
 		t.Error(err)
 	}

@@ -13,12 +13,12 @@ import (
 // A watcher's directory has these files, besides the one that names its state:
 //
 //	program  the watcher
-//	undo     see [Config.Undo]
+//	undo     see [watcher.undo]
 //	earlier  the IDs of earlier runs to undo as well, newest first; see [notePending]
 //	process  the watcher's PID:START and its boot ID
 //	until    the uptime at which the lease expires, in seconds
 //	said     the output of the undo
-//	access/  see [access]
+//	access/  see [access]; likewise accounts/, live/ and replaced/
 
 // functions are shared by the watcher and the scripts that talk to it. They need $dir and $hrun_state.
 //
@@ -45,29 +45,42 @@ const installWait = 5 * time.Minute
 
 // program returns the watcher of a directory. A signal ends it without firing, as at a shutdown. It
 // resumes when it is started again, and after a reboot it gives hrun twice the time.
+//
+// Only the watcher of a whole run keeps other runs out while it waits. For the others, a run that has taken
+// the lock since shows that a login works.
 func program(cfg *Config, stateDir, dir string) sh.Script {
+	lock := sh.Cmd("hold_lock", "the automatic undo of run "+cfg.Run)
+	var lockEarly, giveWay, lockLate sh.Script
+	if cfg.Scope == WholeRun {
+		lockEarly = lock
+	} else {
+		giveWay = `[ "$now" -le "$end" ] || ! lock_has_passed || advance armed kept`
+		lockLate = lock
+	}
 	return "hrun_state=" + sh.Word(stateDir) + " dir=" + sh.Word(dir) + " within=" + seconds(cfg.Within) + `
 LC_ALL=C PATH=` + as.SystemPath + `:$PATH
 export hrun_state LC_ALL PATH
 cd / && umask 077 || exit
-` + functions + detached.Itself + cfg.Sessions.Detached() + access + `booted || exit
+` + functions + detached.Itself + cfg.Sessions.Detached() + `booted || exit
 if read -r watcher since <"$dir/process" && [ "$since" != "$boot" ]; then within=$((2 * within)); fi
 read -r stat </proc/$$/stat && self=$(itself ${stat##*") "}) || exit
 trap 'release_lock $$' EXIT
 trap 'exit 0' HUP INT TERM
-hold_lock ` + sh.Word("the automatic undo of run "+cfg.Run) + `
+` + lockEarly + `
 lease $within
 end=$((now + within))
 echo "$self $boot" 1<>"$dir/process"
 
 while [ -e "$dir/armed" ] && clock; do
 	if read -r renewed <"$dir/until"; then end=$renewed; fi
+	` + giveWay + `
 	[ "$now" -le "$end" ] || advance armed undoing
 	sleep 0.5 || sleep 1
 done
 
 if watching && [ "$watcher" != "$self" ]; then exit 0; fi
 if [ -e "$dir/undoing" ]; then
+	` + lockLate + `
 	stop_shells patiently &
 	waiting=$! end=$((now + ` + seconds(installWait) + `))
 	while kill -0 $waiting && clock && [ "$now" -le "$end" ]; do sleep 0.1 || sleep 1; done
@@ -75,13 +88,7 @@ if [ -e "$dir/undoing" ]; then
 
 	said=/dev/null result=undone
 	if true >"$dir/said"; then said=$dir/said; fi
-	(
-		exec 9>&-
-		note_sshd
-		(umask 022 && exec sh "$dir/undo" ` + sh.Word(cfg.Run) + ` $(cat "$dir/earlier")) || result=partial
-		restore_access || result=partial
-		[ $result = undone ]
-	) >"$said" 2>&1 || result=partial
+	(umask 022 && exec sh "$dir/undo" ` + sh.Word(cfg.Run) + ` $(cat "$dir/earlier")) 9>&- >"$said" 2>&1 || result=partial
 	rm -f "${dir%/*}/pending"
 	release_lock $$
 	advance undoing $result

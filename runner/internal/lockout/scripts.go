@@ -3,15 +3,20 @@ package lockout
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/detached"
 	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// identify prints the user's ID and state directory. It fails unless a watcher can be kept there. That is a
-// program, so nobody else may be able to replace it.
-const identify = session.OnDisk + ` || { echo 'the state directory is full or read-only' >&2; exit 1; }
+// process are the scripts of a watcher that runs on the host.
+type process struct{ *watcher }
+
+// prepare fails unless a watcher can be kept in the state directory. That is a program, so nobody else may be
+// able to replace it.
+const prepare = session.OnDisk + ` || { echo 'the state directory is full or read-only' >&2; exit 1; }
 [ -r /proc/uptime ] && command -v setsid >/dev/null || { echo 'the host lacks /proc or setsid' >&2; exit 1; }
 (umask 077 && mkdir -p "$hrun_state/lockout") || exit
 for directory in "$hrun_state" "$hrun_state/lockout"; do
@@ -19,8 +24,28 @@ for directory in "$hrun_state" "$hrun_state/lockout"; do
 	echo "other users can write to $directory" >&2
 	exit 1
 done
-id -u
-printf '%s\n' "$hrun_state"`
+`
+
+// findLimit sets $limited if the firewall seems to limit the rate of connections, as "ufw limit" does.
+const findLimit sh.Script = `limited=
+for list in /proc/net/xt_recent/* /proc/net/ipt_hashlimit/*; do [ ! -e "$list" ] || limited=limited; done
+! nft -t list ruleset 2>/dev/null | grep -q 'tcp dport.* limit rate' || limited=limited
+`
+
+// findMortal sets $mortal if logind will kill the watcher when the login ends; see logind.conf(5).
+const findMortal sh.Script = `logind() { busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager "$1"; }
+is_mortal() {
+	owner=$(sed -n 's,.*/user-\([0-9]*\)\.slice/session-.*,\1,p' "/proc/${watcher%:*}/cgroup" | head -n 1)
+	[ -n "$owner" ] && owner=$(id -nu "$owner") || return
+	case $owner,$(logind KillExcludeUsers) in 'root,as 0' | *"\"$owner\""*) return 1 ;; esac
+	case $(logind KillOnlyUsers) in
+	'as 0') [ "$(logind KillUserProcesses)" = 'b true' ] ;;
+	*"\"$owner\""*) ;;
+	*) return 1 ;;
+	esac
+}
+! is_mortal 2>/dev/null || mortal=yes
+`
 
 // start defines a function that launches the watcher, unless that is running or a shutdown has stopped its unit.
 // A unit is preferred, since systemd may kill all that a login has left behind.
@@ -72,35 +97,63 @@ echo "$state"
 if [ -e "$units/$unit" ]; then echo survives; fi
 if [ "$state" = kept ] && [ -e "${dir%/*}/pending" ]; then echo pending; fi
 if [ -n "${rebooting-}" ]; then echo rebooting; fi
+if [ -n "${limited-}" ]; then echo limited; fi
+if [ -n "${mortal-}" ]; then echo mortal; fi
+if [ -n "${ports-}" ]; then echo "$ports"; fi
 echo
 case $state in undone | partial) cat "$dir/said" 2>/dev/null || : ;; esac`
 
-// script returns a script that works on the watcher, and then prints its state.
-func (w *watcher) script(body sh.Script) sh.Script {
+// enter starts each script, and ends one that runs in the wrong account.
+func (w *watcher) enter() sh.Script {
 	return "hrun_state=" + sh.Word(w.stateDir) + " dir=" + sh.Word(w.dir()) + " run=" + sh.Word(w.cfg.Run) + `
 [ "$(id -u)" = ` + sh.Word(w.user) + ` ] || { echo 'it leads to another account than the run has changed' >&2; exit 1; }
-umask 077
-` + functions + start + body + "\n" + tell
+`
 }
 
-// arm starts the watcher, also after it was disarmed earlier in the run. With system, it also guards what only
-// root can: see [access] and [install]. It removes what runs have left more than a week ago.
-func (w *watcher) arm(system bool) sh.Script {
-	var guardSystem sh.Script
-	if system {
-		guardSystem = access + "save_access || exit\n" + install
+// script returns a script that works on the watcher's process, and then prints its state.
+func (w *watcher) script(body sh.Script) sh.Script {
+	return w.enter() + "umask 077\nPATH=$PATH:" + as.SystemPath + "\n" + functions + start + body + "\n" + tell
+}
+
+// rejoin is the first script over another connection to the account. It fails on another machine.
+func (w *watcher) rejoin(c inventory.Connection) sh.Script {
+	if w.guardsAccounts() {
+		return w.script(`[ ! -d "$dir" ] || ` + sh.Group(saveLogins(c.User)) + "\n" + extend(w.cfg.Within))
 	}
-	return w.script(`look
-case $state in none | kept) ;; *) ` + tell + `; exit 0 ;; esac
+	return w.scripts.renew(w.cfg.Within)
+}
+
+// arm starts the watcher, also after it was disarmed earlier in the run. One of root also guards what only
+// root can: see [access] and [install]. It removes what runs have left more than a week ago.
+func (w process) arm(c inventory.Connection) sh.Script {
+	var guard, survey sh.Script
+	earlier := sh.Script(`true >"$dir/earlier" || exit` + "\n")
+	if w.cfg.Scope == WholeRun {
+		earlier = listEarlier
+	}
+	if w.guardsAccounts() {
+		guard = saveLogins(c.User)
+	}
+	if overNetwork(c) {
+		survey = w.survey() + findMortal
+	}
+	if overNetwork(c) && w.isRoot() {
+		if w.cfg.Scope != Prune { // that only removes files
+			guard += access + "save_access || exit\n"
+		}
+		guard += install
+	}
+	return sh.Subshell(w.cfg.Writable) + " >&2 || exit\n" + prepare + w.script(`look
+case $state in none | kept) ;; *) `+tell+`; exit 0 ;; esac
 find "${dir%/*}/." -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} + 2>/dev/null
 tries=0
 while watching && [ $tries -lt 100 ]; do tries=$((tries + 1)); sleep 0.05 || sleep 1; done
 trap 'rm -f "$dir/armed"; uninstall' EXIT
 mkdir -p "$dir" && rm -f "$dir/kept" "$dir/process" || exit
-printf '%s\n' ` + sh.Word(string(program(w.cfg, w.stateDir, w.dir()))) + ` >"$dir/program" || exit
-printf '%s\n' ` + sh.Word(string(w.cfg.Undo)) + ` >"$dir/undo" || exit
-` + listEarlier + `true >"$dir/armed" || exit
-` + guardSystem + stage.Sync + ` "$dir/program" "$dir/undo" "$dir" "${dir%/*}" 2>/dev/null
+printf '%s\n' `+sh.Word(string(program(w.cfg, w.stateDir, w.dir())))+` >"$dir/program" || exit
+printf '%s\n' `+sh.Word(string(w.undo()))+` >"$dir/undo" || exit
+`+earlier+`true >"$dir/armed" || exit
+`+guard+stage.Sync+` "$dir/program" "$dir/undo" "$dir" "${dir%/*}" 2>/dev/null
 start
 tries=0
 until watching; do
@@ -108,7 +161,20 @@ until watching; do
 	[ $tries -le 400 ] || { echo 'the process that would undo the run did not start' >&2; exit 1; }
 	sleep 0.05 2>/dev/null || sleep 1
 done
-trap - EXIT`)
+trap - EXIT
+`+survey)
+}
+
+func (w process) renew(lease time.Duration) sh.Script { return w.script(extend(lease)) }
+
+func (w process) diagnose() sh.Script { return w.script(w.survey()) }
+
+// survey looks for a limit and, if the watcher needs them, for the ports in the configuration of sshd.
+func (w process) survey() sh.Script {
+	if w.lacksFormer {
+		return findLimit + "ports=$(sshd -T 2>/dev/null | grep '^port ')\n"
+	}
+	return findLimit
 }
 
 // extend makes the lease last for at least d. It also replaces a watcher that a reboot or a signal has ended.
@@ -121,10 +187,10 @@ if [ -e "$dir/armed" ] || [ -e "$dir/undoing" ]; then start; fi`
 
 // disarm keeps the run's changes, unless the watcher has fired. Complete means that the host's work has not
 // ended early. The lock is released at once, so that the next run need not wait for the watcher to exit.
-func (w *watcher) disarm(complete bool) sh.Script {
-	pending := notePending
-	if complete {
-		pending = ""
+func (w process) disarm(complete bool) sh.Script {
+	var pending sh.Script
+	if !complete && w.cfg.Scope == WholeRun {
+		pending = notePending
 	}
 	return w.script(w.cfg.Sessions.Detached() + `if advance armed kept; then
 	rm -f "${dir%/*}/pending"
@@ -135,7 +201,7 @@ func (w *watcher) disarm(complete bool) sh.Script {
 
 // fire starts the undo without waiting for the lease. It spares a host that refuses logins because it is
 // about to shut down.
-func (w *watcher) fire() sh.Script {
+func (w process) fire() sh.Script {
 	return w.script(`if [ -e /run/nologin ] && { [ -e /run/systemd/shutdown/scheduled ] || stopping; }; then
 	rebooting=yes
 else
@@ -145,6 +211,8 @@ fi
 }
 
 // follow starts the undo because the watcher of another account has fired, even if this one was disarmed.
-func (w *watcher) follow() sh.Script {
+func (w process) follow() sh.Script {
 	return w.script("advance armed undoing || advance kept undoing\n" + extend(w.cfg.Within))
 }
+
+func (w process) fireWait() time.Duration { return w.answerWait() }

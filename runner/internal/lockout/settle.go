@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -27,17 +27,22 @@ type Verdict struct {
 	Err     error  // nil if the host keeps the run's changes
 	Output  string // of the undo
 	Pending bool   // the host keeps the changes, but their handlers have yet to run
+
+	// Former is set if only a login of the undone run works.
+	Former *inventory.Connection
 }
 
 // Settle disarms the host if a new login works. Otherwise it waits until the host has undone the run.
 // Complete means that the host's work has not ended early. Once the context is canceled, Settle still
 // tries one login, but waits for nothing.
+//
+// The login stays open, so a later change can arm the host again without another one.
 func (h *Host) Settle(ctx context.Context, complete bool, progress func(line string)) Verdict {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	defer h.close()
 	for _, w := range h.watchers {
 		w.stop()
+		w.settled = true
 	}
 	s := &settlement{host: h, complete: complete, began: time.Now(), progress: progress}
 	s.expectBy = s.began.Add(s.patience())
@@ -52,6 +57,9 @@ func (h *Host) Settle(ctx context.Context, complete bool, progress func(line str
 	}
 	v := s.verdict(ctx)
 	h.failure = v.Err
+	if v.Err != nil {
+		h.close()
+	}
 	return v
 }
 
@@ -61,12 +69,13 @@ type settlement struct {
 	complete bool
 	progress func(line string)
 
-	began    time.Time
-	expectBy time.Time // when to stop waiting for the host
-	cause    error     // why the first new login has failed; may be nil
-	refusals int
-	failures int       // steps in a row that have got no answer
-	firedAt  time.Time // when hrun learned of it; zero until then
+	began     time.Time // moves to the end of a pause for the host's limit
+	diagnosed bool
+	expectBy  time.Time // when to stop waiting for the host
+	cause     error     // why the first new login has failed; may be nil
+	refusals  int
+	failures  int       // steps in a row that have got no answer
+	firedAt   time.Time // when hrun learned of it; zero until then
 }
 
 // patience is how long a silent host is waited for. It may have just begun to reboot.
@@ -90,7 +99,7 @@ func (s *settlement) step(run context.Context) error {
 	if s.some(state.fired) {
 		return s.followUndo(ctx)
 	}
-	err := s.host.tryLogins(ctx)
+	err := s.host.tryLogins(ctx, s.host.armed())
 	if err == nil && s.some(state.fired) {
 		return s.followUndo(ctx)
 	}
@@ -101,6 +110,8 @@ func (s *settlement) step(run context.Context) error {
 	s.progress(reason(err).Error())
 	if refused(err) {
 		s.refusals++
+	} else if !s.diagnosed && run.Err() == nil {
+		s.diagnose(ctx)
 	}
 	if s.refusals >= maxRefusals || time.Since(s.began) >= s.host.cfg.Within || run.Err() != nil {
 		s.fire(ctx)
@@ -108,9 +119,31 @@ func (s *settlement) step(run context.Context) error {
 	return err
 }
 
+// diagnose asks the host why it has turned a connection away. If it limits their rate, both sides wait.
+func (s *settlement) diagnose(ctx context.Context) {
+	s.diagnosed = true
+	for _, w := range s.host.armed() {
+		w.renewing.Wait()
+		err := w.askOpen(ctx, w.scripts.diagnose())
+		if err != nil {
+			return
+		}
+		w.addRestoredPorts(ctx)
+	}
+	if !s.host.limitsLogins() {
+		return
+	}
+	for _, w := range s.host.armed() {
+		_ = w.askOpen(ctx, w.scripts.renew(session.LimitPause+s.host.cfg.Within)) // a watcher that fires says so later
+	}
+	s.progress("waiting, since the host limits new connections")
+	s.began = time.Now().Add(session.LimitPause)
+	s.expectBy = s.began.Add(s.patience())
+}
+
 func (s *settlement) disarm(ctx context.Context) error {
-	for _, w := range s.host.watchers {
-		err := w.ask(ctx, w.disarm(s.complete))
+	for _, w := range s.host.armed() {
+		err := w.ask(ctx, w.scripts.disarm(s.complete))
 		if err != nil || w.state() != kept {
 			return err
 		}
@@ -121,8 +154,8 @@ func (s *settlement) disarm(ctx context.Context) error {
 // fire starts the undo over the logins that are still open. Without one, the lease runs out. A new login that
 // works before then still disarms the host.
 func (s *settlement) fire(ctx context.Context) {
-	for _, w := range s.host.watchers {
-		err := w.askOpen(ctx, w.fire())
+	for _, w := range s.host.armed() {
+		err := w.askWithin(ctx, w.scripts.fireWait(), w.scripts.fire())
 		if err == nil && w.last.Load().rebooting {
 			s.expectBy = time.Now().Add(s.patience())
 		}
@@ -136,8 +169,12 @@ func (s *settlement) followUndo(ctx context.Context) (first error) {
 		s.firedAt = time.Now()
 	}
 	for _, w := range s.host.watchers {
-		if !w.state().finished() {
-			first = cmp.Or(first, w.ask(ctx, w.follow()))
+		if w.state().finished() {
+			continue
+		}
+		err := w.askWithin(ctx, w.scripts.fireWait(), w.scripts.follow())
+		if err != nil {
+			first = cmp.Or(first, w.askNew(ctx, w.scripts.follow()))
 		}
 	}
 	if first == nil && time.Since(s.firedAt) < undoWait {
@@ -153,7 +190,17 @@ func (s *settlement) pause(err error) time.Duration {
 		return time.Second / 2
 	}
 	s.failures++
-	return backoff(s.failures, s.host.cfg.Within)
+	within := s.host.cfg.Within
+	elapsed := time.Since(s.began)
+	switch {
+	case elapsed < 0:
+		return -elapsed
+	case elapsed >= within && s.host.limitsLogins():
+		return session.LimitPause
+	case s.failures == 2 && !s.some(state.fired) && elapsed+session.LimitPause < within*3/4: // for a limit on the way to the host
+		return session.LimitPause
+	}
+	return backoff(s.failures, within)
 }
 
 // backoff returns the time until the next login, after some have failed in a row. A firewall that limits
@@ -172,40 +219,46 @@ func (s *settlement) verdict(ctx context.Context) (v Verdict) {
 		last := w.last.Load()
 		v.Output += last.output
 		v.Pending = v.Pending || last.pending
+		way := w.way.Load().Connection
+		if slices.ContainsFunc(w.former, func(in inventory.Host) bool { return session.SameLogin(in.Connection, way) }) {
+			v.Former = &way
+		}
 	}
 	if s.all(isKept) {
 		return v
 	}
 	cfg := s.host.cfg
-	e := &Error{Cause: s.cause, Within: cfg.Within, Run: cfg.Run}
+	e := &Error{Scope: cfg.Scope, Cause: s.cause, Within: cfg.Within, Run: cfg.Run}
 	switch {
+	case !s.some(state.fired) && slices.ContainsFunc(s.host.watchers, func(w *watcher) bool { return w.needsLogin }):
+		e.Outcome = Cut
 	case !s.some(state.fired):
 		e.Outcome = Unknown
 	case !s.over():
 		e.Outcome = Undoing
-	case s.some(func(st state) bool { return st == partial }):
-		e.Outcome = Partial
 	default:
-		e.Outcome = Undone
+		e.Outcome = outcomeOf(v.Output, s.some(func(st state) bool { return st == partial }))
 	}
 	if s.over() {
 		e.After = s.tryAgain(ctx)
 	}
-	return Verdict{Err: e, Output: strings.TrimSpace(v.Output)}
+	return Verdict{Err: e, Output: summarize(v.Output)}
 }
 
 // tryAgain returns why a new login fails even after the undo, or nil. sshd may need a moment to restart.
 func (s *settlement) tryAgain(run context.Context) error {
 	ctx := context.WithoutCancel(run)
-	for _, w := range s.host.watchers {
-		err := w.askNew(ctx, w.renewal())
-		if err != nil && run.Err() == nil {
-			_ = s.host.cfg.Timing.Sleep(run, session.RedialPause)
-			err = w.askNew(ctx, w.renewal())
+	err := s.host.tryLogins(ctx, s.host.watchers)
+	if err != nil && run.Err() == nil {
+		pause := session.RedialPause
+		if s.host.limitsLogins() {
+			pause = session.LimitPause
 		}
-		if err != nil {
-			return reason(err)
-		}
+		_ = s.host.cfg.Timing.Sleep(run, pause)
+		err = s.host.tryLogins(ctx, s.host.watchers)
+	}
+	if err != nil {
+		return reason(err)
 	}
 	return nil
 }

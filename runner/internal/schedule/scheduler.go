@@ -48,6 +48,9 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		if st.addLateHosts() {
 			s.lock(ctx, stages[i:])
 		}
+		if !s.Fleet.ConfirmsEachBatch() {
+			st.confirmedLater = s.requiredBy(stages[i+1:], later)
+		}
 		s.runStage(ctx, st)
 		if len(st.creates) > 0 && !s.stopped {
 			s.lock(ctx, stages[i+1:])

@@ -24,6 +24,8 @@ type stage struct {
 	creates  []inventory.Host
 	late     *program.Step // see [program.Segment]
 
+	confirmedLater map[*converge.Host]bool // get no new login after their batch
+
 	failures       atomic.Int64
 	requiredFailed bool // it is required, and has failed on all its hosts
 }
@@ -80,7 +82,7 @@ func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 			st.runSegment(ctx, seg, batch)
 		}
 		if len(st.batches) > 0 {
-			st.disarm(ctx, batch)
+			st.disarm(ctx, filter(batch, func(h *converge.Host) bool { return !st.confirmedLater[h] }))
 		}
 	}
 	st.fleet.InOrder(hosts, func(h *converge.Host) {

@@ -19,7 +19,7 @@ func TestLoginSharesNothingWithTheRun(t *testing.T) {
 				r.t.Fatal(err)
 			}
 			defer l.Close()
-			out, err := l.Run(r.ctx, command(script))
+			out, err := l.Run(r.ctx, r.manager.LoginWait(), command(script))
 			r.equal("result", out+show(err), want)
 			r.equal("events", len(r.events), 0)
 		})

@@ -72,6 +72,7 @@ type Manager struct {
 	chains   atomic.Int64 // that have ended, on all hosts
 	sessions atomic.Int64 // that it has created
 	machines sync.Map     // lock ID to *machine
+	limited  sync.Map     // host name to time; see [Manager.ExpectLimit]
 
 	latest atomic.Pointer[shell] // whose batch was the last to end, on any host
 }

@@ -149,7 +149,7 @@ func (s *Session) open(ctx context.Context) (*transport.Shell, error) {
 		}
 		s.disconnect()
 	}
-	return s.dial(ctx)
+	return s.dialPastLimit(ctx)
 }
 
 func (s *Session) dial(ctx context.Context) (*transport.Shell, error) {

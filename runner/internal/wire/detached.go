@@ -10,6 +10,7 @@ import (
 //
 //	hold_lock OWNER          keep other runs out for as long as this process lives; uses descriptor 9
 //	release_lock PID         end that early
+//	lock_has_passed          test whether another run has taken the lock since this one
 //	stop_shells [patiently]  end the run's shells and their scripts, as [procgroup.Stop] does
 //
 // The process announces itself as a shell without flock does, which all shells heed. Its line is in the
@@ -21,6 +22,7 @@ func Detached(run string) sh.Script {
   printf '%s\t%s\t-\t-\t%s\n' "$1" "$lock_run" $$ >>"$hrun_state/lock"
 }
 release_lock() { rm -f "$hrun_state/lock.$1"; }
+lock_has_passed() { [ -s "$hrun_state/lock" ] && ! grep -qF -e "$lock_run" "$hrun_state/lock"; }
 stop_shells() {
   while IFS='	' read -r _o _g _r _p _i; do
     [ "$_r" = "$lock_run" ] && [ /proc/"$_i"/fd/9 -ef "$hrun_state/lock" ] || continue

@@ -22,7 +22,8 @@ func (d *Dialer) Route(ctx context.Context, h inventory.Host) transport.Route {
 	if err != nil {
 		return transport.Route{Key: err.Error()} // Dial reports it
 	}
-	r := transport.Route{Key: routeKey(route)}
+	last := route[len(route)-1].host.Connection
+	r := transport.Route{Key: routeKey(route), User: last.User, Port: cmp.Or(last.Port, 22)}
 	for _, h := range route {
 		if !d.config().NoTimeouts {
 			r.Timeout += time.Duration(h.attempts())*(h.timeout+attemptPause) - attemptPause

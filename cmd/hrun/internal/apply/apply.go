@@ -189,6 +189,9 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	if err := f.validate(); err != nil {
 		return err
 	}
+	if err := f.lockout.requireUse(f.prunes()); err != nil {
+		return err
+	}
 	if f.unsigned {
 		return cmderr.Usagef("--unsigned requires a plan file, and %s is not one", names[0])
 	}

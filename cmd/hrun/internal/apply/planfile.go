@@ -86,7 +86,7 @@ func isMapping(file string) bool {
 var withPlan = []string{
 	"user", "become", "become-user", "become-method", "ask-become-pass", "become-password-file", "ask-pass", "private-key", "jump", "ssh-config",
 	"ask-vault-pass", "vault-password-file", "vault-id", "host-key-checking", "timeout", "forks", "retries",
-	"yes", "lock-wait", "serial", "max-fail-percentage", "task-timeout", "fact-timeout", "undo-on-lockout", "lockout-timeout",
+	"yes", "lock-wait", "serial", "max-fail-percentage", "task-timeout", "fact-timeout", "undo-on-lockout", "lockout-timeout", "no-login-test",
 	"output", "verbose", "no-color", "diff", "report", "slowest",
 	"extra-vars", // those that the plan withholds or already has
 	"inventory",  // it may have moved
@@ -106,6 +106,9 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 	}
 	saved, signature, err := plan.ReadSigned(file)
 	if err != nil {
+		return err
+	}
+	if err := f.lockout.requireUse(saved.Prune || len(saved.PrunePaths) > 0); err != nil {
 		return err
 	}
 	saved.Extra = relocated(saved, f.inventory.Files)

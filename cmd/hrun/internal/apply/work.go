@@ -63,6 +63,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	o.StrictPlan = f.strictPlan
 	in.HostRecord.RefuseEdited = f.refuseEdited
 	o.UndoOnLockout = f.lockout.within()
+	in.HostRecord.LoginTest = f.lockout.test.Within()
 	o = in.Config.Adjust(o)
 	all, err := w.decode(ctx, in, f, names, o.Limit)
 	if err != nil {

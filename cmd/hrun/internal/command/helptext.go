@@ -25,7 +25,7 @@ func flagGroups() []flagGroup {
 		{"Input", "stdin no-stdin"},
 		{"Module", "module-name args"},
 		{"Output", "output raw verbose no-color report"},
-		{"Execution", "forks serial max-fail-percentage retries lock-wait task-timeout fact-timeout refuse-edited undo-on-lockout lockout-timeout"},
+		{"Execution", "forks serial max-fail-percentage retries lock-wait task-timeout fact-timeout refuse-edited undo-on-lockout lockout-timeout no-login-test"},
 		{"Connection", "user private-key ask-pass jump ssh-config host-key-checking connection timeout"},
 		{"Privilege escalation", "become become-user become-method ask-become-pass become-password-file"},
 		{"Playbook", "start-at-task step force-handlers flush-cache legacy-values list-differences"},

@@ -37,6 +37,7 @@ type undoFlags struct {
 	partial, force bool
 	serial         apply.Serial
 	lockWait       time.Duration
+	loginTest      apply.LoginTest
 }
 
 // Command returns "hrun undo".
@@ -53,6 +54,9 @@ Undo shows its plan, names what it cannot reverse, such as commands, packages
 and accounts, and asks. It changes nothing on a host where one of the paths
 has changed since. It is a run too, which can be undone. If it is interrupted,
 run it again.
+
+It ends with a new login. If that fails, both as the inventory says and as the
+undone run has logged in, the host takes the undo back.
 
 For a run in your history, undo uses that run's inventory, and in the same
 directory also its flags for connecting. For any other run, pass -i.
@@ -71,11 +75,12 @@ directory also its flags for connecting. For any other run, pass -i.
 	fs.BoolVarP(&f.check, "check", "C", false, "print what would change, without changing anything")
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs, except of files that may hold secrets")
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation")
-	fs.BoolVar(&f.partial, "partial", false, "leave the paths that have changed since or have lost their copy, and restore the others")
+	fs.BoolVar(&f.partial, "partial", false, "leave the tasks that cannot be reversed, and reverse the others, even if the log is cut")
 	fs.BoolVar(&f.force, "force", false, "also restore the paths that have changed since; their present state is recorded")
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to undo at a time (`N|N%[,...]`) (default: 1 if units are stopped, restarted or reloaded, otherwise all)")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none, such as local")
+	f.loginTest.Register(fs, "the undo")
 	f.inventory.Register(cmd)
 	f.connection.Register(cmd)
 	f.output.Register(cmd)
@@ -91,6 +96,9 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 		return cmderr.Usagef("--lock-wait %s is negative", f.lockWait)
 	case !f.check && !f.yes && !in.OnTerminal():
 		return cmderr.Usagef("hrun cannot ask for confirmation without a terminal: review the undo with --check, and then add --yes")
+	}
+	if err := f.loginTest.Validate(); err != nil {
+		return err
 	}
 	past, err := f.recall(in, args[0])
 	if err != nil {
@@ -171,6 +179,7 @@ func heading(run hostrecord.Run) string {
 // undo checks or applies the recipe. It is recorded on all hosts, so that it can be undone too.
 func (f *undoFlags) undo(ctx context.Context, in *invocation.Invocation, client *runner.Client, recipe undo.Recipe) error {
 	in.HostRecord.Always = true
+	in.HostRecord.LoginTest = f.loginTest.Within()
 	in.HostRecord.Run.Undoes = recipe.Run
 	in.HostRecord.Run.Sources = []string{"undo " + recipe.Run}
 	job, err := client.Prepare(ctx, recipe)
