@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -25,13 +26,17 @@ type reader struct {
 	job      job
 	output   map[subject][]byte // of what has not ended
 	paused   map[subject]bool   // parallel tests that wait for their turn
+	reported map[subject]bool   // tests that have printed that they passed
 	compiler map[string]string  // its messages, by import path
 	ended    int                // packages
 	skips    []string           // the skipped tests that count as failed
 }
 
 func (r *results) readerFor(j job) *reader {
-	return &reader{results: r, job: j, output: map[subject][]byte{}, paused: map[subject]bool{}, compiler: map[string]string{}}
+	return &reader{
+		results: r, job: j,
+		output: map[subject][]byte{}, paused: map[subject]bool{}, reported: map[subject]bool{}, compiler: map[string]string{},
+	}
 }
 
 func (r *reader) read(events io.Reader) error {
@@ -72,6 +77,7 @@ func (r *reader) take(line []byte) {
 		r.compiler[e.ImportPath] += e.Output
 	case "run":
 		r.output[s] = nil
+		delete(r.reported, s)
 	case "pause", "cont":
 		r.paused[s] = e.Action == "pause"
 	case "output":
@@ -88,13 +94,18 @@ func (r *reader) take(line []byte) {
 
 // keep notes a line of output, unless it only repeats an event.
 func (r *reader) keep(s subject, line string) {
+	if strings.HasPrefix(line, "--- PASS: "+s.test+" ") {
+		r.reported[s] = true
+	}
 	for _, prefix := range []string{"=== RUN ", "=== PAUSE ", "=== CONT ", "=== NAME ", "=== ATTR ", "--- PASS: ", "--- FAIL: ", "--- SKIP: ", "PASS\n", "FAIL\n", "FAIL\t"} {
 		if strings.HasPrefix(line, prefix) {
 			return
 		}
 	}
+	if r.paused[s] || r.reported[s] { // Go files a crash under the last test that it has mentioned
+		s.test = ""
+	}
 	r.output[s] = append(r.output[s], line...)
-	delete(r.paused, s) // a crash is printed under the name of the last test that was mentioned
 }
 
 func (r *reader) testEnded(s subject, e event) {
@@ -121,10 +132,12 @@ func (r *reader) packageEnded(s subject, e event) {
 	if e.Action == "skip" { // it has no tests
 		return
 	}
-	verdict := "ok"
 	if e.Action == "fail" {
-		verdict = "FAIL"
 		r.packageFailed(s, e.FailedBuild)
+	}
+	verdict := "ok"
+	if slices.ContainsFunc(r.failed, func(f failure) bool { return f.pkg == s.pkg && f.flags == r.job.buildFlags() }) {
+		verdict = "FAIL"
 	}
 	r.packages = append(r.packages, timing{s.pkg, e.Elapsed})
 	fmt.Fprintf(r.out, "%3d/%d  %-4s %6.1f s  %s\n", r.ended, len(r.job.packages), verdict, e.Elapsed, s.pkg)

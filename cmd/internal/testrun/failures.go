@@ -46,10 +46,10 @@ func (r *results) printFailures(to io.Writer, command string) {
 	defer func() { r.failed = nil }()
 	slices.SortFunc(r.failed, func(a, b failure) int { return cmp.Or(cmp.Compare(a.pkg, b.pkg), cmp.Compare(a.test, b.test)) })
 	innermost := r.innermost()
-	for _, f := range r.failed {
-		// A test may have an error besides those of its subtests. The output of a package,
-		// such as the log of its lab, would only hide those of its tests.
-		if slices.Contains(innermost, f) || f.test != "" && f.text != "" {
+	// The output of a package, such as the log of its lab, can be long, so that of tests comes last.
+	ofTests, ofPackages := split(r.failed, func(f failure) bool { return f.test == "" })
+	for _, f := range slices.Concat(ofPackages, ofTests) {
+		if f.text != "" || slices.Contains(innermost, f) {
 			fmt.Fprintln(to)
 			f.print(to)
 		}

@@ -197,13 +197,13 @@ func packagesOf(tests []declaration) (packages []string) {
 
 func isNested(pkg string) bool { return strings.HasPrefix(pkg+"/", nested+"/") }
 
-// split returns the packages for which a condition is false, and those for which it is true.
-func split(packages []string, is func(string) bool) (no, yes []string) {
-	for _, pkg := range packages {
-		if is(pkg) {
-			yes = append(yes, pkg)
+// split returns the items for which a condition is false, and those for which it is true.
+func split[T any](items []T, is func(T) bool) (no, yes []T) {
+	for _, item := range items {
+		if is(item) {
+			yes = append(yes, item)
 		} else {
-			no = append(no, pkg)
+			no = append(no, item)
 		}
 	}
 	return no, yes

@@ -144,12 +144,13 @@ func TestResultsOfARealRun(t *testing.T) {
 
 func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 	for name, c := range map[string]struct{ body, reason, shown string }{
-		"failed":              {`t.Error("the cause")`, "exit status 1", "the cause"},
-		"skipped":             {`t.Skip("not now")`, "skipped, which counts as failed: p.TestIt", "not now"},
-		"panics":              {`panic("the cause")`, "exit status 1", "panic: the cause"},
-		"panics elsewhere":    {`go panic("the cause"); select {}`, "exit status 1", "panic: the cause"},
-		"panics in a subtest": {`t.Run("a", func(*testing.T) { panic("the cause") })`, "exit status 1", "panic: the cause"},
-		"does not build":      {`undefined()`, "exit status 1", "undefined: undefined"},
+		"failed":               {`t.Error("the cause")`, "exit status 1", "the cause"},
+		"skipped":              {`t.Skip("not now")`, "skipped, which counts as failed: p.TestIt", "not now"},
+		"panics":               {`panic("the cause")`, "exit status 1", "panic: the cause"},
+		"panics elsewhere":     {`go panic("the cause"); select {}`, "exit status 1", "panic: the cause"},
+		"crashes after a pass": {`t.Run("a", func(*testing.T) {}); go panic("the cause"); select {}`, "exit status 1", "panic: the cause"},
+		"panics in a subtest":  {`t.Run("a", func(*testing.T) { panic("the cause") })`, "exit status 1", "panic: the cause"},
+		"does not build":       {`undefined()`, "exit status 1", "undefined: undefined"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inModule(t, map[string]string{"p/p_test.go": "package p\nimport \"testing\"\nfunc TestIt(t *testing.T) {" + c.body + "}\n"})
@@ -216,6 +217,10 @@ func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
 	r.printFailures(&end, "")
 	const repeat = "HRUN_SEED=4711 go test -count=1 -tags lab -run '^(TestBad|TestCrash|TestSkipped)$' ./p"
 	want := `
+--- FAIL q: outside its tests
+# ` + module + `/q [` + module + `/q.test]
+q/q_test.go:2:15: undefined: undefined
+
 --- FAIL p: TestBad/bad
     p_test.go:12: the seed is 4711
 
@@ -226,10 +231,6 @@ last words
 --- FAIL p: TestSkipped
     p_test.go:15: needs root
     The test was skipped, which counts as a failure.
-
---- FAIL q: outside its tests
-# ` + module + `/q [` + module + `/q.test]
-q/q_test.go:2:15: undefined: undefined
 
 To repeat them:
     ` + repeat + `
