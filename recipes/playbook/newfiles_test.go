@@ -90,7 +90,7 @@ func (l *lab) modeOf(pattern string) string {
 // All paths are relative, and so this shows too that they start from the playbook's directory.
 func TestNewFilesGetTheModesThatAnsibleGives(t *testing.T) {
 	t.Parallel()
-	testenv.NeedPrograms(t, "curl", "ssh-keygen")
+	testenv.NeedPrograms(t, "curl", "ssh-keygen", "openssl")
 	for column, c := range []struct{ name, umask, acl string }{{"027", "027", ""}, {"077", "077", ""}, {"default ACL", "027", sharedACL}} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab(t, "localhost") // fetch then takes no lock but the lab's
@@ -115,7 +115,7 @@ func TestNewFilesGetTheModesThatAnsibleGives(t *testing.T) {
 }
 
 func TestRelativePathsStartFromThePlaybook(t *testing.T) {
-	testenv.NeedPrograms(t, "rsync")
+	testenv.NeedPrograms(t, "rsync", "openssl")
 	l := newLab(t, "localhost")
 	l.write("hrun-from/f", "x\n")
 	l.apply(l.play(`

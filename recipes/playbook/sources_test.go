@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -17,7 +18,7 @@ import (
 // hideTemplates has the hosts find the directory "templates" as "mount", and only there. Their uptime stands
 // still, so no chain ends because the machine is slow.
 func (l *lab) hideTemplates() {
-	needUserNamespaces(l)
+	testenv.NeedNamespaces(l)
 	l.must(os.Mkdir(filepath.Join(l.dir, "mount"), 0o755))
 	l.write("uptime", "100.00 100.00\n")
 	l.options.Dialers = transport.ByKind{inventory.SSH: local.Prefix(func(inventory.Host) []string {
