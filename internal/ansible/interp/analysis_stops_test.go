@@ -128,3 +128,21 @@ tasks: [set_fact: {ansible_port: 2222}, {setup: {gather_subset: min}, become: tr
 	l.expect(fmt.Sprint(plays),
 		"[map[become:true gather_facts:false hosts:h tasks:[map[ansible.builtin.setup:map[gather_subset:min]]] vars:map[ansible_port:2222 ansible_user:ops]]]")
 }
+
+func TestAnalysisListsAHostThatMayBeAdded(t *testing.T) {
+	l := newLab(t, "h")
+	l.contains(l.analyze(l.tasks(unknown+"{add_host: {name: new}, "+maybe+"}"), nil, nil).Gaps, "add_host is left out")
+}
+
+func TestAnalysisDoubtsARoleThatMayHaveRun(t *testing.T) {
+	l := newLab(t, "h")
+	l.write("roles/sets/tasks/main.yml", "["+setX+"]")
+	const once = "include_role: {name: sets, allow_duplicates: false}"
+	l.expect(xAfter(l, unknown+"{"+once+", "+maybe+"}, set_fact: {x: between}, "+once), "?")
+}
+
+func TestAnalysisCannotTellWhichFreeHostsAreLeft(t *testing.T) {
+	forEach(t, "g h", map[string]example{"linear": {"linear", "2"}, "free": {"free", "?"}}, func(l *lab, strategy string) string {
+		return xInPlay(l, "strategy: "+strategy+", vars: {x: '{{ ansible_play_hosts | length }}'}, tasks: ["+p+"]")
+	})
+}

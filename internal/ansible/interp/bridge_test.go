@@ -108,3 +108,12 @@ func TestWhatHrunLacksNeedsAnsible(t *testing.T) {
 		t.Errorf("Ansible must not take over after a change, but the error is %v", err)
 	}
 }
+
+func TestBridgedModuleShowsItsDifferencesOnRequest(t *testing.T) {
+	l := newLab(t, "a")
+	l.withTool(`{"changed": true, "diff": {"before": "old text", "after": "new text"}}`)
+	l.apply(l.tasks("{tool: , diff: true}"))
+	l.contains(l.verdict("tool").Bridged.Steps, "old text", "new text")
+	l.apply(l.tasks("{tool: , diff: false}"))
+	l.expect(fmt.Sprint(l.verdict("tool").Bridged.Steps), "[]")
+}

@@ -217,3 +217,8 @@ func TestCheckTriesOnceALoginThatAPlannedChangeMayOpen(t *testing.T) {
 	_, err := l.try(checks, l.tasks("ping: , {ping: , "+down+"}"))
 	l.contains(err, "no way in")
 }
+
+func TestAlwaysCannotRelyOnARescueThatMayFail(t *testing.T) {
+	l := newLab(t, "a")
+	l.contains(afterUnknown(l, "{block: [fail: ], rescue: [command: echo, set_fact: {x: 1}], always: [debug: {var: x}]}"), "debug=waiting")
+}

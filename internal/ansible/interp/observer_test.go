@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 // transcript is an observer that runs callbacks, and notes what it is told.
 type transcript struct {
 	lines   []string
+	offered observe.Project
 	plays   []observe.Play
 	tasks   []observe.Task
 	results []observe.Result
@@ -30,8 +32,8 @@ func (o *transcript) note(words ...any) {
 	o.lines = append(o.lines, strings.Join(strings.Fields(fmt.Sprintln(words...)), " "))
 }
 
-func (*transcript) Takes() (others, stdout bool) { return false, false }
-func (*transcript) Offer(observe.Project)        {}
+func (*transcript) Takes() (others, stdout bool) { return true, false }
+func (o *transcript) Offer(p observe.Project)    { o.offered = p }
 func (*transcript) Running() bool                { return true }
 func (*transcript) Follows() bool                { return true }
 func (*transcript) Lockstep() bool               { return false }
@@ -121,4 +123,28 @@ func TestCallbacksGetThePlayWithoutItsSecrets(t *testing.T) {
 	l.expect(fmt.Sprint(around.Groups["all"], around.Limit, around.Files), "[a b] [a] ["+l.dir+"/site.yml]")
 	l.contains(play.Define(strings.Clone), "hosts:[b a]", "name:b,a", "serial:[5]", "some:[b]", "db_password:(secret)")
 	l.contains(o.tasks[0].Define(strings.Clone), "gather_facts")
+}
+
+func TestCallbacksSeeNoUnusualTextThatOnlyHiddenTasksUse(t *testing.T) {
+	l := newSerialLab(t, "a")
+	l.must(os.Chmod(l.write("bin/ansible", "#!/never/started/python3\nimport ansible\n"), 0o755))
+	t.Setenv("PATH", filepath.Join(l.dir, "bin"))
+	l.write("callback_plugins/audit.py", "class CallbackModule(CallbackBase):\n    CALLBACK_TYPE = 'aggregate'\n")
+	l.useConfig("[defaults]\ncallbacks_enabled = audit")
+	l.setVariables("{argument: Zx81-kq7Lp1w, looped: [Zx81-kq7Lp2w], exported: Zx81-kq7Lp3w, shared: Zx81-kq7Lp4w, unused: Zx81-kq7Lp5w}")
+	l.extra("given=six")
+	o := l.observed()
+	l.apply(l.tasks(`debug: {msg: '{{ shared }}'},
+  {block: [{debug: {msg: '{{ argument ~ shared }}'}, loop: '{{ looped }}', environment: {E: '{{ exported }}'}}], no_log: true}`))
+	if len(o.offered.Plays) != 1 {
+		t.Fatalf("offered: %+v", o.offered)
+	}
+	listed := o.offered.Variables("a", strings.Clone)
+	for name, text := range map[string]string{"argument": "Zx81", "looped": "Zx81", "exported": "Zx81", "given": "six"} {
+		if strings.Contains(fmt.Sprint(listed[name]), text) {
+			t.Errorf("%s is listed as %v", name, listed[name])
+		}
+	}
+	l.contains(listed, "shared:Zx81", "unused:Zx81", "inventory_file:"+l.dir+"/hosts")
+	l.expect(fmt.Sprint(o.offered.Extra(strings.Clone)), "map[given:six]")
 }

@@ -1,6 +1,7 @@
 package interp_test
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -91,4 +92,11 @@ func TestPluginThatReplacesABuiltinOneStopsOnlyWhatUsesIt(t *testing.T) {
 			l.expect(strings.TrimSpace(got), c.want)
 		})
 	}
+}
+
+func TestOnlyTheInventoryTurnsTheHostRecordOff(t *testing.T) {
+	l := newLab(t, "a")
+	l.setVariables("hrun_record: false")
+	l.expect(fmt.Sprint(l.apply(l.tasks("ping: ")).Warnings), "[]")
+	l.contains(l.apply(l.tasks("{ping: , vars: {hrun_record: true}}")).Warnings, "site.yml:3", "hrun_record has no effect in a play")
 }

@@ -201,3 +201,8 @@ func TestStartAtAppliesToLaterPlaysOnOtherHosts(t *testing.T) {
 	l.apply(site)
 	l.expect(l.read("a/log")+" "+l.read("b/log"), "second third")
 }
+
+func TestRunWithoutTagsHasTheTagAll(t *testing.T) {
+	l := newLab(t, "a")
+	l.expect(saidBy(l, `debug: {msg: "{{ ansible_run_tags | join }}"}`), "all")
+}
