@@ -34,3 +34,12 @@ func TestGoRoleThatRunsOnceIsRefusedAcrossQueues(t *testing.T) {
 		})
 	}
 }
+
+func TestNoLogHidesAWrongParameterOfAGoRole(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", logPort)
+	_, err := l.client().Apply(l.Context(), l.play("\nroles: [{role: app, no_log: true, app_port: hunter22}]"))
+	if err == nil || strings.Contains(err.Error(), "hunter22") {
+		t.Errorf("the error is %v", err)
+	}
+}
