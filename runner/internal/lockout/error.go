@@ -24,7 +24,9 @@ const (
 const restoredPrefix = "restored "
 
 // isDone reports whether a line of that output says what the undo has done, and not what it has left.
-func isDone(line string) bool { return isRestored(line) || line == restartedSSHD }
+func isDone(line string) bool {
+	return isRestored(line) || line == restartedSSHD || strings.HasPrefix(line, "pending: ")
+}
 
 func isRestored(line string) bool { return strings.HasPrefix(line, restoredPrefix) }
 

@@ -138,9 +138,9 @@ func TestAccountOfAnEarlierBatchIsUndoneToo(t *testing.T) {
 
 func TestOutcomeFollowsWhatWasRestored(t *testing.T) {
 	for output, want := range map[string]Outcome{
-		"restored /a\nrestarted sshd\n":               Undone,
-		"restored /a\nnot restored: b (command)\n":    Partial,
-		"restarted sshd\nnot restored: b (command)\n": Nothing,
+		"restored /a\nrestarted sshd\npending: to-b\n": Undone,
+		"restored /a\nnot restored: b (command)\n":     Partial,
+		"restarted sshd\nnot restored: b (command)\n":  Nothing,
 	} {
 		if got := outcomeOf(output, false); got != want {
 			t.Errorf("%q: outcome %d, want %d", output, got, want)
