@@ -11,7 +11,7 @@
 //	    000042-ID/log      what run 42 has done; ID is [Run.ID]
 //	    000042-ID/kept/    copies of the files that it has replaced or removed
 //	    000042-ID/ends     a line for each end line of the log, which shows whether that is cut
-//	    000042-ID/written  the files whose content is the run's own, and so is never copied
+//	    000042-ID/written  the paths whose content is the run's own, and so is never copied
 //	    claims/            see [Record.Claims]
 //	    in-sync            see [Record.InSync]
 //
@@ -46,7 +46,8 @@
 // one log. FLAGS has the letter of a [Scope], "h" for a handler, "s" for [Change.Sensitive], and "f" for
 // [Change.Final]. A unit has its state before the change, and then the planned one. COPY is relative to the run's
 // directory. Parents come before what is in them. PLANNED is [Intent.Planned]; "maybe " before a digest means
-// that the change may write another content. FIRST is [Change.First].
+// that the change may write another content, and " from PATH" after it names the source of a copy.
+// FIRST is [Change.First].
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost
 // line says that what is below PATH, or in it, is not recorded. An other line says that the change has not written

@@ -10,6 +10,7 @@ import (
 //
 //	flags_CHANGE, planned_CHANGE, status_CHANGE, task_CHANGE
 //	title_TASK
+//	command_TASK set if it is a command
 //	held_TASK    set once it is known that the task is not reversed: "wholly" from the start, or else "yes"
 //	units_TASK   set if it has changed, restarted or reloaded a unit
 //
@@ -53,16 +54,24 @@ read_line() {
 }
 
 read_change() {
-	changed=yes task=${11}
-	eval "flags_$2=\$7"
-	case $7 in [war]*) scoped=yes ;; esac
+	change=$2 title=$5 flags=$7 irreversible=$8 planned=${10} task=${11} changed=yes
+	eval "flags_$change=\$flags"
+	case $flags in [war]*) scoped=yes ;; esac
 	[ $number -gt "${undo_skip:-0}" ] || return 0
-	is_id "$task" || task=$2
-	eval "task_$2=$task planned_$2=\${10} title_$task=\$5"
-	case $7 in *f*) say final ;; esac
-	[ "$8" != - ] && ! ask reverses "$8" || return 0
-	case $7 in *h*) say stays "$5 ($8) is not repeated" ;; *) say stays "$5 ($8)" ;; esac
-	case $7,$8 in a*,undeclared* | *,'` + hostrecord.UnknownFiles + `') ;; *) eval "held_$task=wholly" ;; esac
+	is_id "$task" || task=$change
+	eval "task_$change=$task planned_$change=\$planned title_$task=\$title"
+	case $flags in *f*) say final ;; esac
+	if [ "$irreversible" = - ] || ask reverses "$irreversible"; then return 0; fi
+
+	case $flags in
+	*h*) say stays "$title ($irreversible) is not repeated" ;;
+	*) say stays "$title ($irreversible)" ;;
+	esac
+	case $flags,$irreversible in
+	a*,undeclared* | *,'` + hostrecord.UnknownFiles + `') ;; # only more files, and no live state
+	*,command) eval "held_$task=wholly command_$task=yes" ;;
+	*) eval "held_$task=wholly" ;;
+	esac
 }
 
 read_detail() {
@@ -74,7 +83,7 @@ read_detail() {
 	notify | handles) marker_lines=$marker_lines$1$tab$task$tab$3$tab$4$newline ;;
 	unit | repeat)
 		[ "$5" != daemon-reload ] || reloads=yes
-		case $1,$flags in repeat,*f*) return 0 ;; esac
+		case $1,$flags in repeat,*f*) return 0 ;; esac # only its recipe knows when to restart
 		eval "units_$task=yes"
 		unit_lines=$unit_lines$1$tab$task$tab${line#*"$tab"*"$tab"}$newline
 	esac
@@ -129,7 +138,7 @@ first_state() {
 		[ "$active" != - ] || active=$f2
 		[ "$mask" != - ] || mask=$f3
 	done
-	case $active,$verb,$new_units in -,re*"/$unit/"*) active=inactive ;; esac
+	case $active,$verb,$new_units in -,re*"/$unit/"*) active=inactive ;; esac # a restart has started a new unit
 	say unit "$unit" "$manager" "$boot" "$active" "$mask" "$verb"
 }
 
@@ -147,17 +156,18 @@ print_markers() {
 judge_marker() {
 	notes=- notified= due= verdict=
 	while read -r word task _ text; do
-		eval "paths=\${paths_$task-} units=\${units_$task-}"
+		eval "paths=\${paths_$task-} units=\${units_$task-} command=\${command_$task-}"
 		if [ "$word" = notify ]; then
 			notes=$text notified=yes
-			is_held $task || [ "$paths" = done ] || due=yes
+			if ! is_held $task && [ "$paths" != done ]; then due=yes; fi
+			if [ -n "$command" ] && [ -n "$restores" ]; then due=yes; fi # it may have run because of a restored file
 		elif [ -n "$units" ] && [ -n "$restores" ] && ! is_held $task; then
 			verdict=${verdict:-repeated}
 		else
 			verdict=pending
 		fi
 	done
-	[ -n "$due" ] || { [ -z "$notified" ] && [ -n "$restores$no_paths" ]; } || return 0
-	say "${verdict:-pending}" "$marker" "$notes"
+	if [ -z "$notified" ] && [ -n "$restores$no_paths" ]; then due=yes; fi
+	if [ -n "$due" ]; then say "${verdict:-pending}" "$marker" "$notes"; fi
 }
 `

@@ -90,9 +90,10 @@ printf '%s\n' "$decision"
 printf '%s\n' "$decision" | {
 	needed=0
 	while IFS=$tab read -r word _ traits _ _ _ _ _ _ _ _ _ now _; do
-		case $word,$traits,$now in restore,*c*,file\ * | restore,*c*,link\ * | restore,*c*,directory\ *)
-			now=${now#* } && needed=$((needed + ${now%%:*} / 1024 + 5))
-		esac
+		if [ "$word" = restore ] && has_trait content && [ "${now%% *}" != absent ]; then
+			size=${now#* }
+			needed=$((needed + ${size%%:*} / 1024 + 5)) # KiB, with a block to spare
+		fi
 	done
 	set -- $(df -Pk . | tail -n 1)
 	[ $needed = 0 ] || [ $((needed + ` + sh.Script(strconv.Itoa(hostrecord.LeastFree>>10)) + `)) -le "${4:-0}" ] || echo full
@@ -179,9 +180,9 @@ func ParseDecision(output, dir string) (d Decision, err error) {
 }
 
 func parseTarget(f [15]string, dir string) (t Target, err error) {
-	has := func(trait string) bool { return strings.Contains(f[2], trait) }
-	t = Target{Due: f[0] == "restore", Forced: has("e")}
-	t.Task = Path{Path: f[1], KeepsContent: !has("c"), Detach: has("d"), Time: f[4], ParentTime: f[5]}
+	has := func(trait string) bool { return strings.Contains(f[2], ","+trait+",") }
+	t = Target{Due: f[0] == "restore", Forced: has("forced")}
+	t.Task = Path{Path: f[1], KeepsContent: !has("content"), Detach: has("detach"), Time: f[4], ParentTime: f[5]}
 	t.Position, err = strconv.Atoi(f[6])
 	if err == nil {
 		t.Task.To, err = parseState(f[7], f[8], f[9])
@@ -189,7 +190,7 @@ func parseTarget(f [15]string, dir string) (t Target, err error) {
 	if err == nil {
 		t.Task.From, err = parseState(f[12], f[13], f[14])
 	}
-	if has("c") && t.Task.To.Type == hostrecord.File {
+	if has("content") && t.Task.To.Type == hostrecord.File {
 		t.Task.Copy = path.Join(dir, f[10])
 		t.Task.Copied = f[11]
 	}

@@ -175,6 +175,8 @@ func TestHandlersThatAreNotRepeatedBecomePending(t *testing.T) {
 			h.line("notify", "c", "to-"+handler, "-")
 		}
 		h.line("notify", "c", "to-unreached", " note\n")
+		h.begin("create", "w", "database")
+		h.line("notify", "create", "to-import", "-")
 		h.begin("command", "wh", "command")
 		h.line("handles", "command", "to-command")
 		h.line("notify", "command", "to-after-command", "-")
@@ -183,9 +185,9 @@ func TestHandlersThatAreNotRepeatedBecomePending(t *testing.T) {
 			h.line("handles", handler, "to-"+handler)
 			h.line("repeat", handler, "systemd", handler, "reload")
 		}
-		h.expect("f absent 0; command (command) is not repeated; service reload; to-command; to-cluster; to-unreached note\n")
+		h.expect("f absent 0; create (database); command (command) is not repeated; service reload; to-command; to-cluster; to-unreached note\n; to-after-command")
 		h.in("rm f")
-		h.expect("command (command) is not repeated; service reload")
+		h.expect("create (database); command (command) is not repeated; service reload")
 	})
 }
 
@@ -233,4 +235,18 @@ func TestLogThatIsCutAnywhereIsNamed(t *testing.T) {
 	}
 	h.must("echo >" + ends)
 	h.expect("a absent 0; b absent 0; the log of run r1 lacks its end: the run was interrupted, and is undone as far as it is recorded")
+}
+
+func TestFileWithTwoNamesGetsItsFirstMode(t *testing.T) {
+	eachShell(t, nil, func(_ *testing.T, h *host) {
+		inode := strings.TrimSpace(h.in("echo 1 >a; ln a b; stat -c %i a"))
+		for i, name := range []string{"b", "a"} {
+			h.begin(name, "a", "-")
+			h.record(h.path(name))
+			h.log = strings.TrimSuffix(h.log, ".\n") + inode + "\t2\t.\n"
+			h.in(sh.Cmd("chmod", []string{"600", "640"}[i], name))
+			h.leave(h.path(name))
+		}
+		h.expect("a only 644; b only 644")
+	})
 }

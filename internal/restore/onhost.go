@@ -142,11 +142,11 @@ take() {
 	plain "${7#* * }" && target=$plain
 	plain "${10}" && copy=$record/$plain
 	[ "$type" != file ] || sum=${target#-}
-	has_trait c || scope=a
+	has_trait content || scope=a
 	[ $scope = w ] || [ ${#mode} = 4 ] || shallow=yes
 	look || return
 	escape "${value:--}"
-	[ $kind = absent ] || [ -n "$shallow" ] || has_trait a || same "${12}" "$kind $now_size:$now_modified $escaped" && return
+	[ $kind = absent ] || [ -n "$shallow" ] || has_trait access || same "${12}" "$kind $now_size:$now_modified $escaped" && return
 	echo 'it has changed while the undo was underway'
 	return 1
 }

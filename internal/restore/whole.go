@@ -8,14 +8,14 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 // Path N has verdict_N, and path_N with what never changes; see take_path. Its traits are those of
 // [defineJudge], and these:
 //
-//	m  it becomes a directory
-//	p  it needs a directory that is missing
-//	g  it goes, and leaves nothing in its place
-//	r  the run has removed the file
-//	l  the run has created the file from something on the host, so it may be the last copy of that
+//	creates  it becomes a directory
+//	orphan   it needs a directory that is missing
+//	goes     it leaves nothing in its place
+//	removed  the run has removed the file
+//	derived  the run has made the file from something on the host, so it may be the last copy of that
 const defineWhole sh.Script = `
 judge_paths() {
-	count=0 key= above= lost_at=0 new_units=/ restores= no_paths=yes
+	count=0 key= above= lost_at=0 new_units=/ returning= restores= no_paths=yes
 	while read -r next event; do
 		if [ "$next" != "$key" ]; then
 			[ -z "$key" ] || add_path
@@ -37,23 +37,48 @@ judge_paths() {
 note_loss() { [ "$1" -le $lost_at ] || lost_at=$1; }
 
 add_path() {
-	judge_path
+	find_parent
+	take_parent
+	if [ "$parent_verdict" = temporary ]; then verdict=temporary; else judge_path; fi
 	[ -n "$verdict" ] || return 0
 	count=$((count + 1)) entries=- time=- no_paths=
-	if [ "${old%% *},${left%% *}" = absent,directory ]; then eval "created_$settled=yes"; fi
-	[ "${old%% *}" != directory ] || [ "${left%% *}" = directory ] || { time=${old#*:} && time=${time%% *}; }
-	if has_trait c; then
-		[ "${to%% *}" != directory ] || traits=${traits}m
-		[ "${to%% *}" != absent ] || traits=${traits}g
-		[ -n "$placed" ] || traits=${traits}p
-		[ $kind != directory ] || entries=$(count_entries) || { entries=- && refuse 'cannot be read'; }
-		[ "${old%% *},${left%% *}" != file,absent ] || traits=${traits}r
-		[ "${old%% *},$kind,$from_code" != absent,file, ] || traits=${traits}l
+	above=$count$tab$name$newline$above
+	if [ $verdict = temporary ]; then
+		eval "verdict_$count=temporary"
+		return 0
 	fi
-	find_parent
+	case ${old%% *},${left%% *} in
+	absent,directory) eval "created_$settled=yes" ;;
+	directory,directory) ;;
+	directory,*) time=${old#*:} && time=${time%% *} ;; # it gets its old time back
+	esac
+	if has_trait content; then add_content_traits; fi
 	line=$name$tab-$traits$tab$parent$tab$entries$tab$since$tab$time$tab$position$tab$to$tab$mode$tab$owner$tab$copy$tab$copied
 	line=$line$tab$now$tab$now_mode$tab$now_uid:$now_gid$tab$links$tasks
 	eval "path_$count=\$line verdict_$count=\$verdict\$tab\$why"
+}
+
+add_content_traits() {
+	case ${to%% *} in
+	directory) add_trait creates ;;
+	absent) add_trait goes ;;
+	esac
+	if [ -z "$placed" ]; then add_trait orphan; fi
+	if [ "${old%% *},${left%% *}" = file,absent ]; then
+		add_trait removed
+		returning="$returning ${old##* }"
+	fi
+	if [ $kind = file ] && [ "$now_size" != 0 ] && { [ -n "$source" ] || [ "${old%% *},$from_code" = absent, ]; }; then
+		add_trait derived
+		plain "$source"
+		if [ -n "$source" ] && [ ! -e "$plain" ]; then eval "source_$count=\$source"; fi
+	fi
+	[ $kind = directory ] || return 0
+	entries=$(count_entries)
+	if [ -z "$entries" ]; then
+		entries=-
+		refuse 'cannot be read'
+	fi
 }
 
 # find_parent sets $parent to the number of the path's directory, or 0. $above has those that the path may be in.
@@ -65,7 +90,6 @@ find_parent() {
 		case $name in "$2"/*) break ;; esac
 		above=${above#*"$newline"}
 	done
-	above=$count$tab$name$newline$above
 }
 
 count_entries() {
@@ -78,10 +102,12 @@ count_entries() {
 	echo $entries
 }
 
+# take_path sets the variables of a path, and $line to the end of its line in the decision. It fails for a temporary one.
 take_path() {
-	eval "verdict=\$verdict_$1; set -- \$path_$1"
+	eval "verdict=\$verdict_$1; set -- \${path_$1-}"
+	[ $# != 0 ] || return
 	why=${verdict#*"$tab"} verdict=${verdict%%"$tab"*}
-	name=$1 traits=$2 parent=$3 entries=$4 since=$5 time=$6 to=$8 links=${16}
+	name=$1 traits=$2 parent=$3 entries=$4 since=$5 time=$6 to=$8 now=${13} links=${16}
 	line=$7$tab$8$tab$9$tab${10}$tab${11}$tab${12}$tab${13}$tab${14}$tab${15}
 	shift 16
 	tasks="$*"
@@ -98,24 +124,25 @@ revise() {
 	eval "verdict_$i=\$1\$tab\$2"
 }
 
+# with_others revises a verdict by those of other paths, and holds the tasks of a path that stays.
 with_others() {
-	if [ $verdict = restore ] && ! has_trait a; then
+	if [ $verdict = restore ] && ! has_trait access; then
 		for task in $tasks; do ! is_held $task || { revise held ''; name_task $task; }; done
 	fi
-	if [ $verdict = restore ] && has_trait p; then
+	if [ $verdict = restore ] && has_trait orphan; then
 		take_parent
 		case $parent_verdict,$parent_traits,$parent_to in
-		restore,*m*,directory*) ;;
+		restore,*,creates,*) ;;
 		held,*) revise held '' ;;
 		*,absent*) revise stays 'is gone, with its directory' ;;
 		*) revise refused 'has no directory any more, or a link leads to that' ;;
 		esac
 	fi
-	if [ $verdict = restore ] && has_trait l && ! has_trait a && [ $since -lt $lost_at ]; then
+	if [ $verdict = restore ] && has_trait derived && ! has_trait access && [ $since -lt $lost_at ]; then
 		revise stays 'stays, since it may be the last copy of something that cannot be restored'
 	fi
-	case $verdict,$traits in restore,* | same,*) return 0 ;; *h*) ;; *) return 0 ;; esac
-	if has_trait r && [ $since -gt $lost_at ]; then lost_at=$since again=yes; fi
+	if [ $verdict = restore ] || [ $verdict = same ] || ! has_trait binding; then return 0; fi
+	if has_trait removed && [ $since -gt $lost_at ]; then lost_at=$since again=yes; fi
 	for task in $tasks; do
 		is_held $task || eval "held_$task=yes because_$task=\$name again=yes"
 		[ $verdict != held ] || name_task $task
@@ -134,17 +161,32 @@ with_entries() {
 	if [ $entries != - ]; then
 		eval "entries=\$((entries - \${gone_$i:-0})) gone_$i=0"
 		eval "staying_$i=$entries"
-		[ $verdict != restore ] || [ $entries = 0 ] || has_trait g || revise refused "was a ${to%% *}, and is a directory with $(print_entries)"
+		if [ $verdict = restore ] && [ $entries != 0 ] && ! has_trait goes; then
+			revise refused "was a ${to%% *}, and is a directory with $(print_entries)"
+		fi
 		[ $entries = 0 ] || return 0
 	fi
 	[ $verdict = restore ] || return 0
-	! has_trait g || eval "gone_$parent=\$((\${gone_$parent:-0} + 1))"
-	if has_trait a || eval "[ -n \"\${first_$i-}\" ]"; then eval "first_$i=yes first_$parent=yes"; fi
+	if has_trait goes; then eval "gone_$parent=\$((\${gone_$parent:-0} + 1))"; fi
+	if has_trait access || eval "[ -n \"\${first_$i-}\" ]"; then eval "first_$i=yes first_$parent=yes"; fi
 }
 
 print_entries() {
 	if [ $entries = 1 ]; then printf '1 entry'; else printf '%s entries' $entries; fi
 	echo ' that undo may not remove'
+}
+
+# name_losses says what does not come back with a path.
+name_losses() {
+	if [ "$links" != 1 ] && [ "${to%% *}" = file ]; then
+		say stays "$name had other hard links, and comes back as a file of its own"
+	fi
+	eval "source=\${source_$i-}"
+	[ -n "$source" ] || return 0
+	case $returning in
+	*" ${now##* }"*) ;; # a restored file has the same digest
+	*) say stays "$source is gone, so only the host record will have its copy $name" ;;
+	esac
 }
 
 print_path() {
@@ -162,9 +204,7 @@ print_path() {
 		reloads=yes
 		case ${to%% *},${name%/*} in absent,*/system) new_units=$new_units${name##*/}/ ;; esac
 	esac
-	case $verdict,$links,$traits,$to in restore,1,*) ;; restore,*,*c*,file*)
-		say stays "$name had other hard links, and comes back as a file of its own"
-	esac
+	if [ $verdict = restore ] && has_trait content; then name_losses; fi
 	take_parent
 	say $verdict "$name" "$traits" "$first" "$time" "$parent_time" $line
 }

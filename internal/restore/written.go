@@ -23,6 +23,7 @@ print_events() {
 	done
 }
 
+# print_event goes by the kind of a line, and the number of its fields.
 print_event() {
 	number=$((number + 1))
 	case $1,$# in
@@ -48,14 +49,15 @@ print_event() {
 //	$copy        of that; $copied has its MODE:UID:GID, and $since the number of its event
 //	$left        the content that the last of them has written, or "unknown"
 //	$from_code   if hrun has sent that content, so that it is no copy of another file on the host
+//	$source      the file that the task has copied it from, if that is known
 //	$mixed       if something else has written between two of them
-//	$doubtful    if the log cannot tell who has written
+//	$doubtful    "yes" if the log cannot tell who has written, or "if changed" if a later write would raise that doubt
 //	$old_mode, $old_uid, $old_gid   before the first task that has changed each, or nothing
 //	$last, $seen   MODE:UID:GID after the last task, and after a later command that names the path
 //	$first, $inode, $links   the content, the inode and the number of hard links before the first task
 const defineWritten sh.Script = `
 start_path() {
-	tasks= old= copy= copied= since=0 left= from_code= mixed= doubtful= old_mode= old_uid= old_gid= last= seen=
+	tasks= old= copy= copied= since=0 left= from_code= source= mixed= doubtful= old_mode= old_uid= old_gid= last= seen=
 	first= inode= links=1 open= listed= position=0 was_inode= was_links=1
 }
 
@@ -67,26 +69,32 @@ same() {
 
 # take_event takes NUMBER WORD CHANGE STATE COPY INODE LINKS.
 take_event() {
-	is="${4-} ${8-}:${9-} ${10-}" has=${5-}:${6-}:${7-}
-	[ "${4-}" != absent ] || is='absent - -' has=-:-:-
-	case $2,$open in
-	before,"$3") ;;
+	number=$1 word=$2 change=$3 type=${4-}
+	is="$type ${8-}:${9-} ${10-}" has=${5-}:${6-}:${7-}
+	if [ "$type" = absent ]; then is='absent - -' has=-:-:-; fi
+	case $word,$open in
+	before,"$change") ;; # the change has the path twice
 	before,*)
-		[ -z "$open" ] || settle next
+		if [ -n "$open" ]; then settle next; fi
 		listed=yes
-		[ "$4" != - ] && take_change "$3" || return 0
-		open=$3 at=$1 was=$is had=$has was_copy=${11} was_inode=${12} was_links=${13} ;;
+		if [ "$type" != - ] && take_change "$change"; then
+			open=$change at=$number was=$is had=$has was_copy=${11} was_inode=${12} was_links=${13}
+		fi ;;
 	other,*) open= ;;
-	after,"$3") settle after ;;
-	found,?*) settle after "$3" ;;
+	after,"$change") settle after ;;
+	found,?*) settle after "$change" ;; # the first reading since the open change
 	*)
-		if [ "$2$listed" != foundyes ] && [ "$4" != absent ] && [ -z "$open" ] && [ "$3" != "$settled" ] && take_change "$3"; then
-			open=$3 at=$1 was='absent - -' had=-:-:- was_copy=/- listed=yes
-			settle after "$3"
+		if is_new_in_tree; then
+			open=$change at=$number was='absent - -' had=-:-:- was_copy=/- listed=yes
+			settle after "$change"
 		else
 			seen=$has
 		fi
 	esac
+}
+
+is_new_in_tree() {
+	[ "$word,$listed" != found,yes ] && [ "$type" != absent ] && [ -z "$open" ] && [ "$change" != "$settled" ] && take_change "$change"
 }
 
 # settle accounts for the open change, which has found $was and $had. The path has $is and $has right after it, or
@@ -96,8 +104,8 @@ settle() {
 	settled=$open open= wrote=
 	same "$was" "$is" || wrote=$is
 	case $flags in
-	a*) wrote= ;;
-	r*) [ "${is%% *}" = absent ] || return 0 ;;
+	a*) wrote= ;; # it has only set attributes
+	r*) [ "${is%% *}" = absent ] || return 0 ;; # it has only removed
 	*) [ -z "$wrote" ] || attribute_content "$@" ;;
 	esac
 	[ -n "$wrote" ] || { [ "${was%% *}" = "${is%% *}" ] && [ "$had" != "$has" ]; } || return 0
@@ -115,10 +123,15 @@ settle() {
 		mixed=yes
 	fi
 	[ -n "$wrote" ] || return 0
-	left=$wrote from_code=
-	! is_id "$planned" || from_code=yes
-	[ "${left%% *}" != absent ] || mixed=
-	[ "${left%% *}" != absent ] || eval "[ -z \"\${lost_$settled-}\" ]" || note_loss $at
+	left=$wrote from_code= source=
+	if is_id "$planned"; then from_code=yes; fi
+	case $planned in 'maybe '*' from /'*) source=${planned#* from } ;; esac
+	[ "${left%% *}" = absent ] || return 0
+
+	# It has removed the path. No copy has what others wrote since the first task, or a tree that was not listed.
+	eval "unlisted=\${lost_$settled-}"
+	if [ -n "$mixed$unlisted" ] && [ "${old%% *}" != absent ]; then note_loss $at; fi
+	mixed=
 }
 
 # split takes two words MODE:UID:GID apart.
@@ -130,17 +143,17 @@ split() {
 # attribute_content corrects $wrote, unless the content that differs is known to be the work of the change.
 attribute_content() {
 	case ${is%% *},$planned in
-	absent,* | directory,* | file,"maybe ${is##* }" | link,"` + hostrecord.LinkTo + `${is#* * }") return 0 ;;
+	absent,* | directory,* | file,"maybe ${is##* }"* | link,"` + hostrecord.LinkTo + `${is#* * }") return 0 ;; # no content, or as planned
 	esac
 	if [ "${is%% *}" = file ] && [ ${#planned} = 64 ] && is_id "$planned" && [ "${is##* }" != - ]; then
 		wrote="file - $planned"
-		[ "$exited" = 0 ] || [ $1 = now ] || same "$wrote" "$is" || wrote=
-		! same "$was" "$wrote" || wrote=
+		if [ "$exited" != 0 ] && [ $1 != now ] && ! same "$wrote" "$is"; then wrote=; fi # it did not get to write
+		if same "$was" "$wrote"; then wrote=; fi
 		return 0
 	fi
 	case $1,$flags in
-	after,w*) ;;
-	now,* | next,w*) case ${was%% *},$is in absent,'file 0:'*) ;; *) wrote=unknown ;; esac ;;
+	after,w*) ;; # read right after the change
+	now,* | next,w*) case ${was%% *},$is in absent,'file 0:'*) ;; *) wrote=unknown ;; esac ;; # read too late, unless it is new and empty
 	*) doubt_content "${2:--}" ;;
 	esac
 }
@@ -152,6 +165,8 @@ doubt_content() {
 		eval "[ -n \"\${created_$1-}\" ]" || doubtful=yes
 	elif [ "${was%% *},${is%% *}" = file,file ] && [ "$had" != "$has" ]; then
 		doubtful=yes
+	elif [ "${was%% *},${is%% *}" = file,file ]; then
+		doubtful=${doubtful:-if changed} # the task may only have touched a file that a program keeps writing
 	fi
 }
 `

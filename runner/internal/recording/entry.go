@@ -6,6 +6,7 @@
 package recording
 
 import (
+	"cmp"
 	"path"
 	"strings"
 
@@ -32,7 +33,9 @@ func (e *Entry) Before() sh.Script {
 		if e.checksOut {
 			how += "g"
 		}
-		lines = []sh.Script{sh.Cmd("_rec_begin", e.change.Lines(e.Planned), how), "_rec_c=" + sh.Script(e.change.ID)}
+		lines = []sh.Script{sh.Cmd("_rec_begin", e.change.Lines(e.Planned), how)}
+		lines = append(lines, e.beforeLinked()...)
+		lines = append(lines, sh.Script("_rec_how="+how+" _rec_c="+e.change.ID))
 	}
 	for _, unit := range e.mayStart {
 		started := hostrecord.UnitChange{Unit: unit, Before: hostrecord.UnitState{Active: "inactive"}, After: hostrecord.UnitState{Active: "active"}}
@@ -42,7 +45,7 @@ func (e *Entry) Before() sh.Script {
 	if e.NoFollow {
 		follow = "n"
 	}
-	for _, name := range e.Paths {
+	for _, name := range e.Paths[:len(e.Paths)-len(e.linked)] {
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow, tidy(name), path.Clean(name)))
 	}
 	for _, name := range e.Trees {
@@ -62,6 +65,25 @@ func (e *Entry) Before() sh.Script {
 		}
 	}
 	return join(lines)
+}
+
+// linkedID is that of the second change of a task that makes a link. Unlike others, it does not end with a digit.
+func (e *Entry) linkedID() string { return e.change.ID + "a" }
+
+// beforeLinked records what a new link leads to as a change of its own, since that has another scope.
+func (e *Entry) beforeLinked() (lines []sh.Script) {
+	if len(e.linked) == 0 {
+		return nil
+	}
+	c := e.change
+	c.First = cmp.Or(c.First, c.ID)
+	c.ID = e.linkedID()
+	c.Scope = hostrecord.SetsAttributes
+	lines = append(lines, sh.Cmd("_rec_do", "_rec_print", "%s", c.Lines("")), sh.Script("_rec_how=a _rec_c="+c.ID))
+	for _, name := range e.linked {
+		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", "f", tidy(name), path.Clean(name)))
+	}
+	return lines
 }
 
 // membersBelow returns the paths that the change may write in a tree, without its top and each between
@@ -113,6 +135,9 @@ func Done(entries ...*Entry) sh.Script {
 	for _, e := range entries {
 		if e.change.ID != "" {
 			ids = append(ids, e.change.ID)
+		}
+		if len(e.linked) > 0 {
+			ids = append(ids, e.linkedID())
 		}
 	}
 	return sh.Cmd("_rec_done", ids...)

@@ -31,7 +31,9 @@ const (
 //	_rec_cN  the change that it belongs to, or "-"
 //	_rec_aN  its task's name for it, escaped, or "-"
 //	_rec_tN  what stat(1) has just printed, "absent", or nothing if that has failed
-//	_rec_bN  its digest from before the change, if it was a file
+//	_rec_bN  its digest from before the change, if it was a file, or "absent"
+//	_rec_lN  the link that it was reached through, if any
+//	_rec_gN  of a tree: the index of git from before the change
 //	_rec_mN  of a tree: its members; see [Entry.membersBelow]
 //	_rec_hN  its digest
 //	_rec_kN  its copy
@@ -66,7 +68,7 @@ _rec_escape() {
     _rec_e=$_rec_e$_rec_y
   done
 }
-_rec_watch() { _rec_n=$((_rec_n + 1)); eval "_rec_p$_rec_n=\$1 _rec_c$_rec_n=\$_rec_c _rec_b$_rec_n="; }
+_rec_watch() { _rec_n=$((_rec_n + 1)); eval "_rec_p$_rec_n=\$1 _rec_c$_rec_n=\$_rec_c _rec_b$_rec_n= _rec_l$_rec_n="; }
 `
 
 // opening defines these functions:
@@ -194,6 +196,7 @@ _rec_state() {
 //	_rec_add PATH NAME     records one that has no links above it; if it exists, _rec_keep has to follow
 //	_rec_locate PATH       sets _rec_at to the path without links above it, and records its missing parents
 //	_rec_list N            watches all below the last path, or fails and sets _rec_x to the reason
+//	_rec_tree              records those; it copies nothing if a task removes a directory that the run has created
 //	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
 //	_rec_named PATH        has it read after the change, which names it but has no entry for it
 //	_rec_missing PATH      notes that a command may create it; such a file is not recorded when a task removes it
@@ -205,6 +208,7 @@ _rec_add() {
   _rec_a=-
   [ "$1" = "$2" ] || { _rec_escape "$2"; _rec_a=$_rec_e; }
   if [ -e "$1" ] || [ -L "$1" ]; then eval "_rec_a$_rec_n=\$_rec_a"; _rec_todo="$_rec_todo $_rec_n"; return 0; fi
+  eval "_rec_b$_rec_n=absent"
   _rec_escape "$1"
   _rec_print 'before\t%s\tabsent\t-\t-\t-\t-\t-\t-\t-\t%s\t%s\t.\n' "$_rec_c" "$_rec_e" "$_rec_a"
 }
@@ -244,6 +248,8 @@ _rec_list() {
 }
 _rec_tree() {
   _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; _rec_unlisted=1; return 0; }
+  _rec_escape "$_rec_at"
+  if [ $_rec_how = r ] && [ $_rec_n != $_rec_top ] && grep -qFx "$_rec_e" "$_rec_dir/written"; then _rec_budget=-1; fi
   _rec_j=$_rec_top _rec_d=
   while [ $_rec_j -lt $_rec_n ]; do
     _rec_j=$((_rec_j + 1))
@@ -255,7 +261,8 @@ _rec_tree() {
   case $_rec_how in w*) ;; *) return 0 ;; esac
   _rec_escape "$_rec_at"
   _rec_print 'tree\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
-  eval "_rec_m$_rec_top=\$_rec_members"
+  _rec_tracked
+  eval "_rec_m$_rec_top=\$_rec_members _rec_g$_rec_top=\$_rec_index"
   _rec_trees="$_rec_trees $_rec_top"
 }
 _rec_path() {
@@ -271,7 +278,11 @@ _rec_path() {
   esac
   _rec_add "$_rec_at" "$3"
   case $1 in *f*)
-    if [ -L "$_rec_at" ] && _rec_x=$(readlink -f "$_rec_at" && echo .); then _rec_at=${_rec_x%?.}; _rec_add "$_rec_at" "$3"; fi
+    if [ -L "$_rec_at" ] && _rec_x=$(readlink -f "$_rec_at" && echo .); then
+      _rec_d=$_rec_at _rec_at=${_rec_x%?.}
+      _rec_add "$_rec_at" "$3"
+      eval "_rec_l$_rec_n=\$_rec_d"
+    fi
   esac
   _rec_keep
   case $1 in *t*) _rec_tree ;; esac

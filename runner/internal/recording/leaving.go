@@ -5,6 +5,8 @@ package recording
 //	_rec_done CHANGE...   writes that the changes have ended with $_rc and what they have left, and keeps $?
 //	_rec_flush            writes the after lines of all paths, and forgets those
 //	_rec_end              ends a chain, and prints any problem
+//
+// A change that has replaced a link has not written what that led to.
 const leaving = relisting + `_rec_done() {
   _rec_status=$?
   [ $# = 0 ] || _rec_do _rec_print "done\\t%s\\t$_rc\\t.\\n" "$@"
@@ -22,10 +24,11 @@ _rec_after() {
     for _rec_i in $_rec_q; do
       _rec_state $_rec_i
       [ -n "$_rec_t" ] || continue
-      eval "_rec_c=\$_rec_c$_rec_i _rec_x=\$_rec_b$_rec_i _rec_y=\$_rec_h$_rec_i"
+      eval "_rec_c=\$_rec_c$_rec_i _rec_x=\$_rec_b$_rec_i _rec_y=\$_rec_h$_rec_i _rec_d=\$_rec_l$_rec_i"
+      if [ -n "$_rec_d" ] && [ ! -L "$_rec_d" ]; then _rec_print 'other\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"; _rec_c=-; fi
       _rec_print 'after\t%s\t%s\t%s\t.\n' "$_rec_state" "$_rec_e" "$_rec_c"
-      case $_rec_state in file*) ;; *) _rec_y= ;; esac
-      case $1:$_rec_how:$_rec_c in 0:w*:[!-]*) [ "$_rec_x" = "$_rec_y" ] || printf '%s\n' "$_rec_e" >>"$_rec_dir/written" ;; esac
+      case $_rec_state in file*) ;; absent*) _rec_y=absent ;; *) _rec_y= ;; esac
+      case $1:$_rec_how:$_rec_c in 0:w*:*[0-9]) [ "$_rec_x" = "$_rec_y" ] || printf '%s\n' "$_rec_e" >>"$_rec_dir/written" ;; esac
     done
   done
 }
@@ -46,7 +49,7 @@ _rec_end() {
 // relisting defines these functions for the tree _rec_at, in which other programs may have written during its change:
 //
 //	_rec_relist N   watches the paths that the change has added to tree N, and disowns those of other programs
-//	_rec_tracked    sets _rec_index to the index of git, in which each tracked path ends a line, or to nothing
+//	_rec_tracked    sets _rec_index to the index of git, or to nothing; a path is a line there, after a byte for its length
 //	_rec_other      tests whether the path _rec_p is neither a member of the archive nor tracked by git
 //
 // Git itself is not run, since the repository may be another user's. Only versions 2 and 3 of its index have
@@ -63,12 +66,12 @@ _rec_other() {
   if [ -n "$_rec_members" ]; then
     case $_rec_members in *"$_rec_nl$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
   else
-    [ -n "$_rec_index" ] && [ -e "$_rec_p" ] && [ "${_rec_x%%/*}" != .git ] || return
-    case $_rec_index in *"$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
+    [ -n "$_rec_index" ] && { [ -n "$_rec_older" ] || [ -e "$_rec_p" ]; } && [ "${_rec_x%%/*}" != .git ] || return
+    case $_rec_index$_rec_older in *"$_rec_nl"?"$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
   fi
 }
 _rec_relist() {
-  eval "_rec_at=\$_rec_p$1 _rec_c=\$_rec_c$1 _rec_members=\$_rec_m$1"
+  eval "_rec_at=\$_rec_p$1 _rec_c=\$_rec_c$1 _rec_members=\$_rec_m$1 _rec_older=\$_rec_g$1"
   _rec_tracked
   _rec_i=$1 _rec_known=//
   while [ $((_rec_i += 1)) -le $_rec_n ]; do

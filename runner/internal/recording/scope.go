@@ -37,13 +37,21 @@ func isAttribute(s tasks.Step) bool {
 	return attributeField().MatchString(s.Field) && !strings.HasSuffix(s.Field, " content")
 }
 
+// makesLink reports whether a change of a built-in task makes its first path a link, and writes no content.
+func makesLink(p Plan) bool {
+	model, rest := effect.ModelOf(p.Effects)
+	others := slices.DeleteFunc(slices.Clone(p.Change.Steps), isAttribute)
+	return model != nil && len(rest.Alters) == 0 && len(others) == 1 && slices.Contains([]string{"link", "src", "target"}, others[0].Field)
+}
+
 // onlyWrites reports whether a change does nothing but write one file.
 func onlyWrites(c tasks.Change) bool {
 	return c.Write != nil && slices.EqualFunc(c.Steps, c.Write.Steps, func(a, b tasks.Step) bool { return a.Do == b.Do })
 }
 
 // A writingModel is the [effect.Model] of a task that can tell the digest of the one file that it writes, and
-// whether that content is from another file on the host. The digest is empty if it writes none.
+// whether that content is from another file on the host. That is then the last of its reads. The digest is
+// empty if it writes none.
 type writingModel interface {
 	Written(got string) (digest string, copied bool)
 }
@@ -62,8 +70,8 @@ func planned(p Plan) string {
 	model, rest := effect.ModelOf(p.Effects)
 	if m, is := model.(writingModel); is && len(rest.Alters) == 0 {
 		digest, copied := m.Written(p.Got)
-		if copied {
-			return maybe + digest
+		if copied && len(p.Effects.Reads) > 0 {
+			return maybe + digest + " from " + p.Effects.Reads[len(p.Effects.Reads)-1].Name
 		}
 		return digest
 	}

@@ -66,19 +66,22 @@ func TestUndoLeavesWhatAProgramWritesDuringATask(t *testing.T) {
 	t.Parallel()
 	const commit = "git -C ../app -c user.name=a -c user.email=a@example.com commit -q"
 	for name, c := range map[string]struct{ program, task string }{
-		"mode":      {"chmod", `file: {path: "{{ dir }}/app/db", mode: "0600"}`},
-		"touch":     {"touch", `file: {path: "{{ dir }}/app/db", state: touch, mode: "0600"}`},
-		"recursive": {"chmod", `file: {path: "{{ dir }}/app", mode: o-rx, recurse: true}`},
-		"archive":   {"tar", `unarchive: {src: "{{ dir }}/../app.tar", dest: "{{ dir }}", remote_src: true}`},
-		"download":  {"tar", `unarchive: {src: "file://{{ dir | dirname }}/app.tar", dest: "{{ dir }}", remote_src: true}`},
-		"checkout":  {"git", `git: {repo: "{{ dir }}/../app", dest: "{{ dir }}/app"}`},
+		"mode":        {"chmod", `file: {path: "{{ dir }}/app/db", mode: "0600"}`},
+		"touch":       {"touch", `file: {path: "{{ dir }}/app/db", state: touch, mode: "0600"}`},
+		"recursive":   {"chmod", `file: {path: "{{ dir }}/app", mode: o-rx, recurse: true}`},
+		"archive":     {"tar", `unarchive: {src: "{{ dir }}/../app.tar", dest: "{{ dir }}", remote_src: true}`},
+		"download":    {"tar", `unarchive: {src: "file://{{ dir | dirname }}/app.tar", dest: "{{ dir }}", remote_src: true}`},
+		"new target":  {"ln", `file: {src: app/code, dest: "{{ dir }}/current", state: link}`},
+		"link":        {"ln", `file: {src: "{{ dir }}/app/db", dest: "{{ dir }}/soft", state: link, mode: "0600"}`},
+		"over a link": {"mv", `copy: {content: new, dest: "{{ dir }}/current"}`},
+		"checkout":    {"git", `git: {repo: "{{ dir }}/../app", dest: "{{ dir }}/app"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			testenv.NeedPrograms(t, "git", "tar")
 			l := newLab(t)
-			l.sh(`git init -q --template= ../app; echo 1 >../app/code; git -C ../app add .; ` + commit + ` -m 1
-git clone -q --template= --no-local "$PWD/../app"; touch app/db
+			l.sh(`git init -q --template= ../app; mkdir ../app/test; echo 1 | tee ../app/code ../app/test/db; git -C ../app add .; ` + commit + ` -m 1
+git clone -q --template= --no-local "$PWD/../app"; touch app/db; ln -s app/db current
 echo 2 >../app/code; mkdir ../app/lib; echo 2 >../app/lib/more; git -C ../app add .; ` + commit + ` -m 2
 tar -C .. -cf ../app.tar app/code app/lib/more`)
 			l.apply(l.playbook(`  tasks: [{command: "true"}]`))
@@ -116,7 +119,7 @@ func TestRecordKeepsOnlyContentFromBeforeTheRun(t *testing.T) {
   - {copy: {dest: "{{ dir }}/{{ item }}", content: sesame}, loop: [conf, pass]}
   - copy: {src: "{{ dir }}/pass", dest: "{{ dir }}/tree/", remote_src: true}
   - meta: reset_connection
-  - shell: cat {{ dir }}/pass >{{ dir }}/derived
+  - shell: cat {{ dir }}/pass | tee {{ dir }}/derived >{{ dir }}/tree/key
   - copy: {dest: "{{ dir }}/conf", content: new}
   - {file: {path: "{{ dir }}/{{ item }}", state: absent}, loop: [pass, tree, derived]}
 `))
@@ -270,4 +273,24 @@ sed -i "s|/srv/site|$PWD|; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"/0*/log; sed -
 	if warnings := sample("/^done.mcmst56/q").mustUndo(undo.Recipe{}); !strings.Contains(warnings, "lacks its end") {
 		t.Errorf("warnings: %s", warnings)
 	}
+}
+
+func TestUndoOfAMoveNamesOrLeavesTheCopy(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`echo 1 >edited; echo 2 >moved; echo 3 >plain; echo old >edited.new`)
+	l.apply(l.playbook(`  tasks:
+  - lineinfile: {path: "{{ dir }}/edited", line: more}
+  - shell: echo row >>{{ dir }}/edited
+  - copy: {src: "{{ dir }}/edited", dest: "{{ dir }}/edited.new", remote_src: true}
+  - file: {path: "{{ dir }}/edited", state: absent}
+  - {copy: {src: "{{ dir }}/{{ item }}", dest: "{{ dir }}/{{ item }}.new", remote_src: true}, loop: [moved, plain]}
+  - command: rm {{ dir }}/moved
+  - file: {path: "{{ dir }}/plain", state: absent}
+`))
+	warnings := l.mustUndo(undo.Recipe{})
+	if !strings.Contains(warnings, "moved is gone") || strings.Contains(warnings, "plain") {
+		t.Errorf("warnings: %s", warnings)
+	}
+	l.sh(`grep row edited.new; [ "$(echo *)" = 'edited edited.new plain' ]`)
 }

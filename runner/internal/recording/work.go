@@ -25,6 +25,7 @@ type Work struct {
 
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
 	members   []string          // see [effect.WithMembers]
+	linked    []string          // the paths that a new link leads to, of which it sets only attributes
 	checksOut bool              // its trees are those of git
 	mayStart  []hostrecord.Unit // that it restarts, although their states are not known
 }
@@ -138,11 +139,15 @@ func ofDeclaration(p Plan) (w Work) {
 	if write := p.Change.Write; write != nil && len(w.Paths)+len(w.Trees) == 0 && isRecordable(write.Path) {
 		w.Paths = []string{write.Path}
 	}
-	if len(w.Paths) == 1 && len(w.Trees) == 0 {
+	links := makesLink(p) && len(w.Paths) > 0
+	if links {
+		w.linked = w.Paths[1:]
+	}
+	if links || len(w.Paths) == 1 && len(w.Trees) == 0 {
 		w.Planned = planned(p)
 	}
 	w.Scope = scopeOf(p.Change)
-	w.NoFollow = w.Scope == hostrecord.Removes
+	w.NoFollow = links || w.Scope == hostrecord.Removes
 	w.members = effect.MembersOf(p.Effects)
 	w.checksOut = slices.ContainsFunc(p.Change.Steps, func(s tasks.Step) bool { return s.Field == "commit" })
 	switch len(units) {
