@@ -110,6 +110,7 @@ func TestAgentInheritsHaproxy(t *testing.T) {
 
 func TestAgentLogsFromChroot(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	a := newAgent(t)
 	log, err := net.ListenPacket("unixgram", filepath.Join(a.dir, "log"))
 	if err != nil {

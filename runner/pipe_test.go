@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -46,6 +47,7 @@ func (c chattyConn) Shell(ctx context.Context) (*transport.Shell, error) {
 func TestUploadWhereTheLoginShellPrintsAPath(t *testing.T) {
 	for _, shell := range []string{"dash", "bash", "busybox"} {
 		t.Run(shell, func(t *testing.T) {
+			testenv.NeedPrograms(t, shell)
 			program, err := exec.LookPath(shell)
 			if err != nil {
 				t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -127,6 +128,7 @@ func applyRandomFiles(t *testing.T, seed uint64, shell string, oneByOne bool) (t
 // Series and grouped guards change no result, diff, file or pending handler.
 func TestSeriesDoWhatTasksDoOneByOne(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	random, together := soak.Random(t), 0
 	for i := 0; i < soak.Cases(4, 400) || together == 0 && i < 60; i++ {
 		seed, shell := random.Uint64(), oneOf(random, "dash", "dash", "bash", "busybox")

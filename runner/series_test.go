@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -27,6 +28,7 @@ import (
 // hooked returns a host whose shell logs the programs that a series starts. Before each, it
 // runs the hook, with the command line in $* and its number in $call.
 func (l *lab) hooked(shell string, hook sh.Script) runner.Options {
+	testenv.NeedPrograms(l.t, shell)
 	log := sh.Word(filepath.Join(l.dir, "calls"))
 	prelude := `hook() { echo "$*" >>` + log + `; call=$(wc -l <` + log + `); ` + hook + "\n}\n"
 	for _, name := range strings.Fields("cp chown chmod sync mv") {
@@ -112,20 +114,22 @@ const allChanged = "one=changed two=changed three=changed ring=changed"
 func TestSeriesSyncsFilesAndHandlersBeforeItRenames(t *testing.T) {
 	t.Parallel()
 	for _, shell := range []string{"dash", "bash", "busybox"} {
-		l, play := newSeries(t)
-		rec, err := l.report(t.Context(), l.hooked(shell, ":"), play)
-		if got := l.outcomes(rec); err != nil || got != allChanged || l.written() != 3 {
-			t.Errorf("%s: %s, %v", shell, got, err)
-		}
-		got := slices.DeleteFunc(l.calls(), func(c string) bool { return !strings.HasPrefix(c, "sync") && !strings.HasPrefix(c, "mv -fT") })
-		want := []string{
-			"sync ./one ./two ./three", "sync " + l.path("state-a", "owed"),
-			"mv -fT ./one ../one", "mv -fT ./two ../two", "mv -fT ./three ../three", "sync ..",
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s ran\n%s", shell, strings.Join(got, "\n"))
-		}
-		l.mustBeTidy()
+		t.Run(shell, func(t *testing.T) {
+			l, play := newSeries(t)
+			rec, err := l.report(t.Context(), l.hooked(shell, ":"), play)
+			if got := l.outcomes(rec); err != nil || got != allChanged || l.written() != 3 {
+				t.Errorf("%s: %s, %v", shell, got, err)
+			}
+			got := slices.DeleteFunc(l.calls(), func(c string) bool { return !strings.HasPrefix(c, "sync") && !strings.HasPrefix(c, "mv -fT") })
+			want := []string{
+				"sync ./one ./two ./three", "sync " + l.path("state-a", "owed"),
+				"mv -fT ./one ../one", "mv -fT ./two ../two", "mv -fT ./three ../three", "sync ..",
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("%s ran\n%s", shell, strings.Join(got, "\n"))
+			}
+			l.mustBeTidy()
+		})
 	}
 }
 
@@ -212,6 +216,7 @@ func TestSeriesDoesNotApplyAStalePlan(t *testing.T) {
 
 func TestSeriesFollowsOnlyTrustedLinks(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	for owner, want := range map[sh.Script]int{"0": 3, "4": 0} {
 		l, play := newSeries(t, cell{Want: "done", Do: "mv a real && ln -s real a && chown -h " + owner + " a"})
 		_, err := l.report(t.Context(), l.hooked("dash", ":"), play)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -14,6 +15,8 @@ import (
 
 func TestStepRunsAsAnotherUser(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "sudo")
 	l := newLab(t, "a")
 	for dir, mode := range map[string]os.FileMode{filepath.Dir(l.dir): 0o755, l.dir: 0o755, l.path("a", ""): 0o777} {
 		if err := os.Chmod(dir, mode); err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -184,6 +185,8 @@ func (l *lab) asNobody(host int) {
 
 func TestUploadIsReadableForAnotherUser(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "sudo")
 	l := newLab(t, "a")
 	l.asNobody(0)
 	for _, body := range []string{"", "body\n", strings.Repeat("\x00\xff\n$(echo)", 1<<18)} {
@@ -214,6 +217,8 @@ func (l *lab) tidy(host string) {
 
 func TestUploadThatCannotBeStoredForAnotherUserSaysWhy(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "sudo")
 	l := newLab(t, "a")
 	l.asNobody(0)
 	x := l.path("a", "x")
@@ -227,6 +232,8 @@ func TestUploadThatCannotBeStoredForAnotherUserSaysWhy(t *testing.T) {
 }
 
 func TestInterruptedUploadLeavesNothing(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "sudo")
 	for _, another := range []bool{false, true} {
 		l := newLab(t, "a")
 		left := staging(t)

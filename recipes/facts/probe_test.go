@@ -16,24 +16,30 @@ import (
 // hosts have, and parses what it prints.
 func ask[T any](t *testing.T, f Fact[T], check func(T) bool) {
 	t.Helper()
-	const ours = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 	for _, c := range []struct {
-		name, path string
-		shell      []string
+		name        string
+		onlyApplets bool
+		shell       []string
 	}{
-		{"dash", ours, []string{"dash"}},
-		{"ash of busybox", ours, []string{"busybox", "ash"}},
-		{"a system of busybox", applets(t), []string{"busybox", "ash"}},
+		{"dash", false, []string{"dash"}},
+		{"ash of busybox", false, []string{"busybox", "ash"}},
+		{"a system of busybox", true, []string{"busybox", "ash"}},
 	} {
-		out, err := run(c.shell, c.path, f.Probe)
-		if err != nil {
-			t.Errorf("%s in %s: %v", f.Name, c.name, err)
-			continue
-		}
-		got, err := f.Parse(out)
-		if err != nil || !check(got) {
-			t.Errorf("%s in %s: %+v, %v, of\n%s", f.Name, c.name, got, err, out)
-		}
+		t.Run(f.Name+"/"+c.name, func(t *testing.T) {
+			testenv.NeedPrograms(t, c.shell[0])
+			path := "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+			if c.onlyApplets {
+				path = applets(t)
+			}
+			out, err := run(c.shell, path, f.Probe)
+			if err != nil {
+				t.Fatalf("%s in %s: %v", f.Name, c.name, err)
+			}
+			got, err := f.Parse(out)
+			if err != nil || !check(got) {
+				t.Errorf("%s in %s: %+v, %v, of\n%s", f.Name, c.name, got, err, out)
+			}
+		})
 	}
 }
 
@@ -76,8 +82,11 @@ func TestProbesOnLocalHost(t *testing.T) {
 	ask(t, Memory(), func(s Sizes) bool { return s.Memory > s.Available && s.Available > 0 })
 	ask(t, Disks(), func(d []Disk) bool { return d != nil })
 	ask(t, Filesystems(), func(f []Filesystem) bool { return f != nil })
-	ask(t, Interfaces(), func(i []Interface) bool { return len(i) > 0 })
-	ask(t, DefaultRoutes(), func([]Route) bool { return true })
+	t.Run("network", func(t *testing.T) {
+		testenv.NeedPrograms(t, "ip")
+		ask(t, Interfaces(), func(i []Interface) bool { return len(i) > 0 })
+		ask(t, DefaultRoutes(), func([]Route) bool { return true })
+	})
 	ask(t, Virtualization(), func(s string) bool { return s != "" })
 	ask(t, ClockOffset(), func(d time.Duration) bool { return d > 0 }) // the time of sending is long ago
 	ask(t, Account(), func(u User) bool { return u.Root == (os.Getuid() == 0) && u.UID == os.Getuid() })

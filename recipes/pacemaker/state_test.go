@@ -47,14 +47,14 @@ func (s seen) commands(t testing.TB) map[string]string {
 
 func run(t *testing.T, s seen, script sh.Script) taskstest.Result {
 	t.Helper()
-	var first taskstest.Result
-	for i, kind := range taskstest.Kinds() {
-		r := taskstest.NewHost(t, kind, s.commands(t)).Run(script)
-		if i == 0 {
-			first = r
-		} else if r != first {
-			t.Errorf("%s: %+v, and before %+v", kind, r, first)
-		}
+	kinds := taskstest.Kinds()
+	first := taskstest.NewHost(t, kinds[0], s.commands(t)).Run(script)
+	for _, kind := range kinds[1:] {
+		t.Run(kind, func(t *testing.T) {
+			if r := taskstest.NewHost(t, kind, s.commands(t)).Run(script); r != first {
+				t.Errorf("%+v, and before %+v", r, first)
+			}
+		})
 	}
 	return first
 }

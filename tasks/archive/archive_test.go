@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -69,6 +70,7 @@ func tarball(t testing.TB, compress string, members ...member) []byte {
 	if compress == "" {
 		return b.Bytes()
 	}
+	testenv.NeedPrograms(t, compress)
 	cmd := exec.Command(compress, "-c")
 	cmd.Stdin = &b
 	out, err := cmd.Output()

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/exampletest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -41,12 +43,9 @@ func ExampleExtracted() {
 	}
 	version, err := os.ReadFile(filepath.Join(dir, "bin"))
 	fmt.Printf("%s %v\n", version, err)
-	// Output:
-	// 1 <nil>
-	// 1 <nil>
-	// 1 <nil>
-	// 0 <nil>
-	// 0 <nil>
-	// 0 <nil>
-	// 1.2 <nil>
+}
+
+func TestExampleExtracted(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
+	exampletest.Prints(t, ExampleExtracted, "1 <nil>\n1 <nil>\n1 <nil>\n0 <nil>\n0 <nil>\n0 <nil>\n1.2 <nil>\n")
 }

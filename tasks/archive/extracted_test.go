@@ -31,14 +31,20 @@ func TestExtractedConforms(t *testing.T) {
 			}
 		}
 	}
+	compressed := func(name, program string) func(testing.TB, string) {
+		return func(t testing.TB, root string) { with(name, tarball(t, program, release("1")...))(t, root) }
+	}
 	plain, gz := tarball(t, "", release("1")...), tarball(t, "gzip", release("1")...)
 	cases := []taskstest.Case{
 		{Name: "tar", Task: app("a.tar"), Setup: with("a.tar", plain)},
 		{Name: "gzip", Task: app("a.tar.gz"), Setup: with("a.tar.gz", gz)},
-		{Name: "bzip2", Task: app("a.tbz2"), Setup: with("a.tbz2", tarball(t, "bzip2", release("1")...))},
-		{Name: "xz", Task: app("a.tar.xz"), Setup: with("a.tar.xz", tarball(t, "xz", release("1")...))},
-		{Name: "zstd", Task: app("a.tar.zst"), Setup: with("a.tar.zst", tarball(t, "zstd", release("1")...)), MachineTools: true},
-		{Name: "zip", Task: app("a.zip"), Setup: with("a.zip", zipped(t, release("1")...))},
+		{Name: "bzip2", Task: app("a.tbz2"), Setup: compressed("a.tbz2", "bzip2")},
+		{Name: "xz", Task: app("a.tar.xz"), Setup: compressed("a.tar.xz", "xz")},
+		{Name: "zstd", Task: app("a.tar.zst"), Setup: compressed("a.tar.zst", "zstd"), MachineTools: true},
+		{Name: "zip", Task: app("a.zip"), Setup: func(t testing.TB, root string) {
+			testenv.NeedPrograms(t, "unzip")
+			with("a.zip", zipped(t, release("1")...))(t, root)
+		}},
 		{Name: "no archive", Task: app("a.tgz"), Refused: "a.tgz is absent"},
 		{Name: "no directory", Task: app("a.tgz"), Setup: func(t testing.TB, root string) { put(t, root+"/it's a.tgz", gz) }, Refused: "/opt does not exist"},
 		{Name: "empty directory", Task: app("a.tgz"), Setup: func(t testing.TB, root string) {

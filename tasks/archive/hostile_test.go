@@ -54,6 +54,7 @@ func refused(t *testing.T, h *taskstest.Host, x archive.Extracted, reason string
 }
 
 func TestHostileArchives(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		put(t, h.Root+"/precious/f", []byte("kept"))
 		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/app", Owner: stranger(), Strip: 1}
@@ -71,6 +72,7 @@ func TestHostileArchives(t *testing.T) {
 }
 
 func TestHostileZips(t *testing.T) {
+	testenv.NeedPrograms(t, "unzip")
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		put(t, h.Root+"/precious/f", []byte("kept"))
 		x := archive.Extracted{Source: h.Root + "/a.zip", Into: h.Root + "/app", Owner: stranger(), Strip: 1}
@@ -88,6 +90,7 @@ func TestHostileZips(t *testing.T) {
 }
 
 func TestDamagedArchives(t *testing.T) {
+	testenv.NeedPrograms(t, "unzip")
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		put(t, h.Root+"/precious/f", []byte("kept"))
 		for name, body := range map[string][]byte{
@@ -114,6 +117,7 @@ func TestDamagedArchives(t *testing.T) {
 }
 
 func TestNotAllInOneDirectory(t *testing.T) {
+	testenv.NeedPrograms(t, "unzip")
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		put(t, h.Root+"/precious/f", []byte("kept"))
 		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/app", Strip: 1}
@@ -162,6 +166,7 @@ exit $rc`)
 }
 
 func TestFullReadOnlyAndMounted(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		testenv.NeedNamespaces(t)
 		x := archive.Extracted{Source: h.Root + "/a.tgz", Into: h.Root + "/d/app", Force: true}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/archive"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -37,6 +38,7 @@ func TestLinkWithAnotherTarget(t *testing.T) {
 }
 
 func TestZipFromWindows(t *testing.T) {
+	testenv.NeedPrograms(t, "unzip")
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
 	if _, err := w.Create(`site\index.html`); err != nil || w.Close() != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -11,6 +12,7 @@ import (
 
 func TestConform(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	task := func(string) tasks.Task { return document() }
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "from nothing", Task: task, MachineTools: true, Commands: offline(), Setup: empty},

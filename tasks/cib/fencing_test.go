@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -29,6 +30,7 @@ func fenced() cib.Configuration {
 
 func TestFencingConforms(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	task := func(string) tasks.Task { return fenced() }
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "from nothing", Task: task, MachineTools: true, Commands: offline(), Setup: empty},

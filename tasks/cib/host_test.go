@@ -10,6 +10,7 @@ import (
 
 	"github.com/aymanbagabas/go-udiff"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -55,6 +56,7 @@ func (c cluster) run(command string) { c.t.Helper(); run(c.t, c.Root, command) }
 
 func run(t testing.TB, root, command string) string {
 	t.Helper()
+	testenv.NeedPrograms(t, "cibadmin", "crm")
 	cmd := exec.Command("sh", "-c", command)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "LC_ALL=C", "CIB_file="+filepath.Join(root, "cib.xml"), "HOME="+root)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -23,6 +24,7 @@ order ord inf: virtual-ip-resource haproxy-resource
 
 func TestStanzaOfCrmshMeansTheSame(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	c := newCluster(t)
 	c.crm("configure <<'END'\n" + stanza + "commit\nquit\nEND")
 	c.differs(document(), "")
@@ -51,6 +53,7 @@ func TestFromNothing(t *testing.T) {
 // Manual changes are detected, shown and repaired, and manual additions are kept.
 func TestDrift(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	for name, d := range soak.Entries(t, 4, map[string]struct{ change, shows string }{
 		"monitor interval": {
 			`cibadmin --modify --xml-text '<op id="haproxy-resource-monitor-20s" interval="33s"/>'`,
@@ -122,6 +125,7 @@ op_defaults timeout=33
 
 func TestForeignStaysAsItIs(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
 	c := newCluster(t)
 	c.crm("configure <<'END'\n" + foreign + "commit\nquit\nEND")
 	c.run("sed -i 's/<resources>/&<!-- why -->/' cib.xml")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -47,6 +48,7 @@ func TestListening(t *testing.T) {
 }
 
 func TestHTTP(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	page := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if user, word, ok := r.BasicAuth(); r.URL.Path == "/stats" && (!ok || user != "admin" || word != `a"b\c $d`) {
 			w.WriteHeader(http.StatusUnauthorized)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -37,6 +38,7 @@ func below(j Job) func(string) tasks.Task {
 }
 
 func TestJobConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	cron := map[string]string{"cron": ""} // some busybox has a crond, which would do without
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "new", Commands: cron, Task: below(backup)},

@@ -79,6 +79,7 @@ func TestStagingDirectorySwappedForALink(t *testing.T) {
 
 // Once the shell is in its directory, the name of that is of no interest.
 func TestStagingDirectorySwappedLater(t *testing.T) {
+	testenv.NeedPrograms(t, "/bin/busybox")
 	sha256sum := map[string]string{"sha256sum": swap + `case $PWD in */home/.hrun.*) swap "$PWD" "$ROOT/precious" ;; esac; exec /bin/busybox sha256sum "$@"`}
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -93,6 +94,7 @@ func TestBackupOfASecretIsPrivate(t *testing.T) {
 
 // A file that was world-readable may hold a secret that the new mode protects.
 func TestBackupIsNotMoreOpenThanTheNewFile(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		for name, c := range map[string]struct{ old, wanted, backup os.FileMode }{
 			"closed": {0o644, 0o600, 0o600},

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/internal/testenv/waittest"
 	"github.com/hrun-dev/hrun/tasks"
@@ -47,8 +48,14 @@ func serve(t testing.TB) string {
 // with that of busybox.
 func fetchers(t *testing.T, test func(*testing.T, *taskstest.Host)) {
 	for _, kind := range taskstest.Kinds() {
-		t.Run(kind+"/curl", func(t *testing.T) { test(t, taskstest.NewHost(t, kind, nil)) })
-		t.Run(kind+"/wget", func(t *testing.T) { test(t, without(t, taskstest.NewHost(t, kind, nil), "curl")) })
+		t.Run(kind+"/curl", func(t *testing.T) {
+			testenv.NeedPrograms(t, "curl")
+			test(t, taskstest.NewHost(t, kind, nil))
+		})
+		t.Run(kind+"/wget", func(t *testing.T) {
+			testenv.NeedPrograms(t, "wget")
+			test(t, without(t, taskstest.NewHost(t, kind, nil), "curl"))
+		})
 	}
 }
 
@@ -68,7 +75,7 @@ func without(t *testing.T, h *taskstest.Host, names ...string) *taskstest.Host {
 		}
 	}
 	for _, name := range names {
-		if err := os.Remove(tools + "/" + name); err != nil {
+		if err := os.Remove(tools + "/" + name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			t.Fatal(err)
 		}
 	}
@@ -77,6 +84,7 @@ func without(t *testing.T, h *taskstest.Host, names ...string) *taskstest.Host {
 }
 
 func TestDownloadConforms(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	url := serve(t)
 	download := func(path string) func(string) tasks.Task {
 		return func(root string) tasks.Task {
@@ -160,6 +168,7 @@ func TestDownloadWithoutFetcher(t *testing.T) {
 }
 
 func TestDownloadToAFileSystemThatIsFullOrReadOnly(t *testing.T) {
+	testenv.NeedRoot(t)
 	url := serve(t)
 	fetchers(t, func(t *testing.T, h *taskstest.Host) {
 		task := file.Download{Path: h.Root + "/d/f", URL: url, SHA256: sumOf(release), Mode: 0o640}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -26,6 +27,7 @@ func seen(t *testing.T, got *string) string {
 }
 
 func TestDownloadWithPasswordOrToken(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	var elsewhere string
 	other := seen(t, &elsewhere)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -86,6 +88,7 @@ func TestSecretsOfDownloadsAreNoArguments(t *testing.T) {
 }
 
 func TestDownloadTrustsNoWgetWithSecrets(t *testing.T) {
+	testenv.NeedPrograms(t, "wget")
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h := without(t, taskstest.NewHost(t, kind, nil), "curl")
@@ -99,6 +102,7 @@ func TestDownloadTrustsNoWgetWithSecrets(t *testing.T) {
 
 // Certificates are checked, and https does not lead to http.
 func TestDownloadOverTLS(t *testing.T) {
+	testenv.NeedPrograms(t, "curl", "wget")
 	var plain string
 	down := seen(t, &plain)
 	s := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

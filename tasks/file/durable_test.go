@@ -58,6 +58,7 @@ func TestDiskFull(t *testing.T) {
 }
 
 func TestReadOnlyFileSystemKeepsTheOldFile(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		for _, task := range []tasks.Task{
 			file.Content{Path: h.Root + "/d/f", Body: "new"},

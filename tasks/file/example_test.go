@@ -8,7 +8,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/testenv/exampletest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -87,9 +90,11 @@ func ExampleDownload() {
 	fmt.Println(first.Empty(), err)
 	second, err := taskstest.Apply(tool) // asks the server nothing
 	fmt.Println(second.Empty(), err)
-	// Output:
-	// false <nil>
-	// true <nil>
+}
+
+func TestExampleDownload(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
+	exampletest.Prints(t, ExampleDownload, "false <nil>\ntrue <nil>\n")
 }
 
 func ExampleUpload() {

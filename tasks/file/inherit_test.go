@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -53,6 +54,7 @@ func expectFile(t *testing.T, path string, mode fs.FileMode, uid, gid uint32, at
 }
 
 func TestReplacedFileKeepsItsAttributes(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		const mode = 0o750 | fs.ModeSetuid
 		path, past := h.Root+"/f", time.Unix(1e9, 0)
@@ -90,6 +92,7 @@ func asNobody(t *testing.T, h *taskstest.Host) *taskstest.Host {
 }
 
 func TestUserUpdatesOwnReadOnlyFile(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		path, user := h.Root+"/f", asNobody(t, h)
 		write("f", "old\n", 0o400)(t, h.Root)
@@ -104,6 +107,7 @@ func TestUserUpdatesOwnReadOnlyFile(t *testing.T) {
 }
 
 func TestUserDoesNotTakeAFileFromItsOwner(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		path, user := h.Root+"/f", asNobody(t, h)
 		write("f", "old\n", 0o660)(t, h.Root)
@@ -119,6 +123,7 @@ func TestUserDoesNotTakeAFileFromItsOwner(t *testing.T) {
 }
 
 func TestRecursiveOwnerLeavesCorrectEntriesAlone(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("d/helper", "", 0o755|fs.ModeSetuid)(t, h.Root)
 		write("d/e/stray", "", 0o644)(t, h.Root)
@@ -134,6 +139,7 @@ func TestRecursiveOwnerLeavesCorrectEntriesAlone(t *testing.T) {
 }
 
 func TestNewOwnerGetsNoSetIDBits(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		const owner = "root:root"
 		dir := h.Root + "/d"
@@ -158,6 +164,7 @@ func TestNewOwnerGetsNoSetIDBits(t *testing.T) {
 }
 
 func TestEditFollowsOnlyATrustedLink(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("real/f", "a\n", 0o640)(t, h.Root)
 		mkdir(t, h.Root+"/d")

@@ -9,12 +9,15 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // curl and GNU wget fetch the same things the same way.
 func TestDownloadWithCookiesAndProxies(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "curl", "wget")
 	site := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := r.Cookie("seen"); r.URL.Path != "/file" {
 			w.Header().Set("Set-Cookie", "seen=1")

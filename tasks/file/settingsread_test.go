@@ -59,6 +59,7 @@ func TestShellReadsSettings(t *testing.T) {
 }
 
 func TestPythonReadsSettings(t *testing.T) {
+	testenv.NeedPrograms(t, "python3")
 	read(t, file.Settings{Uncomment: true, Settings: []file.Setting{{Section: "s", Key: "y", Value: "2"}}}, [][2]string{
 		{"[s]\nx = it's\ny = 1\nz = don't\n", "2 it's"},
 		{"[s]\nx = 1,\n  y = 3\ny = 4\n", refused},
@@ -77,6 +78,7 @@ for name in sys.argv[1:]:
 }
 
 func TestSSHDReadsSettings(t *testing.T) {
+	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen")
 	key := t.TempDir() + "/host"
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // A file that something is mounted on, as in many containers, is written in place.
 func TestContentOfAMountedFile(t *testing.T) {
+	testenv.NeedRoot(t)
 	each(t, func(t *testing.T, h *taskstest.Host) {
 		write("hosts", "old\n", 0o600)(t, h.Root)
 		write("outside", "old\n", 0o600)(t, h.Root)

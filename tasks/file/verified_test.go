@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -11,6 +12,7 @@ import (
 
 // A verifier resolves paths relative to the file, in check and in apply, and leaves nothing behind.
 func TestVerifierFindsTheNeighbours(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/visudo")
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h := taskstest.NewHost(t, kind, nil)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -60,6 +61,7 @@ const (
 )
 
 func TestModuleConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	module := func(m Module) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			m := m
@@ -94,6 +96,7 @@ func bare(t testing.TB, root string) {
 }
 
 func TestOptionsConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	options := func(root string) tasks.Task {
 		return Options{Module: "nf-conntrack", Values: []string{"hashsize=16384", "name='it'"}, root: root}
 	}
@@ -111,6 +114,7 @@ func TestOptionsConforms(t *testing.T) {
 }
 
 func TestBlacklistConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	blacklist := func(name string) func(string) tasks.Task {
 		return func(root string) tasks.Task { return Blacklist{Module: name, root: root} }
 	}

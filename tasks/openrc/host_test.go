@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -38,6 +39,7 @@ mount --rbind /proc "$ROOT/proc" && mount --rbind /dev "$ROOT/dev" && exec chroo
 // hello, plain, which cannot reload, and broken, which does not start.
 func newHost(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
+	testenv.NeedRoot(t)
 	if out, err := exec.Command("sh", "-c", fetch, "sh", tools).CombinedOutput(); err != nil {
 		t.Fatalf("fetching OpenRC: %v\n%s", err, out)
 	}

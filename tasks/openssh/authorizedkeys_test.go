@@ -25,6 +25,7 @@ func authorized(a AuthorizedKeys) func(string) tasks.Task {
 var hostile = AuthorizedKeys{Keys: []string{one + ` it's "$HOME" -x` + " `x`", two}, Options: []string{`command="/bin/echo \"it's $x\" a b"`, "no-pty"}}
 
 func TestAuthorizedKeysConform(t *testing.T) {
+	testenv.NeedRoot(t)
 	both := AuthorizedKeys{Keys: []string{one + " a@b", two}}
 	networks := AuthorizedKeys{Keys: []string{`from="192.0.2.0/24" ` + one, `no-x11-forwarding,from="10.0.0.0/8" ` + one, one}, Options: []string{"no-pty"}}
 	text := "# mine\n\n" + one + " a@b\n" + two + " c d\nnot a key\n" + curve
@@ -89,6 +90,7 @@ func daemon(t *testing.T, kind string) (*taskstest.Host, AuthorizedKeys) {
 }
 
 func TestWrittenAsTheUser(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range taskstest.Kinds() { // by setpriv(1), and by su(1)
 		h, task := daemon(t, kind)
 		if _, r := h.Apply(task); r.Err() != nil {
@@ -108,6 +110,7 @@ func TestWrittenAsTheUser(t *testing.T) {
 // just after the probe. The apply scripts follow it, with no more rights than the
 // user has.
 func TestDirectorySwappedForALink(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range []string{"dash", "ash"} {
 		h, task := daemon(t, kind)
 		if err := os.Chmod(h.Root+"/home/.ssh", 0o755); err != nil { // one more step
@@ -136,6 +139,7 @@ func TestDirectorySwappedForALink(t *testing.T) {
 
 // A file that the user may not read is not shown in the output.
 func TestSecretsOfOthersAreNotRead(t *testing.T) {
+	testenv.NeedRoot(t)
 	h, task := daemon(t, "dash")
 	if err := os.Remove(h.Root + "/home/.ssh/authorized_keys"); err != nil {
 		t.Fatal(err)
@@ -151,6 +155,7 @@ func TestSecretsOfOthersAreNotRead(t *testing.T) {
 
 // ssh-keygen reads what the task has written.
 func TestOpenSSHReadsIt(t *testing.T) {
+	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen")
 	h := taskstest.NewHost(t, "dash", nil)
 	home(nil)(t, h.Root)
@@ -165,6 +170,7 @@ func TestOpenSSHReadsIt(t *testing.T) {
 
 // posh knows no operator that is not in POSIX, such as -O.
 func TestKeysOnAStrictShell(t *testing.T) {
+	testenv.NeedRoot(t)
 	h := taskstest.NewHost(t, "dash", map[string]string{"sh": `exec posh "$@"`})
 	home(map[string]string{keysFile: curve + " x"})(t, h.Root)
 	task := authorized(AuthorizedKeys{Keys: []string{one}})(h.Root)

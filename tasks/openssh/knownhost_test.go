@@ -14,6 +14,7 @@ import (
 var node = KnownHost{Names: []string{"node01", "[node01]:2222"}, Keys: []string{one + " root@node01", curve}}
 
 func TestKnownHostConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	system := func(h KnownHost) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			mine := h

@@ -26,6 +26,7 @@ func login(t *testing.T, h *taskstest.Host) string {
 // The real sshd must behave as the task promises. It reads a second file, and tries the next line if
 // one does not match the client.
 func TestLogin(t *testing.T) {
+	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen")
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // sshd wants it
 		t.Fatal(err)

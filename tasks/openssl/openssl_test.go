@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/steptest"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -37,6 +38,8 @@ func trusted(t *testing.T, c Certificate, root, name string) {
 
 func TestPrivateKey(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "openssl")
 	h := newHost(t)
 	k := PrivateKey{Path: h.Root + "/it's a.key", Owner: "1:2"}
 	h.Changes(k, "absent -> ecdsa-p256")
@@ -72,6 +75,7 @@ func TestModeAndOwnerAreNeverKept(t *testing.T) {
 
 func TestCertificate(t *testing.T) {
 	t.Parallel()
+	testenv.NeedPrograms(t, "openssl")
 	h := newHost(t)
 	ca := Certificate{Path: h.Root + "/ca.crt", Key: h.Root + "/ca.key", CommonName: `Shöp / C+A \`, Authority: true}
 	c := Certificate{Path: h.Root + "/web.crt", Key: h.Root + "/web.key", Names: []string{"*.Example.com", "2001:DB8::0:1"}, Days: 10}
@@ -112,6 +116,8 @@ func TestCertificate(t *testing.T) {
 // A file that cannot be read is neither absent nor invalid, and nothing is planned for it.
 func TestUnreadableFiles(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "openssl")
 	h := newHost(t)
 	ca := Certificate{Path: h.Root + "/a/ca.crt", Key: h.Root + "/b/ca.key", CommonName: "ca", Authority: true}
 	c := Certificate{Path: h.Root + "/c/web.crt", Key: h.Root + "/d/web.key", Names: []string{"web"}, Issuer: ca.Path, IssuerKey: ca.Key}

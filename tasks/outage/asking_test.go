@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/guard/guardtest"
@@ -76,6 +77,7 @@ func (s *service) asking(r *guardtest.Run, password string) outage.Asking {
 
 // Requests continue while a page hangs, and their results are reported.
 func TestAsking(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	const password = `it's "unguessable" \n`
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		s, r := serve(t, password), guardtest.Begin(t, shell...)
@@ -113,6 +115,7 @@ func TestAsking(t *testing.T) {
 
 // Without a page to request, a connection is enough.
 func TestAskingForAConnection(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		s, r := serve(t, ""), guardtest.Begin(t, shell...)
 		request := outage.Request{Address: strings.TrimPrefix(s.URL, "http://")}
@@ -150,6 +153,7 @@ func cmdlines(t testing.TB) (all []string) {
 }
 
 func TestAskingConforms(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	asking := func(root string) outage.Asking {
 		return outage.Asking{Name: "asking", Request: page, Dir: root + "/it's run"}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/guard/guardtest"
 	"github.com/hrun-dev/hrun/tasks/outage"
@@ -28,6 +29,8 @@ func holding(r *guardtest.Run, again bool) outage.Holding {
 
 // The address comes and goes for shorter than a second: the kernel tells it.
 func TestHolding(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := node(t, shell...)
 		r.Do("ip address add 192.0.2.1/27 dev eth0")
@@ -58,6 +61,8 @@ func TestHolding(t *testing.T) {
 // The log survives a crash, and an interval does not extend beyond it. Here the crash kills all
 // watchers.
 func TestHoldingThroughACrash(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	guardtest.Each(t, func(t *testing.T, shell ...string) {
 		r := node(t, shell...)
 		six := holding(r, false)
@@ -88,6 +93,7 @@ func TestHoldingThroughACrash(t *testing.T) {
 }
 
 func TestHoldingConforms(t *testing.T) {
+	testenv.NeedPrograms(t, "ip")
 	standing := guardtest.Standing(t)
 	task := func(again bool) func(string) tasks.Task {
 		return func(root string) tasks.Task {

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // TestProbe reads each format of metadata with the real Python.
 func TestProbe(t *testing.T) {
+	testenv.NeedPrograms(t, "python3")
 	h := taskstest.NewHost(t, "dash", nil)
 	taskstest.Files(map[string]string{
 		"/toy_a-1.0.dist-info/METADATA": "Name: Toy_A\nVersion: 1.0\nRequires-Dist: toy-b\n\nVersion: 2\n",

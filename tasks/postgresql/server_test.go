@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/steptest"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -35,6 +36,8 @@ as pg_ctl -D data -l data/log -t 600 -o "-F -h '' -k $d -p 5432 -c log_statement
 }
 
 func TestServer(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "psql")
 	h, l := server(t)
 	const name = `o'dd "na\me" :x`
 	role := Role{Name: name, Password: sh.NewSecret(`it's a \ $ecret`), Attributes: []string{"createdb"}, Login: l}

@@ -7,27 +7,32 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
-
-var shells = [][]string{{"dash", "-c"}, {"busybox", "sh", "-c"}}
 
 // run runs a script under every shell and returns what it printed, which must
 // be the same.
 func run(t testing.TB, s sh.Script) (out []byte, status int) {
 	t.Helper()
-	for i, shell := range shells {
-		cmd := exec.CommandContext(t.Context(), shell[0], append(shell[1:], string(s))...)
-		got, err := cmd.Output()
-		if _, exited := err.(*exec.ExitError); err != nil && !exited {
-			t.Fatal(err)
+	out, status = runIn(t, s, "dash")
+	testenv.Part(t, "busybox", func(t testing.TB) {
+		if got, code := runIn(t, s, "busybox", "sh"); !bytes.Equal(got, out) || code != status {
+			t.Errorf("%q: shells differ: %q and %q", s, out, got)
 		}
-		if i > 0 && (!bytes.Equal(got, out) || cmd.ProcessState.ExitCode() != status) {
-			t.Fatalf("%q: shells differ: %q and %q", s, out, got)
-		}
-		out, status = got, cmd.ProcessState.ExitCode()
-	}
+	})
 	return out, status
+}
+
+func runIn(t testing.TB, s sh.Script, shell ...string) (out []byte, status int) {
+	t.Helper()
+	testenv.NeedPrograms(t, shell[0])
+	cmd := exec.CommandContext(t.Context(), shell[0], append(shell[1:], "-c", string(s))...)
+	out, err := cmd.Output()
+	if _, exited := err.(*exec.ExitError); err != nil && !exited {
+		t.Fatal(err)
+	}
+	return out, cmd.ProcessState.ExitCode()
 }
 
 // FuzzQuote: every word that holds no NUL comes through a shell unchanged.

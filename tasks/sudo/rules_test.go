@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -42,6 +43,8 @@ func below(r Rules) func(string) tasks.Task {
 
 // The verifier is the real visudo.
 func TestRulesConform(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "/usr/sbin/visudo")
 	gone := Rules{Name: "deploy", Absent: true}
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "new", Task: below(deploy)},
@@ -64,6 +67,8 @@ func TestRulesPlans(t *testing.T) {
 
 // Rules that visudo refuses are never installed, and check says so.
 func TestRefusedByVisudo(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "/usr/sbin/visudo")
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)
 		lines("bad", deploy.content().Body, 0o440)(t, h.Root)

@@ -3,6 +3,7 @@ package systemd
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -13,6 +14,7 @@ var (
 )
 
 func TestDropInConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	in := func(d DropIn) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			d.directory = root + "/system"

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -59,6 +60,7 @@ func there(states ...string) func(testing.TB, string) {
 }
 
 func TestEnabledInEveryWay(t *testing.T) {
+	testenv.NeedRoot(t)
 	var cases []taskstest.Case
 	for _, name := range []string{"shop", "oldd", "also"} {
 		cases = append(cases,

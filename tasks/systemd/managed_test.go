@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -92,6 +93,7 @@ func TestManagedErrorIsTyped(t *testing.T) {
 
 // A configuration that may not be read must not pass for one without the unit.
 func TestCannotLookIntoTheCluster(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range []string{"dash", "ash"} {
 		for _, closed := range []string{"/pacemaker", "/pacemaker/cib", "/pacemaker/cib/cib.xml"} {
 			h := taskstest.NewHost(t, kind, map[string]string{"systemctl": systemctl})

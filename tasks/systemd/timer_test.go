@@ -5,11 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // The files are what systemd-analyze of this machine accepts.
 func TestTimerFiles(t *testing.T) {
+	testenv.NeedRoot(t)
 	ts, err := Timer{
 		Name: "report", Description: "send the report", Command: "/bin/echo hello", User: "daemon",
 		OnCalendar: []string{"daily", "Mon..Fri 02:30"}, OnBoot: 5 * time.Minute, Every: 1500 * time.Millisecond,

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -114,6 +115,7 @@ func state(load, active, sub, file, reload string) func(testing.TB, string) {
 }
 
 func TestUnitConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	commands := map[string]string{"systemctl": systemctl, "journalctl": "echo the journal"}
 	cases := []taskstest.Case{
 		{Name: "new unit", Setup: state("loaded", "inactive", "dead", "disabled", "no"), Task: is(Running("x"))},

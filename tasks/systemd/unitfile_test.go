@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -52,6 +53,7 @@ func files(read string, bodies map[string]string) func(testing.TB, string) {
 }
 
 func TestUnitFileConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	in := func(f UnitFile) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			f.directory = root + "/system"
@@ -80,6 +82,7 @@ func TestUnitFileConforms(t *testing.T) {
 
 // systemd-analyze is the machine's own.
 func TestUnitFileVerified(t *testing.T) {
+	testenv.NeedRoot(t)
 	for want, f := range map[string]UnitFile{
 		"Unknown key 'Foo' in section [Service]":     {Name: "x.service", Body: "[Service]\nExecStart=/bin/true\nFoo=1\n"},
 		"x@.service:3: Failed to parse":              {Name: "x@.service", Body: "[Service]\nExecStart=/bin/true\nRestart=perhaps\n"},
@@ -109,6 +112,7 @@ func TestUnitFileVerified(t *testing.T) {
 }
 
 func TestUnitFileOfWhatIsNotThereYet(t *testing.T) {
+	testenv.NeedRoot(t)
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": manager})
 	files("", nil)(t, h.Root)
 	f := UnitFile{Name: "x.service", Body: "[Unit]\nRequires=not-there-yet.service\n[Service]\nExecStart=/not/there/yet\n", directory: h.Root + "/system"}

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestDropInIsVerified(t *testing.T) {
+	testenv.NeedRoot(t)
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": manager})
 	files("", map[string]string{
 		"lb.service":           "[Service]\nExecStart=/bin/true\n",
@@ -42,6 +44,7 @@ func TestDropInIsVerified(t *testing.T) {
 }
 
 func TestTimerTextIsNotSyntax(t *testing.T) {
+	testenv.NeedRoot(t)
 	timer := Timer{Name: "a", Description: "50% of %h, 9%% more", Command: "/bin/true", User: "nobody", OnCalendar: []string{"daily"}}
 	all, err := timer.Tasks()
 	if err != nil {

@@ -5,10 +5,12 @@ import (
 	"os"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestHomeModeFollowsLoginDefs(t *testing.T) {
+	testenv.NeedRoot(t)
 	for defs, want := range map[string]fs.FileMode{"": 0o755, "UMASK\t\t027\n": 0o750, "HOME_MODE 0700\n#HOME_MODE 0777\nUMASK 022": 0o700} {
 		h := taskstest.NewHost(t, "dash", shadow())
 		host := deploy("!")

@@ -5,11 +5,13 @@ import (
 	"os"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestGroupConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	group := func(g Group) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			g.Name, g.etc = "ops", root+"/etc"
@@ -39,6 +41,7 @@ func TestGroupConforms(t *testing.T) {
 }
 
 func TestAbsentConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	absent := func(a User) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			a.etc = root + "/etc"
@@ -59,6 +62,7 @@ func TestAbsentConforms(t *testing.T) {
 }
 
 func TestHomeIsRemoved(t *testing.T) {
+	testenv.NeedRoot(t)
 	for remove, want := range map[bool]bool{false: true, true: false} {
 		h := taskstest.NewHost(t, "dash", shadow())
 		having(deploy("*"))(t, h.Root)

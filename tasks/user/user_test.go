@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -26,6 +27,7 @@ func full(root string) User {
 }
 
 func TestUserConforms(t *testing.T) {
+	testenv.NeedRoot(t)
 	user := func(u User) func(string) tasks.Task {
 		return func(root string) tasks.Task {
 			u := u
@@ -83,6 +85,7 @@ func TestUserConforms(t *testing.T) {
 
 // A new password for a locked user does not open the account.
 func TestPasswordKeepsTheLock(t *testing.T) {
+	testenv.NeedRoot(t)
 	for old, want := range map[string]string{"!" + another: "!" + hash, another: hash, "!": hash, "*": hash, "": hash} {
 		h := taskstest.NewHost(t, "dash", shadow())
 		having(deploy(old))(t, h.Root)
@@ -98,6 +101,7 @@ func TestPasswordKeepsTheLock(t *testing.T) {
 
 // Other users can see the arguments of a process.
 func TestPasswordIsNoArgument(t *testing.T) {
+	testenv.NeedRoot(t)
 	spies := shadow()
 	for name, command := range spies {
 		spies[name] = `printf '%s\n' "$*" >>"$ROOT/arguments"` + "\n" + command
@@ -118,6 +122,7 @@ func TestPasswordIsNoArgument(t *testing.T) {
 }
 
 func TestHomeOfAUserWhoIsThere(t *testing.T) {
+	testenv.NeedRoot(t)
 	h := taskstest.NewHost(t, "dash", shadow())
 	having(deploy("*"))(t, h.Root)
 	u := User{Name: "deploy", Home: h.Root + "/home/d", CreateHome: true, etc: h.Root + "/etc"}

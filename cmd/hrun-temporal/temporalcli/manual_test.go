@@ -10,12 +10,15 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // TestManual runs the blocks of the manual's page, which have the markup that contributing.md
 // describes. They get their own network and processes, which needs root.
 func TestManual(t *testing.T) {
 	t.Parallel()
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "ip")
 	m := newMachine(t)
 	m.must(os.Symlink(servertest.Program(t), filepath.Join(filepath.Dir(m.program), "temporal")))
 	page, err := os.ReadFile("../../../docs/distributed.md")

@@ -15,6 +15,8 @@ import (
 
 	"github.com/creack/pty"
 	"golang.org/x/term"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 const loginInventory = `all:
@@ -122,6 +124,7 @@ func (l *login) ends(status int) {
 }
 
 func TestLoginOnATerminal(t *testing.T) {
+	testenv.NeedRoot(t)
 	dir := t.TempDir()
 	authority, err := newAuthority(dir)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -73,6 +74,7 @@ func TestDownload(t *testing.T) {
 
 func find(t *testing.T, program string) string {
 	t.Helper()
+	testenv.NeedPrograms(t, program)
 	path, err := exec.LookPath(program)
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 )
 
@@ -44,6 +45,7 @@ func TestMachineOfAnotherAddress(t *testing.T) {
 // VirtualBox takes connections to a forwarded port whether or not anyone
 // listens behind it: only the words of an SSH server count.
 func TestMachineWithoutGuestAdditions(t *testing.T) {
+	testenv.NeedPrograms(t, "ssh-keyscan")
 	b := newSmallBench(t)
 	b.guest(vboxtest.Guest{Console: "no additions\n"})
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -25,6 +26,7 @@ func inEveryShell(t *testing.T, test func(*testing.T)) {
 // useShell makes a program the sh of the sessions that the test opens.
 func useShell(t *testing.T, shell string) {
 	t.Helper()
+	testenv.NeedPrograms(t, shell)
 	path, err := exec.LookPath(shell)
 	if err != nil {
 		t.Fatal(err)

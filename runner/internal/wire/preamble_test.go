@@ -6,10 +6,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 )
 
 func TestStateStaysInAReadOnlyHome(t *testing.T) {
+	testenv.NeedRoot(t)
 	home := t.TempDir()
 	state := filepath.Join(home, ".local/state/hrun")
 	if err := os.MkdirAll(state, 0o700); err != nil {

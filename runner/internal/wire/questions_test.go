@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/hostname"
@@ -34,6 +35,7 @@ func prepared(t *testing.T, script sh.Script) string {
 }
 
 func TestPathsAreAnsweredAsProbed(t *testing.T) {
+	testenv.NeedRoot(t)
 	dir := prepared(t, `mkdir dir closed hollow
 for f in plain dir/f closed/f unreadable owned setuid; do echo body >$f; done
 chmod 700 closed; chmod 600 unreadable; chmod 4755 setuid; chown daemon:daemon owned

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -65,6 +66,7 @@ func TestUploadWithoutSFTP(t *testing.T) {
 
 // SFTP has no word for a full disk.
 func TestUploadToAFullDisk(t *testing.T) {
+	testenv.NeedRoot(t)
 	w := newWorld(t)
 	hostKey, _ := newKeyFile(t)
 	d := newSSHD(t, hostKey, "AuthorizedKeysFile "+authorizedKeys(t, w.key))

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -50,6 +51,7 @@ nodelist {
 `
 
 func TestCorosync(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/corosync")
 	with := func(after, line string) string { return strings.Replace(corosyncConf, after, after+"\n"+line, 1) }
 	key := func(size int) func(string) {
 		return func(root string) { put(t, root+"/authkey", strings.Repeat("k", size)) }
@@ -83,6 +85,7 @@ func TestCorosyncLogsElsewhere(t *testing.T) {
 
 // Without the key corosync accepts nothing, so it is not asked.
 func TestCorosyncKeyIsStillToCome(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/corosync")
 	h := taskstest.NewHost(t, "dash", nil)
 	for body, status := range map[string]int{corosyncConf: 0, "totem {\n  tokn: 1\n}\n": 1} {
 		put(t, h.Root+"/f", strings.ReplaceAll(body, "ROOT", h.Root))

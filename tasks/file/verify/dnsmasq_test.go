@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -12,6 +13,7 @@ import (
 )
 
 func TestDnsmasq(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/dnsmasq")
 	beside := func(root string) {
 		put(t, root+"/other", "dhcp-host=08:00:27:00:00:01,192.0.2.9\ndhcp-leasefile=/run/leases\n")
 		put(t, root+"/old.dpkg-old", "nonsense\n")
@@ -45,6 +47,8 @@ func TestDnsmasqReplaces(t *testing.T) {
 
 // Each of these drop-ins passes dnsmasq --test, and stops the real server from starting.
 func TestDnsmasqRefusesWhatFailsAtStartup(t *testing.T) {
+	testenv.NeedRoot(t)
+	testenv.NeedPrograms(t, "dnsmasq")
 	const own = "bind-dynamic\ndhcp-range=192.0.2.1,192.0.2.7\n"
 	for other, want := range map[string]string{
 		"  bind-interfaces # for libvirt\n":             "bind-interfaces in ROOT/other conflicts with bind-dynamic in ROOT/conf",

@@ -3,10 +3,12 @@ package verify_test
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 )
 
 func TestHAProxy(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/haproxy")
 	const good = "defaults\n  mode http\n  timeout client 1s\n  timeout server 1s\n  timeout connect 1s\nlisten a\n  bind 127.0.0.1:1\n"
 	verified(t, always(verify.HAProxy()), nil,
 		verdict{"good", good, ""},

@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestKeepalived(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/keepalived")
 	verified(t, always(verify.Keepalived()), nil,
 		verdict{"good", "global_defs {\n  router_id a\n}\n", ""},
 		verdict{"unknown keyword", "global_defs {\n  router_id a\n  nonsense\n}\n", "Unknown keyword 'nonsense'"},
@@ -27,6 +29,7 @@ func TestKeepalived(t *testing.T) {
 
 // For keepalived a file that is missing is fine.
 func TestKeepalivedFileIsMissing(t *testing.T) {
+	testenv.NeedPrograms(t, "/usr/sbin/keepalived")
 	h := taskstest.NewHost(t, "dash", nil)
 	if r := h.Run(verify.Keepalived() + ` "$ROOT/none"`); r.Status != 1 || !strings.Contains(r.Stderr, "none is missing") {
 		t.Errorf("status %d, said %q", r.Status, r.Stderr)

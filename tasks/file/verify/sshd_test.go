@@ -11,7 +11,7 @@ import (
 )
 
 func TestSSHD(t *testing.T) {
-	testenv.NeedPrograms(t, "ssh-keygen")
+	testenv.NeedPrograms(t, "ssh-keygen", "/usr/sbin/sshd")
 	key := t.TempDir() + "/host"
 	if out, err := exec.Command("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -42,6 +42,7 @@ func TestSSHD(t *testing.T) {
 
 // The directory that sshd wants is as it was afterwards.
 func TestSSHDWithoutItsDirectory(t *testing.T) {
+	testenv.NeedRoot(t)
 	out, err := exec.Command("unshare", "-m", "sh", "-c", `mount -t tmpfs none /run && ssh-keygen -q -t ed25519 -N '' -f /run/key || exit 99
 echo 'HostKey /run/key' >/run/f
 `+string(verify.SSHD())+` /run/f && ls /run`).CombinedOutput()

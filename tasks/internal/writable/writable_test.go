@@ -3,6 +3,7 @@ package writable_test
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -31,6 +32,7 @@ mount -t tmpfs none ro/rw && : >written && mount --bind written ro/mounted && mo
 }
 
 func TestNeedOfAnOrdinaryUser(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)
 		h.Shell.Argv = append([]string{"setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"}, h.Shell.Argv...)

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -26,6 +27,7 @@ func TestRemoteFileReplacesModeOwnerAndTime(t *testing.T) {
 
 // Ansible would leave the first three setuid root.
 func TestRemoteCopyTakesNoSetIDBitsOfAnotherUser(t *testing.T) {
+	testenv.NeedRoot(t)
 	s := newScene(t, "dash", `mkdir app && echo x >app/f && chown 1:1 app/f && chmod 6755 app/f && touch a b c`)
 	s.Expect("copy", args{"src": "app/f", "dest": "a", "remote_src": true}, nil)
 	s.Expect("copy", args{"src": "app/f", "dest": "b", "remote_src": true, "owner": "root"}, nil)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
@@ -64,17 +65,20 @@ func TestShellThatTakesOverIsAskedWhoItIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, password := range []inventory.Password{"", "right"} {
-		for _, shell := range []string{"exec bash", "exec dash", "echo Welcome; exec busybox sh"} {
-			out, err := instead(t, inventory.Become{Enabled: true, User: other, Password: password}, shell)
-			var refused *transport.BecomeError
-			if !errors.As(err, &refused) || refused.Reason != transport.ShellReplaced || strings.Contains(out, "ran") {
-				t.Errorf("%s: printed %q, %v", shell, out, err)
-			}
-			for _, name := range []string{me.Username, "#" + me.Uid} {
-				if out, err := instead(t, inventory.Become{Enabled: true, User: name, Password: password}, shell); err != nil || !strings.HasSuffix(out, "ran\n") {
-					t.Errorf("%s as %s: printed %q, %v", shell, name, out, err)
+		for program, shell := range map[string]string{"bash": "exec bash", "dash": "exec dash", "busybox": "echo Welcome; exec busybox sh"} {
+			t.Run(program, func(t *testing.T) {
+				testenv.NeedPrograms(t, program)
+				out, err := instead(t, inventory.Become{Enabled: true, User: other, Password: password}, shell)
+				var refused *transport.BecomeError
+				if !errors.As(err, &refused) || refused.Reason != transport.ShellReplaced || strings.Contains(out, "ran") {
+					t.Errorf("%s: printed %q, %v", shell, out, err)
 				}
-			}
+				for _, name := range []string{me.Username, "#" + me.Uid} {
+					if out, err := instead(t, inventory.Become{Enabled: true, User: name, Password: password}, shell); err != nil || !strings.HasSuffix(out, "ran\n") {
+						t.Errorf("%s as %s: printed %q, %v", shell, name, out, err)
+					}
+				}
+			})
 		}
 	}
 }
