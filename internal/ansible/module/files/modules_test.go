@@ -201,6 +201,7 @@ func TestFetchRefusesWhatItWouldMisplace(t *testing.T) {
 }
 
 func TestUnarchiveFromAURLLeavesNothingBehind(t *testing.T) {
+	testenv.NeedPrograms(t, "curl")
 	s := scene{scratchtest.New(t, "dash", Modules(), map[string]string{"curl": `echo "$*" >>"$ROOT/arguments"; exec /usr/bin/curl "$@"`}), t}
 	s.prints("mkdir tmp to && echo x >x && tar cf a.tar x", "")
 	s.Shell.Env = append(s.Shell.Env, "TMPDIR="+s.Root+"/tmp")

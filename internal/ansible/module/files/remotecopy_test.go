@@ -14,6 +14,7 @@ import (
 
 // The expectations are those of ansible-core 2.20.
 func TestRemoteFileReplacesModeOwnerAndTime(t *testing.T) {
+	testenv.NeedRoot(t)
 	for _, kind := range []string{"dash", "busybox"} {
 		t.Run(kind, func(t *testing.T) {
 			s := newScene(t, kind, `echo key >key && chmod 600 key && touch -d '2020-01-02 03:04:05' key && echo old >old && chown 1:1 old`)
@@ -37,6 +38,7 @@ func TestRemoteCopyTakesNoSetIDBitsOfAnotherUser(t *testing.T) {
 }
 
 func TestRemoteDirectoryGetsTheAttributes(t *testing.T) {
+	testenv.NeedRoot(t)
 	const source = `mkdir -p app/sub opt && echo a >app/f && chmod 604 app/f`
 	for name, c := range map[string]struct {
 		prepare   sh.Script

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/edit"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -24,6 +25,7 @@ func at(root, name string) hostfile.Path { return hostfile.Path{Name: root + nam
 // The recorded playbooks compare results with Ansible's. This runs the scripts with busybox
 // too, and compares the answers to questions with the probes.
 func TestTasksConform(t *testing.T) {
+	testenv.NeedRoot(t)
 	owned := fileattr.Attributes{Owner: "daemon", Mode: "u=rwX,go="}
 	var cases []taskstest.Case
 	for name, task := range map[string]func(r string) tasks.Task{
@@ -56,6 +58,7 @@ func TestTasksConform(t *testing.T) {
 }
 
 func TestArchivesOnEveryKindOfHost(t *testing.T) {
+	testenv.NeedPrograms(t, "zip", "unzip", "bzip2", "xz")
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			for _, name := range []string{"/a.tgz", "/a.zip"} {

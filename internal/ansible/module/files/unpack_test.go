@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 // umask replaces the umask that the shell gives later scripts.
@@ -13,6 +14,7 @@ func (s scene) umask(mask string) {
 }
 
 func TestUnarchiveLeavesTheModesThatTarGives(t *testing.T) {
+	testenv.NeedRoot(t)
 	for name, tt := range map[string]struct {
 		root bool
 		args args
@@ -47,6 +49,7 @@ tar cf a.tar top/file top/program && chmod 644 a.tar && chmod 777 to`)
 }
 
 func TestUnarchiveRestoresAModeForRoot(t *testing.T) {
+	testenv.NeedRoot(t)
 	s := newScene(t, "dash", `mkdir to && touch file to/file && chmod 664 file && chmod 644 to/file && tar cf a.tar file`)
 	s.Expect("unarchive", args{"src": s.Root + "/a.tar", "dest": s.Root + "/to", "remote_src": true}, module.Result{"changed": true})
 	s.prints("stat -c %a to/file", "664")
