@@ -17,7 +17,7 @@ import (
 
 // Pacemaker's own scheduler places a service that runs on the node a.
 func TestPlacementFollowsTheLinks(t *testing.T) {
-	testenv.NeedPrograms(t, "/usr/sbin/cibadmin")
+	testenv.NeedPrograms(t, "cibadmin")
 	expectPlaces(t, "100", map[string]string{ // the main VIP, haproxy, the additional VIP
 		"":                     "a a a",
 		"a/eth0":               "b b b",
@@ -36,7 +36,7 @@ func TestPlacementFollowsTheLinks(t *testing.T) {
 }
 
 func TestLinksOutweighAnyStickiness(t *testing.T) {
-	testenv.NeedPrograms(t, "/usr/sbin/cibadmin")
+	testenv.NeedPrograms(t, "cibadmin")
 	for _, stickiness := range []string{"30000", "INFINITY"} {
 		expectPlaces(t, stickiness, map[string]string{"": "a a a", "a/eth0": "b b b", "a/eth1": "b b b", "a/eth1 b/eth1": "a a -"})
 	}
