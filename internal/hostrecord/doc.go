@@ -35,6 +35,7 @@
 //	handles CHANGE MARKER
 //	before  CHANGE STATE COPY PATH NAME [INODE LINKS]
 //	tree    CHANGE PATH
+//	temp    CHANGE PATH
 //	lost    CHANGE REASON PATH
 //	done    CHANGE STATUS
 //	other   CHANGE PATH
@@ -51,7 +52,8 @@
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost
 // line says that what is below PATH, or in it, is not recorded. An other line says that the change has not written
-// a path of its tree, although something else may have.
+// a path of its tree, although something else may have. A temp line says that the change removes a path which
+// the run has created without recording it.
 //
 // An after line with a CHANGE says what that has left. One without says what a command which names the path has
 // left, so that this does not count as an edit on the host.

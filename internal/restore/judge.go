@@ -14,7 +14,10 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 const defineJudge sh.Script = `
 judge_path() {
 	verdict= why= traits=,binding,
-	[ -n "$tasks$open" ] || return 0
+	if [ -z "$tasks$open" ]; then
+		verdict=${temporary:+temporary}
+		return 0
+	fi
 	case $name/ in */./* | */../* | [!/]*) say refused "the record is damaged at $name"; return 0 ;; esac
 	plain "$name" && path=$plain
 	shallow=

@@ -28,7 +28,7 @@ print_event() {
 	number=$((number + 1))
 	case $1,$# in
 	before,1[3-9]) say "${11}/" $number before "$2" "$3" "$4" "$5" "$6" "$7" "$8" "$9" "$dir/${10}" "${13}" "${14:-1}" ;;
-	other,*) say "$3/" $number other "$2" ;;
+	other,* | temp,*) say "$3/" $number "$1" "$2" ;;
 	tree,*) trees=$newline$3$tab$2$trees ;;
 	after,1[1-9]) say "$9/" $number after "${10}" "$2" "$3" "$4" "$5" "$6" "$7" "$8" ;;
 	after,10)
@@ -58,7 +58,7 @@ print_event() {
 const defineWritten sh.Script = `
 start_path() {
 	tasks= old= copy= copied= since=0 left= from_code= source= mixed= doubtful= old_mode= old_uid= old_gid= last= seen=
-	first= inode= links=1 open= listed= position=0 was_inode= was_links=1
+	first= inode= links=1 open= temporary= listed= position=0 was_inode= was_links=1
 }
 
 # same compares two contents. Size and time stand in for a missing digest.
@@ -81,6 +81,7 @@ take_event() {
 			open=$change at=$number was=$is had=$has was_copy=${11} was_inode=${12} was_links=${13}
 		fi ;;
 	other,*) open= ;;
+	temp,*) [ "${left%% *}" = absent ] || { start_path; temporary=yes; } ;; # unless a task has removed an older one
 	after,"$change") settle after ;;
 	found,?*) settle after "$change" ;; # the first reading since the open change
 	*)

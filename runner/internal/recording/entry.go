@@ -17,9 +17,10 @@ import (
 // Entry is what a chain records of one link.
 type Entry struct {
 	Work
-	change   hostrecord.Change // has no ID if the link only makes the host look at some paths
-	watched  []string          // see [Writer.watched]
-	required bool              // see [hostrecord.Options]
+	change    hostrecord.Change // has no ID if the link only makes the host look at some paths
+	watched   []string          // see [Writer.watched]
+	mayCreate []sh.Script       // see [Writer.mayCreate]
+	required  bool              // see [hostrecord.Options]
 }
 
 // Before returns what the shell runs between the link's guard and its change.
@@ -59,12 +60,7 @@ func (e *Entry) Before() sh.Script {
 		}
 		lines = append(lines, watch)
 	}
-	for _, r := range e.named {
-		if e.Wide {
-			lines = append(lines, sh.Cmd("_rec_missing", path.Clean(r.Name)))
-		}
-	}
-	return join(lines)
+	return join(append(lines, e.mayCreate...))
 }
 
 // linkedID is that of the second change of a task that makes a link. Unlike others, it does not end with a digit.

@@ -46,7 +46,7 @@ func Functions() string {
 		maxChangeBytes, maxRunBytes, maxTreePaths, maxPaths, maxDigestBytes, hostrecord.LeastFree>>10, leastFreeToCopy>>10, leastFreeInodes)
 }
 
-const source = basics + opening + reading + locating + keeping + leaving
+const source = basics + opening + reading + temporaries + locating + keeping + leaving
 
 // basics defines these functions:
 //
@@ -55,7 +55,7 @@ const source = basics + opening + reading + locating + keeping + leaving
 //	_rec_escape TEXT   sets _rec_e to the text as a field
 //	_rec_watch PATH    gives the path the next number, _rec_n
 const basics = `_rec_tab='	' _rec_nl='
-' _rec_n=0 _rec_total=0 _rec_log= _rec_why= _rec_bad= _rec_begun= _rec_made= _rec_trees= _rec_todo= _rec_room= _rec_shut=
+' _rec_n=0 _rec_total=0 _rec_log= _rec_why= _rec_bad= _rec_begun= _rec_trees= _rec_todo= _rec_room= _rec_shut=
 _rec_fail() { _rec_bad=${_rec_bad:-$1} _rec_why=${_rec_why:-$1}; }
 _rec_do() { [ -z "$_rec_log" ] || { { "$@"; :; } >>"$_rec_log" || _rec_fail 'its log cannot be opened'; } </dev/null 2>/dev/null; }
 _rec_print() { printf "$@" || _rec_fail 'its log cannot be written'; }
@@ -199,10 +199,8 @@ _rec_state() {
 //	_rec_tree              records those; it copies nothing if a task removes a directory that the run has created
 //	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
 //	_rec_named PATH        has it read after the change, which names it but has no entry for it
-//	_rec_missing PATH      notes that a command may create it; such a file is not recorded when a task removes it
 //	_rec_files DIR (CHANGE BASE NAME)...   for the files of a series
-const locating = `_rec_missing() { [ -e "$1" ] || _rec_made=$_rec_made$_rec_nl$1$_rec_nl; }
-_rec_named() { [ -e "$1" ] || [ -L "$1" ] || return 0; _rec_locate "$1" && _rec_watch "$_rec_at" && eval "_rec_c$_rec_n=-"; }
+const locating = `_rec_named() { [ -e "$1" ] || [ -L "$1" ] || return 0; _rec_locate "$1" && _rec_watch "$_rec_at" && eval "_rec_c$_rec_n=-"; }
 _rec_add() {
   _rec_watch "$1"
   _rec_a=-
@@ -273,9 +271,13 @@ _rec_path() {
     _rec_lose 'it cannot be read' "$3"
     return 0
   fi
-  case $_rec_how:$_rec_made in r:*"$_rec_nl$3$_rec_nl"*)
-    if [ -f "$_rec_at" ] && [ ! "$_rec_dir" -nt "$_rec_at" ]; then _rec_named "$_rec_at"; return 0; fi
-  esac
+  if [ $_rec_how = r ] && _rec_temporary "$3"; then
+    _rec_escape "$_rec_at"
+    _rec_print 'temp\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
+    _rec_named "$_rec_at"
+    _rec_unlisted=1
+    return 0
+  fi
   _rec_add "$_rec_at" "$3"
   case $1 in *f*)
     if [ -L "$_rec_at" ] && _rec_x=$(readlink -f "$_rec_at" && echo .); then

@@ -33,6 +33,7 @@ _rec_after() {
   done
 }
 _rec_flush() {
+  _rec_named_randomly
   [ $_rec_n = 0 ] || _rec_do _rec_after "${1-}"
   _rec_total=$((_rec_total + _rec_n)) _rec_n=0 _rec_trees=
 }

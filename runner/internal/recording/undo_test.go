@@ -294,3 +294,19 @@ func TestUndoOfAMoveNamesOrLeavesTheCopy(t *testing.T) {
 	}
 	l.sh(`grep row edited.new; [ "$(echo *)" = 'edited edited.new plain' ]`)
 }
+
+func TestTemporaryPathsAreNeitherKeptNorRestored(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`echo old >ansible.12345678`)
+	l.apply(l.playbook(`  tasks:
+  - {tempfile: {path: "{{ dir }}"}, register: f}
+  - {tempfile: {path: "{{ dir }}", state: directory}, register: d}
+  - shell: echo sesame | tee {{ f.path }} >{{ d.path }}/key; echo 1 >{{ dir }}/made
+  - {lineinfile: {path: "{{ item }}", line: sesame, create: true}, loop: ["{{ dir }}/made", "{{ d.path }}/more"]}
+  - {file: {path: "{{ item }}", state: absent}, loop: ["{{ f.path }}", "{{ d.path }}", "{{ dir }}/made", "{{ dir }}/ansible.12345678"]}
+`))
+	l.sh(`! grep -r sesame "$record"/*/kept`)
+	l.mustUndo(undo.Recipe{})
+	l.sh(`[ "$(ls)" = ansible.12345678 ]`)
+}

@@ -26,6 +26,7 @@ type Work struct {
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
 	members   []string          // see [effect.WithMembers]
 	linked    []string          // the paths that a new link leads to, of which it sets only attributes
+	random    string            // a path that it declares, with a [randomPart]
 	checksOut bool              // its trees are those of git
 	mayStart  []hostrecord.Unit // that it restarts, although their states are not known
 }
@@ -119,6 +120,9 @@ func ofDeclaration(p Plan) (w Work) {
 			w.Trees = append(w.Trees, r.Name)
 		case r.Kind == effect.Path, r.Kind == effect.Tree:
 			unknownFiles = true
+			if strings.Contains(r.Name, randomPart) {
+				w.random = path.Clean(r.Name)
+			}
 		case r.Kind == effect.Unit:
 			units = append(units, r.Name)
 		case r.Kind == effect.Undeclared:
@@ -170,7 +174,7 @@ func isChore(c tasks.Change) bool { return len(c.Steps) == 1 && c.Steps[0].Field
 
 // isRecordable reports whether a declared name is that of one real file.
 func isRecordable(name string) bool {
-	isPattern := strings.Contains(name, effect.Wildcard) || strings.Contains(name, "XXXXXXXX") // as for mktemp(1)
+	isPattern := strings.Contains(name, effect.Wildcard) || strings.Contains(name, randomPart)
 	if !path.IsAbs(name) || isPattern || path.Base(tidy(name)) == ".." || strings.Contains(name, "\x00") {
 		return false
 	}

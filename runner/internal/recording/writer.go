@@ -41,7 +41,7 @@ func (w *Writer) Entry(key string, c hostrecord.Change, work Work, earlier *host
 	if work.Minor && (w.changes == 0 || len(work.named) == 0 && work.isEmpty()) {
 		return nil
 	}
-	e := &Entry{Work: work, required: w.required, watched: w.watched(work, earlier)}
+	e := &Entry{Work: work, required: w.required, watched: w.watched(work, earlier), mayCreate: w.mayCreate(work)}
 	if work.Minor && work.isEmpty() {
 		return e
 	}
