@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -84,13 +85,18 @@ func TestHealthCompletesNoConnection(t *testing.T) {
 	}
 	body = strings.Replace(body, "vip=192.168.1.100", "vip=127.0.0.1", 1)
 	h := taskstest.NewHost(t, "dash", map[string]string{"ip": ":", "systemctl": ":"})
-	// On a busy machine, the kernel may send the delayed acknowledgment before the reset.
+	// On a busy machine, the kernel may send the delayed acknowledgment before the reset, after 200 ms.
 	for range 10 {
+		began := time.Now()
 		if r := h.Run(sh.Cmd("bash", "-c", body)); r.Status != 0 {
 			t.Fatal(r)
 		}
+		took := time.Since(began)
 		if !hasQueued(t, proxy) {
 			return
+		}
+		if took < 200*time.Millisecond {
+			break
 		}
 	}
 	t.Error("the check has completed a connection")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/testenv/porttest"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
@@ -143,11 +144,16 @@ func TestServerSeesNoConnection(t *testing.T) {
 	server := Servers{{Host: "127.0.0.1", Port: netip.MustParseAddrPort(l.Addr().String()).Port()}}
 	// The kernel completes the handshake if the program does not get the CPU for 200 ms.
 	for range 20 {
+		began := time.Now()
 		if out, err := exec.Command("sh", "-c", string(server.first(60))).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
+		took := time.Since(began)
 		if !queued(t, l) {
 			return
+		}
+		if took < 200*time.Millisecond {
+			t.Fatal("the server has accepted a connection, although the program was not delayed")
 		}
 	}
 	t.Error("the server has accepted each of the test's connections")
