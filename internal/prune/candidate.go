@@ -39,10 +39,8 @@ func (s *search) candidates() []*candidate {
 		needed.add(s.links, r)
 	}
 	doubted := newPathSet()
-	for r, l := range s.lapsed {
-		if l.reason != "" {
-			doubted.add(s.links, r)
-		}
+	for _, r := range s.doubted {
+		doubted.add(s.links, r)
 	}
 	found := map[string]*candidate{}
 	for _, r := range s.lapsedPaths() {

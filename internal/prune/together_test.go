@@ -118,3 +118,12 @@ func TestLoopOverFindingsLeavesNothing(t *testing.T) {
 	l.apply()
 	l.expect("listed", l.listed(), "")
 }
+
+func TestPathInADoubtfulTreeIsNamed(t *testing.T) {
+	l := newLab(t)
+	l.must(os.Mkdir(l.root+"/home", 0o755))
+	l.tasks(`{FILE(stays)}, {file: {path: "{{ r }}/home{{ lookup('env', 'UNSET') }}", mode: u+r, recurse: true}}, {FILE(home/key)}`)
+	l.apply()
+	l.tasks(`{FILE(stays)}`)
+	l.expect("listed", l.listed(), "home/key (a path that is in doubt may need it)")
+}
