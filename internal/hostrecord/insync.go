@@ -1,6 +1,8 @@
 package hostrecord
 
 import (
+	"encoding/hex"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 //	in-sync 1
 //	a run line, as in a log
 //	"watch PATH" for each path
+//	"secret HEX PATH" for each of [Change.Secrets] in a path
 //	their states, as [statesOfPaths] prints them
 //
 // A later part replaces what an earlier one says of a path. A part of another version is ignored.
@@ -47,6 +50,10 @@ func (r *Record) readInSync(text string) {
 			case isWatched:
 				r.inSync[name] = sighted{run, earlier.lines + line}
 			}
+			if encoded, isSecret := strings.CutPrefix(kind, "secret "); isSecret {
+				part, _ := hex.DecodeString(encoded) // a damaged line still masks what it has
+				r.Secrets = append(r.Secrets, string(part))
+			}
 		}
 	}
 }
@@ -60,6 +67,15 @@ func (r *Record) InSync(name string) (latest Latest, found bool) {
 	return latest, latest.Left.Exists() && !isChanged
 }
 
+// survives reports whether a change leaves the edit of a path that was only found in sync. A new mode does not
+// overwrite what a log has gained.
+func (r *Record) survives(e Edit, change Intent) bool {
+	_, isInSync := r.InSync(e.Path)
+	was, now := e.Left, r.present[e.Path]
+	hasSameAttributes := was.Type == now.Type && was.Mode == now.Mode && was.UID == now.UID && was.GID == now.GID
+	return isInSync && hasSameAttributes && change.Scope == SetsAttributes
+}
+
 // Findings are the paths that the tasks of an apply manage.
 type Findings struct {
 	Changed []string
@@ -71,7 +87,7 @@ type Findings struct {
 
 // NoteInSync returns the script that notes the states of the paths which a run has found in sync, so that a
 // later edit shows. It follows [Create], and is empty if the record is up to date.
-func (r *Record) NoteInSync(by Run, found Findings) sh.Script {
+func (r *Record) NoteInSync(by Run, found Findings, mask func(string) string) sh.Script {
 	current := maps.Clone(r.inSync)
 	for _, name := range found.Changed {
 		delete(current, name)
@@ -96,9 +112,19 @@ func (r *Record) NoteInSync(by Run, found Findings) sh.Script {
 	if len(added) > 0 { // appended in one piece, since the other names of the machine may add theirs
 		script += "part=$(\nexec 2>/dev/null\npaths=" + sh.Word(strings.Join(added, "\n")) + `
 printf '%s\n' "$paths" | sed 's/^/watch /'
-` + statesOfPaths + "\n)\nprintf '%s%s\\n' " + sh.Word(inSyncHeader+by.Line()) + ` "$part" >>` + inSyncFile + " || exit\n"
+printf %s ` + sh.Word(secretsOfPaths(added, mask)) + "\n" + statesOfPaths + "\n)\nprintf '%s%s\\n' " + sh.Word(inSyncHeader+by.Line()) + ` "$part" >>` + inSyncFile + " || exit\n"
 	}
 	return script
+}
+
+func secretsOfPaths(names []string, mask func(string) string) string {
+	var b strings.Builder
+	for _, name := range names {
+		for _, part := range maskedParts(name, mask(name)) {
+			fmt.Fprintf(&b, "secret %x %s\n", part, name)
+		}
+	}
+	return b.String()
 }
 
 func isWatchable(name string) bool {

@@ -131,7 +131,7 @@ func (r *Record) Edits(change Intent) (edits []Edit) {
 			return strings.HasPrefix(e.Path, tree+"/") || strings.HasPrefix(e.Name, tree+"/")
 		}
 		isNamed := slices.Contains(named, e.Path) || slices.Contains(named, e.Name) && r.names[e.Name] == e.Path
-		if isNamed || e.Created && slices.ContainsFunc(change.Trees, holds) {
+		if isNamed && !r.survives(e, change) || e.Created && slices.ContainsFunc(change.Trees, holds) {
 			edits = append(edits, e)
 		}
 	}

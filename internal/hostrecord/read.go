@@ -70,7 +70,7 @@ func Parse(output string) (*Record, error) {
 	latest := r.index.with(r.Logs)
 	r.Paths = latest.paths
 	r.Units = latest.units
-	r.Secrets = latest.secrets
+	r.Secrets = append(r.Secrets, latest.secrets...)
 	r.names = map[string]string{}
 	for name, l := range r.Paths {
 		other, taken := r.Paths[r.names[l.Name]]

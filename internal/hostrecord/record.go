@@ -21,7 +21,7 @@ type Record struct {
 	// those. None of their lines may start with "==> ".
 	Claims map[string]string
 
-	Secrets []string // those of all changes, sorted; see [Change.Secrets]
+	Secrets []string // within its paths; see [Change.Secrets]
 
 	// Damaged counts the lines that could not be read, apart from those that were cut short. If there
 	// are any, changes may be missing.

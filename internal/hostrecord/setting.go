@@ -38,7 +38,8 @@ func parseSetting(text string) Setting {
 	return Setting{On: true, Project: text}
 }
 
-// readsAsNo reports whether a text says no and names nothing else. So "not yet" does, and "no-code" does not.
+// readsAsNo reports whether a text starts with a separate word for no, or says no and names nothing else. So
+// "off until May" and "no_record" do, and "no-code" does not.
 func readsAsNo(text string) bool {
 	if isNegative(text) {
 		return true
@@ -47,7 +48,7 @@ func readsAsNo(text string) bool {
 		text = text[:remark]
 	}
 	first, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if first == "false" || first == "disabled" {
+	if len(first) > 1 && isNegative(first) {
 		return true
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
@@ -56,10 +57,11 @@ func readsAsNo(text string) bool {
 }
 
 func isNegative(word string) bool {
-	negatives := strings.Fields(`f n no noo nope nah nay nein non not dont don never of off offf none null nil nothing
+	negatives := strings.Fields(`f n no n0 0ff noo nope nah nay nein non not dont don never of off offf none null nil nothing
 		unset undefined absent omit skip inactive negative deactivate deactivated norecord`)
 	isTypo := func(of string) bool { return spelling.Within(word, of, 1) <= 1 }
-	hasLettersOfFalse := string(slices.Sorted(slices.Values([]byte(word)))) == "aefls" && strings.HasSuffix(word, "e")
+	letters := string(slices.Sorted(slices.Values([]byte(word))))
+	hasLettersOfFalse := strings.HasPrefix(word, "f") && (letters == "aefls" || letters == "afls")
 	isZero := strings.Trim(word, "0") == ""
 	return slices.Contains(negatives, word) || isZero || isTypo("false") || hasLettersOfFalse || isTypo("disabled") || isTypo("disable")
 }

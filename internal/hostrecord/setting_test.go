@@ -8,11 +8,12 @@ func TestSetting(t *testing.T) {
 		"false # not yet", "no ; ask Ann", "off#later", "# shop", "false,", `"false"`, "false until May", "None", "null", "~", "-", "0.0",
 		"disabled", "disbaled", "never", "not yet", "n/a", "don't record", "no_record", "turned off",
 		"flase", "Fasle", "fals", "fale", "falsee", "dalse", "fa;se", "fsale", "fal se", "flase # later",
+		"flaes", "flas", "n0", "off until March", "no - too big", "flase until March",
 	} {
 		want[text] = Setting{Unclear: text}
 	}
 	for _, name := range []string{
-		"shop", "shop # no", "no-code", "none-x3fa2k", "false-positives", "off site", "office", "nova", "node", "notes",
+		"shop", "shop # no", "no-code", "none-x3fa2k", "false-positives", "off-site", "web shop", "office", "nova", "node", "notes",
 		"flask", "pulse", "files", "sales", "leafs", "a", "record", "2024", "магазин",
 	} {
 		want[name] = Setting{On: true, Project: name}

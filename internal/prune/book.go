@@ -101,8 +101,8 @@ func (b *Book) files(s Site) (all []file) {
 }
 
 // Store returns the script with which an apply stores what it has described on a site, or "" if that is nothing new.
-func (b *Book) Store(s Site, by hostrecord.Run) sh.Script {
-	script := s.Record.NoteInSync(by, b.findings(s)) + b.storeClaims(s)
+func (b *Book) Store(s Site, by hostrecord.Run, mask func(string) string) sh.Script {
+	script := s.Record.NoteInSync(by, b.findings(s), mask) + b.storeClaims(s)
 	if script == "" {
 		return ""
 	}

@@ -73,7 +73,7 @@ func TestOtherThingsAreOnlyNamed(t *testing.T) {
 	d.Manage("a", effect.Resource{Kind: effect.User, Name: "bob"}, prune.Maker{}, false)
 	d.Manage("a", effect.Resource{Kind: effect.User, Name: "harmless"}, prune.Maker{}, false)
 	book.Close()
-	l.run(book.Store(l.site(), hostrecord.Run{}))
+	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 
 	book = prune.NewBook()
 	book.Of("shop", "a")
@@ -96,7 +96,7 @@ func (l *lab) abandon(files []string, units ...string) *prune.Book {
 	l.apply()
 	l.must(os.RemoveAll(l.state + "/record-1/claims"))
 	book.Close()
-	l.run(book.Store(l.site(), hostrecord.Run{}))
+	l.run(book.Store(l.site(), hostrecord.Run{}, strings.Clone))
 	book = prune.NewBook()
 	book.Of("shop", "a")
 	return book

@@ -9,11 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// scanFiles prints "in FILE" for each file of up to 1 MiB that has one of $names, and then the words that do.
+// scanFiles prints "in FILE" for each file of up to 1 MiB that has one of $names, and then the words that do,
+// except in comments.
 const scanFiles sh.Script = `scan() {
 	find "$@" -prune -type f -size +0 -size -2049 -exec grep -lF -e "$names" {} + | while IFS= read -r f; do
 		printf 'in %s\n' "$f"
-		tr -cs 'A-Za-z0-9_./@+~\200-\377-' '\n' <"$f" | grep -F -e "$names" | sort -u
+		sed 's/^#include/include/; /^[[:space:]]*#[^!]/d' <"$f" | tr -cs 'A-Za-z0-9_./@+~\200-\377-' '\n' | grep -F -e "$names" | sort -u
 	done
 } 2>/dev/null
 `
@@ -59,13 +60,26 @@ func (s *search) readReferences(output string, byPath map[string]*candidate) {
 			file = s.links.physical(name)
 			continue
 		}
-		if !path.IsAbs(word) {
-			word = path.Join(path.Dir(file), word)
-		}
-		if c := byPath[s.links.physical(word)]; c != nil && c.Path != file {
-			c.namedBy = append(c.namedBy, file)
+		for _, name := range meanings(word, path.Dir(file)) {
+			if c := byPath[s.links.physical(name)]; c != nil && c.Path != file {
+				c.namedBy = append(c.namedBy, file)
+			}
 		}
 	}
+}
+
+// meanings returns the paths that a word may stand for, in a file of a directory. A relative one may start at the
+// top of a program's configuration. Systemd puts flags before a path, as in EnvironmentFile=-/etc/app.
+func meanings(word, dir string) []string {
+	if name := strings.TrimLeft(word, "-@+"); path.IsAbs(name) {
+		return []string{name}
+	}
+	all := []string{path.Join(dir, word)}
+	for dir != path.Dir(dir) {
+		dir = path.Dir(dir)
+		all = append(all, path.Join(dir, word))
+	}
+	return all
 }
 
 func isFileOrLink(s hostrecord.State) bool {

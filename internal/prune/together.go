@@ -43,9 +43,10 @@ func originOf(r *hostrecord.Record, c claim) origin {
 
 // remainder is a leftover that stays, and so keeps the others of its group.
 type remainder struct {
-	name   string // in words
-	task   Key
-	isUnit bool
+	name    string // in words
+	task    Key
+	isUnit  bool
+	hasTask bool // see [lapse]
 }
 
 // remainders has those of each group.
@@ -60,7 +61,7 @@ func (all remainders) addPath(c *candidate) {
 	for _, by := range c.makers {
 		hasData := by.kind == "role" && c.Created && c.now.occupied
 		if c.now.Type != hostrecord.Directory || hasData {
-			all[by.group] = append(all[by.group], remainder{printable.Text(c.Path), by.task, c.unit != ""})
+			all[by.group] = append(all[by.group], remainder{printable.Text(c.Path), by.task, c.unit != "", c.hasTask})
 		}
 	}
 }
@@ -69,6 +70,9 @@ func (all remainders) addPath(c *candidate) {
 func (all remainders) reasonFor(c *candidate) string {
 	for _, by := range c.makers {
 		for _, r := range all[by.group] {
+			if c.hasTask && !r.hasTask { // or a task that was removed once would keep each item that ever leaves a loop
+				continue
+			}
 			if r.isUnit || by.kind == "role" || r.task != by.task {
 				return r.name + " of the same " + by.kind + " stays"
 			}
@@ -83,7 +87,7 @@ func (s *search) keepTogether(paths, safe []*candidate, others []other) {
 	for _, o := range others {
 		for _, by := range o.makers {
 			if o.Kind == effect.Unit && !o.routine {
-				staying[by.group] = append(staying[by.group], remainder{"the unit " + printable.Text(o.Name), by.task, true})
+				staying[by.group] = append(staying[by.group], remainder{"the unit " + printable.Text(o.Name), by.task, true, o.hasTask})
 			}
 		}
 	}

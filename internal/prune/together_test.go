@@ -127,3 +127,23 @@ func TestPathInADoubtfulTreeIsNamed(t *testing.T) {
 	l.tasks(`{FILE(stays)}`)
 	l.expect("listed", l.listed(), "home/key (a path that is in doubt may need it)")
 }
+
+func TestRemovedTaskDoesNotKeepLaterItems(t *testing.T) {
+	l := newLab(t)
+	l.write(l.root+"/hosts", "stock")
+	l.tasks(`{FILE(hosts)}, ` + admins + `[alice, bob]}}`)
+	l.apply()
+	l.tasks(admins + `[alice]}}`)
+	l.expect("pruned", l.pruned(), "sudoers-bob")
+}
+
+func TestFormsOfReferences(t *testing.T) {
+	l := newLab(t)
+	l.must(os.Mkdir(l.root+"/sites", 0o755))
+	l.write("site.j2", "EnvironmentFile=-{{ r }}/env\ninclude tls.conf;\n#include {{ r }}/more\n# was {{ r }}/old\nuser bob\n")
+	const site = `{template: {src: site.j2, dest: "{{ r }}/sites/shop"}}`
+	l.tasks(site + `, {FILE({{ item }}), loop: [env, tls.conf, more, old, sites/bob]}`)
+	l.apply()
+	l.tasks(site)
+	l.expect("pruned", l.pruned(), "old, sites/bob")
+}

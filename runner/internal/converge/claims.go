@@ -81,7 +81,7 @@ func (s site) run(ctx context.Context, purpose session.Purpose, bodies ...sh.Scr
 func (f *Fleet) StoreClaims(ctx context.Context) {
 	f.Locally(Forks, f.Hosts(), func(h *Host) {
 		for _, s := range sitesOf(h, nil) {
-			script := f.cfg.Book.Store(s.Site, h.record.run)
+			script := f.cfg.Book.Store(s.Site, h.record.run, h.events.Mask.Text)
 			if script == "" {
 				continue
 			}
