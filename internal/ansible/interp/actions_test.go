@@ -17,6 +17,8 @@ func TestDebugAndAssertShowTheirMessages(t *testing.T) {
 		"success":            {"assert: {that: true, success_msg: fine}", "fine"},
 		"quiet success":      {"assert: {that: true, success_msg: fine, quiet: true}", ""},
 		"list of conditions": {"{assert: {that: '{{ all }}', success_msg: fine}, vars: {all: [1 == 1, 2 == 2]}}", "fine"},
+		"omitted value":      {"debug: {var: omit}", "omit: <<Omit>>"},
+		"null is a message":  {"{debug: {msg: null}, register: r, no_log: true}, debug: {var: r.msg is none}", "r.msg is none: True"},
 	}, saidBy)
 }
 

@@ -113,6 +113,7 @@ func TestTaskThatACheckLeavesOutIsHarmlessOnlyIfItCannotChangeAnything(t *testin
 		"harmless include":   {"include_tasks: ping.yml", "true"},
 		"unreadable include": {"include_tasks: '{{ later }}'", "false"},
 		"before a rescue":    {"block: [ping: ], rescue: [ping: ]", "false"},
+		"perhaps a download": {"uri: '{{ later }}'", "false"},
 	}, func(l *lab, task string) string {
 		l.write("ping.yml", "[ping: ]")
 		v := l.check(l.tasks("{" + task + ", " + onlyInRun + "}")).verdicts[0]

@@ -137,17 +137,24 @@ func TestCheckDecidesWhatItCanDespiteUnknownValues(t *testing.T) {
 		"an error that may be":        {"{ping: , loop: '{{ typo }}', when: out.rc == 1}", "ping=waiting"},
 		"the number of attempts":      {"{command: echo, register: r, until: r.rc == 0}, debug: {var: r.attempts}", "command=planned debug=waiting"},
 		"until after a change":        {"{stat: {path: /x}, register: r, until: r.stat.exists}", "stat=waiting"},
+		"a later unknown condition":   {"{fail: , when: [out.rc == 0, out.rc == 1]}", "fail=waiting"},
+		"a false one after that":      {"{fail: , when: [out.rc == 0, out.rc == 1, false]}", ""},
+		"a loop with a sure change":   {"{ping: , loop: [1, 2], when: item == 1 or out.rc == 0, changed_when: true, register: r}, assert: {that: [r.changed, not r.skipped]}", "ping (item=1)=planned ping (item=2)=waiting assert=ok"},
+		"a meta that ends nothing":    {"{meta: noop, when: out.rc == 0}, ping: ", "meta=waiting ping=ok"},
 	}, afterUnknown)
 }
 
 func TestHandlerWaitsIfItMayBeNotified(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"planned change":  {"{command: echo, notify: h}", "command=planned h=ok"},
-		"waiting task":    {"{command: echo, notify: h, when: out.rc == 0}", "command=waiting h=waiting"},
-		"never a change":  {"{command: echo, notify: h, when: out.rc == 0, changed_when: false}", "command=waiting"},
-		"ignored failure": {"{command: echo, notify: h, ignore_errors: true}", "command=planned h=waiting"},
-		"no failure":      {"{command: echo, notify: h, ignore_errors: true, failed_when: false}", "command=planned h=ok"},
-		"a later item":    {"{ping: , loop: [1, 2], when: item == 1 or out.rc == 0, changed_when: true, notify: h, ignore_errors: true}", "ping (item=1)=planned ping (item=2)=waiting h=waiting"},
+		"planned change":          {"{command: echo, notify: h}", "command=planned h=ok"},
+		"waiting task":            {"{command: echo, notify: h, when: out.rc == 0}", "command=waiting h=waiting"},
+		"never a change":          {"{command: echo, notify: h, when: out.rc == 0, changed_when: false}", "command=waiting"},
+		"ignored failure":         {"{command: echo, notify: h, ignore_errors: true}", "command=planned h=waiting"},
+		"no failure":              {"{command: echo, notify: h, ignore_errors: true, failed_when: false}", "command=planned h=ok"},
+		"a later item":            {"{ping: , loop: [1, 2], when: item == 1 or out.rc == 0, changed_when: true, notify: h, ignore_errors: true}", "ping (item=1)=planned ping (item=2)=waiting h=waiting"},
+		"a planned loop":          {"{command: echo, loop: [1], notify: h}", "command (item=1)=planned h=ok"},
+		"a loop that cannot fail": {"{command: echo, loop: [1], notify: h, ignore_errors: true, failed_when: false}", "command (item=1)=planned h=ok"},
+		"notified before":         {"{command: echo, notify: h}, {command: echo, loop: [1], notify: h, ignore_errors: true}", "command=planned command (item=1)=planned h=ok"},
 	}, afterUnknown)
 }
 
@@ -155,15 +162,20 @@ func TestCheckAllowsForARescueFromTheFirstTaskThatMayFail(t *testing.T) {
 	const show = "debug: {var: x}"
 	const write = "copy: {content: x, dest: '{{ dir }}/f'}"
 	forEach(t, "a", map[string]example{
-		"nothing may fail":   {"{block: [ping: ], rescue: [set_fact: {x: 1}]}, " + show, "ping=ok debug=ok"},
-		"an exact plan":      {"{block: [" + write + "], rescue: [set_fact: {x: 1}]}, " + show, "copy=planned rescue=ok debug=ok"},
-		"an ignored failure": {"{block: [{command: echo, ignore_errors: true}], rescue: [fail: ]}", "command=planned rescue=ok"},
-		"an excused failure": {"{block: [{command: echo, failed_when: false}], rescue: [fail: ]}", "command=planned rescue=ok"},
-		"set by the rescue":  {"{block: [command: echo], rescue: [set_fact: {x: 1}]}, " + show, "command=planned rescue=waiting debug=waiting"},
-		"set before":         {"{block: [set_fact: {x: 1}, command: echo], rescue: [ping: ]}, " + show, "set_fact=ok command=planned rescue=waiting debug=ok"},
-		"set after":          {"{block: [command: echo, set_fact: {x: 1}], rescue: [ping: ]}, " + show, "command=planned set_fact=ok rescue=waiting debug=waiting"},
-		"only in always":     {"{block: [command: echo, {ping: , register: x}], always: [" + show + "]}, " + show, "command=planned ping=ok debug=waiting debug=ok"},
-		"its handler":        {"{block: [{command: echo, notify: h}], rescue: [ping: ]}", "command=planned rescue=waiting h=waiting"},
+		"nothing may fail":      {"{block: [ping: ], rescue: [set_fact: {x: 1}]}, " + show, "ping=ok debug=ok"},
+		"an exact plan":         {"{block: [" + write + "], rescue: [set_fact: {x: 1}]}, " + show, "copy=planned rescue=ok debug=ok"},
+		"an ignored failure":    {"{block: [{command: echo, ignore_errors: true}], rescue: [fail: ]}", "command=planned rescue=ok"},
+		"an excused failure":    {"{block: [{command: echo, failed_when: false}], rescue: [fail: ]}", "command=planned rescue=ok"},
+		"set by the rescue":     {"{block: [command: echo], rescue: [set_fact: {x: 1}]}, " + show, "command=planned rescue=waiting debug=waiting"},
+		"set before":            {"{block: [set_fact: {x: 1}, command: echo], rescue: [ping: ]}, " + show, "set_fact=ok command=planned rescue=waiting debug=ok"},
+		"set after":             {"{block: [command: echo, set_fact: {x: 1}], rescue: [ping: ]}, " + show, "command=planned set_fact=ok rescue=waiting debug=waiting"},
+		"only in always":        {"{block: [command: echo, {ping: , register: x}], always: [" + show + "]}, " + show, "command=planned ping=ok debug=waiting debug=ok"},
+		"its handler":           {"{block: [{command: echo, notify: h}], rescue: [ping: ]}", "command=planned rescue=waiting h=waiting"},
+		"an earlier handler":    {"{block: [{" + write + ", notify: h}, command: echo], rescue: [ping: ]}", "copy=planned command=planned rescue=waiting h=ok"},
+		"a waiting task":        {"{block: [{ping: , when: out.rc == 0}], rescue: [ping: ]}", "ping=waiting rescue=waiting"},
+		"an inner block":        {"{block: [{block: [command: echo], always: [ping: ]}], rescue: [ping: ]}", "command=planned ping=ok rescue=waiting"},
+		"a rescue's rescue":     {"{block: [command: echo], rescue: [{block: [command: echo], rescue: [ping: ]}]}", "command=planned rescue=waiting"},
+		"before a sure failure": {"{block: [command: echo, set_fact: {x: 1}, fail: ], rescue: [" + show + "]}", "command=planned set_fact=ok fail=rescued debug=waiting"},
 	}, afterUnknown)
 }
 

@@ -61,33 +61,48 @@ func TestResultHasTheKeysThatAnsibleAdds(t *testing.T) {
 		return "{" + task + `, register: r, ignore_errors: true}, debug: {msg: "{{ ` + expression + ` }}"}`
 	}
 	forEach(t, "a", map[string]example{
-		"success":              {show("ping: ", "[r.changed, r.failed]"), "[False, False]"},
-		"lines":                {show("shell: 'echo x; echo y; echo z >&2'", "[r.stdout_lines, r.stderr_lines]"), "[['x', 'y'], ['z']]"},
-		"skip":                 {show("ping: , when: [true, 1 > 2]", "[r.skipped, r.changed, r.false_condition]"), "[True, False, '1 > 2']"},
-		"skip by a constant":   {show("ping: , when: false", "[r.false_condition]"), "[False]"},
-		"excused failure":      {show("command: 'false', failed_when: false", "[r.failed, r.failed_when_result, r.rc]"), "[False, False, 1]"},
-		"broken changed_when":  {show("ping: , changed_when: typo", "[r.failed, 'typo' in r.changed_when_result]"), "[True, True]"},
-		"broken failed_when":   {show("ping: , failed_when: typo", "[r.failed, 'typo' in r.failed_when_result]"), "[True, True]"},
-		"undefined argument":   {show("ping: {data: '{{ typo }}'}, failed_when: false", "[r.failed, 'typo' in r.exception]"), "[True, True]"},
-		"timeout":              {show("command: sleep 9, timeout: 2", "[r.timedout.period, r.msg]"), "[2, 'Timed out after 2 seconds']"},
-		"polled job":           {show("command: 'true', async: 9", "[r.started, r.finished, r.ansible_job_id[0]]"), "[True, True, 'j']"},
-		"no job":               {show("command: 'true'", "r.finished is defined"), "False"},
-		"false assertion":      {show("assert: {that: [true, 1 > 2]}", "[r.assertion, r.evaluated_to, r.msg]"), "['1 > 2', False, 'Assertion failed']"},
-		"delimited condition":  {show("ping: , when: '{{ 1 == 1 }}'", "r.deprecations | length"), "1"},
-		"condition by name":    {show("ping: , when: '{{ test }}', vars: {test: 1 == 1}", "r.deprecations is defined"), "False"},
-		"statistics":           {show("set_stats: {data: {n: 1}}", "r.ansible_stats"), "{'data': {'n': 1}, 'per_host': False, 'aggregate': True}"},
-		"verbosity is too low": {show("debug: {verbosity: 1}", "r.skipped"), "True"},
+		"success":                       {show("ping: ", "[r.changed, r.failed]"), "[False, False]"},
+		"lines":                         {show("shell: 'echo x; echo y; echo z >&2'", "[r.stdout_lines, r.stderr_lines]"), "[['x', 'y'], ['z']]"},
+		"skip":                          {show("ping: , when: [true, 1 > 2]", "[r.skipped, r.changed, r.false_condition]"), "[True, False, '1 > 2']"},
+		"skip by a constant":            {show("ping: , when: false", "[r.false_condition]"), "[False]"},
+		"excused failure":               {show("command: 'false', failed_when: false", "[r.failed, r.failed_when_result, r.rc]"), "[False, False, 1]"},
+		"broken changed_when":           {show("ping: , changed_when: typo", "[r.failed, 'typo' in r.changed_when_result]"), "[True, True]"},
+		"broken failed_when":            {show("ping: , failed_when: typo", "[r.failed, 'typo' in r.failed_when_result]"), "[True, True]"},
+		"undefined argument":            {show("ping: {data: '{{ typo }}'}, failed_when: false", "[r.failed, 'typo' in r.exception]"), "[True, True]"},
+		"timeout":                       {show("command: sleep 9, timeout: 2", "[r.timedout.period, r.msg]"), "[2, 'Timed out after 2 seconds']"},
+		"polled job":                    {show("command: 'true', async: 9", "[r.started, r.finished, r.ansible_job_id[0]]"), "[True, True, 'j']"},
+		"no job":                        {show("command: 'true'", "r.finished is defined"), "False"},
+		"false assertion":               {show("assert: {that: [true, 1 > 2]}", "[r.assertion, r.evaluated_to, r.msg]"), "['1 > 2', False, 'Assertion failed']"},
+		"delimited condition":           {show("ping: , when: '{{ 1 == 1 }}'", "r.deprecations | length"), "1"},
+		"condition by name":             {show("ping: , when: '{{ test }}', vars: {test: 1 == 1}", "r.deprecations is defined"), "False"},
+		"statistics":                    {show("set_stats: {data: {n: 1}}", "r.ansible_stats"), "{'data': {'n': 1}, 'per_host': False, 'aggregate': True}"},
+		"verbosity is too low":          {show("debug: {verbosity: 1}", "r.skipped"), "True"},
+		"one second":                    {show("command: sleep 9, timeout: 1", "r.msg"), "Timed out after 1 second"},
+		"plain failure":                 {show("command: 'false'", "[r.failed, r.timedout is defined]"), "[True, False]"},
+		"no lines without text":         {show("ping: ", "r.stdout_lines is defined"), "False"},
+		"no needless keys":              {show("ping: ", "r | list | sort"), "['changed', 'failed', 'ping']"},
+		"delimited assertion":           {show("assert: {that: ['{{ 1 == 1 }}']}", "r.deprecations | length"), "1"},
+		"delimited Boolean":             {show("ping: , when: '{{ test }}', vars: {test: true}", "r.deprecations | length"), "1"},
+		"true assertion":                {show("assert: {that: true}", "r.msg"), "All assertions passed"},
+		"failed_when sees changed_when": {show("ping: , changed_when: true, failed_when: r is changed", "[r.failed, r.failed_when_result]"), "[True, True]"},
+		"a skip excuses the loop":       {show("ping: , loop: '{{ typo }}', when: false", "r.skipped"), "True"},
+		"message of failed_when":        {show("ping: , failed_when: true", "r.msg is defined"), "True"},
+		"all items":                     {show("ping: , loop: [1, 2], loop_control: {extended: true}", "r.results[0].ansible_loop.allitems"), "[1, 2]"},
+		"plain item":                    {show("ping: , loop: [1], loop_control: {label: x}", "r.results[0] | list | sort"), "['ansible_loop_var', 'changed', 'failed', 'item', 'ping']"},
 	}, saidBy)
 }
 
 func TestUntilRepeatsATask(t *testing.T) {
 	forEach(t, "a", map[string]example{
 		"three retries after five seconds by default": {"until: false", "x x x x, [5s 5s 5s], [3, True]"},
-		"until it holds":              {"until: r.stdout_lines | length == 2, delay: 1", "x x, [1s], [2, False]"},
-		"not if it holds at once":     {"until: true", "x, [], [1, False]"},
-		"as often as retries says":    {"until: false, retries: 1, delay: 2", "x x, [2s], [1, True]"},
-		"retries alone await success": {"retries: 5, delay: 1, failed_when: r.stdout_lines | length < 3", "x x x, [1s 1s], [3, False]"},
-		"an error in until ends it":   {"until: typo", "x, [], [1, True]"},
+		"until it holds":                  {"until: r.stdout_lines | length == 2, delay: 1", "x x, [1s], [2, False]"},
+		"not if it holds at once":         {"until: true", "x, [], [1, False]"},
+		"as often as retries says":        {"until: false, retries: 1, delay: 2", "x x, [2s], [1, True]"},
+		"retries alone await success":     {"retries: 5, delay: 1, failed_when: r.stdout_lines | length < 3", "x x x, [1s 1s], [3, False]"},
+		"an error in until ends it":       {"until: typo", "x, [], [1, True]"},
+		"not with zero retries":           {"until: false, retries: 0", "x, [], [1, True]"},
+		"not after a failure if it holds": {"until: true, failed_when: true", "x, [], [1, True]"},
+		"failed_when fails the last one":  {"until: false, retries: 1, failed_when: true", "x x, [5s], [1, True]"},
 	}, func(l *lab, keywords string) string {
 		l.apply(l.tasks(`{shell: "echo x >>{{ dir }}/log; cat {{ dir }}/log", register: r, ignore_errors: true, ` + keywords + `},
   debug: {msg: "{{ [r.attempts, r.failed] }}"}`))
@@ -121,4 +136,9 @@ func TestOutputThatIsCutIsNeverRead(t *testing.T) {
 		l.contains(fmt.Sprint(err, r.Warnings), "16 MiB")
 		return r.results()
 	})
+}
+
+func TestRetrySeesTheResultOfTheAttemptBefore(t *testing.T) {
+	l := newLab(t, "a")
+	l.expect(saidBy(l, `{ping: {data: "{{ r.ping | default('') }}x"}, register: r, until: r.ping == 'xxx'}, debug: {var: r.attempts}`), "r.attempts: 3")
 }

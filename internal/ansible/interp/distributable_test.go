@@ -124,6 +124,29 @@ func TestDistributable(t *testing.T) {
 		{play: "hosts: all, tasks: [group_by: {key: g}]}\n- {hosts: g, tasks: [{ping: , delegate_to: a1}]", want: "site.yml:2: b1 cannot delegate to a1"},
 		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: localhost, delegate_facts: true}]", want: "would set the facts of localhost at once"},
 		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: b1, delegate_facts: true, run_once: true}]"},
+		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: b1, delegate_facts: true}]", want: "would set the facts of b1 at once"},
+		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: b1, delegate_facts: false}]"},
+		{play: `hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: "{{ peer }}", delegate_facts: true}]`},
+		{play: `hosts: all, tasks: [{debug: , delegate_to: "{{ later }}"}, {ping: , delegate_to: "{{ '' }}"}]`},
+		{play: `hosts: all, tasks: [{ping: , delegate_to: "{{ peer }}", loop: "{{ [1, 2] | shuffle }}"}]`},
+		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ item }}", loop: "{{ [groups.a | random] }}"}]`, want: "the delegate of a1 is not known"},
+		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ groups.a | random }}", loop: [1]}]`, want: "the delegate of a1 is not known"},
+		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ later }}"}]`, want: "the delegate of a1 is not known"},
+		{play: "hosts: all, strategy: free, tasks: [{ping: , delegate_to: a2, run_once: true}]", want: "b1 cannot delegate to a2"},
+		{play: "hosts: a, tasks: [{ping: , delegate_to: new}]", want: "a1 cannot delegate to new"},
+
+		// Any host may get a play that has none yet, but only if an earlier play can change that.
+		{play: "hosts: all}\n- {hosts: nobody, tasks: [group_by: {key: g}, pause: ]"},
+		{play: "hosts: all, tasks: [group_by: {key: g}]}\n- {hosts: a, tasks: [{ping: , delegate_to: a1}]"},
+		{play: "hosts: all, tasks: [group_by: {key: g}]}\n- {hosts: g, tasks: [{ping: , delegate_to: a1, run_once: true}]", want: "b1 cannot delegate to a1"},
+		{play: "hosts: all, tasks: [include_role: {name: '{{ any }}'}]}\n- {hosts: g, tasks: [pause: ]", want: "pause cannot", always: true},
+		{play: "hosts: all}\n- {hosts: '{{ hostvars.a1.answer }}', tasks: [pause: ]", want: "pause cannot", always: true},
+		{play: "hosts: '{{ hostvars.a1.answer }}', tasks: [pause: ]"},
+
+		{play: "hosts: all, tasks: [pause: {minutes: 1}, pause: '{{ later }}']"},
+		{play: "hosts: all, any_errors_fatal: true, max_fail_percentage: 0, tasks: [meta: end_play]"},
+		{play: "hosts: all, strategy: free, any_errors_fatal: false, tasks: [meta: end_host]"},
+		{play: "hosts: all, strategy: free, tasks: [meta: end_batch]", want: "end_batch needs the linear strategy"},
 	} {
 		content := files{"site.yml": "- {" + c.play + "}\n"}
 		maps.Copy(content, c.more)
@@ -289,5 +312,13 @@ func TestVariablesArePublishedOnlyIfTheyMayBeRead(t *testing.T) {
 		if got := newCheckout(t, c.content).run.readsHostVars(); got != c.want {
 			t.Errorf("%v: got %t", c.content, got)
 		}
+	}
+}
+
+func TestPlayThatTheRunLeavesOutIsNotRefused(t *testing.T) {
+	c := newCheckout(t, files{"site.yml": "- {hosts: all, order: shuffle}"})
+	c.run.plays[0].Adopt(program.Filter{}, false)
+	if got := c.refusals(true); got != "" {
+		t.Error(got)
 	}
 }

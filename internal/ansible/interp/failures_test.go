@@ -42,21 +42,26 @@ tasks:
 
 func TestBlockDecidesWhatFollowsAFailure(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"no rescue without a failure": {"{block: [ping: ], rescue: [fail: ], always: [debug: ]}", "ping=ok debug=ok"},
-		"the play goes on after one":  {"{block: [fail: , ping: ], rescue: [debug: ]}, ping: ", "fail=rescued debug=ok ping=ok"},
-		"always alone does not help":  {"{block: [fail: ], always: [debug: ]}, ping: ", "fail=failed debug=ok"},
-		"a failure in always counts":  {"{block: [ping: ], rescue: [debug: ], always: [fail: ]}, ping: ", "ping=ok fail=failed"},
-		"end_host skips always":       {"{block: [ping: , meta: end_host], always: [debug: ]}", "ping=ok"},
-		"nothing rescues a lost host": {"debug: , {block: [{ping: , " + down + "}], rescue: [debug: ], always: [debug: ]}", "debug=ok"},
+		"no rescue without a failure":    {"{block: [ping: ], rescue: [fail: ], always: [debug: ]}", "ping=ok debug=ok"},
+		"the play goes on after one":     {"{block: [fail: , ping: ], rescue: [debug: ]}, ping: ", "fail=rescued debug=ok ping=ok"},
+		"always alone does not help":     {"{block: [fail: ], always: [debug: ]}, ping: ", "fail=failed debug=ok"},
+		"a failure in always counts":     {"{block: [ping: ], rescue: [debug: ], always: [fail: ]}, ping: ", "ping=ok fail=failed"},
+		"end_host skips always":          {"{block: [ping: , meta: end_host], always: [debug: ]}", "ping=ok"},
+		"nothing rescues a lost host":    {"debug: , {block: [{ping: , " + down + "}], rescue: [debug: ], always: [debug: ]}", "debug=ok"},
+		"an outer rescue follows always": {"{block: [{block: [fail: ], always: [ping: ]}], rescue: [debug: ]}", "fail=rescued ping=ok debug=ok"},
+		"a failure in rescue counts":     {"{block: [fail: ], rescue: [fail: , ping: ], always: [debug: ]}, ping: ", "fail=rescued fail=failed debug=ok"},
+		"no rescue if it is ignored":     {"{block: [{fail: , ignore_errors: true}, ping: ], rescue: [debug: ]}", "fail=rescued ping=ok"},
 	}, resultsOf)
 }
 
 func TestRescueSeesTheArgumentsOfTheFailedTask(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"evaluated":    {"fail: {msg: '{{ 1 + 1 }}'}", "{'msg': 2}"},
-		"as a whole":   {`fail: "{{ {'msg': 'x'} }}"`, "{'msg': 'x'}"},
-		"not omitted":  {"fail: {msg: '{{ omit }}'}", "{}"},
-		"never hidden": {"{fail: {msg: hush}, no_log: true}", "{}"},
+		"evaluated":               {"fail: {msg: '{{ 1 + 1 }}'}", "{'msg': 2}"},
+		"as a whole":              {`fail: "{{ {'msg': 'x'} }}"`, "{'msg': 'x'}"},
+		"not omitted":             {"fail: {msg: '{{ omit }}'}", "{}"},
+		"never hidden":            {"{fail: {msg: hush}, no_log: true}", "{}"},
+		"as written with an item": {"{fail: {msg: '{{ item }}'}, loop: [1]}", "{'msg': '{{ item }}'}"},
+		"nor perhaps hidden":      {"{fail: {msg: hush}, no_log: '{{ typo }}'}", "{}"},
 	}, func(l *lab, task string) string {
 		return saidBy(l, "{block: ["+task+"], rescue: [debug: {msg: '{{ ansible_failed_task.args }}'}]}")
 	})
@@ -69,14 +74,19 @@ func TestFailuresStopTheOtherHosts(t *testing.T) {
 	const failsOnA = "{fail: , when: inventory_hostname == 'a'}"
 	const losesA = "{ping: , when: inventory_hostname == 'a', " + down + "}"
 	forEach(t, "a b", map[string]example{
-		"not by default":          {"tasks: [" + failsOnA, "debug=ok"},
-		"not at the percentage":   {"max_fail_percentage: 50\ntasks: [" + failsOnA, "debug=ok"},
-		"above the percentage":    {"max_fail_percentage: 49\ntasks: [" + failsOnA, ""},
-		"of a whole batch":        {"serial: 1\ntasks: [" + failsOnA, ""},
-		"if any error is fatal":   {"any_errors_fatal: true\ntasks: [" + failsOnA, ""},
-		"also for a lost host":    {"any_errors_fatal: true\ntasks: [" + losesA, ""},
-		"but only then":           {"tasks: [" + losesA, "debug=ok"},
-		"not if they are ignored": {"any_errors_fatal: true\nignore_errors: true\ntasks: [" + failsOnA, "debug=ok"},
+		"not by default":           {"tasks: [" + failsOnA, "debug=ok"},
+		"not at the percentage":    {"max_fail_percentage: 50\ntasks: [" + failsOnA, "debug=ok"},
+		"above the percentage":     {"max_fail_percentage: 49\ntasks: [" + failsOnA, ""},
+		"of a whole batch":         {"serial: 1\ntasks: [" + failsOnA, ""},
+		"if any error is fatal":    {"any_errors_fatal: true\ntasks: [" + failsOnA, ""},
+		"also for a lost host":     {"any_errors_fatal: true\ntasks: [" + losesA, ""},
+		"but only then":            {"tasks: [" + losesA, "debug=ok"},
+		"not if they are ignored":  {"any_errors_fatal: true\nignore_errors: true\ntasks: [" + failsOnA, "debug=ok"},
+		"a rescue is for one host": {"tasks: [{block: [" + failsOnA + "], rescue: [ping: ]}", "debug=ok"},
+		"also if free and fatal":   {"strategy: free\nany_errors_fatal: true\ntasks: [{block: [" + failsOnA + "], rescue: [ping: ]}", "debug=ok"},
+		"if the task runs once":    {"tasks: [{fail: , run_once: true}", "fail=failed"},
+		"and loses its host":       {"tasks: [{ping: , run_once: true, " + down + "}", "ping=failed"},
+		"all rescue such a task":   {"tasks: [{block: [{fail: , run_once: true}], rescue: [ping: ]}", "fail=rescued ping=ok debug=ok"},
 	}, func(l *lab, start string) string {
 		r, _ := l.try(applies, l.play("\n"+start+", debug: ]"))
 		return r.resultsOf("b")

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
@@ -66,9 +68,11 @@ func TestGoRolesWarnOfHandlersThatShareAName(t *testing.T) {
 	t.Parallel()
 	const one, two = "{role: app, app_name: one}", "{role: app, app_name: two}"
 	for name, c := range map[string]struct{ play, log, warning string }{
-		"two uses": {"roles: [" + one + ", " + two + "]", "two", "runs in place of this one"},
-		"loop":     {"tasks: [{include_role: {name: app}, loop: [one, two], loop_control: {loop_var: app_name}}]", "two", "has replaced its notified handler"},
-		"alike":    {"roles: [" + one + ", {role: app, app_port: 1}]", "one", ""},
+		"two uses":        {"roles: [" + one + ", " + two + "]", "two", "runs in place of this one"},
+		"loop":            {"tasks: [{include_role: {name: app}, loop: [one, two], loop_control: {loop_var: app_name}}]", "two", "has replaced its notified handler"},
+		"alike":           {"roles: [" + one + ", {role: app, app_port: 1}]", "one", ""},
+		"alike in a loop": {"tasks: [{include_role: {name: app}, loop: [1, 2], loop_control: {loop_var: app_port}}]", "one", ""},
+		"flushed between": {"pre_tasks: [include_role: {name: app}]\ntasks: [{include_role: {name: app}, vars: {app_name: two}}]", "one two", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -128,4 +132,52 @@ func TestPendingWorkOfAGoRoleSurvivesAFailedRun(t *testing.T) {
 	l.apply(b)
 	l.apply(b)
 	l.expect(l.read("a/log")+l.records(), "migrate restart theirs")
+}
+
+// rebooting is the action of a handler that reboots its host.
+type rebooting struct{ scripted }
+
+func (rebooting) Reboots() time.Duration { return time.Minute }
+
+func TestHandlerOfAGoRoleRebootsUntilTheBootIDHasChanged(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"the same boot": {"current", "probes reboots runs"},
+		"a later boot":  {"earlier", "probes"},
+		"no ID":         {"", "always runs"},
+	}, func(l *lab, boot string) string {
+		l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+			s.conf(h).Notify(h.Handler("reboot", rebooting{s.logs("down")}))
+			return nil
+		})
+		l.onStep = func(s *program.Step, _ program.Lookahead, o *program.Outcome) error {
+			if strings.HasPrefix(s.Task.String(), "fact boot") {
+				o.Before = boot
+			}
+			return nil
+		}
+		l.apply(l.play("\nroles: [app]"))
+		task := l.steps[len(l.steps)-1].Task
+		change, err := task.Plan("current")
+		l.must(err)
+		return namesOf(map[string]bool{
+			"probes": strings.Contains(string(task.Probe()), "boot_id"), "runs": !change.Empty(),
+			"always": change.Always, "reboots": change.Reboots == time.Minute,
+		})
+	})
+}
+
+func TestPendingTaskOfAGoRoleSurvivesARunThatSkipsItsTag(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		conf := s.conf(h)
+		s.log(h, "migrate").IfChanged(conf).Tags("slow")
+		return nil
+	})
+	site := l.play("\nroles: [app]")
+	l.filter.SkipTags = []string{"slow"}
+	l.apply(site)
+	l.expect(l.read("a/log"), "")
+	l.filter.SkipTags = nil
+	l.apply(site)
+	l.expect(l.read("a/log")+l.records(), "migrate")
 }

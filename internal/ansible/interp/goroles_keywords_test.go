@@ -1,6 +1,7 @@
 package interp_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -81,4 +82,12 @@ func TestCheckOfAGoRoleWithAnUnknownCondition(t *testing.T) {
 		"ask=planned app : Go role=waiting app : file /a/one=waiting app : command migrate=waiting later=ok app : restart=waiting")
 	l.apply(b)
 	l.expect(l.read("a/log"), "migrate restart")
+}
+
+func TestRescueTakesTheErrorOfAGoRole(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(_ *recipes.Host, _ *appState) error {
+		return errors.New("too high")
+	})
+	l.contains(saidBy(l, "{block: [include_role: {name: app}], rescue: [debug: {var: ansible_failed_result.msg}]}"), "too high")
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestIncludeReadsWhatAnEarlierTaskHasWritten(t *testing.T) {
@@ -52,16 +54,18 @@ func variableFiles(l *lab) {
 
 func TestIncludeVarsChoosesItsFiles(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"one file":            {"file: d/a.yml", "a new"},
-		"an empty one":        {"file: empty.yml", "play old"},
-		"below a name":        {"file: d/z.json, name: m", "play x"},
-		"merged":              {"file: d/a.yml, hash_behaviour: merge", "a old,new"},
-		"subdirectories last": {"dir: d", "c new"},
-		"depth":               {"dir: d, depth: 1", "z new"},
-		"files_matching":      {"dir: d, files_matching: ^z", "z old"},
-		"ignore_files":        {"dir: d, ignore_files: [c.yaml, z.json, a]", "a new"},
-		"extensions":          {"dir: odd, extensions: [txt]", "txt old"},
-		"unknown extensions":  {"dir: odd, ignore_unknown_extensions: true", "play old"},
+		"one file":                {"file: d/a.yml", "a new"},
+		"an empty one":            {"file: empty.yml", "play old"},
+		"below a name":            {"file: d/z.json, name: m", "play x"},
+		"merged":                  {"file: d/a.yml, hash_behaviour: merge", "a old,new"},
+		"subdirectories last":     {"dir: d", "c new"},
+		"depth":                   {"dir: d, depth: 1", "z new"},
+		"files_matching":          {"dir: d, files_matching: ^z", "z old"},
+		"ignore_files":            {"dir: d, ignore_files: [c.yaml, z.json, a]", "a new"},
+		"extensions":              {"dir: odd, extensions: [txt]", "txt old"},
+		"unknown extensions":      {"dir: odd, ignore_unknown_extensions: true", "play old"},
+		"the last level counts":   {"dir: d, depth: 2", "c new"},
+		"ignored, so not unknown": {"dir: odd, ignore_files: [a.txt]", "play old"},
 	}, func(l *lab, arguments string) string {
 		variableFiles(l)
 		l.setVariables("{x: play, m: {old: 1}}")
@@ -73,13 +77,14 @@ func TestIncludeVarsRefusesWhatHasNoVariables(t *testing.T) {
 	l := newLab(t, "a")
 	variableFiles(l)
 	l.failEach(map[string]string{
-		"include_vars: list.yml":                "must be a mapping",
-		"include_vars: {dir: odd}":              "lacks a valid extension",
-		"include_vars: {dir: none}":             "does not exist",
-		"include_vars: {dir: list.yml}":         "is not a directory",
-		"include_vars: {dir: d, file: d/a.yml}": "incompatible",
-		"include_vars: {dir: d, extensions: 1}": "must be a list",
-		"include_vars: {file: '{{ none }}'}":    "neither file nor dir",
+		"include_vars: list.yml":                  "must be a mapping",
+		"include_vars: {dir: odd}":                "lacks a valid extension",
+		"include_vars: {dir: none}":               "does not exist",
+		"include_vars: {dir: list.yml}":           "is not a directory",
+		"include_vars: {dir: d, file: d/a.yml}":   "incompatible",
+		"include_vars: {dir: d, extensions: 1}":   "must be a list",
+		"include_vars: {file: '{{ none }}'}":      "neither file nor dir",
+		"include_vars: {dir: d, ignore_files: 1}": "must be a list",
 	})
 }
 
@@ -90,4 +95,45 @@ func TestVarsFilesTakeTheFirstThatExistsAndMayNeedFacts(t *testing.T) {
 	const play = "[{hosts: a, vars_files: [[none.yml, '{{ ansible_system }}.yml', other.yml]], tasks: [debug: {var: x}]}]"
 	l.expect(l.apply(l.plays(play)).said("a"), "x: linux")
 	l.fails("none.yml", l.play("\nvars_files: [\"{{ 'none' }}.yml\"]"))
+}
+
+func TestIncludedTasksInheritOnlySomeKeywords(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"variables, above facts": {"{include_tasks: t.yml, vars: {x: own}}", "own"},
+		"the item":               {"{include_tasks: t.yml, loop: [1, 2], loop_control: {loop_var: x}}", "1; 2"},
+		"not the condition":      {"{include_tasks: t.yml, when: x is undefined}", "set"},
+		"unless it is imported":  {"{import_tasks: t.yml, when: x is undefined}", ""},
+		"or applied":             {"include_tasks: {file: t.yml, apply: {when: x is undefined}}", ""},
+		"or that of a block":     {"{block: [include_tasks: t.yml], when: x is undefined}", ""},
+	}, func(l *lab, task string) string {
+		l.write("t.yml", "[set_fact: {x: set}, debug: {msg: '{{ x }}'}]")
+		return saidBy(l, task)
+	})
+}
+
+func TestIncludeRoleChoosesItsFiles(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"main by default": {"", "main main main; private; main"},
+		"tasks_from":      {"tasks_from: other", "other main main; private; main"},
+		"vars_from":       {"vars_from: other", "main other main; private; main"},
+		"defaults_from":   {"defaults_from: other", "main main other; private; main"},
+		"handlers_from":   {"handlers_from: other", "main main main; private; other"},
+		"public":          {"public: true", "main main main; main; main"},
+	}, func(l *lab, argument string) string {
+		for _, name := range []string{"main", "other"} {
+			l.write("roles/r/tasks/"+name+".yml", "[{debug: {msg: '"+name+" {{ v }} {{ d }}'}, changed_when: true, notify: h}]")
+			l.write("roles/r/vars/"+name+".yml", "v: "+name)
+			l.write("roles/r/defaults/"+name+".yml", "d: "+name)
+			l.write("roles/r/handlers/"+name+".yml", "[{name: h, debug: {msg: "+name+"}}]")
+		}
+		return saidBy(l, "include_role: {name: r, "+argument+`}, debug: {msg: "{{ v | default('private') }}"}`)
+	})
+}
+
+func TestVarsPluginCannotStartDuringARunOnWorkers(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible") // or else its absence is the error
+	l := newFleet(t)
+	l.write("roles/r/tasks/main.yml", "[ping: ]")
+	l.write("roles/r/vars_plugins/own.py", "class VarsModule: pass")
+	l.fails("workers could not agree", l.tasks(`set_fact: {late: r}, include_role: {name: "{{ late }}"}`))
 }

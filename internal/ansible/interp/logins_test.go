@@ -107,3 +107,17 @@ func TestModuleCanChooseWhereItsStepsRun(t *testing.T) {
 	l.expect(fmt.Sprintln(route.Name, route.Delegate, route.DelegateLocal, route.Become, route.BecomeUser, route.Sudo), "a localhost true true app true\n")
 	l.expect(loginOf(l.steps[0])+", "+loginOf(l.steps[1])+", "+l.alterations(), "@localhost, ops, tree /there")
 }
+
+func TestDelegateWithAnAddressOfItsOwnCausesNoWarning(t *testing.T) {
+	forEach(t, "a b", map[string]example{
+		"another address":  {"b.invalid", "b.invalid []"},
+		"the same address": {"a.invalid", "a.invalid []"},
+		"a computed one":   {"{{ inventory_hostname }}.b.invalid", "a.b.invalid []"},
+	}, func(l *lab, address string) string {
+		l.limit = "a"
+		l.write("host_vars/b.yml", "ansible_host: '"+address+"'")
+		l.setVariables("ansible_host: a.invalid")
+		l.apply(l.tasks("{ping: , delegate_to: b}"))
+		return fmt.Sprint(l.steps[0].shell.Address, " ", l.Warnings)
+	})
+}

@@ -42,14 +42,17 @@ const (
 
 func TestLookaheadGoesOnWhereTheWalkerIs(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"list":     {"tasks: [" + first + ", " + next + "]", "next=certain"},
-		"loop":     {"tasks: [{name: first, command: 'echo {{ item }}', loop: [1, 2, 3]}, " + next + "]", "2=certain 3=certain next=certain"},
-		"block":    {"tasks: [{block: [" + first + "], rescue: [command: echo no], always: [command: echo always]}, " + next + "]", "always=certain next=certain"},
-		"include":  {"tasks: [{include_tasks: roles/r/tasks/main.yml, loop: [1, 2]}, " + next + "]", "echo=certain next=certain"},
-		"role":     {"roles: [r]\ntasks: [" + next + "]", "next=likely"},
-		"section":  {"pre_tasks: [" + first + "]\npost_tasks: [" + next + "]", "next=likely"},
-		"notified": {"tasks: [{name: first, command: echo, notify: h}]\nhandlers: [{name: idle, command: echo idle}, {name: h, " + next + "}]", "next=likely"},
-		"handlers": {"tasks: [{command: echo, notify: [first, h]}]\nhandlers: [" + first + ", {name: h, " + next + "}]", "next=likely"},
+		"list":                   {"tasks: [" + first + ", " + next + "]", "next=certain"},
+		"loop":                   {"tasks: [{name: first, command: 'echo {{ item }}', loop: [1, 2, 3]}, " + next + "]", "2=certain 3=certain next=certain"},
+		"block":                  {"tasks: [{block: [" + first + "], rescue: [command: echo no], always: [command: echo always]}, " + next + "]", "always=certain next=certain"},
+		"include":                {"tasks: [{include_tasks: roles/r/tasks/main.yml, loop: [1, 2]}, " + next + "]", "echo=certain next=certain"},
+		"role":                   {"roles: [r]\ntasks: [" + next + "]", "next=likely"},
+		"section":                {"pre_tasks: [" + first + "]\npost_tasks: [" + next + "]", "next=likely"},
+		"notified":               {"tasks: [{name: first, command: echo, notify: h}]\nhandlers: [{name: idle, command: echo idle}, {name: h, " + next + "}]", "next=likely"},
+		"handlers":               {"tasks: [{command: echo, notify: [first, h]}]\nhandlers: [" + first + ", {name: h, " + next + "}]", "next=likely"},
+		"always after a failure": {"tasks: [{block: [fail: ], always: [" + first + ", command: echo always]}, " + next + "]", "always=certain"},
+		"rescue":                 {"tasks: [{block: [fail: , command: echo no], rescue: [" + first + "]}, " + next + "]", "next=certain"},
+		"up to end_host":         {"tasks: [{block: [" + first + ", meta: end_host]}, " + next + "]", ""},
 	}, func(l *lab, play string) string {
 		l.write("roles/r/tasks/main.yml", "["+first+"]")
 		return foreseen(l, play)
@@ -91,6 +94,7 @@ func TestLookaheadIsNotCertainWhereOtherHostsMatter(t *testing.T) {
 		"ansible_play_batch":  {first + ", debug: {var: ansible_play_batch}, " + next + "]", "next=likely"},
 		"result of an edit":   {"{name: first, copy: {content: x, dest: '{{ dir }}/x'}, register: r}, {" + next + ", when: r is changed}]", "next=speculative"},
 		"later result":        {first + ", {debug: , register: r}, {" + next + ", when: r is not changed}]", "next=speculative"},
+		"result of a skip":    {first + ", {debug: , when: false, register: r}, {" + next + ", when: r is skipped}]", "next=certain"},
 	}, func(l *lab, tasks string) string { return foreseen(l, "tasks: ["+tasks) })
 }
 

@@ -60,12 +60,13 @@ tasks:
 
 func TestLoopRegistersASummary(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"one change":  {"loop: [1, 2], changed_when: item == 1", "[True, False, False, 2, 'All items completed']"},
-		"one failure": {"loop: [1, 2], failed_when: item == 1", "[False, False, True, 2, 'One or more items failed']"},
-		"one skip":    {"loop: [1, 2], when: item == 1", "[False, False, False, 2, 'All items completed']"},
-		"all skipped": {"loop: [1, 2], when: false", "[False, True, False, 2, 'All items skipped']"},
-		"no items":    {"loop: []", "[False, True, False, 0, 'No items in the list']"},
-		"break":       {"loop: [1, 2, 3], loop_control: {break_when: item == 2}", "[False, False, False, 2, 'All items completed']"},
+		"one change":        {"loop: [1, 2], changed_when: item == 1", "[True, False, False, 2, 'All items completed']"},
+		"one failure":       {"loop: [1, 2], failed_when: item == 1", "[False, False, True, 2, 'One or more items failed']"},
+		"one skip":          {"loop: [1, 2], when: item == 1", "[False, False, False, 2, 'All items completed']"},
+		"all skipped":       {"loop: [1, 2], when: false", "[False, True, False, 2, 'All items skipped']"},
+		"no items":          {"loop: []", "[False, True, False, 0, 'No items in the list']"},
+		"break":             {"loop: [1, 2, 3], loop_control: {break_when: item == 2}", "[False, False, False, 2, 'All items completed']"},
+		"broken break_when": {"loop: [1, 2, 3], loop_control: {break_when: typo}", "[False, False, True, 2, 'One or more items failed']"},
 	}, func(l *lab, loop string) string {
 		return saidBy(l, "{ping: , register: r, ignore_errors: true, "+loop+`},
   debug: {msg: "{{ [r.changed, r.skipped, r is failed, r.results | length, r.msg | default(r.skipped_reason)] }}"}`)
@@ -88,10 +89,11 @@ func TestLoopPausesOnlyBetweenItemsAndNotInACheck(t *testing.T) {
 
 func TestTitleOfAnItemHasItsLabel(t *testing.T) {
 	forEach(t, "a", map[string]example{
-		"item":   {"{ping: , loop: [[1, x]]}", "ping (item=[1, 'x'])=ok"},
-		"label":  {"{ping: , loop: [{name: x}], loop_control: {label: '{{ item.name }}'}}", "ping (item=x)=ok"},
-		"long":   {`{ping: , loop: ["{{ 'x' * 101 }}"]}`, "ping (item=" + strings.Repeat("x", 100) + "…)=ok"},
-		"no_log": {"{ping: , loop: [x], no_log: true}", "ping=ok"},
+		"item":      {"{ping: , loop: [[1, x]]}", "ping (item=[1, 'x'])=ok"},
+		"label":     {"{ping: , loop: [{name: x}], loop_control: {label: '{{ item.name }}'}}", "ping (item=x)=ok"},
+		"long":      {`{ping: , loop: ["{{ 'x' * 101 }}"]}`, "ping (item=" + strings.Repeat("x", 100) + "…)=ok"},
+		"no_log":    {"{ping: , loop: [x], no_log: true}", "ping=ok"},
+		"just fits": {`{ping: , loop: ["{{ 'x' * 100 }}"]}`, "ping (item=" + strings.Repeat("x", 100) + ")=ok"},
 	}, resultsOf)
 }
 

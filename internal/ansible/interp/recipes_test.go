@@ -254,3 +254,34 @@ func TestLookaheadProbesTheLaterTasksOfARecipeButChainsNone(t *testing.T) {
 	}))
 	l.expect(strings.Join(all, " "), "next=likely")
 }
+
+func TestTaskUsesTheConnectionOfItsRecipeWithItsOwnBecome(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"no keyword":    {"", "2222 false"},
+		"become":        {"become: true", "2222 true"},
+		"another login": {"port: 23", "23 false"},
+	}, func(l *lab, keyword string) string {
+		l.apply(recipe(func(p *recipes.Play) error {
+			hosts := p.Inventory.Hosts()
+			hosts[0].Connection.Port = 2222
+			p.Stage("all", hosts, recipes.RoleFunc(func(h *recipes.Host) error {
+				playbook.Task(h, "{name: earlier, ping: , port: 24}")
+				playbook.Task(h, "{ping: , "+keyword+"}")
+				return nil
+			}))
+			return nil
+		}))
+		shell := l.step("ping").shell
+		return fmt.Sprint(shell.Port, shell.Become.Enabled)
+	})
+}
+
+func TestRetryNeedsASingleCallWithoutRetriesOfItsOwn(t *testing.T) {
+	l := newLab(t, "a")
+	for _, text := range []string{"block: [ping: ]", "include_tasks: " + l.write("t.yml", "[]"), "{ping: , retries: 1}", "{ping: , until: true}"} {
+		l.fails("Retry needs a task that calls one module", onAll(func(h *recipes.Host) error {
+			playbook.Task(h, text).Retry(2, time.Second)
+			return nil
+		}))
+	}
+}

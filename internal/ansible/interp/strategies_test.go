@@ -5,16 +5,19 @@ import "testing"
 func TestHostsTakeTurns(t *testing.T) {
 	const longerOnA = "tasks: [{include_tasks: two.yml, when: inventory_hostname == 'a'}, {name: last, ping: }]"
 	forEach(t, "a c b", map[string]example{
-		"linear waits at each task": {longerOnA, "a:one a:two a:last c:last b:last"},
-		"free does not":             {"strategy: free\n" + longerOnA, "a:one c:last b:last a:two a:last"},
-		"nor does host_pinned":      {"strategy: host_pinned\n" + longerOnA, "a:one c:last b:last a:two a:last"},
-		"serial":                    {"serial: 2\ntasks: [import_tasks: two.yml]", "a:one c:one a:two c:two b:one b:two"},
-		"sorted":                    {"order: sorted\ntasks: [ping: ]", "a:ping b:ping c:ping"},
-		"reverse_sorted":            {"order: reverse_sorted\ntasks: [ping: ]", "c:ping b:ping a:ping"},
-		"reverse_inventory":         {"order: reverse_inventory\ntasks: [ping: ]", "b:ping c:ping a:ping"},
-		"run_once in each batch":    {"serial: 2\ntasks: [{ping: , run_once: true}]", "a:ping b:ping"},
-		"end_batch":                 {"serial: 2\ntasks: [ping: , meta: end_batch, fail: ]", "a:ping c:ping b:ping"},
-		"end_play":                  {"serial: 2\ntasks: [ping: , meta: end_play, fail: ]", "a:ping c:ping"},
+		"linear waits at each task":  {longerOnA, "a:one a:two a:last c:last b:last"},
+		"free does not":              {"strategy: free\n" + longerOnA, "a:one c:last b:last a:two a:last"},
+		"nor does host_pinned":       {"strategy: host_pinned\n" + longerOnA, "a:one c:last b:last a:two a:last"},
+		"serial":                     {"serial: 2\ntasks: [import_tasks: two.yml]", "a:one c:one a:two c:two b:one b:two"},
+		"sorted":                     {"order: sorted\ntasks: [ping: ]", "a:ping b:ping c:ping"},
+		"reverse_sorted":             {"order: reverse_sorted\ntasks: [ping: ]", "c:ping b:ping a:ping"},
+		"reverse_inventory":          {"order: reverse_inventory\ntasks: [ping: ]", "b:ping c:ping a:ping"},
+		"run_once in each batch":     {"serial: 2\ntasks: [{ping: , run_once: true}]", "a:ping b:ping"},
+		"end_batch":                  {"serial: 2\ntasks: [ping: , meta: end_batch, fail: ]", "a:ping c:ping b:ping"},
+		"end_play":                   {"serial: 2\ntasks: [ping: , meta: end_play, fail: ]", "a:ping c:ping"},
+		"the first decides end_play": {"tasks: [{meta: end_play, when: inventory_hostname == 'c'}, ping: ]", "a:ping c:ping b:ping"},
+		"each decides end_host":      {"tasks: [{meta: end_host, run_once: true, when: inventory_hostname == 'c'}, ping: ]", "a:ping b:ping"},
+		"the first decides run_once": {"tasks: [{ping: , run_once: true, when: inventory_hostname == 'c'}]", ""},
 	}, func(l *lab, play string) string {
 		l.write("two.yml", "[{name: one, ping: }, {name: two, ping: }]")
 		return l.apply(l.play("\n" + play)).order()

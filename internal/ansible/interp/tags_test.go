@@ -206,3 +206,17 @@ func TestRunWithoutTagsHasTheTagAll(t *testing.T) {
 	l := newLab(t, "a")
 	l.expect(saidBy(l, `debug: {msg: "{{ ansible_run_tags | join }}"}`), "all")
 }
+
+func TestStartAtMatchesANameOrAPattern(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"name":               {"two", "2; 3"},
+		"with its role":      {"r : two", "2; 3"},
+		"pattern":            {"t?o", "2; 3"},
+		"name with brackets": {"three [x]", "3"},
+	}, func(l *lab, start string) string {
+		l.write("roles/r/tasks/main.yml", "[{name: one, debug: {msg: 1}}, {name: two, debug: {msg: 2}}, {name: 'three [x]', debug: {msg: 3}}]")
+		site := l.play("\nroles: [r]")
+		site.StartAt = start
+		return l.apply(site).said("a")
+	})
+}

@@ -173,3 +173,17 @@ func TestWorkerNamesTheFilesThatDifferFromTheClients(t *testing.T) {
 		l.contains(l.flowOf(site).Sharing.(program.Comparer).Differences(manifest), name)
 	}
 }
+
+func TestOutcomeOfATaskThatRunsOnceReachesOtherWorkers(t *testing.T) {
+	forEach(t, "b1 a1", map[string]example{
+		"result":          {"{ping: , register: r, run_once: true}, assert: {that: r.ping == 'pong'}", "assert=ok"},
+		"variables":       {"{set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, assert: {that: x == 'b1'}", "assert=ok"},
+		"failure":         {"{fail: , run_once: true}, debug: ", "fail=failed"},
+		"ignored failure": {"{fail: , run_once: true, ignore_errors: true}, debug: ", "debug=ok"},
+		"lost host":       {"{ping: , run_once: true, " + down + "}, debug: ", "ping=failed"},
+	}, func(l *lab, tasks string) string {
+		l.workers = &workers{}
+		r, _ := l.try(applies, l.tasks(tasks))
+		return r.resultsOf("a1")
+	})
+}
