@@ -19,7 +19,7 @@ func claimsAfter(l *lab, playbooks ...string) string {
 		l.claims = prune.NewBook()
 		l.apply(l.plays(strings.ReplaceAll(text, "~", l.dir)))
 		l.claims.Close()
-		script := l.claims.Store(prune.Site{Record: record, Name: "a"}, hostrecord.Run{})
+		script := l.claims.Store(prune.Site{Record: record, Name: "a"}, hostrecord.Run{}, l.secrets.Text)
 		if write := regexp.MustCompile(`(?s)cd claims.*printf %s '(.*)' >.* \.new\$\$ (\w+)`).FindStringSubmatch(string(script)); write != nil {
 			record.Claims[write[2]] = write[1]
 		}
