@@ -37,6 +37,11 @@ func (s *suite) test(ctx context.Context, name string) error {
 	common := job{timeout: 15 * time.Minute}
 	s.tests, common.skip = choose(all, func(d declaration) bool { return s.includes(p, d) && !omitted[d] })
 	fmt.Fprintf(s.out, "Running %d tests in %d packages, with HRUN_SEED=%d.\n", len(s.tests), len(packagesOf(s.tests)), seed)
+	if p.packages || p.manual {
+		if err := s.compileAsDependency(ctx); err != nil {
+			return err
+		}
+	}
 	defer s.summarize()
 
 	packages := s.packageJobs(common, s.tests, p.race)

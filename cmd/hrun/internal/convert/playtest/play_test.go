@@ -62,7 +62,9 @@ func TestPortsDoInAPlayWhatTheirRolesDo(t *testing.T) {
 	program := compile(t, dir, sites)
 	var equal, refused atomic.Int32
 	t.Cleanup(func() {
-		soak.Progress(t, fmt.Sprintf("%d runs were equal, and %d refused", equal.Load(), refused.Load()))
+		if soak.Cases(0, 1) > 0 {
+			soak.Progress(t, fmt.Sprintf("%d runs were equal, and %d refused", equal.Load(), refused.Load()))
+		}
 	})
 	for _, s := range sites {
 		t.Run(s.name, func(t *testing.T) {
