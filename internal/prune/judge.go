@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/accessfile"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 )
 
@@ -50,6 +51,8 @@ func (c *candidate) objection() objection {
 		return objection{"its name has a date, like that of a backup or a release", byDirectory}
 	case c.reason != "":
 		return objection{c.reason, byDirectory}
+	case accessfile.ServiceOf(c.Path) != "" && c.now.Type != hostrecord.Directory:
+		return objection{"without it, the next start of " + string(accessfile.ServiceOf(c.Path)) + " may lock you out", byDirectory}
 	}
 	return objection{}
 }

@@ -4,6 +4,7 @@ package lockout_test
 
 import (
 	"fmt"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -61,8 +62,21 @@ func TestSoakAccounts(t *testing.T) {
 		{"expired password", "command: chage -d 0 admin"},
 		{"home", "command: sed -i s,/home/admin:,/srv:, /etc/passwd"},
 	} {
-		t.Run(c[0], func(t *testing.T) { s.undoes(t, "\n- "+c[1], "") })
+		t.Run(c[0], func(t *testing.T) {
+			out := s.undoes(t, "\n- "+c[1], "")
+			isWhole := strings.Contains(c[0], "group") || c[0] == "shell and lock"
+			if strings.Contains(out, "has undone the run") != isWhole {
+				t.Errorf("want the whole run undone: %v", isWhole)
+			}
+		})
 	}
+	t.Run("mode of the home", func(t *testing.T) {
+		s.undoes(t, "\n- file: {path: /home/admin, mode: '777'}\n- command: chmod 757 /home/admin", "")
+	})
+	t.Run("no hashes stay", func(t *testing.T) {
+		s.keeps(t, "", "")
+		s.Sh("box", "! find /var/lib/hrun/lockout -name shadow | grep .")
+	})
 	t.Run("what others write stays", func(t *testing.T) {
 		s.undoes(t, "\n- user: {name: other, shell: /bin/false}\n- shell: usermod -p new other && useradd -p late late && usermod -L late"+expireLogin, "")
 		wantText(t, s.Sh("box", "cat /etc/shadow /etc/passwd"), "other:new:", "late:!late:", "/home/other:/bin/sh")
@@ -114,6 +128,43 @@ func TestSoakPruneOfItsOwnLogin(t *testing.T) {
 	s.Sh("box", "ls /etc/kept /etc/sudoers.d/admin2")
 	s.apply(t, 0, task, "", "--prune", "--yes")
 	s.Sh("box", "! [ -e /etc/sudoers.d/admin2 ]")
+}
+
+func TestSoakFilesThatNeedAReload(t *testing.T) {
+	s := start(t)
+	box, _ := s.Inventory.Host("box")
+	const allow = "/etc/ssh/sshd_config.d/allow.conf"
+	s.apply(t, 0, "\n- {copy: {dest: "+allow+", content: AllowUsers admin}, notify: apply}", "{name: apply, command: systemctl restart ssh}")
+	s.hrun(t, 0, "exec", "box", "--", "echo 'AllowUsers "+box.Connection.User+"' >>/etc/ssh/sshd_config && systemctl restart ssh")
+	wantText(t, s.hrun(t, 2, "undo", "last", "--yes"), "has taken back the undo; a new login works again")
+
+	wantText(t, s.apply(t, 0, "", "", "--prune", "--yes"), "the next start of sshd may lock you out")
+	pick := []string{"--prune-path", allow, "--yes"}
+	wantText(t, s.apply(t, 2, "", "", pick...), "has taken back the prune; a new login works again")
+
+	s.Sh("box", "echo DenyUsers admin >>/etc/ssh/sshd_config") // hrun must not load this
+	wantText(t, s.apply(t, 0, "", "", pick...), "does not test the prune of these paths")
+}
+
+func TestSoakUndoOfANewKeyAndUser(t *testing.T) {
+	s := start(t)
+	const forget = "sed -i /^login/d /var/lib/hrun/record-1/*/log" // as in the record of an earlier build
+	const former = "only accepts the login from before the undone run (user admin,"
+	s.apply(t, 0, newAdmin+"\n- copy: {dest: /home/admin/.ssh/authorized_keys, content: none}", "")
+	s.Sh("box", forget)
+	wantText(t, s.hrun(t, 0, "undo", "last", "--yes", "-u", "admin2"), former)
+
+	s.apply(t, 0, newAdmin, "", "-u", "admin")
+	s.Sh("box", forget)
+	wantText(t, s.hrun(t, 0, "undo", "last", "--yes", "-u", "admin2"), former)
+
+	old, err := exec.Command("sh", "-c", `ssh-keygen -q -t ed25519 -N '' -f "$0" && cat "$0.pub"`, s.dir+"/old").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Sh("box", "echo "+sh.Word(string(old))+" >~admin/.ssh/authorized_keys")
+	s.apply(t, 0, "\n- copy: {dest: /home/admin/.ssh/authorized_keys, src: key.pub}", "", "--private-key", "./old")
+	wantText(t, s.hrun(t, 0, "undo", "last", "--yes", "--private-key", "./key"), former, "/old)")
 }
 
 // The run only changes the modes of the database's files, while rows are committed.

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -45,7 +47,8 @@ func armUndo(ctx context.Context, h *Host, plans []plan) error {
 	}
 	err := errNoRecord
 	if h.record.on {
-		err = protection.Arm(ctx, lockout.Change{Login: h.inventory, Accounts: alteredAccounts(plans), Former: formerLogins(h)})
+		former, likely := formerLogins(ctx, h)
+		err = protection.Arm(ctx, lockout.Change{Login: h.inventory, Accounts: alteredAccounts(plans), Paths: alteredPaths(plans), Former: former, Likely: likely})
 	}
 	if last := plans[len(plans)-1].change; err == nil && last.Reboots > 0 && !last.Waits {
 		var protected bool
@@ -84,29 +87,50 @@ func (p plan) needsNewLogin() bool {
 // alteredAccounts returns the users that the plans declare to alter.
 func alteredAccounts(plans []plan) (all []lockout.Account) {
 	setsPassword := func(s tasks.Step) bool { return s.Field == "password" && s.Want == sh.Masked }
+	lasts := func(s tasks.Step) bool {
+		return setsPassword(s) || !slices.Contains([]string{"groups", "shell", "expires", "lock", "password"}, s.Field)
+	}
 	for _, p := range plans {
 		if !p.needsNewLogin() {
 			continue
 		}
 		for _, r := range p.item.effects(p.from).Alters {
-			if r.Kind == effect.User {
-				all = append(all, lockout.Account{Name: r.Name, NewPassword: slices.ContainsFunc(p.change.Steps, setsPassword)})
+			switch r.Kind {
+			case effect.Group:
+				all = append(all, lockout.Account{Lasting: true})
+			case effect.User:
+				all = append(all, lockout.Account{
+					Name: r.Name, NewPassword: slices.ContainsFunc(p.change.Steps, setsPassword), Lasting: slices.ContainsFunc(p.change.Steps, lasts),
+				})
 			}
 		}
 	}
 	return all
 }
 
-// formerLogins returns how the run that is being undone has reached the host's present account.
-func formerLogins(h *Host) []hostrecord.Login {
-	record := h.record.current()
-	if record == nil || h.record.run.Undoes == "" {
-		return nil
+// alteredPaths returns the paths that the plans declare to alter.
+func alteredPaths(plans []plan) (all []string) {
+	for _, p := range plans {
+		if p.needsNewLogin() {
+			all = append(all, p.work().Paths...)
+		}
 	}
-	if log := record.Log(h.record.run.Undoes); log != nil {
-		return log.Logins
+	return all
+}
+
+// formerLogins returns how the run that is being undone has reached the host's present account, or else may have.
+func formerLogins(ctx context.Context, h *Host) (recorded, likely []hostrecord.Login) {
+	if h.record.run.Undoes == "" {
+		return nil, nil
 	}
-	return nil
+	log := &hostrecord.Log{}
+	if record := h.record.current(); record != nil {
+		log = cmp.Or(record.Log(h.record.run.Undoes), log)
+	}
+	if len(log.Logins) > 0 {
+		return log.Logins, nil
+	}
+	return nil, undo.LikelyLogins(ctx, log)
 }
 
 // describeLogin names what may set a former login apart.

@@ -1,6 +1,7 @@
 package lockout
 
 import (
+	"context"
 	"slices"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -8,15 +9,21 @@ import (
 
 // Account is a user that a change is about to alter.
 type Account struct {
-	Name        string
+	Name        string // empty for a group, of which nothing is saved
 	NewPassword bool
+	Lasting     bool // the change goes beyond the fields that are always restored
 }
 
-// saveAccounts returns the script that saves accounts, each unless it has been saved.
+// saveAccounts returns the script that saves accounts, each unless it has been saved. It creates the file
+// "lasting" if a change will not be wholly restored.
 func saveAccounts(all []Account) sh.Script {
 	script := sh.Script(accountFiles)
 	for _, a := range all {
 		script += sh.Cmd("save_account", a.Name) + " || exit\n"
+		if !a.Lasting {
+			script += `[ -s "$saved/passwd" ] || `
+		}
+		script += `true >"$dir/lasting" || exit` + "\n"
 		if a.NewPassword {
 			script += sh.Cmd("mark_account", a.Name, "password") + " || exit\n"
 		}
@@ -30,6 +37,20 @@ func saveLogins(user string) sh.Script {
 	return accountFiles + `for user in root "${SUDO_USER-}" "${DOAS_USER-}" ` + sh.Word(user) + `; do save_login "$user" || exit; done
 `
 }
+
+// dropAccounts removes the saved password hashes from a host that keeps the run. Disarming is too early for
+// that, since a later batch may still undo all of it.
+func (w *watcher) dropAccounts() {
+	if w.guardsAccounts() && w.state() == kept {
+		_ = w.ask(context.Background(), w.script(`[ ! -e "$dir/kept" ] || rm -rf "$dir/accounts"`)) // or else the next watcher does
+	}
+}
+
+// dropOldAccounts does the same for other runs, which may have been killed.
+const dropOldAccounts = `for other in "${dir%/*}"/*; do
+	case ${other##*/} in "$run"-*) ;; *) [ ! -e "$other/kept" ] || [ ! -d "$other/accounts" ] || rm -rf "$other/accounts" ;; esac
+done
+`
 
 // unsaved returns the accounts that the watcher has not saved yet.
 func (w *watcher) unsaved(all []Account) []Account {

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -21,6 +22,8 @@ type Change struct {
 	Login    inventory.Host
 	Accounts []Account
 	Former   []hostrecord.Login // of the run that it undoes; each counts as a new login
+	Likely   []hostrecord.Login // likewise, if that run has recorded none; an empty field stands for the present value
+	Paths    []string
 }
 
 var errFired = errors.New("the host has begun to undo the run")
@@ -32,6 +35,7 @@ func (h *Host) Arm(ctx context.Context, c Change) error {
 	if h.failure != nil {
 		return errFired
 	}
+	h.noteUnloaded(c.Paths)
 	// An earlier login must not stand in for the one that this change may break.
 	h.addLogin(c.Login, func(other inventory.Connection) bool { return userOf(other) == userOf(c.Login.Connection) })
 	if err := h.armAccount(ctx, c); err != nil {
@@ -82,10 +86,13 @@ func (h *Host) armAccount(ctx context.Context, c Change) error {
 }
 
 // watcherFor logs in, and returns the watcher of that account. A new one is not armed yet. An undo or a prune
-// goes on without one if the login fails already, as with a sudo that only works with a cached password.
+// goes on without one if the login is denied already, as with a sudo that only works with a cached password.
 func (h *Host) watcherFor(ctx context.Context, c Change) (*watcher, error) {
 	login, id, err := h.firstLogin(ctx, c.Login)
 	if err != nil && h.cfg.Scope != WholeRun && ctx.Err() == nil {
+		if !denied(err) {
+			return nil, fmt.Errorf("a second login failed: %w; try again, or add --no-login-test", reason(err))
+		}
 		h.cfg.Warn(h.name, fmt.Sprintf("a new login to %s fails already, so none is tested after the %s: %v", h.name, h.cfg.Scope, reason(err)))
 		return nil, nil
 	}
@@ -97,8 +104,11 @@ func (h *Host) watcherFor(ctx context.Context, c Change) (*watcher, error) {
 		return w, w.adopt(ctx, login, w.rejoin(c.Login.Connection))
 	}
 	w := &watcher{cfg: h.cfg, id: h.id, identity: id, settled: true, stop: func() {}}
-	w.former = formerLogins(c.Login, h.cfg.Sessions.LoginOf(ctx, c.Login), c.Former)
-	w.lacksFormer = h.cfg.Scope == Undo && len(c.Former) == 0
+	if overNetwork(c.Login.Connection) {
+		w.likely = c.Likely
+	}
+	now := h.cfg.Sessions.LoginOf(ctx, c.Login)
+	w.former = formerLogins(c.Login, now, slices.Concat(c.Former, w.likelyAt(now, now.Port)))
 	w.logins = func() []inventory.Host { return h.loginsLike(c.Login.Connection) }
 	w.scripts = process{w}
 	if h.cfg.Scope != WholeRun && !overNetwork(c.Login.Connection) {
@@ -123,15 +133,30 @@ type identity struct {
 	stateDir string
 }
 
+// denied reports whether the host has rejected the credentials, so that waiting will not help.
+func denied(err error) bool { return errors.Is(err, transport.ErrLoginRefused) || session.Refused(err) }
+
 // firstLogin tries again after a pause if the host turns the connection away, since it may limit their rate.
+// An undo or a prune does so after any failure, so that a passing one does not cost it its test.
 func (h *Host) firstLogin(ctx context.Context, in inventory.Host) (*session.Login, identity, error) {
-	login, err := logIn(ctx, h.cfg.Sessions, in, openLogins(h.watchers))
-	if err != nil && !refused(err) && overNetwork(in.Connection) {
-		if err := h.cfg.Timing.Sleep(ctx, session.LimitPause); err != nil {
-			return nil, identity{}, err
-		}
-		login, err = h.cfg.Sessions.LogIn(ctx, in)
+	login, id, err := h.identify(ctx, in, openLogins(h.watchers))
+	pause := session.RedialPause
+	switch {
+	case err == nil:
+		return login, id, nil
+	case !refused(err) && overNetwork(in.Connection):
+		pause = session.LimitPause
+	case h.cfg.Scope == WholeRun:
+		return nil, id, err
 	}
+	if err := h.cfg.Timing.Sleep(ctx, pause); err != nil {
+		return nil, id, err
+	}
+	return h.identify(ctx, in, nil)
+}
+
+func (h *Host) identify(ctx context.Context, in inventory.Host, others []*session.Login) (*session.Login, identity, error) {
+	login, err := logIn(ctx, h.cfg.Sessions, in, others)
 	if err != nil {
 		return nil, identity{}, err
 	}

@@ -17,5 +17,5 @@
 //
 // arm.go arms, settle.go disarms, and logins.go decides which logins count. watcher.go talks to one watcher, with
 // the scripts in scripts.go or attended.go. program.go is the watcher itself, and access.go what it restores
-// besides the record.
+// besides the record. load.go puts changed files into effect before the new login.
 package lockout

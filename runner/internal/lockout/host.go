@@ -67,9 +67,11 @@ func (all *Hosts) Host(name string) *Host {
 func (all *Hosts) Close() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
+	var closing sync.WaitGroup
 	for _, h := range all.byName {
-		h.close()
+		closing.Go(h.close)
 	}
+	closing.Wait()
 }
 
 // Host has the watchers of one host, one for each account that the run has changed something in.
@@ -81,7 +83,8 @@ type Host struct {
 	mu       sync.Mutex // held while the host is being armed or settled
 	watchers []*watcher
 	accounts []account
-	failure  error // once the host has undone the run
+	unloaded []string // see [Host.noteUnloaded]
+	failure  error    // once the host has undone the run
 
 	loginsMu sync.Mutex
 	logins   []inventory.Host // the most recent first
@@ -134,6 +137,7 @@ func (h *Host) BeforeReboot(ctx context.Context, within time.Duration) (protecte
 
 func (h *Host) close() {
 	for _, w := range h.watchers {
+		w.dropAccounts()
 		w.close()
 	}
 	h.watchers = nil

@@ -32,6 +32,8 @@ type machine struct {
 	state string
 	dials atomic.Int64
 
+	dialErrors map[int64]error // by the number of the dial
+
 	scope    Scope
 	warnings []string
 }
@@ -53,7 +55,10 @@ func newMachine(t *testing.T) *machine {
 }
 
 func (m *machine) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
-	m.dials.Add(1)
+	number := m.dials.Add(1)
+	if err := m.dialErrors[number]; err != nil {
+		return nil, err
+	}
 	if m.has("closed-" + strconv.Itoa(h.Connection.Port)) {
 		return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: transport.ErrLoginRefused}
 	}

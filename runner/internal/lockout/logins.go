@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
@@ -77,8 +78,8 @@ func formerLogins(in inventory.Host, now hostrecord.Login, recorded []hostrecord
 			c.Become.Enabled = c.User != "root"
 		}
 		add(next)
-		if !slices.Equal(login.KeyFiles, c.KeyFiles) && areOwnKeys(login.KeyFiles, c.KeyFiles) {
-			c.KeyFiles = login.KeyFiles
+		if keys := absolute(login.KeyFiles); !slices.Equal(keys, absolute(c.KeyFiles)) && areOwnKeys(keys, absolute(c.KeyFiles)) {
+			c.KeyFiles = keys
 			add(next)
 		}
 	}
@@ -95,9 +96,38 @@ func (w *watcher) addRestoredPorts(ctx context.Context) {
 	}
 	var restored []hostrecord.Login
 	for _, port := range w.last.Load().ports {
-		restored = append(restored, hostrecord.Login{User: now.User, Port: port, KeyFiles: now.KeyFiles})
+		restored = append(restored, w.likelyAt(now, port)...)
 	}
 	w.former = formerLogins(in, now, restored)
+}
+
+// likelyAt completes the likely logins. Only root's account can be reached through another user.
+func (w *watcher) likelyAt(now hostrecord.Login, port int) (all []hostrecord.Login) {
+	for _, login := range w.likely {
+		login.User = cmp.Or(login.User, now.User)
+		login.Port = port
+		if login.KeyFiles == nil {
+			login.KeyFiles = now.KeyFiles
+		}
+		if w.isRoot() || login.User == now.User {
+			all = append(all, login)
+		}
+	}
+	return all
+}
+
+// absolute returns clean names, so that two ways to write one directory compare equal.
+func absolute(files []string) (all []string) {
+	home, _ := os.UserHomeDir()
+	for _, file := range files {
+		if rest, inHome := strings.CutPrefix(file, "~/"); inHome {
+			file = filepath.Join(home, rest)
+		}
+		if name, err := filepath.Abs(file); err == nil {
+			all = append(all, name)
+		}
+	}
+	return all
 }
 
 // areOwnKeys reports whether all files are in ~/.ssh or beside a key in use. Their names come from the host,
@@ -111,7 +141,7 @@ func areOwnKeys(files, inUse []string) bool {
 		dirs = append(dirs, filepath.Dir(file))
 	}
 	return !slices.ContainsFunc(files, func(file string) bool {
-		return file != filepath.Clean(file) || !slices.Contains(dirs, filepath.Dir(file))
+		return !slices.Contains(dirs, filepath.Dir(file))
 	})
 }
 
@@ -138,15 +168,12 @@ func openLogins(watchers []*watcher) (all []*session.Login) {
 }
 
 // tryLogins renews the lease of each of the watchers over a new login.
-//
-// A run may replace the login user, whose watcher no new login can then reach. It is enough that another
-// user can become root.
 func (h *Host) tryLogins(ctx context.Context, watchers []*watcher) error {
 	defer h.countLogin()
 	rootFirst := slices.SortedStableFunc(slices.Values(watchers), func(a, b *watcher) int { return cmp.Compare(a.user, b.user) })
 	var reached []*watcher
 	for _, w := range rootFirst {
-		if len(reached) > 0 && reached[0].isRoot() && !w.isReachedLike(reached[0]) {
+		if len(reached) > 0 && reached[0].standsInFor(w, h.knownLogins()[0].Connection) {
 			err := w.ask(ctx, w.scripts.renew(h.cfg.Within))
 			if err != nil {
 				return err
@@ -162,10 +189,21 @@ func (h *Host) tryLogins(ctx context.Context, watchers []*watcher) error {
 	return nil
 }
 
-// isReachedLike reports whether the latest login to another watcher also leads to this one.
-func (w *watcher) isReachedLike(other *watcher) bool {
-	way := other.way.Load().Connection
-	return slices.ContainsFunc(slices.Concat(w.logins(), w.former), func(in inventory.Host) bool { return session.SameLogin(in.Connection, way) })
+// standsInFor reports whether the new login to this watcher makes one to another unnecessary. A run or an undo
+// may replace the login user, whose watcher no new login can then reach. It is enough that its successor can
+// become root.
+func (w *watcher) standsInFor(other *watcher, latest inventory.Connection) bool {
+	if !w.isRoot() || hasLogin(slices.Concat(other.logins(), other.former), w.way.Load().Connection) {
+		return false
+	}
+	return w.usesFormer() || hasLogin(w.logins(), latest) && !hasLogin(other.logins(), latest)
+}
+
+// usesFormer reports whether its latest login is one of the undone run.
+func (w *watcher) usesFormer() bool { return hasLogin(w.former, w.way.Load().Connection) }
+
+func hasLogin(all []inventory.Host, c inventory.Connection) bool {
+	return slices.ContainsFunc(all, func(in inventory.Host) bool { return session.SameLogin(in.Connection, c) })
 }
 
 // limitsLogins reports whether the host's firewall has been seen to limit the rate of connections.

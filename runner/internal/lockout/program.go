@@ -18,6 +18,9 @@ import (
 //	process  the watcher's PID:START and its boot ID
 //	until    the uptime at which the lease expires, in seconds
 //	said     the output of the undo
+//	current  see [noteCurrent]
+//	homes    see [saveHomes]
+//	lasting  see [saveAccounts]
 //	access/  see [access]; likewise accounts/, live/ and replaced/
 
 // functions are shared by the watcher and the scripts that talk to it. They need $dir and $hrun_state.

@@ -98,6 +98,7 @@ if [ -e "$units/$unit" ]; then echo survives; fi
 if [ "$state" = kept ] && [ -e "${dir%/*}/pending" ]; then echo pending; fi
 if [ -n "${rebooting-}" ]; then echo rebooting; fi
 if [ -n "${limited-}" ]; then echo limited; fi
+if [ -n "${loaded-}" ]; then echo loaded; fi
 if [ -n "${mortal-}" ]; then echo mortal; fi
 if [ -n "${ports-}" ]; then echo "$ports"; fi
 echo
@@ -138,8 +139,13 @@ func (w process) arm(c inventory.Connection) sh.Script {
 		survey = w.survey() + findMortal
 	}
 	if overNetwork(c) && w.isRoot() {
-		if w.cfg.Scope != Prune { // that only removes files
+		switch w.cfg.Scope {
+		case WholeRun:
 			guard += access + "save_access || exit\n"
+		case Undo:
+			guard += access + noteCurrent + "save_access || exit\n"
+		case Prune: // leaves the live rules alone
+			guard += sshd + noteCurrent + `[ ! -e "$dir/current" ] || { mkdir -p "$dir/access" && save_sshd; } || exit` + "\n"
 		}
 		guard += install
 	}
@@ -153,7 +159,7 @@ mkdir -p "$dir" && rm -f "$dir/kept" "$dir/process" || exit
 printf '%s\n' `+sh.Word(string(program(w.cfg, w.stateDir, w.dir())))+` >"$dir/program" || exit
 printf '%s\n' `+sh.Word(string(w.undo()))+` >"$dir/undo" || exit
 `+earlier+`true >"$dir/armed" || exit
-`+guard+stage.Sync+` "$dir/program" "$dir/undo" "$dir" "${dir%/*}" 2>/dev/null
+`+dropOldAccounts+saveHomes+guard+stage.Sync+` "$dir/program" "$dir/undo" "$dir" "${dir%/*}" 2>/dev/null
 start
 tries=0
 until watching; do
@@ -171,7 +177,7 @@ func (w process) diagnose() sh.Script { return w.script(w.survey()) }
 
 // survey looks for a limit and, if the watcher needs them, for the ports in the configuration of sshd.
 func (w process) survey() sh.Script {
-	if w.lacksFormer {
+	if w.likely != nil {
 		return findLimit + "ports=$(sshd -T 2>/dev/null | grep '^port ')\n"
 	}
 	return findLimit

@@ -44,7 +44,11 @@ func (h *Host) Settle(ctx context.Context, complete bool, progress func(line str
 		w.stop()
 		w.settled = true
 	}
-	s := &settlement{host: h, complete: complete, began: time.Now(), progress: progress}
+	var rejected error
+	if complete {
+		rejected = h.load(context.WithoutCancel(ctx))
+	}
+	s := &settlement{host: h, cause: rejected, complete: complete, began: time.Now(), progress: progress}
 	s.expectBy = s.began.Add(s.patience())
 	for {
 		err := s.step(ctx)
@@ -59,6 +63,8 @@ func (h *Host) Settle(ctx context.Context, complete bool, progress func(line str
 	h.failure = v.Err
 	if v.Err != nil {
 		h.close()
+	} else {
+		h.warnOfUnloaded()
 	}
 	return v
 }
@@ -219,9 +225,8 @@ func (s *settlement) verdict(ctx context.Context) (v Verdict) {
 		last := w.last.Load()
 		v.Output += last.output
 		v.Pending = v.Pending || last.pending
-		way := w.way.Load().Connection
-		if slices.ContainsFunc(w.former, func(in inventory.Host) bool { return session.SameLogin(in.Connection, way) }) {
-			v.Former = &way
+		if w.usesFormer() {
+			v.Former = &w.way.Load().Connection
 		}
 	}
 	if s.all(isKept) {

@@ -16,10 +16,13 @@ active_sshd() {
 sshd_starts() {
 	for name in $(active_sshd); do systemctl show -p Id,ActiveEnterTimestampMonotonic,ExecReload $name; done
 }
+sshd_files() {
+	echo sshd_config sshd_config.d/* ssh_host_*_key $(sed -n 's/^[ 	]*[Ii]nclude[ 	]//p' sshd_config sshd_config.d/*) \
+		/etc/default/ssh /etc/sysconfig/sshd /etc/systemd/system/ssh*.s* /etc/systemd/system/ssh*.d/*
+}
 sshd_config() (
 	cd /etc/ssh || exit 0
-	cat sshd_config sshd_config.d/* ssh_host_*_key $(sed -n 's/^[ 	]*[Ii]nclude[ 	]//p' sshd_config sshd_config.d/*) \
-		/etc/default/ssh /etc/sysconfig/sshd /etc/systemd/system/ssh*.s* /etc/systemd/system/ssh*.d/* | sha256sum
+	cat $(sshd_files) | sha256sum
 ) 2>/dev/null
 save_sshd() { active_sshd >"$dir/access/sshd" && sshd_starts >"$dir/access/starts"; }
 note_sshd() { [ ! -d "$dir/access" ] || [ -e "$dir/access/config" ] || sshd_config >"$dir/access/config"; }
@@ -28,16 +31,19 @@ restarts_sshd() {
 }
 restore_sshd() {
 	[ "$(cat "$dir/access/config")" != "$(sshd_config)" ] || [ "$(cat "$dir/access/starts")" != "$(sshd_starts)" ] || return 0
-	if [ -s "$dir/access/sshd" ]; then
-		test_sshd && restart_sshd $(cat "$dir/access/sshd") || return
-	else
-		read -r daemon 2>/dev/null </var/run/sshd.pid && grep -qs '^sshd' "/proc/$daemon/comm" || return 0
-		test_sshd && kill -HUP "$daemon" || return
-	fi
+	controls_sshd || return 0
+	load_sshd || return
 	echo '` + restartedSSHD + `'
 	sshd_config >"$dir/access/config"
 	sshd_starts >"$dir/access/starts"
 	return 0
+}
+controls_sshd() {
+	[ -s "$dir/access/sshd" ] || { read -r daemon 2>/dev/null </var/run/sshd.pid && grep -qs '^sshd' "/proc/$daemon/comm"; }
+}
+load_sshd() {
+	test_sshd || return
+	if [ -s "$dir/access/sshd" ]; then restart_sshd $(cat "$dir/access/sshd"); else kill -HUP "$daemon"; fi
 }
 test_sshd() {
 	daemon_path=$(command -v sshd) || return 0

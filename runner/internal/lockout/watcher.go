@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -40,6 +41,7 @@ type answer struct {
 	rebooting bool      // see [process.fire]
 	limited   bool      // see [findLimit]
 	mortal    bool      // see [findMortal]
+	loaded    bool      // see [loadSSHD]
 	ports     []int     // see [process.survey]
 	output    string    // of the undo, once that has finished
 	asked     time.Time // when the script was sent
@@ -53,7 +55,7 @@ func parseAnswer(printed string, asked time.Time) (*answer, error) {
 	a := &answer{
 		state: state(lines[0]), output: output, asked: asked,
 		survives: slices.Contains(lines, "survives"), pending: slices.Contains(lines, "pending"), rebooting: slices.Contains(lines, "rebooting"),
-		limited: slices.Contains(lines, "limited"), mortal: slices.Contains(lines, "mortal"),
+		limited: slices.Contains(lines, "limited"), mortal: slices.Contains(lines, "mortal"), loaded: slices.Contains(lines, "loaded"),
 	}
 	for _, line := range lines {
 		if port, err := strconv.Atoi(strings.TrimPrefix(line, "port ")); err == nil {
@@ -89,8 +91,8 @@ type watcher struct {
 	logins func() []inventory.Host
 	former []inventory.Host // are tried after those
 
-	lacksFormer bool  // the log of the undone run names no login
-	portsBefore []int // of sshd, in that case
+	likely      []hostrecord.Login // set if the log of the undone run names no login
+	portsBefore []int              // of sshd, in that case
 
 	settled    bool      // it has not been armed since the host was last settled
 	needsLogin bool      // it does not outlive the open login

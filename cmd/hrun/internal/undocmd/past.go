@@ -135,13 +135,22 @@ func adopted() []string {
 		ask-become-pass become-password-file vault-password-file vault-id ask-vault-pass extra-vars`)
 }
 
-// adopt takes those flags from an earlier command line, unless they are given, and its playbooks for their group_vars.
-func (f *undoFlags) adopt(in *invocation.Invocation, words []string) {
+// flagsOf parses an earlier command line. It returns nil unless that is an apply or an undo.
+func flagsOf(words []string) *pflag.FlagSet {
 	verb := slices.IndexFunc(words, isApplyOrUndo)
 	earlier := apply.Command(false).Flags()
 	earlier.AddFlagSet(Command().Flags())
 	earlier.ParseErrorsAllowlist.UnknownFlags = true
 	if verb < 0 || earlier.Parse(words[verb+1:]) != nil {
+		return nil
+	}
+	return earlier
+}
+
+// adopt takes those flags from an earlier command line, unless they are given, and its playbooks for their group_vars.
+func (f *undoFlags) adopt(in *invocation.Invocation, words []string) {
+	earlier := flagsOf(words)
+	if earlier == nil {
 		return
 	}
 	for _, name := range adopted() {

@@ -137,7 +137,7 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 		_ = in.Note("%s", describe.Line(heading(run))) // a failure to write shows in the report
 	}
 	lacking := found.lacking(in, run.ID, past)
-	return errors.Join(unread, lacking, f.undo(ctx, in, client, recipe))
+	return errors.Join(unread, lacking, f.undo(undo.WithLogin(ctx, past.login()), in, client, recipe))
 }
 
 // refuseOthers returns an error if someone else started the run.
@@ -172,6 +172,9 @@ func heading(run hostrecord.Run) string {
 	}
 	if run.Person != "" {
 		what += " by " + run.Person
+	}
+	if run.Time.IsZero() {
+		return "undo of " + what
 	}
 	return "undo of " + what + ", started " + run.Time.Local().Format("2006-01-02 15:04")
 }
