@@ -33,6 +33,7 @@
 //	repeat  CHANGE MANAGER UNIT VERB
 //	notify  CHANGE MARKER NOTES
 //	handles CHANGE MARKER
+//	cause   CHANGE PLACE
 //	before  CHANGE STATE COPY PATH NAME [INODE LINKS]
 //	tree    CHANGE PATH
 //	temp    CHANGE PATH
@@ -48,7 +49,7 @@
 // [Change.Final]. A unit has its state before the change, and then the planned one. COPY is relative to the run's
 // directory. Parents come before what is in them. PLANNED is [Intent.Planned]; "maybe " before a digest means
 // that the change may write another content, and " from PATH" after it names the source of a copy.
-// FIRST is [Change.First].
+// FIRST is [Change.First]. A cause line has one of [Change.Causes].
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost
 // line says that what is below PATH, or in it, is not recorded. An other line says that the change has not written

@@ -61,6 +61,9 @@ func (c Change) Lines(planned string) string {
 	for _, file := range c.Handles {
 		text += line("handles", c.ID, file)
 	}
+	for _, place := range c.Causes {
+		text += line("cause", c.ID, place)
+	}
 	for _, u := range c.Units {
 		text += u.Line(c.ID)
 	}

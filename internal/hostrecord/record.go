@@ -108,6 +108,9 @@ type Change struct {
 	// as "command" or "package". It is empty if those are all.
 	Irreversible string
 
+	// Causes has the Place of each task whose change has made this one run, if no undo can repeat it.
+	Causes []string
+
 	Entries []Entry // parents first; without the paths that are known to have stayed as they were
 	Units   []UnitChange
 	Repeats []Repeat

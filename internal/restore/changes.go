@@ -13,6 +13,7 @@ import (
 //	command_TASK set if it is a command
 //	held_TASK    set once it is known that the task is not reversed: "wholly" from the start, or else "yes"
 //	units_TASK   set if it has changed, restarted or reloaded a unit
+//	sequel_TASK  the title of a task that has run because of its change, and that no undo repeats
 //
 // The lines about units and handlers are collected in $unit_lines and $marker_lines, with the task in place of the change.
 const defineChanges sh.Script = `
@@ -30,7 +31,18 @@ read_changes() {
 			say stays "the log of run ${dir#*-} lacks its end: the run was interrupted, and is undone as far as it is recorded"
 		fi
 	done
+	set -- $sequels
+	while [ $# -ge 2 ]; do
+		note_sequel "$1" "$2"
+		shift 2
+	done
 }
+
+# note_sequel takes a change, and the title of a task that has run because of it.
+note_sequel() { if take_change "$1"; then eval "sequel_$task=\$2"; fi; }
+
+# changes_at prints the changes of the present log so far whose task has a place.
+changes_at() { head -n $number "$record/$dir/log" | grep "^change$tab" | grep -F "$tab$1$tab" | cut -f 2 | tr '\n' '\t'; }
 
 is_id() { case $1 in '' | *[!a-zA-Z0-9]*) return 1 ;; esac; }
 
@@ -77,6 +89,7 @@ read_change() {
 read_detail() {
 	case $1 in
 	done) eval "status_$2=\$3" ;;
+	cause) for cause in $(changes_at "$3"); do note_sequel "$cause" "$title"; done ;;
 	lost)
 		say stays "what is in $4: $3"
 		eval "held_$task=wholly lost_$2=yes" ;;

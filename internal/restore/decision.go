@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strconv"
@@ -78,12 +79,20 @@ decide() (
 `
 }
 
+// Sequel is a task in another log that has run because of a change, and that no undo repeats.
+type Sequel struct{ Change, Title string }
+
 // Decide returns the script that decides how a run is undone, for [ParseDecision]. It changes nothing.
-func Decide(run string, force bool) sh.Script {
+func Decide(run string, force bool, sequels ...Sequel) sh.Script {
 	settings := sh.Script("hooks= force=\n")
 	if force {
 		settings = "hooks= force=yes\n"
 	}
+	var fields []string
+	for _, s := range sequels {
+		fields = append(fields, s.Change, cmp.Or(strings.Join(strings.Fields(s.Title), " "), "a task"))
+	}
+	settings += "sequels=" + sh.Word(strings.Join(fields, "\t")) + "\n"
 	return hostrecord.Enter + defineDecide() + settings + sh.Cmd("find_logs", run) + `
 decision=$(decide) || exit
 printf '%s\n' "$decision"

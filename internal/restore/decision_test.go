@@ -191,6 +191,23 @@ func TestHandlersThatAreNotRepeatedBecomePending(t *testing.T) {
 	})
 }
 
+func TestHostLeavesTheCauseOfACommandUnlessItGivesAccess(t *testing.T) {
+	eachShell(t, nil, func(t *testing.T, h *host) {
+		for _, name := range []string{"app", "sshd"} {
+			h.change = name
+			h.line("change", name, "1", "web", name, name+".yml:1", "w", "-", "-", "-", "-")
+			h.do("echo 1 >"+sh.Word(name), name)
+			h.begin("load"+name, "w", "command")
+			h.line("cause", h.change, name+".yml:1")
+		}
+		said := h.undoWith(`gives_access() { [ "${2##*/}" = sshd ]; }`).Stdout
+		h.in("[ -e app ] && [ ! -e sshd ]")
+		if !strings.Contains(said, `app has made the task "loadapp" run`) || !strings.Contains(said, "loadsshd ran because") {
+			t.Errorf("the host says:\n%s", said)
+		}
+	})
+}
+
 func TestWhatIsDoneWithUnits(t *testing.T) {
 	h := newHost(t, "dash", nil)
 	for run, want := range map[string]string{

@@ -41,6 +41,21 @@ judge_path() {
 	fi
 	choose_attributes
 	if has_trait content || { [ $kind != absent ] && [ "$mode:$owner" != "$has" ]; }; then judge_difference; else verdict=same; fi
+	if [ $verdict = restore ]; then judge_sequels; fi
+}
+
+# judge_sequels keeps a path whose next change has to make another task run. One path is enough to hold its task.
+judge_sequels() {
+	for task in $tasks; do
+		eval "sequel=\${sequel_$task-}"
+		[ -n "$sequel" ] || continue
+		if [ -n "$force" ] || has_trait access; then
+			say stays "$sequel ran because $name changed, and the next apply may skip it: repeat it by hand"
+		else
+			refuse "has made the task \"$sequel\" run, which the next apply would skip if it were restored"
+		fi
+		if ! has_trait access; then eval "sequel_$task="; fi
+	done
 }
 
 has_trait() { case $traits in *",$1,"*) ;; *) return 1 ;; esac; }

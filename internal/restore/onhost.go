@@ -28,7 +28,7 @@ access_restored() { :; }
 reverses() { false; }
 leaves_unit() { false; }
 undo_runs() (
-` + hostrecord.Enter + defineDecide() + `hooks=yes force= status=0
+` + hostrecord.Enter + defineDecide() + `hooks=yes force= sequels= status=0
 find_logs "$@"
 [ -n "$logs" ] || exit 0
 decision=$(decide) || { echo 'not restored: the record cannot be read'; exit 1; }

@@ -141,6 +141,9 @@ with_others() {
 	if [ $verdict = restore ] && has_trait derived && ! has_trait access && [ $since -lt $lost_at ]; then
 		revise stays 'stays, since it may be the last copy of something that cannot be restored'
 	fi
+	if [ $verdict = restore ] && ! has_trait access && is_last_copy; then
+		revise stays "stays, since it is the last copy of $source"
+	fi
 	if [ $verdict = restore ] || [ $verdict = same ] || ! has_trait binding; then return 0; fi
 	if has_trait removed && [ $since -gt $lost_at ]; then lost_at=$since again=yes; fi
 	for task in $tasks; do
@@ -181,12 +184,16 @@ name_losses() {
 	if [ "$links" != 1 ] && [ "${to%% *}" = file ]; then
 		say stays "$name had other hard links, and comes back as a file of its own"
 	fi
+	if is_last_copy; then say stays "$source is gone, so only the host record will have its copy $name"; fi
+}
+
+# is_last_copy tests whether the path was copied from a $source that is gone, and that a task has not just fetched.
+is_last_copy() {
 	eval "source=\${source_$i-}"
-	[ -n "$source" ] || return 0
-	case $returning in
-	*" ${now##* }"*) ;; # a restored file has the same digest
-	*) say stays "$source is gone, so only the host record will have its copy $name" ;;
-	esac
+	[ -n "$source" ] || return
+	digest=${now##* }
+	case $returning in *" $digest"*) return 1 ;; esac # a restored file has the same content
+	! is_id "$digest" || eval "[ -z \"\${fetched_$digest-}\" ]"
 }
 
 print_path() {

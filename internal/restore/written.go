@@ -127,12 +127,20 @@ settle() {
 	left=$wrote from_code= source=
 	if is_id "$planned"; then from_code=yes; fi
 	case $planned in 'maybe '*' from /'*) source=${planned#* from } ;; esac
+	if is_fetched; then eval "fetched_${left##* }=yes"; fi
 	[ "${left%% *}" = absent ] || return 0
 
 	# It has removed the path. No copy has what others wrote since the first task, or a tree that was not listed.
 	eval "unlisted=\${lost_$settled-}"
 	if [ -n "$mixed$unlisted" ] && [ "${old%% *}" != absent ]; then note_loss $at; fi
 	mixed=
+}
+
+# is_fetched tests whether the change has filled a new file with content from elsewhere, as a download does.
+is_fetched() {
+	[ "${left%% *}" = file ] && [ -z "$source" ] && is_id "${left##* }" || return
+	case $planned in '` + hostrecord.LinkTo + `'*) return 1 ;; esac
+	case $was in absent* | 'file 0:'*) ;; *) return 1 ;; esac
 }
 
 # split takes two words MODE:UID:GID apart.

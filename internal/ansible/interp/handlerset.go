@@ -110,7 +110,7 @@ func (hs handlerSet) claim(w *walker, i int) {
 // belongs reports whether a record is that of the handler's present instance.
 func (hs handlerSet) belongs(w *walker, r program.Record, h *handler) bool {
 	if r.Name != h.marker && !strings.HasPrefix(r.Name, h.marker+instanceMark) {
-		return false
+		return hs.hasTitleOf(w, r, h)
 	}
 	if len(r.Notes) == 0 { // from an older release
 		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !hs.isShadowed(w, h))
@@ -131,6 +131,16 @@ func (hs handlerSet) belongs(w *walker, r program.Record, h *handler) bool {
 		}
 		return ok
 	})
+}
+
+// hasTitleOf reports whether a record is named after the value of the template in a handler's name. The undo of
+// a run of an earlier build writes those, since its log has only titles.
+func (hs handlerSet) hasTitleOf(w *walker, r program.Record, h *handler) bool {
+	isOwner := func(other handler) bool { return other.marker == r.Name }
+	if len(r.Notes) > 0 || !r.Origin.Time.IsZero() || !jinja.IsTemplate(h.task.Name) || slices.ContainsFunc(hs, isOwner) {
+		return false
+	}
+	return r.Name == titleOf(h.task, h.scope, w.quietVariables(h.scope.enter(&h.task.Keywords), nil))
 }
 
 // hasOtherInstance reports whether the play has a handler for another use of the same definition.

@@ -81,6 +81,7 @@ func (c *call) include(included *project.Included, public bool) error {
 	sc.locals = withLocals(sc.locals, c.locals)
 	sc.localMarks = c.scope.localMarks
 	sc.byResult = sc.byResult || readsResults(c)
+	sc.causes = causesOf(c)
 	sc.includes++
 	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}

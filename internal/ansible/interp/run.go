@@ -147,7 +147,8 @@ type hostState struct {
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see login.go
 
-	goFacts map[string]string // see [Arrival.Facts]
+	goFacts      map[string]string // see [Arrival.Facts]
+	registeredAt map[string]string // the place of the task that has registered each variable, in any play
 }
 
 // New returns a run without plays.

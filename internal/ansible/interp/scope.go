@@ -32,6 +32,7 @@ type scope struct {
 
 	includes         int           // how deep it is in dynamic includes
 	followedIncludes []value.Place // the includes around it that were followed without being run
+	causes           []string      // of the includes around it; see [causesOf]
 
 	inBlock   bool // a block around it has a rescue or always
 	rescuable bool // a block around it has a rescue

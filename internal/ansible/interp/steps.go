@@ -77,6 +77,7 @@ func (b *stepBuilder) readOrdering(ts []tasks.Task) {
 	c := h.call
 	b.ordering.RemovesRecords = c.scope.lastRun.removedBy(c)
 	b.ordering.Settles = c.scope.lastRun.settledBy(c)
+	b.ordering.Causes = causesToRecord(c)
 	isWholeCall := c.stepCount == 0 && h.request != nil && h.request.Sole
 	if editor, ok := soleEditor(ts); ok && isWholeCall {
 		b.ordering.Edit = editor.Edit

@@ -208,7 +208,7 @@ func (it *item) delegate(ctx context.Context) error {
 		var fresh []program.Marker
 		if differs && p.mayCount() && !h.fleet.cfg.Check {
 			judged := it.held == nil && uncounted.Judged(p.change.Script())
-			fresh, err = it.delegation.notifyNow(ctx, judged)
+			fresh, err = it.delegation.notifyNow(ctx, p, judged)
 			if err != nil {
 				return err
 			}
@@ -252,13 +252,14 @@ func (del *delegation) fail(ctx context.Context, err error) error {
 
 // notifyNow records the task's handlers as pending before another host is changed. For work that is judged
 // by its output, and so may turn out not to count, it returns those that were not pending before.
-func (del *delegation) notifyNow(ctx context.Context, judged bool) (fresh []program.Marker, err error) {
+func (del *delegation) notifyNow(ctx context.Context, remote plan, judged bool) (fresh []program.Marker, err error) {
 	it := del.item
 	if len(it.notify) == 0 {
 		return nil, nil
 	}
 	h := it.host
-	scripts := []session.Script{{Purpose: session.Notification, Body: ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout}}
+	note := h.record.noteDelegated(it, remote)
+	scripts := []session.Script{{Purpose: session.Notification, Body: note + ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout}}
 	if judged {
 		scripts = slices.Insert(scripts, 0, session.Script{Purpose: session.Listing, Body: program.ListRecords, Timeout: h.fleet.cfg.TaskTimeout})
 	}
@@ -270,6 +271,9 @@ func (del *delegation) notifyNow(ctx context.Context, judged bool) (fresh []prog
 		if r.Err != nil {
 			return nil, it.fail(r.Err)
 		}
+	}
+	if problem := results[len(results)-1].Stdout; note != "" && problem != "" {
+		h.record.warnIncomplete(problem)
 	}
 	for _, m := range it.notify {
 		if judged && !slices.Contains(parseLeftover(results[0].Stdout).files, m.File()) {

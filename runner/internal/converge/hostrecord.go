@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A host may keep a record of its changes; see package hostrecord. The first round trip in an account reads
@@ -144,24 +145,66 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 		if p := plans[i]; !p.change.Empty() {
 			work := p.work()
 			change := r.identify(p)
+			if work.NeedsCause {
+				change.Causes = r.causes(p.item.step)
+			}
 			change.Secrets = hostrecord.SecretsIn(work.Names(p.change), r.host.events.Mask.Text)
 			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), change, work, a.record)
 			recorded = recorded || b.Chain[i].Record != nil
 		}
 	}
-	if !recorded {
-		return
+	if recorded {
+		b.Record = r.chain(a)
 	}
+}
+
+// chain returns what a round trip needs to write to the record of an account.
+func (r *hostRecord) chain(a *accountRecord) *recording.Chain {
 	if loginOf := r.host.fleet.cfg.LoginOf; loginOf != nil && a.login.Port == 0 {
 		a.login = loginOf(a.account)
 	}
-	b.Record = &recording.Chain{Run: r.run, Login: a.login, Failed: func(reason string) {
-		r.warn("is incomplete, so this run cannot be undone in full: " + reason)
-	}}
+	c := &recording.Chain{Run: r.run, Login: a.login, Failed: r.warnIncomplete}
 	if a.read && a.record != nil && !a.folded {
 		a.folded = true
-		b.Record.Fold = recording.Fold(a.record, r.run)
+		c.Fold = recording.Fold(a.record, r.run)
 	}
+	return c
+}
+
+// noteDelegated returns the script that records which handlers a delegated change notifies, since an undo has to
+// make them pending here. The script prints any problem. It is empty if no undo would reverse the change.
+func (r *hostRecord) noteDelegated(it *item, remote plan) sh.Script {
+	if !r.on || !remote.item.host.record.on {
+		return ""
+	}
+	intent, recorded := remote.intent()
+	if !recorded || intent.Irreversible != "" && intent.Irreversible != hostrecord.UnknownFiles {
+		return ""
+	}
+	a := r.account()
+	work := recording.Work{Intent: hostrecord.Intent{Notifies: it.notifiedMarkers()}}
+	return r.chain(a).Note(a.writer.Entry(it.taskKey(), r.identify(remote), work, nil))
+}
+
+func (r *hostRecord) warnIncomplete(reason string) {
+	r.warn("is incomplete, so this run cannot be undone in full: " + reason)
+}
+
+func (r *hostRecord) causes(s *program.Step) (places []string) {
+	for _, place := range s.Ordering().Causes {
+		if place != "" {
+			places = append(places, r.inProject(place))
+		}
+	}
+	return places
+}
+
+// inProject makes a place relative, if it is in the project's directory.
+func (r *hostRecord) inProject(place string) string {
+	if relative, err := filepath.Rel(r.host.fleet.cfg.HostRecord.Root, place); err == nil && filepath.IsLocal(relative) {
+		return relative
+	}
+	return place
 }
 
 // identify returns what the record says about the task of a plan.
@@ -177,25 +220,27 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 	c := hostrecord.Change{
 		Host:      it.owner.Name,
 		Task:      redact.Message(mask.Text(report.Event{Task: s.Title, Type: it.eventType()}.Title())),
-		Place:     cmp.Or(s.Where().Place, s.Caller.String()),
+		Place:     r.inProject(cmp.Or(s.Where().Place, s.Caller.String())),
 		Handler:   s.Handles || it.marker() != nil,
 		Sensitive: s.Hidden || s.Terse || hasSecrets || slices.ContainsFunc(p.change.Steps, hidesValues),
-	}
-	if relative, err := filepath.Rel(r.host.fleet.cfg.HostRecord.Root, c.Place); err == nil && filepath.IsLocal(relative) {
-		c.Place = relative
 	}
 	if w := p.change.Write; w != nil {
 		c.Sensitive = c.Sensitive || mask.Text(w.Body) != w.Body
 	}
 	c.Account = it.otherAccount()
 	c.Final = it.final || s.Final
-	for _, m := range it.notify {
-		c.Notifies = append(c.Notifies, hostrecord.Marker{File: m.File(), Notes: program.Notes(m)})
-	}
+	c.Notifies = it.notifiedMarkers()
 	if it.owner == it.host { // only that has the markers
 		c.Handles = it.settledMarkers()
 	}
 	return c
+}
+
+func (it *item) notifiedMarkers() (markers []hostrecord.Marker) {
+	for _, m := range it.notify {
+		markers = append(markers, hostrecord.Marker{File: m.File(), Notes: program.Notes(m)})
+	}
+	return markers
 }
 
 // settledMarkers returns the files of the markers whose work the item's task is.

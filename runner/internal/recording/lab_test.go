@@ -37,6 +37,7 @@ type lab struct {
 	hosts      []string
 	variables  string
 	options    hostrecord.Options
+	apart      string // a host with a state directory of its own, as if on another machine
 
 	shell   []string // the command that starts a shell; nil for a local connection
 	prelude string   // that the shell runs first
@@ -129,7 +130,11 @@ func (l *lab) run(check bool, r recipes.Recipe) (runner.Result, error) {
 	hosts := map[string]*faketransport.Host{}
 	var o runner.Options
 	for _, name := range l.hosts {
-		fmt.Fprintf(&text, "%s ansible_connection=local hrun_state=%s dir=%s %s\n", name, l.state, l.dir, l.variables)
+		state := l.state
+		if name == l.apart {
+			state += "." + name
+		}
+		fmt.Fprintf(&text, "%s ansible_connection=local hrun_state=%s dir=%s %s\n", name, state, l.dir, l.variables)
 		hosts[name] = &faketransport.Host{Run: l.serve}
 	}
 	if l.shell != nil {

@@ -52,6 +52,7 @@ _rec_end() {
 //	_rec_relist N   watches the paths that the change has added to tree N, and disowns those of other programs
 //	_rec_tracked    sets _rec_index to the index of git, or to nothing; a path is a line there, after a byte for its length
 //	_rec_other      tests whether the path _rec_p is neither a member of the archive nor tracked by git
+//	_rec_unclear    tests whether it is a checkout that had files before, and whose index does not tell git's from others
 //
 // Git itself is not run, since the repository may be another user's. Only versions 2 and 3 of its index have
 // whole paths, and none has those of submodules.
@@ -71,6 +72,14 @@ _rec_other() {
     case $_rec_index$_rec_older in *"$_rec_nl"?"$_rec_x"[/"$_rec_nl"]*) return 1 ;; esac
   fi
 }
+_rec_unclear() {
+  [ "$_rec_how" = wg ] || return
+  case $_rec_known in
+    //) false ;;
+    *//.git//*) [ -z "$_rec_index" ] || [ -z "$_rec_older" ] ;;
+    *) [ -z "$_rec_index" ] ;;
+  esac
+}
 _rec_relist() {
   eval "_rec_at=\$_rec_p$1 _rec_c=\$_rec_c$1 _rec_members=\$_rec_m$1 _rec_older=\$_rec_g$1"
   _rec_tracked
@@ -83,6 +92,7 @@ _rec_relist() {
     _rec_print 'other\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
     eval "_rec_c$_rec_i=-"
   done
+  if _rec_unclear; then _rec_lose 'the record cannot tell what git has written there from what other programs have' "$_rec_at"; fi
   _rec_watch "$_rec_at"
   _rec_list || _rec_lose "$_rec_x" "$_rec_at"
   _rec_i=$_rec_top _rec_j=$_rec_n _rec_n=$((_rec_top - 1))

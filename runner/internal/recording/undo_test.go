@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -93,6 +94,33 @@ tar -C .. -cf ../app.tar app/code app/lib/more`)
 			}
 			l.mustUndo(undo.Recipe{})
 			l.sh(`set -x; cmp ../rows app/db; cmp ../rows app/journal; grep 1 app/code; [ ! -e app/lib ]; [ $(stat -c %a app/db) = 644 ]`)
+		})
+	}
+}
+
+func TestCheckoutStaysIfItsIndexTellsNothing(t *testing.T) {
+	t.Parallel()
+	const commit = "git -C ../app -c user.name=a -c user.email=a@example.com commit -qam change"
+	for name, prepare := range map[string]string{
+		"submodules":  "touch app/.gitmodules",
+		"separate":    `git -C app init -q --template= --separate-git-dir "$PWD/../separate"`,
+		"version 4":   "git -C app update-index --index-version 4",
+		"split index": "git -C app update-index --split-index",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testenv.NeedPrograms(t, "git")
+			l := newLab(t)
+			l.sh(`git init -q --template= ../app; echo 1 >../app/code; git -C ../app add .; ` + commit + `
+git clone -q --template= --no-local "$PWD/../app"; touch app/db; echo 2 >../app/code; ` + commit + "; " + prepare)
+			l.apply(l.playbook(`  tasks: [{command: "true"}]`))
+			l.writeDuring("git", "app/db app/journal")
+			l.apply(l.playbook(`  tasks: [{git: {repo: "{{ dir }}/../app", dest: "{{ dir }}/app"}}]`))
+			before := l.snapshot()
+			warnings := l.mustUndo(undo.Recipe{Force: true})
+			if !strings.Contains(warnings, "cannot tell what git has written") || !maps.Equal(before, l.snapshot()) {
+				t.Errorf("the checkout has changed, or is not named: %s", warnings)
+			}
 		})
 	}
 }
@@ -180,6 +208,14 @@ func TestNextRunDoesWhatAnUndoHasNotRepeated(t *testing.T) {
 				h.DoThen(file.Content{Path: l.path("conf"), Body: v, Mode: 0o644}, h.Handler("load", script(sh.Cmd("cp", l.path("conf"), l.path("loaded")))))
 			})
 		},
+		"IfChanged": func(l *lab, v string) recipes.Recipe {
+			return work(func(h *recipes.Host) {
+				conf := h.Task(file.Content{Path: l.path("conf"), Body: v, Mode: 0o644})
+				load := sh.Cmd("cp", l.path("conf"), l.path("loaded"))
+				isLoaded := sh.Cmd("grep", "-qs", v, l.path("loaded")) + " || exit 1"
+				h.Task(command.Command{Name: "load", Script: load, Unless: isLoaded}).IfChanged(conf)
+			})
+		},
 		"playbook": func(l *lab, v string) recipes.Recipe {
 			return l.playbook(`  tasks: [{copy: {dest: "{{ dir }}/conf", content: ` + v + `}, notify: topic, register: conf}]
   handlers:
@@ -256,7 +292,7 @@ func TestUndoFromTheRecordOfAnEarlierBuild(t *testing.T) {
 		must(t, os.CopyFS(l.dir, os.DirFS("testdata/02efbcd0/work")))
 		must(t, os.CopyFS(l.state+"/record-1", os.DirFS("testdata/02efbcd0/record-1")))
 		l.sh(`chmod 700 "$record"; chmod 600 db
-sed -i "s|/srv/site|$PWD|; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"/0*/log; sed -i '` + edit + `' "$record"/0*/log`)
+sed -i "s|/srv/site|$PWD|; s/	web	/	a	/; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"/0*/log; sed -i '` + edit + `' "$record"/0*/log`)
 		return l
 	}
 	l := sample("")
@@ -267,15 +303,29 @@ sed -i "s|/srv/site|$PWD|; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"/0*/log; sed -
 	}
 	l.sh(`set -x; [ "$(echo $(cat conf lines gone/file db live/code))" = 'old old old old row new' ]
 [ $(stat -c %a db) = 644 ]; [ ! -e release ]; [ -f ../state/owed/to-reload+app ]`)
+	l.apply(l.playbook(`  tasks: [{file: {path: "{{ dir }}/conf"}, notify: reload app}]
+  handlers: [{name: "reload {{ 'app' }}", command: "cp {{ dir }}/conf {{ dir }}/loaded"}]
+`))
+	l.sh(`grep old loaded; [ -z "$(ls ../state/owed)" ]`)
 
 	sample("/^run/s/site.yml/hapx/").mustRefuse(undo.Recipe{}, "is not to be undone")
+	for _, edit := range []string{"s/reload app/& (item=1)/", "s/reload app/command/", "s/site.yml:12/included.yml:1/", "s/	a	/	owner	/"} {
+		for _, flag := range []undo.Recipe{{Partial: true}, {Force: true}} {
+			l := sample(edit)
+			l.mustRefuse(undo.Recipe{}, "run by hand")
+			if warnings := l.mustUndo(flag); !strings.Contains(warnings, "run by hand") {
+				t.Errorf("%s: warnings: %s", edit, warnings)
+			}
+			l.sh(`grep old conf; [ ! -e ../state/owed ]`)
+		}
+	}
 	sample("5q").mustRefuse(undo.Recipe{}, "is cut short")
 	if warnings := sample("/^done.mcmst56/q").mustUndo(undo.Recipe{}); !strings.Contains(warnings, "lacks its end") {
 		t.Errorf("warnings: %s", warnings)
 	}
 }
 
-func TestUndoOfAMoveNamesOrLeavesTheCopy(t *testing.T) {
+func TestUndoOfAMoveLeavesTheLastCopy(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
 	l.sh(`echo 1 >edited; echo 2 >moved; echo 3 >plain; echo old >edited.new`)
@@ -285,14 +335,16 @@ func TestUndoOfAMoveNamesOrLeavesTheCopy(t *testing.T) {
   - copy: {src: "{{ dir }}/edited", dest: "{{ dir }}/edited.new", remote_src: true}
   - file: {path: "{{ dir }}/edited", state: absent}
   - {copy: {src: "{{ dir }}/{{ item }}", dest: "{{ dir }}/{{ item }}.new", remote_src: true}, loop: [moved, plain]}
-  - command: rm {{ dir }}/moved
+  - copy: {content: sent, dest: "{{ dir }}/staged"}
+  - copy: {src: "{{ dir }}/staged", dest: "{{ dir }}/installed", remote_src: true}
+  - command: rm {{ dir }}/moved {{ dir }}/staged
   - file: {path: "{{ dir }}/plain", state: absent}
 `))
 	warnings := l.mustUndo(undo.Recipe{})
-	if !strings.Contains(warnings, "moved is gone") || strings.Contains(warnings, "plain") {
+	if !strings.Contains(warnings, "moved.new stays, since it is the last copy") || strings.Contains(warnings, "plain") {
 		t.Errorf("warnings: %s", warnings)
 	}
-	l.sh(`grep row edited.new; [ "$(echo *)" = 'edited edited.new plain' ]`)
+	l.sh(`grep row edited.new; [ "$(echo *)" = 'edited edited.new moved.new plain' ]`)
 }
 
 func TestTemporaryPathsAreNeitherKeptNorRestored(t *testing.T) {

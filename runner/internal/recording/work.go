@@ -23,6 +23,9 @@ type Work struct {
 	// recorded only after other work, so a run that changes nothing leaves no log.
 	Minor bool
 
+	// NeedsCause means that it runs because another task has changed something, and that no undo repeats it.
+	NeedsCause bool
+
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
 	members   []string          // see [effect.WithMembers]
 	linked    []string          // the paths that a new link leads to, of which it sets only attributes
@@ -55,6 +58,10 @@ func Describe(p Plan) Work {
 		if mayGoUnlisted && isRecordable(r.Name) {
 			w.named = append(w.named, r)
 		}
+	}
+	w.NeedsCause = len(p.Step.Ordering().Causes) > 0 && !p.Step.ReadOnly && slices.Contains([]string{"command", "reboot", "bridged module"}, w.Irreversible)
+	if w.NeedsCause {
+		return w
 	}
 	followsUp := strings.Contains(p.Step.ID, "[#") && w.Irreversible != "command" // as when a module loads the file that it has written
 	harmless := !p.Counts || p.Step.Harmless && !followsUp || p.Step.ReadOnly

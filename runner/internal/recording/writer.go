@@ -122,6 +122,11 @@ func (c Chain) Start() sh.Script {
 	return "_rec_id=" + sh.Word(c.Run.ID) + " _rec_head=" + sh.Word(c.Run.Line()+c.Login.Line()) + "\n"
 }
 
+// Note returns a script that records an entry without paths, apart from any change. It prints what [End] does.
+func (c Chain) Note(e *Entry) sh.Script {
+	return "(\n" + sh.Script(Functions()) + c.Fold + c.Start() + e.Before() + "_rc=0\n" + Done(e) + "\n" + End + "\n) || :\n"
+}
+
 // Fold returns the script that drops the runs which are beyond the limits of a record, or nothing. The
 // index is complete and synced before any log goes. If another shell has got further, it changes nothing.
 func Fold(r *hostrecord.Record, by hostrecord.Run) sh.Script {
