@@ -18,9 +18,10 @@ func compiler() { os.Exit((&cli.Program{Name: "hrun", Compile: true}).Main()) }
 // TestOwnRecipes runs the go command, with the caches and settings of the test's own.
 func TestOwnRecipes(t *testing.T) { withGo(t, "testdata/site") }
 
-// withGo runs the scripts in a directory.
+// withGo runs the scripts in a directory. They get the build settings of this test, since any
+// others would compile all packages again.
 func withGo(t *testing.T, dir string) {
-	names := []string{"GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOMOD"}
+	names := []string{"GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOMOD", "CGO_ENABLED"}
 	out, err := exec.CommandContext(t.Context(), "go", append([]string{"env"}, names...)...).Output()
 	if err != nil {
 		t.Fatal(err)
@@ -37,8 +38,7 @@ func withGo(t *testing.T, dir string) {
 				env.Setenv(name, values[i])
 			}
 			env.Setenv("CLONE", filepath.Dir(env.Getenv("GOMOD")))
-			env.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -trimpath -vet=off")
-			env.Setenv("CGO_ENABLED", "0")
+			env.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -vet=off")
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			return setup(env)
 		},

@@ -24,7 +24,7 @@ func Run(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	program := filepath.Join(dir, "vboxmanage")
-	build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", program, "github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest/vboxmanage")
+	build := exec.Command("go", "build", "-buildvcs=false", "-o", program, "github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest/vboxmanage")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as for hrun, so that the build cache is shared
 	build.Stderr = os.Stderr
 	if err := build.Run(); err != nil {
