@@ -20,10 +20,11 @@ import (
 var (
 	daemonReload = lazyregexp.New(`^([^;&|\n]*/)?systemctl( --system)? daemon-reload\s*$`)
 	reloadWord   = lazyregexp.New(`reload|restart|HUP`)
+	testWord     = lazyregexp.New(`^(cat|grep|diff|stat|ls)\s|(^|[\s-])(-t|(config)?test|check\w*|validate|verify|status|version)(\s|$)`)
 )
 
-// causesToRecord implements [program.Ordering.Causes]. An undo has systemd read its files by itself. A task that
-// claims to change nothing is taken for a test of the file, unless it looks like a reload.
+// causesToRecord implements [program.Ordering.Causes]. An undo has systemd read its files by itself. Reloads often
+// have "changed_when: false" too, so that alone does not make a task a mere test of the file.
 func causesToRecord(c *call) []string {
 	if !c.isCertain() {
 		return nil
@@ -32,7 +33,8 @@ func causesToRecord(c *call) []string {
 	if len(causes) == 0 || anyTextMatches(daemonReload(), c.task.Args...) {
 		return nil
 	}
-	if keyword.IsFalse(c.task.ChangedWhen) && !anyTextMatches(reloadWord(), c.task.Args...) {
+	isTest := anyTextMatches(testWord(), c.task.Args...) && !anyTextMatches(reloadWord(), c.task.Args...)
+	if isTest && keyword.IsFalse(c.task.ChangedWhen) {
 		return nil
 	}
 	return causes
@@ -45,18 +47,53 @@ func anyTextMatches(pattern *regexp.Regexp, nodes ...value.Node) bool {
 	})
 }
 
-// noteRegistration keeps the place of a task for later plays, which start without assignments.
-func noteRegistration(w *walker, t *project.Task, sc *scope) {
-	if t.Register == nil || w.ahead != nil {
+// provenance has the places of the tasks that a variable tells about.
+type provenance struct {
+	results []string // it is their result
+	changes []string // it is a fact that depends on whether they have changed something
+}
+
+// provenances has those of variables, by name.
+type provenances map[string]provenance
+
+func (ps provenances) with(name string, p provenance) provenances {
+	if ps == nil {
+		ps = provenances{}
+	}
+	ps[name] = p
+	return ps
+}
+
+// noteProvenance is for later plays and other hosts, which do not see the assignments of this walker.
+func noteProvenance(w *walker, t *project.Task, sc *scope) {
+	if w.ahead != nil {
 		return
 	}
-	place := w.run.siteOf(t, sc).Place
-	w.run.with(w.host, func(s *hostState) {
-		if s.registeredAt == nil {
-			s.registeredAt = map[string]string{}
+	if t.Module == "set_fact" {
+		changes := searchCauses(w, t, sc, nil)
+		for _, arguments := range t.Args {
+			for _, fact := range arguments.Pairs {
+				w.run.setProvenance(w.host, fact.Key, provenance{changes: changes})
+			}
 		}
-		s.registeredAt[t.Register.Text] = place
+	}
+	if t.Register != nil {
+		w.run.setProvenance(w.host, t.Register.Text, provenance{results: []string{w.run.siteOf(t, sc).Place}})
+	}
+}
+
+func (r *Run) setProvenance(host, name string, p provenance) {
+	r.with(host, func(s *hostState) {
+		s.provenances = s.provenances.with(name, p)
+		all := r.provenances[name]
+		r.provenances = r.provenances.with(name, provenance{distinctPlaces(all.results, p.results), distinctPlaces(all.changes, p.changes)})
 	})
+}
+
+func distinctPlaces(lists ...[]string) []string {
+	places := slices.Concat(lists...)
+	slices.Sort(places)
+	return slices.Compact(places)
 }
 
 // causesOf returns the places of the tasks whose change decides whether a call runs. A handler has none, since an
@@ -68,10 +105,13 @@ func causesOf(c *call) []string {
 	if len(c.scope.keywords.When) == 0 && c.task.Loop == nil {
 		return c.scope.causes
 	}
-	search := causeSearch{walker: c.walker, seen: map[*assignment]bool{}}
-	search.add(c.task, c.scope, c.assignments)
-	slices.Sort(search.places)
-	return slices.Compact(search.places)
+	return searchCauses(c.walker, c.task, c.scope, c.assignments)
+}
+
+func searchCauses(w *walker, t *project.Task, sc *scope, earlier *assignment) []string {
+	search := causeSearch{walker: w, seen: map[*assignment]bool{}}
+	search.add(t, sc, earlier)
+	return distinctPlaces(search.places)
 }
 
 // causeSearch follows conditions back to the tasks that have registered their results, also through set_fact.
@@ -87,9 +127,9 @@ func (s *causeSearch) add(t *project.Task, sc *scope, earlier *assignment) {
 	testsChange := words["changed"] || words["change"]
 	for word := range words {
 		switch a := earlier.find(word); {
-		case a == nil && testsChange:
-			s.addFromEarlierPlay(word)
-		case a == nil || s.seen[a]:
+		case a == nil:
+			s.addNoted(word, words["hostvars"], testsChange)
+		case s.seen[a]:
 		case !a.registers(word):
 			s.seen[a] = true
 			s.add(a.task, a.scope, a.earlier)
@@ -99,10 +139,17 @@ func (s *causeSearch) add(t *project.Task, sc *scope, earlier *assignment) {
 	}
 }
 
-func (s *causeSearch) addFromEarlierPlay(name string) {
-	s.walker.run.with(s.walker.host, func(state *hostState) {
-		if place, known := state.registeredAt[name]; known {
-			s.places = append(s.places, place)
+// addNoted adds what [noteProvenance] has kept about a variable.
+func (s *causeSearch) addNoted(name string, ofAnyHost, testsChange bool) {
+	r := s.walker.run
+	r.with(s.walker.host, func(state *hostState) {
+		p := state.provenances[name]
+		if ofAnyHost {
+			p = r.provenances[name]
+		}
+		s.places = append(s.places, p.changes...)
+		if testsChange {
+			s.places = append(s.places, p.results...)
 		}
 	})
 }

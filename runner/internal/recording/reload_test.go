@@ -41,15 +41,18 @@ func TestHandlerOfADelegatedTaskBecomesPendingOnItsOwner(t *testing.T) {
 func TestUndoLeavesAFileWhoseChangeMakesACommandRun(t *testing.T) {
 	t.Parallel()
 	for name, reload := range map[string]string{
-		"test":       "{" + loadConf + ", when: conf is changed}",
-		"attribute":  "{" + loadConf + ", when: conf.changed}",
-		"block":      "{block: [{" + loadConf + "}], when: conf is changed}",
-		"loop":       "{" + loadConf + `, loop: ["{{ conf }}"], when: item.changed}`,
-		"fact":       `{set_fact: {due: "{{ conf.changed }}"}}` + "\n  - {" + loadConf + ", when: due | bool}",
-		"include":    `{include_tasks: "{{ dir }}/../load.yml", when: conf is changed}`,
-		"delegated":  "{" + loadConf + ", when: conf is changed, delegate_to: b}",
-		"quiet":      `{shell: "reload() { cp conf loaded; }; cd {{ dir }}; reload", when: conf is changed, changed_when: false}`,
-		"later play": "meta: noop\n- hosts: a\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: conf is changed}]",
+		"test":               "{" + loadConf + ", when: conf is changed}",
+		"attribute":          "{" + loadConf + ", when: conf.changed}",
+		"block":              "{block: [{" + loadConf + "}], when: conf is changed}",
+		"loop":               "{" + loadConf + `, loop: ["{{ conf }}"], when: item.changed}`,
+		"fact":               `{set_fact: {due: "{{ conf.changed }}"}}` + "\n  - {" + loadConf + ", when: due | bool}",
+		"include":            `{include_tasks: "{{ dir }}/../load.yml", when: conf is changed}`,
+		"delegated":          "{" + loadConf + ", when: conf is changed, delegate_to: b}",
+		"quiet":              `{shell: "reload() { cp conf loaded; }; cd {{ dir }}; reload", when: conf is changed, changed_when: false}`,
+		"quiet, by any name": "{" + loadConf + ", when: conf is changed, changed_when: false}",
+		"earlier fact":       `{set_fact: {due: "{{ conf.changed }}"}}` + "\n- hosts: a\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: due | bool}]",
+		"other host":         "meta: noop\n- hosts: b\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: hostvars.a.conf is changed}]",
+		"later play":         "meta: noop\n- hosts: a\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: conf is changed}]",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
