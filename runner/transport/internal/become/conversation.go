@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/runner/internal/password"
@@ -23,8 +24,9 @@ type conversation struct {
 	reading chan struct{} // closed when stdout has settled or ended; nil once that was noticed
 	prompts chan struct{} // on stdout
 
-	said string // what else was on standard error so far
-	pid  int    // of the program; 0 until it has started
+	said  string // what else was on standard error so far
+	pid   int    // of the program; 0 until it has started
+	noisy bool   // some of standard error has been dropped
 }
 
 // foreignPrompt matches the prompts of su and doas, which cannot be chosen: an unfinished
@@ -86,12 +88,33 @@ func (c *conversation) await(ctx context.Context) (prompted bool) {
 				c.chunks = nil
 			}
 			prompted = c.hear(string(chunk))
+			c.limitNoise(ctx)
 		}
 		if prompted && !c.stdout.settled() {
 			return true
 		}
 	}
 	return false
+}
+
+// limitNoise keeps only the end of what the login has written to standard error. The shell's own output
+// there can overtake its mark on standard output, so it first waits for that, once.
+func (c *conversation) limitNoise(ctx context.Context) {
+	if len(c.said) <= 2*maxNoise {
+		return
+	}
+	if !c.noisy && c.reading != nil {
+		select {
+		case <-c.reading:
+			c.reading = nil
+		case <-time.After(lingering):
+		case <-ctx.Done():
+		}
+	}
+	if !c.over() {
+		c.noisy = true
+		c.said = c.said[len(c.said)-maxNoise:]
+	}
 }
 
 // over reports whether the shell is ready, or the command has ended and said why.
@@ -118,9 +141,6 @@ func (c *conversation) hear(chunk string) (prompted bool) {
 	}
 	if c.typed() { // in case it echoes
 		c.said = strings.ReplaceAll(c.said, c.password+"\r\n", "")
-	}
-	if len(c.said) > 2*maxNoise {
-		c.said = c.said[len(c.said)-maxNoise:]
 	}
 	return prompted
 }
