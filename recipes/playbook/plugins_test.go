@@ -183,6 +183,7 @@ tasks:
 }
 
 func TestMissingContentNamesItsCommand(t *testing.T) {
+	needAnsible(t)
 	l := newLab(t, "a")
 	l.fails(`run "ansible-galaxy collection install acme.absent"`, l.play("\ntasks: [acme.absent.thing: ]"))
 	file := l.write("requirements.yml", "roles:\n- {src: 'https://example.com/web.git'}\ncollections: [acme.absent]\n")

@@ -106,6 +106,7 @@ type undoTrial struct {
 	hosts  []inventory.Host // that have a record
 	killer *killer          // may be nil if no run is killed
 	onHost bool             // the host undoes the run by itself
+	force  bool             // see [undoTrial.forceIfUnrecorded]
 
 	// These say after which part of its processes a run is killed. 0 means never.
 	killApply, killUndo float64
@@ -135,6 +136,10 @@ func (u *undoTrial) try(s scenario, l language) {
 		before = u.state()
 		u.killer.arm(killAt)
 		_, _ = u.run("apply", work, (*runner.Job).Apply) // a run that has failed is undone too
+		u.force = false
+		if killAt > 0 {
+			u.forceIfUnrecorded()
+		}
 	}
 	apply(0)
 	killAt := u.killer.point(u.killApply)
@@ -143,7 +148,6 @@ func (u *undoTrial) try(s scenario, l language) {
 			u.t.Fatal("the killer has seen no program")
 		}
 		apply(killAt)
-		u.t.Logf("the apply was killed: %t", u.killer.hasKilled())
 	}
 	if u.killUndo > 0 {
 		u.killer.arm(0)
@@ -181,10 +185,21 @@ func (u *undoTrial) try(s scenario, l language) {
 	u.expect("the undo of the undo", applied)
 }
 
-func (u *undoTrial) recipe(id string) recipes.Recipe { return undo.Recipe{Run: id, Hosts: u.hosts} }
+// forceIfUnrecorded follows an apply that may have been killed between a write and its record. An undo cannot
+// tell who has written such a file, and so needs force. The host's own undo has none.
+func (u *undoTrial) forceIfUnrecorded() {
+	u.t.Logf("the apply was killed: %t", u.killer.hasKilled())
+	u.killer.arm(0)
+	_, err := u.run("check", u.recipe("apply"), (*runner.Job).Check)
+	u.force = err != nil && strings.Contains(err.Error(), "interrupted before it could record")
+}
+
+func (u *undoTrial) recipe(id string) recipes.Recipe {
+	return undo.Recipe{Run: id, Hosts: u.hosts, Force: u.force}
+}
 
 func (u *undoTrial) undo(id, undone string) error {
-	if !u.onHost {
+	if !u.onHost || u.force {
 		_, err := u.run(id, u.recipe(undone), (*runner.Job).Apply)
 		return err
 	}
