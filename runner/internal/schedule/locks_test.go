@@ -49,7 +49,7 @@ func TestHostsAreLockedFromTheStartUntilTheirLastStage(t *testing.T) {
 	rule(t, "a delegate is locked too", func(r *trial) {
 		r.stageOf("x", "a", func(h *recipes.Host) {
 			h.Do(task{"x"})
-			h.DoOn(named("b")[0], task{"y"})
+			h.Task(task{"y"}).On(named("b")[0])
 		})
 		r.wantDetails("a:lock b:lock | a:x | b:y", "")
 	})
@@ -94,7 +94,7 @@ func TestConflictMakesTheRunTakeAllLocksInOrder(t *testing.T) {
 	})
 	rule(t, "without one of them, nothing is changed", func(r *trial) {
 		r.on("b", busyFor(4*time.Second))
-		delegate := func(h *recipes.Host) { h.DoOn(named("b")[0], task{"delegated"}) }
+		delegate := func(h *recipes.Host) { h.Task(task{"delegated"}).On(named("b")[0]) }
 		r.stage("x", "ac")
 		r.stageOf("delegated", "a", delegate)
 		r.stage("y", "b")
