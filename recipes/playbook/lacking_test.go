@@ -12,7 +12,6 @@ import (
 
 func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 	t.Parallel()
-	const legacy = "\n[hrun]\nlegacy_values = yes"
 	const reversed = "groups_plugins_play, groups_plugins_inventory, all_plugins_play, all_plugins_inventory, groups_inventory, all_inventory"
 	for _, c := range []struct {
 		key, value    string

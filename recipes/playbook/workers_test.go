@@ -302,3 +302,16 @@ func TestSecretsOfOneWorkerAreMaskedOnTheOthers(t *testing.T) {
   - say: saw {{ token }} and {{ token | b64encode if inventory_hostname == 'b1' else token }}`)})
 	f.agree(&remotetest.Engine{}, "b1: saw "+secret.Placeholder+" and "+secret.Placeholder+"=ok")
 }
+
+func TestVarsPluginCannotStartDuringARunOnWorkers(t *testing.T) {
+	needAnsible(t) // or else its absence is the error
+	f := newFleet(t, map[string]string{
+		"site.yml":                    site("- hosts: all\n  tasks: [set_fact: {late: r}, include_role: {name: '{{ late }}'}]"),
+		"roles/r/tasks/main.yml":      "[ping: ]",
+		"roles/r/vars_plugins/own.py": "class VarsModule: pass",
+	})
+	_, err := f.transcript(&remotetest.Engine{})
+	if err == nil || !strings.Contains(err.Error(), "workers could not agree") {
+		t.Errorf("got the error %v", err)
+	}
+}

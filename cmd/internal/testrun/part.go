@@ -52,7 +52,7 @@ func (s *source) includes(p part, d declaration) bool {
 // too long, and are left to "soak".
 func (s *source) alwaysRacing(pkg string) bool {
 	switch pkg {
-	case "runner/internal/racetest", "runner/simulation", "runner/internal/converge", "runner/internal/schedule", "internal/ansible/interp":
+	case "runner/internal/racetest", "runner/simulation", "runner/internal/converge", "runner/internal/schedule":
 		return true
 	case "runner/internal/journal", "runner/internal/spread", "internal/jinja":
 		return false

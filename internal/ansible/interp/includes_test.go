@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestIncludeReadsWhatAnEarlierTaskHasWritten(t *testing.T) {
@@ -128,12 +126,4 @@ func TestIncludeRoleChoosesItsFiles(t *testing.T) {
 		}
 		return saidBy(l, "include_role: {name: r, "+argument+`}, debug: {msg: "{{ v | default('private') }}"}`)
 	})
-}
-
-func TestVarsPluginCannotStartDuringARunOnWorkers(t *testing.T) {
-	testenv.NeedPrograms(t, "ansible") // or else its absence is the error
-	l := newFleet(t)
-	l.write("roles/r/tasks/main.yml", "[ping: ]")
-	l.write("roles/r/vars_plugins/own.py", "class VarsModule: pass")
-	l.fails("workers could not agree", l.tasks(`set_fact: {late: r}, include_role: {name: "{{ late }}"}`))
 }
