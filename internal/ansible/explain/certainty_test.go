@@ -52,3 +52,27 @@ func TestOnlyWhatIsCertainIsStated(t *testing.T) {
 		})
 	}
 }
+
+func TestAPlayMayHaveNoHostLeft(t *testing.T) {
+	for _, task := range []string{
+		"{add_host: {name: h, x: set}}",
+		"{set_fact: {x: set}, run_once: true, delegate_to: h, delegate_facts: true}",
+	} {
+		for earlier, want := range map[string][]string{"debug: {}": {"set"}, "ping: {}": nil} {
+			site, load := project(t, map[string]string{
+				"group_vars/all.yml": "x: base",
+				"site.yml": "- {hosts: all, gather_facts: false, tasks: [" + earlier + "]}\n" +
+					"- {hosts: g, gather_facts: false, tasks: [" + task + "]}\n" +
+					"- {hosts: h, gather_facts: false, tasks: [{name: P, debug: {}}]}",
+			})
+			answer, err := explain.Ask(t.Context(), explain.Question{Inventory: load(), Playbook: site, Host: "h", Subject: "x", Task: "P"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			known, isOpen := statedAt(answer, "P")
+			if !slices.Equal(known, want) || isOpen != (want == nil) {
+				t.Errorf("after %s and %s, explain states %q, want %q", earlier, task, known, want)
+			}
+		}
+	}
+}

@@ -186,8 +186,9 @@ func (s *Analysis) meetPeers(cause string) {
 	s.peers = peers{several: len(s.hosts) > 1, lists: w.batch.hostLists, unordered: w.free || isShuffled, unlisted: cause != ""}
 	s.UnknownHosts = cause
 	s.Changed()
-	mayBeDown := func(host string) bool { return host != s.host && s.mayBeDown[host] }
-	if cause != "" || isShuffled || slices.ContainsFunc(s.hosts, mayBeDown) {
+	someMayBeDown := slices.ContainsFunc(s.hosts, func(host string) bool { return host != s.host && s.mayBeDown[host] })
+	s.peers.optional = someMayBeDown && !s.member[s.host]
+	if cause != "" || isShuffled || someMayBeDown {
 		s.peers.mayBeMissing()
 	}
 	if w.free {

@@ -20,6 +20,7 @@ type peers struct {
 	failed    bool // some may have failed in this play
 	missing   bool // some may have failed, in any play, or have left this one
 	unordered bool // any may be the first
+	optional  bool // the run may go on although none of them gets to a task
 	unlisted  bool // there may be more than are known
 }
 
@@ -53,7 +54,7 @@ func (s *Analysis) onHost(host string, t *project.Task, doubts []vars.Doubt) []v
 // unless the outcome is certain.
 func (s *Analysis) leaders(t *project.Task, at guardedScope) ([]string, guardedScope) {
 	candidates := s.mayLead(at)
-	sure := !at.others && (!s.peers.unlisted || isConstant(t, at))
+	sure := !at.others && !s.peers.optional && (!s.peers.unlisted || isConstant(t, at))
 	if sure && slices.Equal(candidates, []string{s.w.host}) {
 		return candidates, at
 	}
