@@ -14,17 +14,18 @@ import (
 	"testing"
 )
 
-// Random returns random numbers for tests that try a few of very many cases. The
-// numbers differ from run to run, so that in time all cases are tried. The seed is
-// logged; set the environment variable HRUN_SEED to it to repeat the run.
+// Random returns random numbers for tests that try a few of very many cases. The seed is
+// that of the environment variable HRUN_SEED, or else [SeedOfSource]. So everyone who tests
+// a commit gets the cases that passed in CI, and in time all cases are tried.
 func Random(t testing.TB) *rand.Rand {
 	t.Helper()
-	seed := rand.Uint64()
-	if text := os.Getenv("HRUN_SEED"); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-			t.Fatalf("HRUN_SEED: %v", err)
-		}
+	text := os.Getenv("HRUN_SEED")
+	seed, err := strconv.ParseUint(text, 10, 64)
+	switch {
+	case text == "":
+		seed = SeedOfSource(t.Context(), ".")
+	case err != nil:
+		t.Fatalf("HRUN_SEED: %v", err)
 	}
 	t.Logf("repeat this with HRUN_SEED=%d", seed)
 	return rand.New(rand.NewPCG(seed, 0))

@@ -6,10 +6,6 @@ import (
 )
 
 func TestRandomIsRepeatedByItsSeed(t *testing.T) {
-	t.Setenv("HRUN_SEED", "")
-	if a, b := Random(t).Uint64(), Random(t).Uint64(); a == b {
-		t.Errorf("two runs have the same number %d", a)
-	}
 	t.Setenv("HRUN_SEED", "18446744073709551615")
 	if a, b := Random(t).Uint64(), Random(t).Uint64(); a != b {
 		t.Errorf("the same seed gives %d and %d", a, b)

@@ -92,9 +92,9 @@ func Conform(t *testing.T, cases ...Case) {
 }
 
 // ConformInTurn is like [Conform], but runs each case on only one shell, in
-// rotation. The first shell is random, so all combinations are covered over
-// time. Set HRUN_SEED to repeat a run, or use "go tool mage soak" to run them
-// all.
+// rotation. The first shell varies with the git commit, so all combinations are
+// covered over time. Set HRUN_SEED to repeat a run, or use "go tool mage soak" to
+// run them all.
 func ConformInTurn(t *testing.T, cases ...Case) {
 	t.Helper()
 	kinds := Kinds()

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	sampling "github.com/hrun-dev/hrun/internal/soak"
 )
 
 // labTests selects the tests that have build tags.
@@ -25,7 +27,7 @@ func (s *suite) test(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	seed, err := isolate(seedOfSource(ctx, "."))
+	seed, err := isolate(sampling.SeedOfSource(ctx, "."))
 	if err != nil {
 		return err
 	}

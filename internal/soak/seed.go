@@ -1,4 +1,4 @@
-package main
+package soak
 
 import (
 	"context"
@@ -7,9 +7,9 @@ import (
 	"strconv"
 )
 
-// seedOfSource derives a seed from the files of the last commit, so that CI draws the sample that
+// SeedOfSource derives a seed from the files of the last commit, so that CI draws the sample that
 // the commit's author has seen pass. Outside a repository, it returns a random one.
-func seedOfSource(ctx context.Context, dir string) uint64 {
+func SeedOfSource(ctx context.Context, dir string) uint64 {
 	// Under sudo, the checkout belongs to another user, and is about to be run anyway.
 	tree, err := exec.CommandContext(ctx, "git", "-c", "safe.directory=*", "-C", dir, "rev-parse", "HEAD^{tree}").Output()
 	if seed, bad := strconv.ParseUint(string(tree[:min(16, len(tree))]), 16, 64); err == nil && bad == nil {

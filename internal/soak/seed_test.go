@@ -1,6 +1,7 @@
-package main
+package soak
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,7 +12,7 @@ func TestSeedFollowsTheCommittedFiles(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("GIT_CEILING_DIRECTORIES", filepath.Dir(dir))
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
-	if seed := seedOfSource(t.Context(), dir); seed == seedOfSource(t.Context(), dir) {
+	if seed := SeedOfSource(t.Context(), dir); seed == SeedOfSource(t.Context(), dir) {
 		t.Errorf("outside a repository, two runs have the seed %d", seed)
 	}
 	commit := func(content string) uint64 {
@@ -21,9 +22,17 @@ git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m 
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		return seedOfSource(t.Context(), dir)
+		return SeedOfSource(t.Context(), dir)
 	}
 	if first, same, other := commit("a"), commit("a"), commit("b"); first != same || first == other {
 		t.Errorf("got %d, then %d for the same files and %d for others", first, same, other)
+	}
+
+	t.Chdir(dir)
+	t.Setenv("HRUN_SEED", "")
+	plain := Random(t).Uint64()
+	t.Setenv("HRUN_SEED", fmt.Sprint(SeedOfSource(t.Context(), dir)))
+	if underMage := Random(t).Uint64(); plain != underMage {
+		t.Errorf("go test draws %d, but mage test draws %d", plain, underMage)
 	}
 }
