@@ -38,8 +38,8 @@ func parseSetting(text string) Setting {
 	return Setting{On: true, Project: text}
 }
 
-// readsAsNo reports whether a text starts with a separate word for no, or says no and names nothing else. So
-// "off until May" and "no_record" do, and "no-code" does not.
+// readsAsNo reports whether a text is a word for no with a remark, or says no and names nothing else. So
+// "off until May" and "no_record" do, and "no-code" and "off site" do not.
 func readsAsNo(text string) bool {
 	if isNegative(text) {
 		return true
@@ -47,13 +47,35 @@ func readsAsNo(text string) bool {
 	if remark := strings.IndexAny(text, "#;,("); remark >= 0 { // an INI file leaves a comment in the value
 		text = text[:remark]
 	}
-	first, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if len(first) > 1 && isNegative(first) {
+	if isNoWithRemark(strings.Fields(text)) {
 		return true
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	namesSomething := slices.ContainsFunc(words, func(w string) bool { return !isNegative(w) && !isFiller(w) })
 	return len(words) == 0 || isNegative(strings.Join(words, "")) || slices.ContainsFunc(words, isNegative) && !namesSomething
+}
+
+func isNoWithRemark(words []string) bool {
+	if len(words) < 2 {
+		return false
+	}
+	first := strings.TrimRight(words[0], ".:!")
+	if len(first) < 2 || !isNegative(first) {
+		return false
+	}
+	mayStartName := slices.Contains(strings.Fields("off no non false null nil never nothing negative skip don of"), words[0])
+	return !mayStartName || !strings.ContainsFunc(words[1], unicode.IsLetter) || slices.ContainsFunc(words[1:], isOfRemark)
+}
+
+// isOfRemark matches the words that say when, where or why the record is off, or that stand for the record.
+func isOfRemark(word string) bool {
+	word = strings.TrimFunc(word, unicode.IsPunct)
+	return word == "" || isNegative(word) || isFiller(word) || slices.Contains(strings.Fields(`
+		until till til since while during after before when today later again ever always forever anymore longer more
+		temporarily temporary temp currently permanently completely entirely really intentionally deliberately
+		in at to from except only everywhere because as by per due if unless but too see ask todo fixme default
+		i we you it this that is was need needed wanted required disk space
+		records history log logs logging undo copies tracking`), word)
 }
 
 func isNegative(word string) bool {

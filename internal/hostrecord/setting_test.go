@@ -9,12 +9,15 @@ func TestSetting(t *testing.T) {
 		"disabled", "disbaled", "never", "not yet", "n/a", "don't record", "no_record", "turned off",
 		"flase", "Fasle", "fals", "fale", "falsee", "dalse", "fa;se", "fsale", "fal se", "flase # later",
 		"flaes", "flas", "n0", "off until March", "no - too big", "flase until March",
+		"off: big files", "off\tuntil May", "off temporarily", "off the record", "off by default", "no need", "no thank you", "no history",
+		"not wanted", "disabled prod", "flase prod", "false TODO", "off 2026-05", "never ever", "off disk full", "skip it",
 	} {
 		want[text] = Setting{Unclear: text}
 	}
 	for _, name := range []string{
 		"shop", "shop # no", "no-code", "none-x3fa2k", "false-positives", "off-site", "web shop", "office", "nova", "node", "notes",
 		"flask", "pulse", "files", "sales", "leafs", "a", "record", "2024", "магазин",
+		"off site", "Off Site Backup", "off site (eu)", "off the grid", "no code", "non prod", "false positives", "null island", "skip hire",
 	} {
 		want[name] = Setting{On: true, Project: name}
 	}

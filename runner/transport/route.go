@@ -12,10 +12,6 @@ import (
 type Route struct {
 	Key     string        // changes if a new connection would differ from an earlier one
 	Timeout time.Duration // time that connecting may take in addition to the run's timeout
-
-	// User and Port are those of the login. Each is zero if the dialer does not know it.
-	User string
-	Port int
 }
 
 // Router is a [Dialer] with such sources. A dialer that wraps another should implement it.
