@@ -19,6 +19,8 @@ type Options struct {
 
 	LoginTest time.Duration // if positive, an undo or a prune takes itself back unless a new login works within this time
 
+	UndoneLogin Login // what the command line of the undone run says about its login; may be zero
+
 	RefuseEdited bool // a change of a path that was edited on the host is refused
 
 	// Required means that a change fails before it starts unless it has been recorded, with the copies of

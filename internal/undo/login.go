@@ -1,7 +1,6 @@
 package undo
 
 import (
-	"context"
 	"path"
 	"slices"
 	"strings"
@@ -9,17 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 )
 
-type loginKey struct{}
-
-// WithLogin returns a context for the undo of a run whose command line has named a part of its login.
-func WithLogin(ctx context.Context, login hostrecord.Login) context.Context {
-	return context.WithValue(ctx, loginKey{}, login)
-}
-
 // LikelyLogins stands in for the logins that the log of an earlier build lacks. Unless the command line has
 // named the user, it tries those whose keys the run has changed, and root. Fields that are not known are empty.
-func LikelyLogins(ctx context.Context, log *hostrecord.Log) []hostrecord.Login {
-	named, _ := ctx.Value(loginKey{}).(hostrecord.Login)
+func LikelyLogins(named hostrecord.Login, log *hostrecord.Log) []hostrecord.Login {
 	all := []hostrecord.Login{named}
 	if named.User != "" {
 		return all

@@ -47,7 +47,7 @@ func armUndo(ctx context.Context, h *Host, plans []plan) error {
 	}
 	err := errNoRecord
 	if h.record.on {
-		former, likely := formerLogins(ctx, h)
+		former, likely := formerLogins(h)
 		err = protection.Arm(ctx, lockout.Change{Login: h.inventory, Accounts: alteredAccounts(plans), Paths: alteredPaths(plans), Former: former, Likely: likely})
 	}
 	if last := plans[len(plans)-1].change; err == nil && last.Reboots > 0 && !last.Waits {
@@ -119,7 +119,7 @@ func alteredPaths(plans []plan) (all []string) {
 }
 
 // formerLogins returns how the run that is being undone has reached the host's present account, or else may have.
-func formerLogins(ctx context.Context, h *Host) (recorded, likely []hostrecord.Login) {
+func formerLogins(h *Host) (recorded, likely []hostrecord.Login) {
 	if h.record.run.Undoes == "" {
 		return nil, nil
 	}
@@ -130,7 +130,7 @@ func formerLogins(ctx context.Context, h *Host) (recorded, likely []hostrecord.L
 	if len(log.Logins) > 0 {
 		return log.Logins, nil
 	}
-	return nil, undo.LikelyLogins(ctx, log)
+	return nil, undo.LikelyLogins(h.fleet.cfg.HostRecord.UndoneLogin, log)
 }
 
 // describeLogin names what may set a former login apart.

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/routekey"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -85,9 +86,9 @@ func (l *Login) Share(ctx context.Context, host inventory.Host) (*Login, error) 
 
 // LoginOf returns how the run logs in to a host, with what ssh_config adds.
 func (m *Manager) LoginOf(ctx context.Context, host inventory.Host) hostrecord.Login {
-	route := transport.RouteOf(ctx, m.cfg.Dialer, host)
+	user, port := routekey.Login(transport.RouteOf(ctx, m.cfg.Dialer, host).Key)
 	c := host.Connection
-	return hostrecord.Login{User: cmp.Or(route.User, c.User), Port: cmp.Or(route.Port, c.Port), KeyFiles: c.KeyFiles}
+	return hostrecord.Login{User: cmp.Or(user, c.User), Port: cmp.Or(port, c.Port), KeyFiles: c.KeyFiles}
 }
 
 // LoginWait is how long a new shell may take to answer.

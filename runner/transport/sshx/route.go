@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/routekey"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -23,7 +24,7 @@ func (d *Dialer) Route(ctx context.Context, h inventory.Host) transport.Route {
 		return transport.Route{Key: err.Error()} // Dial reports it
 	}
 	last := route[len(route)-1].host.Connection
-	r := transport.Route{Key: routeKey(route), User: last.User, Port: cmp.Or(last.Port, 22)}
+	r := transport.Route{Key: routekey.New(last.User, cmp.Or(last.Port, 22), routeKey(route))}
 	for _, h := range route {
 		if !d.config().NoTimeouts {
 			r.Timeout += time.Duration(h.attempts())*(h.timeout+attemptPause) - attemptPause

@@ -137,7 +137,8 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 		_ = in.Note("%s", describe.Line(heading(run))) // a failure to write shows in the report
 	}
 	lacking := found.lacking(in, run.ID, past)
-	return errors.Join(unread, lacking, f.undo(undo.WithLogin(ctx, past.login()), in, client, recipe))
+	in.HostRecord.UndoneLogin = past.login()
+	return errors.Join(unread, lacking, f.undo(ctx, in, client, recipe))
 }
 
 // refuseOthers returns an error if someone else started the run.
