@@ -165,7 +165,7 @@ func (h *Host) addWork(role func() error) {
 			_ = recover()
 		}
 	}()
-	h.AddError(role())
+	h.AddError(callRecipe(role))
 }
 
 // RefuseFact rejects the host's output for a fact. The host fails as if the

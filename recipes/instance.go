@@ -10,14 +10,15 @@ type Instance interface {
 
 // buildRecipe builds r, and labels what an [Instance] adds.
 func (p *Play) buildRecipe(r Recipe) error {
+	build := func() error { return r.Build(p) }
 	instance, ok := r.(Instance)
 	if !ok || instance.InstanceName() == "" {
-		return r.Build(p)
+		return callRecipe(build)
 	}
 	label := instance.InstanceName() + ": "
 	from, earlier := len(p.Stages), p.Warnings
 	p.Warnings = nil // the same warning about another instance is not a duplicate
-	err := r.Build(p)
+	err := callRecipe(build)
 	for _, s := range p.Stages[from:] {
 		s.Name = label + s.Name
 	}

@@ -208,7 +208,8 @@ func markers(handlers []*Handler) (all []program.Marker) {
 }
 
 // resolve builds and validates the task.
-func (d Deferred) resolve(answers []program.Answer) (tasks.Task, []sh.Secret, error) {
+func (d Deferred) resolve(answers []program.Answer) (_ tasks.Task, _ []sh.Secret, err error) {
+	defer catchMust(&err)
 	converted := make([]Answer, len(answers))
 	for i, a := range answers {
 		converted[i] = Answer(a)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -64,10 +65,13 @@ func (s *Stage) Play() *Play { return s.play }
 
 // On adds a stage that applies the roles, in order, to the hosts that match a pattern, such
 // as the name of a group. The pattern is the stage's name. If the stage fails on all its
-// hosts, the run stops. It is an error if no host matches.
+// hosts, the run stops. It is an error if no host matches, and a warning if the recipe drops
+// that error. For several stages, return [errors.Join] of the calls.
 func (p *Play) On(pattern string, roles ...Role) error {
 	hosts, err := p.Inventory.Match(pattern)
 	if err != nil {
+		// A build that fails shows no warnings.
+		p.Warn("%s", warning.NoMatch.Labelf("%s: stage %s is left out, and the recipe does not return the error of On: %v", program.CallSite().Short(), pattern, err))
 		return err
 	}
 	p.Stage(pattern, hosts, roles...).Required = true

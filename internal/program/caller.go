@@ -2,6 +2,7 @@ package program
 
 import (
 	"math"
+	"path"
 	"reflect"
 	"runtime"
 	"strconv"
@@ -35,6 +36,24 @@ func (c Caller) String() string {
 	frame, _ := runtime.CallersFrames([]uintptr{uintptr(int64(anchor()) + int64(c))}).Next()
 	return frame.File + ":" + strconv.Itoa(frame.Line)
 }
+
+// Short is like [Caller.String], with only the last directory of the file.
+func (c Caller) Short() string {
+	dir, file := path.Split(c.String())
+	if dir == "" {
+		return file
+	}
+	return path.Join(path.Base(dir), file)
+}
+
+// MustError is the value of the panic by which recipes.Must ends a recipe's code.
+type MustError struct {
+	Caller Caller
+	Err    error
+}
+
+func (e *MustError) Error() string { return e.Caller.Short() + ": " + e.Err.Error() }
+func (e *MustError) Unwrap() error { return e.Err }
 
 // PlacedError is an error in the work that a recipe has added at some place. Its text is
 // that of Err.

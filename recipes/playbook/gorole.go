@@ -209,10 +209,14 @@ func protect(f func() error) (err error) {
 		if recovered == nil {
 			return
 		}
+		if failed, ok := recovered.(*program.MustError); ok {
+			err = failed
+			return
+		}
 		counters := make([]uintptr, 16)
 		frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
 		frame, more := frames.Next()
-		for more && strings.HasPrefix(frame.Function, "runtime.") {
+		for more && (strings.HasPrefix(frame.Function, "runtime.") || strings.HasSuffix(frame.Function, "/recipes.catchMust")) {
 			frame, more = frames.Next()
 		}
 		err = fmt.Errorf("%s:%d: the role has panicked: %v", filepath.Base(frame.File), frame.Line, recovered)
