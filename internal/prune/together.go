@@ -66,14 +66,13 @@ func (all remainders) addPath(c *candidate) {
 	}
 }
 
-// reasonFor returns why a path stays with its group, or "". Outside a role, the files of one loop are independent.
+// reasonFor returns why a path stays with its group, or "". The tasks of a play often have nothing in common. So
+// outside a role, an item that has left a loop is kept neither by other items nor by the files of removed tasks.
 func (all remainders) reasonFor(c *candidate) string {
 	for _, by := range c.makers {
 		for _, r := range all[by.group] {
-			if c.hasTask && !r.hasTask { // or a task that was removed once would keep each item that ever leaves a loop
-				continue
-			}
-			if r.isUnit || by.kind == "role" || r.task != by.task {
+			isUnrelated := r.task == by.task || c.hasTask && !r.hasTask
+			if r.isUnit || by.kind == "role" || !isUnrelated {
 				return r.name + " of the same " + by.kind + " stays"
 			}
 		}

@@ -137,6 +137,20 @@ func TestRemovedTaskDoesNotKeepLaterItems(t *testing.T) {
 	l.expect("pruned", l.pruned(), "sudoers-bob")
 }
 
+func TestRemovedTaskKeepsTheItemsOfItsRole(t *testing.T) {
+	l := newLab(t)
+	l.write(l.root+"/main", "stock")
+	const tasks = "roles/firewall/tasks/main.yml"
+	const rules = `{name: rules, FILE({{ item }}), loop: "{{ names }}", vars: {names: `
+	l.write(tasks, expand(`[{FILE(main)}, `+rules+`[web, mail]}}]`))
+	l.tasks(`{import_role: {name: firewall}}`)
+	l.apply()
+	l.write(tasks, expand(`[`+rules+`[web]}}]`))
+	l.expect("listed", l.listed(), "mail (main of the same role stays), main (it existed before hrun changed it)")
+	l.expect("pruned", l.pruned(), "")
+	l.expect("picked", l.picked("mail"), "mail")
+}
+
 func TestFormsOfReferences(t *testing.T) {
 	l := newLab(t)
 	l.must(os.Mkdir(l.root+"/sites", 0o755))
