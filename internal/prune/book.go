@@ -66,6 +66,7 @@ type Site struct {
 	Record  *hostrecord.Record
 	Name    string   // of its machine in the inventory
 	Aliases []string // the names that the run may have for the machine, including that one
+	OverSSH bool     // a new login there tests sshd
 
 	Records []*hostrecord.Record // of all accounts that the run has used there
 }

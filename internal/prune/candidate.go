@@ -24,6 +24,7 @@ type candidate struct {
 	packaged string   // why the package manager rules out its removal
 	unit     string   // that it defines, if that is enabled or running
 	namedBy  []string // the files and links that refer to it
+	isTested bool     // the login after the prune would test sshd without it
 
 	removal Removal
 	kept    objection

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/accessfile"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -59,6 +61,7 @@ func (s *search) inspect(paths []*candidate, probe Probe) (_ []*candidate, other
 			}
 		})
 		s.askAboutUnit(&q, c)
+		s.askAboutSSHD(&q, c)
 	}
 	for some := range slices.Chunk(paths, maxArguments) {
 		askAboutPackages(&q, some)
@@ -104,6 +107,16 @@ func (s *search) askAboutUnit(q *questions, c *candidate) {
 			}
 		})
 	}
+}
+
+// askAboutSSHD finds out whether the login test could restart sshd after the removal of one of its files.
+func (s *search) askAboutSSHD(q *questions, c *candidate) {
+	if !s.OverSSH || accessfile.ServiceOf(c.Path) != accessfile.SSHD {
+		return
+	}
+	script := "PATH=$PATH:" + as.SystemPath + "\n" + accessfile.InspectSSHD +
+		`if [ "$(id -u)" = 0 ] && command -v setsid >/dev/null && sshd_may_restart && ` + sh.Cmd("sshd_loads", c.Path) + "; then echo yes; fi"
+	q.add(script, func(output string) { c.isTested = output != "" })
 }
 
 // unitInUse succeeds for a unit that is enabled or running, or a template with such an instance. A static

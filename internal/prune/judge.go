@@ -51,7 +51,7 @@ func (c *candidate) objection() objection {
 		return objection{"its name has a date, like that of a backup or a release", byDirectory}
 	case c.reason != "":
 		return objection{c.reason, byDirectory}
-	case accessfile.ServiceOf(c.Path) != "" && c.now.Type != hostrecord.Directory:
+	case accessfile.ServiceOf(c.Path) != "" && c.now.Type != hostrecord.Directory && !c.isTested:
 		return objection{"without it, the next start of " + string(accessfile.ServiceOf(c.Path)) + " may lock you out", byDirectory}
 	}
 	return objection{}

@@ -138,11 +138,12 @@ func TestSoakFilesThatNeedAReload(t *testing.T) {
 	s.hrun(t, 0, "exec", "box", "--", "echo 'AllowUsers "+box.Connection.User+"' >>/etc/ssh/sshd_config && systemctl restart ssh")
 	wantText(t, s.hrun(t, 2, "undo", "last", "--yes"), "has taken back the undo; a new login works again")
 
-	wantText(t, s.apply(t, 0, "", "", "--prune", "--yes"), "the next start of sshd may lock you out")
-	pick := []string{"--prune-path", allow, "--yes"}
-	wantText(t, s.apply(t, 2, "", "", pick...), "has taken back the prune; a new login works again")
+	wantText(t, s.apply(t, 2, "", "", "--prune", "--yes"), "has taken back the prune; a new login works again")
+	wantText(t, s.apply(t, 2, "", "", guarded("--prune", "--yes")...), "has undone the run; a new login works again")
 
 	s.Sh("box", "echo DenyUsers admin >>/etc/ssh/sshd_config") // hrun must not load this
+	wantText(t, s.apply(t, 0, "", "", "--prune", "--yes"), "the next start of sshd may lock you out")
+	pick := []string{"--prune-path", allow, "--yes"}
 	wantText(t, s.apply(t, 0, "", "", pick...), "does not test the prune of these paths")
 }
 

@@ -36,7 +36,8 @@ func sitesOf(h *Host, aliases []string) (all []site) {
 	}
 	for _, read := range h.record.accounts {
 		if read.record != nil && session.SameLogin(read.account.Connection, h.inventory.Connection) {
-			all = append(all, site{Site: prune.Site{Record: read.record, Name: h.Name, Aliases: aliases}, host: h, account: read.account})
+			overSSH := read.account.Connection.Kind == inventory.SSH
+			all = append(all, site{Site: prune.Site{Record: read.record, Name: h.Name, Aliases: aliases, OverSSH: overSSH}, host: h, account: read.account})
 		}
 	}
 	for i := range all {

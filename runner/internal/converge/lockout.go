@@ -108,10 +108,11 @@ func alteredAccounts(plans []plan) (all []lockout.Account) {
 	return all
 }
 
-// alteredPaths returns the paths that the plans declare to alter.
+// alteredPaths returns the paths that the plans of an undo or a prune declare to alter.
 func alteredPaths(plans []plan) (all []string) {
 	for _, p := range plans {
-		if p.needsNewLogin() {
+		_, prunes := p.item.task.(prune.Removal)
+		if p.needsNewLogin() && (prunes || p.item.host.record.run.Undoes != "") {
 			all = append(all, p.work().Paths...)
 		}
 	}

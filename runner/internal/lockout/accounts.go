@@ -9,13 +9,13 @@ import (
 
 // Account is a user that a change is about to alter.
 type Account struct {
-	Name        string // empty for a group, of which nothing is saved
+	Name        string // empty for a group; groups are not saved
 	NewPassword bool
 	Lasting     bool // the change goes beyond the fields that are always restored
 }
 
-// saveAccounts returns the script that saves accounts, each unless it has been saved. It creates the file
-// "lasting" if a change will not be wholly restored.
+// saveAccounts returns the script that saves the accounts that are not saved yet. It creates the file
+// "lasting" if a change will not be fully reversed.
 func saveAccounts(all []Account) sh.Script {
 	script := sh.Script(accountFiles)
 	for _, a := range all {
@@ -31,18 +31,18 @@ func saveAccounts(all []Account) sh.Script {
 	return script
 }
 
-// saveLogins returns the script that saves root and the login user, which even a command may lock out.
+// saveLogins returns the script that saves root and the login user, since any command could lock them out.
 // The user is empty if the inventory does not name one.
 func saveLogins(user string) sh.Script {
 	return accountFiles + `for user in root "${SUDO_USER-}" "${DOAS_USER-}" ` + sh.Word(user) + `; do save_login "$user" || exit; done
 `
 }
 
-// dropAccounts removes the saved password hashes from a host that keeps the run. Disarming is too early for
-// that, since a later batch may still undo all of it.
+// dropAccounts removes the saved password hashes from a host that keeps the run. They must outlast the
+// disarming, since a lockout in a later batch undoes the whole run.
 func (w *watcher) dropAccounts() {
 	if w.guardsAccounts() && w.state() == kept {
-		_ = w.ask(context.Background(), w.script(`[ ! -e "$dir/kept" ] || rm -rf "$dir/accounts"`)) // or else the next watcher does
+		_ = w.ask(context.Background(), w.script(`[ ! -e "$dir/kept" ] || rm -rf "$dir/accounts"`)) // if this fails, the next watcher removes them
 	}
 }
 
@@ -57,8 +57,8 @@ func (w *watcher) unsaved(all []Account) []Account {
 	return slices.DeleteFunc(slices.Clone(all), func(a Account) bool { return slices.Contains(w.saved, a) })
 }
 
-// accountFiles reads local accounts. The directory accounts/NAME gets the user's lines of passwd and shadow,
-// and its groups. They are empty if there is no such user.
+// accountFiles reads local accounts. The directory accounts/NAME gets the user's entries in passwd and shadow,
+// and a list of the user's groups. These files are empty if there is no such user.
 const accountFiles = `entry() {
 	[ ! -r "/etc/$1" ] || while IFS= read -r line; do
 		case $line in "$2":*) printf '%s\n' "$line"; break ;; esac
@@ -84,12 +84,12 @@ save_login() {
 }
 `
 
-// accounts restores single fields of the saved accounts, so all else that was written to their files stays.
-// A new password stays too, unless a task has given it to an account that hrun logs in to. Such an account
-// also comes back if it was removed: the undo takes the keys away from whoever was to replace it.
+// accounts restores individual fields of the saved accounts, so other edits to passwd and shadow are preserved.
+// A password is only restored if a task has changed it and hrun logs in to that account. Such an account is also
+// recreated if it was removed, because the undo deletes the keys of its replacement.
 //
-// set_field edits a file itself only if the host's own tool is missing, as with BusyBox, or refuses, as usermod
-// does for the home of a user who is logged in. It takes the lock of those tools.
+// set_field prefers the host's own tool. It edits the file directly, under the same lock, if the tool is missing
+// (as with BusyBox) or fails (as usermod does when asked to change the home of a user who is logged in).
 const accounts = accountFiles + `with_field() {
 	while IFS= read -r line || [ -n "$line" ]; do
 		case $line in "$1":*)
@@ -121,7 +121,7 @@ report() {
 	fi
 }
 
-# restore_field takes WHAT FILE NUMBER PROGRAM OPTION, and what that takes in place of an empty value.
+# restore_field takes WHAT FILE NUMBER PROGRAM OPTION, and optionally the argument that clears the field.
 restore_field() {
 	old=$(cut -d: -f$3 "$saved/$2")
 	[ "$old" != "$(entry $2 "$user" | cut -d: -f$3)" ] || return 0

@@ -23,7 +23,7 @@ type Change struct {
 	Accounts []Account
 	Former   []hostrecord.Login // of the run that it undoes; each counts as a new login
 	Likely   []hostrecord.Login // likewise, if that run has recorded none; an empty field stands for the present value
-	Paths    []string
+	Paths    []string           // that an undo or a prune changes
 }
 
 var errFired = errors.New("the host has begun to undo the run")
@@ -73,6 +73,9 @@ func (h *Host) armAccount(ctx context.Context, c Change) error {
 		if err := h.start(ctx, w, c.Login.Connection); err != nil {
 			return err
 		}
+	}
+	if err := w.prepareLoad(ctx, c); err != nil {
+		return err
 	}
 	unsaved := w.unsaved(c.Accounts)
 	if len(unsaved) == 0 || !w.guardsAccounts() {

@@ -71,11 +71,16 @@ type Error struct {
 	After   error // why one fails even after the undo; may be nil
 	Within  time.Duration
 	Run     string
+
+	Rejected bool // the Cause is that sshd does not work with the changed files
 }
 
 func (e *Error) Error() string {
 	if e.Cause == nil {
 		return fmt.Sprintf("hrun was out of contact for %s, %s", e.Within, e.consequence())
+	}
+	if e.Rejected {
+		return fmt.Sprintf("sshd does not work with the changed files, %s (%v)", e.consequence(), e.Cause)
 	}
 	return fmt.Sprintf("a new login failed, %s (the first error: %v)", e.consequence(), e.Cause)
 }
@@ -108,6 +113,9 @@ func (e *Error) consequence() string {
 func (e *Error) Hint() string {
 	if e.Outcome < Nothing || e.After != nil {
 		return "if you cannot log in, use the host's console; the state and the output of the undo are in /var/lib/hrun/lockout/" + e.Run + "-*, or below the account's own state directory"
+	}
+	if e.Rejected {
+		return "these changes would keep sshd from starting: put the configuration that you want in your code, and apply that instead"
 	}
 	if e.Scope != WholeRun {
 		return fmt.Sprintf("the %s removes what this login needs: connect in a way that it leaves working, or add --no-login-test if you have another way in", e.Scope)

@@ -9,32 +9,35 @@ import (
 	"github.com/hrun-dev/hrun/internal/accessfile"
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A prune reloads nothing, and an undo repeats no command. So sshd is restarted before their new login, which
 // would otherwise test the old daemon. That is only safe if it had loaded all its files before: taking the
 // changes back would not remove another's edit. The firewall and the network are never reloaded.
 
-// noteCurrent creates the file "current" if no file of sshd has changed since the daemon wrote its PID, as it
-// does at each start and reload.
-const noteCurrent = `sshd_is_current() (
-	cd /etc/ssh && [ -s /var/run/sshd.pid ] || exit
-	for file in sshd_config.d $(sshd_files); do
-		[ -e "$file" ] || continue
-		newer=$(find -L "$file" -prune -cnewer /var/run/sshd.pid) && [ -z "$newer" ] || exit
-	done
-) 2>/dev/null
-! sshd_is_current || true >"$dir/current"
-`
+// assessSSHD runs before the first change of a file of sshd. It creates the file "valid" if sshd accepts its
+// configuration, and "risky" if it must not be restarted.
+const assessSSHD = sshd + `! sshd -t >/dev/null 2>&1 || true >"$dir/valid" || exit
+if ! sshd_may_restart; then
+	true >"$dir/risky"
+elif [ ! -d "$dir/access" ]; then
+	mkdir "$dir/access" && save_sshd
+fi || exit
+daemon_start >"$dir/assessed" || :`
 
-// loadSSHD sets $loaded if sshd runs with its present files. If it rejects them, the undo starts.
-const loadSSHD = sshd + `if [ -e "$dir/armed" ] && [ -d "$dir/access" ]; then
-	if [ "$(cat "$dir/access/starts")" != "$(sshd_starts)" ]; then
+// loadSSHD takes the changed paths, and sets $loaded if sshd runs with them. If it rejects them, the undo starts.
+// It restarts the units that are active now, since an undo may have switched between the socket and the service.
+const loadSSHD = sshd + `reject() { advance armed undoing; exit 1; }
+if [ -e "$dir/armed" ]; then
+	[ ! -e "$dir/valid" ] || test_sshd || reject
+	if [ ! -e "$dir/risky" ] && { [ -n "$(active_sshd)" ] || find_daemon; }; then
+		load_sshd $(active_sshd) >&2 || reject
 		loaded=yes
-	elif [ -e "$dir/current" ] && controls_sshd; then
-		load_sshd >&2 || { advance armed undoing; exit 1; }
+	elif sshd_is_current && [ "$(daemon_start)" != "$(cat "$dir/assessed")" ]; then
 		loaded=yes
 	fi
+	sshd_loads "$@" || loaded=
 fi`
 
 func isOfSSHD(path string) bool { return accessfile.ServiceOf(path) == accessfile.SSHD }
@@ -42,21 +45,35 @@ func isOfSSHD(path string) bool { return accessfile.ServiceOf(path) == accessfil
 // noteUnloaded keeps those of the paths that only take effect once a service loads them.
 func (h *Host) noteUnloaded(paths []string) {
 	for _, path := range paths {
-		if h.cfg.Scope != WholeRun && accessfile.ServiceOf(path) != "" && !slices.Contains(h.unloaded, path) {
+		if accessfile.ServiceOf(path) != "" && !slices.Contains(h.unloaded, path) {
 			h.unloaded = append(h.unloaded, path)
 		}
 	}
 }
 
+// prepareLoad is called before each change in the watcher's account.
+func (w *watcher) prepareLoad(ctx context.Context, c Change) error {
+	_, hasProcess := w.scripts.(process)
+	canLoad := hasProcess && w.isRoot() && overNetwork(c.Login.Connection)
+	if w.loadsSSHD || !canLoad || !slices.ContainsFunc(c.Paths, isOfSSHD) {
+		return nil
+	}
+	err := w.ask(ctx, w.script(assessSSHD))
+	w.loadsSSHD = err == nil
+	return err
+}
+
 // load puts the changed files of sshd into effect if it can. It returns an error if sshd rejects them.
 func (h *Host) load(ctx context.Context) error {
 	for _, w := range h.armed() {
-		_, hasProcess := w.scripts.(process)
-		if !hasProcess || !w.isRoot() || !slices.ContainsFunc(h.unloaded, isOfSSHD) {
+		paths := slices.DeleteFunc(slices.Clone(h.unloaded), func(path string) bool { return !isOfSSHD(path) })
+		if !w.loadsSSHD || len(paths) == 0 {
 			continue
 		}
 		w.renewing.Wait()
-		err := w.askWithin(ctx, h.cfg.Within, w.script(extend(h.cfg.Within)+"\n"+loadSSHD))
+		renew := extend(h.cfg.Within) + "\n"
+		load := sh.Cmd("set", append([]string{"--"}, paths...)...) + "\n" + loadSSHD + "\n"
+		err := w.askWithin(ctx, h.cfg.Within, w.script(renew+load+renew))
 		if fault.Is[*fault.ScriptError](err) {
 			return reason(err)
 		}
@@ -68,9 +85,13 @@ func (h *Host) load(ctx context.Context) error {
 }
 
 func (h *Host) warnOfUnloaded() {
+	what := Prune // also as a part of a whole run
+	if h.cfg.Scope == Undo {
+		what = Undo
+	}
 	if len(h.unloaded) > 0 {
 		h.cfg.Warn(h.name, fmt.Sprintf("the new login to %s does not test the %s of these paths unless their service has been reloaded, so its next start may lock you out: %s",
-			h.name, h.cfg.Scope, printable.Text(strings.Join(h.unloaded, ", "))))
+			h.name, what, printable.Text(strings.Join(h.unloaded, ", "))))
 	}
 	h.unloaded = nil
 }

@@ -18,7 +18,7 @@ import (
 //	process  the watcher's PID:START and its boot ID
 //	until    the uptime at which the lease expires, in seconds
 //	said     the output of the undo
-//	current  see [noteCurrent]
+//	assessed when sshd had last started; see [assessSSHD], also for valid and risky
 //	homes    see [saveHomes]
 //	lasting  see [saveAccounts]
 //	access/  see [access]; likewise accounts/, live/ and replaced/

@@ -139,13 +139,8 @@ func (w process) arm(c inventory.Connection) sh.Script {
 		survey = w.survey() + findMortal
 	}
 	if overNetwork(c) && w.isRoot() {
-		switch w.cfg.Scope {
-		case WholeRun:
+		if w.cfg.Scope != Prune { // which leaves the live rules alone
 			guard += access + "save_access || exit\n"
-		case Undo:
-			guard += access + noteCurrent + "save_access || exit\n"
-		case Prune: // leaves the live rules alone
-			guard += sshd + noteCurrent + `[ ! -e "$dir/current" ] || { mkdir -p "$dir/access" && save_sshd; } || exit` + "\n"
 		}
 		guard += install
 	}

@@ -48,7 +48,7 @@ func (h *Host) Settle(ctx context.Context, complete bool, progress func(line str
 	if complete {
 		rejected = h.load(context.WithoutCancel(ctx))
 	}
-	s := &settlement{host: h, cause: rejected, complete: complete, began: time.Now(), progress: progress}
+	s := &settlement{host: h, cause: rejected, rejected: rejected != nil, complete: complete, began: time.Now(), progress: progress}
 	s.expectBy = s.began.Add(s.patience())
 	for {
 		err := s.step(ctx)
@@ -79,6 +79,7 @@ type settlement struct {
 	diagnosed bool
 	expectBy  time.Time // when to stop waiting for the host
 	cause     error     // why the first new login has failed; may be nil
+	rejected  bool      // see [Error]
 	refusals  int
 	failures  int       // steps in a row that have got no answer
 	firedAt   time.Time // when hrun learned of it; zero until then
@@ -233,7 +234,7 @@ func (s *settlement) verdict(ctx context.Context) (v Verdict) {
 		return v
 	}
 	cfg := s.host.cfg
-	e := &Error{Scope: cfg.Scope, Cause: s.cause, Within: cfg.Within, Run: cfg.Run}
+	e := &Error{Scope: cfg.Scope, Cause: s.cause, Rejected: s.rejected, Within: cfg.Within, Run: cfg.Run}
 	switch {
 	case !s.some(state.fired) && slices.ContainsFunc(s.host.watchers, func(w *watcher) bool { return w.needsLogin }):
 		e.Outcome = Cut

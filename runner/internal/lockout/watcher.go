@@ -96,6 +96,7 @@ type watcher struct {
 
 	settled    bool      // it has not been armed since the host was last settled
 	needsLogin bool      // it does not outlive the open login
+	loadsSSHD  bool      // see [watcher.prepareLoad]
 	saved      []Account // on the host
 
 	last    atomic.Pointer[answer]         // nil until it is first armed
