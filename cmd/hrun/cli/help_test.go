@@ -55,13 +55,16 @@ func TestHelpLayout(t *testing.T) {
 			}
 		})
 		if want := map[string]string{
-			"hrun":             `(?s)\nCommands:\n.*\nExit codes:`,
-			"hrun apply":       `(?s)\n  hrun apply PLANFILE\n.*\nFlags:\n +--added-later .*\nPreview flags:\n  -C, --check.*\nConnection flags:\n  -u, --user.*\nExit codes:`,
+			"hrun":             `(?s)\n  hrun apply \./site .*\nConfigure hosts:\n  init .*\nOther commands:\n.*\nExit codes:`,
+			"hrun apply":       `(?s)\n  hrun apply PLANFILE\n.*\nCommon flags:\n  -i, --inventory.*-C, --check.*\nPreview flags:\n.*\nConnection flags:\n  -u, --user.*--unsigned.*\nOther flags:\n +--added-later .*\nExit codes:`,
 			"hrun secret list": `Examples:\n  hrun secret list -i hosts.yaml\n\n`,
 		}[cmd.CommandPath()]; !regexp.MustCompile(want).MatchString(out.String()) {
 			t.Errorf("%s does not match %s:\n%s", cmd.CommandPath(), want, &out)
 		}
 		for _, sub := range cmd.Commands() {
+			if n := strings.Count(out.String(), "  "+sub.Short+"\n"); n != 1 && sub.IsAvailableCommand() {
+				t.Errorf("%s is listed %d times", sub.CommandPath(), n)
+			}
 			check(sub)
 		}
 	}

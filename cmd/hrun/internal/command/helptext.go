@@ -12,30 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 )
 
-// flagGroup is a heading in the help, with the names of its flags in their order.
-type flagGroup struct{ title, names string }
-
-// flagGroups lists the flags that belong together in any command. The others are shown
-// first, under "Flags".
-func flagGroups() []flagGroup {
-	return []flagGroup{
-		{"Inventory", "inventory extra-vars playbook-dir vault-password-file vault-id ask-vault-pass"},
-		{"Selection", "limit tags skip-tags stage prune prune-path"},
-		{"Preview", "check diff exit-code accept assert-idempotent list-hosts list-tasks list-tags syntax-check"},
-		{"Input", "stdin no-stdin"},
-		{"Module", "module-name args"},
-		{"Output", "output raw verbose no-color report"},
-		{"Execution", "forks serial max-fail-percentage retries lock-wait task-timeout fact-timeout refuse-edited undo-on-lockout lockout-timeout no-login-test"},
-		{"Connection", "user private-key ask-pass jump ssh-config host-key-checking connection timeout"},
-		{"Privilege escalation", "become become-user become-method ask-become-pass become-password-file"},
-		{"Playbook", "start-at-task step force-handlers flush-cache legacy-values list-differences"},
-	}
-}
-
 // helpText returns the help of a command: what most readers need comes first.
 func helpText(cmd *cobra.Command) string {
 	description, _, hasCodes := strings.Cut(cmp.Or(cmd.Long, cmd.Short+"."), cmderr.ExitCodes)
-	parts := []string{section("Usage", usageLines(cmd)), section("Examples", examples(cmd)), description, section("Commands", commandLines(cmd))}
+	parts := []string{section("Usage", usageLines(cmd)), section("Examples", examples(cmd)), description}
+	parts = append(parts, commandSections(cmd)...)
 	parts = append(parts, flagSections(cmd)...)
 	if hasCodes {
 		parts = append(parts, cmderr.ExitCodes)
@@ -88,19 +69,34 @@ func examples(cmd *cobra.Command) (lines string) {
 	return lines
 }
 
-func commandLines(cmd *cobra.Command) (lines string) {
-	for _, sub := range cmd.Commands() {
-		if sub.IsAvailableCommand() || sub.Name() == "help" {
-			lines += fmt.Sprintf("  %-*s  %s\n", sub.NamePadding(), sub.Name(), sub.Short)
+// commandSections returns the subcommands. Only those of the root are in groups.
+func commandSections(cmd *cobra.Command) (sections []string) {
+	rest := slices.DeleteFunc(slices.Clone(cmd.Commands()), func(sub *cobra.Command) bool {
+		return !sub.IsAvailableCommand() && sub.Name() != "help"
+	})
+	title := "Commands"
+	for _, g := range commandGroups() {
+		var members []*cobra.Command
+		members, rest = split(rest, g, (*cobra.Command).Name)
+		if members != nil {
+			sections = append(sections, section(g.title, commandLines(members)))
+			title = "Other commands"
 		}
+	}
+	return append(sections, section(title, commandLines(rest)))
+}
+
+func commandLines(commands []*cobra.Command) (lines string) {
+	for _, cmd := range commands {
+		lines += fmt.Sprintf("  %-*s  %s\n", cmd.NamePadding(), cmd.Name(), cmd.Short)
 	}
 	return lines
 }
 
-// flagSections returns the flags by group. A group needs two flags: one alone may have
-// another meaning, as --user has for a certificate.
-func flagSections(cmd *cobra.Command) []string {
-	var rest []*pflag.Flag
+// flagSections returns the flags by group. Those in no group are the command's own, and come
+// first unless it has common ones.
+func flagSections(cmd *cobra.Command) (sections []string) {
+	var rest, common []*pflag.Flag
 	for _, set := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
 		set.VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden {
@@ -108,20 +104,19 @@ func flagSections(cmd *cobra.Command) []string {
 			}
 		})
 	}
-	var sections []string
+	name := func(f *pflag.Flag) string { return f.Name }
+	first := commonFlags(cmd.Name())
+	common, rest = split(rest, first, name)
 	for _, g := range flagGroups() {
 		var members []*pflag.Flag
-		for name := range strings.FieldsSeq(g.names) {
-			if i := slices.IndexFunc(rest, func(f *pflag.Flag) bool { return f.Name == name }); i >= 0 {
-				members = append(members, rest[i])
-			}
-		}
-		if len(members) > 1 {
-			rest = slices.DeleteFunc(rest, func(f *pflag.Flag) bool { return slices.Contains(members, f) })
-			sections = append(sections, section(g.title+" flags", flagLines(members)))
-		}
+		members, rest = split(rest, g, name)
+		sections = append(sections, section(g.title+" flags", flagLines(members)))
 	}
-	return slices.Insert(sections, 0, section("Flags", flagLines(rest)))
+	if common == nil {
+		return slices.Insert(sections, 0, section("Flags", flagLines(rest)))
+	}
+	sections = slices.Insert(sections, 0, section(first.title+" flags", flagLines(common)))
+	return append(sections, section("Other flags", flagLines(rest)))
 }
 
 func flagLines(flags []*pflag.Flag) string {

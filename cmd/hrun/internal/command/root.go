@@ -68,7 +68,12 @@ POSIX shell.
 	root.AddCommand(handlerscmd.Command(), blamecmd.Command(), undocmd.Command(), describe.ExplainCommand(), convertcmd.Command(settings.Catalog.Compile))
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
-		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)
+		root.Example = `  hrun init site                               # start your own recipe, in Go
+  hrun apply ./site -i site/hosts.yaml --check # preview its changes
+  hrun apply ./site -i site/hosts.yaml         # make them
+  hrun apply site.yml -i hosts.yaml            # run an Ansible playbook
+  hrun exec all -i hosts.yaml -- uptime        # run a command on all hosts
+  hrun init --example hapx lab                 # start from an example`
 	}
 	Walk(root, func(cmd *cobra.Command) { adaptHelp(cmd, settings) })
 	Walk(root, complete.register)
