@@ -45,14 +45,28 @@ func Build(ctx context.Context, wanted Packages) (program string, err error) {
 	if err := b.writeOverlay(); err != nil {
 		return "", err
 	}
-	sources, digest, err := b.sources(ctx)
+	module := setup{around: gotool.Around(b.home), flags: b.flags}
+	packages, err := b.packages(ctx, module)
 	if err != nil {
 		return "", err
 	}
-	if program, err = b.link(ctx, digest); err != nil {
+	sources, digest, err := b.sources(packages)
+	if err != nil {
 		return "", err
 	}
-	if _, after, err := b.sources(ctx); err != nil || after != digest {
+	chosen, err := b.preferWorkspace(ctx, module, packages)
+	if err != nil {
+		return "", err
+	}
+	program, err = b.link(ctx, chosen, digest)
+	if err != nil {
+		return "", err
+	}
+	packages, err = b.packages(ctx, module)
+	if err != nil {
+		return "", err
+	}
+	if _, after, err := b.sources(packages); err != nil || after != digest {
 		return "", errors.Join(errors.New("the source changed while it was being compiled; try again"), err)
 	}
 	return cache.store(program, sources, digest)
@@ -69,6 +83,15 @@ type builder struct {
 	recipes []recipe
 	roles   []role
 	flags   []string // for go list and go build
+
+	hasOwnModule bool // the go.mod in use is the one in scratch
+}
+
+// setup is one way to run the go command.
+type setup struct {
+	around  gotool.Surroundings
+	flags   []string // for go list and go build
+	ldflags string
 }
 
 // prepare finds the recipes, and checks that their module has all that they import.
@@ -127,19 +150,21 @@ func checkOwner(file string) error {
 		file, fileowner.Name(fileowner.Of(file)), filepath.Dir(file))
 }
 
-// sources returns the files that the program depends on and that can change.
-func (b *builder) sources(ctx context.Context) (s sources, digest string, err error) {
-	args := slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)
+// packages lists all packages of the program, except main.
+func (b *builder) packages(ctx context.Context, with setup) ([]gotool.Package, error) {
+	args := slices.Concat(with.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)
 	for _, r := range b.roles {
 		args = append(args, r.importPath())
 	}
-	packages, err := gotool.List(ctx, b.home, args...)
-	if err != nil && gotool.Around(b.home).IsVendored() {
+	packages, err := with.around.List(ctx, args...)
+	if err != nil && with.around.IsVendored() {
 		err = fmt.Errorf("%w\nA module that vendors its dependencies must also vendor the tool %s/cmd/hrun, in a current version", err, gotool.Hrun)
 	}
-	if err != nil {
-		return nil, "", err
-	}
+	return packages, err
+}
+
+// sources returns the files that the packages depend on and that can change.
+func (b *builder) sources(packages []gotool.Package) (s sources, digest string, err error) {
 	s = sources{}
 	s.addFiles(b.env.GOENV, b.env.GOWORK, filepath.Join(b.env.GOROOT, "VERSION"))
 	if b.home != b.scratch {
@@ -164,20 +189,24 @@ const mainPackage = "./hrun-main"
 // writeOverlay places the main package below the first recipe, so that this may be an internal package.
 func (b *builder) writeOverlay() error {
 	b.overlay[filepath.Join(b.home, mainPackage, "main.go")] = b.path("main.txt")
-	overlay, err := json.Marshal(map[string]map[string]string{"Replace": b.overlay})
 	b.flags = append(b.flags, "-overlay", b.path("overlay.json"))
-	return errors.Join(err, os.WriteFile(b.path("overlay.json"), overlay, 0o600))
+	return saveOverlay(b.path("overlay.json"), b.overlay)
 }
 
-func (b *builder) link(ctx context.Context, digest string) (string, error) {
+func saveOverlay(file string, replace map[string]string) error {
+	text, err := json.Marshal(map[string]map[string]string{"Replace": replace})
+	return errors.Join(err, os.WriteFile(file, text, 0o600))
+}
+
+func (b *builder) link(ctx context.Context, with setup, digest string) (string, error) {
 	if err := os.WriteFile(b.path("main.txt"), mainSource(b.recipes, b.roles, digest), 0o600); err != nil {
 		return "", err
 	}
-	build := []string{"build", "-buildvcs=false", "-ldflags=-s", "-o", b.path("hrun")}
+	build := []string{"build", "-buildvcs=false", "-ldflags=-s " + with.ldflags, "-o", b.path("hrun")}
 	if gotool.OwnSettings().TrimPath {
 		build = append(build, "-trimpath")
 	}
-	_, err := gotool.Run(ctx, b.home, slices.Concat(build, b.flags, []string{mainPackage})...)
+	_, err := with.around.Run(ctx, slices.Concat(build, with.flags, []string{mainPackage})...)
 	return b.path("hrun"), b.withRolePaths(err)
 }
 

@@ -76,6 +76,7 @@ func (b *builder) writeModule(text []byte, sumsIn []string) error {
 		more, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // go looks up missing checksums
 		sums = slices.Concat(sums, more, []byte("\n"))
 	}
+	b.hasOwnModule = true
 	text, err = mod.Format()
 	return errors.Join(err, os.WriteFile(b.path("go.mod"), text, 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
 }

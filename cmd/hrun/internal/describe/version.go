@@ -35,7 +35,7 @@ func PrintVersion(ctx context.Context, in *invocation.Invocation, names []string
 		return err
 	}
 	lines := []string{fmt.Sprintf("%s %s (%s, %s/%s)", in.Name, gotool.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)}
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path != gotool.Hrun {
+	if info, ok := gotool.BuildInfo(); ok && info.Main.Path != gotool.Hrun {
 		lines = append(lines, origin(info)...)
 	}
 	for _, name := range names {

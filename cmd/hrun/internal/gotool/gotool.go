@@ -23,10 +23,15 @@ var ErrNoGo = errors.New("the go command is not in $PATH: install Go 1.26 or lat
 // Run runs go in dir for this machine's platform, heeding only the module's own [Surroundings], and
 // returns its standard output. If go fails, the error is its standard error.
 func Run(ctx context.Context, dir string, args ...string) (string, error) {
+	return Around(dir).Run(ctx, args...)
+}
+
+// Run is like the function [Run], in these surroundings.
+func (s Surroundings) Run(ctx context.Context, args ...string) (string, error) {
 	var stderr strings.Builder
-	args, env := Around(dir).adjust(args)
+	args, env := s.adjust(args)
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Stderr = dir, &stderr
+	cmd.Dir, cmd.Stderr = s.dir, &stderr
 	cmd.Env = append(cmd.Environ(), "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
 	cmd.Env = append(cmd.Env, env...)
 	if !OwnSettings().CGO { // otherwise go uses a C compiler if there is one; the user's setting wins
@@ -54,13 +59,24 @@ type Package struct {
 	Dir, ImportPath, Name            string
 	Standard, DepOnly                bool
 	GoFiles, CgoFiles, EmbedPatterns []string
-	Module                           struct{ Path, Dir, GoMod string }
+	Module                           Module
+}
+
+// Module is the module of a [Package].
+type Module struct {
+	Path, Version, Dir, GoMod, GoVersion string
+	Replace                              struct{ Path string }
 }
 
 // List runs "go list" in dir.
 func List(ctx context.Context, dir string, args ...string) ([]Package, error) {
+	return Around(dir).List(ctx, args...)
+}
+
+// List runs "go list" in these surroundings.
+func (s Surroundings) List(ctx context.Context, args ...string) ([]Package, error) {
 	const fields = "Dir,ImportPath,Name,Standard,DepOnly,GoFiles,CgoFiles,EmbedPatterns,Module"
-	out, err := Run(ctx, dir, append([]string{"list", "-buildvcs=false", "-json=" + fields}, args...)...)
+	out, err := s.Run(ctx, append([]string{"list", "-buildvcs=false", "-json=" + fields}, args...)...)
 	var all []Package
 	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
 		var p Package

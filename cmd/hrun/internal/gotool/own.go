@@ -5,14 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/paths"
 )
 
-// CloneVariable names a clone of hrun, for the Go roles of a project without a go.mod.
+// CloneVariable names a clone of hrun, for new modules and for the Go roles of a project without a go.mod.
 const CloneVariable = "HRUN_CLONE"
 
 // OwnModule returns where the go command can get the hrun that this program was built from: from a clone,
@@ -24,7 +23,7 @@ func OwnModule() (version, clone string) {
 	version = Version()
 	executable, _ := os.Executable() // on error, this candidate is skipped
 	_, source, _, _ := runtime.Caller(0)
-	if info, ok := debug.ReadBuildInfo(); ok {
+	if info, ok := BuildInfo(); ok {
 		for _, m := range info.Deps {
 			if m.Path == Hrun && m.Replace != nil {
 				clone = CloneAround(m.Replace.Path)

@@ -1,6 +1,7 @@
 package gotool
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,14 +15,15 @@ import (
 // Surroundings is what the go command finds around a directory. Some of it is not meant for the
 // module there: a go.work in the home directory, or Galaxy's roles in a directory called vendor.
 type Surroundings struct {
+	dir       string
 	module    string // its root; empty if there is none
 	workspace string // the go.work; empty unless it uses the module
 }
 
 // Around returns the surroundings of a directory.
 func Around(dir string) Surroundings {
+	s := Surroundings{dir: dir}
 	dir = paths.Abs(dir)
-	var s Surroundings
 	if mod := nearest(dir, "go.mod"); mod != "" {
 		s.module = filepath.Dir(mod)
 	}
@@ -32,6 +34,12 @@ func Around(dir string) Surroundings {
 	if filepath.IsAbs(work) && s.module != "" && uses(work, s.module) {
 		s.workspace = work
 	}
+	return s
+}
+
+// InWorkspace returns the surroundings with another go.work, given its absolute path.
+func (s Surroundings) InWorkspace(file string) Surroundings {
+	s.workspace = file
 	return s
 }
 
@@ -88,10 +96,7 @@ func (s Surroundings) HasOtherVendor() bool {
 
 // adjust returns the arguments and the additional environment with which go heeds only the module's own.
 func (s Surroundings) adjust(args []string) (adjusted, env []string) {
-	env = []string{"GO111MODULE=on"}
-	if s.workspace == "" {
-		env = append(env, "GOWORK=off")
-	}
+	env = []string{"GO111MODULE=on", "GOWORK=" + cmp.Or(s.workspace, "off")}
 	loadsPackages := len(args) > 0 && (args[0] == "list" || args[0] == "build")
 	hasMode := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-mod=") })
 	if loadsPackages && !hasMode && !s.IsVendored() {

@@ -53,8 +53,8 @@ func (in *Invocation) switchTo(ctx context.Context, dirs, roles []string) error 
 	program, cached := compile.Cached(wanted)
 	if !cached {
 		_ = in.Note("compiling %s", shown)
-		slow := time.AfterFunc(5*time.Second, func() {
-			_ = in.Note("the first build also compiles hrun itself, which can take a few minutes; later ones take seconds")
+		slow := time.AfterFunc(15*time.Second, func() {
+			_ = in.Note("if hrun itself is not in Go's build cache yet, this can take a few minutes; later builds take seconds")
 		})
 		var err error
 		program, err = compile.Build(ctx, wanted)
