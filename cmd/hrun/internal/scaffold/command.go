@@ -2,6 +2,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -51,7 +52,7 @@ commands to run next. This needs no Go. The examples are:
 	})
 	cmd.Flags().StringVar(&example, "example", "", "write the example inventory of this `name` instead of a module")
 	_ = cmd.RegisterFlagCompletionFunc("example", flags.Words(exampleNames()...))
-	cmd.Flags().StringVar(&clone, "clone", "", "build against the clone of hrun in this `directory`")
+	cmd.Flags().StringVar(&clone, "clone", "", "build against the clone of hrun in this `directory` (default: $"+gotool.CloneVariable+")")
 	return cmd
 }
 
@@ -76,14 +77,24 @@ func initExample(in *invocation.Invocation, dir, name string) error {
 	return err
 }
 
-func initModule(ctx context.Context, in *invocation.Invocation, dir, clone string) error {
+// newModule creates a module with some files, and says if that depends on a clone that the user has not named.
+func newModule(ctx context.Context, in *invocation.Invocation, dir, clone string, content content) (module, error) {
+	clone = cmp.Or(clone, os.Getenv(gotool.CloneVariable))
 	self, _ := os.Executable() // without it, there is no clone to fall back on
-	m, err := createModule(ctx, dir, origin{version: gotool.Version(), program: self, clone: clone}, recipeFiles()...)
+	m, err := createModule(ctx, dir, origin{version: gotool.Version(), program: self, clone: clone}, content)
 	if err != nil {
-		return err
+		return m, err
 	}
 	if m.Clone != "" && clone == "" {
 		_ = in.Note("this build of hrun cannot be downloaded, so go.mod points to its clone, %s. On another machine, the module needs a clone at that relative path; go.mod says how to use a published version instead", m.Clone)
+	}
+	return m, nil
+}
+
+func initModule(ctx context.Context, in *invocation.Invocation, dir, clone string) error {
+	m, err := newModule(ctx, in, dir, clone, sampleFiles)
+	if err != nil {
+		return err
 	}
 	if !catalog.IsPath(dir) {
 		dir = "./" + dir
@@ -93,5 +104,6 @@ func initModule(ctx context.Context, in *invocation.Invocation, dir, clone strin
 	return err
 }
 
-// recipeFiles returns the files of a new module, besides go.mod.
-func recipeFiles() []string { return []string{"recipe.go", "recipe_test.go", "hosts.yaml"} }
+func sampleFiles(m module) ([]file, error) {
+	return m.render("recipe.go", "recipe_test.go", "hosts.yaml")
+}

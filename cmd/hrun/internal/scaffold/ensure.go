@@ -26,7 +26,7 @@ func EnsureModule(ctx context.Context, dir, clone string) (Module, error) {
 	file = strings.TrimSpace(file)
 	if file == "" || file == os.DevNull {
 		version, own := gotool.OwnModule()
-		_, err := createModule(ctx, dir, origin{version: cmp.Or(version, "(devel)"), program: own, clone: clone, movable: true})
+		_, err := createModule(ctx, dir, origin{version: cmp.Or(version, "(devel)"), program: own, clone: clone, movable: true}, noFiles)
 		return Module{Created: err == nil}, err
 	}
 	if _, err := gotool.List(ctx, dir, "-deps", "-test", "."); err != nil && ctx.Err() == nil {

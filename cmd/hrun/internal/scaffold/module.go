@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
@@ -37,21 +38,25 @@ type origin struct {
 	movable bool   // the module will be moved, so a relative path would break
 }
 
+// content returns the files of a new module, besides go.mod and go.sum.
+type content func(module) ([]file, error)
+
+func noFiles(module) ([]file, error) { return nil, nil }
+
 // createModule creates a module in dir. Unless the user has named a clone, it prefers the
 // published version, which works on any machine, to the clone that contains the program.
-// Besides go.mod, it gets the files with these templates.
-func createModule(ctx context.Context, dir string, from origin, names ...string) (module, error) {
+func createModule(ctx context.Context, dir string, from origin, content content) (module, error) {
 	m := module{Name: packageName(paths.Abs(dir))}
 	clone := gotool.CloneAround(from.program)
 	switch {
 	case from.clone != "":
 		clone = gotool.CloneAround(paths.Abs(from.clone))
 		if clone == "" {
-			return m, cmderr.Usagef("--clone %s is not a clone of hrun", from.clone)
+			return m, cmderr.Usagef("%s is not a clone of hrun; name one with --clone or $%s", from.clone, gotool.CloneVariable)
 		}
 	case !strings.ContainsAny(from.version, "(+"): // not "(devel)" or "+dirty"
 		published := module{Name: m.Name, Version: from.version}
-		err := published.create(ctx, dir, names)
+		err := published.create(ctx, dir, content)
 		if !cmderr.Is[*downloadError](err) {
 			return published, err
 		}
@@ -65,7 +70,7 @@ func createModule(ctx context.Context, dir string, from origin, names ...string)
 	if !filepath.IsAbs(from.clone) && !from.movable {
 		m.Clone = relative(dir, clone)
 	}
-	return m, m.create(ctx, dir, names)
+	return m, m.create(ctx, dir, content)
 }
 
 // downloadError means that the go command could not resolve the module's dependencies.
@@ -75,17 +80,29 @@ func (e *downloadError) Error() string {
 	return `nothing was created, because "go mod tidy" failed: ` + e.error.Error()
 }
 
-// create writes the files and resolves the dependencies, or else leaves nothing behind.
-func (m module) create(ctx context.Context, dir string, names []string) error {
-	var all []file
-	for _, name := range append([]string{"go.mod"}, names...) {
+// render returns the files that have these templates.
+func (m module) render(names ...string) (all []file, err error) {
+	for _, name := range names {
 		text, err := files.RenderFS(templates, "templates/"+name+".tmpl", m)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		all = append(all, file{name, text})
 	}
-	undo, err := create(dir, append(all, file{name: "go.sum"})) // which the go command fills
+	return all, nil
+}
+
+// create writes the files and resolves the dependencies, or else leaves nothing behind.
+func (m module) create(ctx context.Context, dir string, content content) error {
+	mod, err := m.render("go.mod")
+	if err != nil {
+		return err
+	}
+	others, err := content(m)
+	if err != nil {
+		return err
+	}
+	undo, err := create(dir, slices.Concat(mod, others, []file{{name: "go.sum"}})) // which the go command fills
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func TestWhereTheModuleGetsHrun(t *testing.T) {
 		"namedRelative": {origin{version: "v1.0.0", clone: "hrun"}, "../hrun"},
 		"namedAbsolute": {origin{version: "v1.0.0", clone: clone}, clone},
 	} {
-		if _, err := createModule(t.Context(), dir, c.from, recipeFiles()...); err != nil {
+		if _, err := createModule(t.Context(), dir, c.from, sampleFiles); err != nil {
 			t.Errorf("%s: %v", dir, err)
 			continue
 		}
@@ -100,7 +100,7 @@ func TestFailureLeavesNothingBehind(t *testing.T) {
 	before := tree(t)
 	fails := func(dir, version, want string) {
 		t.Helper()
-		if _, err := createModule(t.Context(), dir, origin{version: version}, recipeFiles()...); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := createModule(t.Context(), dir, origin{version: version}, sampleFiles); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", dir, err, want)
 		}
 		if after := tree(t); !slices.Equal(after, before) {
