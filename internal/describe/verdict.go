@@ -49,6 +49,7 @@ func VerdictOf(s *report.Summary) Verdict {
 	}
 	broken := s.Failed || s.Interrupted || failing > 0
 	add(failing, "host", "failed")
+	add(len(hostsWith(s, report.RollbackDone, report.RollbackHealthy)), "host", "rolled back")
 	add(held, "host", "locked")
 	add(away, "host", "unreachable")
 	add(all.Changed, "change", "made")

@@ -202,6 +202,8 @@ type Counts struct {
 
 	Provisional int // the tasks among OK, Planned and Rescued whose result an earlier change may alter
 	Accepted    int // the tasks among Planned, Waiting and Unchecked that have [Event.Accepted]
+
+	Rollback Rollback
 }
 
 // Reporter receives the events of a run, one at a time and in order.

@@ -275,6 +275,8 @@ type counts struct {
 
 	Provisional int `json:"provisional,omitempty"`
 	Accepted    int `json:"accepted,omitempty"`
+
+	Rollback Rollback `json:"rollback,omitempty"`
 }
 
 func newSummary(e Event) summary {

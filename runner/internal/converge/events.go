@@ -210,7 +210,7 @@ func localUser() string {
 
 // verdict returns what later steps may know of the task. [item.failWith] adds the error.
 func (p plan) verdict(r report.Result) verdict {
-	v := verdict{reported: true}
+	v := verdict{reported: true, waited: p.change.Waits}
 	output := p.item.output
 	switch r {
 	case report.OK:

@@ -85,6 +85,7 @@ type verdict struct {
 	reported  bool
 	differs   bool // check mode: it is planned or waiting
 	unknown   bool // check mode: its result depends on a change that is only planned
+	waited    bool // its task only waits, as a health check does
 	rescuable bool // if it has failed: the recipe may go on
 	result    program.Result
 	before    string // if it differs: the output of the probe that it was planned from

@@ -83,6 +83,7 @@ func (o *Outcome) clear() {
 	o.counts.Failed = 0
 	o.counts.Unreachable = false
 	o.counts.BecomeFailed = false
+	o.counts.Rollback = ""
 }
 
 // EnforceFindings fails the host if a read-only stage has found a problem.

@@ -22,7 +22,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 			switch {
 			case w.next == nil: // it may never have connected
 				skip(w.skipped)
-				h.conclude(ctx, w.failed)
+				h.conclude(ctx, items, w.failed)
 				return
 			case w.next.startsFlow():
 				h.runFlow(ctx, w.next, items)
@@ -40,7 +40,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 		switch failed := h.lastFailed; {
 		case err == nil && last != nil && last.next != nil: // a flow is next
 		case err == nil && ctx.Err() == nil:
-			h.conclude(ctx, last.failed)
+			h.conclude(ctx, items, last.failed)
 			return
 		case ctx.Err() != nil || !fault.Is[*fault.TaskError](err) || failed == nil || !failed.contained():
 			h.remaining(items) // takes the branches that the last chain has passed
@@ -118,9 +118,12 @@ func (it *item) needed(ctx context.Context) (bool, error) {
 }
 
 // conclude fails the host for the failures that its blocks have passed on.
-func (h *Host) conclude(ctx context.Context, failed []*item) {
+func (h *Host) conclude(ctx context.Context, items, failed []*item) {
 	if len(failed) == 0 || h.Failed() {
 		return
+	}
+	if !h.fleet.cfg.Check {
+		h.Outcome.counts.Rollback = rollbackOutcome(items, failed)
 	}
 	if first := failed[0].result.Err; fault.Is[*fault.StoppedError](first) {
 		h.Outcome.HoldBack(first)

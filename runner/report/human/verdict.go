@@ -8,8 +8,11 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// remarks returns what a reader must know about a check, besides its results.
+// remarks returns what a reader must know about a run, besides its results.
 func (r *Reporter) remarks(s *report.Summary) (text string) {
+	for _, line := range describe.Rollbacks(s) {
+		text += r.paragraph("", "  ", r.styles.plain, line)
+	}
 	for _, note := range r.notes.Remarks(s) {
 		text += r.paragraph("", "  ", r.styles.quiet, note)
 	}

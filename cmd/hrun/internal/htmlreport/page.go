@@ -133,6 +133,7 @@ func newPage(run *record.Run) page {
 			problems.Add(e.Event)
 		}
 	}
+	p.Notes = append(p.Notes, describe.Rollbacks(run.Summary)...)
 	if run.Summary != nil && run.Check {
 		p.Notes = append(p.Notes, notes.Remarks(run.Summary)...)
 	}

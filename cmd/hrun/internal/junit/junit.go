@@ -28,12 +28,13 @@ const (
 type Report struct {
 	policy record.Policy
 
-	mu       sync.Mutex
-	hosts    map[string][]testCase
-	parts    describe.Parts
-	warnings []string
-	size     int  // of the text in all cases
-	cut      bool // a limit has been applied
+	mu        sync.Mutex
+	hosts     map[string][]testCase
+	parts     describe.Parts
+	warnings  []string
+	rollbacks []string
+	size      int  // of the text in all cases
+	cut       bool // a limit has been applied
 }
 
 // New returns a report that shows as much as the policy allows.
@@ -45,6 +46,11 @@ func New(policy record.Policy) *Report {
 func (r *Report) Report(e report.Event) {
 	if e.Kind == report.Task || e.Kind == report.Host || e.Kind == report.Warning {
 		r.add(record.Entry{Event: e})
+	}
+	if e.Kind == report.Done {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.rollbacks = append(r.rollbacks, describe.Rollbacks(e.Summary)...)
 	}
 }
 
@@ -155,7 +161,7 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 		}
 		doc.add(host, head.Started, cases)
 	}
-	run := testCase{Name: "run", Class: "hrun", Stderr: lines(r.warnings...)}
+	run := testCase{Name: "run", Class: "hrun", Stderr: lines(slices.Concat(r.warnings, r.rollbacks)...)}
 	errs := how.Errors
 	if how.Status != 0 && (doc.Failures+doc.Errors == 0 || errs != nil && !how.Pending) {
 		errs = append(slices.Clone(errs), fmt.Sprintf("exit status %d", how.Status))

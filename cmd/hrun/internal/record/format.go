@@ -187,6 +187,8 @@ type counts struct {
 
 	Provisional int `json:"provisional,omitempty"`
 	Accepted    int `json:"accepted,omitempty"`
+
+	Rollback report.Rollback `json:"rollback,omitempty"`
 }
 
 // tally counts the results of a task that are not kept one by one.
