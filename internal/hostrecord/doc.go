@@ -45,8 +45,10 @@
 //
 // The lines from change to lost are written before the change starts, the next three right after it, and an end
 // line after each round trip. CHANGE is a word that is unique within the run, since several shells may write to
-// one log. FLAGS has the letter of a [Scope], "h" for a handler, "s" for [Change.Sensitive], and "f" for
-// [Change.Final]. A unit has its state before the change, and then the planned one. COPY is relative to the run's
+// one log. FLAGS has the letter of a [Scope], "h" for a handler, "s" for [Change.Sensitive], "f" for [Change.Final],
+// "u" for [Change.ResultUsed], and "q" for [Change.WasRead].
+//
+// A unit has its state before the change, and then the planned one. COPY is relative to the run's
 // directory. Parents come before what is in them. PLANNED is [Intent.Planned]; "maybe " before a digest means
 // that the change may write another content, and " from PATH" after it names the source of a copy.
 // FIRST is [Change.First]. A cause line has one of [Change.Causes].

@@ -53,7 +53,7 @@ func (l Login) Line() string {
 
 // Lines returns what a log has of the change before the host has read its paths. Planned is as in [Intent].
 func (c Change) Lines(planned string) string {
-	flags := c.Scope.Letter() + flag(c.Handler, "h") + flag(c.Sensitive, "s") + flag(c.Final, "f")
+	flags := c.Scope.Letter() + flag(c.Handler, "h") + flag(c.Sensitive, "s") + flag(c.Final, "f") + flag(c.ResultUsed, "u") + flag(c.WasRead, "q")
 	text := secretLines(c.Secrets) + line("change", c.ID, seconds(c.Time), c.Host, c.Task, c.Place, flags, c.Irreversible, c.Account, planned, c.First)
 	for _, m := range c.Notifies {
 		text += line("notify", c.ID, m.File, m.Notes)

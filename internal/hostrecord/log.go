@@ -67,7 +67,7 @@ func (r *logReader) line(kind string, f *fields) {
 		if !f.damaged {
 			r.after(name, state)
 		}
-	case "cause", "unit", "repeat", "before", "tree", "lost", "done":
+	case "unit", "repeat", "before", "tree", "lost", "done":
 		i, known := r.changes[f.raw()]
 		f.require(known)
 		if known {
@@ -95,8 +95,6 @@ func (r *logReader) change(f *fields) {
 func (r *logReader) detail(kind string, i int, f *fields) {
 	c := &r.Changes[i]
 	switch kind {
-	case "cause":
-		c.Causes = append(c.Causes, f.text())
 	case "unit":
 		u := UnitChange{Unit: f.unit(), Before: f.unitState(), After: f.unitState()}
 		if !f.damaged {

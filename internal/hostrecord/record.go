@@ -108,9 +108,6 @@ type Change struct {
 	// as "command" or "package". It is empty if those are all.
 	Irreversible string
 
-	// Causes has the Place of each task whose change has made this one run, if no undo can repeat it.
-	Causes []string
-
 	Entries []Entry // parents first; without the paths that are known to have stayed as they were
 	Units   []UnitChange
 	Repeats []Repeat
@@ -121,6 +118,10 @@ type Change struct {
 	Final    bool     // its recipe is not to be undone
 	Notifies []Marker // the handlers that it makes pending
 	Handles  []string // the files of the markers whose whole work its task is
+
+	ResultUsed bool     // see [Intent.ResultUsed]
+	WasRead    bool     // an earlier task has read one of its paths into a result
+	Causes     []string // of a command: the Place of each such change, if that result is in the command's condition
 }
 
 // Outcome says how far a change has got.

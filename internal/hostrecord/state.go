@@ -131,6 +131,9 @@ type Intent struct {
 	// NoFollow means that a link at one of the paths is changed itself. Otherwise what it leads to is recorded too.
 	NoFollow bool
 
+	// ResultUsed means that later tasks may depend on the change, so that an undo has to leave a [Restored].
+	ResultUsed bool
+
 	Units        []UnitChange
 	Repeats      []Repeat
 	Notifies     []Marker

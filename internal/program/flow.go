@@ -212,6 +212,9 @@ type Outcome struct {
 	Exact      bool // it is Planned, and the forecast has its whole result
 	Speculated bool // only Status and the outputs are known; the steps after it are [Certain] provided that those are right
 
+	// Restored means that the step is in sync, but its task counts as changed, since an undo has restored its path.
+	Restored bool
+
 	// Before is the output of the probe that Change was planned from, and After that of the
 	// probe that verified the change. Without a change, or after one that always runs, they
 	// are the same.

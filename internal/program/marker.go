@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -188,7 +189,7 @@ pwd
 for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
 
 // ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space,
-// and by its [Origin], which starts with a plus sign.
+// and by its [Origin], which starts with a plus sign. Each [hostrecord.Restored] follows after an equals sign.
 const ListRecords sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
 stat -c %d:%i . 2>/dev/null || pwd
 pwd
@@ -196,4 +197,5 @@ for hrun_debt in to-*; do
   [ -e "$hrun_debt" ] || continue
   echo "$hrun_debt"
   [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; printf '+%s\n' "$hrun_note"; } <"$hrun_debt"
-done`
+done
+for f in ` + hostrecord.RestoredPrefix + `*; do if [ -r "$f" ] && read -r l <"$f"; then printf '=%s\t%s\n' "$f" "$l"; fi; done`

@@ -112,8 +112,11 @@ type Ordering struct {
 	// Settles are the records of a handler, if the step's task is all that it does.
 	Settles []Record
 
-	// Causes has the [Site.Place] of each earlier task whose change is a condition of the step.
-	Causes []string
+	// ResultUsed means that later tasks can read the step's result.
+	ResultUsed bool
+
+	// DependsOn has the [Site.Place] of each earlier task of the play whose result is a condition of the step.
+	DependsOn []string
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

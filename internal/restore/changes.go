@@ -13,7 +13,9 @@ import (
 //	command_TASK set if it is a command
 //	held_TASK    set once it is known that the task is not reversed: "wholly" from the start, or else "yes"
 //	units_TASK   set if it has changed, restarted or reloaded a unit
-//	sequel_TASK  the title of a task that has run because of its change, and that no undo repeats
+//	used_TASK    "yes" if later tasks could read its result, or "unknown" in the log of an earlier build
+//	read_TASK    set if an earlier task has read one of its paths
+//	sequel_TASK  the title of a command whose condition depends on that reading
 //
 // The lines about units and handlers are collected in $unit_lines and $marker_lines, with the task in place of the change.
 const defineChanges sh.Script = `
@@ -30,11 +32,6 @@ read_changes() {
 		elif lacks_end; then
 			say stays "the log of run ${dir#*-} lacks its end: the run was interrupted, and is undone as far as it is recorded"
 		fi
-	done
-	set -- $sequels
-	while [ $# -ge 2 ]; do
-		note_sequel "$1" "$2"
-		shift 2
 	done
 }
 
@@ -73,6 +70,8 @@ read_change() {
 	is_id "$task" || task=$change
 	eval "task_$change=$task planned_$change=\$planned title_$task=\$title"
 	case $flags in *f*) say final ;; esac
+	case $flags in *u*) eval "used_$task=yes" ;; [!war]*) eval "used_$task=unknown" ;; esac
+	case $flags in *q*) eval "read_$task=yes" ;; esac
 	if [ "$irreversible" = - ] || ask reverses "$irreversible"; then return 0; fi
 
 	case $flags in

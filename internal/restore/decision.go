@@ -1,7 +1,6 @@
 package restore
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"strconv"
@@ -22,6 +21,7 @@ import (
 //	reload                    systemd has to read its files again
 //	pending  MARKER NOTES     a handler that the undo does not repeat
 //	repeated MARKER NOTES     one that it does
+//	mark     FILE LINE        a [hostrecord.Restored]
 //	final                     a recipe of the run is not to be undone
 //	decided                   the last line
 //
@@ -30,7 +30,7 @@ func defineDecide() sh.Script {
 	return `export LC_ALL=C
 tab=$(printf '\t') newline='
 '
-` + defineLook + defineChanges + defineEvents + defineWritten + defineJudge + defineWhole + defineUnits + `
+` + defineLook + defineChanges + defineEvents + defineWritten + defineJudge + defineWhole + defineMarks + defineUnits + `
 say() { printf '%s\n' "$*"; }
 
 # ask calls a function of the caller, if there is one; see OnHost.
@@ -79,20 +79,12 @@ decide() (
 `
 }
 
-// Sequel is a task in another log that has run because of a change, and that no undo repeats.
-type Sequel struct{ Change, Title string }
-
 // Decide returns the script that decides how a run is undone, for [ParseDecision]. It changes nothing.
-func Decide(run string, force bool, sequels ...Sequel) sh.Script {
+func Decide(run string, force bool) sh.Script {
 	settings := sh.Script("hooks= force=\n")
 	if force {
 		settings = "hooks= force=yes\n"
 	}
-	var fields []string
-	for _, s := range sequels {
-		fields = append(fields, s.Change, cmp.Or(strings.Join(strings.Fields(s.Title), " "), "a task"))
-	}
-	settings += "sequels=" + sh.Word(strings.Join(fields, "\t")) + "\n"
 	return hostrecord.Enter + defineDecide() + settings + sh.Cmd("find_logs", run) + `
 decision=$(decide) || exit
 printf '%s\n' "$decision"
@@ -114,6 +106,7 @@ type Decision struct {
 	Paths   []Target // that are restored, or are as they were already; parents first
 	Units   []Unit
 	Pending []hostrecord.Marker // the handlers that are not repeated
+	Marks   []hostrecord.Restored
 
 	Stays   []Remark // what is not reversed
 	Refused []Remark // likewise, although the run could have been expected to be
@@ -172,6 +165,8 @@ func ParseDecision(output, dir string) (d Decision, err error) {
 			d.Units = append(d.Units, Unit{hostrecord.Unit{Name: f[1], Manager: f[2]}, before, hostrecord.Verb(f[6])})
 		case "pending":
 			d.Pending = append(d.Pending, hostrecord.Marker{File: f[1], Notes: f[2]})
+		case "mark":
+			d.Marks = append(d.Marks, hostrecord.Restored{File: f[1], Aspect: hostrecord.Aspect(f[2]), Path: f[3], Name: f[4]})
 		case "reload":
 			d.ReloadsSystemd = true
 		case "final":
@@ -191,7 +186,7 @@ func ParseDecision(output, dir string) (d Decision, err error) {
 func parseTarget(f [15]string, dir string) (t Target, err error) {
 	has := func(trait string) bool { return strings.Contains(f[2], ","+trait+",") }
 	t = Target{Due: f[0] == "restore", Forced: has("forced")}
-	t.Task = Path{Path: f[1], KeepsContent: !has("content"), Detach: has("detach"), Time: f[4], ParentTime: f[5]}
+	t.Task = Path{Path: f[1], KeepsContent: !has("content"), Detach: has("detach"), ResultUsed: has("used"), Time: f[4], ParentTime: f[5]}
 	t.Position, err = strconv.Atoi(f[6])
 	if err == nil {
 		t.Task.To, err = parseState(f[7], f[8], f[9])

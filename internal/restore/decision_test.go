@@ -194,6 +194,7 @@ func TestHandlersThatAreNotRepeatedBecomePending(t *testing.T) {
 func TestHostLeavesTheCauseOfACommandUnlessItGivesAccess(t *testing.T) {
 	eachShell(t, nil, func(t *testing.T, h *host) {
 		for _, name := range []string{"app", "sshd"} {
+			h.in("echo 0 >" + sh.Word(name))
 			h.change = name
 			h.line("change", name, "1", "web", name, name+".yml:1", "w", "-", "-", "-", "-")
 			h.do("echo 1 >"+sh.Word(name), name)
@@ -201,10 +202,25 @@ func TestHostLeavesTheCauseOfACommandUnlessItGivesAccess(t *testing.T) {
 			h.line("cause", h.change, name+".yml:1")
 		}
 		said := h.undoWith(`gives_access() { [ "${2##*/}" = sshd ]; }`).Stdout
-		h.in("[ -e app ] && [ ! -e sshd ]")
-		if !strings.Contains(said, `app has made the task "loadapp" run`) || !strings.Contains(said, "loadsshd ran because") {
+		h.in("grep 1 app && grep 0 sshd")
+		if !strings.Contains(said, `app is read for the condition of "loadapp"`) || !strings.Contains(said, "loadsshd ran because") {
 			t.Errorf("the host says:\n%s", said)
 		}
+	})
+}
+
+func TestHostMarksThePathsOfAUsedResult(t *testing.T) {
+	eachShell(t, nil, func(t *testing.T, h *host) {
+		h.in("echo 1 | tee content mode")
+		h.do("touch unused", "unused")
+		h.begin("d", "wu", "-")
+		h.do("echo 2 >content; chmod 600 mode; mkdir new; touch new/file", "content", "mode", "new", "new/file")
+		said := h.undo()
+		got := strings.ReplaceAll(h.in("cat ../state/owed/restored-1-*"), h.path("")+"/", "")
+		if got != "content\tcontent\t-\t.\nattributes\tmode\t-\t.\ntype\tnew\t-\t.\n" || strings.Count(said.Stdout, "pending: ") != 3 {
+			t.Errorf("the markers are %q, and the host says %+v", got, said)
+		}
+		h.in(`grep 'content	-	wu' ../state/record-1/*-undo-r1/log`) // for an undo of the undo
 	})
 }
 

@@ -44,15 +44,18 @@ judge_path() {
 	if [ $verdict = restore ]; then judge_sequels; fi
 }
 
-# judge_sequels keeps a path whose next change has to make another task run. One path is enough to hold its task.
+# judge_sequels is for a content that the play has read before changing it. After an undo, the next run would read
+# the same before and after. One path is enough to hold its task.
 judge_sequels() {
+	has_trait content && [ $kind = "${to%% *}" ] || return 0
 	for task in $tasks; do
-		eval "sequel=\${sequel_$task-}"
-		[ -n "$sequel" ] || continue
-		if [ -n "$force" ] || has_trait access; then
+		eval "sequel=\${sequel_$task-} was_read=\${read_$task-} read_$task="
+		if [ -z "$sequel" ]; then
+			[ -z "$was_read" ] || say stays "the run read $name before changing it; if a command ran because the two versions differed, repeat it by hand"
+		elif [ -n "$force" ] || has_trait access; then
 			say stays "$sequel ran because $name changed, and the next apply may skip it: repeat it by hand"
 		else
-			refuse "has made the task \"$sequel\" run, which the next apply would skip if it were restored"
+			refuse "is read for the condition of \"$sequel\", which the next apply would skip if it were restored"
 		fi
 		if ! has_trait access; then eval "sequel_$task="; fi
 	done

@@ -14,21 +14,21 @@ import (
 //
 // After the script, the caller may replace these functions, each of which runs in a subshell:
 //
-//	gives_access path|unit NAME   if true, that is restored first, and a path even if it has changed since
-//	access_restored               is called after those, and before all others
+//	gives_access path|unit NAME   if true, it is restored first; such a path is restored even if it has changed since
+//	access_restored               is called once those are restored, before the rest
 //	reverses KIND                 if true, the caller restores that [hostrecord.Change.Irreversible] itself
 //	leaves_unit UNIT              if true, the unit is not started, restarted or reloaded
 //
-// Each line of its output is "restored PATH", "restored unit NAME", "pending: MARKER" or "not restored: TEXT". It
-// goes on after an error, and returns 1 if there was one, or if "hrun undo" would have refused a path. Runs without
-// a log are no error. It may be called again, also after it was killed.
+// Each line of its output is "restored PATH", "restored unit NAME", "pending: TEXT" or "not restored: TEXT". It
+// goes on after an error, and returns 1 if there was one, or if "hrun undo" would have refused a path. A run without
+// a log is not an error. It is safe to call again, even after it was killed.
 func OnHost() sh.Script {
 	return `gives_access() { false; }
 access_restored() { :; }
 reverses() { false; }
 leaves_unit() { false; }
 undo_runs() (
-` + hostrecord.Enter + defineDecide() + `hooks=yes force= sequels= status=0
+` + hostrecord.Enter + defineDecide() + `hooks=yes force= status=0
 find_logs "$@"
 [ -n "$logs" ] || exit 0
 decision=$(decide) || { echo 'not restored: the record cannot be read'; exit 1; }
@@ -39,6 +39,7 @@ decided stays | each name_it
 decided refused | each name_it
 [ -z "$(decided refused)" ] || status=1
 decided pending | each leave_pending || status=1
+leave_marks || status=1
 restore_all yes
 ask access_restored || status=1
 restore_all -
@@ -48,11 +49,11 @@ exit $status
 `
 }
 
-// acting defines the functions that go through the decision.
+// acting defines the functions that carry out the decision.
 const acting = `
 decided() { printf '%s\n' "$decision" | grep "^$1"; }
 
-# each calls a function with the fields of each line. If that fails, the last line that it prints is the reason.
+# each calls a function with the fields of each line. If a call fails, its last line of output is the reason.
 each() {
 	action=$1 result=0
 	while IFS= read -r line; do
@@ -76,7 +77,16 @@ leave_pending() {
 	printf 'pending: %s\n' "$1"
 }
 
-# restore_all takes "yes" for all that gives access, and "-" for the rest.
+leave_marks() {
+	[ -n "$(decided mark)" ] || return 0
+	if ! decided mark | cut -f 2- | ` + writeMarks + ` 2>/dev/null; then
+		name_it 'the next apply may skip the tasks that depend on the restored files, since no marker can be written'
+		return 1
+	fi
+	decided mark | cut -f 4 | sed 's/^/pending: the tasks that depend on /'
+}
+
+# restore_all takes "yes" for the paths and units that give access, and "-" for the rest.
 restore_all() {
 	turn=$1
 	decided unit | each stop_unit || status=1
@@ -89,7 +99,7 @@ restore_all() {
 paths_in_turn() { decided "restore$tab[^$tab]*$tab[^$tab]*$tab$turn$tab"; }
 `
 
-// ownLog defines the functions that record the undo. A log that cannot be written is no error, since the disk may be full.
+// ownLog defines the functions that record the undo. A log that cannot be written is not an error, since the disk may be full.
 const ownLog sh.Script = `
 start_log() {
 	number=0 final=
@@ -115,7 +125,7 @@ log() {
 	{ printf '%s.\n' "$line" >>"$own/log"; } 2>/dev/null || :
 }
 
-# log_change takes TITLE SCOPE PLANNED, and sets $change.
+# log_change takes TITLE FLAGS PLANNED, and sets $change.
 log_change() {
 	[ -n "$own" ] || return
 	change=$(mktemp "$own/kept/XXXXXXXX" 2>/dev/null) && rm -f "$change"
@@ -123,7 +133,7 @@ log_change() {
 	log change "$change" "$started" - "$1" - "${2}s$final" - - "$3"
 }
 
-# log_state writes what look has found between some fields and the rest.
+# log_state logs its first argument, the state that look has found, and its other arguments.
 log_state() {
 	first=$1
 	shift
@@ -135,7 +145,7 @@ log_state() {
 // hostPaths defines the functions that take a restore line of the decision.
 func hostPaths() sh.Script {
 	return `
-# take fails if the content that is to be replaced is no longer the one that was judged.
+# take reads the fields of a line. It fails if the content has changed since the decision.
 take() {
 	name=$1 traits=$2 time=${4#-} parent_time=${5#-} type=${7%% *} mode=$8 owner=$9 copied=${11} sum= scope=w shallow=
 	plain "$1" && path=$plain
@@ -151,7 +161,8 @@ take() {
 	return 1
 }
 
-# keep sets $kept. A hard link needs no room, and so also works on a full disk, if need be in the run's own directory.
+# keep saves the file, and sets $kept. It prefers a hard link, which works on a full disk. As a last resort, it links
+# the file into the directory of the undone run.
 keep() {
 	kept=
 	[ $kind = file ] && [ $scope = w ] || return 0
@@ -165,9 +176,11 @@ keep() {
 	ln -f "./$n" "$record/${logs%%"$tab"*}/kept/replaced-$now_inode"
 } 2>/dev/null
 
-# recorded runs a function, and records what that replaces and leaves.
+# recorded runs a function, and logs the state of the path before and after it.
 recorded() {
-	log_change "restore $name" $scope "$sum"
+	flags=$scope
+	if has_trait used; then flags=${flags}u; fi
+	log_change "restore $name" $flags "$sum"
 	keep || { echo 'no copy of it could be kept'; return 1; }
 	log_state "before$tab$change" "$kept" "$name" - $now_inode $now_links
 	"$1" && ` + setTimes + `

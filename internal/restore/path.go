@@ -35,6 +35,9 @@ type Path struct {
 
 	// Show puts both contents of a replaced file into the diff, unless it is large or binary.
 	Show bool
+
+	// ResultUsed is as in the undone run, since an undo of the undo needs the same marker.
+	ResultUsed bool
 }
 
 var (
@@ -60,7 +63,7 @@ func (p Path) Effects(string) tasks.Effects { return tasks.Effects{Alters: tasks
 
 // Intent implements [hostrecord.Describer].
 func (p Path) Intent(string) hostrecord.Intent {
-	in := hostrecord.Intent{Paths: []string{p.Path}, Planned: p.To.Digest, NoFollow: true}
+	in := hostrecord.Intent{Paths: []string{p.Path}, Planned: p.To.Digest, NoFollow: true, ResultUsed: p.ResultUsed}
 	in.Keep = p.From.Exists() && !p.KeepsContent
 	switch {
 	case p.KeepsContent:

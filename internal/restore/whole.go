@@ -13,9 +13,10 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 //	goes     it leaves nothing in its place
 //	removed  the run has removed the file
 //	derived  the run has made the file from something on the host, so it may be the last copy of that
+//	used     other tasks may depend on its change
 const defineWhole sh.Script = `
 judge_paths() {
-	count=0 key= above= lost_at=0 new_units=/ returning= restores= no_paths=yes
+	count=0 key= above= lost_at=0 new_units=/ returning= restores= no_paths=yes named_path=-
 	while read -r next event; do
 		if [ "$next" != "$key" ]; then
 			[ -z "$key" ] || add_path
@@ -55,7 +56,8 @@ add_path() {
 	if has_trait content; then add_content_traits; fi
 	line=$name$tab-$traits$tab$parent$tab$entries$tab$since$tab$time$tab$position$tab$to$tab$mode$tab$owner$tab$copy$tab$copied
 	line=$line$tab$now$tab$now_mode$tab$now_uid:$now_gid$tab$links$tasks
-	eval "path_$count=\$line verdict_$count=\$verdict\$tab\$why"
+	case $name/ in "$named_path"/*) task_name=$named_as${name#"$named_path"} ;; *) task_name=- ;; esac
+	eval "path_$count=\$line name_$count=\$task_name verdict_$count=\$verdict\$tab\$why"
 }
 
 add_content_traits() {
@@ -212,6 +214,7 @@ print_path() {
 		case ${to%% *},${name%/*} in absent,*/system) new_units=$new_units${name##*/}/ ;; esac
 	esac
 	if [ $verdict = restore ] && has_trait content; then name_losses; fi
+	if [ $verdict = restore ]; then print_mark; fi
 	take_parent
 	say $verdict "$name" "$traits" "$first" "$time" "$parent_time" $line
 }

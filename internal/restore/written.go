@@ -8,7 +8,7 @@ import (
 // defineEvents defines print_events, which prints the lines about paths so that sort(1) puts those of one
 // path together, and a directory right before all that is in it:
 //
-//	PATH/ NUMBER WORD CHANGE STATE COPY INODE LINKS
+//	PATH/ NUMBER WORD CHANGE STATE COPY INODE LINKS NAME
 //
 // In a log of an earlier build, an after line has no change. WORD is then "found", with the last change that has
 // listed a tree around the path, if any.
@@ -27,7 +27,7 @@ print_events() {
 print_event() {
 	number=$((number + 1))
 	case $1,$# in
-	before,1[3-9]) say "${11}/" $number before "$2" "$3" "$4" "$5" "$6" "$7" "$8" "$9" "$dir/${10}" "${13}" "${14:-1}" ;;
+	before,1[3-9]) say "${11}/" $number before "$2" "$3" "$4" "$5" "$6" "$7" "$8" "$9" "$dir/${10}" "${13}" "${14:-1}" "${12}" ;;
 	other,* | temp,*) say "$3/" $number "$1" "$2" ;;
 	tree,*) trees=$newline$3$tab$2$trees ;;
 	after,1[1-9]) say "$9/" $number after "${10}" "$2" "$3" "$4" "$5" "$6" "$7" "$8" ;;
@@ -55,6 +55,7 @@ print_event() {
 //	$old_mode, $old_uid, $old_gid   before the first task that has changed each, or nothing
 //	$last, $seen   MODE:UID:GID after the last task, and after a later command that names the path
 //	$first, $inode, $links   the content, the inode and the number of hard links before the first task
+//	$named_path, $named_as   the latest path that a task has reached through a link, and its name for it
 const defineWritten sh.Script = `
 start_path() {
 	tasks= old= copy= copied= since=0 left= from_code= source= mixed= doubtful= old_mode= old_uid= old_gid= last= seen=
@@ -67,7 +68,7 @@ same() {
 	case $1/$2 in file*' -/'* | file*' -') [ "${1% *}" = "${2% *}" ] ;; *) [ "${1#* * }" = "${2#* * }" ] ;; esac
 }
 
-# take_event takes NUMBER WORD CHANGE STATE COPY INODE LINKS.
+# take_event takes NUMBER WORD CHANGE STATE COPY INODE LINKS NAME.
 take_event() {
 	number=$1 word=$2 change=$3 type=${4-}
 	is="$type ${8-}:${9-} ${10-}" has=${5-}:${6-}:${7-}
@@ -77,6 +78,7 @@ take_event() {
 	before,*)
 		if [ -n "$open" ]; then settle next; fi
 		listed=yes
+		[ "${14:--}" = - ] || named_path=$name named_as=${14}
 		if [ "$type" != - ] && take_change "$change"; then
 			open=$change at=$number was=$is had=$has was_copy=${11} was_inode=${12} was_links=${13}
 		fi ;;

@@ -25,7 +25,7 @@ func (r Recipe) refusal(final bool, first, second work) (_ refusal, refused bool
 			"Nothing was undone. Instead, revert the inventory and apply the recipe again."}, true
 	case paths != nil && !r.Partial: // without them, the others might make a configuration that has never worked
 		return refusal{r.Run, paths, "Nothing was undone on this host. Revert the code and apply it, or undo later runs first. With --partial, " +
-			"undo leaves these and reverses the other tasks. With --force, it also restores paths that have only changed, or have made a task run."}, true
+			"undo leaves these and reverses the other tasks. With --force, it also restores paths that have only changed, or that a condition reads."}, true
 	case first.Full || second.Full:
 		return refusal{r.Run, []string{"the disk of the host record has no room for copies of the files that the undo would replace or remove"},
 			"Nothing was undone on this host. Free some space there."}, true

@@ -6,7 +6,6 @@
 package undo
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
@@ -39,8 +38,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	asRoot := map[string]work{}
 	interrupts := false
 	stages := []*recipes.Stage{p.Stage("undo "+r.Run, r.Hosts)}
-	decided, all := r.decideAll(stages[0].Hosts)
-	final := slices.ContainsFunc(all, func(w *work) bool { return w.Final })
+	decided, final := r.decideAll(stages[0].Hosts)
 	for _, h := range stages[0].Hosts {
 		both, known := decided[h.Name]
 		if !known {
@@ -74,42 +72,31 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return nil
 }
 
-// decideAll returns the work of the hosts whose facts are known: by name, and that of all accounts with a log. A host
-// decides a second time if another log shows what its changes have caused.
-func (r Recipe) decideAll(hosts []*recipes.Host) (decided map[string]*[2]work, all []*work) {
-	decided, all = r.readAll(hosts, nil)
-	if caused := sequelsIn(all); len(caused) > 0 {
-		known := slices.DeleteFunc(slices.Clone(hosts), func(h *recipes.Host) bool { return decided[h.Name] == nil })
-		decided, all = r.readAll(known, caused)
-	}
-	r.addEarlierHandlers(all)
-	return decided, all
-}
-
-func (r Recipe) readAll(hosts []*recipes.Host, caused sequels) (decided map[string]*[2]work, all []*work) {
-	decided = map[string]*[2]work{}
+// decideAll returns the work of the hosts whose facts are known, by name, and whether any has a recipe that is not
+// to be undone.
+func (r Recipe) decideAll(hosts []*recipes.Host) (decided map[string][2]work, final bool) {
+	decided = map[string][2]work{}
 	for _, h := range hosts {
-		first, second, known := r.readBoth(h, caused)
+		first, second, known := r.readBoth(h)
 		if known {
-			both := &[2]work{first, second}
-			decided[h.Name] = both
-			all = append(all, &both[0], &both[1])
+			decided[h.Name] = [2]work{first, second}
+			final = final || first.Final || second.Final
 		}
 	}
-	return decided, slices.DeleteFunc(all, func(w *work) bool { return w.log == nil })
+	return decided, final
 }
 
 // readBoth returns the work in the host's account, and then that as root. The engine gathers the facts of one
 // round in one account, so root's have to wait.
-func (r Recipe) readBoth(h *recipes.Host, caused sequels) (first, second work, known bool) {
-	first, known = r.read(h, "the first account", caused)
+func (r Recipe) readBoth(h *recipes.Host) (first, second work, known bool) {
+	first, known = r.read(h, "the first account")
 	i := slices.IndexFunc(r.AsRoot, func(root inventory.Host) bool { return root.Name == h.Name })
 	if !known || i < 0 {
 		return first, second, known
 	}
 	own := h.Connection
 	h.Connection = r.AsRoot[i].Connection
-	second, known = r.read(h, "root", caused)
+	second, known = r.read(h, "root")
 	h.Connection = own
 	return first, second, known
 }
@@ -117,7 +104,6 @@ func (r Recipe) readBoth(h *recipes.Host, caused sequels) (first, second work, k
 // work is the undo of one run in one account.
 type work struct {
 	restore.Decision
-	host   string
 	record *hostrecord.Record
 	log    *hostrecord.Log // nil if the account has not recorded the run
 	paths  []restore.Path  // in the order in which they are restored
@@ -127,8 +113,7 @@ type work struct {
 }
 
 // read asks for the facts of a host, and returns false until it has them all.
-func (r Recipe) read(h *recipes.Host, account string, caused sequels) (w work, known bool) {
-	w.host = h.Name
+func (r Recipe) read(h *recipes.Host, account string) (w work, known bool) {
 	name := "record of " + account
 	printed, known := h.Fact(name, hostrecord.ReadPresent)
 	if !known {
@@ -145,12 +130,8 @@ func (r Recipe) read(h *recipes.Host, account string, caused sequels) (w work, k
 	if w.log == nil {
 		return w, true
 	}
-	elsewhere := caused.outside(w.log)
-	if len(elsewhere) > 0 { // a fact with another script needs another name
-		account += fmt.Sprintf(", given %d tasks elsewhere", len(elsewhere))
-	}
 	name = "paths of " + account
-	printed, known = h.Fact(name, restore.Decide(r.Run, r.Force, elsewhere...))
+	printed, known = h.Fact(name, restore.Decide(r.Run, r.Force))
 	if !known {
 		return w, false
 	}
@@ -181,6 +162,9 @@ func isHandler(m hostrecord.Marker) bool {
 func (w work) addTo(h *recipes.Host) {
 	for _, m := range w.Pending {
 		h.Task(restore.Pending{Marker: m})
+	}
+	if len(w.Marks) > 0 {
+		h.Task(restore.Marks{Paths: w.Marks})
 	}
 	var changes []recipes.Step
 	for _, u := range w.units {

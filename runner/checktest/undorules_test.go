@@ -127,7 +127,7 @@ func (h *busyHost) takeBack(afterA []string) (compared string) {
 
 // files lists some directories, with the checksums of all files but the data.
 func (h *busyHost) files(dirs string) []string {
-	return sortedLines(h.at.each(`find ` + dirs + ` ! -name owed -printf '%p %M\n' -type f ! -path 'data/*' -exec cksum {} + 2>/dev/null; true`))
+	return sortedLines(h.at.each(`find ` + dirs + ` ! -name owed -printf '%p %M %l\n' -type f ! -path 'data/*' -exec cksum {} + 2>/dev/null; true`))
 }
 
 func (h *busyHost) expectFiles(what string, want []string, dirs string) {

@@ -8,8 +8,8 @@ import (
 
 // story is a case of [TestUndoDoesNoHarm]. Its host has these directories:
 //
-//	conf    files that the playbooks write
-//	loaded  what a daemon has read of those; a command handler copies them
+//	conf    files and a link that the playbooks write
+//	loaded  what a daemon has read of those; a handler or a conditional command copies them
 //	data    the files of other programs, of which the playbooks only set the modes
 //	store   an archive of someone else, which each playbook moves to its own place
 //	extra   only B has it
@@ -67,6 +67,10 @@ func newStory(seed int) story {
 				`lineinfile: {line: more, create: true`, `file: {state: absent`)))
 		}
 	}
+	a = append(a, withCondition(d, "inline", `copy: {content: "A\n"`), withCondition(d, "link", `file: {state: link, force: true, src: A`))
+	b = append(b,
+		withCondition(d, "inline", pick(d, `copy: {content: "B\n"`, `lineinfile: {line: more`, `file: {state: absent`)),
+		withCondition(d, "link", pick(d, `file: {state: link, force: true, src: B`, `file: {state: absent`)))
 	b = append(b, `{meta: flush_handlers}`, asTask(d, appendTo("data/journal", 1)))
 	d.Shuffle(len(b), func(i, j int) { b[i], b[j] = b[j], b[i] })
 	b = append(b, asTask(d, appendTo("data/journal", 2)))
@@ -87,6 +91,13 @@ func newStory(seed int) story {
 // configure completes the start of a task with the file and the handler of a daemon.
 func configure(daemon int, start string) string {
 	return fmt.Sprintf("{%s, dest: $DIR/conf/%d}, notify: reload %[2]d}", start, daemon)
+}
+
+// withCondition completes the start of a task with a path, and adds a command that loads it if it has changed.
+func withCondition(d dice, name, start string) string {
+	return fmt.Sprintf(`{block: [{%s, dest: $DIR/conf/%s}, register: r}, {set_fact: {kept: "{{ r }}"}},
+      {shell: {cmd: '(readlink conf/%[2]s || cat conf/%[2]s) >loaded/%[2]s; true', chdir: $DIR}, when: %s, changed_when: %s}]}`,
+		start, name, pick(d, "r is changed", "kept.changed"), pick(d, "true", "false"))
 }
 
 func moveArchive(from, to string, byCommand bool) string {

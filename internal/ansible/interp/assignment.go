@@ -59,7 +59,6 @@ func (w *walker) noteAssignment(t *project.Task, sc *scope) {
 		return
 	}
 	w.assignments = &assignment{task: t, scope: sc, earlier: w.assignments}
-	noteProvenance(w, t, sc)
 	for i, h := range w.handlers {
 		if h.inherited == nil {
 			continue

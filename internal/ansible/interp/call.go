@@ -51,6 +51,7 @@ type attemptState struct {
 	stepCount        int     // how many there are so far
 	stepsReached     int     // how many of them the engine has seen
 	changes          bool    // one has changed the host, or would
+	restored         bool    // one counts as a change, whatever the module says; see [program.Outcome.Restored]
 	failedStep       bool    // one has failed, so the records that it wrote for handlers may be gone
 	handlersRecorded bool    // one has recorded the call's handlers on the host as pending
 	isEdit           bool    // there is only one, and it has a [program.Edit]

@@ -31,7 +31,7 @@ func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
 			return nil, true, err
 		}
 		o, err := c.doTyped(s, t)
-		changed := o.Changed && o.Change.Found != uncounted.Note
+		changed := o.Restored || o.Changed && o.Change.Found != uncounted.Note
 		if changed {
 			c.warnOfNamesakes(s)
 		}

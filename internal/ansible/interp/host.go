@@ -96,6 +96,7 @@ func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, er
 func (a *attemptState) add(s *program.Step, o module.Outcome, err error) {
 	a.stepsReached++
 	a.changes = a.changes || o.Changed
+	a.restored = a.restored || o.Restored
 	switch {
 	case o.Planned && s.DryRun:
 		a.commandSkipped = a.commandSkipped || s.Task.Probe() == ""
@@ -108,7 +109,7 @@ func (a *attemptState) add(s *program.Step, o module.Outcome, err error) {
 		a.warnings = append(a.warnings, text)
 	}
 	hasChanged := o.Changed && !o.Planned
-	if len(s.Notify) > 0 && (err != nil || hasChanged) {
+	if len(s.Notify) > 0 && (err != nil || hasChanged || o.Restored) {
 		a.handlersRecorded = true
 	}
 }
@@ -158,6 +159,7 @@ func (h *host) speculate(a *walker, steps []*program.Step) (o module.Outcome, fi
 		first = cmp.Or(first, err)
 		if a == h.call.walker {
 			h.call.changes = h.call.changes || o.Changed
+			h.call.restored = h.call.restored || o.Restored
 			h.call.planned = h.call.planned || o.Planned
 			h.call.outcomeAssumed = o.Speculated
 		}
@@ -183,7 +185,7 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 		return err
 	}
 	speculated := &jinja.Dict{}
-	changed := (changing || c.changes) && !keyword.IsFalse(c.task.ChangedWhen)
+	changed := (changing || c.changes || c.restored) && !keyword.IsFalse(c.task.ChangedWhen)
 	// A chain that other hosts rely on must not depend on the result; see [lookahead.finish].
 	staysUnknown := a.driver.Check() || a.ahead.certain && c.isEdit && a.hasOtherHosts()
 	if !staysUnknown {

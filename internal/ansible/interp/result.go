@@ -50,8 +50,8 @@ func (r *moduleResult) complete() *jinja.Dict {
 	if r.raw != nil && !c.planned {
 		c.addJob(result)
 	}
-	if _, set := r.raw["changed"]; !set {
-		result.Set("changed", c.changes)
+	if _, set := r.raw["changed"]; !set || c.restored {
+		result.Set("changed", c.changes || c.restored)
 	}
 	failureIsUnknown := c.mayFailInRun && c.ignoresErrors()
 	if _, set := r.raw["failed"]; !set && !failureIsUnknown {

@@ -130,15 +130,14 @@ type Run struct {
 	muted  atomic.Bool // warnings are dropped
 	asking sync.Mutex  // held while the user is asked
 
-	mu          sync.Mutex // for the fields below, and for changes to the hosts' variables
-	driver      program.Driver
-	inferred    []string  // the secrets that were inferred before there was a driver
-	memory      *sync.Map // see [Run.resume]
-	hosts       map[string]*hostState
-	provenances provenances     // from all hosts
-	stepping    bool            // --step still asks before each task
-	sources     map[string]bool // the files that loaders have read
-	startedIn   int             // the number of the play that has reached Options.StartAt
+	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
+	driver    program.Driver
+	inferred  []string  // the secrets that were inferred before there was a driver
+	memory    *sync.Map // see [Run.resume]
+	hosts     map[string]*hostState
+	stepping  bool            // --step still asks before each task
+	sources   map[string]bool // the files that loaders have read
+	startedIn int             // the number of the play that has reached Options.StartAt
 }
 
 // hostState is what a host keeps from one play to the next, besides its variables.
@@ -148,8 +147,7 @@ type hostState struct {
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see login.go
 
-	goFacts     map[string]string // see [Arrival.Facts]
-	provenances provenances       // from all plays
+	goFacts map[string]string // see [Arrival.Facts]
 }
 
 // New returns a run without plays.

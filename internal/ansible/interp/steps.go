@@ -77,7 +77,10 @@ func (b *stepBuilder) readOrdering(ts []tasks.Task) {
 	c := h.call
 	b.ordering.RemovesRecords = c.scope.lastRun.removedBy(c)
 	b.ordering.Settles = c.scope.lastRun.settledBy(c)
-	b.ordering.Causes = causesToRecord(c)
+	b.ordering.ResultUsed = resultIsUsed(c)
+	if c.isCertain() {
+		b.ordering.DependsOn = causesOf(c)
+	}
 	isWholeCall := c.stepCount == 0 && h.request != nil && h.request.Sole
 	if editor, ok := soleEditor(ts); ok && isWholeCall {
 		b.ordering.Edit = editor.Edit

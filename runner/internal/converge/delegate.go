@@ -174,6 +174,7 @@ func (del *delegation) updateRemote(d *Host) {
 		del.outdated = false
 	}
 	remote.quiet = it.quiet
+	remote.hasBranch = it.hasBranch
 	d.pending = it.host.pending || it.step.Exclusive && d.pending
 }
 

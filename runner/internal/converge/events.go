@@ -94,6 +94,10 @@ func (p plan) report(r report.Result) {
 	h.conn.losses = 0
 	it.remember()
 	it.trackMarkers(r)
+	h.record.readings.add(p)
+	if r == report.Changed {
+		h.fleet.restored.noteChanged(it)
+	}
 	failed := r == report.Failed || r == report.Rescued
 	if !failed && (it.silent() || it.frames() || it.step.Kind == program.Barrier) {
 		return
@@ -224,7 +228,7 @@ func (p plan) verdict(r report.Result) verdict {
 		v.unknown = true
 	case report.Planned:
 		v.differs = true
-		v.unknown = p.change.Always || p.item.step.IgnoreFailure && !p.item.exact
+		v.unknown = p.change.Always && !p.onlyRestored() || p.item.step.IgnoreFailure && !p.item.exact
 		v.result.Changed = p.counts()
 	case report.Changed:
 		v.result.Changed = p.counts()

@@ -109,8 +109,9 @@ type Fleet struct {
 	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
 	peers   *peers                    // nil unless the run is distributed
 
-	machines     machines        // check mode
-	irreversible irreversible    // check mode
+	machines     machines     // check mode
+	irreversible irreversible // check mode
+	restored     restoredPaths
 	staged       map[string]bool // see [Fleet.BeginStage]
 }
 

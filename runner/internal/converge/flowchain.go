@@ -84,7 +84,7 @@ func (p plan) chains() bool {
 	isEdit := it.step.Ordering().Edit != nil && !p.change.Empty()
 	hostVerifies := p.err == nil && (p.change.Always || isEdit)
 	runsOnce := !it.step.DryRun && it.tries() == 1
-	return hostVerifies && runsOnce && it.step.Chains && it.owner.mirror == nil
+	return hostVerifies && runsOnce && it.step.Chains && it.owner.mirror == nil && !p.onlyRestored()
 }
 
 func (p plan) edit() (e program.Edit, ok bool) {

@@ -33,6 +33,7 @@ type hostRecord struct {
 	run  hostrecord.Run
 
 	accounts []*accountRecord // that it has worked in
+	readings readings
 	warned   bool
 }
 
@@ -142,12 +143,15 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 	a := r.account()
 	recorded := false
 	for i := range b.Chain {
-		if p := plans[i]; !p.change.Empty() {
+		p := plans[i]
+		r.readings.add(p) // it is not reported before the later links run
+		if !p.change.Empty() {
 			work := p.work()
 			change := r.identify(p)
 			if work.NeedsCause {
-				change.Causes = r.causes(p.item.step)
+				change.Causes = r.causes(p.item)
 			}
+			change.WasRead = r.readings.outdate(p.item.place(), slices.Concat(work.Paths, work.Trees))
 			change.Secrets = hostrecord.SecretsIn(work.Names(p.change), r.host.events.Mask.Text)
 			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), change, work, a.record)
 			recorded = recorded || b.Chain[i].Record != nil
@@ -190,8 +194,8 @@ func (r *hostRecord) warnIncomplete(reason string) {
 	r.warn("is incomplete, so this run cannot be undone in full: " + reason)
 }
 
-func (r *hostRecord) causes(s *program.Step) (places []string) {
-	for _, place := range s.Ordering().Causes {
+func (r *hostRecord) causes(it *item) (places []string) {
+	for _, place := range r.readings.causes(it) {
 		if place != "" {
 			places = append(places, r.inProject(place))
 		}
@@ -220,7 +224,7 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 	c := hostrecord.Change{
 		Host:      it.owner.Name,
 		Task:      redact.Message(mask.Text(report.Event{Task: s.Title, Type: it.eventType()}.Title())),
-		Place:     r.inProject(cmp.Or(s.Where().Place, s.Caller.String())),
+		Place:     r.inProject(it.place()),
 		Handler:   s.Handles || it.marker() != nil,
 		Sensitive: s.Hidden || s.Terse || hasSecrets || slices.ContainsFunc(p.change.Steps, hidesValues),
 	}
@@ -228,6 +232,7 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 		c.Sensitive = c.Sensitive || mask.Text(w.Body) != w.Body
 	}
 	c.Account = it.otherAccount()
+	c.ResultUsed = it.resultIsUsed()
 	c.Final = it.final || s.Final
 	c.Notifies = it.notifiedMarkers()
 	if it.owner == it.host { // only that has the markers
@@ -235,6 +240,8 @@ func (r *hostRecord) identify(p plan) hostrecord.Change {
 	}
 	return c
 }
+
+func (it *item) place() string { return cmp.Or(it.step.Where().Place, it.step.Caller.String()) }
 
 func (it *item) notifiedMarkers() (markers []hostrecord.Marker) {
 	for _, m := range it.notify {
@@ -274,11 +281,12 @@ func (it *item) otherAccount() string {
 // work returns what the plan's change means for the record.
 func (p plan) work() recording.Work {
 	it := p.item
-	if it.housekeeping() {
+	if it.housekeeping() || p.onlyRestored() {
 		return recording.Work{Minor: true}
 	}
 	return recording.Describe(recording.Plan{
 		Step: it.step, Task: it.task, Got: p.from, Change: p.change, Effects: it.effects(p.from), Counts: p.mayCount(),
+		Caused: len(it.host.record.readings.causes(it)) > 0,
 	})
 }
 

@@ -70,14 +70,15 @@ type item struct {
 
 // scope is what an item inherits from the work around it.
 type scope struct {
-	stage    string
-	notify   []program.Marker
-	lazy     bool // not worth probing ahead of time
-	inBlock  bool
-	handled  bool // a failure is ignored, or a block recovers from it
-	cleansUp bool // it is in the Rescue or Always of a block
-	final    bool // its recipe is not to be undone
-	dynamic  bool // it is added while hosts are at work
+	stage     string
+	notify    []program.Marker
+	lazy      bool // not worth probing ahead of time
+	inBlock   bool
+	handled   bool // a failure is ignored, or a block recovers from it
+	cleansUp  bool // it is in the Rescue or Always of a block
+	final     bool // its recipe is not to be undone
+	hasBranch bool // a branch depends on its result
+	dynamic   bool // it is added while hosts are at work
 }
 
 // verdict is how an item has turned out.
@@ -118,6 +119,7 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 		h.pauses = true
 		if source := it.source(); source != nil {
 			source.quiet = true
+			source.hasBranch = true
 		}
 	case program.Barrier:
 		h.pauses = true

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -17,6 +18,8 @@ type leftover struct {
 	files   []string
 	notes   map[string][]string       // by file
 	origins map[string]program.Origin // by file
+
+	restored []hostrecord.Restored
 }
 
 // directory identifies a directory, also among several names of one machine.
@@ -35,6 +38,10 @@ func parseLeftover(output string) leftover {
 			set(&l.notes, file, append(l.notes[file], note))
 		} else if origin, ok := strings.CutPrefix(line, "+"); ok {
 			set(&l.origins, file, program.ParseOrigin(origin))
+		} else if text, ok := strings.CutPrefix(line, "="); ok {
+			if marker, intact := hostrecord.ParseRestored(text); intact {
+				l.restored = append(l.restored, marker)
+			}
 		} else {
 			l.files = append(l.files, line)
 			file = line

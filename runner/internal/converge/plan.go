@@ -19,6 +19,8 @@ type plan struct {
 	took    time.Duration // of the apply script, once it has run
 	skipped bool          // the task's condition is not met
 
+	ownChange *tasks.Change // the task's empty change, if [plan.withRestored] has replaced that
+
 	// In check mode:
 	previews         []string // the output of the preview of each step
 	rejected         error    // why a preview has rejected the change
@@ -71,7 +73,7 @@ func (it *item) planFrom(output string) (p plan) {
 	if p.change.Tentative == "" && it.changingSource != "" {
 		p.change.Tentative = "it was built from the output of " + it.changingSource
 	}
-	return p
+	return p.withRestored()
 }
 
 // foundAfter returns what still holds of the probe's finding once work that always runs has run.

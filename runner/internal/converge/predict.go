@@ -90,7 +90,7 @@ func (p plan) predict() plan {
 	}
 	p, e, cause := p.revised()
 	model, _ := effect.ModelOf(e)
-	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded
+	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded && !p.onlyRestored()
 	// Even a final error may go away if it is about a state that a planned change replaces.
 	errorMayGoAway := cause != "" && model != nil && fault.Is[*tasks.FinalError](p.err)
 	failsAnyway := p.err != nil && !p.fixable() && !errorMayGoAway
@@ -250,6 +250,9 @@ func (p plan) addChangeToForecast(ctx context.Context, planned bool) error {
 		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
 		Predicted: modelGivesResult,
 		Certain:   planned && !(it.step.Undecided && p.opaque()), // such a script may turn out to change nothing
+	}
+	if p.onlyRestored() && planned {
+		c.Effects = effect.Effects{}
 	}
 	if p.change.Waits || it.housekeeping() {
 		c.Effects = effect.With(c.Effects, effect.Confined)

@@ -53,7 +53,9 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 		case r.TimedOut():
 			timeout = r.Err
 		case r.ID == 0:
-			h.handlers.addLeftover(h.inventory, parseLeftover(r.Stdout))
+			listed := parseLeftover(r.Stdout)
+			h.handlers.addLeftover(h.inventory, listed)
+			h.fleet.restored.add(h, listed.restored)
 			if h.hasFlow() {
 				h.handlers.noteListed(h.inventory)
 			}

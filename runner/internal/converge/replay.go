@@ -96,6 +96,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 		o, err = r.driver.Do(s, ahead)
 		c.Changed = o.Changed
 		c.Planned = o.Planned
+		c.Restored = o.Restored
 		c.Unknown = o.Planned && !o.Exact
 		c.Before = o.Before
 		c.After = o.After
@@ -116,7 +117,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	r.host.events.Mask.AddTask(s.Task)
 	o = program.Outcome{
 		Changed: c.Changed, Planned: c.Planned, Exact: c.Planned && !c.Unknown, Before: c.Before, After: c.After,
-		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Cut: c.Cut, Start: c.Start, End: c.End,
+		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Cut: c.Cut, Start: c.Start, End: c.End, Restored: c.Restored,
 	}
 	if _, waits := err.(*program.Waiting); r.Check() && !s.DryRun && (c.Planned || waits) { // the forecast was lost with the worker
 		it := r.flow.child(s)

@@ -31,6 +31,9 @@ type held struct {
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.
 func (p plan) outcome(planned bool) program.Outcome {
+	if p.onlyRestored() { // its module must not take that for work of its own
+		return program.Outcome{Restored: true, Before: p.from, After: p.from, Change: *p.ownChange}
+	}
 	o := program.Outcome{Changed: planned, Planned: planned, Exact: planned && p.item.exact, Before: p.from, Change: p.change}
 	if !planned {
 		o.After = p.from
@@ -43,7 +46,7 @@ func (p plan) outcome(planned bool) program.Outcome {
 func (p plan) hold(e report.Event) {
 	it := p.item
 	o := p.outcome(e.Result == report.Planned)
-	if e.Result == report.Changed && it.seen != nil {
+	if e.Result == report.Changed && it.seen != nil && !o.Restored {
 		o.Changed = true
 		o.After = it.seen.Stdout
 	}

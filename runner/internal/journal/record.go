@@ -163,6 +163,7 @@ type Call struct {
 	Key    Key
 
 	Changed, Planned, Unknown bool
+	Restored                  bool
 	Before, After             string
 	Status                    int
 	Stdout, Stderr            string

@@ -55,13 +55,34 @@ _rec_end() {
 //	_rec_unclear    tests whether it is a checkout that had files before, and whose index does not tell git's from others
 //
 // Git itself is not run, since the repository may be another user's. Only versions 2 and 3 of its index have
-// whole paths, and none has those of submodules.
-const relisting = `_rec_tracked() {
+// whole paths. Each submodule has its own, which counts if it is within the checkout. A length of 10 is a newline,
+// so a line of that length may be a whole path.
+const relisting = `_rec_print_index() {
+  set -- "$1" "$1"/sharedindex.*
+  [ -f "$1/index" ] && [ ! -e "$2" ] || return
+  _rec_x=$(exec tr '\000\002\003' '\n22' <"$1/index")
+  case $_rec_x in DIRC???2*) printf '%s\n' "$_rec_x" ;; *) false ;; esac
+}
+_rec_print_modules() {
+  [ -f "./$1.gitmodules" ] || return 0
+  sed -n 's/^[ 	]*path *= *//p' "./$1.gitmodules" | while read -r _rec_d; do
+    case /$_rec_d/ in *//* | */./* | */../* | *[\"\\]*) exit 1 ;; esac
+    _rec_d=$1$_rec_d/
+    [ -e "./$_rec_d.git" ] || continue
+    [ "$(cd -P "./$_rec_d" && pwd)/" = "$PWD/$_rec_d" ] && [ -f "./$_rec_d.git" ] && read -r _rec_x _rec_y <"./$_rec_d.git" || exit
+    _rec_y=$(cd "./$_rec_d" && cd -P "$_rec_y" && pwd) || exit
+    case $_rec_y in "$PWD"/.git/*) _rec_y=$(_rec_print_index "$_rec_y") ;; *) false ;; esac || exit
+    printf ' .git\n%s\n' "$_rec_y" | while IFS= read -r _rec_x; do
+      [ ${#_rec_x} != 10 ] || printf ' %s\n' "$_rec_d$_rec_x"
+      [ -z "$_rec_x" ] || printf ' %s\n' "$_rec_d${_rec_x#?}"
+    done
+    _rec_print_modules "$_rec_d" || exit
+  done
+}
+_rec_tracked() {
   _rec_index=
-  set -- "$_rec_at"/.git/sharedindex.*
-  [ "$_rec_how" = wg ] && [ -f "$_rec_at/.git/index" ] && [ ! -e "$1" ] && [ ! -e "$_rec_at/.gitmodules" ] || return 0
-  _rec_index=$(exec tr '\000\002\003' '\n22' <"$_rec_at/.git/index")
-  case $_rec_index in DIRC???2*) ;; *) _rec_index= ;; esac
+  [ "$_rec_how" = wg ] || return 0
+  _rec_index=$(cd -P "$_rec_at" && _rec_print_index .git && _rec_print_modules '' && echo .) || _rec_index=
 }
 _rec_other() {
   _rec_x=${_rec_p#"$_rec_at"/}

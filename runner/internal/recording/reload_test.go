@@ -4,8 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 const (
@@ -38,7 +42,7 @@ func TestHandlerOfADelegatedTaskBecomesPendingOnItsOwner(t *testing.T) {
 	l.sh(`grep A loaded; [ -z "$(find .. -name 'to-*')" ]`)
 }
 
-func TestUndoLeavesAFileWhoseChangeMakesACommandRun(t *testing.T) {
+func TestNextRunRepeatsWhatDependsOnARestoredFile(t *testing.T) {
 	t.Parallel()
 	for name, reload := range map[string]string{
 		"test":               "{" + loadConf + ", when: conf is changed}",
@@ -50,6 +54,8 @@ func TestUndoLeavesAFileWhoseChangeMakesACommandRun(t *testing.T) {
 		"delegated":          "{" + loadConf + ", when: conf is changed, delegate_to: b}",
 		"quiet":              `{shell: "reload() { cp conf loaded; }; cd {{ dir }}; reload", when: conf is changed, changed_when: false}`,
 		"quiet, by any name": "{" + loadConf + ", when: conf is changed, changed_when: false}",
+		"after a test":       `{shell: "true check && cp {{ dir }}/conf {{ dir }}/loaded", when: conf is changed, changed_when: false}`,
+		"copied result":      `{set_fact: {kept: "{{ conf }}"}}` + "\n  - {" + loadConf + ", when: kept is changed}",
 		"earlier fact":       `{set_fact: {due: "{{ conf.changed }}"}}` + "\n- hosts: a\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: due | bool}]",
 		"other host":         "meta: noop\n- hosts: b\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: hostvars.a.conf is changed}]",
 		"later play":         "meta: noop\n- hosts: a\n  gather_facts: false\n  tasks: [{" + loadConf + ", when: conf is changed}]",
@@ -60,18 +66,148 @@ func TestUndoLeavesAFileWhoseChangeMakesACommandRun(t *testing.T) {
   - copy: {dest: "{{ dir }}/other", content: "{{ version }}"}
   - {` + writeConf + ", register: conf}\n  - " + reload + "\n"
 			l := newPair(t)
-			l.sh(`echo A | tee other conf loaded; echo '- ` + loadConf + `' >../load.yml`)
+			l.sh(`printf A | tee other conf loaded; echo '- ` + loadConf + `' >../load.yml`)
+			l.apply(l.version("B", lines))
+			l.hosts = []string{"a"} // as with --limit
+			l.mustUndo(undo.Recipe{})
+			l.hosts = []string{"a", "b"}
+			l.sh(`grep A other; grep A conf; grep B loaded`)
+			l.variables = "hrun_record=false"
+			l.mustReloadOnce(l.version("A", lines))
+		})
+	}
+}
+
+// mustReloadOnce expects a check to find work, an apply to load version A, and the next one to change nothing.
+func (l *lab) mustReloadOnce(r recipes.Recipe) {
+	l.t.Helper()
+	checked, err := l.run(true, r)
+	if err != nil || checked.Pending() == nil {
+		l.t.Errorf("the check finds no work, or fails: %v", err)
+	}
+	l.apply(r)
+	l.sh(`grep A loaded`)
+	l.mustBeInSync(r)
+}
+
+func (l *lab) mustBeInSync(r recipes.Recipe) {
+	l.t.Helper()
+	if changed := l.apply(r).Changed(); len(changed) > 0 {
+		l.t.Errorf("%v changed", changed)
+	}
+}
+
+const reloadIfChanged = ", register: conf}\n  - {" + loadConf + ", when: conf is changed}\n"
+
+func TestEachKindOfTaskReportsARestoredPath(t *testing.T) {
+	t.Parallel()
+	const inTree = `ln -s app/conf conf; mkdir app; `
+	for name, c := range map[string]struct{ start, task string }{
+		"second of two": {"", `lineinfile: {path: "{{ dir }}/conf", line: x, create: true}, register: first}
+  - {lineinfile: {path: "{{ dir }}/conf", regexp: "[AB]", line: "{{ version }}"}`},
+		"ini":       {"", `ini_file: {path: "{{ dir }}/conf", section: s, option: o, value: "{{ version }}"}`},
+		"link":      {"", `file: {path: "{{ dir }}/conf", src: "{{ version }}/conf", state: link}`},
+		"delegated": {"", writeConf + ", delegate_to: b"},
+		"directory": {inTree + "touch A/more B/more", `copy: {src: "{{ dir }}/{{ version }}/", dest: "{{ dir }}/app"}`},
+		"download":  {"", `get_url: {url: "file://{{ dir }}/{{ version }}/conf", dest: "{{ dir }}/conf", checksum: "sha256:{{ version | hash('sha256') }}"}`},
+		"archive":   {inTree + "for v in A B; do tar -C $v -cf $v.tar conf; done", `unarchive: {src: "{{ dir }}/{{ version }}.tar", dest: "{{ dir }}/app", remote_src: true}`},
+		"checkout": {
+			inTree + "ln -s . here; git init -q --template= r; cd r; for v in A B; do echo $v >conf; git add .; git -c user.name=a -c user.email=a@example.com commit -qm $v; git tag $v; done",
+			`git: {repo: "{{ dir }}/r", dest: "{{ dir }}/here/app", version: "{{ version }}"}`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testenv.NeedPrograms(t, "git", "tar", "curl")
+			lines := "  tasks:\n  - {" + c.task + reloadIfChanged
+			l := newPair(t)
+			l.sh("mkdir A B; printf A >A/conf; printf B >B/conf; touch -d @1000 A/conf; " + c.start)
+			l.apply(l.version("A", lines))
+			l.apply(l.version("B", lines))
+			l.mustUndo(undo.Recipe{})
+			l.sh(`grep A conf; grep B loaded`)
+			l.mustReloadOnce(l.version("A", lines))
+		})
+	}
+}
+
+func TestBranchOfARecipeFollowsARestoredFile(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh("ln -s . here")
+	version := func(v string) work {
+		return func(h *recipes.Host) {
+			h.After(h.Task(file.Content{Path: l.path("here/conf"), Body: v, Mode: 0o644}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Changed {
+					h.Do(command.Command{Name: "load", Script: sh.Cmd("cp", l.path("conf"), l.path("loaded")), Unless: sh.Cmd("grep", "-qs", v, l.path("loaded")) + " || exit 1"})
+				}
+				return nil
+			})
+		}
+	}
+	l.apply(version("A"))
+	l.apply(version("B"))
+	l.mustUndo(undo.Recipe{})
+	l.mustReloadOnce(version("A"))
+}
+
+func TestRestoredFileIsReportedNoMoreThanNeeded(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh("printf A >conf")
+	const lines = "  tasks:\n  - {" + writeConf + reloadIfChanged
+	l.apply(l.version("B", "  tasks: [{"+writeConf+"}]"))
+	l.mustUndo(undo.Recipe{})
+	l.mustBeInSync(l.version("A", lines)) // nothing could depend on that change
+
+	l.apply(l.version("B", lines))
+	l.mustUndo(undo.Recipe{})
+	l.mustBeInSync(l.version("A", `  tasks:
+  - {`+writeConf+`}
+  - {copy: {dest: "{{ dir }}/conf", content: first, force: false}, register: created}
+  - {file: {path: "{{ dir }}/conf", mode: u+r}, register: mode}
+  - {file: {path: "{{ dir }}", state: directory}, register: directory}
+`))
+	l.sh("ls ../state/owed/restored-*")
+	l.apply(l.version("C", lines))
+	l.mustBeInSync(l.version("C", lines))
+}
+
+func TestUndoRefusesIfAConditionComparesVersions(t *testing.T) {
+	t.Parallel()
+	const (
+		stat    = `stat: {path: "{{ dir }}/conf"}`
+		differs = "old.stat.checksum != conf.checksum"
+	)
+	for name, c := range map[string]struct{ read, reload string }{
+		"stat":    {stat, "{" + loadConf + ", when: " + differs + ", changed_when: false}"},
+		"fact":    {stat, `{set_fact: {due: "{{ ` + differs + ` }}"}}` + "\n  - {" + loadConf + ", when: due}"},
+		"command": {`command: "cat {{ dir }}/conf", changed_when: false`, "{" + loadConf + ", when: old.stdout != version}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			lines := "  tasks:\n  - {" + c.read + ", register: old}\n  - {" + writeConf + ", register: conf}\n  - " + c.reload
+			l := newLab(t)
+			l.sh(`printf A | tee conf loaded`)
 			l.apply(l.version("B", lines))
 			l.mustRefuse(undo.Recipe{}, "the next apply would skip")
 			l.mustUndo(undo.Recipe{Partial: true})
-			l.sh(`grep A other; grep B conf`)
-			l.apply(l.version("A", lines))
-			l.sh(`grep A loaded`)
+			l.sh(`grep B conf`)
 			if warnings := l.mustUndo(undo.Recipe{Force: true}); !strings.Contains(warnings, "repeat it by hand") {
 				t.Errorf("warnings: %s", warnings)
 			}
-			l.sh(`grep B conf`)
+			l.sh(`grep A conf`)
 		})
+	}
+}
+
+func TestUndoNamesAFileThatWasReadBeforeItsChange(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.sh(`printf A >conf`)
+	l.apply(l.version("B", `  tasks: [{stat: {path: "{{ dir }}/conf"}, register: old}, {`+writeConf+"}, {"+loadConf+", when: old.stat.exists}]"))
+	if warnings := l.mustUndo(undo.Recipe{}); !strings.Contains(warnings, "conf before changing it") {
+		t.Errorf("warnings: %s", warnings)
 	}
 }
 

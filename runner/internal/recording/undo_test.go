@@ -102,10 +102,10 @@ func TestCheckoutStaysIfItsIndexTellsNothing(t *testing.T) {
 	t.Parallel()
 	const commit = "git -C ../app -c user.name=a -c user.email=a@example.com commit -qam change"
 	for name, prepare := range map[string]string{
-		"submodules":  "touch app/.gitmodules",
-		"separate":    `git -C app init -q --template= --separate-git-dir "$PWD/../separate"`,
-		"version 4":   "git -C app update-index --index-version 4",
-		"split index": "git -C app update-index --split-index",
+		"embedded submodule": "echo path = lib >app/.gitmodules; git init -q --template= app/lib",
+		"separate":           `git -C app init -q --template= --separate-git-dir "$PWD/../separate"`,
+		"version 4":          "git -C app update-index --index-version 4",
+		"split index":        "git -C app update-index --split-index",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -123,6 +123,24 @@ git clone -q --template= --no-local "$PWD/../app"; touch app/db; echo 2 >../app/
 			}
 		})
 	}
+}
+
+func TestUndoOfACheckoutWithASubmodule(t *testing.T) {
+	t.Parallel()
+	testenv.NeedPrograms(t, "git")
+	l := newLab(t)
+	l.sh(`git() { command git -c user.name=a -c user.email=a@example.com -c protocol.file.allow=always "$@"; }
+commit() { git -C $1 add .; git -C $1 commit -qm change; }
+cd ..; git init -q --template= lib; git init -q --template= app; echo 1 | tee lib/code lib/tenletters app/code; commit lib
+git -C app submodule -q add "$PWD/lib"; commit app; git clone -q --template= --no-local --recursive "$PWD/app" work/app
+echo 2 | tee lib/code lib/tenletters lib/more app/code; commit lib; git -C app/lib pull -q; commit app; touch work/app/lib/db`)
+	l.apply(l.playbook(`  tasks: [{command: "true"}]`))
+	l.writeDuring("git", "app/lib/db app/lib/journal")
+	l.apply(l.playbook(`  tasks: [{git: {repo: "{{ dir | dirname }}/app", dest: "{{ dir }}/app"}, environment: {GIT_ALLOW_PROTOCOL: file}}]`))
+	l.sh(`grep 2 app/lib/code`)
+	l.mustUndo(undo.Recipe{})
+	l.sh(`set -x; cmp ../rows app/lib/db; cmp ../rows app/lib/journal; cd app; rm lib/db lib/journal
+grep 1 code; grep 1 lib/tenletters; [ -z "$(git status --porcelain 2>&1)" ]`)
 }
 
 func TestUndoTakesNoContentOfACommandForTheRuns(t *testing.T) {
@@ -302,23 +320,31 @@ sed -i "s|/srv/site|$PWD|; s/	web	/	a	/; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"
 		t.Errorf("warnings: %q", warnings)
 	}
 	l.sh(`set -x; [ "$(echo $(cat conf lines gone/file db live/code))" = 'old old old old row new' ]
-[ $(stat -c %a db) = 644 ]; [ ! -e release ]; [ -f ../state/owed/to-reload+app ]`)
-	l.apply(l.playbook(`  tasks: [{file: {path: "{{ dir }}/conf"}, notify: reload app}]
-  handlers: [{name: "reload {{ 'app' }}", command: "cp {{ dir }}/conf {{ dir }}/loaded"}]
-`))
-	l.sh(`grep old loaded; [ -z "$(ls ../state/owed)" ]`)
+[ $(stat -c %a db) = 644 ]; [ ! -e release ]`)
+
+	const write = `{copy: {dest: "{{ dir }}/conf", content: "old\n"}, `
+	for edit, lines := range map[string]string{
+		"/mcmst58/d":               "  tasks: [" + write + "notify: load}]\n  handlers: [{name: load, changed_when: false, " + loadConf + "}]",
+		"s/	h	/	-	/":               "  tasks: [" + write + "register: conf}, {" + loadConf + ", when: conf is changed}]",
+		"s/reload app/& (item=1)/": "  tasks: [" + write + "notify: topic}]\n  handlers: [{listen: topic, loop: [1], " + loadConf + "}]",
+		"": `  tasks: [{file: {path: "{{ dir }}"}, notify: reload app}]
+  handlers: [{name: reload app, fail: {}}]
+- hosts: all
+  gather_facts: false
+  tasks: [` + write + "notify: reload app}]\n  handlers: [{name: reload app, " + loadConf + "}]",
+	} {
+		l := sample(edit)
+		l.mustUndo(undo.Recipe{})
+		l.apply(l.playbook(lines))
+		l.sh(`grep old loaded`)
+		l.mustBeInSync(l.playbook(lines))
+	}
+	l.apply(work(func(h *recipes.Host) {
+		h.DoThen(file.Content{Path: l.path("conf"), Body: "old\n", Mode: 0o644}, h.Handler("load", script(sh.Cmd("cp", l.path("conf"), l.path("loaded")))))
+	}))
+	l.sh(`grep old loaded`)
 
 	sample("/^run/s/site.yml/hapx/").mustRefuse(undo.Recipe{}, "is not to be undone")
-	for _, edit := range []string{"s/reload app/& (item=1)/", "s/reload app/command/", "s/site.yml:12/included.yml:1/", "s/	a	/	owner	/"} {
-		for _, flag := range []undo.Recipe{{Partial: true}, {Force: true}} {
-			l := sample(edit)
-			l.mustRefuse(undo.Recipe{}, "run by hand")
-			if warnings := l.mustUndo(flag); !strings.Contains(warnings, "run by hand") {
-				t.Errorf("%s: warnings: %s", edit, warnings)
-			}
-			l.sh(`grep old conf; [ ! -e ../state/owed ]`)
-		}
-	}
 	sample("5q").mustRefuse(undo.Recipe{}, "is cut short")
 	if warnings := sample("/^done.mcmst56/q").mustUndo(undo.Recipe{}); !strings.Contains(warnings, "lacks its end") {
 		t.Errorf("warnings: %s", warnings)

@@ -23,7 +23,7 @@ type Work struct {
 	// recorded only after other work, so a run that changes nothing leaves no log.
 	Minor bool
 
-	// NeedsCause means that it runs because another task has changed something, and that no undo repeats it.
+	// NeedsCause means that its condition may have detected the change of another task, and that no undo repeats it.
 	NeedsCause bool
 
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
@@ -47,6 +47,7 @@ type Plan struct {
 	Effects effect.Effects
 
 	Counts bool // as a change of the host, as far as is known
+	Caused bool // see [hostrecord.Change.Causes]
 }
 
 // Describe returns what a change is about to do. It is pure.
@@ -59,7 +60,7 @@ func Describe(p Plan) Work {
 			w.named = append(w.named, r)
 		}
 	}
-	w.NeedsCause = len(p.Step.Ordering().Causes) > 0 && !p.Step.ReadOnly && slices.Contains([]string{"command", "reboot", "bridged module"}, w.Irreversible)
+	w.NeedsCause = p.Caused && !p.Step.ReadOnly && slices.Contains([]string{"command", "reboot", "bridged module"}, w.Irreversible)
 	if w.NeedsCause {
 		return w
 	}

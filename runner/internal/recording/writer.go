@@ -59,6 +59,7 @@ func (w *Writer) Entry(key string, c hostrecord.Change, work Work, earlier *host
 	}
 	c.Time = time.Now()
 	c.Scope = work.Scope
+	c.ResultUsed = c.ResultUsed || work.ResultUsed
 	c.Notifies = append(c.Notifies, work.Notifies...)
 	c.Units = work.Units
 	c.Repeats = work.Repeats

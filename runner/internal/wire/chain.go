@@ -49,7 +49,7 @@ type Link struct {
 	Speculative bool
 
 	Absence  *Absence  // of a link without Write; may be nil
-	FollowUp *FollowUp // of a link that always runs and has no Reply; may be nil
+	FollowUp *FollowUp // of a link without Write or Reply; may be nil
 
 	Record *recording.Entry // may be nil; see [Batch.StartRecording]
 

@@ -26,6 +26,8 @@ type answer struct {
 	hasRecord bool // some account keeps one
 	damaged   bool
 	lacksRoot bool // root's record has not been read
+
+	secrets []string // that the recorded runs have masked in paths
 }
 
 // search is a recipe that looks a path up on some hosts.
@@ -63,7 +65,12 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 		}
 		a.add(o.Before)
 	}
-	a.Task = d.Mask(a.Task)
+	for _, text := range a.secrets {
+		d.Infer(text)
+	}
+	a.Task = d.Shown(a.Task)
+	a.Path = d.Shown(a.Path)
+	a.path = d.Shown(a.path)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = append(s.all, a)
@@ -74,6 +81,7 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 func (a *answer) add(got string) {
 	target, record, _ := parse(got)
 	a.hasRecord = a.hasRecord || record.Dir != ""
+	a.secrets = append(a.secrets, record.Secrets...)
 	a.damaged = a.damaged || record.Damaged > 0
 	for _, name := range []string{a.path, target} {
 		latest, found := record.Path(name)
