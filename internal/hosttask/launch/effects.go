@@ -18,10 +18,13 @@ type Declared struct {
 	Input string // its standard input, or the script that it runs
 }
 
+// Footprint returns the paths that the command names.
+func (p process) Footprint() effect.Effects { return footprint.In(p.Directory, p.Declared.Line) }
+
 // Effects implements [tasks.Declarer]. Only its guard decides whether a command runs, but all that
 // it reads decides its output.
 func (p process) Effects(got string) effect.Effects {
-	script := footprint.In(p.Directory, p.Declared.Line)
+	script := p.Footprint()
 	found, _, _ := strings.Cut(got, "\n")
 	var e effect.Effects
 	for _, pattern := range []string{p.Declared.Creates, p.Declared.Removes} {

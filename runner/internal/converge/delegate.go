@@ -174,7 +174,7 @@ func (del *delegation) updateRemote(d *Host) {
 		del.outdated = false
 	}
 	remote.quiet = it.quiet
-	remote.hasBranch = it.hasBranch
+	remote.resultUsed = it.resultUsed
 	d.pending = it.host.pending || it.step.Exclusive && d.pending
 }
 

@@ -24,13 +24,12 @@ type performer interface {
 	Performed(planned tasks.Step, output string) tasks.Step
 }
 
-// performerOf returns the task, or one that it wraps, if that is a performer.
-func performerOf(t tasks.Task) performer {
+// innermost returns a task without its wrappers.
+func innermost(t tasks.Task) tasks.Task {
 	if outer, wraps := t.(interface{ Inner() tasks.Task }); wraps {
-		return performerOf(outer.Inner())
+		return innermost(outer.Inner())
 	}
-	p, _ := t.(performer)
-	return p
+	return t
 }
 
 func (p plan) event(r report.Result) report.Event {
@@ -47,7 +46,7 @@ func (p plan) event(r report.Result) report.Event {
 		return e
 	}
 	for i, s := range p.change.Steps {
-		if t := performerOf(it.task); t != nil && r == report.Changed {
+		if t, is := innermost(it.task).(performer); is && r == report.Changed && !p.onlyRestored() {
 			s = t.Performed(s, it.result.Stdout)
 		}
 		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary, Private: s.Private})

@@ -112,6 +112,7 @@ type Fleet struct {
 	machines     machines     // check mode
 	irreversible irreversible // check mode
 	restored     restoredPaths
+	keepsResults bool            // see [Fleet.KeepResults]
 	staged       map[string]bool // see [Fleet.BeginStage]
 }
 

@@ -70,15 +70,15 @@ type item struct {
 
 // scope is what an item inherits from the work around it.
 type scope struct {
-	stage     string
-	notify    []program.Marker
-	lazy      bool // not worth probing ahead of time
-	inBlock   bool
-	handled   bool // a failure is ignored, or a block recovers from it
-	cleansUp  bool // it is in the Rescue or Always of a block
-	final     bool // its recipe is not to be undone
-	hasBranch bool // a branch depends on its result
-	dynamic   bool // it is added while hosts are at work
+	stage      string
+	notify     []program.Marker
+	lazy       bool // not worth probing ahead of time
+	inBlock    bool
+	handled    bool // a failure is ignored, or a block recovers from it
+	cleansUp   bool // it is in the Rescue or Always of a block
+	final      bool // its recipe is not to be undone
+	resultUsed bool // the recipe may read its result
+	dynamic    bool // it is added while hosts are at work
 }
 
 // verdict is how an item has turned out.
@@ -110,6 +110,7 @@ func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 func (h *Host) newItem(s *program.Step, in scope) *item {
 	it := &item{step: s, scope: in, task: s.Task, host: h, owner: h}
 	it.notify = slices.Concat(s.Notify, in.notify)
+	it.resultUsed = s.Name != "" && h.fleet.keepsResults
 	it.final = in.final || s.Final
 	it.handled = in.handled || s.IgnoreFailure
 	switch s.Kind {
@@ -119,7 +120,7 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 		h.pauses = true
 		if source := it.source(); source != nil {
 			source.quiet = true
-			source.hasBranch = true
+			source.resultUsed = true
 		}
 	case program.Barrier:
 		h.pauses = true

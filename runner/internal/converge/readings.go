@@ -23,6 +23,9 @@ type readings struct {
 	outdated map[string][]string          // by the place of a reader: those of the tasks that have changed its paths since
 }
 
+// scripted is a command. Its own effects leave out what only decides its output.
+type scripted interface{ Footprint() effect.Effects }
+
 // add notes what a plan's task reads.
 func (r *readings) add(p plan) {
 	it := p.item
@@ -32,6 +35,9 @@ func (r *readings) add(p plan) {
 	e := it.effects(p.from)
 	if managedPaths(e) != nil {
 		return
+	}
+	if command, is := innermost(it.task).(scripted); is {
+		e = command.Footprint()
 	}
 	for _, read := range slices.Concat(e.Reads, e.Alters) {
 		if read.Kind == effect.Mentioned {

@@ -103,20 +103,20 @@ func managedPaths(e effect.Effects) (paths []effect.Resource) {
 }
 
 func ignores(t tasks.Task, a hostrecord.Aspect) bool {
-	if outer, wraps := t.(interface{ Inner() tasks.Task }); wraps {
-		return ignores(outer.Inner(), a)
-	}
-	i, is := t.(hostrecord.Ignorer)
+	i, is := innermost(t).(hostrecord.Ignorer)
 	return is && i.Ignores(a)
 }
 
+// KeepResults says whether the play is built again with the results of the next stages. No host may be at work.
+func (f *Fleet) KeepResults(keep bool) { f.keepsResults = keep }
+
 // resultIsUsed reports whether a later task may depend on whether the item has changed anything.
-func (it *item) resultIsUsed() bool { return it.hasBranch || it.step.Ordering().ResultUsed }
+func (it *item) resultIsUsed() bool { return it.resultUsed || it.step.Ordering().ResultUsed }
 
 // withRestored gives a plan that is in sync a change, if an undo has restored its path and anything may follow from that.
 func (p plan) withRestored() plan {
 	it := p.item
-	matters := it.resultIsUsed() || len(it.step.Notify)+len(it.notify) > 0
+	matters := it.resultIsUsed() || len(it.step.Notify) > 0 || len(it.notify) > 0
 	if !matters || !p.inSync() || it.independent || it.started != nil || it.host.fleet.restored.of(p) == nil {
 		return p
 	}

@@ -80,6 +80,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	b.run.events.Warn(play.Warnings...)
 	b.results = slices.DeleteFunc(b.results, func(n recipes.Need) bool { return min(n.Before, len(play.Stages)) > end }) // its stage may not be among these
+	b.run.fleet.KeepResults(len(b.results) > 0)
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	if len(now) > 0 {
 		b.idle++

@@ -131,24 +131,37 @@ func TestEachKindOfTaskReportsARestoredPath(t *testing.T) {
 	}
 }
 
-func TestBranchOfARecipeFollowsARestoredFile(t *testing.T) {
+func TestRecipeSeesARestoredFileAsChanged(t *testing.T) {
 	t.Parallel()
-	l := newLab(t)
-	l.sh("ln -s . here")
-	version := func(v string) work {
-		return func(h *recipes.Host) {
-			h.After(h.Task(file.Content{Path: l.path("here/conf"), Body: v, Mode: 0o644}), func(h *recipes.Host, r recipes.Result) error {
-				if r.Changed {
-					h.Do(command.Command{Name: "load", Script: sh.Cmd("cp", l.path("conf"), l.path("loaded")), Unless: sh.Cmd("grep", "-qs", v, l.path("loaded")) + " || exit 1"})
-				}
-				return nil
-			})
+	for _, inLaterStage := range []bool{false, true} {
+		l := newLab(t)
+		l.sh("ln -s . here")
+		load := func(h *recipes.Host, r recipes.Result) error {
+			if r.Changed {
+				h.Do(command.Run{Name: "load", Script: sh.Cmd("cp", l.path("conf"), l.path("loaded"))})
+			}
+			return nil
 		}
+		version := func(v string) recipeFunc {
+			return func(p *recipes.Play) error {
+				h := p.Stage("write", p.Inventory.Hosts()).Hosts[0]
+				conf := h.Task(file.Content{Path: l.path("here/conf"), Body: v, Mode: 0o644})
+				if !inLaterStage {
+					h.After(conf, load)
+					return nil
+				}
+				r, known := p.Result(conf)
+				if !known {
+					return nil
+				}
+				return load(p.Stage("load", p.Inventory.Hosts()).Hosts[0], r)
+			}
+		}
+		l.apply(version("A"))
+		l.apply(version("B"))
+		l.mustUndo(undo.Recipe{})
+		l.mustReloadOnce(version("A"))
 	}
-	l.apply(version("A"))
-	l.apply(version("B"))
-	l.mustUndo(undo.Recipe{})
-	l.mustReloadOnce(version("A"))
 }
 
 func TestRestoredFileIsReportedNoMoreThanNeeded(t *testing.T) {
@@ -205,7 +218,8 @@ func TestUndoNamesAFileThatWasReadBeforeItsChange(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)
 	l.sh(`printf A >conf`)
-	l.apply(l.version("B", `  tasks: [{stat: {path: "{{ dir }}/conf"}, register: old}, {`+writeConf+"}, {"+loadConf+", when: old.stat.exists}]"))
+	l.apply(l.version("B", `  tasks: [{stat: {path: "{{ dir }}/conf"}, register: old},
+    {`+writeConf+"}, {"+loadConf+", when: old.stat.exists}]"))
 	if warnings := l.mustUndo(undo.Recipe{}); !strings.Contains(warnings, "conf before changing it") {
 		t.Errorf("warnings: %s", warnings)
 	}

@@ -76,7 +76,7 @@ directory also its flags for connecting. For any other run, pass -i.
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs, except of files that may hold secrets")
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation")
 	fs.BoolVar(&f.partial, "partial", false, "leave the tasks that cannot be reversed, and reverse the others, even if the log is cut")
-	fs.BoolVar(&f.force, "force", false, "also restore the paths that have changed since, or that have made a command run; their present state is recorded")
+	fs.BoolVar(&f.force, "force", false, "also restore the paths that have changed since, or that the condition of a command reads; their present state is recorded")
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to undo at a time (`N|N%[,...]`) (default: 1 if units are stopped, restarted or reloaded, otherwise all)")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none, such as local")
