@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // assemble builds the inventory from the draft.
@@ -44,6 +45,7 @@ func (d *draft) assemble(dir string) (*Inventory, error) {
 // followed by any new ones.
 func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, env *environment) (*Inventory, error) {
 	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, env: env, hook: env.hook()}
+	inv.ledger = decode.NewHook(&env.used.decoded)
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
 			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or a duplicate", h.Name))

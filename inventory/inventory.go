@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
@@ -24,7 +25,13 @@ type Inventory struct {
 
 	//lint:ignore U1000 package secret calls its unexported method
 	hook
+
+	//lint:ignore U1000 package decode calls its unexported method
+	ledger
 }
+
+// ledger has what has been decoded from the inventory.
+type ledger = decode.Hook
 
 // hook has the set that [Inventory.Secrets] copies.
 type hook = secret.Hook

@@ -38,13 +38,16 @@ func (h Host) Decode(variable string, into any) error {
 	for _, f := range decode.Variable(variable, v.node, target.Elem(), h.scope()) {
 		faults = multierror.Append(faults, &ParameterError{File: f.Place.File, Line: f.Place.Line, Variable: variable, Name: f.Name, Nearest: f.Nearest, Cause: f.Cause})
 	}
+	if ok && faults == nil && h.env != nil {
+		h.env.used.decoded.Note(variable, target.Elem())
+	}
 	return joinFaults(faults)
 }
 
 // Parameters decodes the variable named after the recipe, like [Host.Decode], as one value
 // for all hosts. It uses the hosts of the group with that name or, if there is no such
 // group, all hosts that have the variable. If their values differ, the error names the
-// groups and lines that set them. To give each host its own value, use recipes.PerHost.
+// groups and lines that set them. recipes.Bind also applies defaults, and gives each host its own value.
 //
 // If into has a method ParameterGroups, as in recipes.Uniform, the hosts of those groups
 // must have the value too. Otherwise [Sources.Warn] is told about hosts that lack it.

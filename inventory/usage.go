@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // owner is what sets a variable.
@@ -18,7 +19,10 @@ type owner struct {
 }
 
 // usage is the names of the variables that have been read, for any host.
-type usage struct{ names sync.Map }
+type usage struct {
+	names   sync.Map
+	decoded decode.Ledger
+}
 
 func (v Value) use() {
 	if v.owner != nil {

@@ -27,6 +27,16 @@ type Uniform interface {
 // The build fails if work that the hosts share depends on the value: a stage that runs
 // once, one that creates hosts, or the tasks of a host that the inventory lacks.
 func PerHost(inv *inventory.Inventory, variable, limit string, decode func(*inventory.Inventory) (Recipe, error)) (Recipe, error) {
+	return perVariant(inv, variable, func() ([]inventory.Host, error) {
+		if limit == "" {
+			return inv.Hosts(), nil
+		}
+		return inv.Match(limit)
+	}, decode)
+}
+
+// perVariant is [PerHost] with a function that returns the hosts within the limit.
+func perVariant(inv *inventory.Inventory, variable string, limit func() ([]inventory.Host, error), decode func(*inventory.Inventory) (Recipe, error)) (Recipe, error) {
 	all := inv.Variants(variable)
 	switch len(all) {
 	case 0:
@@ -34,12 +44,12 @@ func PerHost(inv *inventory.Inventory, variable, limit string, decode func(*inve
 	case 1:
 		return decode(all[0].Inventory)
 	}
-	included := inv.Hosts()
-	if limit != "" {
-		var err error
-		if included, err = inv.Match(limit); err != nil {
-			return nil, err
-		}
+	included, err := limit()
+	if err != nil {
+		return nil, err
+	}
+	if len(included) == 0 { // the limit names only the control node
+		included = inv.Hosts()
 	}
 	v := varied{variable: variable, of: map[string]*variant{}, included: map[string]bool{}}
 	for _, h := range included {

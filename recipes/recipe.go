@@ -15,7 +15,7 @@ import (
 )
 
 // A Recipe assigns roles to hosts, in stages. Its exported fields are its
-// parameters; a zero field selects the default.
+// parameters; [Bind] fills in the zero ones, as the command does.
 type Recipe interface {
 	Build(*Play) error
 }
@@ -35,7 +35,7 @@ func (f RoleFunc) On(h *Host) error { return f(h) }
 // Secrets stores values that are generated once and reused by later runs.
 type Secrets interface {
 	// Secret returns the named secret. If it does not exist, Secret generates and
-	// stores size random bytes.
+	// stores size random bytes, which are not text; see [Play.Password].
 	Secret(name string, size int) (sh.Secret, error)
 }
 
@@ -132,7 +132,7 @@ func (p *Play) build(rs []Recipe) error {
 		p.final = false
 		name, r := unwrap(r)
 		p.give(r)
-		if err := p.buildRecipe(r); err != nil {
+		if err := p.buildAudited(name, r); err != nil {
 			if !strings.HasSuffix(name, ".yml") && !strings.HasSuffix(name, ".yaml") { // a playbook's errors name their own file
 				err = fmt.Errorf("recipe %s: %w", name, err)
 			}

@@ -305,6 +305,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Limit = j.request.includes
 		b.Answers = &j.answers
 		b.Cleanups = j.cleanups
+		b.AuditsParameters = !j.request.options.CommandLine
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {

@@ -17,6 +17,12 @@ type Build struct {
 	Answers  *Answers               // see [AskOnce]
 	Cleanups *Cleanups              // see [AtEnd]
 
+	// AuditsParameters says that the recipes come from a program, which may not have bound them.
+	AuditsParameters bool
+
+	// AwaitsLocalFiles says that the play is built again once a stage has changed the control node.
+	AwaitsLocalFiles bool
+
 	// HostRecord may be nil. A command fills it in before the job runs.
 	HostRecord *hostrecord.Options
 

@@ -30,6 +30,7 @@ const (
 	CorosyncChange       Name = "corosync-change"
 	DatabaseEncoding     Name = "database-encoding"
 	DecimalMode          Name = "decimal-mode"
+	DefaultMode          Name = "default-mode"
 	DefaultStatsPassword Name = "default-stats-password"
 	DuplicateKey         Name = "duplicate-key"
 	ExperimentalProvider Name = "experimental-provider"
@@ -55,6 +56,7 @@ const (
 	LeftoverHandler      Name = "leftover-handler"
 	LeftoverKept         Name = "leftover-kept"
 	LinkDown             Name = "link-down"
+	LocalFile            Name = "local-file"
 	MaintenanceMode      Name = "maintenance-mode"
 	MissingHandler       Name = "missing-handler"
 	MissingValue         Name = "missing-value"
@@ -80,6 +82,7 @@ const (
 	SSHSetup             Name = "ssh-setup"
 	StageFailed          Name = "stage-failed"
 	SysctlAtBoot         Name = "sysctl-at-boot"
+	UnboundParameters    Name = "unbound-parameters"
 	UnencryptedCA        Name = "unencrypted-ca"
 	UnfencedNode         Name = "unfenced-node"
 	UnitTriggered        Name = "unit-triggered"
@@ -103,13 +106,13 @@ const (
 func Names() []Name {
 	return []Name{
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
-		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
-		Leftover, LeftoverHandler, LeftoverKept, LinkDown, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
+		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
+		SysctlAtBoot, UnboundParameters, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }

@@ -17,7 +17,7 @@ type Upgrade struct {
 
 	Lists time.Duration // maximum age of the package lists before they are refreshed; default 1h
 
-	Outage time.Duration // longest outage allowed while one node is upgraded; default: 5s plus pacemaker.grace
+	Outage time.Duration `hrun:"derived"` // longest outage allowed while one node is upgraded; default: 5s plus pacemaker.grace
 
 	// From is the host that sends client requests to the VIP during the upgrade. It
 	// needs curl, and bash or nc. Default: the bastion that all nodes share, or else

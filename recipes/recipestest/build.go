@@ -2,17 +2,15 @@ package recipestest
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Inventory reads an inventory from text, which is YAML or INI.
@@ -32,6 +30,9 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 // Build builds the recipes, and fails the test on any error. Their secrets come from
 // [Secrets]. If a recipe asks for a [recipes.Play.Result], the play ends there, and a [World]
 // builds the rest as a run does.
+//
+// As in a program, a recipe gets its defaults and the inventory's parameters from [recipes.Bind],
+// and is refused if it lacks a required one.
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	return BuildKnowing(t, nil, inv, rs...)
@@ -41,6 +42,7 @@ func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipe
 // of each fact's probe, by host and name. A missing fact fails the test.
 func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
+	secrets := Secrets()
 	var build program.Rebuild[*recipes.Play]
 	build = func(results map[string]map[string]string) (*recipes.Play, error) {
 		all := recipes.Facts{}
@@ -53,8 +55,9 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 		}
 		ctx := program.WithBuild(context.Background(), func(b *program.Build) {
 			b.Simulation = program.Simulation{Active: true, Facts: known, Rebuild: build}
+			b.AuditsParameters = true
 		})
-		play, err := recipes.BuildContext(ctx, all, inv, Secrets(), rs...)
+		play, err := recipes.BuildContext(ctx, all, inv, secrets, rs...)
 		if err != nil {
 			return nil, err
 		}
@@ -67,21 +70,10 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 	if err != nil {
 		t.Fatal(err)
 	}
-	return play
-}
-
-// Secrets returns a source that derives each secret from its name, so that tests are
-// reproducible. The values are not secret.
-func Secrets() recipes.Secrets { return madeUp{} }
-
-type madeUp struct{}
-
-var _ recipes.Secrets = madeUp{}
-
-func (madeUp) Secret(name string, size int) (sh.Secret, error) {
-	var value []byte
-	for i := 0; len(value) < size; i++ {
-		value = fmt.Appendf(value, "%x", sha256.Sum256(fmt.Appendf(nil, "%s %d", name, i)))
+	for _, w := range play.Warnings {
+		if text, name := warning.Split(w); name == warning.UnboundParameters {
+			t.Log("warning:", text)
+		}
 	}
-	return sh.NewSecret(string(value[:size])), nil
+	return play
 }

@@ -81,7 +81,7 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 		h.world.set(where, text) // a check has its own copy
 		delete(h.world.unplaced, key)
 	}
-	if output, known := h.memory.get(where, t.Task.String()); known {
+	if output, known := h.memory.get(where, t.Task.String()); known && !h.breaksWait(t, output) {
 		return output, nil
 	}
 	sampler, ok := t.Task.(tasks.Sampler)
@@ -91,6 +91,17 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 	before, _ := sampler.Sample()
 	h.memory.set(where, before)
 	return before, nil
+}
+
+// breaksWait reports whether the task is a wait that has yet to fail, although its condition holds.
+func (h *hosts) breaksWait(t simulation.Task, output string) bool {
+	f, fails := h.world.fails[[2]string{t.Owner, t.Name}]
+	_, samples := t.Task.(tasks.Sampler)
+	if h.check || !fails || f.id != "" || !samples {
+		return false
+	}
+	c, err := t.Task.Plan(output)
+	return err == nil && c.Waits && c.Empty()
 }
 
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {

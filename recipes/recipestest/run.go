@@ -31,6 +31,11 @@ func (w *World) Apply() string {
 	w.t.Helper()
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
+	for key, f := range w.fails {
+		if f.id == "" {
+			w.t.Fatalf("host %s: %s was to fail, but it is in sync or was not reached; the run was:\n%s", key[0], key[1], text)
+		}
+	}
 	clear(w.fails)
 	w.cured = w.cured || len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {

@@ -243,7 +243,9 @@ func (w *World) Then(host, task string, f func()) {
 }
 
 // Fail makes the task fail in the next [World.Apply], without changing anything. Of
-// several tasks with that name, it fails the first one that is applied.
+// several tasks with that name, it fails the first one that is applied. A wait, such as a health
+// check, fails even if its condition has held so far. The test fails if that Apply has no such
+// task to apply.
 func (w *World) Fail(host, task string) {
 	w.t.Helper()
 	w.find(host, task)

@@ -1,23 +1,16 @@
 package secrets
 
 import (
-	"fmt"
 	"net/url"
 	"path/filepath"
-	"strings"
+
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // encrypted is the file extension of encrypted secrets.
 const encrypted = ".age"
 
-// checkName rejects names that could collide with another secret or with the
-// store's own files.
-func checkName(name string) error {
-	if name == "" || name[0] == '.' || strings.HasSuffix(name, encrypted) {
-		return fmt.Errorf("invalid secret name %q: it must not be empty, start with a dot or end in %s", name, encrypted)
-	}
-	return nil
-}
+func checkName(name string) error { return secret.CheckStoredName(name) }
 
 // fileName returns the file name of an unencrypted secret, escaped so that it
 // is a single path element.

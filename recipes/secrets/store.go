@@ -75,6 +75,16 @@ func Beside(dir string) string { return filepath.Join(dir, ".hrun", "secrets") }
 // exist. An existing secret is returned regardless of its size. The error names
 // the file, and may be a [*ModeError].
 func (s *Store) Secret(name string, size int) (sh.Secret, error) {
+	return s.ensure(name, size, random)
+}
+
+// Password is like [Store.Secret], but generates 32 letters and digits. A recipe calls
+// [recipes.Play.Password], which works with any source.
+func (s *Store) Password(name string) (sh.Secret, error) {
+	return s.ensure(name, secret.PasswordLength, typable)
+}
+
+func (s *Store) ensure(name string, size int, generate func(size int) sh.Secret) (sh.Secret, error) {
 	secret, err := s.Get(name)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return secret, err
@@ -83,13 +93,13 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 	if err := ledger.MayCreate(name); err != nil {
 		return sh.Secret{}, err
 	}
-	if secret, err = s.create(name, size); err == nil {
+	if secret, err = s.create(name, size, generate); err == nil {
 		ledger.Note(name, secret.Reveal())
 	}
 	return secret, err
 }
 
-func (s *Store) create(name string, size int) (secret sh.Secret, err error) {
+func (s *Store) create(name string, size int, generate func(size int) sh.Secret) (secret sh.Secret, err error) {
 	if size <= 0 {
 		return sh.Secret{}, fmt.Errorf("secret %s: invalid size of %d bytes", filepath.Join(s.dir, fileName(name)), size)
 	}
@@ -99,7 +109,7 @@ func (s *Store) create(name string, size int) (secret sh.Secret, err error) {
 		return made, nil
 	}
 	if s.dryRun {
-		s.made[name] = random(size)
+		s.made[name] = generate(size)
 		s.known.Add(s.made[name].Reveal())
 		return s.made[name], nil
 	}
@@ -108,7 +118,7 @@ func (s *Store) create(name string, size int) (secret sh.Secret, err error) {
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		secret = random(size)
+		secret = generate(size)
 		return s.write(name, secret)
 	})
 	if err != nil {

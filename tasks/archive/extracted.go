@@ -134,6 +134,9 @@ func (x Extracted) Plan(got string) (c tasks.Change, err error) {
 	if len(s.others) > 0 {
 		was += ", and other things that will be lost: " + strings.Join(s.others, ", ")
 	}
+	if x.Mode == 0 {
+		c.Warning = mode.Opens(x.Into, s.mode, mode.Octal(x.mode()))
+	}
 	op := tasks.Update
 	if s.absent {
 		op = tasks.Create
@@ -153,7 +156,7 @@ func (x Extracted) Sample() (before, after string) {
 	archive := "file 644 0:0 root:root\n"
 	sum := strings.Repeat("0", 64)
 	return archive + "absent\nsource " + sum + "\n",
-		archive + "directory 755 0:0 root:root\nsource " + sum + "\nstamp " + sum + " " + x.recipe() + "\n"
+		archive + "directory " + mode.Octal(x.mode()) + " 0:0 root:root\nsource " + sum + "\nstamp " + sum + " " + x.recipe() + "\n"
 }
 
 // kept returns the paths in Keep, one per line.

@@ -83,6 +83,7 @@ END { for (i = 1; i <= wanted; i++) if (!(order[i] in seen)) tell("missing", ord
 type state struct {
 	into    string // the resolved path of the directory
 	absent  bool   // the directory does not exist
+	mode    string // of the directory, if it exists
 	nobody  error  // a [file.UnknownOwnerError] if the wanted owner does not exist
 	lacking string // the missing extraction program
 	digest  string // of the archive
@@ -116,6 +117,9 @@ func (x Extracted) parse(got string) (s state, err error) {
 		return s, &file.KindError{Path: x.Into, Is: "a " + is + ", not a directory"}
 	}
 	s.absent = is == "absent"
+	if words := strings.Fields(into); len(words) > 1 {
+		s.mode = words[1]
+	}
 	user, group, rest := owner.Unknown(rest)
 	if user+group != "" {
 		s.nobody = &file.UnknownOwnerError{Path: x.Into, User: user, Group: group}

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -33,6 +34,23 @@ type body struct {
 	datedBackup bool
 	ifAbsent    bool
 	keepsMode   bool // see [body.under]
+	defaultMode bool // the task has no Mode
+}
+
+// orMode gives the body a default mode, unless it has a mode.
+func (b body) orMode(byDefault fs.FileMode) body {
+	if b.mode == 0 {
+		b.mode, b.defaultMode = byDefault, true
+	}
+	return b
+}
+
+// opens returns a warning if the default mode opens an existing file or directory, or "".
+func (b body) opens(was state) string {
+	if !b.defaultMode {
+		return ""
+	}
+	return mode.Opens(b.path, was.mode, octal(b.mode))
 }
 
 func (b body) check() error {
@@ -135,6 +153,7 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	if b.owner != "" && !was.owned(b.owner) {
 		c.Differ("owner", was.owner, b.owner, giveAway(b.path, b.owner, was.mode, octal(b.mode)))
 	}
+	c.Warning = cmp.Or(c.Warning, b.opens(was))
 	c.Differ("mode", was.mode, octal(b.mode), inPlace(b.path, sh.Cmd("chmod", octal(b.mode), opened)))
 	if old.digest != b.source.digest() {
 		c.Write = write.describe(probe(), c, tasks.OldFile{SHA256: old.digest, Mode: was.mode, IDs: was.ids, Owner: was.owner})

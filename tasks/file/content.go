@@ -43,13 +43,10 @@ var (
 )
 
 func (f Content) body() body {
-	if f.Mode == 0 {
-		f.Mode = 0o644
-	}
 	return body{
 		path: f.Path, source: Source{Text: f.Body}, mode: f.Mode, owner: f.Owner, verify: f.Verify,
 		backup: f.Backup, datedBackup: f.DatedBackup, ifAbsent: f.IfAbsent,
-	}
+	}.orMode(0o644)
 }
 
 // Validate checks the path, mode and owner.

@@ -40,10 +40,7 @@ var (
 func (d Directory) Validate() error { return d.body().check() }
 
 func (d Directory) body() body {
-	if d.Mode == 0 {
-		d.Mode = 0o755
-	}
-	return body{path: d.Path, source: Source{}, mode: d.Mode, owner: d.Owner}
+	return body{path: d.Path, source: Source{}, mode: d.Mode, owner: d.Owner}.orMode(0o755)
 }
 
 func (d Directory) String() string { return "directory " + d.Path }
@@ -140,6 +137,7 @@ func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error
 		if !was.owned(b.owner) {
 			c.Differ("owner", was.owner, b.owner, inPlace(d.Path, chown))
 		}
+		c.Warning = cmp.Or(c.Warning, b.opens(was))
 		c.Differ("mode", was.mode, octal(b.mode), inPlace(d.Path, chmod))
 		return c, nil
 	}

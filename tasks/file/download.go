@@ -57,14 +57,11 @@ var (
 )
 
 func (d Download) body() body {
-	if d.Mode == 0 {
-		d.Mode = 0o644
-	}
 	source := remote{
 		url: d.URL, sha256: strings.ToLower(d.SHA256),
 		user: d.User, pass: d.Password, token: d.Token, proxy: d.Proxy, within: d.Within,
 	}
-	return body{path: d.Path, source: source, mode: d.Mode, owner: d.Owner, verify: d.Verify, backup: d.Backup}
+	return body{path: d.Path, source: source, mode: d.Mode, owner: d.Owner, verify: d.Verify, backup: d.Backup}.orMode(0o644)
 }
 
 // Secrets returns the password and the token.

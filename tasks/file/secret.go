@@ -32,10 +32,7 @@ var (
 )
 
 func (f Secret) body() body {
-	if f.Mode == 0 {
-		f.Mode = 0o600
-	}
-	return body{path: f.Path, source: Source{Text: f.Body.Reveal()}, mode: f.Mode, owner: f.Owner, verify: f.Verify, secret: true, backup: f.Backup}
+	return body{path: f.Path, source: Source{Text: f.Body.Reveal()}, mode: f.Mode, owner: f.Owner, verify: f.Verify, secret: true, backup: f.Backup}.orMode(0o600)
 }
 
 // Secrets returns the body, so that it is masked in all output.

@@ -1,13 +1,13 @@
 package file
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/newfile"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -86,7 +86,9 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 		if err != nil {
 			return tasks.Change{}, err
 		}
-		c.Warning = cmp.Or(c.Warning, steps.Warning)
+		if _, name := warning.Split(steps.Warning); name == warning.DefaultMode || c.Warning == "" {
+			c.Warning = warning.Join(c.Warning, steps.Warning)
+		}
 		name := named(e.Name)
 		if e.kind() == "directory" {
 			name += "/"
@@ -107,11 +109,11 @@ func (t Tree) plan(e Entry, was state) (tasks.Change, error) {
 	p := path.Join(t.Path, e.Name)
 	switch e.kind() {
 	case "directory":
-		return Directory{Path: p, Mode: e.permissions(), Owner: t.Owner}.make(was, usualUmask)
+		return Directory{Path: p, Mode: e.Mode &^ fs.ModeType, Owner: t.Owner}.make(was, usualUmask)
 	case "link":
 		return Link{Path: p, Target: e.Target, Force: true}.point(was)
 	}
-	return body{path: p, source: Source{Text: e.Body}, mode: e.permissions(), owner: t.Owner}.replace(was)
+	return body{path: p, source: Source{Text: e.Body}, mode: e.Mode, owner: t.Owner}.orMode(e.permissions()).replace(was)
 }
 
 // Sample simulates a directory that does not exist yet.

@@ -32,10 +32,7 @@ var (
 )
 
 func (u Upload) body() body {
-	if u.Mode == 0 {
-		u.Mode = 0o644
-	}
-	return body{path: u.Path, source: u.Source, mode: u.Mode, owner: u.Owner, verify: u.Verify, backup: u.Backup}
+	return body{path: u.Path, source: u.Source, mode: u.Mode, owner: u.Owner, verify: u.Verify, backup: u.Backup}.orMode(0o644)
 }
 
 // Validate checks the path, mode, owner and source.

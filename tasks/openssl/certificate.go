@@ -140,7 +140,8 @@ func (c Certificate) Plan(got string) (tasks.Change, error) {
 	issuer, issuerErr := c.readIssuer(sections)
 	err = cmp.Or(err, keyErr, issuerErr)
 	if issuerErr == nil && c.Issuer != "" && isDue(sections["issuer"]) {
-		change.Warning = warning.CAExpiry.Labelf("the authority %s is valid only until %s; renew it", c.Issuer, issuer.Body.Validity.Until.Format(time.DateOnly))
+		expiry := warning.CAExpiry.Labelf("the authority %s is valid only until %s; renew it", c.Issuer, issuer.Body.Validity.Until.Format(time.DateOnly))
+		change.Warning = warning.Join(change.Warning, expiry)
 	}
 	was, want := "absent", fmt.Sprintf("present, for %s, valid for %d days", cmp.Or(strings.Join(c.names(), ", "), c.CommonName), c.days())
 	if text := sections["certificate"]; text != absent {

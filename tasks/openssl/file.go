@@ -22,10 +22,13 @@ import (
 )
 
 // output is the file that a task writes.
-type output struct{ attributes file.Attributes }
+type output struct {
+	attributes  file.Attributes
+	defaultMode bool // the task has no Mode
+}
 
 func newOutput(path string, m, fallback fs.FileMode, who string) output {
-	return output{file.Attributes{Path: path, Mode: cmp.Or(m, fallback), Owner: who}}
+	return output{file.Attributes{Path: path, Mode: cmp.Or(m, fallback), Owner: who}, m == 0}
 }
 
 // check refuses what [output.write] cannot do: it makes a new file, and knows nothing of the old one.
@@ -86,6 +89,11 @@ func (o output) read(got string) (sections map[string]string, c tasks.Change, er
 		_, rest, _ := strings.Cut(parts[0]+"\n", absent)
 		if user, group, _ := owner.Unknown(rest); user+group != "" {
 			err = &file.UnknownOwnerError{Path: o.attributes.Path, User: user, Group: group}
+		}
+	}
+	for _, s := range c.Steps {
+		if s.Field == "mode" && o.defaultMode {
+			c.Warning = mode.Opens(o.attributes.Path, s.Was, s.Want)
 		}
 	}
 	return sections, c, err

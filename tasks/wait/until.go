@@ -23,8 +23,8 @@ type Until struct {
 
 	// Holds is a read-only script that exits 0 once the condition holds. Other
 	// statuses mean "not yet", since the check often depends on the daemon that
-	// it waits for. Its last output is shown on timeout. Status 126 or 127
-	// (cannot run the command) fails the wait immediately.
+	// it waits for. A timeout shows the output of its last complete run. Status
+	// 126 or 127 (cannot run the command) fails the wait immediately.
 	Holds sh.Script
 
 	Within time.Duration // timeout, rounded up to whole seconds; 0 means 60 s
@@ -106,7 +106,8 @@ wait $!
 `), `timeout "$left" setsid sh`)
 }
 
-// poll checks until the condition holds or the wait times out.
+// poll checks until the condition holds or the wait times out. If that cuts a check short, it shows
+// the output of the one before.
 func (u Until) poll() sh.Script {
 	u = u.withDefaults()
 	within := strconv.FormatInt(int64((u.Within+time.Second-1)/time.Second), 10)
@@ -114,7 +115,7 @@ func (u Until) poll() sh.Script {
 	return `(
 now() { { read -r up rest </proc/uptime; } 2>/dev/null || up=$(date +%s); }
 now || exit
-end=$((${up%.*} + ` + sh.Script(within) + `)) left=` + sh.Script(within) + `
+end=$((${up%.*} + ` + sh.Script(within) + `)) left=` + sh.Script(within) + ` before=
 while :; do
 	said=$(` + u.look() + `)
 	rc=$?
@@ -125,8 +126,10 @@ while :; do
 	now || exit
 	left=$((end - ${up%.*}))
 	[ "$left" -gt 0 ] || break
+	before=$said
 	sleep ` + sh.Script(every) + `
 done
+case $rc in 124|137|143) said=${before:-$said} ;; esac
 printf '%s\n' "$said" >&2
 ` + sh.Cmd("echo", "timed out after "+within+" s: "+u.Name) + ` >&2
 exit 1

@@ -33,6 +33,20 @@ func TestUntilConforms(t *testing.T) {
 	)
 }
 
+func TestTimeoutShowsTheLastCompleteCheck(t *testing.T) {
+	// The second check hangs. On a machine too slow to start it, the first one is the last.
+	holds := sh.Script(ready + ` && { echo connecting; sleep 300; }; echo answers 500; : >"$ROOT/ready"; exit 1`)
+	for _, kind := range taskstest.Kinds() {
+		c, err := wait.Until{Name: "healthy", Holds: holds, Within: 3 * time.Second, Every: 10 * time.Millisecond}.Plan("not yet\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := taskstest.NewHost(t, kind, nil).Run(c.Script()); !strings.HasSuffix(r.Stderr, "answers 500\ntimed out after 3 s: healthy\n") {
+			t.Errorf("%s: printed %q", kind, r.Stderr)
+		}
+	}
+}
+
 func TestUntilGivesUp(t *testing.T) {
 	tests := []struct {
 		name    string

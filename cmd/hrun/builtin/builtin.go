@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+	"github.com/hrun-dev/hrun/internal/binding"
 	"github.com/hrun-dev/hrun/recipes/busybox"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	hapxfailover "github.com/hrun-dev/hrun/recipes/hapx/failover"
@@ -20,9 +21,7 @@ import (
 
 // Recipes returns the built-in recipes in display order.
 func Recipes() []cli.Recipe {
-	// Build derives these defaults from the inventory.
-	timed := hapx.Recipe{}.WithDefaults()
-	timed.Failover.Standby, timed.Failover.Crash, timed.Upgrade.Outage = 0, 0, 0
+	timed := binding.Defaults(hapx.Recipe{}) // without the limits that Build derives from the inventory
 
 	all := []cli.Recipe{
 		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),

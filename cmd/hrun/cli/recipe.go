@@ -4,6 +4,7 @@ import (
 	"reflect"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/internal/binding"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
@@ -75,15 +76,8 @@ func OfSource[R any, P interface {
 	*R
 	recipes.Recipe
 }](name, doc string, source Source) Recipe {
-	defaults := func() P {
-		if r, ok := any(new(R)).(interface{ WithDefaults() R }); ok {
-			return new(r.WithDefaults())
-		}
-		return new(R)
-	}
-	return Recipe{Name: name, Doc: doc, Defaults: defaults(), source: source, New: func(inv *inventory.Inventory) (recipes.Recipe, error) {
-		made := defaults()
-		return made, inv.Parameters(name, made)
+	return Recipe{Name: name, Doc: doc, Defaults: binding.Defaults(P(new(R))), source: source, New: func(inv *inventory.Inventory) (recipes.Recipe, error) {
+		return binding.Bind(inv, name, P(new(R)))
 	}}
 }
 

@@ -14,12 +14,12 @@ import (
 type Parameters struct {
 	// Standby is the longest outage allowed in a graceful failover; default: 5s, plus
 	// pacemaker.grace with hapx.
-	Standby time.Duration
+	Standby time.Duration `hrun:"derived"`
 
 	// Crash is the longest outage allowed when the active machine crashes; 12s suits
 	// corosync's token timeout of 3s. Default: 12s, and with hapx, plus pacemaker.grace
 	// and 3s for the vote of an arbiter.
-	Crash time.Duration
+	Crash time.Duration `hrun:"derived"`
 
 	// CrashMachines enables the crash test: "yes", "no", or "auto" to run it only if
 	// hrun created the machines and can restart them. Default "auto".

@@ -106,16 +106,19 @@ func (s *Secrets) ReadAll(ctx context.Context) {
 
 // ForRecipes returns the secrets as a play gets them: missing ones are created.
 func (s *Secrets) ForRecipes(ctx context.Context) recipes.Secrets {
-	return secretFunc(func(name string, size int) (sh.Secret, error) {
-		if secret, err := s.Read(ctx, name); !errors.Is(err, fs.ErrNotExist) {
-			return secret, err
-		}
-		secret, err := s.once(s.created, name, func() (sh.Secret, error) { return s.create(ctx, name, size) })
-		if err == nil {
-			s.ledger.Note(name, secret.Reveal())
-		}
+	return playSecrets{s, ctx}
+}
+
+// ensure returns a secret, and creates it if it is missing.
+func (s *Secrets) ensure(ctx context.Context, name string, create func() (sh.Secret, error)) (sh.Secret, error) {
+	if secret, err := s.Read(ctx, name); !errors.Is(err, fs.ErrNotExist) {
 		return secret, err
-	})
+	}
+	secret, err := s.once(s.created, name, create)
+	if err == nil {
+		s.ledger.Note(name, secret.Reveal())
+	}
+	return secret, err
 }
 
 func (s *Secrets) create(ctx context.Context, name string, size int) (sh.Secret, error) {
@@ -133,6 +136,20 @@ func (s *Secrets) create(ctx context.Context, name string, size int) (sh.Secret,
 	return sh.NewSecret(string(value)), nil
 }
 
-type secretFunc func(name string, size int) (sh.Secret, error)
+type playSecrets struct {
+	all *Secrets
+	ctx context.Context
+}
 
-func (f secretFunc) Secret(name string, size int) (sh.Secret, error) { return f(name, size) }
+func (p playSecrets) Secret(name string, size int) (sh.Secret, error) {
+	return p.all.ensure(p.ctx, name, func() (sh.Secret, error) { return p.all.create(p.ctx, name, size) })
+}
+
+// Password stores text if the source can. Otherwise the play derives it from random bytes.
+func (p playSecrets) Password(name string) (sh.Secret, error) {
+	store, ok := p.all.source.(*secrets.Store)
+	if !ok || p.all.dryRun {
+		return p.Secret(name, secret.PasswordLength)
+	}
+	return p.all.ensure(p.ctx, name, func() (sh.Secret, error) { return store.Password(name) })
+}

@@ -59,3 +59,14 @@ func Warning(path string, m fs.FileMode) string {
 	}
 	return ""
 }
+
+// Opens returns a warning if a task's default mode gives the group or others a permission that
+// they lacked, or "". Both modes are as stat(1) prints them; was is empty for a new path.
+func Opens(path, was, byDefault string) string {
+	old, err := strconv.ParseUint(was, 8, 12)
+	want, _ := strconv.ParseUint(byDefault, 8, 12)
+	if err != nil || want&^old&0o077 == 0 {
+		return ""
+	}
+	return warning.DefaultMode.Labelf("the default mode %s opens %s, which had mode %s, to more users; set the task's Mode to the one that you want", byDefault, path, was)
+}

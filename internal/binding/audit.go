@@ -1,0 +1,137 @@
+package binding
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Audit finds the parameters that a recipe lacks because a program has not bound it. It spans the
+// recipe's build, since a recipe may decode its parameters itself.
+type Audit struct {
+	inv    *inventory.Inventory
+	ledger *decode.Ledger
+	before map[reflect.Type]int
+}
+
+// StartAudit is called before the recipe is built.
+func StartAudit(inv *inventory.Inventory) Audit {
+	ledger := cmp.Or(decode.LedgerOf(inv), &decode.Ledger{})
+	return Audit{inv, ledger, ledger.Types()}
+}
+
+// Finish returns an error for each required parameter that is missing, and warnings of variables
+// and defaults that the recipe has not got. Name is as in the recipe's errors.
+func (a Audit) Finish(name string, recipe any) (warnings []string, err error) {
+	decoded := map[reflect.Type]bool{}
+	for t, n := range a.ledger.Types() {
+		decoded[t] = n > a.before[t]
+	}
+	given := decode.Parameters(reflect.ValueOf(recipe), decoded)
+	if len(given) == 0 {
+		return nil, nil
+	}
+	t := copyOf(recipe).Type()
+	names := variableNames(name, recipe, t)
+	unbound := a.unbound(names, given)
+	advice := fmt.Sprintf("pass the recipe through recipes.Bind(%q, ...)", slices.Concat(unbound, names)[0])
+	for _, variable := range unbound {
+		warnings = append(warnings, warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe %s has not got those parameters; %s", variable, name, advice))
+	}
+	missing, defaulted := a.unset(given, decode.Parameters(reflect.ValueOf(Defaults(recipe)), decoded))
+	if len(defaulted) > 0 && !isBuiltIn(t) {
+		warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s was given no %s, and hrun has not applied its defaults; %s", name, strings.Join(defaulted, ", "), advice))
+	}
+	for _, parameter := range missing {
+		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
+	}
+	return warnings, err
+}
+
+// unset returns the names of the zero parameters that are required, and of those that have a default.
+func (a Audit) unset(given, defaults []decode.Parameter) (missing, defaulted []string) {
+	hasDefault := map[string]bool{}
+	for _, p := range defaults {
+		hasDefault[p.Name] = !p.Value.IsZero()
+	}
+	for _, p := range given {
+		switch {
+		case !p.Value.IsZero() || a.ledger.SetToZero(p):
+		case hasDefault[p.Name]:
+			if !decode.IsGroup(p.Value.Type()) { // whose fields follow
+				defaulted = append(defaulted, p.Name)
+			}
+		case p.Required && p.Value.Kind() != reflect.Bool: // a program has no other way to say false
+			missing = append(missing, p.Name)
+		}
+	}
+	return missing, defaulted
+}
+
+// isBuiltIn reports whether the recipe is one of hrun's, whose Build applies its defaults.
+func isBuiltIn(t reflect.Type) bool {
+	module := strings.TrimSuffix(reflect.TypeFor[Audit]().PkgPath(), "internal/binding")
+	return strings.HasPrefix(t.PkgPath(), module+"recipes/") && !strings.HasSuffix(t.PkgPath(), "_test")
+}
+
+// variableNames returns the variables that may be meant for a recipe, the most likely first.
+func variableNames(name string, recipe any, t reflect.Type) []string {
+	if r, ok := recipe.(interface{ Variable() string }); ok {
+		return []string{r.Variable()}
+	}
+	if !strings.Contains(name, ".") {
+		return []string{name, path.Base(t.PkgPath())}
+	}
+	ofType, _ := decode.FieldName(reflect.StructField{Name: t.Name()})
+	return []string{ofType, path.Base(t.PkgPath())}
+}
+
+// unbound returns the variables that nothing has read, and that have one of the names or else
+// consist of the recipe's parameters.
+func (a Audit) unbound(names []string, parameters []decode.Parameter) (found []string) {
+	unused := a.inv.Unused()
+	for _, h := range a.inv.Hosts() {
+		for name, v := range h.Vars {
+			if v.Source == "" && !a.ledger.Has(name) { // a program has set it
+				unused[name] = v
+			}
+		}
+	}
+	if slices.ContainsFunc(names, a.ledger.Has) {
+		return nil
+	}
+	if i := slices.IndexFunc(names, func(name string) bool { _, is := unused[name]; return is }); i >= 0 {
+		return names[i : i+1]
+	}
+	for _, name := range slices.Sorted(maps.Keys(unused)) {
+		if fills(unused[name], parameters) {
+			found = append(found, name)
+		}
+	}
+	return found
+}
+
+// fills reports whether a value is a mapping of nothing but parameters, of which one is zero.
+func fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
+	var mapping map[string]any
+	text, _ := json.Marshal(v)
+	_ = json.Unmarshal(text, &mapping) // any other value has no keys
+	for key := range mapping {
+		i := slices.IndexFunc(parameters, func(p decode.Parameter) bool { return p.Name == key })
+		if i < 0 {
+			return false
+		}
+		fills = fills || parameters[i].Value.IsZero()
+	}
+	return fills
+}

@@ -1,0 +1,75 @@
+// Package binding gives a recipe its parameters, by the same rules for the command, a program
+// and a test. A recipe is a value or a pointer to one, and is never modified.
+package binding
+
+import (
+	"reflect"
+
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Bind returns a copy of the recipe whose zero fields are taken from the variable, or else from
+// its [Defaults]. The copy is valid even with an error.
+func Bind[R any](inv *inventory.Inventory, variable string, recipe R) (R, error) {
+	made := copyOf(Defaults(recipe))
+	err := inv.Parameters(variable, made.Addr().Interface())
+	overlay(made, copyOf(recipe))
+	return like(recipe, made), err
+}
+
+// Defaults returns a copy of the recipe whose zero fields are taken from the result of its method
+// WithDefaults, if it has one.
+func Defaults[R any](recipe R) R {
+	made := copyOf(recipe)
+	method := made.Addr().MethodByName("WithDefaults")
+	if method.IsValid() && method.Type() == reflect.FuncOf(nil, []reflect.Type{made.Type()}, false) {
+		made.Set(method.Call(nil)[0])
+		for _, p := range decode.Parameters(made, nil) {
+			if p.Derived && p.Value.CanSet() {
+				p.Value.SetZero()
+			}
+		}
+		overlay(made, copyOf(recipe)) // the method may ignore its receiver
+	}
+	return like(recipe, made)
+}
+
+// copyOf returns a settable copy of the recipe, or of what it points to.
+func copyOf(recipe any) reflect.Value {
+	v, t := reflect.ValueOf(recipe), reflect.TypeOf(recipe)
+	if t.Kind() == reflect.Pointer {
+		v, t = v.Elem(), t.Elem()
+	}
+	made := reflect.New(t).Elem()
+	if v.IsValid() {
+		made.Set(v)
+	}
+	return made
+}
+
+// like is the inverse of [copyOf].
+func like[R any](recipe R, made reflect.Value) R {
+	if reflect.TypeOf(recipe).Kind() == reflect.Pointer {
+		made = made.Addr()
+	}
+	return made.Interface().(R)
+}
+
+// overlay copies the fields that are not zero, unexported ones too. Lists, maps and pointers are
+// taken whole, as they are from an inventory.
+func overlay(to, from reflect.Value) {
+	switch {
+	case from.IsZero():
+	case decode.IsGroup(from.Type()):
+		for i := range from.NumField() {
+			overlay(settable(to.Field(i)), settable(from.Field(i)))
+		}
+	default:
+		to.Set(from)
+	}
+}
+
+func settable(field reflect.Value) reflect.Value {
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
+}

@@ -1,0 +1,120 @@
+package decode
+
+import (
+	"encoding"
+	"fmt"
+	"maps"
+	"reflect"
+	"sync"
+)
+
+// Ledger records what has been decoded from an inventory, so that a run can tell whether a
+// recipe has got its parameters. It is safe for concurrent use.
+type Ledger struct {
+	mu        sync.Mutex
+	types     map[reflect.Type]int
+	variables map[string]bool
+	zeros     map[fieldID]bool
+}
+
+type fieldID struct {
+	of   reflect.Type
+	name string
+}
+
+// Note records that a variable was decoded without a fault.
+func (l *Ledger) Note(variable string, into reflect.Value) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.types == nil {
+		l.types, l.variables, l.zeros = map[reflect.Type]int{}, map[string]bool{}, map[fieldID]bool{}
+	}
+	l.types[into.Type()]++
+	l.variables[variable] = true
+	for _, p := range Parameters(into, nil) {
+		if p.Required && p.Value.IsZero() {
+			l.zeros[p.id] = true
+		}
+	}
+}
+
+// Types returns how often each type was decoded.
+func (l *Ledger) Types() map[reflect.Type]int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.types)
+}
+
+// Has reports whether the variable was decoded.
+func (l *Ledger) Has(variable string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.variables[variable]
+}
+
+// SetToZero reports whether a variable has set the required parameter to 0, false or the like.
+func (l *Ledger) SetToZero(p Parameter) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.zeros[p.id]
+}
+
+// Hook gives hrun the ledger of an exported type that embeds it, without adding to that type's API.
+type Hook struct{ ledger *Ledger }
+
+// NewHook returns a hook for the ledger.
+func NewHook(l *Ledger) Hook { return Hook{l} }
+
+func (h Hook) hookedLedger() *Ledger { return h.ledger }
+
+// LedgerOf returns the ledger of a value that embeds a [Hook]. It may be nil.
+func LedgerOf(v interface{ hookedLedger() *Ledger }) *Ledger { return v.hookedLedger() }
+
+// Parameter is a field that a variable can set.
+type Parameter struct {
+	Name     string // a path such as "servers[0].port"
+	Value    reflect.Value
+	Required bool
+	Derived  bool // it has the tag `hrun:"derived"`: the recipe's Build fits its default to the inventory
+
+	id fieldID
+}
+
+// Parameters lists the fields of a value at any depth, except within the skipped types.
+func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter) {
+	followed := map[uintptr]bool{}
+	var visit func(v reflect.Value, name string)
+	visit = func(v reflect.Value, name string) {
+		switch kind := v.Kind(); {
+		case !v.IsValid() || skipped[v.Type()]:
+		case kind == reflect.Pointer && !followed[v.Pointer()]:
+			followed[v.Pointer()] = true
+			visit(v.Elem(), name)
+		case kind == reflect.Slice && v.Type().Elem().Kind() != reflect.Uint8:
+			for i := range v.Len() {
+				visit(v.Index(i), fmt.Sprintf("%s[%d]", name, i))
+			}
+		case kind == reflect.Map:
+			for key, item := range v.Seq2() {
+				visit(item, join(name, fmt.Sprint(key)))
+			}
+		case IsGroup(v.Type()) && !embedsFlat(v.Type()):
+			for f, inner := range v.Fields() {
+				key, named := FieldName(f)
+				if named && !skipped[f.Type] {
+					all = append(all, Parameter{join(name, key), inner, IsRequired(f), hasOption(f, "derived"), fieldID{v.Type(), key}})
+					visit(inner, join(name, key))
+				} else if f.IsExported() && f.Anonymous && yamlName(f) == "" {
+					visit(inner, name)
+				}
+			}
+		}
+	}
+	visit(v, "")
+	return all
+}
+
+// IsGroup reports whether a type is a struct that is decoded field by field.
+func IsGroup(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && !reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}

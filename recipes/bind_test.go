@@ -1,0 +1,91 @@
+package recipes_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+)
+
+type webShop struct {
+	Version string `hrun:"required"`
+	Spares  int    `hrun:"required"`
+	Listen  struct{ Port, Backlog int }
+
+	decodes bool // its own parameters
+}
+
+func (webShop) WithDefaults() (r webShop) {
+	r.Listen.Port, r.Listen.Backlog = 8080, 5
+	return r
+}
+
+func (r webShop) Build(p *recipes.Play) error {
+	if r.decodes {
+		p.AddError(p.Inventory.Parameters("web_shop", &r))
+	}
+	return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(recipes.Message{Name: fmt.Sprintf("%s %d %v", r.Version, r.Spares, r.Listen)})
+		return nil
+	}))
+}
+
+func TestParametersOfAProgram(t *testing.T) {
+	const (
+		none   = "all: {hosts: {a: {}}}"
+		common = "all: {hosts: {a: {}}, vars: {web_shop: {version: v1, spares: 0, listen: {backlog: 9}}}}"
+		varied = "all: {hosts: {a: {web_shop: {version: v1}}, b: {web_shop: {version: v2}}}}"
+		other  = "all: {hosts: {a: {}}, vars: {store: {listen: {port: 1}}}}"
+	)
+	set := webShop{Version: "own", Spares: 2}
+	withPort := webShop{Version: "own"}
+	withPort.Listen.Port = 81
+	for name, test := range map[string]struct {
+		inventory     string
+		recipe        recipes.Recipe
+		want, warning string // no task is wanted if a parameter is missing
+	}{
+		"bound":                  {common, recipes.Bind("web_shop", webShop{}), "v1 0 {8080 9}", ""},
+		"the program wins":       {common, recipes.Bind("web_shop", &withPort), "own 0 {81 9}", ""},
+		"per host":               {varied, recipes.Bind("web_shop", webShop{Spares: 1}), "v2 1 {8080 5}", ""},
+		"unexported field":       {common, recipes.Bind("unset", webShop{Version: "own", Spares: 1, decodes: true}), "v1 0 {8080 9}", ""},
+		"bound and missing":      {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
+		"missing text":           {common, webShop{Spares: 1}, "", ""},
+		"missing number":         {none, recipes.Named{Name: "x", Recipe: &webShop{Version: "own"}}, "", ""},
+		"unbound variable":       {common, set, "own 2 {0 0}", "the inventory sets web_shop"},
+		"under another name":     {other, set, "own 2 {0 0}", "the inventory sets store"},
+		"unbound defaults":       {none, set, "own 2 {0 0}", "no listen.port, listen.backlog"},
+		"decodes its parameters": {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.AuditsParameters = true })
+			play, err := recipes.BuildContext(ctx, nil, recipestest.Inventory(t, test.inventory), nil, test.recipe)
+			if test.want == "" || err != nil {
+				if test.want != "" || !errors.Is(err, inventory.ErrRequired) {
+					t.Errorf("error: %v", err)
+				}
+				return
+			}
+			hosts := play.Stages[0].Hosts
+			got, warnings := recipestest.Outline(hosts[len(hosts)-1]), strings.Join(play.Warnings, "\n")
+			if !strings.Contains(got, test.want) || !strings.Contains(warnings, test.warning) || test.warning == "" && warnings != "" {
+				t.Errorf("got %q with warnings %q", got, warnings)
+			}
+		})
+	}
+
+	t.Run("decoded by the program", func(t *testing.T) {
+		inv, r := recipestest.Inventory(t, common), webShop{}.WithDefaults()
+		if err := inv.Parameters("web_shop", &r); err != nil {
+			t.Fatal(err)
+		}
+		if play := recipestest.Build(t, inv, r); len(play.Warnings) > 0 {
+			t.Error(play.Warnings)
+		}
+	})
+}
