@@ -144,6 +144,9 @@ func impossible() map[string][]tasks.Task {
 		"systemd.DropIn": {
 			systemd.DropIn{Unit: "directory.service", Name: "a", Body: "[Service]\n"}, systemd.DropIn{Unit: "file.service", Name: "a", Body: "[Service]\n"},
 		},
+		"systemd.Timer": {
+			systemd.Timer{Name: "directory", Command: "/bin/true", OnCalendar: []string{"daily"}}, systemd.Timer{Name: "own", OnCalendar: []string{"sometimes"}},
+		},
 		"systemd.Unit": {
 			systemd.Running("none"), systemd.Running("masked"), systemd.Unit{Name: "unmet", State: systemd.Started}, systemd.Unit{Name: "unmet", Boot: systemd.Enabled},
 			systemd.Unit{Name: "own", Mask: systemd.Masked}, systemd.Unit{Name: "second", Boot: systemd.Enabled}, systemd.Unit{Name: "refused", State: systemd.Started},

@@ -37,7 +37,7 @@ var placeless = map[string]string{
 		kernel.Blacklist kernel.Module kernel.Options locale.Generated locale.System network.Address network.Route
 		nftables.Table openrc.Service packages.Available packages.Lists packages.Set packages.Upgraded reboot.Host repository.APK
 		repository.APKKey repository.Module repository.RPM repository.RPMKey selinux.Boolean selinux.Port sudo.Rules
-		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Unit systemd.UnitFile timezone.Zone user.Group
+		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Timer systemd.Unit systemd.UnitFile timezone.Zone user.Group
 		firewalld.Setting firewalld.Zone mysql.Database mysql.User postgresql.Database postgresql.Grant postgresql.Role
 		postgresql.Statement ufw.Firewall ufw.Rule apt.Entry packages.Refresh packages.Request service.Service
 		debconf.Selection kernel.Loaded repository.Entry`,

@@ -2,21 +2,18 @@
 //
 // # Persistence
 //
-// A [Table] only changes the live rules. To restore them at boot, write
-// [Table.Text] to a file, include it from /etc/nftables.conf, and enable
-// nftables.service:
+// A [Table] only changes the live rules, unless it is Persistent. It then also
+// writes them to /etc/nftables-hrun-FAMILY-NAME.nft, which a systemd unit of the
+// same name loads before the network starts. So name interfaces with iifname and
+// oifname, which need not exist yet. Without systemd, write [Table.Text] to a
+// file that the host loads.
 //
-//	file.Directory{Path: "/etc/nftables.d"}
-//	file.Content{Path: "/etc/nftables.d/filter.nft", Body: table.Text(), Verify: "nft -c -f"}
-//	file.Line{Path: "/etc/nftables.conf", Line: `include "/etc/nftables.d/*.nft"`}
-//	systemd.Unit{Name: "nftables.service", Boot: systemd.Enabled}
+// The task leaves nftables.service alone, since that flushes all tables, including
+// those of other programs. If the service is started or reloaded, the table is
+// loaded again.
 //
-// On RHEL and Fedora the file is /etc/sysconfig/nftables.conf. Disable
-// firewalld, which runs there by default: its table still rejects traffic that
-// yours accepts.
-//
-// Debian's default /etc/nftables.conf flushes all tables, including those of
-// other programs, and so does stopping the service.
+// On RHEL and Fedora, disable firewalld, which runs there by default: its table
+// still rejects traffic that yours accepts.
 //
 // # Avoiding lockouts
 //

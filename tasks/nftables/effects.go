@@ -7,5 +7,8 @@ import (
 
 // Effects implements [tasks.Declarer].
 func (t Table) Effects(string) tasks.Effects {
+	if t.Persistent {
+		return t.persistence().Effects()
+	}
 	return effect.Manages(tasks.Kind("nftables table").Of(t.table()))
 }

@@ -19,6 +19,9 @@ import (
 //	noted      the "+" lines are the record, if any
 //	ready      nft is installed, which is enough for an absent table
 func (t Table) Probe() sh.Script {
+	if t.Persistent {
+		return t.persistence().Probe()
+	}
 	noted, wanted := sh.Script(""), sh.Script("echo ready\n")
 	if !t.Absent {
 		noted, wanted = t.probeNoted(), t.probeWanted()

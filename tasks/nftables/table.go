@@ -36,6 +36,10 @@ type Table struct {
 	Rules  string // the table's body, without the braces: chains, sets and so on
 	Absent bool   // remove the table; Rules must be empty
 
+	// Persistent also loads the table at boot, which needs systemd; see the package documentation.
+	// With Absent, it removes the files that do so.
+	Persistent bool
+
 	state string // overrides $hrun_state if set
 }
 
@@ -135,6 +139,9 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 	if err := t.Validate(); err != nil {
 		return c, err
 	}
+	if t.Persistent {
+		return t.persistence().Plan(got)
+	}
 	s, err := t.parse(got)
 	if err != nil {
 		return c, err
@@ -178,6 +185,9 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 
 // Sample shows a host with nft and without the table, and one with it.
 func (t Table) Sample() (before, after string) {
+	if t.Persistent {
+		return t.persistence().Sample()
+	}
 	if t.Absent {
 		return "ready\n", "ready\n"
 	}

@@ -59,3 +59,6 @@ func (d DropIn) Effects(got string) tasks.Effects {
 	}
 	return part.AfterLine(d.file(), got)
 }
+
+// Effects implements [tasks.Declarer].
+func (t Timer) Effects(string) tasks.Effects { return t.parts().Effects() }

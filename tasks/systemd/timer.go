@@ -3,16 +3,18 @@ package systemd
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/part"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Timer describes a command that systemd runs on a schedule. It is not a task
-// itself: [Timer.Tasks] returns the tasks that write the timer and service
-// files and start the timer. Runs never overlap. Schedule changes take effect
+// Timer runs a command on a schedule. It writes the timer and service files, and
+// starts the timer. Runs never overlap. Schedule changes take effect
 // immediately, without a restart.
 //
 // OnCalendar or OnBoot is required. They can be combined with each other and
@@ -40,6 +42,14 @@ type Timer struct {
 	Absent bool
 }
 
+var (
+	_ tasks.Task    = Timer{}
+	_ tasks.Sampler = Timer{}
+)
+
+// String returns "timer NAME".
+func (t Timer) String() string { return "timer " + t.Name }
+
 // Validate rejects invalid values and timers that would never run. OnCalendar
 // is checked on the host, before the file is installed.
 func (t Timer) Validate() error {
@@ -64,23 +74,49 @@ func (t Timer) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Tasks returns the timer's tasks in order, or the error from Validate.
+// Probe prints the state of the files and of the timer unit.
+func (t Timer) Probe() sh.Script { return t.parts().Probe() }
+
+// Plan compares the files, and whether the timer is enabled and started.
+func (t Timer) Plan(got string) (tasks.Change, error) {
+	if err := t.Validate(); err != nil {
+		return tasks.Change{}, err
+	}
+	return t.parts().Plan(got)
+}
+
+// Sample simulates a host without the timer.
+func (t Timer) Sample() (before, after string) { return t.parts().Sample() }
+
+// Tasks returns the same work as separate tasks, in order, or the error from Validate.
 func (t Timer) Tasks() ([]tasks.Task, error) {
 	if err := t.Validate(); err != nil {
-		return nil, fmt.Errorf("timer %s: %w", t.Name, err)
+		return nil, fmt.Errorf("%s: %w", t, err)
+	}
+	var all []tasks.Task
+	for _, m := range t.parts() {
+		all = append(all, m.Task)
+	}
+	return all, nil
+}
+
+func (t Timer) parts() part.Sequence {
+	unitFile := func(name, body string) part.Sequence {
+		if t.Absent {
+			return part.Sequence{{Task: UnitFile{Name: name, Absent: true}, File: name}}
+		}
+		return part.Sequence{{Task: UnitFile{Name: name, Body: body, Unverified: t.Unverified}, File: name}}
+	}
+	name := t.Name + ".timer"
+	timer := unitFile(name, t.timer())
+	var service part.Sequence
+	if t.Command != "" {
+		service = unitFile(t.Name+".service", t.service())
 	}
 	if t.Absent {
-		ts := []tasks.Task{Off(t.Name + ".timer"), UnitFile{Name: t.Name + ".timer", Absent: true}}
-		if t.Command != "" {
-			ts = append(ts, UnitFile{Name: t.Name + ".service", Absent: true})
-		}
-		return ts, nil
+		return slices.Concat(part.Sequence{{Task: Off(name)}}, timer, service)
 	}
-	ts := []tasks.Task{UnitFile{Name: t.Name + ".timer", Body: t.timer(), Unverified: t.Unverified}, Running(t.Name + ".timer")}
-	if t.Command != "" {
-		ts = append([]tasks.Task{UnitFile{Name: t.Name + ".service", Body: t.service(), Unverified: t.Unverified}}, ts...)
-	}
-	return ts, nil
+	return slices.Concat(service, timer, part.Sequence{{Task: Running(name), Expected: part.NewUnit}})
 }
 
 func (t Timer) description() string {

@@ -1,4 +1,4 @@
-// Package part passes on the effects of a task that another one is built from.
+// Package part builds a task from others, and passes on their effects.
 package part
 
 import (

@@ -138,13 +138,9 @@ func serviceUsages() map[string]recipes.RoleFunc {
 			return nil
 		},
 		"systemd.Timer": func(h *recipes.Host) error {
-			timer, err := systemd.Timer{
+			h.Do(systemd.Timer{
 				Name: "report", Command: "/opt/report", OnCalendar: []string{"daily"},
-			}.Tasks()
-			if err != nil {
-				return err
-			}
-			h.Do(timer...)
+			})
 			return nil
 		},
 		"systemd.Unit": func(h *recipes.Host) error {
