@@ -68,15 +68,19 @@ func ExampleDropIn() {
 }
 
 func ExampleTimer() {
-	tasks, err := systemd.Timer{Name: "report", Command: "/usr/local/bin/report", OnCalendar: []string{"daily"}}.Tasks()
-	for _, task := range tasks { // h.Do(tasks...) in a role
-		fmt.Println(task)
+	timer := systemd.Timer{Name: "report", Command: "/usr/local/bin/report", OnCalendar: []string{"daily"}} // h.Do(timer) in a role
+	newHost, _ := timer.Sample()
+	change, err := timer.Plan(newHost)
+	for _, step := range change.Steps {
+		fmt.Println(step.Field)
 	}
 	fmt.Println(err)
 	// Output:
-	// unit file report.service
-	// unit file report.timer
-	// unit report.timer
+	// report.service content
+	// report.timer content
+	// unit files
+	// boot
+	// state
 	// <nil>
 }
 

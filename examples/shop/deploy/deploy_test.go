@@ -1,0 +1,40 @@
+package deploy
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+)
+
+const hosts = `
+[db]
+db1 hrun_address=192.0.2.10/24
+[web]
+web1 hrun_address=192.0.2.11/24
+web2 hrun_address=192.0.2.12/24
+`
+
+func simulate(t *testing.T) *recipestest.World {
+	return recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, hosts), Recipe{Domain: "shop.test"}))
+}
+
+func TestSecondRunChangesNothing(t *testing.T) {
+	world := simulate(t)
+	run := world.Apply()
+	if !strings.Contains(run, `PGHOST="192.0.2.10"`) {
+		t.Errorf("the shop is not told where its database is:\n%s", run)
+	}
+	if left := world.Check(); left != "" {
+		t.Errorf("a second run would change:\n%s", left)
+	}
+}
+
+func TestBadReleaseStopsAtTheFirstHost(t *testing.T) {
+	world := simulate(t)
+	world.Fail("web1", "wait until shop is healthy")
+	run := world.Apply()
+	if strings.Count(run, "handler restart shop") != 1 {
+		t.Errorf("the release has not stopped at web1:\n%s", run)
+	}
+}

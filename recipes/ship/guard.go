@@ -1,0 +1,47 @@
+package ship
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// guard fails if the survey is out of date. Facts are gathered even while another run has the host's lock,
+// and a rollout from those could overwrite or remove the release that the other run has shipped.
+type guard struct {
+	Service     string
+	HistoryFile string
+	ReleasesDir string
+
+	test sh.Script `definition:"-"` // it has a digest of the secrets
+}
+
+// guard also accepts the history that this run will write, which a killed run may just have written.
+func (r rollout) guard(history []string) guard {
+	is := func(text string) sh.Script { return `[ "$history" = ` + sh.Word(strings.TrimSpace(text)) + ` ]` }
+	test := r.readHistory() + sh.Group(is(r.found.history)+" || "+is(historyText(history)))
+	if r.Release == "" {
+		test += " && d=" + sh.Word(r.dir(r.to.name)) + " && " + sh.Group(`[ ! -e "$d`+secretsFile+`" ] || `+r.hasSecrets())
+	}
+	return guard{Service: r.Name, HistoryFile: r.historyFile(), ReleasesDir: r.releasesDir(), test: test}
+}
+
+func (g guard) String() string { return "releases of " + g.Service }
+
+func (g guard) Probe() sh.Script { return g.test + " && echo same || echo other" }
+
+func (guard) Sample() (before, after string) { return "same\n", "same\n" }
+
+func (guard) Plan(got string) (tasks.Change, error) {
+	if got != "same\n" {
+		return tasks.Change{}, &tasks.FinalError{Err: errors.New("another run has shipped a release since this one began; run it again")}
+	}
+	return tasks.Change{}, nil
+}
+
+// Effects claims all releases, so that those which are kept are not leftovers.
+func (g guard) Effects(string) tasks.Effects {
+	return tasks.Effects{Reads: tasks.Path.Of(g.HistoryFile), Alters: tasks.Tree.Of(g.ReleasesDir)}
+}

@@ -1,0 +1,87 @@
+package ship
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/condition"
+	"github.com/hrun-dev/hrun/tasks/expect"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+	"github.com/hrun-dev/hrun/tasks/user"
+)
+
+// rollout takes one host to a release.
+//
+// Invariant: a release enters the history only once it has been healthy, and nothing is removed before that.
+// So wherever a run is killed, the next one can still return to the first release of the history.
+type rollout struct {
+	Service
+	found state
+	to    release
+}
+
+func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
+	history := r.found.historyWith(r.to.name, r.Keep)
+	h.Task(r.guard(history))
+	if _, isHTTP := r.Health.(condition.HTTP); isHTTP { // otherwise a good release would be rolled back
+		h.Task(expect.That{Condition: condition.Command{Name: "curl is installed", Script: "command -v curl || { echo 'the health check needs the package curl'; exit 1; }"}})
+	}
+	h.Task(user.Group{Name: r.Name, System: true})
+	h.Task(account{Name: r.Name})
+	for _, t := range installation {
+		h.Task(t).Notify(r.restart(h)) // it may repair the running release
+	}
+
+	switch healthy := r.found.healthy; {
+	case len(healthy) == 0:
+		h.Try(r.activate).Rollback(r.withdraw)
+	case healthy[0].name != r.to.name:
+		h.Try(r.activate).Rollback(r.revert)
+	default: // it has been healthy here, so an older release is no remedy
+		h.AddError(r.activate(h))
+	}
+
+	if r.Release == "" {
+		h.Task(r.saveHealth(r.to.name))
+	}
+	h.Task(file.Content{Path: r.historyFile(), Body: historyText(history), Mode: 0o644, Owner: root})
+	for _, name := range r.found.present {
+		if !slices.Contains(history, name) {
+			h.Task(file.Absent{Path: r.dir(name), Recursive: true})
+		}
+	}
+}
+
+func (r rollout) restart(h *recipes.Host) *recipes.Handler {
+	return h.Handler("restart "+r.Name, systemd.Restart(r.unitName()))
+}
+
+func (r rollout) switchTo(h *recipes.Host, to release) {
+	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
+	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
+	h.Flush()
+	h.Task(systemd.Running(r.unitName()))
+}
+
+func (r rollout) activate(h *recipes.Host) error {
+	r.switchTo(h, r.to)
+	h.Task(r.awaitHealth(healthy{service: r.Service, release: r.to.name, saved: r.Release != ""}))
+	return nil
+}
+
+func (r rollout) revert(h *recipes.Host) error {
+	last := r.found.healthy[0]
+	r.switchTo(h, last)
+	h.Task(r.awaitHealth(healthy{service: r.Service, release: last.name, saved: true, again: true}))
+	return nil
+}
+
+// withdraw is the rollback of a first release.
+func (r rollout) withdraw(h *recipes.Host) error {
+	h.Task(systemd.Off(r.unitName()))
+	h.Task(systemd.UnitFile{Name: r.unitName(), Absent: true})
+	h.Task(file.Absent{Path: r.currentLink()})
+	return nil
+}

@@ -1,0 +1,159 @@
+package ship
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// state is what a host has of a service when the run starts.
+type state struct {
+	machine     string    // as uname -m prints it
+	present     []string  // all releases, also failed and unfinished ones
+	sameSecrets []string  // those whose secrets are the service's
+	healthy     []release // those in the history, the latest first
+	history     string    // the text of that file
+}
+
+const historyHeader = "# Healthy releases, the latest first. Written by hrun, format 1.\n"
+
+func historyText(names []string) string { return historyHeader + strings.Join(names, "\n") + "\n" }
+
+// survey returns the state, if it is known yet. A simulated or listed host is a new one.
+func (s Service) survey(ctx context.Context, h *recipes.Host) (found state, known bool) {
+	fact := facts.Fact[state]{Name: "releases of " + s.Name, Probe: s.probe(), Parse: s.parse}
+	build := program.BuildOf(ctx)
+	_, isGiven := build.Simulation.Facts[h.Name][fact.Name]
+	if !isGiven && (build.Simulation.Active || build.Listing) {
+		found.machine = "x86_64"
+		if s.Release != "" {
+			found.healthy = []release{{name: s.Release, unit: s.unit(s.Release)}}
+		}
+		return found, true
+	}
+	return fact.Of(h)
+}
+
+// probe prints lines that start with a keyword. The lines of a unit follow the line of its release.
+func (s Service) probe() sh.Script {
+	return `[ -d /run/systemd/system ] || { echo 'the host does not run systemd' >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo 'shipping a service needs root: set ansible_become' >&2; exit 1; }
+echo "machine $(uname -m)"
+unit=$(` + sh.Cmd("systemctl", "show", "--value", "-p", "FragmentPath", s.unitName()) + `) || exit
+for unit in ` + sh.Word("/etc/systemd/system/"+s.unitName()) + ` "$unit"; do
+	[ -e "$unit" ] || continue
+	` + sh.Cmd("grep", "-qxF", unitHeader) + ` "$unit" || echo "foreign $unit"
+	break
+done
+` + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
+set +f
+for d in ` + sh.Word(s.releasesDir()) + `/*; do
+	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
+	echo "release ${d##*/}"
+	if ` + s.hasSecrets() + `; then echo same; fi
+	if [ -f "$d` + unitFile + `" ]; then sed 's/^/unit /' "$d` + unitFile + `" && echo || exit; fi
+done`
+}
+
+// readHistory sets $history.
+func (s Service) readHistory() sh.Script {
+	path := sh.Word(s.historyFile())
+	return "history=\n[ ! -e " + path + " ] || history=$(cat " + path + ") || exit\n"
+}
+
+// hasSecrets tests whether the release in $d has the service's secrets. The host compares them, so that no
+// fact holds their digest.
+func (s Service) hasSecrets() sh.Script {
+	if len(s.SecretEnvironment) == 0 {
+		return "true"
+	}
+	sum := fmt.Sprintf("%x  -", sha256.Sum256([]byte(s.secrets().Reveal())))
+	return sh.Group(`[ -f "$d` + secretsFile + `" ] && [ "$(sha256sum <"$d` + secretsFile + `")" = ` + sh.Word(sum) + ` ]`)
+}
+
+func (s Service) parse(printed string) (found state, err error) {
+	units := map[string]string{}
+	var name string
+	for line := range strings.SplitSeq(printed, "\n") {
+		keyword, value, _ := strings.Cut(line, " ")
+		switch keyword {
+		case "machine":
+			found.machine = value
+		case "foreign":
+			return found, fmt.Errorf("%s is masked, or is not the unit of a release: move it away, or give the service another name", value)
+		case "history":
+			found.history += value + "\n"
+		case "release":
+			name = value
+			if releaseName().MatchString(name) {
+				found.present = append(found.present, name)
+			}
+		case "same":
+			found.sameSecrets = append(found.sameSecrets, name)
+		case "unit":
+			units[name] += value + "\n"
+		}
+	}
+	names, isKnown := strings.CutPrefix(found.history, historyHeader)
+	if !isKnown && found.history != "" {
+		return found, fmt.Errorf("%s is not a list of releases that this version of hrun can read", s.historyFile())
+	}
+	for name := range strings.FieldsSeq(names) {
+		if units[name] != "" {
+			found.healthy = append(found.healthy, release{name: name, unit: units[name]})
+		}
+	}
+	if _, has := found.kept(s.Release); s.Release != "" && !has {
+		return found, fmt.Errorf("the host has no healthy release %s; it has %s", s.Release, cmp.Or(strings.Join(found.healthyNames(), ", "), "none"))
+	}
+	return found, nil
+}
+
+// kept returns the latest healthy release with a name or a digest.
+func (s state) kept(wanted string) (release, bool) {
+	for _, r := range s.healthy {
+		if r.name == wanted || strings.HasPrefix(r.name, wanted+"-") {
+			return r, true
+		}
+	}
+	return release{}, false
+}
+
+// nameFor returns the release that has the digest and the service's secrets, or else a new name.
+func (s state) nameFor(digest string) string {
+	highest := 0
+	for _, name := range s.present {
+		suffix, matches := strings.CutPrefix(name, digest+"-")
+		if !matches {
+			continue
+		}
+		if slices.Contains(s.sameSecrets, name) {
+			return name
+		}
+		number, _ := strconv.Atoi(suffix) // see releaseName
+		highest = max(highest, number)
+	}
+	return digest + "-" + strconv.Itoa(highest+1)
+}
+
+func (s state) healthyNames() (names []string) {
+	for _, r := range s.healthy {
+		names = append(names, r.name)
+	}
+	return names
+}
+
+// historyWith returns the releases to keep once the latest one is healthy.
+func (s state) historyWith(latest string, keep int) []string {
+	others := slices.DeleteFunc(s.healthyNames(), func(name string) bool { return name == latest })
+	return append([]string{latest}, others[:min(keep-1, len(others))]...)
+}
