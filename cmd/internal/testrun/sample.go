@@ -33,7 +33,7 @@ func pools() []pool {
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
 		of(1, `(recipes/(busybox|recipestest/containertest|trials/logins)|runner/(checktest|internal/wire))\.TestLab[A-Z].*`),
 		// Each of these takes about three minutes of a processor.
-		of(1, `recipes/trials/cluster\.TestLab.*`, `recipes/trials\.TestLab.*`, nested+`/.*`),
+		of(1, `recipes/trials/cluster\.TestLab.*`, `recipes/trials\.TestLab.*`, `recipes/trials/shipping\.TestLabShop`, nested+`/.*`),
 	}
 }
 
