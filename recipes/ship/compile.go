@@ -71,7 +71,7 @@ func openCache() (string, error) {
 		return "", err
 	}
 	dir = filepath.Join(dir, fmt.Sprint("hrun-ship-", os.Geteuid())) // sudo may keep HOME
-	entries, _ := os.ReadDir(dir) // it may not exist yet
+	entries, _ := os.ReadDir(dir)                                    // it may not exist yet
 	for _, e := range entries {
 		info, err := e.Info()
 		if err == nil && time.Since(info.ModTime()) > cacheAge {

@@ -20,7 +20,15 @@ type healthy struct {
 	again   bool // after a rollback
 }
 
-func (s Service) awaitHealth(c healthy) wait.Until { return wait.For(c, s.Settle+s.Within) }
+const defaultWithin = 30 * time.Second
+
+func (c healthy) await() wait.Until {
+	within := c.service.Within
+	if c.again { // too short a limit may be why the new release has failed
+		within = max(within, defaultWithin)
+	}
+	return wait.For(c, c.service.Settle+within)
+}
 
 func (c healthy) String() string {
 	if c.again {

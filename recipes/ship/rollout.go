@@ -67,14 +67,14 @@ func (r rollout) switchTo(h *recipes.Host, to release) {
 
 func (r rollout) activate(h *recipes.Host) error {
 	r.switchTo(h, r.to)
-	h.Task(r.awaitHealth(healthy{service: r.Service, release: r.to.name, saved: r.Release != ""}))
+	h.Task(healthy{service: r.Service, release: r.to.name, saved: r.Release != ""}.await())
 	return nil
 }
 
 func (r rollout) revert(h *recipes.Host) error {
 	last := r.found.healthy[0]
 	r.switchTo(h, last)
-	h.Task(r.awaitHealth(healthy{service: r.Service, release: last.name, saved: true, again: true}))
+	h.Task(healthy{service: r.Service, release: last.name, saved: true, again: true}.await())
 	return nil
 }
 

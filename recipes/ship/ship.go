@@ -70,7 +70,7 @@ var _ recipes.Role = Service{}
 // On adds the service's tasks. It compiles Package, so that an error there fails the build of the play.
 func (s Service) On(h *recipes.Host) error {
 	s.Settle = cmp.Or(s.Settle, 3*time.Second)
-	s.Within = cmp.Or(s.Within, 30*time.Second)
+	s.Within = cmp.Or(s.Within, defaultWithin)
 	s.Keep = cmp.Or(s.Keep, 5)
 	if len(s.Command) == 0 {
 		s.Command = []string{s.Name}

@@ -8,9 +8,9 @@
 // oifname, which need not exist yet. Without systemd, write [Table.Text] to a
 // file that the host loads.
 //
-// The task leaves nftables.service alone, since that flushes all tables, including
-// those of other programs. If the service is started or reloaded, the table is
-// loaded again.
+// The task does not enable nftables.service, which flushes all tables, including
+// those of other programs. A drop-in loads the table again if that service is
+// started or reloaded, but not if it is stopped.
 //
 // On RHEL and Fedora, disable firewalld, which runs there by default: its table
 // still rejects traffic that yours accepts.

@@ -6,9 +6,9 @@ import (
 )
 
 // Effects implements [tasks.Declarer].
-func (t Table) Effects(string) tasks.Effects {
+func (t Table) Effects(got string) tasks.Effects {
 	if t.Persistent {
-		return t.persistence().Effects()
+		return t.persistence().Effects(got)
 	}
 	return effect.Manages(tasks.Kind("nftables table").Of(t.table()))
 }

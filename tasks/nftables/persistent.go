@@ -18,40 +18,42 @@ func (t Table) persistence() part.Sequence {
 	name := "nftables-hrun-" + cmp.Or(t.Family, "inet") + "-" + t.Name
 	rules := "/etc/" + name + ".nft"
 	unit := name + ".service"
+	load := "/usr/sbin/nft -f " + rules
+
+	// That service flushes all tables when it starts or reloads.
+	dropIn := systemd.DropIn{Unit: "nftables.service", Name: name, Absent: t.Absent}
 	if t.Absent {
 		return part.Sequence{
 			{Task: systemd.Off(unit)},
+			{Task: dropIn, File: name + ".conf"},
 			{Task: systemd.UnitFile{Name: unit, Absent: true}, File: unit},
 			{Task: file.Absent{Path: rules}, File: path.Base(rules)},
 			{Task: t},
 		}
 	}
+	dropIn.Body = header + "[Service]\nExecStartPost=-" + load + "\nExecReload=-" + load + "\n"
 	return part.Sequence{
 		{Task: t},
 		{Task: file.Content{Path: rules, Body: header + t.Text(), Mode: 0o644, Owner: "root:root"}, File: path.Base(rules)},
-		{Task: systemd.UnitFile{Name: unit, Body: t.unit(rules)}, File: unit},
+		{Task: systemd.UnitFile{Name: unit, Body: t.unit(load)}, File: unit},
+		{Task: dropIn, File: name + ".conf"},
 		{Task: systemd.Running(unit), Expected: part.NewUnit},
 	}
 }
 
-// unit follows nftables.service, which flushes all tables when it starts or reloads.
-func (t Table) unit(rules string) string {
+func (t Table) unit(load string) string {
 	return header + `[Unit]
 Description=` + t.String() + `
 DefaultDependencies=no
 Wants=network-pre.target
 Before=network-pre.target
-After=nftables.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=/usr/sbin/nft -f ` + rules + `
-ExecReload=/usr/sbin/nft -f ` + rules + `
+ExecStart=` + load + `
 
 [Install]
-WantedBy=sysinit.target nftables.service
+WantedBy=sysinit.target
 `
 }

@@ -61,4 +61,4 @@ func (d DropIn) Effects(got string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (t Timer) Effects(string) tasks.Effects { return t.parts().Effects() }
+func (t Timer) Effects(got string) tasks.Effects { return t.parts().Effects(got) }

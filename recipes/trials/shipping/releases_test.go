@@ -35,7 +35,7 @@ func script(t *testing.T, version, secret, last string) ship.Service {
 		Environment:       map[string]string{"PLAIN": awkward},
 		SecretEnvironment: map[string]sh.Secret{"SECRET": sh.NewSecret(secret)},
 		Health:            condition.Command{Name: "it has started", Script: sh.Cmd("grep", "-q", "^"+version, "/var/lib/app/given")},
-		Settle:            time.Second, Within: 4 * time.Second, Keep: 2,
+		Settle:            time.Second, Within: time.Minute, Keep: 2,
 	}
 }
 
@@ -45,8 +45,12 @@ func TestLabReleases(t *testing.T) {
 	box := containertest.Start(t, "box\n", vm.Parameters{})
 	fails := func(s ship.Service, why string) {
 		t.Helper()
-		_, err := box.Try(onBox{s})
+		s.Within = time.Second
+		summary, err := box.Try(onBox{s})
 		wantText(t, fmt.Sprint(err), why)
+		if failed := summary.Hosts["box"].Failed; failed != 1 {
+			t.Fatalf("%d tasks have failed, want 1 and a rollback that succeeds", failed)
+		}
 	}
 	wantRunning := func(version, secret string) {
 		t.Helper()
@@ -64,7 +68,7 @@ func TestLabReleases(t *testing.T) {
 
 	t.Log("a first release that passes its check, and then dies")
 	dying := script(t, "v0", first, "sleep 0.3")
-	dying.Settle, dying.Within = 3*time.Second, time.Second
+	dying.Settle = 3 * time.Second
 	fails(dying, "app")
 	box.Sh("box", "! systemctl is-active app && ! systemctl is-enabled app && ! [ -L /opt/app/current ]")
 
@@ -77,7 +81,9 @@ func TestLabReleases(t *testing.T) {
 	}
 
 	t.Log("bad ones in a row: only a secret, and a program with a unit")
-	fails(script(t, "v1", "wrong-secret", serve), "app")
+	badSecret := script(t, "v1", "wrong-secret", serve)
+	badSecret.Settle = dying.Settle
+	fails(badSecret, "app")
 	wantRunning("v1", first)
 	badUnit := script(t, "v2", first, serve)
 	badUnit.Unit = "ExecStartPre=/bin/false"

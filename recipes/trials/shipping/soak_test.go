@@ -2,7 +2,17 @@
 
 package shipping_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
+	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/nftables"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
 
 func TestSoakKilledShipping(t *testing.T) {
 	s := startShop(t)
@@ -30,4 +40,37 @@ func TestSoakKilledShipping(t *testing.T) {
 	if left := s.byCommand(t, true); len(left) > 0 {
 		t.Errorf("a second run has changes:\n%s", left)
 	}
+}
+
+func TestSoakTimerAndPersistentTable(t *testing.T) {
+	box := containertest.Start(t, "box\n", vm.Parameters{Packages: []string{"curl", "nftables", "nginx-light", "postgresql", "postgresql-client"}}) // as the shop, to share its cache
+	converge := func(all ...tasks.Task) {
+		t.Helper()
+		recipe := onBox{recipes.RoleFunc(func(h *recipes.Host) error {
+			h.Do(all...)
+			return nil
+		})}
+		for _, want := range []int{len(all), 0} {
+			changed := box.Apply(recipe)
+			if changed != want {
+				t.Fatalf("%d tasks have changed, want %d", changed, want)
+			}
+		}
+	}
+	timer := systemd.Timer{Name: "trial", Command: "/bin/true", OnCalendar: []string{"03:00"}}
+	table := nftables.Table{Name: "trial", Rules: "chain one {\n}", Persistent: true}
+	converge(packages.Set{Names: []string{"nftables"}}, timer, table)
+
+	timer.OnCalendar = []string{"04:00"}
+	table.Rules = "chain two {\n}"
+	converge(timer, table)
+	wantText(t, box.Sh("box", "systemctl show -p NextElapseUSecRealtime trial.timer"), "04:00:00")
+	box.Sh("box", "for verb in start reload restart; do systemctl $verb nftables && nft list chain inet trial two || exit; done")
+
+	box.Sh("box", "systemctl disable --now trial.timer nftables-hrun-inet-trial")
+	converge(timer, table)
+
+	timer.Absent = true
+	converge(timer, nftables.Table{Name: "trial", Persistent: true, Absent: true})
+	box.Sh("box", "! { find /etc; nft list tables; systemctl list-timers; } | grep trial")
 }

@@ -95,9 +95,11 @@ func (s Sequence) Sample() (before, after string) {
 }
 
 // Effects returns what any member reads and alters.
-func (s Sequence) Effects() (all tasks.Effects) {
+func (s Sequence) Effects(got string) (all tasks.Effects) {
 	for _, m := range s {
-		e := Effects(m.Task, "")
+		var output string
+		output, got, _ = strings.Cut(got, separator())
+		e := Effects(m.Task, output)
 		all.Reads = append(all.Reads, e.Reads...)
 		all.Alters = append(all.Alters, e.Alters...)
 	}

@@ -97,7 +97,7 @@ func systemUsages() map[string]recipes.RoleFunc {
 			return nil
 		},
 		"nftables.Table": func(h *recipes.Host) error {
-			h.Do(nftables.Table{Name: "filter", Rules: `chain input {
+			h.Do(nftables.Table{Name: "filter", Persistent: true, Rules: `chain input {
   type filter hook input priority filter; policy drop;
   ct state established,related accept
   tcp dport { 22, 443 } accept
