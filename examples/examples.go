@@ -1,5 +1,5 @@
-// Package examples holds the example inventories, which "hrun init --example" writes. Its
-// subdirectories are programs that use hrun as a library.
+// Package examples holds the example inventories and the shop, which "hrun init --example" writes.
+// Its other subdirectories are programs that use hrun as a library.
 package examples
 
 import (
@@ -13,3 +13,13 @@ var inventories embed.FS
 // Inventories returns the example inventories, as NAME.yaml. Their names and contents may
 // change between releases.
 func Inventories() fs.FS { return inventories }
+
+//go:embed shop
+var shop embed.FS
+
+// Shop returns the files of a Go service, its recipe and its inventory, without a go.mod. They may
+// change between releases.
+func Shop() fs.FS {
+	files, _ := fs.Sub(shop, "shop") // the name is valid
+	return files
+}

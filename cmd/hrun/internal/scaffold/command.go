@@ -24,20 +24,21 @@ func Command() *cobra.Command {
 	var clone, example string
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
-		Short: "Create an example inventory, or a Go module with a recipe",
+		Short: "Create a Go module with a recipe, or an example",
 		Long: `Create a Go module with a recipe, an inventory and a test, in DIR or the
 working directory. No file is overwritten, and a failure leaves none behind.
 
 The module requires this version of hrun. If that cannot be downloaded and this
 program is in a clone of hrun, the module builds against the clone instead.
 
-With --example, write an inventory for the built-in recipes, and print the
-commands to run next. This needs no Go. The examples are:
+With --example, write an example, and print the commands to run next. The shop
+is a module; the others are inventories for built-in recipes, and need no Go:
 
 ` + exampleTable(),
-		Example: `  hrun init --example hapx lab
-  hrun init site
-  hrun apply ./site -i site/hosts.yaml`,
+		Example: `  hrun init site
+  hrun apply ./site -i site/hosts.yaml
+  hrun init --example shop shop
+  hrun init --example hapx lab`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
@@ -45,12 +46,14 @@ commands to run next. This needs no Go. The examples are:
 		switch {
 		case !cmd.Flags().Changed("example"):
 			return initModule(ctx, in, dir, clone)
+		case example == shop:
+			return initShop(ctx, in, dir, clone)
 		case clone != "":
-			return cmderr.Usagef("--clone is for a Go module, and --example writes only an inventory; choose one")
+			return cmderr.Usagef("--clone is for a Go module, and every example but %s is only an inventory; choose one", shop)
 		}
 		return initExample(in, dir, example)
 	})
-	cmd.Flags().StringVar(&example, "example", "", "write the example inventory of this `name` instead of a module")
+	cmd.Flags().StringVar(&example, "example", "", "write the example of this `name`")
 	_ = cmd.RegisterFlagCompletionFunc("example", flags.Words(exampleNames()...))
 	cmd.Flags().StringVar(&clone, "clone", "", "build against the clone of hrun in this `directory` (default: $"+gotool.CloneVariable+")")
 	return cmd
@@ -64,17 +67,21 @@ func initExample(in *invocation.Invocation, dir, name string) error {
 	if _, err := create(dir, e.files); err != nil {
 		return err
 	}
-	guide := in.WithName(e.guide)
-	if dir != "." {
-		first := strings.Index(guide, "\n  ") // command
-		guide = guide[:first] + "\n  " + string(sh.Cmd("cd", dir)) + guide[first:]
-	}
+	guide := guideIn(dir, in.WithName(e.guide))
 	var written []string
 	for _, f := range e.files {
 		written = append(written, filepath.Join(dir, f.name))
 	}
 	_, err = fmt.Fprintf(in.Stdout, "Created %s.\n\n%s", strings.Join(written, " and "), guide)
 	return err
+}
+
+// guideIn makes the indented commands of a guide start by changing to a directory.
+func guideIn(dir, guide string) string {
+	if dir == "." {
+		return guide
+	}
+	return strings.Replace(guide, "\n  ", "\n  "+string(sh.Cmd("cd", dir))+"\n  ", 1)
 }
 
 // newModule creates a module with some files, and says if that depends on a clone that the user has not named.

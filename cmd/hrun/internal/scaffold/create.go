@@ -10,7 +10,7 @@ import (
 
 type file struct{ name, text string }
 
-// create writes new files into dir, and creates it if needed. If one of them exists or cannot
+// create writes new files into dir, and creates directories as needed. If one of them exists or cannot
 // be written, it leaves nothing behind. Otherwise undo removes all that it has created.
 func create(dir string, files []file) (undo func(), err error) {
 	var created []string // parents first
@@ -24,14 +24,12 @@ func create(dir string, files []file) (undo func(), err error) {
 			remove()
 		}
 	}()
-	for path := dir; isMissing(path) && path != filepath.Dir(path); path = filepath.Dir(path) {
-		created = slices.Insert(created, 0, path)
-	}
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, err
-	}
 	for _, f := range files {
 		path := filepath.Join(dir, f.name)
+		created = append(created, missingParents(path)...)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return nil, err
+		}
 		out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		if errors.Is(err, fs.ErrExist) {
 			return nil, errors.New(path + " already exists; choose another directory")
@@ -45,6 +43,14 @@ func create(dir string, files []file) (undo func(), err error) {
 		}
 	}
 	return remove, nil
+}
+
+// missingParents returns the outermost one first.
+func missingParents(path string) (dirs []string) {
+	for dir := filepath.Dir(path); isMissing(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		dirs = slices.Insert(dirs, 0, dir)
+	}
+	return dirs
 }
 
 func isMissing(path string) bool {

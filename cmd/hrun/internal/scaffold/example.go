@@ -23,7 +23,8 @@ type example struct {
 }
 
 func findExample(name string) (example, error) {
-	if names := exampleNames(); !slices.Contains(names, name) {
+	if !slices.Contains(inventoryNames(), name) {
+		names := exampleNames()
 		guess := ""
 		if near := inventory.Nearest(strings.TrimSuffix(name, ".yaml"), names); near != "" {
 			guess = fmt.Sprintf(" (did you mean %q?)", near)
@@ -54,7 +55,9 @@ func recordSetting(project string) string {
 		hostrecord.Variable, project, strings.ToLower(rand.Text()[:6]))
 }
 
-func exampleNames() []string {
+func exampleNames() []string { return append(inventoryNames(), shop) }
+
+func inventoryNames() []string {
 	names, _ := fs.Glob(examples.Inventories(), "*.yaml") // the pattern is valid
 	for i := range names {
 		names[i] = strings.TrimSuffix(names[i], ".yaml")
@@ -69,10 +72,11 @@ func exampleText(name string) string {
 
 // exampleTable returns a line for each example, with its summary.
 func exampleTable() string {
-	var rows []string
-	for _, name := range exampleNames() {
+	const row = "  %-12s%s"
+	rows := []string{fmt.Sprintf(row, shop, shopSummary)}
+	for _, name := range inventoryNames() {
 		summary, _, _ := strings.Cut(header(exampleText(name)), "\n")
-		rows = append(rows, fmt.Sprintf("  %-12s%s", name, summary))
+		rows = append(rows, fmt.Sprintf(row, name, summary))
 	}
 	return strings.Join(rows, "\n")
 }
