@@ -99,14 +99,14 @@ func TestDuplicatesAreFoundAfterARecipeHasEditedTheWork(t *testing.T) {
 		"removed":  func(w []recipes.Work) []recipes.Work { return slices.Delete(w, 3, 4) },
 		"reversed": func(w []recipes.Work) []recipes.Work { slices.Reverse(w); return w },
 		"inserted": func(w []recipes.Work) []recipes.Work {
-			return slices.Insert(w, 0, recipes.Work{Task: note{Name: "100"}})
+			return slices.Insert(w, 0, recipes.Work{Task: recipes.Message{Name: "100"}})
 		},
-		"appended": func(w []recipes.Work) []recipes.Work { return append(w, recipes.Work{Task: note{Name: "100"}}) },
+		"appended": func(w []recipes.Work) []recipes.Work { return append(w, recipes.Work{Task: recipes.Message{Name: "100"}}) },
 	} {
 		h := &recipes.Host{}
 		add := func(n int) {
 			for i := range n {
-				h.Do(note{Name: fmt.Sprint(i)})
+				h.Do(recipes.Message{Name: fmt.Sprint(i)})
 			}
 		}
 		add(100)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -17,7 +18,7 @@ func (h *Host) Debug(format string, args ...any) {
 	if h.messages > 1 {
 		m.Name = fmt.Sprint("debug ", h.messages)
 	}
-	h.Do(m)
+	h.add(Work{Task: m, debug: true, caller: program.CallSite()})
 }
 
 // Message is a task that changes nothing and prints a text. A [Deferred] task can return

@@ -78,6 +78,7 @@ func (e *NeedsError) Error() string {
 // asked records the facts that a build has requested.
 type asked struct {
 	probes  map[[2]string]sh.Script // by host and name
+	answers map[string]bool         // see [Play.noteAnswer]
 	needs   []Need
 	secrets []sh.Secret
 }
@@ -98,7 +99,9 @@ func (p *Play) fact(n Need) (printed string, known bool, err error) {
 		err = fmt.Errorf("fact %s: %w", n.Name, &UnrevealedError{Where: "its probe"})
 	}
 	printed, known = p.known.Fact(n.Host.Name, n.Name)
-	if !known {
+	if known {
+		p.noteAnswer(n.Host.Name, n.Name, printed)
+	} else {
 		p.need(n)
 	}
 	return printed, known, err

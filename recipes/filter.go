@@ -51,10 +51,14 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 
 func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
 	p := &Play{ctx: program.StartBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
-	defer program.EndBuild(p.ctx)
-	if err := p.build(rs); err != nil {
+	p.past = program.PastOf(known)
+	program.OutlineOf(p.ctx).Steps = p.outline
+	err := p.build(rs)
+	program.EndBuild(p.ctx)
+	if err != nil {
 		return nil, err
 	}
+	p.arrange()
 	if !f.IsZero() || slices.Contains(p.tags, Never) {
 		f.trim(p)
 	}

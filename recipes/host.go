@@ -57,7 +57,12 @@ type Work struct {
 	branch  *branch
 	barrier bool
 
-	caller program.Caller
+	debug  bool // from [Host.Debug]
+	repeat bool // of an earlier task from [Host.Do]
+
+	caller   program.Caller
+	harmless int32    // how many of the next tasks are known not to undo it
+	parts    *[2]Work // that were merged into it; may be nil
 }
 
 // shared reports whether the work is from [Host.Do], and may stand for several calls.
@@ -95,8 +100,9 @@ func (h *Host) addErrorAt(caller program.Caller, err error) {
 	h.AddError(&program.PlacedError{Caller: caller, Err: err})
 }
 
-// Do appends tasks that describe the host's state, in order. An identical task is added
-// only once, so two roles can require the same thing. A different task with the same name
+// Do appends tasks that describe the host's state, in order. Two roles can require the
+// same thing: an identical state or check is added again only if the work between them may have
+// changed it, and an identical script never is. A different task with the same name
 // is a contradiction, and fails the build; for a sequence, use [Host.Task].
 func (h *Host) Do(ts ...tasks.Task) {
 	caller := program.CallSite()
@@ -129,9 +135,35 @@ func (h *Host) add(added Work) {
 	case w.Limits != added.Limits:
 		h.addErrorAt(added.caller, fmt.Errorf("%s is added twice with different limits", t))
 	default:
-		w.Task = one
+		added.Task = one
+		h.addAgain(i, added)
+	}
+}
+
+// addAgain takes work that the host last has at an index. Any of the earlier steps may be the one that
+// makes the change, so they all get its handlers and tags.
+func (h *Host) addAgain(last int, added Work) {
+	title := added.Task.String()
+	for i := last; i >= 0; i-- {
+		w := &h.Work[i]
+		if w.Task.String() != title {
+			continue
+		}
+		w.Task = added.Task
 		w.addTags(h.tags)
 		w.notify(added.Notify)
+		if !w.repeat {
+			break
+		}
+	}
+	if !h.needsRepeat(last) {
+		return
+	}
+	added.repeat = true
+	added.Notify = h.Work[last].Notify
+	h.append(added)
+	if h.play != nil {
+		program.OutlineOf(h.play.Context()).Repeats = true
 	}
 }
 

@@ -114,7 +114,7 @@ func (l *lowering) steps(work []Work) (top []*program.Step) {
 			}
 			named[s.Title] = true
 		}
-		s.Repeatable = s.Kind == program.Task && (l.dynamic || named[s.Title])
+		s.Repeatable = s.Kind == program.Task && (l.dynamic || w.repeat || named[s.Title])
 		to := list(w.section)
 		*to = append(*to, s)
 	}
@@ -129,7 +129,7 @@ func (l *lowering) nextID() string {
 func (l *lowering) step(w Work) *program.Step {
 	s := &program.Step{
 		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify), Final: l.stage.final,
-		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller,
+		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause, Caller: w.caller, Repeat: w.repeat,
 	}
 	if l.tags != nil {
 		l.tags[s] = w.tags
@@ -168,12 +168,12 @@ func (l *lowering) options(s *program.Step, o *options) {
 		s.Title = delegatedTitle(o.on.Name, s.Title)
 		l.delegate(s, *o.on)
 	}
-	for _, condition := range o.triggers {
-		s.Notify = append(s.Notify, program.ConditionMarker(condition))
+	for _, dependent := range o.triggers {
+		s.Notify = append(s.Notify, dependent.conditionMarker())
 	}
 	if o.condition != "" {
-		m := program.ConditionMarker(o.condition)
-		s.If = &program.Step{ID: s.ID, Kind: program.Handler, Title: m.Name, Task: m, Marker: &m}
+		m := o.conditionMarker()
+		s.If = &program.Step{ID: s.ID, Kind: program.Handler, Title: program.ConditionMarker(o.condition).Name, Task: m, Marker: &m}
 	}
 }
 

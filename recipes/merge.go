@@ -14,6 +14,7 @@ func (h *Host) merge() {
 	var names map[string]bool // of all tasks; built for the first merge
 	kept := h.Work[:0]
 	for i, w := range h.Work {
+		w.harmless = 0 // the positions change
 		if len(kept) > 0 {
 			last := &kept[len(kept)-1]
 			if one, ok := merged(*last, w); ok {
@@ -24,7 +25,9 @@ func (h *Host) merge() {
 				if name == a || name == b || !names[name] { // otherwise it collides with a third task
 					names[a], names[b] = false, false
 					names[name] = true
+					last.parts = &[2]Work{*last, w}
 					last.Task = one
+					last.repeat = last.repeat && w.repeat
 					continue
 				}
 			}
@@ -32,6 +35,22 @@ func (h *Host) merge() {
 		kept = append(kept, w)
 	}
 	h.Work = kept
+}
+
+// unmerged returns the work as it was before [Host.merge].
+func unmerged(work []Work) (all []Work) {
+	for _, w := range work {
+		if w.parts == nil {
+			all = append(all, w)
+			continue
+		}
+		for _, part := range unmerged(w.parts[:]) {
+			part.Notify = w.Notify
+			part.tags = w.tags
+			all = append(all, part)
+		}
+	}
+	return all
 }
 
 func namesOf(lists ...[]Work) map[string]bool {

@@ -1,6 +1,10 @@
 package recipes
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+)
 
 // Roles are built for every host of a stage that runs once, since any may get to run it. A step
 // of such a stage therefore stands for the same step on all of them.
@@ -16,7 +20,8 @@ func (p *Play) onceStage(s Step) *Stage {
 }
 
 // counterpart returns the same step on another host of its stage. That is the one with the same
-// title or, since a title may name its host, the one that the same line of the role has added.
+// title or, since a title may name its host, the one that the same line of the role has added. Among
+// several, it is the one that is most like it.
 func (s Step) counterpart(on *Host) (Step, bool) {
 	i := slices.IndexFunc(s.host.Work, func(w Work) bool { return w.options == s.options })
 	if i < 0 || on == s.host {
@@ -29,7 +34,12 @@ func (s Step) counterpart(on *Host) (Step, bool) {
 		other := func(w Work) bool { return w.options == nil || !same(w) }
 		here, there := slices.DeleteFunc(slices.Clone(s.host.Work), other), slices.DeleteFunc(slices.Clone(on.Work), other)
 		if len(here) == len(there) {
-			w := there[slices.IndexFunc(here, func(w Work) bool { return w.options == s.options })]
+			var contents []identity.Content
+			for _, w := range there {
+				contents = append(contents, w.content())
+			}
+			position := slices.IndexFunc(here, func(w Work) bool { return w.options == s.options })
+			w := there[own.content().Closest(contents, position)]
 			return Step{on, w.Task.String(), w.options}, true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -54,6 +55,7 @@ type Play struct {
 	ctx      context.Context
 	faults   *multierror.Error
 	known    Facts
+	past     program.Past
 	asked    asked
 	filter   Filter
 	tags     []string   // sorted
@@ -146,6 +148,7 @@ func (p *Play) build(rs []Recipe) error {
 	for _, s := range p.Stages {
 		p.check(s)
 	}
+	p.recognizeAll()
 	p.allowPlaceholders()
 	if p.faults.ErrorOrNil() != nil {
 		return p.maskFaults()

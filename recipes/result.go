@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
@@ -56,10 +57,18 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 	default:
 		h.steps++
 		b := &branch{of: s, then: then, tags: h.tags, place: fmt.Sprintf("%s, task %d", h.place, h.steps), within: h.within}
+		b.caller = program.CallSite()
+		b.source = Work{Task: Message{Name: s.title}}
+		if source, ok := s.work(); ok {
+			b.source = source
+		}
+		if s.host != h && !h.expanding { // its stage may have run
+			s.options.followed = true
+		}
 		if h.play != nil && h.play.onceStage(s) != nil {
 			b.then = h.play.withSharedResult(s, then)
 		}
-		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b, caller: program.CallSite()})
+		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b, caller: b.caller})
 	}
 }
 
@@ -84,6 +93,12 @@ type branch struct {
 	then          func(*Host, Result) error
 	tags          []string
 	place, within string
+	source        Work // of the step
+	caller        program.Caller
+
+	outer     *branch   // that has added it; may be nil
+	namesakes []*branch // see [Host.noteNamesakes]
+	scope     string    // for [Host.arrange]; empty if its work stays as it is
 }
 
 // Result returns the result of a step of an earlier stage, on any host, or false if that
@@ -115,11 +130,12 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 		if !has || !includes(h.Name) {
 			continue
 		}
-		fact, known := p.known.Fact(h.Name, step.options.name)
+		fact, known := p.known.Fact(h.Name, p.resultName(step))
 		if !known {
 			p.need(Need{Host: h.Host, Name: step.options.name, All: true})
 			return Result{}, false
 		}
+		p.noteResult(step, fact)
 		if fact == program.FilteredOut { // on the other hosts too
 			break
 		}
@@ -174,6 +190,11 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 		h.AddError(errors.New("declare handlers and rolling updates outside After, so that the next run finds them after a crash"))
 	case len(p.asked.needs) > 0:
 		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
+	}
+	h.nameConditions(b)
+	h.warnOfOverwrites()
+	if b.scope != "" {
+		h.arrange(identity.Of(b.scope, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr).Sum())
 	}
 	keeps := p.filter.selector(h.Work, stageTags)
 	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !keeps(w) })

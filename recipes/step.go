@@ -31,8 +31,12 @@ type options struct {
 	user          string
 	on            *inventory.Host
 	ignoreFailure bool
-	condition     string   // it runs only if the marker of that name is pending
-	triggers      []string // the conditions that its change meets
+	recognition
+
+	condition string          // numbered among its namesakes; empty without [Step.IfChanged]
+	marker    *program.Marker // see [options.conditionMarker]
+	causes    []Step          // whose change meets the condition
+	triggers  []*options      // of the steps whose condition its change meets
 
 	flush program.Flush // see [Work.flush]
 }
@@ -45,6 +49,7 @@ func (h *Host) Task(t tasks.Task) Step {
 	h.steps++
 	s := Step{h, t.String(), &options{}}
 	s.options.name = program.ResultName(s.title, fmt.Sprintf("%s, task %d", h.place, h.steps))
+	s.options.position = s.options.name
 	if caller := program.CallSite(); h.accepts(t, caller) {
 		h.append(Work{Task: t, options: s.options, caller: caller})
 	}
@@ -160,7 +165,8 @@ func (s Step) IfChanged(earlier ...Step) Step {
 				return errors.New("IfChanged needs an earlier task of the same host and stage")
 			}
 			e.edit(func(*Work) error {
-				e.options.triggers = append(e.options.triggers, s.options.condition)
+				e.options.triggers = append(e.options.triggers, s.options)
+				s.options.causes = append(s.options.causes, e)
 				return nil
 			})
 		}
@@ -171,8 +177,7 @@ func (s Step) IfChanged(earlier ...Step) Step {
 	})
 }
 
-// newCondition returns a name for a task's marker that is the same in the next run, even
-// if unrelated tasks have been added.
+// newCondition returns the title of a task's condition, which saved plans hold.
 func (h *Host) newCondition(title string) string {
 	base := h.within + title
 	name := base

@@ -2,8 +2,11 @@ package recipes
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/identity"
 )
 
 // joined is a stage of the play, with the variant whose settings it has.
@@ -16,6 +19,7 @@ type joined struct {
 func (all builds) merge(used []*built) ([]*Stage, error) {
 	var list []joined
 	for _, b := range used {
+		all.align(b, used[0])
 		var pending []joined // wait for the next stage that others have too
 		next := 0
 		for _, s := range b.stages {
@@ -53,12 +57,59 @@ func sameSettings(a, b Stage) bool {
 	return reflect.DeepEqual(a, b)
 }
 
+// sameWork ignores the order, which a loop over a map changes with each build.
 func sameWork(a, b *Host) bool {
-	same := func(a, b Work) bool {
-		a.caller, b.caller = 0, 0
-		return reflect.DeepEqual(a, b)
+	own, others := comparableCalls(a), comparableCalls(b)
+	return reflect.DeepEqual(own, others) && reflect.DeepEqual(a.Rolling, b.Rolling)
+}
+
+// comparableCalls returns a host's calls by their IDs, without what follows from their positions.
+func comparableCalls(h *Host) map[string][]any {
+	all := map[string][]any{}
+	calls := h.calls()
+	for i, id := range callIDs(calls) {
+		c := calls[i]
+		notified := map[string]bool{}
+		for _, hd := range c.Notify {
+			notified[hd.Name] = true
+		}
+		if c.debug {
+			c.Task = nil
+		}
+		all[id] = append(all[id], c.Task, c.handler, c.Limits, c.tags, c.section, c.branch, notified)
+		if o := c.options; o != nil {
+			all[id] = append(all[id], o.on, o.ignoreFailure, o.condition != "")
+		}
+		if c.Task != nil {
+			all[id] = append(all[id], c.content().Sum())
+		}
 	}
-	return slices.EqualFunc(a.Work, b.Work, same) && reflect.DeepEqual(a.Handlers, b.Handlers) && reflect.DeepEqual(a.Rolling, b.Rolling)
+	return all
+}
+
+// align puts the stages of a variant in the order of another's, if their order is a matter of chance.
+// Otherwise they could not be joined, and a stage that is to run once would run for each.
+func (all builds) align(b, model *built) {
+	const tries = 100 // a map of two keys has its other order once in eight loops
+	own, wanted := stageNames(b.stages), stageNames(model.stages)
+	if slices.Equal(own, wanted) || !maps.Equal(counted(own), counted(wanted)) {
+		return
+	}
+	for range tries {
+		if !slices.Equal(own, stageNames(all.build(b.variant).stages)) {
+			var order identity.Order
+			identity.Arrange(&order, "", wanted, model.stages)
+			identity.Arrange(&order, "", own, b.stages)
+			return
+		}
+	}
+}
+
+func stageNames(stages []*Stage) (names []string) {
+	for _, s := range stages {
+		names = append(names, s.Name)
+	}
+	return names
 }
 
 // join adds the hosts that another variant has built to a stage.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -39,6 +40,8 @@ type Job struct {
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
 	book     pin.Book          // of what they read, for a plan
+
+	order *identity.Order // nil unless it is making or applying a plan
 
 	pruning *engine.Review // nil unless its runs remove leftovers
 
@@ -148,6 +151,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 	}
 	var found plan.Recorder
 	ctx = program.WithPlan(ctx)
+	defer j.keepOrder(ctx, &identity.Order{})()
 	j.book.Open(j.preparedIn == ctx)
 	result, err := j.Check(ctx, append([]report.Reporter{&found}, also...)...)
 	sources := j.book.Close()
@@ -161,7 +165,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		}
 	}
 	warned := len(j.request.warnings)
-	if mayVary(made.Tasks, sources) {
+	if mayVary(made.Tasks, sources) || j.buildsMayVary(ctx, made.Tasks) {
 		if err := j.markVarying(ctx, made.Tasks); err != nil {
 			return plan.Plan{}, result, err
 		}
@@ -219,6 +223,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return Result{}, j.request.abort(err)
 	}
 	defer j.book.Values().Rest()
+	defer j.followOrder(ctx, made)()
 	j.expect(ctx, made)
 	defer j.book.Apply(pin.Applied{})
 	var found checked
@@ -306,6 +311,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Answers = &j.answers
 		b.Cleanups = j.cleanups
 		b.AuditsParameters = !j.request.options.CommandLine
+		b.Order = j.order
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {

@@ -39,6 +39,14 @@ func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (
 		planning = program.WithPlan(ctx)
 	}
 	s, stale := against(planning, false)
+	if stale && made.Order == nil && j.hasRepeats() {
+		earlier := program.WithBuild(planning, func(b *program.Build) { b.NoRepeats = true })
+		once, _ := against(earlier, false)
+		if once.err == nil {
+			j.request.warn(errors.New(warning.UnreachedTask.Label("the recipe repeats a state or a check that the plan has only once; plan again to include the repetition")))
+			return earlier, once
+		}
+	}
 	if !stale || !made.Made.IsZero() {
 		return planning, s
 	}
@@ -206,6 +214,7 @@ func (j *Job) frozen() jobBuild {
 		maps.DeleteFunc(kept[host], func(name, _ string) bool { return program.IsResult(name) })
 	}
 	return func(ctx context.Context, now recipes.Facts) (*recipes.Play, error) {
+		delete(kept, program.PastHost)
 		for host, all := range now {
 			for name, printed := range all {
 				if _, known := kept.Fact(host, name); !known {

@@ -55,7 +55,8 @@ func (j *Job) markVarying(ctx context.Context, tasks []plan.Task) error {
 	}
 	varies := map[position]bool{}
 	var titles []string
-	for _, d := range (plan.Plan{Tasks: tasks}).Compare(again.tasks) {
+	differences := plan.Plan{Tasks: tasks}.Compare(again.tasks)
+	for _, d := range differences {
 		t := d.Then
 		if t == nil {
 			t = d.Now
@@ -73,7 +74,7 @@ func (j *Job) markVarying(ctx context.Context, tasks []plan.Task) error {
 		j.request.warn(errors.New(warning.VaryingTask.Labelf(
 			"the plan cannot be applied as it is, because these tasks come out differently in each check: %s; "+
 				"they may use a time or another value from a command, a lookup or a fact; %s",
-			strings.Join(slices.Compact(titles), ", "), varyingHint(j.request.options.audience()))))
+			strings.Join(slices.Compact(titles), ", ")+addedAt(j.linesOf(differences)), varyingHint(j.request.options.audience()))))
 	}
 	return nil
 }
@@ -89,6 +90,14 @@ func secondCheckFailed(titles []string) error {
 			"applying the plan starts with the same check, so that may fail too", at))
 }
 
+// addedAt returns the lines of a recipe in parentheses, after a space.
+func addedAt(lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return " (added at " + strings.Join(lines, ", ") + ")"
+}
+
 // varyingHint says how to consent.
 func varyingHint(a fault.Audience) string {
 	return a.Setting("--finish lets the tasks that vary use the present values", "Options.BeyondPlan can let the tasks that vary use the present values")
@@ -98,13 +107,14 @@ func varyingHint(a fault.Audience) string {
 type varyingError struct {
 	*plan.StaleError
 	audience fault.Audience
+	lines    []string // of the recipe
 }
 
 func (e varyingError) Unwrap() error { return e.StaleError }
 
 func (e varyingError) Error() string {
 	_, tasks, _ := strings.Cut(e.StaleError.Error(), "\n")
-	return "nothing was changed, because these tasks differ from the plan, as they do in each check; " + varyingHint(e.audience) + "\n" + tasks
+	return "nothing was changed, because these tasks differ from the plan, as they do in each check" + addedAt(e.lines) + "; " + varyingHint(e.audience) + "\n" + tasks
 }
 
 // consentToVarying returns the tasks that the run is to be held to, if only those that vary differ from
@@ -136,7 +146,7 @@ func (j *Job) consentToVarying(ctx context.Context, planned, found []plan.Task, 
 	ask := j.request.options.BeyondPlan
 	consents := ask != nil && ask(ctx, &plan.StaleError{Differences: []plan.Difference{first}, Underway: true})
 	if !consents {
-		return nil, varyingError{stale, j.request.options.audience()}
+		return nil, varyingError{stale, j.request.options.audience(), j.linesOf(stale.Differences)}
 	}
 	held := slices.Clone(found)
 	for i := range held {

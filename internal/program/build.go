@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/identity"
 )
 
 // Build is all that building and running a play depend on, besides the inventory, the facts and
@@ -22,6 +23,13 @@ type Build struct {
 
 	// AwaitsLocalFiles says that the play is built again once a stage has changed the control node.
 	AwaitsLocalFiles bool
+
+	// Order is nil unless the build is for a saved plan. OrderScope sets apart the uses of a Go role in a playbook.
+	Order      *identity.Order
+	OrderScope string
+
+	// NoRepeats makes Host.Do add a task only once, for the plans of releases that did so.
+	NoRepeats bool
 
 	// HostRecord may be nil. A command fills it in before the job runs.
 	HostRecord *hostrecord.Options

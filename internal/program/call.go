@@ -28,6 +28,8 @@ type Call struct {
 	// Handlers are those of its host and stage, in order. They are set when that is lowered.
 	Handlers []Declared
 
+	Data any `digest:"-"` // its arguments, which tell it from other calls of its name
+
 	StandIn tasks.Task // for a simulation; may be nil
 }
 

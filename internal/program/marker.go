@@ -77,15 +77,9 @@ func UpdateMarker(name string) Marker {
 	return Marker{Name: UpdatePrefix + name, Action: endOfUpdate{}}
 }
 
-// ConditionMarker returns the marker of a task that runs if another one has changed.
-func ConditionMarker(task string) Marker {
-	return Marker{Name: "condition of " + task, Action: condition{}}
-}
-
 type (
 	noAction    struct{}
 	endOfUpdate struct{ noAction }
-	condition   struct{ noAction }
 )
 
 func (noAction) Do() sh.Script   { return ":" }
@@ -93,9 +87,6 @@ func (noAction) Paid() sh.Script { return "" }
 
 // IsUpdate reports whether m is from [UpdateMarker].
 func (m Marker) IsUpdate() bool { return m.Action == endOfUpdate{} }
-
-// IsCondition reports whether m is from [ConditionMarker].
-func (m Marker) IsCondition() bool { return m.Action == condition{} }
 
 // String returns "handler NAME", or "turn at NAME" for a rolling update. Saved plans hold
 // these names.
@@ -120,7 +111,11 @@ func (m Marker) Probe() sh.Script {
 	if paid == "" {
 		paid = "false"
 	}
-	return `debt="$hrun_state"/owed/` + sh.Word(m.File()) + `
+	find := "debt=" + pathOf(m.File())
+	for _, file := range Inherited(m) {
+		find += `; [ -e "$debt" ] || debt=` + pathOf(file)
+	}
+	return find + `
 if [ ! -e "$debt" ]; then
   for dir in "$hrun_state" "$hrun_state"/owed; do
     if [ -d "$dir" ] && [ ! -x "$dir" ]; then echo "cannot look into $dir" >&2; exit 2; fi
@@ -135,7 +130,11 @@ case $? in 0) echo paid ;; 1) echo owed ;; *) exit 2 ;; esac`
 
 // Question implements [tasks.Questioner]. It is answered if the marker is not pending.
 func (m Marker) Question() tasks.Question {
-	return tasks.Question{Probe: m.Probe(), Answer: `[ ! -e "$hrun_state"/owed/` + sh.Word(m.File()) + ` ] || return
+	absent := "[ ! -e " + pathOf(m.File()) + " ]"
+	for _, file := range Inherited(m) {
+		absent += " && [ ! -e " + pathOf(file) + " ]"
+	}
+	return tasks.Question{Probe: m.Probe(), Answer: absent + ` || return
 for dir in "$hrun_state" "$hrun_state"/owed; do [ ! -d "$dir" ] || [ -x "$dir" ] || return; done
 echo none`}
 }
@@ -166,7 +165,15 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 }
 
 // Remove returns the script that removes the marker.
-func (m Marker) Remove() sh.Script { return `rm -f "$hrun_state"/owed/` + sh.Word(m.File()) }
+func (m Marker) Remove() sh.Script {
+	script := "rm -f " + pathOf(m.File())
+	for _, file := range Inherited(m) {
+		script += " " + pathOf(file)
+	}
+	return script
+}
+
+func pathOf(file string) sh.Script { return `"$hrun_state"/owed/` + sh.Word(file) }
 
 // File returns the name of the marker's file. The prefix sets it apart from temporary files.
 func (m Marker) File() string { return "to-" + url.QueryEscape(m.Name) }

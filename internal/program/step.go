@@ -47,6 +47,10 @@ type Step struct {
 	// same thing. The engine does not need it.
 	Repeatable bool
 
+	// Repeat means that the step verifies the state of an earlier one again. If its task turns out to be
+	// work that always runs, that is not done twice.
+	Repeat bool
+
 	Marker *Marker // of a Handler
 	Covers []*Step // of the marker of a rolling update: the steps around the work
 	Block  *Block  // of a Try

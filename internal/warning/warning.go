@@ -67,6 +67,7 @@ const (
 	NoStandby            Name = "no-standby"
 	OtherSystem          Name = "other-system"
 	OutsideLimit         Name = "outside-limit"
+	OverwrittenFile      Name = "overwritten-file"
 	PackageLists         Name = "package-lists"
 	PackagesInstalling   Name = "packages-installing"
 	PartialCluster       Name = "partial-cluster"
@@ -110,7 +111,7 @@ func Names() []Name {
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
-		NoMatch, NoStandby, OtherSystem, OutsideLimit, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnboundParameters, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,

@@ -99,7 +99,7 @@ func newCall(h *recipes.Host, s interp.Invocation, args string, values []vars.St
 		}
 		return play.Call(ctx, d, &h.Host, around)
 	}
-	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand}}, nil
+	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand, Data: stand.Key}}, nil
 }
 
 // evaluate sets the arguments of a call, and what its module needs to evaluate templates itself.

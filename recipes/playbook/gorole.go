@@ -143,6 +143,10 @@ func (b *building) run(a interp.Arrival, role recipes.Role, secrets recipes.Secr
 	ctx := context.WithValue(b.walk.In(b.role.outer.Context()), buildingKey{}, b)
 	ctx = program.WithBuild(ctx, func(build *program.Build) {
 		build.StepTags = b.tags
+		build.OrderScope = a.Position
+		if a.Lenient {
+			build.Order = nil
+		}
 		build.Adding = b.noteAssigned
 		build.Listing = build.Listing || a.Lenient
 	})

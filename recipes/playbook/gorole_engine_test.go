@@ -190,3 +190,26 @@ func TestTaskOfARecipeImportsAGoRole(t *testing.T) {
 	l.apply(site("app"))
 	l.expect(l.read("a/log")+l.records(), "7 theirs restart")
 }
+
+func TestGoRoleInAnotherOrderEachTime(t *testing.T) {
+	l := newLab(t, "a")
+	names, check := []string{"ann", "bob"}, "false"
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		slices.Reverse(names)
+		release := h.Task(file.Content{Path: l.dir + "/a/release"})
+		for _, name := range names {
+			script := fmt.Sprintf("%s %[2]sdb && echo %[2]s >>%s/a/%[2]s", check, name, l.dir)
+			if check == "true" { // the fix changes the names of the markers
+				script = ": " + name + "user; " + script
+			}
+			h.Task(command.Run{Name: "migrate", Script: sh.Script(script)}).IfChanged(release)
+		}
+		return nil
+	})
+	b := l.play("\nroles: [app]")
+	l.fails("migrate", b)
+	check = "true"
+	l.planAndApply(b)
+	l.apply(b)
+	l.expect(l.read("a/ann")+l.read("a/bob"), "annbob")
+}

@@ -41,8 +41,8 @@ func (b *building) read(h *recipes.Host, at source) (*interp.GoYAML, error) {
 	return &interp.GoYAML{Included: included}, err
 }
 
-func (b *building) flow(title string, y *interp.GoYAML) program.Flow {
-	call := &program.Call{}
+func (b *building) flow(title string, y *interp.GoYAML, data ...any) program.Flow {
+	call := &program.Call{Data: data}
 	b.written[call] = y
 	return program.Flow{Name: title, Call: call}
 }
@@ -56,14 +56,14 @@ func (b *building) task(h *recipes.Host, at source, values []vars.Struct) (progr
 		return program.Flow{}, err
 	}
 	t := y.Tasks[0]
-	return b.flow(cmp.Or(t.Name, t.Action, "block"), y), nil
+	return b.flow(cmp.Or(t.Name, t.Action, "block"), y, at.text, y.Vars), nil
 }
 
 // call takes a module call whose arguments are evaluated.
 func (b *building) call(s interp.Invocation, own ansible.Ranked) program.Flow {
 	t := &project.Task{Action: s.Action, Module: project.ShortName(s.Action), Args: []value.Node{s.Args}}
 	t.Place, t.Name = s.Place, titleOf(s)
-	return b.flow(t.Name, &interp.GoYAML{Included: &project.Included{Tasks: []*project.Task{t}}, Vars: own, Output: true})
+	return b.flow(t.Name, &interp.GoYAML{Included: &project.Included{Tasks: []*project.Task{t}}, Vars: own, Output: true}, s.Args)
 }
 
 // yamlHandler is the action of a handler in YAML. Two are equal if their text is.

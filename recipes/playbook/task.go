@@ -101,7 +101,9 @@ func newTask(h *recipes.Host, at source, values []vars.Struct) (program.Flow, er
 	if err != nil {
 		return program.Flow{}, err
 	}
-	return single.Flow(), nil
+	flow := single.Flow()
+	flow.Call.Data = []any{at.text, given}
+	return flow, nil
 }
 
 // source is a task or a handler in a Go file.

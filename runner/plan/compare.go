@@ -1,12 +1,14 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -125,7 +127,18 @@ func (p Plan) Compare(now []Task) []Difference {
 			ds = append(ds, Difference{Now: is})
 		}
 	}
+	if slices.ContainsFunc(p.Tasks, Task.awaitsResult) && slices.ContainsFunc(now, Task.awaitsResult) {
+		// Each stands for the rest of the play, whichever result the recipe has asked for first.
+		ds = slices.DeleteFunc(ds, func(d Difference) bool { return cmp.Or(d.Then, d.Now).awaitsResult() })
+	}
+	if len(ds) == 0 {
+		return nil
+	}
 	return ds
+}
+
+func (t Task) awaitsResult() bool {
+	return t.Result == report.Waiting && t.ID == program.RestOfPlay && t.Digest == "" && strings.HasPrefix(t.Task, "stages after ")
 }
 
 // same tells whether a task of a plan is what is found now. One without a digest

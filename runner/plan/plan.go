@@ -64,6 +64,10 @@ type Plan struct {
 	// The run compares each when it reads it. It is empty if the tasks show all that the run may do.
 	Snapshot string `json:"snapshot,omitempty"`
 
+	// Order has keyed digests of the stages and steps of Go recipes, in the order of the check. If a recipe builds
+	// the same ones in another order, as a loop over a map does, a runner.Job puts them in this one.
+	Order []string `json:"order,omitempty"`
+
 	// Places are the directories of the project and of installed roles. In another checkout, a task that
 	// differs only by these paths is the same task.
 	Places map[string]string `json:"places,omitempty"`

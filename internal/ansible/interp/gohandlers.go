@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -53,7 +54,25 @@ func (t *translator) handlers() (list []*project.Task) {
 }
 
 func (t *translator) condition(s *program.Step) *project.Task {
-	return &project.Task{Keywords: project.Keywords{Name: plain(s.Marker.Name)}, Action: goCondition, Module: goCondition}
+	return &project.Task{Keywords: project.Keywords{Name: plain(s.Marker.Name), Code: s.Marker}, Action: goCondition, Module: goCondition}
+}
+
+// inherits reports whether h is a condition for whose task an earlier run has left a record under another name.
+func (h handler) inherits(w *walker, r program.Record) bool {
+	m, isCondition := h.task.Code.(*program.Marker)
+	if !isCondition {
+		return false
+	}
+	stored, key := identity.CutKey(r.Name)
+	for _, name := range program.NumberedNames(*m) {
+		if stored == w.markerOf(&project.Task{Keywords: project.Keywords{Name: plain(name)}}, h.scope) {
+			r.Name = name + key
+			r.Origin.Task = strings.TrimPrefix(r.Origin.Task, h.scope.qualified(""))
+			_, inherits := program.Inherit(*m, r)
+			return inherits
+		}
+	}
+	return false
 }
 
 // useName returns the name that the records of a role's conditions start with. A later use in the play gets

@@ -47,6 +47,8 @@ type Arrival struct {
 	View  func(own vars.Ranked) *vars.View // with the role's own variables
 	Facts map[string]string                // what their probes have printed, by name
 
+	Position string // of this use in the run
+
 	Read func(task value.Node, handler bool) (*project.Included, error) // as if it were in the role's files
 
 	// StartsAt reports whether the run starts at a task of some name. It is nil once the host has started.
@@ -119,6 +121,7 @@ func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
 	a.View = func(own vars.Ranked) *vars.View {
 		return w.run.vars.View(w.host, own.Assign(state), sc.over(layers, own))
 	}
+	a.Position = fmt.Sprint(w.tree.Name, w.tree.Place.Line, sc.position)
 	a.StartsAt = startsAt(w, sc)
 	a.Defaults = moduleDefaults(w, sc, a.View)
 	a.Read = func(task value.Node, handler bool) (*project.Included, error) {

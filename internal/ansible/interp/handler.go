@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 )
@@ -50,7 +51,7 @@ type notifications struct {
 
 // markerOf names a handler in a way that later runs repeat, and that fits a file name.
 func (p *Play) markerOf(t *project.Task, sc *scope) string {
-	name := handlerName(t)
+	name, key := identity.CutKey(handlerName(t))
 	if n := p.namesakes[name]; n > 0 && sc.role() == nil {
 		name += fmt.Sprintf(" (%d)", n+1)
 	}
@@ -59,7 +60,7 @@ func (p *Play) markerOf(t *project.Task, sc *scope) string {
 		sum := sha256.Sum256([]byte(name))
 		name = fmt.Sprintf("%.16s %x", name, sum[:8])
 	}
-	return name
+	return name + key
 }
 
 func handlerName(t *project.Task) string {

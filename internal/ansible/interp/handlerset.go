@@ -110,7 +110,7 @@ func (hs handlerSet) claim(w *walker, i int) {
 // belongs reports whether a record is that of the handler's present instance.
 func (hs handlerSet) belongs(w *walker, r program.Record, h *handler) bool {
 	if r.Name != h.marker && !strings.HasPrefix(r.Name, h.marker+instanceMark) {
-		return hs.hasTitleOf(w, r, h)
+		return h.inherits(w, r) || hs.hasTitleOf(w, r, h)
 	}
 	if len(r.Notes) == 0 { // from an older release
 		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !hs.isShadowed(w, h))

@@ -101,6 +101,7 @@ func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 			in := in
 			in.notify = nil
 			it.when = h.newItem(s.If, in)
+			h.inheritMarkers(it.when)
 			items = append(items, it.when)
 		}
 	}

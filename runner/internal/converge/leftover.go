@@ -62,6 +62,9 @@ func (f *Fleet) WarnOfLeftovers() {
 	for _, h := range f.hosts {
 		for _, m := range h.Markers() {
 			known[file{h.handlers.leftover.dir, m.File()}] = true
+			for _, name := range program.Inherited(m) {
+				known[file{h.handlers.leftover.dir, name}] = true
+			}
 		}
 	}
 	hosts := map[string][]string{} // by path

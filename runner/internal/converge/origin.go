@@ -40,8 +40,10 @@ func (it *item) leftBehind() *program.Record {
 	if m == nil || m.IsUpdate() || h.handlers.notified[m.File()] || h.recovered() {
 		return nil
 	}
-	if r, ok := h.handlers.unclaimed[m.File()]; ok {
-		return &r
+	for _, file := range append(program.Inherited(*m), m.File()) {
+		if r, ok := h.handlers.unclaimed[file]; ok {
+			return &r
+		}
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (it *item) planFrom(output string) (p plan) {
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
 	}
-	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
+	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) || it.step.Repeat && p.change.Always {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	if p.change.Tentative == "" && it.changingSource != "" {

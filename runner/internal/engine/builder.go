@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -34,6 +35,8 @@ type builder struct {
 	build func(recipes.Facts) (*recipes.Play, error)
 	facts recipes.Facts
 	done  []*recipes.Stage // that next has returned so far
+	last  *recipes.Play    // that they are from
+	past  past
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
@@ -48,18 +51,14 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 // next returns the stages that can run with the facts that are available, and those
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
-	play, err := b.play(ctx)
+	play, err := b.continuation(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	if b.idle > maxIdle {
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
-	for i, s := range b.done {
-		if i >= len(play.Stages) || play.Stages[i].Name != s.Name {
-			return nil, nil, fmt.Errorf("stage %s has run, but is no longer part of the play now that all facts are known: run again", s.Name)
-		}
-	}
+	b.last = play
 	end := len(play.Stages)
 	for _, n := range play.Needs() {
 		if program.IsResult(n.Name) {
@@ -139,6 +138,9 @@ func (b *builder) learnResults() {
 		default:
 			b.facts.Add(n.Host.Name, n.Name, program.OutsideLimit)
 		}
+	}
+	if waiting != nil { // the next build may ask for another of them first
+		maps.Copy(b.postponed, unknown)
 	}
 	b.run.settle(waiting, (*converge.Host).PostponeFact)
 }

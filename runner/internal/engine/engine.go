@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
@@ -92,6 +93,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 	if err != nil {
 		return b.done, err
 	}
+	delete(b.facts, program.PastHost) // it covers secrets, and hosts keep a digest of the facts
 	pruning, err := r.settleLeftovers(ctx, b.done, b.facts)
 	return slices.Concat(b.done, pruning), err
 }

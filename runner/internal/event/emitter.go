@@ -3,10 +3,12 @@
 package event
 
 import (
+	"cmp"
 	"errors"
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/mask"
@@ -33,7 +35,7 @@ func (em *Emitter) Emit(e report.Event) {
 	}
 	e.Time = time.Now()
 	if panicked, ok := errors.AsType[*fault.PanicError](e.Err); ok {
-		e.Stderr = panicked.Stack
+		e.Stderr = cmp.Or(program.RecipeFrames(panicked.Stack), panicked.Stack)
 	}
 	em.Mask.Event(&e)
 	n := ordinary

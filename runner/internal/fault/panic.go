@@ -52,7 +52,7 @@ func stack() string {
 	panicked := false
 	for {
 		frame, more := frames.Next()
-		if panicked && !strings.HasPrefix(frame.Function, "runtime.") {
+		if panicked && !strings.HasPrefix(frame.Function, "runtime.") && !strings.HasSuffix(frame.Function, "/recipes.catchMust") { // that only passes it on
 			fmt.Fprintf(&b, "%s\n\t%s:%d\n", frame.Function, frame.File, frame.Line)
 		}
 		panicked = panicked || frame.Function == "runtime.gopanic"

@@ -106,3 +106,25 @@ func (r renamer) steps(planned, found []plan.Step) []plan.Step {
 	}
 	return planned
 }
+
+// Positions returns the planned tasks with the IDs that a check has found for them, as far as their
+// titles tell. These differ if a plan lacks its order, and the recipe has a loop over a map.
+func Positions(planned, found []plan.Task) []plan.Task {
+	type name struct{ host, stage, title string }
+	idsOf := func(tasks []plan.Task) map[name][]string {
+		ids := map[name][]string{}
+		for _, t := range tasks {
+			n := name{t.Host, t.Stage, t.Task}
+			ids[n] = append(ids[n], t.ID)
+		}
+		return ids
+	}
+	then, now := idsOf(planned), idsOf(found)
+	planned = slices.Clone(planned)
+	for i, t := range planned {
+		if n := (name{t.Host, t.Stage, t.Task}); t.ID != "" && len(then[n]) == 1 && len(now[n]) == 1 {
+			planned[i].ID = now[n][0]
+		}
+	}
+	return planned
+}

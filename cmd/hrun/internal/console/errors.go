@@ -22,7 +22,7 @@ func (c *Console) PrintErrors(err error) {
 			continue
 		}
 		if panicked, ok := e.(*runner.PanicError); ok {
-			_, _ = fmt.Fprintf(c.Stderr, "%s: internal error, a bug in hrun or in a recipe: %s\n%s", c.Name, c.Masked(e.Error()), panicked.Stack)
+			c.printPanic(panicked)
 		} else if !cmderr.Reported(e) {
 			c.printError(cmp.Or(c.ErrorPrefix, c.Name+": ") + report.Excerpt(c.WithName(c.Masked(e.Error()))))
 			c.printQuote(e)

@@ -1,0 +1,35 @@
+package program
+
+import (
+	"slices"
+	"strings"
+)
+
+const module = "github.com/hrun-dev/hrun/"
+
+// RecipeFrames shortens the stack of a panic, which has two lines for each frame, to the place of the
+// panic and the user's own code that package recipes has called. It returns "" if there is no such code.
+func RecipeFrames(stack string) string {
+	var kept, own string
+	found := false
+	for lines := range slices.Chunk(slices.Collect(strings.Lines(stack)), 2) {
+		function, frame := lines[0], strings.Join(lines, "")
+		name, inModule := strings.CutPrefix(function, module)
+		switch {
+		case !inModule || strings.HasPrefix(name, "examples/") || strings.Contains(name, "_test."):
+			kept += frame
+			found = found || !isStandard(function)
+		case kept == "":
+			kept = frame
+		case found && strings.HasPrefix(name, "recipes."):
+			own = kept
+		}
+	}
+	return own
+}
+
+// isStandard reports whether a frame is from a part of Go's library that hrun calls during a build.
+func isStandard(function string) bool {
+	pkg, _, _ := strings.Cut(function, ".")
+	return slices.Contains([]string{"slices", "maps", "sort", "sync", "reflect", "strings", "fmt", "iter", "regexp"}, pkg)
+}

@@ -1,0 +1,281 @@
+package recipes
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// What a check finds depends on the order of the work: a step may wait for an earlier one, or edit the
+// same file. So each build for a saved plan is put in the order of the first; see [identity.Order].
+
+// arrange does that for the stages that have not run, and for their work.
+func (p *Play) arrange() {
+	build := program.BuildOf(p.Context())
+	if build.Order == nil {
+		return
+	}
+	// With other facts or results, a recipe may have a reason for another order.
+	scope := identity.Of(build.OrderScope, p.asked.answers).Sum()
+	ids := stageIDs(p.Stages)
+	count := counted(ids)
+	for i, s := range p.Stages {
+		if count[ids[i]] > 1 || i < p.past.Stages {
+			continue
+		}
+		var names []string
+		for _, h := range s.Hosts {
+			names = append(names, h.Name)
+			h.arrange(identity.Sum(scope, ids[i], h.Name))
+		}
+		if s.Once {
+			identity.Arrange(build.Order, scope+ids[i], names, s.Hosts)
+		}
+	}
+	from, to := p.past.Stages, p.independentStages()
+	if len(p.asked.answers) == 0 { // the first build had the same stages
+		from = 0
+	}
+	if from < to && len(count) == len(ids) {
+		identity.Arrange(build.Order, scope, ids[from:to], p.Stages[from:to])
+	}
+}
+
+// noteAnswer records a fact that the build has read.
+func (p *Play) noteAnswer(host, name, printed string) {
+	if program.BuildOf(p.Context()).Order == nil {
+		return
+	}
+	if p.asked.answers == nil {
+		p.asked.answers = map[string]bool{}
+	}
+	p.asked.answers[identity.Sum(host, name, printed)] = true
+}
+
+// noteResult does so for a result, whose name is only a position.
+func (p *Play) noteResult(s Step, fact string) {
+	if w, ok := s.work(); ok && !strings.HasPrefix(fact, program.Result{Skipped: true}.Fact()) {
+		p.noteAnswer(s.host.Name, w.content().Timeless().Sum(), fact)
+	}
+}
+
+// independentStages returns how many stages run before the play is built again. It is 0 if the play
+// has playbooks, which are in a fixed order.
+func (p *Play) independentStages() int {
+	if slices.ContainsFunc(p.Stages, func(s *Stage) bool { return s.late != nil }) {
+		return 0
+	}
+	n := len(p.Stages)
+	creates := slices.ContainsFunc(p.Stages, func(s *Stage) bool { return len(s.Creates) > 0 })
+	for _, need := range p.Needs() {
+		if creates || program.IsResult(need.Name) {
+			n = min(n, need.Before)
+		}
+	}
+	return n
+}
+
+// stageIDs returns the names of the stages, with their work where the names are the same.
+func stageIDs(stages []*Stage) []string {
+	ids := stageNames(stages)
+	count := counted(ids)
+	for i, s := range stages {
+		if count[s.Name] == 1 {
+			continue
+		}
+		var work []string
+		for _, h := range s.Hosts {
+			steps, _ := h.outline()
+			for _, step := range steps {
+				work = append(work, h.Name+step.Sum())
+			}
+		}
+		ids[i] += identity.SumOfSet(work)
+	}
+	return ids
+}
+
+func counted(texts []string) map[string]int {
+	count := map[string]int{}
+	for _, text := range texts {
+		count[text]++
+	}
+	return count
+}
+
+// call is one thing that a role has done: it has added work, declared a handler, or flushed.
+type call struct {
+	Work    // of a flush, only the section
+	handler *Handler
+	flushes int // the number of a flush
+}
+
+// arrange puts the host's work and handlers in their first order. Tasks in YAML stay as they are, since
+// their frame has their order too.
+func (h *Host) arrange(scope string) {
+	if h.frame != nil || h.play == nil {
+		return
+	}
+	calls := h.calls()
+	ids := callIDs(calls)
+	count := counted(ids)
+	canExpand := !h.expanding && program.BuildOf(h.play.Context()).OrderScope == ""
+	for i, c := range calls {
+		if c.branch != nil && count[ids[i]] > 1 && canExpand { // only their functions differ
+			ids[i] += identity.SumOfSet(h.likelyWork(c.branch).Texts)
+		}
+	}
+	if ambiguous(calls, ids) {
+		return
+	}
+	for i, c := range calls {
+		if c.branch != nil {
+			c.branch.scope = scope + ids[i]
+		}
+	}
+	built := slices.Clone(calls)
+	moved := identity.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
+	if moved {
+		h.redo(calls, built)
+	}
+}
+
+// calls lists each handler before the first flush that covers it.
+func (h *Host) calls() (all []call) {
+	listed := 0
+	declare := func(n int) {
+		for ; listed < n; listed++ {
+			all = append(all, call{handler: h.Handlers[listed]})
+		}
+	}
+	work := unmerged(h.Work)
+	for i, w := range work {
+		t, isFlush := w.Task.(handlerTask)
+		if !isFlush {
+			all = append(all, call{Work: w})
+			continue
+		}
+		declare(slices.Index(h.Handlers, t.Handler) + 1)
+		var next handlerTask
+		if i+1 < len(work) {
+			next, _ = work[i+1].Task.(handlerTask)
+		}
+		if next.Flush != t.Flush {
+			all = append(all, call{Work: Work{section: w.section}, flushes: t.Flush})
+		}
+	}
+	declare(len(h.Handlers))
+	return all
+}
+
+// redo replaces the host's work with that of the calls. Flushes and messages are numbered as they were built.
+func (h *Host) redo(calls, built []call) {
+	flushes := slices.DeleteFunc(slices.Clone(built), func(c call) bool { return c.flushes == 0 })
+	messages := slices.DeleteFunc(built, func(c call) bool { return !c.debug })
+	h.Work, h.Handlers = nil, nil
+	for _, c := range calls {
+		switch {
+		case c.handler != nil:
+			h.Handlers = append(h.Handlers, c.handler)
+		case c.flushes > 0:
+			for _, hd := range h.Handlers {
+				h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: flushes[0].flushes}, section: c.section})
+			}
+			flushes = flushes[1:]
+		case c.debug:
+			c.Task = Message{Name: messages[0].Task.String(), Text: c.Task.(Message).Text}
+			messages = messages[1:]
+			fallthrough
+		default:
+			h.Work = append(h.Work, c.Work)
+		}
+	}
+	h.dropRolling()
+	h.merge()
+}
+
+// callIDs identifies each call by its title and its block and, among namesakes, by its content and by the
+// steps that it refers to.
+func callIDs(calls []call) []string {
+	ids := make([]string, len(calls))
+	for i, c := range calls {
+		switch {
+		case c.handler != nil:
+			ids[i] = "handler " + c.handler.Name
+		case c.flushes > 0:
+			ids[i] = "flush"
+		default:
+			ids[i] = "task " + c.title()
+		}
+	}
+	count := counted(ids)
+	of := map[*options]string{}
+	blocks := map[*block][]string{}
+	for i, c := range calls {
+		if c.Task != nil && count[ids[i]] > 1 {
+			ids[i] = c.namesakeID(of)
+		}
+		of[c.options] = ids[i]
+		for s := c.section; s.block != nil; s = s.block.outer {
+			blocks[s.block] = append(blocks[s.block], ids[i])
+		}
+	}
+	sums := map[*block]string{}
+	for b, members := range blocks {
+		sums[b] = identity.SumOfSet(members)
+	}
+	for i, c := range calls {
+		for s := c.section; s.block != nil; s = s.block.outer {
+			ids[i] = identity.Of(ids[i], sums[s.block], s.part).Sum()
+		}
+	}
+	return ids
+}
+
+// namesakeID takes the IDs of the earlier steps.
+func (w Work) namesakeID(of map[*options]string) string {
+	var related []string
+	for _, s := range w.sources() {
+		related = append(related, of[s.options])
+	}
+	if w.branch != nil {
+		related = append(related, w.branch.source.content().Sum(), w.caller.Short())
+	}
+	if !w.shared() { // otherwise it also has the handlers of the calls that were merged into it
+		for _, hd := range w.Notify {
+			related = append(related, hd.Name)
+		}
+	}
+	content := w.content()
+	if w.debug {
+		content = content.Timeless()
+	}
+	return content.Sum() + identity.SumOfSet(related)
+}
+
+// sources returns the steps whose results the work follows.
+func (w Work) sources() []Step {
+	switch {
+	case w.branch != nil:
+		return []Step{w.branch.of}
+	case w.options != nil:
+		return w.options.causes
+	}
+	return nil
+}
+
+// ambiguous reports whether equal calls cannot take each other's place, because code or other steps
+// depend on which is which.
+func ambiguous(calls []call, ids []string) bool {
+	count := counted(ids)
+	hasTwin := map[*options]bool{}
+	for i, c := range calls {
+		hasTwin[c.options] = count[ids[i]] > 1
+		if c.branch != nil && count[ids[i]] > 1 || slices.ContainsFunc(c.sources(), func(s Step) bool { return hasTwin[s.options] }) {
+			return true
+		}
+	}
+	return false
+}

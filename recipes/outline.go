@@ -1,0 +1,109 @@
+package recipes
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// title is the name of the task, without the number that a message has from its position.
+func (w Work) title() string {
+	if w.debug {
+		return "debug"
+	}
+	return w.Task.String()
+}
+
+// content returns what the work does, wherever it is in its list.
+func (w Work) content() identity.Content {
+	values := []any{w.title(), dataOf(w.Task)}
+	if o := w.options; o != nil {
+		values = append(values, o.user)
+		if o.on != nil {
+			values = append(values, o.on.Name)
+		}
+		var causes []string
+		for _, cause := range o.causes {
+			causes = append(causes, cause.title)
+		}
+		slices.Sort(causes)
+		values = append(values, causes)
+	}
+	return identity.Of(values...)
+}
+
+// dataOf leaves out what a task refers to, such as the inventory or an interpreter.
+func dataOf(t tasks.Task) any {
+	switch t := t.(type) {
+	case Message:
+		return t.Text
+	case Delegated:
+		return dataOf(t.Task)
+	case Deferred:
+		return t.Source
+	case program.Flow:
+		if t.Call == nil {
+			return nil
+		}
+		return t.Call.Data
+	}
+	return t
+}
+
+// work returns the step's work, if its host still has it.
+func (s Step) work() (Work, bool) {
+	i := slices.IndexFunc(s.host.Work, func(w Work) bool { return w.options == s.options })
+	if i < 0 {
+		return Work{}, false
+	}
+	return s.host.Work[i], true
+}
+
+// outline implements [program.Outline].
+func (p *Play) outline(stage int) (all []identity.Step) {
+	for _, h := range p.Stages[stage].Hosts {
+		steps, _ := h.outline()
+		all = append(all, steps...)
+	}
+	return all
+}
+
+// outline returns the host's tasks and handlers, and the options of those that have a result. It leaves
+// out what only follows from their order, and what only prints.
+func (h *Host) outline() (steps []identity.Step, named []*options) {
+	for _, w := range unmerged(h.Work) {
+		if !isTask(w) || w.debug || w.repeat {
+			continue
+		}
+		s := identity.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
+		if o := w.options; o != nil {
+			s.Name = o.name
+			s.Unmatched = o.mistaken || !o.matched && (o.used || o.followed)
+			named = append(named, o)
+		}
+		if w.branch != nil && h.frame == nil {
+			s.Hidden = func() identity.Content { return h.likelyWork(w.branch) }
+		}
+		steps = append(steps, s)
+	}
+	for _, hd := range h.Handlers {
+		s := identity.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
+		s.Content = identity.Of(hd.Name, hd.Action)
+		steps = append(steps, s)
+	}
+	return steps, named
+}
+
+// likelyWork returns what a branch adds for the usual results.
+func (h *Host) likelyWork(b *branch) (all identity.Content) {
+	defer func() { _ = recover() }() // the function may need real output
+	for _, r := range []Result{{Changed: true}, {}} {
+		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
+		for _, w := range work {
+			all.Texts = append(all.Texts, w.content().Texts...)
+		}
+	}
+	return all
+}

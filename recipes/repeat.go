@@ -1,0 +1,140 @@
+package recipes
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// needsRepeat reports whether the work at an index is a state or a check that the work after it may have undone.
+func (h *Host) needsRepeat(i int) bool {
+	w := &h.Work[i]
+	since := h.Work[min(i+1+int(w.harmless), len(h.Work)):]
+	if len(since) == 0 || runsOnce(w.Task) {
+		return false
+	}
+	if h.play != nil && program.BuildOf(h.play.Context()).NoRepeats {
+		return false
+	}
+	state := w.effects()
+	if slices.ContainsFunc(since, func(later Work) bool { return mayUndo(later.effects(), state) }) {
+		return true
+	}
+	w.harmless += int32(len(since))
+	return false
+}
+
+// runsOnce reports whether a task is a script, or anything else that is no state. For one that
+// only shows this on a host, see [program.Step.Repeat].
+func runsOnce(t tasks.Task) bool {
+	switch t := t.(type) {
+	case Delegated:
+		return runsOnce(t.Task)
+	case Message, program.Flow:
+		return true
+	}
+	e, _ := effect.Of(t, "")
+	return alters(e, effect.Anything) || settledPlan(t).Always
+}
+
+// settledPlan returns what a task plans once it has run, as far as its sample tells.
+func settledPlan(t tasks.Task) tasks.Change {
+	sampler, ok := t.(tasks.Sampler)
+	if !ok {
+		return tasks.Change{}
+	}
+	_, after := sampler.Sample()
+	c, _ := t.Plan(after) // the run reports an error that is real
+	return c
+}
+
+// effects returns what the work may read and alter.
+func (w Work) effects() effect.Effects {
+	_, prints := w.Task.(Message)
+	switch {
+	case !isTask(w), w.branch != nil:
+		return effect.Manages(effect.Anything.All())
+	case prints:
+		return effect.Effects{}
+	}
+	e, complete := effect.Of(w.Task, "")
+	if !complete && settledPlan(w.Task).Waits {
+		e.Alters = nil
+	}
+	return e
+}
+
+func alters(e effect.Effects, kind effect.Kind) bool {
+	return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == kind })
+}
+
+// mayUndo reports whether a change can affect what a state reads.
+func mayUndo(change, state effect.Effects) bool {
+	switch reach := effect.Altering(change, false); {
+	case len(change.Alters) == 0:
+		return false
+	case reach == effect.Network, effect.Reading(state) == effect.Network:
+		return true
+	case reach == effect.Machine: // but no unit or account removes a package
+		return !alters(state, effect.Package) || alters(change, effect.Package)
+	}
+	return slices.ContainsFunc(change.Alters, func(altered effect.Resource) bool {
+		return slices.ContainsFunc(state.Reads, func(read effect.Resource) bool { return overlaps(altered, read) })
+	})
+}
+
+func isFile(r effect.Resource) bool {
+	return slices.Contains([]effect.Kind{effect.Path, effect.Tree, effect.Mentioned, effect.Matching}, r.Kind)
+}
+
+func overlaps(altered, read effect.Resource) bool {
+	all := altered.Name == "" || read.Name == ""
+	if !isFile(altered) || !isFile(read) {
+		return altered.Kind == read.Kind && (all || altered.Name == read.Name)
+	}
+	if read.Kind == effect.Matching {
+		read.Name = path.Dir(read.Name)
+	}
+	return all || isWithin(read.Name, altered.Name) || read.Kind != effect.Path && isWithin(altered.Name, read.Name)
+}
+
+func isWithin(name, dir string) bool {
+	return strings.HasPrefix(path.Clean(name)+"/", strings.TrimSuffix(path.Clean(dir), "/")+"/")
+}
+
+// warnOfOverwrites finds a file that is written twice with nothing between that could use the first
+// version. [Host.Do] refuses that, but [Host.Task] is for sequences.
+func (h *Host) warnOfOverwrites() {
+	if h.steps == 0 || h.play == nil {
+		return
+	}
+	last := map[string]int{}
+	for i, w := range h.Work {
+		title := w.Task.String()
+		if o := w.options; !strings.HasPrefix(title, "file /") || o != nil && (o.on != nil || o.condition != "" || o.ignoreFailure) {
+			continue
+		}
+		from, again := last[title]
+		last[title] = i
+		first := h.Work[from]
+		if !again || first.section != w.section || !reflect.DeepEqual(first.tags, w.tags) || reflect.DeepEqual(first.Task, w.Task) {
+			continue
+		}
+		if !slices.ContainsFunc(h.Work[from+1:i], Work.mayUseFiles) {
+			text := fmt.Sprintf("%s: %s replaces what %s has just written, so every run changes it twice", w.caller.Short(), title, first.caller.Short())
+			h.play.Warn("%s", warning.OverwrittenFile.Label(text))
+		}
+	}
+}
+
+func (w Work) mayUseFiles() bool {
+	e := w.effects()
+	return effect.Reading(e) != effect.Declared || effect.Altering(e, false) != effect.Declared
+}

@@ -1,0 +1,71 @@
+package recipes_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+	"github.com/hrun-dev/hrun/tasks/wait"
+)
+
+func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
+	healthy := wait.Until{Name: "healthy", Holds: "true", Within: time.Second}
+	script := command.Run{Name: "stop", Script: "true"}
+	conf := file.Content{Path: "/srv/app/conf"}
+	running := systemd.Running("app")
+	for _, c := range []struct {
+		task, between tasks.Task // nil is a flush
+		want          int
+	}{
+		{healthy, nil, 2},
+		{healthy, conf, 2},
+		{healthy, recipes.Message{Name: "note"}, 1},
+		{running, script, 2},
+		{running, healthy, 1},
+		{running, conf, 1},
+		{conf, file.Absent{Path: "/srv/app"}, 2},
+		{conf, file.Content{Path: "/srv/app/conf2"}, 1},
+		{file.Absent{Path: "/srv/app"}, conf, 2},
+		{file.Directory{Path: "/srv/app"}, conf, 1},
+		{packages.Set{Names: []string{"curl"}}, running, 1},
+		{packages.Set{Names: []string{"curl"}}, packages.Set{Absent: []string{"curl"}}, 2},
+		{command.Read{Name: "test", Script: "true"}, script, 2},
+		{script, nil, 1},
+		{command.Command{Name: "init", Script: "true", Creates: "/srv/app"}, script, 1},
+	} {
+		s := recipes.Must(build(t, func(h *recipes.Host) {
+			ring := h.Handler("ring", bell{"ding"})
+			h.Do(c.task)
+			if c.between == nil {
+				h.Flush()
+			} else {
+				h.Do(c.between)
+			}
+			h.DoThen(c.task, ring)
+		}))
+		notifying := slices.DeleteFunc(s.Hosts[0].Work, func(w recipes.Work) bool { return len(w.Notify) == 0 })
+		if len(notifying) != c.want {
+			t.Errorf("%s around %v notifies in %d steps, want %d", c.task, c.between, len(notifying), c.want)
+		}
+	}
+}
+
+func TestTwoContentsWarnUnlessTheFirstIsUsed(t *testing.T) {
+	for warns, between := range map[bool]tasks.Task{true: file.Content{Path: "/other"}, false: command.Run{Name: "use", Script: "true"}} {
+		s := recipes.Must(build(t, func(h *recipes.Host) {
+			h.Task(file.Content{Path: "/conf", Body: "one"})
+			h.Do(between)
+			h.Task(file.Content{Path: "/conf", Body: "two"})
+		}))
+		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "file /conf replaces what recipes/repeat_test.go:") != warns {
+			t.Errorf("around %s: %q", between, got)
+		}
+	}
+}
