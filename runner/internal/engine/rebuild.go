@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -109,22 +110,36 @@ func (p past) checkStart(stages past) error {
 			return fmt.Errorf("%s: the recipe uses the result of %s, but has built that task differently since its stage ran; %s", s.Line, s.Title, steadyHint)
 		}
 	}
-	for _, s := range rest {
-		if _, namesake := names[s.name]; namesake && p.count(s) > start.count(s) { // it would run twice
+	sums := map[string]int{}
+	for _, s := range start {
+		if rest.hasLike(s) {
+			sums[s.sum()]++
+		}
+	}
+	for _, s := range p {
+		if !rest.hasLike(s) {
+			continue
+		}
+		sum := s.sum()
+		sums[sum]--
+		if sums[sum] < 0 { // another turn of its loop has taken its place
 			return s.missing()
 		}
 	}
 	return nil
 }
 
-func (p past) count(s pastStage) (n int) {
-	sum := s.sum()
-	for _, other := range p {
-		if other.name == s.name && other.sum() == sum {
-			n++
-		}
+// hasLike reports whether a stage has the name of s, and its steps from the same lines.
+func (p past) hasLike(s pastStage) bool {
+	return slices.ContainsFunc(p, func(other pastStage) bool { return other.name == s.name && maps.Equal(other.lines(), s.lines()) })
+}
+
+func (s pastStage) lines() map[string]bool {
+	lines := map[string]bool{}
+	for _, step := range s.steps {
+		lines[step.Line] = true
 	}
-	return n
+	return lines
 }
 
 func (s pastStage) missing() error {
