@@ -51,6 +51,7 @@
 // A unit has its state before the change, and then the planned one. COPY is relative to the run's
 // directory. Parents come before what is in them. PLANNED is [Intent.Planned]; "maybe " before a digest means
 // that the change may write another content, and " from PATH" after it names the source of a copy.
+// "any " comes before the digests of all the files that the change may write.
 // FIRST is [Change.First]. A cause line has one of [Change.Causes].
 //
 // A tree line says that each path below PATH has a before line, so any other one there is new. A lost

@@ -155,6 +155,7 @@ split() {
 attribute_content() {
 	case ${is%% *},$planned in
 	absent,* | directory,* | file,"maybe ${is##* }"* | link,"` + hostrecord.LinkTo + `${is#* * }") return 0 ;; # no content, or as planned
+	file,"any "*"${is##* }"*) return 0 ;;
 	esac
 	if [ "${is%% *}" = file ] && [ ${#planned} = 64 ] && is_id "$planned" && [ "${is##* }" != - ]; then
 		wrote="file - $planned"

@@ -64,7 +64,7 @@ func (d Directory) Effects(got string) tasks.Effects {
 
 // Effects implements [tasks.Declarer].
 func (t Tree) Effects(got string) tasks.Effects {
-	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: treePrinter{t, got}.print}
+	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: treePrinter{t, got}.print, writes: t.Entries}
 	if !t.Purge {
 		for _, e := range t.Entries {
 			for name := e.Name; name != "." && name != "/"; name = path.Dir(name) {

@@ -52,6 +52,9 @@ func (e *Entry) Before() sh.Script {
 	for _, name := range e.Trees {
 		lines = append(lines, "_rec_members="+sh.Word(e.membersBelow(name)))
 		lines = append(lines, sh.Cmd("_rec_do", "_rec_path", follow+"t", tidy(name), path.Clean(name)))
+		if len(e.entries) > 0 {
+			lines = append(lines, "_rec_do "+sh.Cmd("_rec_entries", e.entries...))
+		}
 	}
 	for _, name := range e.watched {
 		watch := sh.Cmd("_rec_do", "_rec_named", name)

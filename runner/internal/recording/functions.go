@@ -198,6 +198,7 @@ _rec_state() {
 //	_rec_list N            watches all below the last path, or fails and sets _rec_x to the reason
 //	_rec_tree              records those; it copies nothing if a task removes a directory that the run has created
 //	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
+//	_rec_entries NAME...   records the entries that the last tree does not have yet
 //	_rec_named PATH        has it read after the change, which names it but has no entry for it
 //	_rec_files DIR (CHANGE BASE NAME)...   for the files of a series
 const locating = `_rec_named() { [ -e "$1" ] || [ -L "$1" ] || return 0; _rec_locate "$1" && _rec_watch "$_rec_at" && eval "_rec_c$_rec_n=-"; }
@@ -288,6 +289,10 @@ _rec_path() {
   esac
   _rec_keep
   case $1 in *t*) _rec_tree ;; esac
+}
+_rec_entries() {
+  [ -z "$_rec_bad$_rec_unlisted" ] || return 0
+  for _rec_q do _rec_q=$_rec_at/$_rec_q; [ -e "$_rec_q" ] || [ -L "$_rec_q" ] || _rec_add "$_rec_q" "$_rec_q"; done
 }
 _rec_files() {
   _rec_c=$2

@@ -3,6 +3,7 @@ package recording
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -54,6 +55,24 @@ func onlyWrites(c tasks.Change) bool {
 // empty if it writes none.
 type writingModel interface {
 	Written(got string) (digest string, copied bool)
+}
+
+// A treeModel is the [effect.Model] of a task that may write several entries of one directory.
+type treeModel interface{ Digests() map[string]string }
+
+// addEntries notes what a change writes in a directory, so that an undo knows that even if the run is killed.
+func (w *Work) addEntries(p Plan) {
+	model, _ := effect.ModelOf(p.Effects)
+	m, is := model.(treeModel)
+	if !is {
+		return
+	}
+	digests := m.Digests()
+	if len(digests) == 0 || len(digests) > maxTreePaths {
+		return
+	}
+	w.entries = slices.Sorted(maps.Keys(digests))
+	w.Planned = "any " + strings.Join(slices.Compact(slices.Sorted(maps.Values(digests))), " ")
 }
 
 // maybe comes before a planned digest that the change need not write.

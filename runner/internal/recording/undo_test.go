@@ -267,6 +267,25 @@ func TestRecipeRefusesAnUndo(t *testing.T) {
 	l.mustRefuse(undo.Recipe{Force: true, Partial: true}, "is not to be undone")
 }
 
+func TestUndoOfATreeWhoseResultIsNotRecorded(t *testing.T) {
+	t.Parallel()
+	for _, purge := range []bool{false, true} {
+		l := newLab(t)
+		l.sh(`mkdir etc; echo old >etc/one`)
+		before := l.snapshot()
+		l.apply(work(func(h *recipes.Host) {
+			h.Do(file.Tree{Path: l.path("etc"), Purge: purge, Entries: []file.Entry{{Name: "one", Body: "1"}, {Name: "lib/two", Body: "2"}}})
+		}))
+		l.sh(`sed -i '/^done/,$d' "$record"/0*/log; rm "$record"/0*/ends; echo theirs >etc/lib/two`)
+		l.mustRefuse(undo.Recipe{}, "interrupted before it could record")
+		l.sh(`printf 2 >etc/lib/two`)
+		l.mustUndo(undo.Recipe{})
+		if after := l.snapshot(); !maps.Equal(before, after) {
+			t.Errorf("purge %t: got %v, want %v", purge, after, before)
+		}
+	}
+}
+
 func TestUndoOfACutLogNeedsPartial(t *testing.T) {
 	t.Parallel()
 	l := newLab(t)

@@ -28,6 +28,7 @@ type Work struct {
 
 	named     []effect.Resource // its trees, and the paths that wide work declares or mentions
 	members   []string          // see [effect.WithMembers]
+	entries   []string          // that it writes in its tree, relative to that
 	linked    []string          // the paths that a new link leads to, of which it sets only attributes
 	random    string            // a path that it declares, with a [randomPart]
 	checksOut bool              // its trees are those of git
@@ -158,6 +159,7 @@ func ofDeclaration(p Plan) (w Work) {
 	if links || len(w.Paths) == 1 && len(w.Trees) == 0 {
 		w.Planned = planned(p)
 	}
+	w.addEntries(p)
 	w.Scope = scopeOf(p.Change)
 	w.NoFollow = links || w.Scope == hostrecord.Removes
 	w.members = effect.MembersOf(p.Effects)
