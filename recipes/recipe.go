@@ -129,7 +129,7 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 
 func (p *Play) build(rs []Recipe) error {
 	for _, r := range rs {
-		from := len(p.Stages)
+		from, sound := len(p.Stages), p.faults == nil
 		p.Unreachable = Unreachable{}
 		p.final = false
 		name, r := unwrap(r)
@@ -142,6 +142,10 @@ func (p *Play) build(rs []Recipe) error {
 		}
 		for _, s := range p.Stages[from:] {
 			p.finish(s)
+		}
+		waits := sound && p.awaitLocalFile(from)
+		if waits {
+			break
 		}
 	}
 	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers

@@ -310,6 +310,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Limit = j.request.includes
 		b.Answers = &j.answers
 		b.Cleanups = j.cleanups
+		b.AwaitsLocalFiles = remote.ClientOf(ctx) == nil && remote.WorkerOf(ctx) == nil
+		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
 		b.AuditsParameters = !j.request.options.CommandLine
 		b.Order = j.order
 	})

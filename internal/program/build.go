@@ -24,6 +24,10 @@ type Build struct {
 	// AwaitsLocalFiles says that the play is built again once a stage has changed the control node.
 	AwaitsLocalFiles bool
 
+	// LocalChanges is empty at first, and has a new value after each such stage. It belongs in the key
+	// of anything that is made from local files and kept between builds.
+	LocalChanges string
+
 	// Order is nil unless the build is for a saved plan. OrderScope sets apart the uses of a Go role in a playbook.
 	Order      *identity.Order
 	OrderScope string

@@ -23,9 +23,10 @@ type compilation struct {
 }
 
 // once returns the path of the program. All builds of a play get the same one, even if the source is
-// edited meanwhile.
+// edited meanwhile, until a stage changes the control node.
 func (c compilation) once(ctx context.Context) (string, error) {
-	return program.AskOnce(ctx, fmt.Sprintf("go build %q", c), func() (string, error) { return c.run(ctx) })
+	key := fmt.Sprintf("go build %q %s", c, program.BuildOf(ctx).LocalChanges)
+	return program.AskOnce(ctx, key, func() (string, error) { return c.run(ctx) })
 }
 
 // run leaves the program in the user's cache, because a job may be checked now and applied later. It

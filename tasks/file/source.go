@@ -28,7 +28,10 @@ type Source struct {
 // Local returns a Source for a file on the control node. Relative paths are
 // resolved against the working directory. Files up to 1 MiB are embedded in the
 // task, so that plans can show them. For larger files only the digest is kept,
-// and the upload fails if the file has changed since.
+// and sending the file fails if it no longer matches.
+//
+// Call it while the play is built. hrun builds that again after a stage has
+// changed the control node, so an earlier stage can make the file.
 //
 // It returns an [*io/fs.PathError] if the file cannot be read.
 func Local(path string) (Source, error) {

@@ -17,6 +17,9 @@ type expansion struct {
 	warnings []string
 	err      error
 	taken    bool // see [item.take]
+
+	steps        []*program.Step
+	localChanges int64 // how many there had been; see localfiles.go
 }
 
 // source returns the item whose result the branch needs, or nil if the run has left it out.
@@ -34,6 +37,7 @@ func (it *item) outcome() program.Result {
 func (it *item) take() {
 	if e := it.expansion; !e.taken {
 		e.taken = true
+		it.host.fleet.local.noteBranch(it)
 		it.host.events.Warn(e.warnings...)
 	}
 }
@@ -42,17 +46,16 @@ func (it *item) take() {
 // Work for another result is dropped; none of it has run.
 func (it *item) expand(r program.Result) *expansion {
 	if e := it.expansion; e != nil {
-		if e.result == r {
+		current := e.result == r && !it.expandedTooEarly()
+		if current {
 			return e
 		}
 		for _, dropped := range descendants(e.items) {
-			dropped.lazy = true
-			it.host.seen.drop(dropped)
-			delete(it.host.named, dropped.step.Name)
+			dropped.discard()
 		}
 	}
 	var made program.Expansion
-	e := &expansion{result: r}
+	e := &expansion{result: r, localChanges: it.host.fleet.local.count.Load()}
 	e.err = fault.Protect(func() (err error) {
 		made, err = it.step.Branch.Expand(r)
 		return err
@@ -63,6 +66,7 @@ func (it *item) expand(r program.Result) *expansion {
 	in.dynamic = true
 	in.lazy = false
 	e.items = it.host.add(made.Steps, in)
+	e.steps = made.Steps
 	e.warnings = made.Warnings
 	for _, added := range descendants(e.items) {
 		added.independent = it.independent

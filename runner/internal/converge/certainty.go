@@ -108,7 +108,7 @@ func (f *hostForecasts) uncertainty(fc *forecast.Forecast) string {
 func (it *item) uncertainty(got string) string {
 	h := it.owner
 	f := it.forecast()
-	if cause := h.forecasts.uncertainty(f); cause != "" || it.marker() != nil || it.task == nil {
+	if cause := cmp.Or(h.forecasts.uncertainty(f), it.localUncertainty()); cause != "" || it.marker() != nil || it.task == nil {
 		return cause
 	}
 	machine := it.host.machine()

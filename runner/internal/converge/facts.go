@@ -3,6 +3,7 @@ package converge
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 	"time"
 
@@ -82,6 +83,9 @@ func (h *Host) PostponeFact(n recipes.Need) {
 	if it := h.named[n.Name]; it != nil {
 		why = dependsOn(it.step.Title)
 	}
+	if program.AwaitedFile(n.Name) != "" {
+		why = waitError{why: "it does not exist yet, and may come from", step: h.fleet.local.planned}
+	}
 	_ = reportFact(h, n, report.Waiting, why)
 }
 
@@ -107,6 +111,9 @@ func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
 	}
 	if it := h.named[n.Name]; it != nil {
 		e.Task = "stages after " + it.step.Title
+	}
+	if file := program.AwaitedFile(n.Name); file != "" {
+		e.Task = "stages that need " + path.Base(file) // a plan may be applied in another checkout
 	}
 	explain(h, &e)
 	h.events.Emit(e)

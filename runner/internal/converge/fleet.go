@@ -109,6 +109,7 @@ type Fleet struct {
 	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
 	peers   *peers                    // nil unless the run is distributed
 
+	local        localChanges
 	machines     machines     // check mode
 	irreversible irreversible // check mode
 	restored     restoredPaths

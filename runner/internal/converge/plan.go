@@ -111,6 +111,8 @@ func (p plan) hasExpected() bool { return p.fixable() && p.change.Expected != ""
 // its place in the recipe.
 func (p plan) tentative() error {
 	switch it := p.item; {
+	case p.inSync() && !p.skipped && it.uploads() && it.host.fleet.local.scriptForOthers != "":
+		return waitError{why: "its source may change with", step: it.host.fleet.local.scriptForOthers}
 	case !p.inSync() || !it.host.pending:
 		return nil
 	case p.change.Waits && it.inBlock: // a health check

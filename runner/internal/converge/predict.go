@@ -311,6 +311,9 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		s = view.Record(c)
 	}
 	it.exact = s.Exact
+	if s.Alters {
+		it.noteChangeOf(machine)
+	}
 	it.owner.forecasts.noteReach(it.step.Mention(), machine, s)
 	if len(c.Effects.Alters) > 0 {
 		it.owner.forecasts.noteChange(it.step.Mention())

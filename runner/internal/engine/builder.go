@@ -38,6 +38,10 @@ type builder struct {
 	last  *recipes.Play    // that they are from
 	past  past
 
+	// See localfiles.go.
+	outdated          bool // the stages that were left have been withdrawn
+	stale, staleAtEnd error
+
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
 	results        []recipes.Need     // of tasks in the stages that run next
@@ -89,11 +93,12 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 
 // advance reports, once the stages from next have run, whether to call it again.
 func (b *builder) advance(ctx context.Context) bool {
-	more := len(b.awaited) > 0 || len(b.results) > 0 && ctx.Err() == nil
+	more := b.outdated || len(b.awaited) > 0 || len(b.results) > 0 && ctx.Err() == nil
 	if len(b.results) > 0 {
 		b.learnResults()
 	}
 	clear(b.awaited)
+	b.outdated = false
 	b.results = nil
 	return more
 }
@@ -131,7 +136,7 @@ func (b *builder) learnResults() {
 	for _, n := range b.results {
 		switch _, known := b.facts.Fact(n.Host.Name, n.Name); {
 		case known:
-		case unknown[[2]string{n.Host.Name, n.Name}]:
+		case unknown[[2]string{n.Host.Name, n.Name}], program.AwaitedFile(n.Name) != "" && b.run.fleet.PlansLocalChange():
 			b.postponed[[2]string{n.Host.Name, n.Name}], waiting = true, append(waiting, n)
 		case b.run.fleet.Selected(n.Host.Name):
 			b.facts.Add(n.Host.Name, n.Name, program.FilteredOut)

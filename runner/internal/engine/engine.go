@@ -79,6 +79,7 @@ func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Pla
 // buildAndRun returns the stages that it has run, and what has ended the run early.
 func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) ([]*recipes.Stage, error) {
 	b := newBuilder(r, build)
+	r.scheduler.Proceed = b.afterStage
 	err := r.follow(nil, nil)
 	for more := true; more && err == nil; more = b.advance(ctx) {
 		var now, later []*recipes.Stage
@@ -88,8 +89,10 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 		if err == nil {
 			r.stages(ctx, now, later)
+			err = b.stale
 		}
 	}
+	err = cmp.Or(err, b.staleAtEnd)
 	if err != nil {
 		return b.done, err
 	}

@@ -86,3 +86,14 @@ func (st *stage) addLateHosts() (joined bool) {
 	}
 	return joined
 }
+
+// withdraw undoes [newStage].
+func withdraw(stages []*stage) {
+	for _, st := range stages {
+		for _, seg := range st.segments {
+			for _, part := range seg.parts {
+				part.Withdraw()
+			}
+		}
+	}
+}

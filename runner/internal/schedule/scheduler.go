@@ -20,6 +20,10 @@ type Scheduler struct {
 	MaxFail  recipes.Size
 	LockWait time.Duration
 
+	// Proceed, if not nil, is called after each stage unless the run has stopped. If it returns false,
+	// Run withdraws the stages that are left, whose hosts keep their locks.
+	Proceed func(context.Context, *recipes.Stage) bool
+
 	err          error    // why the hosts of a stage could not be told
 	stopped      bool     // no host starts any more work
 	stopping     bool     // a read-only stage has failed: stop at the next stage that is not one
@@ -59,6 +63,11 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		st.disarm(ctx, filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return !required[h] || h.Failed() }))
 		if len(stages[i+1:])+len(later) > 0 { // otherwise the run is about to disconnect
 			s.unlock(required)
+		}
+		proceed := s.Proceed == nil || s.stopped || ctx.Err() != nil || s.Proceed(ctx, st.spec)
+		if !proceed {
+			withdraw(stages[i+1:])
+			return
 		}
 	}
 }

@@ -1,0 +1,21 @@
+package program
+
+import "strings"
+
+// LocalChangesFact has [Build.LocalChanges], among the facts of [PastHost].
+const LocalChangesFact = "local changes"
+
+const localFile = resultOf + "the stages that may make "
+
+// LocalFileName names the result that a play waits for if a file on the control node is missing.
+// Place is that of the last stage that may make it.
+func LocalFileName(file, place string) string { return localFile + file + " (" + place + ")" }
+
+// AwaitedFile returns the file of a [LocalFileName], or "" for any other fact.
+func AwaitedFile(fact string) string {
+	rest, is := strings.CutPrefix(fact, localFile)
+	if !is {
+		return ""
+	}
+	return rest[:max(0, strings.LastIndex(rest, " ("))]
+}

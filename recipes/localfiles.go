@@ -1,0 +1,83 @@
+package recipes
+
+import (
+	"errors"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// awaitLocalFile handles a recipe that has failed for lack of a file which one of its stages may yet
+// make on the control node. It ends the play before the first faulty stage, as if the recipe had asked
+// for a result there, and reports true. The next build finds the errors that are real.
+// From is the index of the recipe's first stage.
+func (p *Play) awaitLocalFile(from int) bool {
+	file := missingFile(p.faults.ErrorOrNil())
+	if file == "" || errors.Is(p.faults, inventory.ErrRequired) || !program.BuildOf(p.Context()).AwaitsLocalFiles {
+		return false
+	}
+	end := from
+	for end < len(p.Stages) && !slices.ContainsFunc(p.Stages[end].Hosts, func(h *Host) bool { return len(h.reported) > 0 }) {
+		end++
+	}
+	for i := end - 1; i >= from; i-- {
+		maker := p.Stages[i].makerOf(file)
+		if maker == nil {
+			continue
+		}
+		need := Need{Host: maker.Host, Name: program.LocalFileName(file, "stage "+strconv.Itoa(i+1)), All: true, Before: i + 1}
+		if _, ran := p.known.Fact(maker.Name, need.Name); ran {
+			return false
+		}
+		p.Stages, p.faults = p.Stages[:end], nil
+		p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return n.Before > end })
+		p.asked.needs = append(p.asked.needs, need)
+		return true
+	}
+	return false
+}
+
+// missingFile returns the file that an error is about, if that does not exist, or "".
+func missingFile(err error) string {
+	if e, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(e, fs.ErrNotExist) {
+		return e.Path
+	}
+	if e, ok := errors.AsType[*program.InputError](err); ok && errors.Is(e, fs.ErrNotExist) {
+		return "a template"
+	}
+	return ""
+}
+
+// makerOf returns a host of the run whose work may make a file on the control node, or nil.
+func (s *Stage) makerOf(file string) *Host {
+	for _, h := range s.Hosts {
+		runs := !s.ReadOnly() && s.play != nil && program.BuildOf(s.play.Context()).Selects(h.Name)
+		if runs && slices.ContainsFunc(h.Work, func(w Work) bool { return w.mayMake(h.Host, file) }) {
+			return h
+		}
+	}
+	return nil
+}
+
+// mayMake compares only the last names of paths, since the file's may be relative to anything.
+func (w Work) mayMake(on inventory.Host, file string) bool {
+	task := w.Task
+	if delegated, ok := task.(Delegated); ok {
+		task, on = delegated.Task, delegated.Host
+	}
+	if w.options != nil && w.options.on != nil {
+		on = *w.options.on
+	}
+	if on.Connection.Kind != inventory.Local {
+		return false
+	}
+	e, _ := effect.Of(task, "")
+	return w.branch != nil || len(w.Notify) > 0 || slices.ContainsFunc(e.Alters, func(r effect.Resource) bool {
+		return r.Kind != effect.Path || r.Name == "" || path.Base(r.Name) == path.Base(file)
+	})
+}

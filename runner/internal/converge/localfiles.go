@@ -1,0 +1,196 @@
+package converge
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// A Go recipe reads local files while its work is built, so a change of the control node may outdate
+// any later step. The fleet keeps track of such changes, and the engine builds the play again.
+//
+// Invariant: the work of a branch is built after the last such change before it. In a check, a result
+// that one of them may falsify is not certain.
+
+// LocalChange is a step that has changed the control node or, in a check, would.
+type LocalChange struct {
+	Host, Task string
+	Script     bool // it may have altered anything
+
+	step      *program.Step
+	forOthers bool // the control node is not just one of the managed hosts
+}
+
+// LocalBranch is the work of a branch from its first [LocalChange] on.
+type LocalBranch struct {
+	Ran   []identity.Step
+	Again func() []identity.Step // as it would be built now
+}
+
+type localChanges struct {
+	count atomic.Int64
+
+	mu       sync.Mutex
+	inStage  []LocalChange
+	branches []*item // taken in this stage
+
+	// Check mode: the names of such changes in earlier stages, or "".
+	planned, forOthers, scriptForOthers string
+}
+
+// noteChangeOf says that the item alters a machine.
+func (it *item) noteChangeOf(machine string) {
+	if machine != controlNode || it.silent() || it.endsUpdate() {
+		return
+	}
+	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Script: true, step: it.step}
+	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
+	if it.task != nil && it.held == nil {
+		c.Task, c.Script = it.task.String(), has(it.effects("").Alters, effect.Anything)
+	}
+	l := &it.host.fleet.local
+	l.count.Add(1)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.inStage = append(l.inStage, c)
+}
+
+func (l *localChanges) noteBranch(it *item) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.branches = append(l.branches, it)
+}
+
+// TakeLocalChanges returns those of the stage that has just ended.
+func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranch) {
+	l := &f.local
+	changes, taken := l.inStage, l.branches
+	l.inStage, l.branches = nil, nil
+	changed := map[*program.Step]bool{}
+	for _, c := range changes {
+		changed[c.step] = true
+		if f.cfg.Check {
+			l.plan(c)
+		}
+	}
+	for _, it := range taken {
+		steps := slices.Collect(program.Walk(it.expansion.steps...))
+		from := 1 + slices.IndexFunc(steps, func(s *program.Step) bool { return changed[s] })
+		if from > 0 {
+			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []identity.Step {
+				again := it.outline(it.expandAgain())
+				return again[min(from, len(again)):]
+			}})
+		}
+	}
+	return changes, branches
+}
+
+// plan keeps the greatest name, since hosts report their changes in any order.
+func (l *localChanges) plan(c LocalChange) {
+	name := change{title: c.step.Mention(), host: c.Host}.String()
+	l.planned = max(l.planned, name)
+	if c.forOthers {
+		l.forOthers = max(l.forOthers, name)
+	}
+	if c.forOthers && c.Script {
+		l.scriptForOthers = max(l.scriptForOthers, name)
+	}
+}
+
+// PlansLocalChange reports whether a check has found that an earlier stage would change the control node.
+func (f *Fleet) PlansLocalChange() bool { return f.local.planned != "" }
+
+// uploads reports whether the item is a recipe's task that is made for copying local files.
+func (it *item) uploads() bool {
+	switch it.task.(type) {
+	case file.Upload, file.Tree:
+		return it.held == nil
+	}
+	return false
+}
+
+// localUncertainty names a planned change of the control node that may alter the task itself, or is "".
+func (it *item) localUncertainty() string {
+	switch l := &it.host.fleet.local; {
+	case it.uploads():
+		return l.planned
+	case it.held == nil:
+		return l.forOthers
+	}
+	return ""
+}
+
+// expandAgain returns the steps that a branch has now for the same result, or nil if it fails.
+func (it *item) expandAgain() []*program.Step {
+	var made program.Expansion
+	_ = fault.Protect(func() (err error) {
+		made, err = it.step.Branch.Expand(it.expansion.result)
+		return err
+	})
+	it.host.fleet.conceal(made.Secrets...)
+	return made.Steps
+}
+
+func (it *item) outline(steps []*program.Step) (all []identity.Step) {
+	for s := range program.Walk(steps...) {
+		step := identity.Step{Host: it.owner.Name, Title: s.Title, Line: s.Caller.Short()}
+		if s.Kind == program.Task {
+			step.Content = identity.Of(s.Task)
+		}
+		all = append(all, step)
+	}
+	return all
+}
+
+// expandedTooEarly reports whether a branch has other work now that the control node has changed.
+func (it *item) expandedTooEarly() bool {
+	e, count := it.expansion, it.host.fleet.local.count.Load()
+	if e.taken || e.localChanges == count || it.host.fleet.cfg.Check {
+		return false
+	}
+	e.localChanges = count
+	items := descendants(e.items)
+	if slices.ContainsFunc(items, func(it *item) bool { return it.reported || it.started != nil || it.failures > 0 }) {
+		return false
+	}
+	hidesWork := slices.ContainsFunc(items, func(it *item) bool { return it.step.Branch != nil || it.step.Query != nil })
+	return e.err != nil || hidesWork || !identity.Same(it.outline(e.steps), it.outline(it.expandAgain()))
+}
+
+// changesControlNode reports whether the chain so far may do that.
+func (w *remainingWork) changesControlNode() bool {
+	if w.host.fleet.cfg.Check || w.host.machine() != controlNode {
+		return false
+	}
+	return slices.ContainsFunc(w.chain, func(it *item) bool { return !w.host.seen.valid(it) || !it.planTask().inSync() })
+}
+
+// Withdraw takes back a part that has not started, because another build of it will run instead.
+func (p *Part) Withdraw() {
+	gone := map[*item]bool{}
+	for _, it := range descendants(slices.Concat(p.before, p.work, p.after, p.gate, p.marker)) {
+		gone[it] = true
+		it.discard()
+		if it.delegation != nil && it.delegation.remote != nil {
+			it.delegation.remote.discard()
+		}
+	}
+	d := &p.Host.description
+	d.work = slices.DeleteFunc(d.work, func(it *item) bool { return gone[it] })
+}
+
+// discard keeps an item that will never run from being probed, and from having a result.
+func (it *item) discard() {
+	it.lazy = true
+	it.host.seen.drop(it)
+	if it.host.named[it.step.Name] == it {
+		delete(it.host.named, it.step.Name)
+	}
+}

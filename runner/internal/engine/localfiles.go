@@ -1,0 +1,213 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// Go code can read a local file in many ways, and hrun sees none of them. So after a stage has changed
+// the control node, the play is built again, and compared with the one that is running.
+//
+// Invariant: later stages run as they are built now. If a step of the stage itself has come after the
+// change, and is built differently now, the run fails.
+
+// A difference is put down to a file if all builds within a second have it. One that comes from the
+// clock, a random value or the order of a map does not last.
+const (
+	confirmFor   = time.Second
+	confirmEvery = 20 * time.Millisecond
+)
+
+// afterStage implements [schedule.Scheduler.Proceed].
+func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
+	c := comparison{builder: b, at: slices.Index(b.done, s)}
+	if c.at < 0 || program.BuildOf(b.last.Context()).Simulation.Active {
+		return true
+	}
+	c.changes, c.branches = b.run.fleet.TakeLocalChanges()
+	if len(c.changes) == 0 || b.run.fleet.Check() {
+		return true
+	}
+	b.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	outdated, err := c.compare(ctx)
+	if b.run.engine.share != nil { // one worker can neither change the play nor leave it
+		if outdated {
+			err = fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", s.Name)
+		}
+		b.staleAtEnd = cmp.Or(b.staleAtEnd, err)
+		return true
+	}
+	if !outdated && err == nil {
+		return true
+	}
+	b.done, b.results, b.idle = b.done[:c.at+1], nil, 0
+	b.outdated, b.stale = outdated, err
+	return false
+}
+
+// comparison compares the running play with new builds, after the stage at an index.
+type comparison struct {
+	*builder
+	at       int
+	changes  []converge.LocalChange
+	branches []converge.LocalBranch
+
+	all, rest values // of the running play, and of the stages that are left of it
+}
+
+// difference is how a new build differs.
+type difference struct {
+	stale   values // new in the stage that has just run
+	later   values // new in later stages, or gone from them
+	earlier bool   // anything that has run is built differently
+}
+
+// compare reports whether the stages that are left have to be replaced.
+func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
+	if len(c.branches) == 0 && !c.hasGoSteps() {
+		return false, nil
+	}
+	c.all, c.rest = values{}, values{}
+	for i := range c.last.Stages {
+		if i > c.at {
+			c.rest.add(stepsOf(c.last, i))
+		} else {
+			c.all.add(stepsOf(c.last, i))
+		}
+	}
+	maps.Copy(c.all, c.rest)
+	for _, branch := range c.branches {
+		c.all.add(branch.Ran)
+	}
+	d, err := c.lastingDifference(ctx)
+	if err != nil {
+		return false, c.unbuildable(err)
+	}
+	if len(d.stale) > 0 {
+		step := slices.Min(slices.Collect(maps.Values(d.stale)))
+		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", step, c.done[c.at].Name)
+	}
+	return len(d.later) > 0, nil
+}
+
+// hasGoSteps reports whether a step of a Go recipe comes after a change. A playbook reads its files late.
+func (c *comparison) hasGoSteps() bool {
+	inGo := func(s *recipes.Stage) bool {
+		return slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool {
+			return slices.ContainsFunc(h.Work, func(w recipes.Work) bool {
+				flow, is := w.Task.(program.Flow)
+				return !is || flow.Call != nil
+			})
+		})
+	}
+	return slices.ContainsFunc(c.done[c.at+1:], inGo) || inGo(c.done[c.at]) && len(c.afterChanges(stepsOf(c.last, c.at))) > 0
+}
+
+func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
+	d, err := c.difference()
+	if err != nil || !d.earlier && len(d.stale) == 0 { // whatever the cause, the new stages fit those that have run
+		return d, err
+	}
+	for end, last := time.Now().Add(confirmFor), false; !last && len(d.stale)+len(d.later) > 0; {
+		time.Sleep(confirmEvery)
+		last = time.Now().After(end)
+		again, err := c.difference()
+		if err != nil || ctx.Err() != nil {
+			return difference{}, err
+		}
+		d.stale, d.later = d.stale.within(again.stale), d.later.within(again.later)
+	}
+	return d, nil
+}
+
+// difference builds the play once more. It knows stages by their names, since their order may vary.
+func (c *comparison) difference() (d difference, err error) {
+	play, err := c.build(c.facts)
+	if err != nil {
+		return d, err
+	}
+	unseen, lacking := map[string]int{}, c.at+1
+	for _, s := range c.done[:c.at+1] {
+		unseen[s.Name]++
+	}
+	ran, current, later := values{}, values{}, values{}
+	for i, s := range play.Stages {
+		steps := stepsOf(play, i)
+		if unseen[s.Name] == 0 {
+			later.add(steps)
+			continue
+		}
+		unseen[s.Name]--
+		lacking--
+		ran.add(steps)
+		if s.Name == c.done[c.at].Name && unseen[s.Name] == 0 {
+			current.add(c.afterChanges(steps))
+		}
+	}
+	for _, n := range play.Needs() {
+		if file := program.AwaitedFile(n.Name); file != "" && lacking > 0 {
+			return d, &fs.PathError{Op: "open", Path: file, Err: fs.ErrNotExist}
+		}
+	}
+	for _, branch := range c.branches {
+		current.add(branch.Again())
+	}
+	d.stale, d.earlier = current.without(c.all), len(ran.without(c.all)) > 0
+	if c.at+1 < len(c.done) { // other stages get a new build anyway
+		d.later = later.without(c.all)
+		if lacking == 0 { // or else the recipe leaves out what it finds done
+			maps.Copy(d.later, c.rest.without(later).without(ran))
+		}
+	}
+	return d, nil
+}
+
+// afterChanges returns the steps of the stage that a change may have outdated. The control node's own
+// steps count only from its first script on, since one of them may write the very file that it has read.
+func (c *comparison) afterChanges(steps []identity.Step) (after []identity.Step) {
+	byHost := map[string][]identity.Step{}
+	for _, s := range steps {
+		byHost[s.Host] = append(byHost[s.Host], s)
+	}
+	for _, h := range c.done[c.at].Hosts {
+		auxiliary := program.IsAuxiliary(h.Host)
+		first := slices.IndexFunc(c.changes, func(l converge.LocalChange) bool { return l.Host == h.Name && (l.Script || !auxiliary) })
+		own := byHost[h.Name]
+		switch {
+		case first >= 0:
+			at := slices.IndexFunc(own, func(s identity.Step) bool { return s.Title == c.changes[first].Task })
+			after = append(after, own[at+1:]...)
+		case !auxiliary && c.run.fleet.Selected(h.Name):
+			after = append(after, own...)
+		}
+	}
+	return after
+}
+
+// unbuildable decides about an error of the new build. A recipe may remove a file that it has uploaded.
+func (c *comparison) unbuildable(err error) error {
+	removed := errors.Is(err, fs.ErrNotExist)
+	rest := c.done[c.at+1:]
+	work, inWork := errors.AsType[*program.HostWorkError](err)
+	needed := inWork && !slices.ContainsFunc(c.done[:c.at+1], func(s *recipes.Stage) bool { return s.Name == work.Stage })
+	switch {
+	case len(rest) > 0 && (needed || !removed):
+		return err
+	case len(rest) > 0 || !removed:
+		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, cmp.Or(errors.Unwrap(err), err)))
+	}
+	return nil
+}
