@@ -10,6 +10,7 @@ import (
 	"os/signal"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -33,10 +34,7 @@ func run(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	var recipe hapx.Recipe // or set its fields in code
-	if err := inv.Parameters("hapx", &recipe); err != nil {
-		return err
-	}
+	recipe := recipes.Bind("hapx", hapx.Recipe{}) // fields that are set here override the inventory
 	c := runner.New(inv, runner.Options{
 		Reporter: report.Func(func(e report.Event) {
 			switch {
