@@ -49,7 +49,7 @@ func dailyWalks() []walk {
 				"secrets.md", "porting.md", "go-roles.md",
 			},
 		},
-		{name: "go", pages: []string{"recipes.md", "shipping.md", "deploy.md", "writing-tasks.md", "library.md"}},
+		{name: "go", pages: []string{"recipes.md", "shipping.md", "deploy.md", "writing-tasks.md", "importing.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
 		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}

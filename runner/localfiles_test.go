@@ -141,6 +141,13 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 				after(h, dist, func() { h.Do(a.upload(h)) })
 			})
 		},
+		"only if it is not there yet": func(a *artifact, p *recipes.Play) error {
+			a.locally(p, "build", a.compile(sh.Cmd("touch", a.version)))
+			if _, err := os.Stat(a.dir + "/" + a.version); err == nil {
+				return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("false")) })
+			}
+			return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("cp dist/app out")) })
+		},
 		"no file, but values that vary": func(a *artifact, p *recipes.Play) error {
 			return a.onWeb(p, func(h *recipes.Host) {
 				h.Do(a.compile("sleep 1"), file.Content{Path: a.dir + "/id", Body: rand.Text()})
@@ -158,6 +165,10 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 	}
 	for name, role := range map[string]func(*artifact, *recipes.Host){
 		"in the same stage": func(a *artifact, h *recipes.Host) { h.Do(a.compile(""), a.upload(h)) },
+		"in the chain of an After": func(a *artifact, h *recipes.Host) {
+			after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/dist/app", Body: a.text()}) })
+			after(h, recipes.Step{}, func() { h.Do(a.upload(h)) })
+		},
 		"in the same After": func(a *artifact, h *recipes.Host) {
 			after(h, recipes.Step{}, func() { h.Do(a.compile(""), a.upload(h)) })
 		},

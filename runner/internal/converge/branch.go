@@ -20,6 +20,7 @@ type expansion struct {
 
 	steps        []*program.Step
 	localChanges int64 // how many there had been; see localfiles.go
+	early        bool  // it has joined a chain after one more
 }
 
 // source returns the item whose result the branch needs, or nil if the run has left it out.

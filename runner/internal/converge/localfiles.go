@@ -15,8 +15,8 @@ import (
 // A Go recipe reads local files while its work is built, so a change of the control node may outdate
 // any later step. The fleet keeps track of such changes, and the engine builds the play again.
 //
-// Invariant: the work of a branch is built after the last such change before it. In a check, a result
-// that one of them may falsify is not certain.
+// Invariant: the work of a branch is built after the last such change before it, or is compared
+// afterwards. In a check, a result that one of them may falsify is not certain.
 
 // LocalChange is a step that has changed the control node or, in a check, would.
 type LocalChange struct {
@@ -27,7 +27,7 @@ type LocalChange struct {
 	forOthers bool // the control node is not just one of the managed hosts
 }
 
-// LocalBranch is the work of a branch from its first [LocalChange] on.
+// LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
 	Ran   []identity.Step
 	Again func() []identity.Step // as it would be built now
@@ -52,7 +52,7 @@ func (it *item) noteChangeOf(machine string) {
 	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Script: true, step: it.step}
 	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
 	if it.task != nil && it.held == nil {
-		c.Task, c.Script = it.task.String(), has(it.effects("").Alters, effect.Anything)
+		c.Task, c.Script = it.task.String(), it.runsScript()
 	}
 	l := &it.host.fleet.local
 	l.count.Add(1)
@@ -82,7 +82,10 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 	for _, it := range taken {
 		steps := slices.Collect(program.Walk(it.expansion.steps...))
 		from := 1 + slices.IndexFunc(steps, func(s *program.Step) bool { return changed[s] })
-		if from > 0 {
+		if it.expansion.early {
+			from = 0
+		}
+		if from > 0 || it.expansion.early {
 			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []identity.Step {
 				again := it.outline(it.expandAgain())
 				return again[min(from, len(again)):]
@@ -164,13 +167,28 @@ func (it *item) expandedTooEarly() bool {
 	return e.err != nil || hidesWork || !identity.Same(it.outline(e.steps), it.outline(it.expandAgain()))
 }
 
-// changesControlNode reports whether the chain so far may do that.
-func (w *remainingWork) changesControlNode() bool {
-	if w.host.fleet.cfg.Check || w.host.machine() != controlNode {
-		return false
+// followLocalChanges ends the chain before a branch if the chain may change the control node. Many
+// branches would then take a round trip each, so it goes on after their own changes, except scripts.
+// Such an expansion is compared at the end of the stage.
+func (w *remainingWork) followLocalChanges(e *expansion) {
+	if w.cut || w.host.fleet.cfg.Check || w.host.machine() != controlNode {
+		return
 	}
-	return slices.ContainsFunc(w.chain, func(it *item) bool { return !w.host.seen.valid(it) || !it.planTask().inSync() })
+	early := false
+	for _, it := range w.chain {
+		switch {
+		case w.host.seen.valid(it) && it.planTask().inSync():
+		case it.dynamic && !it.runsScript():
+			early = true
+		default:
+			w.cut = true
+			return
+		}
+	}
+	e.early = e.early || early
 }
+
+func (it *item) runsScript() bool { return has(it.effects("").Alters, effect.Anything) }
 
 // Withdraw takes back a part that has not started, because another build of it will run instead.
 func (p *Part) Withdraw() {

@@ -153,8 +153,8 @@ func (w *remainingWork) branch(it *item) []*item {
 
 // enter visits the work of a branch.
 func (w *remainingWork) enter(it *item, r program.Result) []*item {
-	w.cut = w.cut || w.changesControlNode()
 	e := it.expand(r)
+	w.followLocalChanges(e)
 	if e.err != nil {
 		w.stopAt([]*item{it})
 		return nil

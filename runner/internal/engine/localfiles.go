@@ -24,11 +24,12 @@ import (
 // Invariant: later stages run as they are built now. If a step of the stage itself has come after the
 // change, and is built differently now, the run fails.
 
-// A difference is put down to a file if all builds within a second have it. One that comes from the
-// clock, a random value or the order of a map does not last.
+// A difference is put down to a file if many builds over more than a second have it. One that comes from
+// the clock, a random value or the order of a map does not last.
 const (
-	confirmFor   = time.Second
-	confirmEvery = 20 * time.Millisecond
+	confirmations = 100
+	confirmEvery  = 11 * time.Millisecond
+	confirmWithin = 5 * time.Second // if builds are slow
 )
 
 // afterStage implements [schedule.Scheduler.Proceed].
@@ -65,13 +66,17 @@ type comparison struct {
 	changes  []converge.LocalChange
 	branches []converge.LocalBranch
 
-	all, rest values // of the running play, and of the stages that are left of it
+	// Of the running play:
+	rest   values // the stages that are left
+	listed values // all stages
+	all    values // those, and the branches
 }
 
 // difference is how a new build differs.
 type difference struct {
 	stale   values // new in the stage that has just run
 	later   values // new in later stages, or gone from them
+	dropped values // of later stages, from lines that add nothing now
 	earlier bool   // anything that has run is built differently
 }
 
@@ -88,7 +93,8 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 			c.all.add(stepsOf(c.last, i))
 		}
 	}
-	maps.Copy(c.all, c.rest)
+	c.listed = c.all.with(c.rest)
+	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {
 		c.all.add(branch.Ran)
 	}
@@ -97,8 +103,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, c.unbuildable(err)
 	}
 	if len(d.stale) > 0 {
-		step := slices.Min(slices.Collect(maps.Values(d.stale)))
-		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", step, c.done[c.at].Name)
+		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", d.stale.step(), c.done[c.at].Name)
+	}
+	if len(d.later) > 0 && len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
+		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.step(), c.done[c.at].Name, d.dropped.step())
 	}
 	return len(d.later) > 0, nil
 }
@@ -121,9 +129,9 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 	if err != nil || !d.earlier && len(d.stale) == 0 { // whatever the cause, the new stages fit those that have run
 		return d, err
 	}
-	for end, last := time.Now().Add(confirmFor), false; !last && len(d.stale)+len(d.later) > 0; {
+	end := time.Now().Add(confirmWithin)
+	for n := 0; n < confirmations && time.Now().Before(end) && len(d.stale)+len(d.later) > 0; n++ {
 		time.Sleep(confirmEvery)
-		last = time.Now().After(end)
 		again, err := c.difference()
 		if err != nil || ctx.Err() != nil {
 			return difference{}, err
@@ -166,11 +174,19 @@ func (c *comparison) difference() (d difference, err error) {
 		current.add(branch.Again())
 	}
 	d.stale, d.earlier = current.without(c.all), len(ran.without(c.all)) > 0
+	all := ran.with(later)
 	if c.at+1 < len(c.done) { // other stages get a new build anyway
-		d.later = later.without(c.all)
-		if lacking == 0 { // or else the recipe leaves out what it finds done
-			maps.Copy(d.later, c.rest.without(later).without(ran))
-		}
+		d.later = later.without(c.all).with(c.rest.without(all))
+	}
+	// A recipe may choose its work by a local file, as in "unless the key exists, make it and hand it
+	// out". That choice stands, so only the lines that are in both builds count.
+	needsMore := slices.ContainsFunc(play.Needs(), func(n recipes.Need) bool {
+		return !slices.ContainsFunc(c.last.Needs(), func(old recipes.Need) bool { return old.Name == n.Name })
+	})
+	if !needsMore && len(c.listed.fromLinesOf(all)) < len(c.listed) {
+		d.stale, d.later = d.stale.fromLinesOf(c.all), d.later.fromLinesOf(c.all).fromLinesOf(all)
+		d.dropped = c.rest.without(c.rest.fromLinesOf(all))
+		d.earlier = true
 	}
 	return d, nil
 }

@@ -38,6 +38,26 @@ func (v values) without(other values) values {
 
 func (v values) within(other values) values { return v.without(v.without(other)) }
 
+func (v values) with(other values) values {
+	both := maps.Clone(v)
+	maps.Copy(both, other)
+	return both
+}
+
+// fromLinesOf returns the values of the lines that also have some in other, for the same host.
+func (v values) fromLinesOf(other values) values {
+	lines := map[[2]string]bool{}
+	for key := range other {
+		lines[[2]string{key.host, key.line}] = true
+	}
+	left := maps.Clone(v)
+	maps.DeleteFunc(left, func(key datum, _ string) bool { return !lines[[2]string{key.host, key.line}] })
+	return left
+}
+
+// step describes one of the steps. There must be one.
+func (v values) step() string { return slices.Min(slices.Collect(maps.Values(v))) }
+
 // stepsOf returns the steps of a stage, including those around its rolling updates.
 func stepsOf(play *recipes.Play, stage int) []identity.Step {
 	steps := program.OutlineOf(play.Context()).Steps(stage)
