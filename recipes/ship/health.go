@@ -58,7 +58,7 @@ started() { read -r stat <"/proc/$1/stat" && set -- ${stat##*') '} && echo "${20
 case $(show EnvironmentFiles) in *` + sh.Word(s.dir(c.release)+"/") + `*) ;; *) echo 'systemd has not loaded this release'; exit 1 ;; esac
 answer=$( ` + check + ` 2>&1)
 status=$?
-began=$(started "$(show MainPID)" 2>/dev/null) || fail "the process has ended, with status $(show ExecMainStatus)"
+began=$(started "$(show MainPID)" 2>/dev/null) || fail "the process has ended$(show ExecMainStatus | sed -n 's/^[1-9]/ with status &/p')"
 [ $(($(started self) - began)) -ge ` + settle + ` ] || fail "the process has not kept running; systemd has restarted it $(show NRestarts) times"
 [ "$status" = 0 ] || fail "the health check fails: $answer"`
 }

@@ -61,8 +61,9 @@ func (r rollout) restart(h *recipes.Host) *recipes.Handler {
 func (r rollout) switchTo(h *recipes.Host, to release) {
 	h.Task(systemd.UnitFile{Name: r.unitName(), Body: to.unit}).Notify(r.restart(h))
 	h.Task(file.Link{Path: r.currentLink(), Target: "releases/" + to.name + filesDir}).Notify(r.restart(h))
+	h.Task(systemd.Unit{Name: r.unitName(), Boot: systemd.Enabled}) // on its own, so that a crash is left to the wait, which shows the log
 	h.Flush()
-	h.Task(systemd.Running(r.unitName()))
+	h.Task(systemd.Unit{Name: r.unitName(), State: systemd.Started})
 }
 
 func (r rollout) activate(h *recipes.Host) error {

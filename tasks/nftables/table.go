@@ -140,7 +140,7 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	if t.Persistent {
-		return t.persistence().Plan(got)
+		return t.persistence().Change(got)
 	}
 	s, err := t.parse(got)
 	if err != nil {

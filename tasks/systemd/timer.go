@@ -82,7 +82,7 @@ func (t Timer) Plan(got string) (tasks.Change, error) {
 	if err := t.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return t.parts().Plan(got)
+	return t.parts().Change(got)
 }
 
 // Sample simulates a host without the timer.

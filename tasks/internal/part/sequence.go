@@ -41,8 +41,8 @@ func (s Sequence) Probe() sh.Script {
 	return sh.Lines(scripts[1:]...)
 }
 
-// Plan joins the members' steps.
-func (s Sequence) Plan(got string) (all tasks.Change, err error) {
+// Change plans all members, and joins their steps.
+func (s Sequence) Change(got string) (all tasks.Change, err error) {
 	outputs := strings.Split(got, separator())
 	if len(outputs) != len(s) {
 		return all, fmt.Errorf("probe printed %d parts, want %d", len(outputs), len(s))
