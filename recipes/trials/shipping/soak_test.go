@@ -3,12 +3,17 @@
 package shipping_test
 
 import (
+	"errors"
+	"os"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
+	"github.com/hrun-dev/hrun/recipes/ship"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/condition"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/nftables"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -73,4 +78,31 @@ func TestSoakTimerAndPersistentTable(t *testing.T) {
 	timer.Absent = true
 	converge(timer, nftables.Table{Name: "trial", Persistent: true, Absent: true})
 	box.Sh("box", "! { find /etc; nft list tables; systemctl list-timers; } | grep trial")
+}
+
+// The lines of Unit and the draining are those that the manual suggests.
+func TestSoakTwoServicesOnADrainedHost(t *testing.T) {
+	box := containertest.Start(t, "box\n", vm.Parameters{})
+	binary := t.TempDir() + "/program"
+	must(t, os.WriteFile(binary, []byte("#!/bin/sh\n[ $# = 1 ] || exec sleep infinity\nls /srv/drained >\"$STATE_DIRECTORY/$1\"\n"), 0o600))
+	worker := ship.Service{Name: "worker", Binary: binary, Unit: "ExecStartPre=/opt/worker/current/worker migrate\n[Unit]\nAfter=postgresql.service"}
+	site := ship.Service{
+		Name: "site", Files: map[string]string{"index.html": "hello"}, Command: []string{"/usr/bin/python3", "-m", "http.server", "-b", "127.0.0.1", "80"},
+		Unit:   "CapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE",
+		Health: condition.HTTP{URL: "http://127.0.0.1/", Contains: "hello"},
+	}
+	recipe := onBox{recipes.RoleFunc(func(h *recipes.Host) error {
+		h.RollingUpdate(&recipes.Rolling{
+			Name: "both", Before: []tasks.Task{file.Content{Path: "/srv/drained"}}, After: []tasks.Task{file.Absent{Path: "/srv/drained"}},
+		})
+		return errors.Join(worker.On(h), site.On(h))
+	})}
+	box.Apply(recipe)
+	box.Sh("box", "[ -s /var/lib/worker/migrate ] && ! [ -e /srv/drained ] && systemctl stop site")
+	for _, want := range []bool{true, false} {
+		changed := box.Apply(recipe)
+		if (changed > 0) != want {
+			t.Fatalf("%d tasks have changed, want some: %t", changed, want)
+		}
+	}
 }
