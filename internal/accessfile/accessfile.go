@@ -25,7 +25,7 @@ func (s Service) prefixes() []string {
 			/etc/systemd/system/ssh. /etc/systemd/system/sshd.`)
 	case Firewall:
 		return strings.Fields(`/etc/ufw/ /etc/default/ufw/ /etc/firewalld/ /etc/nftables /etc/iptables/ /etc/sysconfig/iptables
-			/etc/sysconfig/ip6tables /etc/sysconfig/ipset /etc/sysconfig/nftables /etc/sysconfig/firewalld/`)
+			/etc/sysconfig/ip6tables /etc/sysconfig/ipset /etc/sysconfig/nftables /etc/sysconfig/firewalld/ /etc/systemd/system/nftables`)
 	}
 	return strings.Fields(`/etc/network/ /etc/netplan/ /etc/systemd/network/ /etc/NetworkManager/ /etc/sysconfig/network/
 		/etc/sysconfig/network-scripts/`)
