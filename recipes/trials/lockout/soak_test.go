@@ -166,6 +166,10 @@ func TestSoakUndoOfANewKeyAndUser(t *testing.T) {
 	s.Sh("box", "echo "+sh.Word(string(old))+" >~admin/.ssh/authorized_keys")
 	s.apply(t, 0, "\n- copy: {dest: /home/admin/.ssh/authorized_keys, src: key.pub}", "", "--private-key", "./old")
 	wantText(t, s.hrun(t, 0, "undo", "last", "--yes", "--private-key", "./key"), former, "/old)")
+
+	s.apply(t, 0, "\n- copy: {dest: /home/admin/.ssh/authorized_keys, src: key.pub}", "", "--private-key", "./old")
+	s.Sh("box", forget)
+	wantText(t, s.hrun(t, 0, "undo", "last", "--yes", "--private-key", "./key"), former, "/old)")
 }
 
 // The run only changes the modes of the database's files, while rows are committed.

@@ -133,13 +133,7 @@ func absolute(files []string) (all []string) {
 // areOwnKeys reports whether all files are in ~/.ssh or beside a key in use. Their names come from the host,
 // which must not choose other files for hrun to read.
 func areOwnKeys(files, inUse []string) bool {
-	var dirs []string
-	if home, err := os.UserHomeDir(); err == nil {
-		dirs = append(dirs, filepath.Join(home, ".ssh"))
-	}
-	for _, file := range inUse {
-		dirs = append(dirs, filepath.Dir(file))
-	}
+	dirs := keyDirs(inUse)
 	return !slices.ContainsFunc(files, func(file string) bool {
 		return !slices.Contains(dirs, filepath.Dir(file))
 	})

@@ -115,6 +115,11 @@ func (s *settlement) step(run context.Context) error {
 	}
 	s.cause = cmp.Or(s.cause, reason(err))
 	s.progress(reason(err).Error())
+	if s.refusals == 0 && errors.Is(err, transport.ErrLoginRefused) {
+		for _, w := range s.host.armed() {
+			w.addRestoredKey(ctx)
+		}
+	}
 	if refused(err) {
 		s.refusals++
 	} else if !s.diagnosed && run.Err() == nil {
