@@ -25,7 +25,7 @@ type rollout struct {
 func (r rollout) add(h *recipes.Host, installation []tasks.Task) {
 	history := r.found.historyWith(r.to.name, r.Keep)
 	h.Task(r.guard(history))
-	if _, isHTTP := r.Health.(condition.HTTP); isHTTP { // otherwise a good release would be rolled back
+	if _, isHTTP := r.Health.(condition.HTTP); isHTTP && r.found.lacksCurl { // otherwise a good release would be rolled back
 		h.Task(expect.That{Condition: condition.Command{Name: "curl is installed", Script: "command -v curl || { echo 'the health check needs the package curl'; exit 1; }"}})
 	}
 	h.Task(user.Group{Name: r.Name, System: true})

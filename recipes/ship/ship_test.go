@@ -10,6 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/tasks/condition"
+	"github.com/hrun-dev/hrun/tasks/expect"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -174,5 +176,14 @@ func TestExistingAccountKeepsItsShell(t *testing.T) {
 	c, err := account{Name: "app"}.Plan(existing)
 	if err != nil || !c.Empty() {
 		t.Errorf("planned %v, %v", c.Steps, err)
+	}
+}
+
+func TestCurlIsExpectedOnlyWhereItIsMissing(t *testing.T) {
+	s := app(func(s *Service) { s.Health = condition.HTTP{URL: "http://127.0.0.1/"} })
+	for printed, want := range map[string]int{"": 0, "no-curl\n": 1} {
+		if got := tasksOf[expect.That](t, printed, s); len(got) != want {
+			t.Errorf("a host with %q has the expectations %v", printed, got)
+		}
 	}
 }

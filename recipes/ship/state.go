@@ -18,6 +18,7 @@ import (
 // state is what a host has of a service when the run starts.
 type state struct {
 	machine     string    // as uname -m prints it
+	lacksCurl   bool      // an earlier task may still install it
 	present     []string  // all releases, also failed and unfinished ones
 	sameSecrets []string  // those whose secrets are the service's
 	healthy     []release // those in the history, the latest first
@@ -48,6 +49,7 @@ func (s Service) probe() sh.Script {
 	return `[ -d /run/systemd/system ] || { echo 'the host does not run systemd' >&2; exit 1; }
 [ "$(id -u)" = 0 ] || { echo 'shipping a service needs root: set ansible_become' >&2; exit 1; }
 echo "machine $(uname -m)"
+command -v curl >/dev/null || echo no-curl
 unit=$(` + sh.Cmd("systemctl", "show", "--value", "-p", "FragmentPath", s.unitName()) + `) || exit
 for unit in ` + sh.Word("/etc/systemd/system/"+s.unitName()) + ` "$unit"; do
 	[ -e "$unit" ] || continue
@@ -88,6 +90,8 @@ func (s Service) parse(printed string) (found state, err error) {
 		switch keyword {
 		case "machine":
 			found.machine = value
+		case "no-curl":
+			found.lacksCurl = true
 		case "foreign":
 			return found, fmt.Errorf("%s is masked, or is not the unit of a release: move it away, or give the service another name", value)
 		case "history":

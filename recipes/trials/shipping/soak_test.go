@@ -4,18 +4,22 @@ package shipping_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
 	"github.com/hrun-dev/hrun/recipes/ship"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/nftables"
 	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -105,4 +109,33 @@ func TestSoakTwoServicesOnADrainedHost(t *testing.T) {
 			t.Fatalf("%d tasks have changed, want some: %t", changed, want)
 		}
 	}
+}
+
+// generated writes a file on the control node, and then ships a service.
+type generated struct {
+	path, text string
+	service    ship.Service
+}
+
+func (g generated) Build(p *recipes.Play) error {
+	p.Stage("generate", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Task(command.Run{Name: "generate", Script: sh.Cmd("printf", "%s", g.text) + " >" + sh.Word(g.path)})
+		return nil
+	}))
+	return p.On("box", g.service)
+}
+
+func TestSoakShipsWhatAnEarlierStageHasMade(t *testing.T) {
+	box := containertest.Start(t, "box\n", vm.Parameters{})
+	dir := t.TempDir()
+	for _, version := range []string{"missing-at-first", "replaced"} {
+		box.Apply(generated{dir + "/app", "#!/bin/sh\nexec sleep infinity # " + version, ship.Service{Name: "app", Binary: dir + "/app"}})
+		wantText(t, box.Sh("box", "cat /opt/app/current/app"), version)
+	}
+
+	const source = "package main\nimport \"time\"\nfunc main() { println(%q); time.Sleep(time.Hour) }\n"
+	must(t, os.WriteFile(dir+"/go.mod", []byte("module app\n"), 0o600))
+	must(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, source, "stale"), 0o600))
+	box.Apply(generated{dir + "/main.go", fmt.Sprintf(source, "just-generated"), ship.Service{Name: "app", Package: dir}})
+	box.Sh("box", "grep -q just-generated /opt/app/current/app")
 }
