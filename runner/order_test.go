@@ -125,7 +125,8 @@ func TestAnyOrderGivesEachStepItsResult(t *testing.T) {
 					printed[name] += strings.TrimSpace(r.Stdout)
 				}
 			}
-			return p.On("a", asRole(func(h *recipes.Host) { h.Do(l.word("a", "ids", fmt.Sprint(printed))) }))
+			p.Stage("s", l.host[:1], asRole(func(h *recipes.Host) { h.Do(l.word("a", "ids", fmt.Sprint(printed))) }))
+			return nil
 		})
 		l.expectText(l.read("a", "ids"), "map[ann:annann bob:bobbob cyd:cydcyd]\n")
 		l.expectEachOnce()

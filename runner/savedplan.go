@@ -114,7 +114,7 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	})
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
-	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
+	pass := jobPass{build: j.askLate(j.notingWaitingStages(j.frozen(), gate), j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
 	err := found.guard.AdmitSecrets()
 	if err != nil {
 		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")
@@ -223,6 +223,19 @@ func (j *Job) frozen() jobBuild {
 			}
 		}
 		return j.build(ctx, kept)
+	}
+}
+
+// notingWaitingStages returns a build that tells the gate when all stages of the last one have run, if that
+// has ended at a result which the check could not get.
+func (j *Job) notingWaitingStages(build jobBuild, gate *surprise.Gate) jobBuild {
+	shown := len(j.play.Stages)
+	waits := slices.ContainsFunc(j.play.Needs(), func(n recipes.Need) bool { return program.IsResult(n.Name) })
+	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		if waits && program.PastOf(known).Stages >= shown {
+			gate.EnterWaitingStages()
+		}
+		return build(ctx, known)
 	}
 }
 

@@ -209,7 +209,7 @@ func TestGoRoleInAnotherOrderEachTime(t *testing.T) {
 	b := l.play("\nroles: [app]")
 	l.fails("migrate", b)
 	check = "true"
-	l.planAndApply(b)
+	l.must(l.applyPlan(l.pinned(b), b))
 	l.apply(b)
 	l.expect(l.read("a/ann")+l.read("a/bob"), "annbob")
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -36,6 +37,8 @@ type Gate struct {
 	strict   bool
 	ask      func(*plan.StaleError) bool
 	audience fault.Audience
+
+	waited atomic.Bool // see [Gate.EnterWaitingStages]
 
 	mu       sync.Mutex // also held while a person decides
 	known    map[change]bool
@@ -71,7 +74,10 @@ func (g *Gate) Approve(e report.Event, next bool) error {
 	var a approval
 	a.Difference, a.shown = g.review(e)
 	a.shown = a.shown || e.Harmless
-	err := g.planned(e)
+	var err error
+	if !g.waited.Load() {
+		err = g.planned(e)
+	}
 	if err == nil && g.strict && !a.shown {
 		err = refusalOf(a.Difference)
 	}
@@ -87,6 +93,10 @@ func (g *Gate) Approve(e report.Event, next bool) error {
 	g.approvals.last[placeOf(e)] = a
 	return nil
 }
+
+// EnterWaitingStages says that the run is past all stages that the plan shows, and goes on with those that
+// were waiting for a result. Events cannot tell that if a stage has the name of an earlier one.
+func (g *Gate) EnterWaitingStages() { g.waited.Store(true) }
 
 // consent returns nil if the change is accepted, now or for an earlier try.
 func (g *Gate) consent(e report.Event, stale *plan.StaleError) error {
