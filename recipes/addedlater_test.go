@@ -101,7 +101,9 @@ func TestDuplicatesAreFoundAfterARecipeHasEditedTheWork(t *testing.T) {
 		"inserted": func(w []recipes.Work) []recipes.Work {
 			return slices.Insert(w, 0, recipes.Work{Task: recipes.Message{Name: "100"}})
 		},
-		"appended": func(w []recipes.Work) []recipes.Work { return append(w, recipes.Work{Task: recipes.Message{Name: "100"}}) },
+		"appended": func(w []recipes.Work) []recipes.Work {
+			return append(w, recipes.Work{Task: recipes.Message{Name: "100"}})
+		},
 	} {
 		h := &recipes.Host{}
 		add := func(n int) {
