@@ -1,6 +1,8 @@
 package vm_test
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -8,9 +10,18 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
+
+// format1Secrets are those that the descriptions below were made with.
+type format1Secrets struct{}
+
+func (format1Secrets) Secret(name string, size int) (sh.Secret, error) {
+	return sh.NewSecret(fmt.Sprintf("%x", sha256.Sum256([]byte(name+" 0")))[:size]), nil
+}
 
 // A lab records the description of each machine, and refuses a different one; a different host key is
 // another identity. So each release must describe the example's machines as the first one did, given
@@ -43,7 +54,10 @@ func TestMachinesAreDescribedAsInFormat1(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			play := recipestest.Build(t, inv, vm.Recipe{Parameters: vm.Parameters{Lab: "format1", Provider: provider}})
+			play, err := recipes.Build(inv, format1Secrets{}, vm.Recipe{Parameters: vm.Parameters{Lab: "format1", Provider: provider}})
+			if err != nil {
+				t.Fatal(err)
+			}
 			var got []string
 			for line := range strings.Lines(recipestest.Simulate(t, play).Check()) {
 				line, added := strings.CutPrefix(strings.TrimSpace(line), "+")
