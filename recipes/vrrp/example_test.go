@@ -84,6 +84,8 @@ func Example() {
 	// file /usr/libexec/keepalived/heartbeat
 	// file /usr/libexec/keepalived/backends-not
 	// packages procps
+	// directory /usr/libexec
+	// directory /usr/libexec/keepalived
 	// file /usr/libexec/keepalived/proxy-runs
 	// directory /etc/keepalived
 	// file /etc/keepalived/keepalived.conf -> reload keepalived
