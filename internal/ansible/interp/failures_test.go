@@ -40,6 +40,16 @@ tasks:
 - fail: msg=second`))
 }
 
+func TestEndingInAlwaysKeepsTheFailure(t *testing.T) {
+	for _, action := range []string{"end_host", "end_play", "end_batch", "end_role"} {
+		t.Run(action, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("roles/r/tasks/main.yml", "- {block: [fail: msg=broken], always: [meta: "+action+", debug: ]}")
+			l.fails("broken", l.play("\nroles: [r]"))
+		})
+	}
+}
+
 func TestBlockDecidesWhatFollowsAFailure(t *testing.T) {
 	forEach(t, "a", map[string]example{
 		"no rescue without a failure":    {"{block: [ping: ], rescue: [fail: ], always: [debug: ]}", "ping=ok debug=ok"},
@@ -47,6 +57,7 @@ func TestBlockDecidesWhatFollowsAFailure(t *testing.T) {
 		"always alone does not help":     {"{block: [fail: ], always: [debug: ]}, ping: ", "fail=failed debug=ok"},
 		"a failure in always counts":     {"{block: [ping: ], rescue: [debug: ], always: [fail: ]}, ping: ", "ping=ok fail=failed"},
 		"end_host skips always":          {"{block: [ping: , meta: end_host], always: [debug: ]}", "ping=ok"},
+		"also after a failure":           {"{block: [{block: [fail: ], always: [meta: end_host]}], always: [debug: ]}", "fail=failed"},
 		"nothing rescues a lost host":    {"debug: , {block: [{ping: , " + down + "}], rescue: [debug: ], always: [debug: ]}", "debug=ok"},
 		"an outer rescue follows always": {"{block: [{block: [fail: ], always: [ping: ]}], rescue: [debug: ]}", "fail=rescued ping=ok debug=ok"},
 		"a failure in rescue counts":     {"{block: [fail: ], rescue: [fail: , ping: ], always: [debug: ]}, ping: ", "fail=rescued fail=failed debug=ok"},

@@ -265,7 +265,7 @@ func (w *walker) play(sc *scope) error {
 		}
 	}
 	err = w.sections(sc, 0)
-	if _, failed := err.(*failure); failed && w.forcesHandlers(sc) {
+	if f, failed := err.(*failure); failed && !f.ended && w.forcesHandlers(sc) {
 		forced := sc.below(len(sectionNames)*2 + 1)
 		forced.cleansUp = true
 		_ = w.flush(forced, false) // a handler that fails is reported, and stays pending
