@@ -129,6 +129,20 @@ func statedAt(answer *explain.Answer, task string) (known []string, open bool) {
 	return known, open || isLeftOut
 }
 
+// These projects have combinations that few seeds give.
+func TestStatedValuesInRareProjects(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a failed host misses a shared fact":      1060,
+		"group_by changes the order of the hosts": 1346,
+		"an unknown role notifies a handler":      1356,
+		"an unknown role runs once for all":       1368,
+		"a later batch delegates a fact":          1501,
+		"end_play follows a failure":              1791,
+	} {
+		t.Run(name, func(t *testing.T) { compareWithRun(t, generate(seed)) })
+	}
+}
+
 func TestStatedValuesAreThoseOfARun(t *testing.T) {
 	first := *firstSeed
 	if first == 0 {

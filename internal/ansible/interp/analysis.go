@@ -54,6 +54,8 @@ type Analysis struct {
 	mayBeDown map[string]bool // the hosts that may have failed in earlier plays
 	repeating bool            // see [Analysis.repeat]
 
+	mayBeReordered bool // a host may have joined a group, which can change its place in the inventory
+
 	*analyzedPlay
 }
 
@@ -65,6 +67,7 @@ type analyzedPlay struct {
 
 	localHosts []string // those that are the control node
 	peers      peers
+	late       []func() // see [Analysis.mayDefineLater]
 	catcher    *catcher // the innermost; may be nil
 
 	mayHaveRun map[string]bool // by the keys of roles
@@ -168,6 +171,7 @@ func (s *Analysis) play(p *Play) error {
 	if err == nil {
 		err = s.sections(at)
 	}
+	s.allowForLateHosts()
 	for _, host := range hosts {
 		s.mayBeDown[host] = s.mayBeDown[host] || s.peers.failed
 	}
@@ -182,7 +186,8 @@ func (s *Analysis) meetPeers(cause string) {
 	w := s.w
 	w.batch.lists()
 	k := keyword.Evaluator{View: w.view()}
-	isShuffled := k.Text(w.tree.Order) == "shuffle"
+	order := k.Text(w.tree.Order)
+	isShuffled := order == "shuffle" || s.mayBeReordered && !strings.HasSuffix(order, "sorted")
 	s.peers = peers{several: len(s.hosts) > 1, lists: w.batch.hostLists, unordered: w.free || isShuffled, unlisted: cause != ""}
 	s.UnknownHosts = cause
 	s.Changed()

@@ -212,7 +212,7 @@ func TestAnalysisAllowsForTheOtherHosts(t *testing.T) {
 		"another may delegate":       {"{" + setX + ", delegate_to: h, delegate_facts: true, when: inventory_hostname == 'g'}", "?"},
 		"run_once reaches them":      {"{" + setX + ", run_once: true}, " + ofG, "set"},
 		"run_once in doubt":          {unknown + "{" + fromHost + ", run_once: '{{ out.rc == 0 }}'}", "?"},
-		"their unknown role":         {unknown + "{include_role: {name: '{{ out.stdout }}'}, when: inventory_hostname == 'g'}", "base"},
+		"their unknown role":         {unknown + "{include_role: {name: '{{ out.stdout }}'}, when: inventory_hostname == 'g'}", "?"},
 		"may define theirs":          {unknown + "{include_role: {name: '{{ out.stdout }}'}, when: inventory_hostname == 'g'}, " + ofG, "?"},
 	}, xAfter)
 }

@@ -151,10 +151,13 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 				case s.w.Serial != nil: // each batch has its own
 					s.apply(s.w.host, &o, d.change)
 				default:
-					s.broadcast("", &o, d.change)
+					s.share(t, o, d.change)
 				}
 			}
 		}
+	}
+	if delegated && s.peers.several && (s.w.Serial != nil || s.w.free) {
+		s.mayDefineLater(general, at, setter)
 	}
 	if once && s.w.Serial == nil || delegated { // what they have been told may be overridden now
 		clear(s.toldOthers)

@@ -128,5 +128,6 @@ func (s *Analysis) mayAddVariables(c *call, given *jinja.Dict, cause string) (ho
 
 func (s *Analysis) mayJoin(host, pattern, cause string) {
 	s.MayRegroup(pattern, cause)
+	s.mayBeReordered = true
 	s.apply(host, &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownGroups(pattern, cause) })
 }

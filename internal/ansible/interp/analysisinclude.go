@@ -148,6 +148,7 @@ func (s *Analysis) followOnce(c *call, at guardedScope) error {
 	case t.Module == project.GoRole:
 		s.mayDoAnything(t, at, "the Go role "+fullName(at.sc.role()))
 	case isUnknown(err):
+		at.others = at.others && t.Loop != nil // what runs once there also sets variables on the hosts that skip it
 		s.mayDoAnything(t, at, causeOf(err))
 		s.MayRegroup("*", causeOf(err))
 	case s.writes.anywhere != "": // it may be there in a run
@@ -186,6 +187,9 @@ func (s *Analysis) mayDoAnything(t *project.Task, at guardedScope, cause string)
 	s.mayDefine(t, at, vars.AsSet, cause)
 	s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownFacts(cause) })
 	s.facts.outdated = true
+	for i := range s.w.handlers {
+		s.notified[i] = s.notified[i] || !at.others
+	}
 	if len(s.localHosts) > 0 && !at.others {
 		writes := s.writes
 		writes.anywhere = cause

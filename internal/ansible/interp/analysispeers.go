@@ -107,3 +107,35 @@ func (s *Analysis) describeCalls(host string, t *project.Task, at guardedScope) 
 	}
 	return all.String(), known
 }
+
+// share gives the hosts of the play what a task has defined once for all. A host that has failed gets nothing.
+func (s *Analysis) share(t *project.Task, own vars.Setter, change varChange) {
+	if s.member[s.host] {
+		s.apply(s.host, &own, change)
+	}
+	others := own
+	if s.peers.missing {
+		others.Doubts = s.onHost("", t, own.Doubts)
+	}
+	s.broadcast(s.host, &others, change)
+}
+
+// mayDefineLater accounts for a call that delegates its facts, in a play whose hosts do not keep pace.
+// Another host may make it after the delegate has finished.
+func (s *Analysis) mayDefineLater(c *call, at guardedScope, setter vars.Setter) {
+	setter.View = nil
+	setter.Loop = nil
+	setter.Doubts = []vars.Doubt{{Guard: &vars.Guard{Text: "another host runs the task later", Place: c.task.Place}, Cause: theOtherHosts}}
+	for _, d := range s.definitions(c, at, false) {
+		late := setter
+		late.Written = d.written
+		s.late = append(s.late, func() { s.apply(d.host, &late, d.change) })
+	}
+}
+
+// allowForLateHosts applies what [Analysis.mayDefineLater] has noted.
+func (s *Analysis) allowForLateHosts() {
+	for _, define := range s.late {
+		define()
+	}
+}

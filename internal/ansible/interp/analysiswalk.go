@@ -110,6 +110,9 @@ func (s *Analysis) task(t *project.Task, outer, at guardedScope) (err error) {
 		s.regroup(t, succeeded)
 	case a.defines || s.run.gathersFacts(t) || t.Module == "hostname" || s.mayReturnAnyFact(t, at):
 		s.define(t, succeeded)
+		if w.free {
+			s.allowForLateHosts()
+		}
 	}
 	if slices.Contains(s.run.modules[t.Module].Facts, "*") {
 		err = s.useHostFacts(t, at)
