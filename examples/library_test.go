@@ -24,7 +24,7 @@ import (
 
 func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) error {
 	c := runner.New(inv, runner.Options{Reporter: report.Log(slog.Default())})
-	result, err := c.Apply(ctx, site)
+	result, err := c.Apply(ctx, recipes.Bind("site", site))
 	for name, host := range result.Hosts {
 		fmt.Println(name, host.Changed, host.Err)
 	}
