@@ -50,6 +50,12 @@ ExecStart=/usr/sbin/nft -f ` + rulesPath + `
 WantedBy=sysinit.target
 `
 
+// rulesDropIn loads the rules again when nftables.service is started or reloaded later.
+const rulesDropIn = `# Written by hrun; changes are lost.
+[Service]
+ExecStartPost=-/usr/sbin/nft -f ` + rulesPath + `
+ExecReload=-/usr/sbin/nft -f ` + rulesPath + "\n"
+
 // router loads the gate's rules before it enables forwarding.
 func (p Parameters) router(h *recipes.Host) {
 	if p.NAT != nil || p.Filter.Input != nil || p.Filter.Forward != nil {
@@ -58,6 +64,7 @@ func (p Parameters) router(h *recipes.Host) {
 			packages.Set{Names: []string{"nftables"}}, table,
 			file.Content{Path: rulesPath, Body: table.Text(), Mode: 0o644, Owner: "root:root"},
 			systemd.UnitFile{Name: "hrun-gate.service", Body: rulesUnit},
+			systemd.DropIn{Unit: "nftables.service", Name: "hrun-gate", Body: rulesDropIn},
 			systemd.Unit{Name: "hrun-gate.service", Boot: systemd.Enabled},
 		)
 	}

@@ -35,6 +35,8 @@ func TestSoakGate(t *testing.T) {
 		"fixed-address 192.168.4.5;", "routers 192.168.4.30;", "domain-name-servers 192.168.4.1;", `domain-name "kube.demo";`)
 	expect("busybox", "cat /etc/apt/sources.list.d/tools.sources", "URIs: file:/srv/tools")
 
+	l.On(t, "busybox", "for verb in start reload restart; do systemctl $verb nftables && nft list table inet hrun_gate || exit; done")
+
 	// Everything survives a reboot.
 	l.On(t, "busybox", "touch /run/old-boot; systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
 	labtest.Await(t, 5*time.Minute, "the gate is back", func() (string, bool) {

@@ -62,6 +62,7 @@ const (
 	table     = "hrun"
 	rulesFile = "/etc/hrun-firewall.nft"
 	unit      = "hrun-firewall.service"
+	dropIn    = "hrun-firewall"
 )
 
 // unitBody loads the rules at boot. Enabling nftables.service instead would flush
@@ -86,6 +87,13 @@ ExecReload=/usr/sbin/nft -f ` + rulesFile + `
 WantedBy=sysinit.target nftables.service
 `
 
+// dropInBody loads the rules again whenever nftables.service has flushed all tables. A start
+// of that service does not affect a unit that is already active.
+const dropInBody = `# Written by hrun; changes are lost.
+[Service]
+ExecStartPost=-/usr/sbin/nft -f ` + rulesFile + `
+ExecReload=-/usr/sbin/nft -f ` + rulesFile + "\n"
+
 // On loads the rules, now and at boot, or removes them. It returns an error for
 // invalid parameters.
 func (n Node) On(h *recipes.Host) error {
@@ -102,11 +110,13 @@ func (n Node) On(h *recipes.Host) error {
 			rules, // before the file, which so never holds rules that nft refuses
 			file.Content{Path: rulesFile, Body: "# Written by hrun; changes are lost.\n" + rules.Text(), Mode: 0o644, Owner: "root:root"},
 			systemd.UnitFile{Name: unit, Body: unitBody},
+			systemd.DropIn{Unit: "nftables.service", Name: dropIn, Body: dropInBody},
 			systemd.Running(unit),
 		)
 	default:
 		h.Do(
 			systemd.Off(unit),
+			systemd.DropIn{Unit: "nftables.service", Name: dropIn, Absent: true},
 			systemd.UnitFile{Name: unit, Absent: true},
 			file.Absent{Path: rulesFile},
 			nftables.Table{Name: table, Absent: true},

@@ -105,7 +105,7 @@ func savedUnits() []string {
 
 // savedFiles returns shell patterns. They include the pending handlers of every corosync cluster.
 func savedFiles() string {
-	all := []string{firewallRules, units + firewallUnit}
+	all := []string{firewallRules, units + firewallUnit, units + "nftables.service.d/hrun-firewall.conf"}
 	for _, f := range []footprint{Pacemaker.footprint(), Keepalived.footprint(), sharedFootprint()} {
 		all = slices.Concat(all, f.paths(), f.data)
 	}

@@ -5,11 +5,13 @@ package shipping_test
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
 	"github.com/hrun-dev/hrun/recipes/ship"
 	"github.com/hrun-dev/hrun/recipes/vm"
@@ -82,6 +84,17 @@ func TestSoakTimerAndPersistentTable(t *testing.T) {
 	timer.Absent = true
 	converge(timer, nftables.Table{Name: "trial", Persistent: true, Absent: true})
 	box.Sh("box", "! { find /etc; nft list tables; systemctl list-timers; } | grep trial")
+
+	t.Log("the firewall of the clusters")
+	box.Sh("box", "systemctl stop nftables")
+	node := firewall.Node{Nodes: []inventory.Host{{Address: netip.MustParsePrefix("192.0.2.1/24")}}}
+	node.Enabled = new(true)
+	node.Accept = []string{"tcp dport 22"}
+	box.Apply(onBox{node})
+	box.Sh("box", "for verb in start reload restart; do systemctl $verb nftables && nft list chain inet hrun input || exit; done")
+	node.Enabled = new(false)
+	box.Apply(onBox{node})
+	box.Sh("box", "systemctl restart nftables && ! nft list table inet hrun && ! find /etc | grep hrun-firewall")
 }
 
 // The lines of Unit and the draining are those that the manual suggests.
