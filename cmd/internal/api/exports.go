@@ -27,7 +27,7 @@ type lister struct {
 func listExports(m *module, names *typeNames) []export {
 	l := &lister{module: m, names: names}
 	for _, p := range m.packages {
-		if !p.importable() {
+		if !p.importable() || p.isExample() {
 			continue
 		}
 		unsupported := slices.ContainsFunc(p.files, func(f *ast.File) bool { return paragraph(f.Doc, "Unsupported: ") != "" })

@@ -53,6 +53,9 @@ func (p *pkg) importable() bool {
 	return p.Name != "main" && len(p.GoFiles) > 0 && !strings.Contains(p.ImportPath+"/", "/internal/")
 }
 
+// isExample reports whether the package is meant to be copied, and so may change.
+func (p *pkg) isExample() bool { return strings.HasPrefix(p.ImportPath, p.Module.Path+"/examples/") }
+
 // load reads the declarations of the module in root. With everything, it also reads
 // function bodies and tests.
 func load(root string, everything bool) (*module, error) {
