@@ -10,9 +10,11 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -83,6 +85,9 @@ func (c *contents) addDirectory(dir string) error {
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
+		}
+		if strings.HasSuffix("/"+name, "/"+secrets.Beside(".")) {
+			return fmt.Errorf("%s holds the secrets of hrun, which must not be shipped; put the service's files in a directory of their own", name)
 		}
 		e, err := readEntry(filepath.Join(dir, name))
 		if err != nil {

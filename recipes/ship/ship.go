@@ -50,7 +50,8 @@ type Service struct {
 	SecretEnvironment map[string]sh.Secret
 
 	// Unit is appended to the unit file, which ends with its [Service] section. So it can add settings
-	// such as "MemoryMax=1G", override the hardening, and start other sections.
+	// such as "MemoryMax=1G", override the hardening, and start other sections. A path below
+	// /opt/NAME/current/ is replaced with the one in the release.
 	Unit string
 
 	Health condition.Condition // checked on the host; nil only requires that the process keeps running
@@ -101,7 +102,7 @@ func (s Service) add(h *recipes.Host) error {
 	if s.Release != "" {
 		earlier, _ := found.kept(s.Release) // the survey refuses a host without it
 		rollout{Service: s, found: found, to: earlier}.add(h, nil)
-		return nil
+		return s.claimName(play, h.Name, earlier.name)
 	}
 	files, err := s.contentsFor(play.Context(), found.machine)
 	if err != nil {
@@ -109,7 +110,7 @@ func (s Service) add(h *recipes.Host) error {
 	}
 	name := found.nameFor(s.digest(files))
 	rollout{Service: s, found: found, to: release{name: name, unit: s.unit(name)}}.add(h, s.installation(name, files))
-	return nil
+	return s.claimName(play, h.Name, name)
 }
 
 func (s Service) joinUpdate(h *recipes.Host) error {

@@ -130,6 +130,7 @@ func TestRefusals(t *testing.T) {
 		{"no executable file app", "", func(s *Service) { s.Command = nil }},
 		{"without spaces", "", func(s *Service) { s.Command = []string{"app --serve"} }},
 		{"two files called run", "", func(s *Service) { s.Directory = dir }},
+		{"holds the secrets of hrun", "", func(s *Service) { s.Directory = directory(t, fstest.MapFS{"deploy/.hrun/secrets/ca": {}}) }},
 		{"not a clean relative path", "", func(s *Service) { s.Files["../unit"] = "" }},
 		{"neither a program for Linux", "", func(s *Service) { s.Binary = dir + "/run" }},
 		{"cannot build for", "machine vax\n", func(s *Service) { s.Package = dir }},
@@ -185,5 +186,13 @@ func TestCurlIsExpectedOnlyWhereItIsMissing(t *testing.T) {
 		if got := tasksOf[expect.That](t, printed, s); len(got) != want {
 			t.Errorf("a host with %q has the expectations %v", printed, got)
 		}
+	}
+}
+
+func TestUnitRunsTheMigrationOfItsOwnRelease(t *testing.T) {
+	s := app(func(s *Service) { s.Unit = "ExecStartPre=/opt/app/current/run /opt/other/current/x" })
+	want := "ExecStartPre=/opt/app/releases/" + nameOn(t, "", s) + "/files/run /opt/other/current/x\n"
+	if got := tasksOf[systemd.UnitFile](t, "", s)[0].Body; !strings.HasSuffix(got, want) {
+		t.Errorf("the unit does not end with %q:\n%s", want, got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -50,13 +51,7 @@ func (s Service) probe() sh.Script {
 [ "$(id -u)" = 0 ] || { echo 'shipping a service needs root: set ansible_become' >&2; exit 1; }
 echo "machine $(uname -m)"
 command -v curl >/dev/null || echo no-curl
-unit=$(` + sh.Cmd("systemctl", "show", "--value", "-p", "FragmentPath", s.unitName()) + `) || exit
-for unit in ` + sh.Word("/etc/systemd/system/"+s.unitName()) + ` "$unit"; do
-	[ -e "$unit" ] || continue
-	` + sh.Cmd("grep", "-qxF", unitHeader) + ` "$unit" || echo "foreign $unit"
-	break
-done
-` + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
+` + s.findConflicts() + s.readHistory() + `[ -z "$history" ] || printf '%s\n' "$history" | sed 's/^/history /' || exit
 set +f
 for d in ` + sh.Word(s.releasesDir()) + `/*; do
 	case ${d##*/} in *[!0-9a-f-]*) continue ;; esac
@@ -92,8 +87,8 @@ func (s Service) parse(printed string) (found state, err error) {
 			found.machine = value
 		case "no-curl":
 			found.lacksCurl = true
-		case "foreign":
-			return found, fmt.Errorf("%s is masked, or is not the unit of a release: move it away, or give the service another name", value)
+		case "conflict":
+			return found, errors.New(value)
 		case "history":
 			found.history += value + "\n"
 		case "release":

@@ -36,6 +36,8 @@ func (s Service) unit(name string) string {
 	if len(s.SecretEnvironment) > 0 {
 		environment += "EnvironmentFile=" + dir + secretsFile + "\n"
 	}
+	// After a killed run, the link may still lead to another release than the unit's.
+	extra := strings.ReplaceAll(s.Unit, s.currentLink()+"/", dir+filesDir+"/")
 	text := unitHeader + `
 [Unit]
 Description=` + s.Name + `, release ` + name + `
@@ -55,7 +57,7 @@ StateDirectory=` + s.Name + `
 StateDirectoryMode=0750
 Restart=always
 RestartSec=2
-` + hardening + s.Unit
+` + hardening + extra
 	return strings.TrimSpace(text) + "\n"
 }
 

@@ -66,6 +66,10 @@ func TestLabReleases(t *testing.T) {
 	other.Name = "ssh"
 	fails(other, "is not the unit of a release")
 
+	t.Log("the name of another program's data")
+	other.Name = "dpkg"
+	fails(other, "/var/lib/dpkg belongs to root")
+
 	t.Log("a first release that passes its check, and then dies")
 	dying := script(t, "v0", first, "sleep 0.3")
 	dying.Settle = 3 * time.Second
