@@ -40,7 +40,7 @@ func asItIs(*Service) {}
 
 // hostWith returns the work for a host whose survey prints the text.
 func hostWith(printed string, s Service) (*recipes.Host, error) {
-	return recipestest.HostKnowing("web1", map[string]string{"releases of app": "machine x86_64\n" + printed}, s)
+	return recipestest.HostKnowing("web1", map[string]string{"shipped releases of app": "machine x86_64\n" + printed}, s)
 }
 
 func tasksOf[T any](t *testing.T, printed string, s Service) (all []T) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/shipfact"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -32,7 +33,7 @@ func historyText(names []string) string { return historyHeader + strings.Join(na
 
 // survey returns the state, if it is known yet. A simulated or listed host is a new one.
 func (s Service) survey(ctx context.Context, h *recipes.Host) (found state, known bool) {
-	fact := facts.Fact[state]{Name: "releases of " + s.Name, Probe: s.probe(), Parse: s.parse}
+	fact := facts.Fact[state]{Name: shipfact.Name(s.Name), Probe: s.probe(), Parse: s.parse}
 	build := program.BuildOf(ctx)
 	_, isGiven := build.Simulation.Facts[h.Name][fact.Name]
 	if !isGiven && (build.Simulation.Active || build.Listing) {

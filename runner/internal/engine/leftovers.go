@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/shipfact"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -68,7 +69,7 @@ func (r *run) settleLeftovers(ctx context.Context, done []*recipes.Stage, facts 
 		return nil, nil
 	}
 	hosts := l.roster()
-	factsKey := prune.KeyOf(fmt.Sprint(facts)) // a recipe may go by any
+	factsKey := prune.KeyOf(fmt.Sprint(shipfact.Without(facts))) // a recipe may go by any
 	isPartial := l.Partial || r.scheduler.Err() != nil
 	r.fleet.CloseBook(func(host string, d *prune.Description) {
 		d.Incomplete = d.Incomplete || isPartial
