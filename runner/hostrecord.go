@@ -32,16 +32,21 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 	return new(recording.Complete(ctx, o))
 }
 
-// warnOfUnclearSetting warns of a value that leaves the record off, in case it was meant as a name.
+// warnOfUnclearSetting warns of a value that may be meant either as a name or as "no".
 func (q *request) warnOfUnclearSetting() {
 	if q.inv == nil {
 		return
 	}
 	for _, h := range hostsOrLocalhost(q.inv) {
-		if text := hostrecord.SettingOf(h).Unclear; text != "" && !q.accepts(h.Name, warning.HostRecord) {
-			q.warn(errors.New(warning.HostRecord.Labelf(
-				"%s is %q, which counts as false; write false, or choose another name for the project", hostrecord.Variable, q.mask.Text(text))))
+		setting := hostrecord.SettingOf(h)
+		if setting.Unclear == "" || q.accepts(h.Name, warning.HostRecord) {
+			continue
 		}
+		meaning := "counts as false; write false, or choose another name for the project"
+		if setting.On {
+			meaning = "is the name of a project, so the record is on; to turn it off, write false"
+		}
+		q.warn(errors.New(warning.HostRecord.Labelf("%s is %q, which %s", hostrecord.Variable, q.mask.Text(setting.Unclear), meaning)))
 	}
 }
 

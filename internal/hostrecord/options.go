@@ -21,6 +21,9 @@ type Options struct {
 
 	UndoneLogin Login // what the command line of the undone run says about its login; may be zero
 
+	// Writes is told of each round trip that adds to the log of a host. It may be nil. Hosts call it concurrently.
+	Writes func(host string, asRoot bool)
+
 	RefuseEdited bool // a change of a path that was edited on the host is refused
 
 	// Required means that a change fails before it starts unless it has been recorded, with the copies of

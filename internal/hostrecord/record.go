@@ -121,7 +121,7 @@ type Change struct {
 
 	ResultUsed bool     // see [Intent.ResultUsed]
 	WasRead    bool     // an earlier task has read one of its paths into a result
-	Causes     []string // of a command: the Place of each such change, if that result is in the command's condition
+	Causes     []string // of a command: the Place of each change whose earlier state its condition has read
 }
 
 // Outcome says how far a change has got.

@@ -17,7 +17,7 @@ const Variable = "hrun_record"
 type Setting struct {
 	On      bool
 	Project string // empty for a boolean
-	Unclear string // the value, if it is not a boolean but is taken as false
+	Unclear string // the value, if it is not a boolean but is taken as false, or is a name that starts with a "no"
 }
 
 // SettingOf returns the setting of a host.
@@ -34,8 +34,15 @@ func parseSetting(text string) Setting {
 		return Setting{On: on}
 	case readsAsNo(strings.ToLower(text)):
 		return Setting{Unclear: text}
+	case startsWithFalse(text):
+		return Setting{On: true, Project: text, Unclear: text}
 	}
 	return Setting{On: true, Project: text}
+}
+
+func startsWithFalse(text string) bool {
+	first := strings.ToLower(strings.Fields(text)[0]) // a blank text reads as no
+	return slices.Contains([]string{"off", "no", "false", "never"}, first)
 }
 
 // readsAsNo reports whether a text is a word for no with a remark, or says no and names nothing else. So
@@ -62,6 +69,9 @@ func isNoWithRemark(words []string) bool {
 	first := strings.TrimRight(words[0], ".:!")
 	if len(first) < 2 || !isNegative(first) {
 		return false
+	}
+	if words[0] != "non" && slices.Contains(strings.Fields("prod production live staging stage dev development test testing qa ci"), words[1]) {
+		return true
 	}
 	mayStartName := slices.Contains(strings.Fields("off no non false null nil never nothing negative skip don of"), words[0])
 	return !mayStartName || !strings.ContainsFunc(words[1], unicode.IsLetter) || slices.ContainsFunc(words[1:], isOfRemark)

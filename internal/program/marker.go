@@ -196,7 +196,8 @@ pwd
 for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
 
 // ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space,
-// and by its [Origin], which starts with a plus sign. Each [hostrecord.Restored] follows after an equals sign.
+// and by its [Origin], which starts with a plus sign. Each [hostrecord.Restored] follows after an equals sign,
+// and each of its reports after a tilde.
 const ListRecords sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
 stat -c %d:%i . 2>/dev/null || pwd
 pwd
@@ -205,4 +206,4 @@ for hrun_debt in to-*; do
   echo "$hrun_debt"
   [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; printf '+%s\n' "$hrun_note"; } <"$hrun_debt"
 done
-for f in ` + hostrecord.RestoredPrefix + `*; do if [ -r "$f" ] && read -r l <"$f"; then printf '=%s\t%s\n' "$f" "$l"; fi; done`
+for f in ` + hostrecord.RestoredPrefix + `*; do [ ! -r "$f" ] || { read -r l; printf '=%s\t%s\n' "$f" "$l"; while read -r l; do echo "~$l"; done; } <"$f"; done`

@@ -119,8 +119,15 @@ type Ordering struct {
 	// ResultUsed means that later tasks can read the step's result.
 	ResultUsed bool
 
-	// DependsOn has the [Site.Place] of each earlier task of the play whose result is a condition of the step.
-	DependsOn []string
+	// DependsOn has the results of earlier tasks that decide whether the step runs.
+	DependsOn []Dependency
+}
+
+// Dependency is the use of a task's result in a condition.
+type Dependency struct {
+	Place   string // of that task; see [Site.Place]
+	Details bool   // the condition asks what the task has changed, and not only whether it has
+	AnyHost bool   // the result may be that of another host
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

@@ -15,7 +15,7 @@ import (
 //	units_TASK   set if it has changed, restarted or reloaded a unit
 //	used_TASK    "yes" if later tasks could read its result, or "unknown" in the log of an earlier build
 //	read_TASK    set if an earlier task has read one of its paths
-//	sequel_TASK  the title of a command whose condition depends on that reading
+//	sequel_TASK  the title of a command whose condition depends on that reading, or on the details of its result
 //
 // The lines about units and handlers are collected in $unit_lines and $marker_lines, with the task in place of the change.
 const defineChanges sh.Script = `
@@ -127,24 +127,25 @@ is_held() { eval "[ -n \"\${held_$1-}\" ]"; }
 
 # print_units prints the first state of each unit, and what has to be repeated.
 print_units() {
-	seen=$newline
+	seen=$newline unit_number=0
 	printf %s "$unit_lines" | while read -r _ task manager unit _; do
 		case $seen in *"$newline${unit%.service}$newline"*) continue ;; esac
 		[ "$unit" != - ] && ! is_held $task || continue
-		seen=$seen${unit%.service}$newline
+		seen=$seen${unit%.service}$newline unit_number=$((unit_number + 1))
 		printf %s "$unit_lines" | first_state
 	done
 	[ -z "$reloads" ] || say reload
 }
 
 first_state() {
-	boot=- active=- mask=- verb=-
+	boot=- active=- mask=- verb=- used= sequel=
 	while read -r word task _ name f1 f2 f3 _; do
 		[ "${name%.service}" = "${unit%.service}" ] && ! is_held $task || continue
 		if [ "$word" = repeat ]; then
 			[ "$verb" = restart ] || verb=$f1
 			continue
 		fi
+		eval "used=\${used_$task:-\$used} sequel=\${sequel_$task:-\$sequel}"
 		[ "$active$f2" != activeinactive ] || verb=restart
 		[ "$boot" != - ] || boot=$f1
 		[ "$active" != - ] || active=$f2
@@ -152,6 +153,7 @@ first_state() {
 	done
 	case $active,$verb,$new_units in -,re*"/$unit/"*) active=inactive ;; esac # a restart has started a new unit
 	say unit "$unit" "$manager" "$boot" "$active" "$mask" "$verb"
+	print_unit_mark
 }
 
 # print_markers prints the handlers that the reversed tasks have notified. One that has run without a notification

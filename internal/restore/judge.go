@@ -44,22 +44,28 @@ judge_path() {
 	if [ $verdict = restore ]; then judge_sequels; fi
 }
 
-# judge_sequels is for a content that the play has read before changing it. After an undo, the next run would read
-# the same before and after. One path is enough to hold its task.
+# judge_sequels is for a path whose old state the play has read. After an undo, the next run would read the same
+# before and after. One path is enough to hold its task. Only a replaced content is refused, since a play that
+# looks for files to create, remove or protect finds them again.
 judge_sequels() {
-	has_trait content && [ $kind = "${to%% *}" ] || return 0
+	replaced=
+	if has_trait content && [ $kind = "${to%% *}" ]; then replaced=yes; fi
 	for task in $tasks; do
-		eval "sequel=\${sequel_$task-} was_read=\${read_$task-} read_$task="
-		if [ -z "$sequel" ]; then
-			[ -z "$was_read" ] || say stays "the run read $name before changing it; if a command ran because the two versions differed, repeat it by hand"
-		elif [ -n "$force" ] || has_trait access; then
-			say stays "$sequel ran because $name changed, and the next apply may skip it: repeat it by hand"
-		else
+		eval "sequel=\${sequel_$task-} was_read=\${read_$task-} named=\${sequel_named_$task-}"
+		if [ -n "$sequel" ] && [ -n "$replaced" ] && [ -z "$force" ] && ! has_trait access; then
 			refuse "is read for the condition of \"$sequel\", which the next apply would skip if it were restored"
+			eval "sequel_$task= read_$task="
+		elif [ -n "$sequel" ]; then
+			[ -n "$named" ] || name_sequel "$name"
+			eval "sequel_named_$task=yes"
+		elif [ -n "$was_read" ] && [ -n "$replaced" ]; then
+			say stays "the run read $name before changing it; if a command ran because the two versions differed, repeat it by hand"
+			eval "read_$task="
 		fi
-		if ! has_trait access; then eval "sequel_$task="; fi
 	done
 }
+
+name_sequel() { say stays "$sequel ran because $1 changed, and the next apply may skip it: repeat it by hand"; }
 
 has_trait() { case $traits in *",$1,"*) ;; *) return 1 ;; esac; }
 add_trait() { traits=$traits$1,; }

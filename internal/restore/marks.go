@@ -10,13 +10,14 @@ import (
 )
 
 // defineMarks defines print_mark, which decides whether the restored path number $i needs a [hostrecord.Restored].
-// The marker of a directory that comes or goes also stands for its entries.
+// The marker of a directory that comes or goes also stands for its entries. print_unit_mark is for $unit.
 const defineMarks sh.Script = `
 print_mark() {
 	used=
 	for task in $tasks; do eval "used=\${used_$task:-\$used}"; done
 	[ -n "$used" ] || return 0
 	add_trait used
+	[ $used = yes ] || name_unknown_dependents
 	eval "covered_$i=\${covered_$parent-} task_name=\$name_$i; [ -z \"\$covered_$i\" ]" || return 0
 	set -- $line
 	if [ "${to%% *}" != "${now%% *}" ]; then
@@ -32,6 +33,17 @@ print_mark() {
 		say stays "any command that ran because $name was created: unless the code removes that path, repeat it by hand"
 	fi
 }
+
+print_unit_mark() {
+	[ -z "$sequel" ] || name_sequel "$unit"
+	[ -z "$used" ] || say mark "` + hostrecord.RestoredPrefix + `${logs%%"$tab"*}.unit$unit_number" unit "$unit" - .
+}
+
+name_unknown_dependents() {
+	[ -z "$named_unknown" ] || return 0
+	named_unknown=yes
+	say stays "the record, from an earlier release, does not say which handlers and commands have loaded the restored files: run by hand any that the next apply skips, as it does if no task manages the file, or a condition compares versions"
+}
 `
 
 // writeMarks writes a marker for each line of its input, which starts with the name of the file.
@@ -41,7 +53,7 @@ while read -r file text; do printf '%s\n' "$text" >"$file" || exit; done
 ` + stage.Sync + ` ` + hostrecord.RestoredPrefix + `* .
 )`
 
-// Marks is a task that has the next run report some paths as changed. It has to come before those are restored.
+// Marks is a task that has the next run report some paths and units as changed. It has to come before those are restored.
 type Marks struct{ Paths []hostrecord.Restored }
 
 var _ tasks.Declarer = Marks{}
@@ -65,9 +77,9 @@ func (m Marks) print() sh.Script {
 	return sh.Cmd("printf", args...)
 }
 
-// Probe prints "pending" if all the markers are there.
+// Probe prints "pending" if all the markers are there, and have no reports.
 func (m Marks) Probe() sh.Script {
-	return "if " + m.print() + ` | (while read -r file _; do [ -s "$hrun_state/owed/$file" ] || exit; done)
+	return "if " + m.print() + ` | (while read -r file _; do { read -r _ && ! read -r _; } <"$hrun_state/owed/$file" || exit; done) 2>/dev/null
 then printf pending; else printf done; fi`
 }
 
@@ -76,6 +88,6 @@ func (Marks) Sample() (before, after string) { return "done", "pending" }
 
 // Plan implements [tasks.Task].
 func (m Marks) Plan(got string) (c tasks.Change, err error) {
-	c.Differ("dependent tasks", got, "pending", m.print()+" | "+writeMarks)
+	c.Differ("for tasks in this account", got, "pending", m.print()+" | "+writeMarks)
 	return c, nil
 }

@@ -16,7 +16,7 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 //	used     other tasks may depend on its change
 const defineWhole sh.Script = `
 judge_paths() {
-	count=0 key= above= lost_at=0 new_units=/ returning= restores= no_paths=yes named_path=-
+	count=0 key= above= lost_at=0 new_units=/ returning= restores= no_paths=yes named_path=- named_unknown= temporary_top=
 	while read -r next event; do
 		if [ "$next" != "$key" ]; then
 			[ -z "$key" ] || add_path
@@ -46,6 +46,7 @@ add_path() {
 	above=$count$tab$name$newline$above
 	if [ $verdict = temporary ]; then
 		eval "verdict_$count=temporary"
+		name_temporary
 		return 0
 	fi
 	case ${old%% *},${left%% *} in
@@ -58,6 +59,16 @@ add_path() {
 	line=$line$tab$now$tab$now_mode$tab$now_uid:$now_gid$tab$links$tasks
 	case $name/ in "$named_path"/*) task_name=$named_as${name#"$named_path"} ;; *) task_name=- ;; esac
 	eval "path_$count=\$line name_$count=\$task_name verdict_$count=\$verdict\$tab\$why"
+}
+
+# name_temporary names a directory that has only existed during the run, if a command may have moved data there.
+name_temporary() {
+	if [ "$parent_verdict" != temporary ]; then
+		temporary_top=$name
+	elif [ -n "$temporary_top" ] && [ "${old%% *}" = file ]; then
+		say stays "the run created and removed $temporary_top, with files that no task had written; look for any that are older than the run in $record/${copy%%/*}/kept"
+		temporary_top=
+	fi
 }
 
 add_content_traits() {

@@ -37,6 +37,24 @@ func (a *assignment) sets(name string) bool {
 	return a.registers(name) || a.task.Module == "set_fact" && hasKey(a.task.Args, name)
 }
 
+// names returns the variables that it sets.
+func (a *assignment) names() (all []string) {
+	var mappings []value.Node
+	if a.task.Module == "set_fact" {
+		mappings = slices.Clip(a.task.Args)
+	}
+	if a.task.Register != nil {
+		all = append(all, a.task.Register.Text)
+		mappings = append(mappings, *a.task.Register)
+	}
+	for _, m := range mappings {
+		for _, e := range m.Pairs {
+			all = append(all, e.Key)
+		}
+	}
+	return all
+}
+
 // find returns the latest assignment of a variable, or nil.
 func (a *assignment) find(name string) *assignment {
 	for a != nil && !a.sets(name) {
@@ -59,6 +77,9 @@ func (w *walker) noteAssignment(t *project.Task, sc *scope) {
 		return
 	}
 	w.assignments = &assignment{task: t, scope: sc, earlier: w.assignments}
+	if w.ahead == nil {
+		w.run.assigned.add(w.assignments)
+	}
 	for i, h := range w.handlers {
 		if h.inherited == nil {
 			continue

@@ -117,6 +117,8 @@ type Run struct {
 
 	mayDefine sync.Map // check mode: the hosts that may have more variables in the real run
 
+	assigned assignmentIndex
+
 	// For a run on workers; see sharing.go.
 	worker      bool
 	several     bool // the run has more than one queue, as [Play.Distributable] was told

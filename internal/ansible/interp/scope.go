@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -30,9 +31,9 @@ type scope struct {
 	progress    progress     // the variable _task
 	projections *projections // nil unless they are being evaluated
 
-	includes         int           // how deep it is in dynamic includes
-	followedIncludes []value.Place // the includes around it that were followed without being run
-	causes           []string      // of the includes around it; see [causesOf]
+	includes         int                  // how deep it is in dynamic includes
+	followedIncludes []value.Place        // the includes around it that were followed without being run
+	causes           []program.Dependency // of the includes around it; see [causesOf]
 
 	inBlock   bool // a block around it has a rescue or always
 	rescuable bool // a block around it has a rescue

@@ -32,6 +32,7 @@ func TestLabLockoutIsUndone(t *testing.T) {
 	t.Run("expired login", func(t *testing.T) {
 		wantText(t, s.undoes(t, newAdmin+expireLogin, ""), "restored the expiry of admin", "has undone a part of the run")
 	})
+	t.Run("dependent commands", s.testDependentCommands)
 	t.Run("undo", func(t *testing.T) {
 		s.apply(t, 0, newAdmin+expireLogin, "")
 		before := s.state()

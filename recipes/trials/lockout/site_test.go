@@ -25,6 +25,8 @@ type site struct {
 	binary, dir string
 }
 
+const hostLine = "box ansible_host=192.168.99.1 ansible_user=admin hrun_record=true"
+
 func start(t *testing.T, packages ...string) site {
 	testenv.NeedRoot(t)
 	testenv.NeedPrograms(t, "ssh-keygen")
@@ -51,7 +53,7 @@ Host gate
 Host 192.168.99.1
   ProxyJump gate
 `, s.dir, gate.Connection.Port))
-	s.write(t, "hosts", "box ansible_host=192.168.99.1 ansible_user=admin ansible_become=true hrun_record=true\n")
+	s.write(t, "hosts", hostLine+" ansible_become=true\n")
 	return s
 }
 

@@ -93,7 +93,7 @@ func (p plan) report(r report.Result) {
 	h.conn.losses = 0
 	it.remember()
 	it.trackMarkers(r)
-	h.record.readings.add(p)
+	h.fleet.readings.add(p)
 	if r == report.Changed {
 		h.fleet.restored.noteChanged(it)
 	}

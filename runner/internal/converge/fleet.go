@@ -113,6 +113,7 @@ type Fleet struct {
 	machines     machines     // check mode
 	irreversible irreversible // check mode
 	restored     restoredPaths
+	readings     readings
 	keepsResults bool            // see [Fleet.KeepResults]
 	staged       map[string]bool // see [Fleet.BeginStage]
 }

@@ -33,7 +33,6 @@ type hostRecord struct {
 	run  hostrecord.Run
 
 	accounts []*accountRecord // that it has worked in
-	readings readings
 	warned   bool
 }
 
@@ -58,12 +57,14 @@ func newHostRecord(h *Host) hostRecord {
 }
 
 // account returns the record of the present account. The host must keep one.
-func (r *hostRecord) account() *accountRecord {
-	i := slices.IndexFunc(r.accounts, func(a *accountRecord) bool { return sameAccount(a.account, r.host.inventory) })
+func (r *hostRecord) account() *accountRecord { return r.accountOf(r.host.inventory) }
+
+func (r *hostRecord) accountOf(in inventory.Host) *accountRecord {
+	i := slices.IndexFunc(r.accounts, func(a *accountRecord) bool { return sameAccount(a.account, in) })
 	if i < 0 {
 		i = len(r.accounts)
 		writer := recording.NewWriter(r.run, r.host.fleet.cfg.HostRecord.Required)
-		r.accounts = append(r.accounts, &accountRecord{account: r.host.inventory, writer: writer})
+		r.accounts = append(r.accounts, &accountRecord{account: in, writer: writer})
 	}
 	return r.accounts[i]
 }
@@ -137,35 +138,48 @@ func (r *hostRecord) warn(problem string) {
 
 // writeWith has the chain of a batch record its changes. There is a plan for each link.
 func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
-	if !r.on {
-		return
-	}
-	a := r.account()
+	readings := &r.host.fleet.readings
 	recorded := false
 	for i := range b.Chain {
 		p := plans[i]
-		r.readings.add(p) // it is not reported before the later links run
-		if !p.change.Empty() {
-			work := p.work()
-			change := r.identify(p)
-			if work.NeedsCause {
-				change.Causes = r.causes(p.item)
-			}
-			change.WasRead = r.readings.outdate(p.item.place(), slices.Concat(work.Paths, work.Trees))
-			change.Secrets = hostrecord.SecretsIn(work.Names(p.change), r.host.events.Mask.Text)
-			b.Chain[i].Record = a.writer.Entry(p.item.taskKey(), change, work, a.record)
+		readings.add(p) // it is not reported before the later links run
+		if p.change.Empty() {
+			continue
+		}
+		causes := readings.noteSequel(p)
+		if r.on {
+			b.Chain[i].Record = r.entry(p, causes)
 			recorded = recorded || b.Chain[i].Record != nil
 		}
 	}
 	if recorded {
-		b.Record = r.chain(a)
+		b.Record = r.chain(r.account())
 	}
+}
+
+// entry returns what the record gets of a plan's change, or nil.
+func (r *hostRecord) entry(p plan, causes []string) *recording.Entry {
+	work := p.work()
+	change := r.identify(p)
+	change.Causes = causes
+	if len(work.Paths)+len(work.Trees)+len(work.Units) > 0 {
+		change.WasRead = r.host.fleet.readings.outdate(p.item, slices.Concat(work.Paths, work.Trees))
+	}
+	if r.run.Undoes != "" && len(work.Units) > 0 { // as it may have been in the undone run
+		change.ResultUsed = true
+	}
+	change.Secrets = hostrecord.SecretsIn(work.Names(p.change), r.host.events.Mask.Text)
+	a := r.account()
+	return a.writer.Entry(p.item.taskKey(), change, work, a.record)
 }
 
 // chain returns what a round trip needs to write to the record of an account.
 func (r *hostRecord) chain(a *accountRecord) *recording.Chain {
 	if loginOf := r.host.fleet.cfg.LoginOf; loginOf != nil && a.login.Port == 0 {
 		a.login = loginOf(a.account)
+	}
+	if writes := r.host.fleet.cfg.HostRecord.Writes; writes != nil {
+		writes(r.host.Name, a.account.Connection.Become.Enabled || a.login.User == "root")
 	}
 	c := &recording.Chain{Run: r.run, Login: a.login, Failed: r.warnIncomplete}
 	if a.read && a.record != nil && !a.folded {
@@ -192,15 +206,6 @@ func (r *hostRecord) noteDelegated(it *item, remote plan) sh.Script {
 
 func (r *hostRecord) warnIncomplete(reason string) {
 	r.warn("is incomplete, so this run cannot be undone in full: " + reason)
-}
-
-func (r *hostRecord) causes(it *item) (places []string) {
-	for _, place := range r.readings.causes(it) {
-		if place != "" {
-			places = append(places, r.inProject(place))
-		}
-	}
-	return places
 }
 
 // inProject makes a place relative, if it is in the project's directory.
@@ -286,7 +291,7 @@ func (p plan) work() recording.Work {
 	}
 	return recording.Describe(recording.Plan{
 		Step: it.step, Task: it.task, Got: p.from, Change: p.change, Effects: it.effects(p.from), Counts: p.mayCount(),
-		Caused: len(it.host.record.readings.causes(it)) > 0,
+		Caused: len(it.host.fleet.readings.causes(it)) > 0,
 	})
 }
 

@@ -39,9 +39,10 @@ func parseLeftover(output string) leftover {
 		} else if origin, ok := strings.CutPrefix(line, "+"); ok {
 			set(&l.origins, file, program.ParseOrigin(origin))
 		} else if text, ok := strings.CutPrefix(line, "="); ok {
-			if marker, intact := hostrecord.ParseRestored(text); intact {
-				l.restored = append(l.restored, marker)
-			}
+			l.restored = append(l.restored, hostrecord.ParseRestored(text))
+		} else if text, ok := strings.CutPrefix(line, "~"); ok && len(l.restored) > 0 {
+			last := &l.restored[len(l.restored)-1]
+			last.Reports = append(last.Reports, strings.Fields(text)...)
 		} else {
 			l.files = append(l.files, line)
 			file = line

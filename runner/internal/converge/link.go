@@ -109,7 +109,7 @@ func (b *chainBuilder) newLink(p *plan, seen string, index int) session.Link {
 	if p.change.Write != nil && mayJoinSeries(it, l.Edit) {
 		l.Writer = it.writer()
 	}
-	removeRestored(*p, &l)
+	reportRestored(*p, &l)
 	return l
 }
 

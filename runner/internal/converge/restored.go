@@ -4,9 +4,11 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -18,10 +20,10 @@ import (
 //	- {command: app reload, when: config is changed}
 //
 // After an undo, the old template is in sync, so nothing would load it. The undo therefore leaves a
-// [hostrecord.Restored], and a task that manages the path gets a change that does nothing but remove that marker.
+// [hostrecord.Restored], and a task that manages the path gets a change that only adds a report to that marker.
 //
-// Invariant: a marker holds for the whole run that has found it, since several tasks may manage one path, but only
-// once for each task. A task's handlers are pending before the marker goes.
+// Invariant: a marker holds once for each task, in whichever run reaches that, since several tasks may manage one
+// path. A task's handlers are pending before its report is written.
 
 // restoredPaths has the markers that a run has found. It belongs to the fleet, since the extra shells of a
 // delegate list none themselves.
@@ -50,7 +52,7 @@ func (r *restoredPaths) add(h *Host, found []hostrecord.Restored) {
 	defer r.mu.Unlock()
 	site := markerSiteOf(h)
 	for _, m := range found {
-		if !slices.Contains(r.markers[site], m) {
+		if !slices.ContainsFunc(r.markers[site], func(known hostrecord.Restored) bool { return known.File == m.File }) {
 			set(&r.markers, site, append(r.markers[site], m))
 		}
 	}
@@ -65,7 +67,7 @@ func (r *restoredPaths) noteChanged(it *item) {
 	}
 }
 
-// of returns the markers of the paths that a plan's task manages.
+// of returns the markers of what a plan's task manages, unless it has reported them.
 func (r *restoredPaths) of(p plan) (found []hostrecord.Restored) {
 	it := p.item
 	r.mu.Lock()
@@ -76,14 +78,30 @@ func (r *restoredPaths) of(p plan) (found []hostrecord.Restored) {
 	if len(all) == 0 || done || undoesOrPrunes || hasOwnShell(it.step) || it.step.Harmless {
 		return nil
 	}
-	managed := managedPaths(it.effects(p.from))
+	effects := it.effects(p.from)
+	managed := managedPaths(effects)
+	keys := sync.OnceValue(func() []string { return reportKeys(it) })
 	for _, m := range all {
-		affects := func(r effect.Resource) bool { return m.Affects(path.Clean(r.Name), r.Kind == effect.Tree) }
-		if slices.ContainsFunc(managed, affects) && !ignores(it.task, m.Aspect) {
+		isPath := func(r effect.Resource) bool { return m.Affects(path.Clean(r.Name), r.Kind == effect.Tree) }
+		isUnit := func(r effect.Resource) bool { return r.Kind == effect.Unit && m.AffectsUnit(r.Name) }
+		manages := slices.ContainsFunc(managed, isPath) || slices.ContainsFunc(effects.Alters, isUnit)
+		if manages && !ignores(it.task, m.Aspect) && !m.ReportedBy(keys()) {
 			found = append(found, m)
 		}
 	}
 	return found
+}
+
+// reportKeys returns the keys by which a later run knows a task: one that survives a new name or position, and
+// one that survives new arguments. They are stored on the host, so they are short and cover no known secret.
+func reportKeys(it *item) []string {
+	key := func(texts ...string) string {
+		for i, text := range texts {
+			texts[i] = it.host.events.Mask.Certain().Text(text)
+		}
+		return identity.Sum(append(texts, it.owner.Name)...)[:8]
+	}
+	return []string{key(identity.Of(it.task).Texts...), key(it.taskKey(), path.Base(it.place()))}
 }
 
 // managedPaths returns nothing for a task that only alters paths as a side effect.
@@ -130,8 +148,8 @@ func (p plan) withRestored() plan {
 // onlyRestored reports whether the plan's change is that of [plan.withRestored].
 func (p plan) onlyRestored() bool { return p.ownChange != nil }
 
-// removeRestored has the link of a change remove the markers of its paths.
-func removeRestored(p plan, l *session.Link) {
+// reportRestored has the link of a change add its report to the markers of its paths.
+func reportRestored(p plan, l *session.Link) {
 	if p.change.Empty() {
 		return
 	}
@@ -146,5 +164,6 @@ func removeRestored(p plan, l *session.Link) {
 	if l.FollowUp == nil {
 		l.FollowUp = &session.FollowUp{Command: ":", Succeeded: func() {}}
 	}
-	l.FollowUp.Command = "rm -f" + files + "; " + l.FollowUp.Command
+	report := sh.Cmd("echo", hostrecord.Report(time.Now(), reportKeys(p.item)))
+	l.FollowUp.Command = "for hrun_debt in" + files + `; do [ ! -s "$hrun_debt" ] || ` + report + ` >>"$hrun_debt"; done; ` + l.FollowUp.Command
 }

@@ -110,6 +110,7 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 	if err == nil && ctx.Err() == nil {
 		r.fleet.WarnOfLeftovers()
 	}
+	r.fleet.RecordSequels(ctx)
 	r.fleet.WarnOfIrreversible()
 	r.scheduler.Finish(ctx)
 	err = errors.Join(r.failures(ctx, stages), r.events.Mask.Error(cmp.Or(err, r.scheduler.Err())))

@@ -115,7 +115,7 @@ _rec_open() {
 }
 _rec_begin() {
   _rec_flush
-  _rec_bad= _rec_unlisted= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums _rec_how=$2 _rec_c=- _rec_begun=1
+  _rec_bad= _rec_unlisted= _rec_onlyold= _rec_budget=$_rec_maxchange _rec_sums=$_rec_maxsums _rec_how=$2 _rec_c=- _rec_begun=1
   [ -n "$_rec_log$_rec_shut" ] || _rec_open
   if [ $_rec_total -ge $_rec_maxpaths ]; then
     _rec_do _rec_print 'change\tlimit\t0\t-\tthe rest of the run\t-\tw\ttoo many paths to record\t-\t-\t.\nend\t.\n'
@@ -196,7 +196,7 @@ _rec_state() {
 //	_rec_add PATH NAME     records one that has no links above it; if it exists, _rec_keep has to follow
 //	_rec_locate PATH       sets _rec_at to the path without links above it, and records its missing parents
 //	_rec_list N            watches all below the last path, or fails and sets _rec_x to the reason
-//	_rec_tree              records those; it copies nothing if a task removes a directory that the run has created
+//	_rec_tree              records those; of a directory that the run has created and now removes, it copies only older files
 //	_rec_path KIND PATH    KIND has "t" for a tree, and "f" if a link there is followed
 //	_rec_entries NAME...   records the entries that the last tree does not have yet
 //	_rec_named PATH        has it read after the change, which names it but has no entry for it
@@ -248,7 +248,7 @@ _rec_list() {
 _rec_tree() {
   _rec_list || { _rec_lose "$_rec_x" "$_rec_at"; _rec_unlisted=1; return 0; }
   _rec_escape "$_rec_at"
-  if [ $_rec_how = r ] && [ $_rec_n != $_rec_top ] && grep -qFx "$_rec_e" "$_rec_dir/written"; then _rec_budget=-1; fi
+  if [ $_rec_how = r ] && [ $_rec_n != $_rec_top ] && grep -qFx "$_rec_e" "$_rec_dir/written"; then _rec_onlyold=1; fi
   _rec_j=$_rec_top _rec_d=
   while [ $_rec_j -lt $_rec_n ]; do
     _rec_j=$((_rec_j + 1))
@@ -273,9 +273,9 @@ _rec_path() {
     return 0
   fi
   if [ $_rec_how = r ] && _rec_temporary "$3"; then
+    if [ -d "$_rec_at" ]; then _rec_onlyold=1; _rec_add "$_rec_at" "$3"; _rec_keep; _rec_tree; else _rec_named "$_rec_at"; fi
     _rec_escape "$_rec_at"
     _rec_print 'temp\t%s\t%s\t.\n' "$_rec_c" "$_rec_e"
-    _rec_named "$_rec_at"
     _rec_unlisted=1
     return 0
   fi
@@ -319,6 +319,7 @@ const keeping = `_rec_space() {
 _rec_wanted() {
   _rec_size "$_rec_x" || return
   ! _rec_must || return 0
+  [ -z "$_rec_onlyold" ] || _rec_predates "$_rec_p" || return
   case $_rec_how:$_rec_p in a* | */` + hostrecord.Name + `/[0-9]*/kept/*) return 1 ;; esac
   _rec_escape "$_rec_p"
   [ -n "$_rec_own" ] || [ ! -s "$_rec_dir/written" ] || _rec_own=$_rec_nl$(exec grep -F "${_rec_e%/*}/" "$_rec_dir/written")$_rec_nl

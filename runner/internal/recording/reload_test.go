@@ -3,7 +3,9 @@ package recording_test
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/recipes"
@@ -127,6 +129,8 @@ func TestEachKindOfTaskReportsARestoredPath(t *testing.T) {
 			l.mustUndo(undo.Recipe{})
 			l.sh(`grep A conf; grep B loaded`)
 			l.mustReloadOnce(l.version("A", lines))
+			l.apply(l.version("B", lines))
+			l.mustBeInSync(l.version("B", lines))
 		})
 	}
 }
@@ -184,6 +188,10 @@ func TestRestoredFileIsReportedNoMoreThanNeeded(t *testing.T) {
 	l.sh("ls ../state/owed/restored-*")
 	l.apply(l.version("C", lines))
 	l.mustBeInSync(l.version("C", lines))
+
+	l.options.Run.Time = time.Now().Add(hostrecord.MaxAge + time.Hour)
+	l.mustBeInSync(l.version("C", lines))
+	l.sh(`[ -z "$(ls ../state/owed)" ]`)
 }
 
 func TestUndoRefusesIfAConditionComparesVersions(t *testing.T) {

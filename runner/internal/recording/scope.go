@@ -51,10 +51,9 @@ func onlyWrites(c tasks.Change) bool {
 }
 
 // A writingModel is the [effect.Model] of a task that can tell the digest of the one file that it writes, and
-// whether that content is from another file on the host. That is then the last of its reads. The digest is
-// empty if it writes none.
+// the file on the host that it copies, if any. The digest is empty if it writes none.
 type writingModel interface {
-	Written(got string) (digest string, copied bool)
+	Written(got string) (digest, source string)
 }
 
 // A treeModel is the [effect.Model] of a task that may write several entries of one directory.
@@ -88,9 +87,9 @@ func planned(p Plan) string {
 	}
 	model, rest := effect.ModelOf(p.Effects)
 	if m, is := model.(writingModel); is && len(rest.Alters) == 0 {
-		digest, copied := m.Written(p.Got)
-		if copied && len(p.Effects.Reads) > 0 {
-			return maybe + digest + " from " + p.Effects.Reads[len(p.Effects.Reads)-1].Name
+		digest, source := m.Written(p.Got)
+		if source != "" {
+			return maybe + digest + " from " + source
 		}
 		return digest
 	}

@@ -17,6 +17,7 @@ const randomPart = "XXXXXXXX"
 //	_rec_random PREFIX SUFFIX   notes that the change creates a path with random characters between those
 //	_rec_named_randomly         follows the change, and finds that path
 //	_rec_temporary NAME         tests whether _rec_at is such a path; a command may also have moved an older file there
+//	_rec_predates PATH          tests whether it was last written before the first change of the run
 const temporaries = `_rec_made= _rec_temps= _rec_prefix=
 _rec_missing() { [ -e "$1" ] || _rec_made=$_rec_made$_rec_nl$1$_rec_nl; }
 _rec_random() {
@@ -30,9 +31,11 @@ _rec_named_randomly() {
   done
   _rec_prefix=
 }
+_rec_predates() { [ "$_rec_dir" -nt "$1" ]; }
 _rec_temporary() {
+  [ -d "$_rec_at" ] || ! _rec_predates "$_rec_at" || return
   case $_rec_temps in *"$_rec_nl$1$_rec_nl"*) return 0 ;; esac
-  case $_rec_made in *"$_rec_nl$1$_rec_nl"*) [ -f "$_rec_at" ] && [ ! "$_rec_dir" -nt "$_rec_at" ] ;; *) return 1 ;; esac
+  case $_rec_made in *"$_rec_nl$1$_rec_nl"*) [ -f "$_rec_at" ] ;; *) return 1 ;; esac
 }
 `
 

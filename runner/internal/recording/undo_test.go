@@ -251,7 +251,7 @@ func TestNextRunDoesWhatAnUndoHasNotRepeated(t *testing.T) {
 			l.mustUndo(undo.Recipe{})
 			l.sh(`grep A conf; grep B loaded`)
 			l.apply(a)
-			l.sh(`grep A loaded; [ -z "$(ls ../state/owed)" ]`)
+			l.sh(`grep A loaded; [ -z "$(find ../state/owed -name 'to-*')" ]`)
 		})
 	}
 }
@@ -334,8 +334,9 @@ sed -i "s|/srv/site|$PWD|; s/	web	/	a	/; s/	0	0	/	$(id -u)	$(id -g)	/" "$record"
 	}
 	l := sample("")
 	warnings := strings.Split(l.mustUndo(undo.Recipe{}), "\n")
+	isAdmission := func(w string) bool { return strings.Contains(w, "does not say which handlers and commands") }
 	isDoubt := func(w string) bool { return strings.Contains(w, "live/code stays: its record") }
-	if len(warnings) != 3 || !slices.ContainsFunc(warnings, isDoubt) {
+	if len(warnings) != 4 || !slices.ContainsFunc(warnings, isAdmission) || !slices.ContainsFunc(warnings, isDoubt) {
 		t.Errorf("warnings: %q", warnings)
 	}
 	l.sh(`set -x; [ "$(echo $(cat conf lines gone/file db live/code))" = 'old old old old row new' ]

@@ -123,9 +123,13 @@ func (c Chain) Start() sh.Script {
 	return "_rec_id=" + sh.Word(c.Run.ID) + " _rec_head=" + sh.Word(c.Run.Line()+c.Login.Line()) + "\n"
 }
 
-// Note returns a script that records an entry without paths, apart from any change. It prints what [End] does.
-func (c Chain) Note(e *Entry) sh.Script {
-	return "(\n" + sh.Script(Functions()) + c.Fold + c.Start() + e.Before() + "_rc=0\n" + Done(e) + "\n" + End + "\n) || :\n"
+// Note returns a script that records entries without paths, apart from any change. It prints what [End] does.
+func (c Chain) Note(entries ...*Entry) sh.Script {
+	script := "(\n" + sh.Script(Functions()) + c.Fold + c.Start()
+	for _, e := range entries {
+		script += e.Before() + "_rc=0\n" + Done(e) + "\n"
+	}
+	return script + End + "\n) || :\n"
 }
 
 // Fold returns the script that drops the runs which are beyond the limits of a record, or nothing. The
@@ -147,8 +151,9 @@ rm -rf "$@"
 `
 }
 
-// Expire returns the script that removes the copies of runs which are too old. It starts no process unless
-// there are some, so it can be part of the first round trip of a run that changes nothing.
+// Expire returns the script that removes the copies of runs which are too old, and each expired
+// [hostrecord.Restored]. It starts no process unless there are some, so it can be part of the first round
+// trip of a run that changes nothing.
 func Expire(by hostrecord.Run) sh.Script {
 	return expire(sh.Script(strconv.FormatInt(by.Time.Add(-hostrecord.MaxAge).Unix(), 10)), by.Undoes)
 }
@@ -168,5 +173,6 @@ func expire(oldest sh.Script, exceptRun string) sh.Script {
 	{ read -r kind; read -r kind id time _; } <"$f"
 	[ "$kind" = run ] && [ "$id" != ` + sh.Word(exceptRun) + ` ] && [ "$time" -lt ` + oldest + ` ] && rm -rf "${f%/log}/kept"
 done >/dev/null 2>&1
+for f in ../owed/` + hostrecord.RestoredPrefix + `*; do { read -r _ && read -r time _; } <"$f" && [ "$time" -lt ` + oldest + ` ] && rm "$f"; done 2>/dev/null
 `
 }

@@ -149,6 +149,8 @@ type end struct {
 	Errors  []string `json:"errors,omitempty"`
 	Omitted int      `json:"omitted,omitempty"` // results for which there was no room
 
+	AsRoot []string `json:"as_root,omitzero"` // see [Ending]
+
 	OmittedSkips int `json:"omitted_skips,omitempty"` // likewise
 
 	Summary *summary   `json:"summary,omitempty"`

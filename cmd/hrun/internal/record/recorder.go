@@ -33,6 +33,8 @@ type Ending struct {
 	Attach      string   // the ID of that run, if it is not that of the head
 	Partial     bool     // workers may have made changes that they have not reported
 	Errors      []string // that belong to no host
+
+	AsRoot []string // the hosts on which it may have written to root's host record; nil if that is not known
 }
 
 // Recorder is a [report.Reporter] that condenses a run. It does no I/O, and is safe for
@@ -91,6 +93,7 @@ func (r *Recorder) End(at time.Time, how Ending) {
 	last := r.end
 	last.Status, last.Stopped, last.Pending, last.Elapsed = how.Status, how.Interrupted, how.Pending, r.since(at)
 	last.Left, last.Attach, last.Partial = how.Detached, how.Attach, how.Partial
+	last.AsRoot = how.AsRoot
 	for _, text := range how.Errors {
 		last.Errors = append(last.Errors, r.policy.Error(text))
 	}

@@ -219,6 +219,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 func (r *Run) finish(e *end) {
 	r.State, r.Elapsed, r.Omitted, r.omittedSkips = Ended, milliseconds(e.Elapsed), e.Omitted, e.OmittedSkips
 	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Detached: e.Left, Attach: e.Attach, Partial: e.Partial, Errors: e.Errors}
+	r.AsRoot = e.AsRoot
 	for i, span := range e.Spans[:min(len(e.Spans), len(r.Hosts))] {
 		if span != [2]int64{} {
 			r.Hosts[i].From, r.Hosts[i].To = r.at(span[0]), r.at(span[1])

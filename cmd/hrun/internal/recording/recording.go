@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
@@ -52,6 +54,9 @@ type Recording struct {
 
 	journal *history.Journal // nil if the history is off
 
+	mu     sync.Mutex
+	asRoot map[string]bool // see [record.Ending]
+
 	page     *record.Recorder // nil without a page
 	pagePath string
 
@@ -71,6 +76,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	r := &Recording{Secrets: secrets, in: in, pagePath: o.Page}
 	in.HostRecord.Run.ID = history.NewID()
 	in.HostRecord.Run.Person = in.Actor()
+	in.HostRecord.Writes = r.noteAccount
 	store, err := history.Open(in.Config.Getenv)
 	if err != nil {
 		in.Warn(err.Error())
@@ -108,6 +114,26 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	}
 	in.AtExit(func(err error, status func(error) int) error { return r.end(ctx, err, status) })
 	return r, nil
+}
+
+func (r *Recording) noteAccount(host string, asRoot bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.asRoot == nil {
+		r.asRoot = map[string]bool{}
+	}
+	if asRoot {
+		r.asRoot[host] = true
+	}
+}
+
+func (r *Recording) hostsAsRoot() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.asRoot == nil {
+		return nil
+	}
+	return append([]string{}, slices.Sorted(maps.Keys(r.asRoot))...)
 }
 
 // Report implements [report.Reporter].
@@ -161,6 +187,7 @@ func (r *Recording) ending(ctx context.Context, err error, status func(error) in
 	if client := remote.ClientOf(ctx); how.Detached && client != nil && client.Latest != nil {
 		how.Attach = client.Latest() // a preview and a second pass have IDs of their own
 	}
+	how.AsRoot = r.hostsAsRoot()
 	how.Pending = err != nil && !slices.ContainsFunc(all, func(e error) bool { return !cmderr.Is[*cmderr.PendingError](e) })
 	for _, e := range all {
 		ofHosts := cmderr.Reported(e) || cmderr.Is[*runner.StoppedError](e) || cmderr.Is[*runner.NotCreatedError](e) || cmderr.Is[*cmderr.CommandError](e)

@@ -221,6 +221,14 @@ func (p past) reached() (names []string) {
 	return names
 }
 
+// usedRoot reports whether the run has written to root's record on a host.
+func (p past) usedRoot(host string) (used, known bool) {
+	if p.run == nil {
+		return false, false
+	}
+	return slices.Contains(p.run.AsRoot, host), p.run.AsRoot != nil
+}
+
 // changed returns the hosts on which the run is known to have changed something itself.
 func (p past) changed() map[string]bool {
 	hosts := map[string]bool{}

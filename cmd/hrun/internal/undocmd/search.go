@@ -59,7 +59,9 @@ func (a account) log(id string) (l logged, found bool) {
 // search is a recipe that lists the runs in the records of hosts. A playbook may work both as the login
 // user and as root, and each has its own record.
 type search struct {
-	asked []inventory.Host
+	asked   []inventory.Host
+	past    past
+	partial bool
 
 	mu       sync.Mutex
 	hosts    map[string][]account // that have answered; the login user comes first
@@ -67,8 +69,8 @@ type search struct {
 }
 
 // search reports the hosts that do not answer.
-func (f *undoFlags) search(ctx context.Context, in *invocation.Invocation, client *runner.Client, hosts []inventory.Host) (*search, error) {
-	s := &search{asked: hosts, hosts: map[string][]account{}}
+func (f *undoFlags) search(ctx context.Context, in *invocation.Invocation, client *runner.Client, hosts []inventory.Host, p past) (*search, error) {
+	s := &search{asked: hosts, past: p, partial: f.partial, hosts: map[string][]account{}}
 	job, err := client.Preview(ctx, searchRecipe{s})
 	if err != nil {
 		return s, err
@@ -98,7 +100,8 @@ func (r searchRecipe) Build(p *recipes.Play) error {
 }
 
 // on reads the record of the login user, and that of the user whom it may become. It only tries to become
-// root unasked if root has a record, and goes on without if that is refused.
+// root unasked if root may have a record of the run. If that is refused, it goes on without, unless
+// that is known to leave a part of the run.
 func (s *search) on(d program.Driver, host inventory.Host) error {
 	login, other := host, host
 	other.Connection.Become.Enabled = true
@@ -110,6 +113,10 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 	if err != nil {
 		return failure(d, err)
 	}
+	usedRoot, known := s.past.usedRoot(host.Name)
+	if _, found := first.log(s.past.id); found && known && !usedRoot {
+		rootHasRecord = false
+	}
 	accounts := []account{first}
 	var warnings []string
 	asked := host.Connection.Become.Enabled
@@ -118,6 +125,8 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 		switch {
 		case err != nil && asked:
 			return failure(d, err)
+		case err != nil && usedRoot && !s.partial:
+			return failure(d, &program.Failure{Err: fmt.Errorf("the run has made changes as root, whose record cannot be read (--partial undoes the others): %w", err)})
 		case err != nil:
 			warnings = append(warnings, fmt.Sprintf("%s: root's record cannot be read, so no change that the run has made as root is undone: %v", host.Name, err))
 		case second.dir != first.dir:

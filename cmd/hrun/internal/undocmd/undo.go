@@ -117,7 +117,7 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 	o.LockWait = f.lockWait
 	o.FactTimeout = time.Hour // one fact reads all paths of the run
 	client := runner.New(inv, in.Config.Adjust(o))
-	found, unread := f.search(ctx, in, client, hosts)
+	found, unread := f.search(ctx, in, client, hosts, past)
 	if ctx.Err() != nil || len(found.hosts) == 0 {
 		return cmp.Or(unread, ctx.Err())
 	}

@@ -59,12 +59,15 @@ func (p put) Apply(got string, s effect.State) error {
 }
 
 // Written tells the host record which content the task writes.
-func (p put) Written(got string) (digest string, copied bool) {
+func (p put) Written(got string) (digest, source string) {
 	_, resolved, err := p.parse(got)
 	if err != nil {
-		return "", false
+		return "", ""
 	}
-	return resolved.Body.SHA256, p.remote() || p.Body.Remote != ""
+	if reads := p.Effects(got).Reads; p.remote() && len(reads) > 0 {
+		return resolved.Body.SHA256, reads[len(reads)-1].Name
+	}
+	return resolved.Body.SHA256, p.Body.Remote
 }
 
 // apply is the counterpart of [writer.plan].
@@ -102,16 +105,16 @@ func (r rewrite) Predict(got string, s effect.State) (string, error) {
 }
 
 // Written tells the host record which content the task writes.
-func (r rewrite) Written(got string) (digest string, copied bool) {
+func (r rewrite) Written(got string) (digest, source string) {
 	f, _, err := hostfile.Parse(got)
 	if err != nil {
-		return "", false
+		return "", ""
 	}
 	e, err := r.edit(f)
 	if err != nil || !e.changed {
-		return "", false
+		return "", ""
 	}
-	return editedBody(e.data).SHA256, false
+	return editedBody(e.data).SHA256, ""
 }
 
 func (r rewrite) Apply(got string, s effect.State) error {
