@@ -97,7 +97,8 @@ type Options struct {
 	BeyondPlan func(ctx context.Context, surprise *plan.StaleError) bool
 
 	// StrictPlan treats every change that the plan does not show as such a difference. By default, a task
-	// that was waiting or provisional makes the change that it needs, which a warning then lists.
+	// that was waiting or provisional makes the change that it needs, which a warning then lists. The steps
+	// in [plan.Plan.Rollbacks] do so in either case.
 	StrictPlan bool
 
 	// Signers and HostKeys replace key files and known_hosts; see [sshx.Dialer].

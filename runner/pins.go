@@ -37,6 +37,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 		}
 	}
 	made.Order = j.savedOrder(key)
+	made.Rollbacks = j.savedRollbacks(key)
 	made.Places = j.places()
 	if made.Pins.Values != "" || made.Pins.Inputs != nil {
 		made.Pins.Key = key.ID()

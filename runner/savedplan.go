@@ -114,7 +114,8 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	})
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
-	pass := jobPass{build: j.askLate(j.notingWaitingStages(j.frozen(), gate), j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
+	build := j.notingRollbacks(ctx, j.notingWaitingStages(j.frozen(), gate), made, gate)
+	pass := jobPass{build: j.askLate(build, j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
 	err := found.guard.AdmitSecrets()
 	if err != nil {
 		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")

@@ -68,6 +68,10 @@ type Plan struct {
 	// the same ones in another order, as a loop over a map does, a runner.Job puts them in this one.
 	Order []string `json:"order,omitempty"`
 
+	// Rollbacks has sorted, keyed digests of the steps in the rollbacks of Go recipes. With
+	// runner.Options.StrictPlan, those that Tasks lists need no consent as long as they are the same.
+	Rollbacks []string `json:"rollbacks,omitempty"`
+
 	// Places are the directories of the project and of installed roles. In another checkout, a task that
 	// differs only by these paths is the same task.
 	Places map[string]string `json:"places,omitempty"`

@@ -38,7 +38,8 @@ type Gate struct {
 	ask      func(*plan.StaleError) bool
 	audience fault.Audience
 
-	waited atomic.Bool // see [Gate.EnterWaitingStages]
+	rollbacks sync.Map    // see [Gate.NoteRollback]
+	waited    atomic.Bool // see [Gate.EnterWaitingStages]
 
 	mu       sync.Mutex // also held while a person decides
 	known    map[change]bool
@@ -78,7 +79,7 @@ func (g *Gate) Approve(e report.Event, next bool) error {
 	if !g.waited.Load() {
 		err = g.planned(e)
 	}
-	if err == nil && g.strict && !a.shown {
+	if err == nil && g.strict && !a.shown && !g.rollsBack(e, a.Then) {
 		err = refusalOf(a.Difference)
 	}
 	if stale, ok := errors.AsType[*plan.StaleError](err); ok && next {
@@ -92,6 +93,21 @@ func (g *Gate) Approve(e report.Event, next bool) error {
 	defer g.approvals.Unlock()
 	g.approvals.last[placeOf(e)] = a
 	return nil
+}
+
+// Step names one in events.
+type Step struct{ Host, Stage, ID, Title string }
+
+// NoteRollback says whether a build has a step in a rollback, just as the plan has. That must be so in all builds.
+func (g *Gate) NoteRollback(s Step, asPlanned bool) {
+	before, again := g.rollbacks.Load(s)
+	g.rollbacks.Store(s, asPlanned && (!again || before == true))
+}
+
+// rollsBack takes the entry that the review has for the change, which may be nil.
+func (g *Gate) rollsBack(e report.Event, listed *plan.Task) bool {
+	asPlanned, _ := g.rollbacks.Load(Step{e.Host, e.Stage, e.ID, e.Task})
+	return asPlanned == true && listed != nil && listed.ID == e.ID
 }
 
 // EnterWaitingStages says that the run is past all stages that the plan shows, and goes on with those that

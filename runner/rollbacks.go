@@ -1,0 +1,84 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/internal/surprise"
+	"github.com/hrun-dev/hrun/runner/plan"
+)
+
+// A check cannot show what a rollback will change, since that depends on where the failure is. But a strict
+// plan that refuses it leaves a bad release running. So a plan holds the run to the definitions of those steps.
+
+const rollbackVersion = "1 "
+
+// savedRollbacks returns [plan.Plan.Rollbacks]. Without a key, that would let a secret be guessed.
+func (j *Job) savedRollbacks(key seal.Key) []string {
+	if key.ID() == "" && len(j.Secrets()) > 0 {
+		return nil
+	}
+	all := slices.Concat(slices.Collect(maps.Values(j.rollbackDigests(key)))...)
+	slices.Sort(all)
+	return slices.DeleteFunc(all, func(digest string) bool { return digest == "" })
+}
+
+// notingRollbacks returns a build that tells the gate which steps are those of the plan's rollbacks.
+func (j *Job) notingRollbacks(ctx context.Context, build jobBuild, made plan.Plan, gate *surprise.Gate) jobBuild {
+	if !j.request.options.StrictPlan || len(made.Rollbacks) == 0 {
+		return build
+	}
+	key := j.planKey(ctx, false)
+	isNew := func(digest string) bool {
+		_, found := slices.BinarySearch(made.Rollbacks, digest)
+		return !found
+	}
+	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		play, err := build(ctx, known)
+		for step, digests := range j.rollbackDigests(key) {
+			gate.NoteRollback(step, !slices.ContainsFunc(digests, isNew))
+		}
+		return play, err
+	}
+}
+
+// rollbackDigests has a digest for each step of the last build, and several if stages share a name. It is
+// empty unless the step is a task or a handler in a rollback, and is known before the run.
+func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
+	all := map[surprise.Step][]string{}
+	for _, stage := range j.play.Stages {
+		for _, segment := range program.Unwrap(stage.Handle()) {
+			for host, part := range segment.Parts {
+				rollsBack := map[*program.Step]bool{}
+				for s := range program.Walk(part.Work...) {
+					if s.Block != nil && !s.Block.Recovers {
+						for inner := range program.Walk(s.Block.Rescue...) {
+							rollsBack[inner] = inner.Task != nil
+						}
+					}
+					at := surprise.Step{Host: host, Stage: stage.Name, ID: s.ID, Title: s.Title}
+					var digest string
+					if rollsBack[s] {
+						digest = rollbackVersion + key.Digest("rollback", sumOfStep(at, s))
+					}
+					all[at] = append(all[at], digest)
+				}
+			}
+		}
+	}
+	return all
+}
+
+func sumOfStep(at surprise.Step, s *program.Step) string {
+	var work any = s.Task
+	if s.Marker != nil {
+		work = s.Marker.Action
+	}
+	return identity.Of(at, fmt.Sprintf("%T", work), work, s.User).Sum() // the title names a delegate
+}
