@@ -87,7 +87,7 @@ func stageIDs(stages []*Stage) []string {
 		}
 		var work []string
 		for _, h := range s.Hosts {
-			steps, _ := h.outline()
+			steps, _ := h.outline(s.Tags)
 			for _, step := range steps {
 				work = append(work, h.Name+step.Sum())
 			}

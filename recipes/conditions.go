@@ -1,7 +1,6 @@
 package recipes
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -29,13 +28,12 @@ func (h *Host) nameConditions(in *branch) {
 		}
 		name := h.within + w.Task.String()
 		if families[name] == nil {
-			families[name] = &identity.Family{Name: name, Branch: key, Branches: keys}
+			families[name] = &identity.Family{Name: name, Branch: key, Branches: keys, All: families}
 		}
 		members[w.options] = h.memberOf(w, w.caller, w.options.causes)
 		families[name].Members = append(families[name].Members, members[w.options])
 	}
-	for name, f := range families {
-		f.Others = slices.DeleteFunc(slices.Collect(maps.Keys(families)), func(other string) bool { return other == name })
+	for _, f := range families {
 		f.AssignKeys()
 	}
 	for o, m := range members {
@@ -68,12 +66,15 @@ func (h *Host) keysOf(b *branch) (own string, all []string) {
 	if len(b.namesakes) < 2 {
 		return h.keysOf(b.outer)
 	}
-	var members []*identity.Member
-	for _, other := range b.namesakes {
-		members = append(members, h.memberOf(other.source, other.caller, nil))
+	first := b.namesakes[0]
+	if first.keys == nil {
+		var members []*identity.Member
+		for _, other := range b.namesakes {
+			members = append(members, h.memberOf(other.source, other.caller, nil))
+		}
+		first.keys = identity.Distinguish(members)
 	}
-	all = identity.Distinguish(members)
-	return all[slices.Index(b.namesakes, b)], all
+	return first.keys[slices.Index(b.namesakes, b)], first.keys
 }
 
 func (h *Host) memberOf(w Work, caller program.Caller, causes []Step) *identity.Member {

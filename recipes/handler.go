@@ -3,6 +3,7 @@ package recipes
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -102,7 +103,7 @@ func (h *Host) checkHandlers() {
 			h.AddError(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))
 		}
 	}
-	for _, name := range h.conditions {
+	for _, name := range slices.Sorted(maps.Keys(h.conditions)) {
 		if len(program.ConditionMarker(name).File()) > longest {
 			h.AddError(fmt.Errorf("%s: the name is too long for IfChanged, which records it on the host", name))
 		}

@@ -34,10 +34,11 @@ type draft struct {
 	// For the work that is being added:
 	tags    []string
 	section section
+	stage   int    // its number
 	place   string // starts the position in the names of results
 	within  string // starts the names of conditions
 
-	conditions               []string
+	conditions               map[string]int // their names, each with the last number that a namesake has got
 	steps, flushes, messages int
 }
 

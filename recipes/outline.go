@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/identity"
@@ -45,7 +46,7 @@ func dataOf(t tasks.Task) any {
 		return t.Source
 	case program.Flow:
 		if t.Call == nil {
-			return nil
+			return t.Vars
 		}
 		return t.Call.Data
 	}
@@ -64,7 +65,7 @@ func (s Step) work() (Work, bool) {
 // outline implements [program.Outline].
 func (p *Play) outline(stage int) (all []identity.Step) {
 	for _, h := range p.Stages[stage].Hosts {
-		steps, _ := h.outline()
+		steps, _ := h.outline(p.Stages[stage].Tags)
 		all = append(all, steps...)
 	}
 	return all
@@ -72,16 +73,29 @@ func (p *Play) outline(stage int) (all []identity.Step) {
 
 // outline returns the host's tasks and handlers, and the options of those that have a result. It leaves
 // out what only follows from their order, and what only prints.
-func (h *Host) outline() (steps []identity.Step, named []*options) {
+func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*options) {
 	for _, w := range unmerged(h.Work) {
 		if !isTask(w) || w.debug || w.repeat {
 			continue
 		}
 		s := identity.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
+		s.StageNumber = h.stage
+		_, deferred := w.Task.(Deferred)
+		s.Opaque = deferred || w.branch != nil
 		if o := w.options; o != nil {
 			s.Name = o.name
-			s.Unmatched = o.mistaken || !o.matched && (o.used || o.followed)
+			s.Tags = fmt.Sprint(stageTags, w.tags)
+			for _, cause := range o.causes {
+				s.Follows = append(s.Follows, cause.options.name)
+			}
+			s.Used = o.used || o.followed
+			s.Unmatched = o.mistaken || !o.matched && s.Used
 			named = append(named, o)
+		}
+		if w.branch != nil {
+			s.Added = func(facts map[string]map[string]string) []identity.Step {
+				return h.addedWork(w.branch, facts, stageTags)
+			}
 		}
 		if w.branch != nil && h.frame == nil {
 			s.Hidden = func() identity.Content { return h.likelyWork(w.branch) }
@@ -98,11 +112,52 @@ func (h *Host) outline() (steps []identity.Step, named []*options) {
 
 // likelyWork returns what a branch adds for the usual results.
 func (h *Host) likelyWork(b *branch) (all identity.Content) {
-	defer func() { _ = recover() }() // the function may need real output
+	defer func() { _ = recover() }()        // the function may need real output
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
 		for _, w := range work {
 			all.Texts = append(all.Texts, w.content().Texts...)
+		}
+	}
+	return all
+}
+
+// replay implements [program.Outline.Replay].
+func (p *Play) replay() {
+	for _, s := range p.Stages {
+		for _, h := range s.Hosts {
+			for _, w := range h.Work {
+				if w.branch != nil && h.frame == nil {
+					h.replay(w.branch, s.Tags)
+				}
+			}
+		}
+	}
+}
+
+// replay returns what a branch adds for its latest result, if it has had one.
+func (h *Host) replay(b *branch, stageTags []string) (work []Work) {
+	defer func() { _ = recover() }() // the run may not have reached it
+	if last := b.last.Load(); last != nil {
+		work, _, _ = h.expand(b, *last, stageTags) // the run has reported any error
+	}
+	return work
+}
+
+// addedWork implements [identity.Step.Added]. It also gives a new build the variables that the function sets
+// for those of later stages.
+func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []identity.Step) {
+	name := b.of.options.name
+	parsed, err := program.ParseResult(known[h.Name][name])
+	if err != nil || parsed.Skipped || parsed.Cut {
+		return nil
+	}
+	r, _ := resultOf(b.of, parsed)
+	b.last.Store(&r)
+	work := h.replay(b, stageTags)
+	for _, w := range unmerged(work) {
+		if isTask(w) && !w.debug && !w.repeat {
+			all = append(all, identity.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}})
 		}
 	}
 	return all

@@ -56,6 +56,7 @@ type Play struct {
 	faults   *multierror.Error
 	known    Facts
 	past     program.Past
+	outlines map[*Host]hostOutline // see [Play.recognize]
 	asked    asked
 	filter   Filter
 	tags     []string   // sorted

@@ -1,6 +1,10 @@
 package recipes
 
-import "github.com/hrun-dev/hrun/internal/identity"
+import (
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+)
 
 // A result is named after the position that its step had when it ran. A later build may have the
 // step elsewhere, so it gives each step that it recognizes its old name.
@@ -18,7 +22,7 @@ type recognition struct {
 // resultName returns the name of the result of a step in an earlier stage.
 func (p *Play) resultName(s Step) string {
 	if !s.options.compared && p.past.Stages > 0 {
-		p.recognize(p.hostsByName()[s.host.Name])
+		p.recognize(p.outlinesOf(s.host.Name)[s.host.Name])
 	}
 	s.options.used = true
 	return s.options.name
@@ -28,40 +32,62 @@ func (p *Play) recognizeAll() {
 	if p.past.Stages == 0 {
 		return
 	}
-	for _, stages := range p.hostsByName() {
+	p.outlines = nil // the recipe may have changed its stages since
+	for _, stages := range p.outlinesOf("") {
 		p.recognize(stages)
 	}
+	p.outlines = nil
 }
 
-// hostsByName returns what each host is in each of its stages.
-func (p *Play) hostsByName() map[string][]*Host {
-	all := map[string][]*Host{}
+// hostOutline is the result of [Host.outline].
+type hostOutline struct {
+	host  *Host
+	steps []identity.Step
+	named []*options
+	size  int // of the host's work
+}
+
+// outlinesOf returns what a host is in each of its stages, by its name. Empty means all hosts.
+func (p *Play) outlinesOf(name string) map[string][]hostOutline {
+	if p.outlines == nil {
+		p.outlines = map[*Host]hostOutline{}
+	}
+	all := map[string][]hostOutline{}
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
-			all[h.Name] = append(all[h.Name], h)
+			if name != "" && h.Name != name {
+				continue
+			}
+			if known, ok := p.outlines[h]; !ok || known.size != len(h.Work) {
+				steps, named := h.outline(s.Tags)
+				p.outlines[h] = hostOutline{h, steps, named, len(h.Work)}
+			}
+			all[h.Name] = append(all[h.Name], p.outlines[h])
 		}
 	}
 	return all
 }
 
 // recognize names the steps that one host has in the stages so far.
-func (p *Play) recognize(stages []*Host) {
-	var steps []identity.Step
+func (p *Play) recognize(stages []hostOutline) {
+	var steps [][]identity.Step
 	var named []*options
 	var ran []identity.Print
 	foreign := false // it is built with the parameters of other hosts, so its tasks may differ from those that ran
-	for _, h := range stages {
-		own, options := h.outline()
-		steps = append(steps, own...)
-		named = append(named, options...)
-		ran = p.past.Prints[h.Name]
-		foreign = h.play != p
+	for _, o := range stages {
+		steps = append(steps, o.steps)
+		named = append(named, o.named...)
+		ran = p.past.Prints[o.host.Name]
+		foreign = o.host.play != p
+	}
+	if p.past.ByPosition && !foreign {
+		return
 	}
 	taken := map[string]bool{}
 	for _, r := range ran {
 		taken[r.Name] = !foreign
 	}
-	for i, name := range identity.Match(ran, identity.Prints(steps)) {
+	for i, name := range identity.Match(ran, identity.Prints(steps...)) {
 		o := named[i]
 		o.compared = true
 		o.matched = name != ""
@@ -73,5 +99,16 @@ func (p *Play) recognize(stages []*Host) {
 		}
 		o.mistaken = o.mistaken || o.used && name != o.name
 		o.name = name
+	}
+}
+
+// pauseIfAsked follows each stage; see [program.Past].
+func (p *Play) pauseIfAsked() {
+	if len(p.Stages) != p.past.PauseAfter {
+		return
+	}
+	select {
+	case <-time.After(time.Until(p.past.PauseUntil)):
+	case <-p.Context().Done():
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -65,6 +66,9 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		if s.host != h && !h.expanding { // its stage may have run
 			s.options.followed = true
 		}
+		if h.play != nil && !h.expanding {
+			h.AddError(h.play.checkCaptured(b.caller))
+		}
 		if h.play != nil && h.play.onceStage(s) != nil {
 			b.then = h.play.withSharedResult(s, then)
 		}
@@ -96,8 +100,11 @@ type branch struct {
 	source        Work // of the step
 	caller        program.Caller
 
+	last atomic.Pointer[Result] // that the run has given it
+
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]
+	keys      []string  // of all namesakes, in the first; see [Host.keysOf]
 	scope     string    // for [Host.arrange]; empty if its work stays as it is
 }
 

@@ -3,6 +3,8 @@ package recipes
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -85,7 +87,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	s.adoptFlow(roles)
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play, h.draft = p.playOf(in), draft{place: place, within: name + ": ", building: true}
+		h.play, h.draft = p.playOf(in), draft{stage: len(p.Stages) + 1, place: place, within: name + ": ", building: true}
 		if seen[in.Name] {
 			h.AddError(errors.New("the host is listed twice in the stage"))
 		}
@@ -100,6 +102,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		s.Hosts = append(s.Hosts, h)
 	}
 	p.Stages = append(p.Stages, s)
+	p.pauseIfAsked()
 	return s
 }
 
@@ -155,7 +158,7 @@ func (p *Play) know(h *Host) {
 			h.AddError(fmt.Errorf("another stage has a different handler called %q", hd.Name))
 		}
 	}
-	for _, name := range h.conditions {
+	for _, name := range slices.Sorted(maps.Keys(h.conditions)) {
 		key := [2]string{h.Name, name}
 		if place, ok := p.conditions[key]; ok && place != h.place {
 			h.AddError(fmt.Errorf("%s: an earlier stage of this name has a task of this name with IfChanged; rename one", name))

@@ -180,10 +180,14 @@ func (s Step) IfChanged(earlier ...Step) Step {
 // newCondition returns the title of a task's condition, which saved plans hold.
 func (h *Host) newCondition(title string) string {
 	base := h.within + title
-	name := base
-	for n := 2; slices.Contains(h.conditions, name); n++ {
-		name = fmt.Sprintf("%s (%d)", base, n)
+	if h.conditions == nil {
+		h.conditions = map[string]int{}
 	}
-	h.conditions = append(h.conditions, name)
+	name := base
+	for h.conditions[name] > 0 {
+		h.conditions[base]++
+		name = fmt.Sprintf("%s (%d)", base, h.conditions[base])
+	}
+	h.conditions[name] = 1
 	return name
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/crypto/bcrypt"
+
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -21,9 +23,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
+// counter stands for a short random value that never repeats.
+func counter(n int) func() string {
+	return func() string {
+		n++
+		return fmt.Sprint(n)
+	}
+}
+
 func TestValueThatDiffersInEachBuild(t *testing.T) {
 	t.Parallel()
 	now := func() string { return fmt.Sprint(time.Now().UnixNano()) }
+	precise := func() string { return time.Now().Format(time.RFC3339Nano) }
 	same := func(value string) string { return "app-" + value }
 	fixed := func(string) string { return "fixed" }
 	for name, c := range map[string]struct {
@@ -36,11 +47,20 @@ func TestValueThatDiffersInEachBuild(t *testing.T) {
 		"two times":           {now, fixed, func(string) string { return time.Now().Format(time.RFC3339Nano) }, false},
 		"shared time":         {now, fixed, same, true},
 		"hash of a random":    {rand.Text, fixed, func(v string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(v))) }, true},
-		"time in the title":   {now, same, fixed, true},
+		"bcrypt of a random": {rand.Text, fixed, func(v string) string {
+			return string(recipes.Must(bcrypt.GenerateFromPassword([]byte(v), bcrypt.MinCost)))
+		}, true},
+		"two times of one format": {precise, fixed, func(string) string { return precise() }, false},
+		"shared random":           {rand.Text, fixed, same, true},
+		"two randoms":             {rand.Text, fixed, func(string) string { return rand.Text() }, false},
+		"shared short value":      {counter(100), fixed, same, true},
+		"short values that meet":  {counter(100), fixed, func(string) string { return "101 102 103 104" }, false},
+		"time in the title":       {now, same, fixed, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			l := newLab(t, "a")
-			_, _, err := l.recorded(false, func(p *recipes.Play) error {
+			rec, _, err := l.recorded(false, func(p *recipes.Play) error {
 				value := c.value()
 				var step recipes.Step
 				p.Stage("first", l.host, asRole(func(h *recipes.Host) {
@@ -54,6 +74,9 @@ func TestValueThatDiffersInEachBuild(t *testing.T) {
 				}
 				return nil
 			})
+			if name == "two randoms" && !strings.Contains(fmt.Sprint(rec.warnings()), "cannot tell") {
+				t.Errorf("warnings: %q", rec.warnings())
+			}
 			_, missing := os.Stat(l.path("a", "two"))
 			if (err != nil) != c.refused || (missing != nil) != c.refused || err != nil && !strings.Contains(err.Error(), "rebuild_test.go:") {
 				t.Errorf("error %v; the second stage: %v", err, missing)

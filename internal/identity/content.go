@@ -2,7 +2,7 @@
 //
 // A position cannot do that, since a loop over a map adds its steps in another order each time. Nor can
 // the content alone: it may hold the time, or the user may have fixed a script. So each use has its rule:
-// [Match] for results, [Order] for saved plans, and [Family] for pending work. [Differences] finds the work
+// [Match] for results, [Order] for saved plans, and [Family] for pending work. A [Trial] finds the work
 // that has really changed.
 package identity
 
@@ -35,6 +35,8 @@ func Of(values ...any) Content {
 	}
 	return r.Content
 }
+
+func textOf(text string) Content { return Content{Texts: []string{text}} }
 
 // Sum is equal for equal content.
 func (c Content) Sum() string { return Sum(c.Texts...) }

@@ -1,95 +1,85 @@
 package identity
 
-import (
-	"slices"
-)
+import "slices"
 
-// Difference is a step that its line has built with other values before.
-type Difference struct {
+// origin is a line of a recipe on one host.
+type origin struct{ host, line string }
+
+func (s Step) origin() origin { return origin{s.Host, s.Line} }
+
+// difference is a step that its line has built with other values before.
+type difference struct {
 	Step
-	OnlyTime bool
-
-	values map[string]bool // that are new
+	added []string // the values that are new
 }
 
-// Differences compares two builds. The order of steps, and of the words within one, does not count.
-func Differences(then, now []Step) (all []Difference) {
-	type origin struct{ host, line string }
-	gone := map[origin][]Step{}
+// differences compares two builds. The order of steps, and of the words within one, does not count.
+func differences(then, now []Step) (all []difference) {
+	holders := map[use][]bag{} // the values of the steps that are gone, by each of them
 	for _, s := range without(then, now) {
-		at := origin{s.Host, s.Line}
-		gone[at] = append(gone[at], s)
+		values := bagOf(s.Content)
+		for v := range values {
+			holders[use{s.origin(), v}] = append(holders[use{s.origin(), v}], values)
+		}
 	}
 	for _, s := range without(now, then) {
-		earlier := gone[origin{s.Host, s.Line}]
-		if len(earlier) == 0 {
-			continue
+		values := s.values()
+		var closest []bag // those that have the rarest of its values
+		for _, v := range values {
+			if found := holders[use{s.origin(), v}]; found != nil && (closest == nil || len(found) < len(closest)) {
+				closest = found
+			}
 		}
-		d := differenceOf(s, closest(s, earlier))
-		if len(d.values) > 0 {
-			all = append(all, d)
+		values = slices.DeleteFunc(values, func(v string) bool { return closest == nil || closest[0][v] > 0 })
+		if len(values) > 0 {
+			all = append(all, difference{s, values})
 		}
 	}
 	return all
 }
 
-// closest returns the step that is most like s, and prefers one with its title.
-func closest(s Step, candidates []Step) Step {
-	namesakes := slices.DeleteFunc(slices.Clone(candidates), func(c Step) bool { return c.Title != s.Title })
-	if len(namesakes) > 0 {
-		candidates = namesakes
-	}
-	var contents []Content
-	for _, c := range candidates {
-		contents = append(contents, c.Content)
-	}
-	return candidates[s.Closest(contents, 0)]
+// use is a value in the steps of one origin.
+type use struct {
+	origin
+	value string
 }
 
-func differenceOf(now, then Step) Difference {
-	d := Difference{Step: now, OnlyTime: now.Timeless().Sum() == then.Timeless().Sum(), values: map[string]bool{}}
-	for _, v := range now.values() {
-		d.values[v] = true
+func usesOf(steps []Step) map[use]bool {
+	all := map[use]bool{}
+	for _, s := range steps {
+		for _, v := range s.values() {
+			all[use{s.origin(), v}] = true
+		}
 	}
-	for _, v := range then.values() {
-		delete(d.values, v)
+	return all
+}
+
+// bag counts values.
+type bag map[string]int
+
+func bagOf(c Content) bag {
+	b := bag{}
+	for _, v := range c.values() {
+		b[v]++
 	}
-	return d
+	return b
 }
 
 // without returns the steps that the others lack.
-func without(steps, others []Step) []Step {
+func without(steps, others []Step) []Step { return withoutBy(steps, others, Content.Sum) }
+
+func withoutBy(steps, others []Step, sum func(Content) string) []Step {
 	has := map[[2]string]bool{}
 	for _, s := range others {
-		has[[2]string{s.Host, s.Sum()}] = true
+		has[[2]string{s.Host, sum(s.Content)}] = true
 	}
-	return slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return has[[2]string{s.Host, s.Sum()}] })
-}
-
-// FirstUse finds a later step that has one of the new values of a difference.
-func FirstUse(all []Difference, later []Step) (source, user Step, found bool) {
-	if len(all) == 0 {
-		return Step{}, Step{}, false
-	}
-	sources := map[string]int{}
-	for i, d := range slices.Backward(all) {
-		for v := range d.values {
-			sources[v] = i
-		}
-	}
-	for _, s := range later {
-		values := s.values()
-		if s.Hidden != nil {
-			values = s.Hidden().values()
-		}
-		for _, v := range values {
-			if i, isNew := sources[v]; isNew {
-				return all[i].Step, s, true
-			}
-		}
-	}
-	return Step{}, Step{}, false
+	return slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return has[[2]string{s.Host, sum(s.Content)}] })
 }
 
 // Same reports whether two builds have exactly the same steps, in any order.
 func Same(a, b []Step) bool { return len(a) == len(b) && len(without(a, b)) == 0 }
+
+// SameShape is like [Same], but ignores times and long random values, which no build will repeat.
+func SameShape(a, b []Step) bool {
+	return len(withoutBy(a, b, func(c Content) string { return c.shape().Sum() })) == 0
+}

@@ -3,6 +3,7 @@ package identity
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +25,10 @@ type Family struct {
 	Branch   string
 	Branches []string
 
-	Others []string // the names of the other families, which may look like numbered ones
+	All map[string]*Family // of its host and stage, by their names, which may look like numbered ones
+
+	markers map[string]bool // the members' names
+	total   uint32          // of the members' numbers
 }
 
 // Member is one task of a [Family].
@@ -77,6 +81,11 @@ func (f *Family) AssignKeys() {
 			}
 			tied[i].own = key
 		}
+	}
+	f.markers = map[string]bool{}
+	for _, m := range f.Members {
+		f.markers[m.Name()] = true
+		f.total += m.number()
 	}
 }
 
@@ -178,22 +187,17 @@ func (m *Member) Notes() []string {
 	return []string{fmt.Sprintf(noteFormat, slices.Index(f.Members, m), len(f.Members), m.others())}
 }
 
-func (m *Member) others() string {
-	var keys []string
-	for _, other := range m.family.Members {
-		if other != m {
-			keys = append(keys, other.cause+other.own)
-		}
-	}
-	return short(SumOfSet(keys))
-}
+func (m *Member) number() uint32 { return crc32.ChecksumIEEE([]byte(m.cause + m.own)) }
+
+// others identifies the keys of the other members, in any order.
+func (m *Member) others() string { return fmt.Sprintf("%08x", m.family.total-m.number()) }
 
 // Inherits reports whether a marker that has the name of no member stands for this one's work. Origin is the
 // title of the task that has written it, or empty.
 func (m *Member) Inherits(name, origin string, notes []string) bool {
 	f := m.family
 	suffix, related := strings.CutPrefix(name, f.Name)
-	if !related || slices.Contains(f.Others, name) || only(f.Members, func(m *Member) bool { return m.Name() == name }) != nil {
+	if !related || suffix != "" && f.All[name] != nil || f.markers[name] {
 		return false
 	}
 	caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, origin) })

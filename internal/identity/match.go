@@ -1,6 +1,9 @@
 package identity
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Step is a task or a handler of one build.
 type Step struct {
@@ -9,11 +12,31 @@ type Step struct {
 	Name               string // of its result; may be empty
 	Content
 
+	StageNumber int      // from 1, before any filter
+	Tags        string   // with those of its stage: a filter may have left out one of two identical steps
+	Follows     []string // the names of the results that lead to it
+	Used        bool     // the recipe uses its result in a later stage
+	Opaque      bool     // a function makes its work during the run
+
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool
 
 	// Hidden returns what a function of Host.After may add. It is nil for other steps.
 	Hidden func() Content
+
+	// Added returns what that function adds for the real result, if the facts have it.
+	Added func(facts map[string]map[string]string) []Step
+
+	sums *[4]string // see [Print.Sums]
+}
+
+// sumsOf computes them once, since a build compares its steps again for each result.
+func sumsOf(s *Step) [4]string {
+	if s.sums == nil {
+		kind := Sum(s.Stage, s.Title, s.Line, s.Tags)
+		s.sums = &[...]string{kind + s.Sum(), kind + s.Timeless().Sum(), kind + s.shape().Sum(), kind}
+	}
+	return *s.sums
 }
 
 // Print is what a later build needs to recognize a step.
@@ -32,21 +55,28 @@ type Print struct {
 const (
 	exact = iota
 	timeless
+	_
+	anyContent
 )
 
-// Prints returns those of the named steps among all of one host.
-func Prints(steps []Step) (all []Print) {
+// Prints returns those of the named steps among all that one host has in its stages.
+func Prints(stages ...[]Step) (all []Print) {
+	var steps []*Step
+	for _, stage := range stages {
+		for i := range stage {
+			steps = append(steps, &stage[i])
+		}
+	}
 	last := map[string]int{}
 	for i, s := range steps {
 		if s.Name == "" {
 			continue
 		}
-		kind := Sum(s.Stage, s.Title, s.Line)
-		p := Print{Name: s.Name, Sums: [...]string{kind + s.Sum(), kind + s.Timeless().Sum(), kind + s.shape().Sum(), kind}}
+		p := Print{Name: s.Name, Sums: sumsOf(s)}
 		if from, repeats := last[p.Sums[timeless]]; repeats {
 			var between []string
 			for _, other := range steps[from:i] {
-				between = append(between, other.Timeless().Sum())
+				between = append(between, strings.TrimPrefix(sumsOf(other)[timeless], sumsOf(other)[anyContent])) // any line may be the first to add a state
 			}
 			p.Since = SumOfSet(between)
 		}

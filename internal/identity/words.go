@@ -17,6 +17,7 @@ var (
 	// clockLike matches a time of day, a monotonic reading, or digits that may be a date or a Unix time.
 	clockLike  = lazyregexp.New(`\d\d:\d\d:\d\d(\.\d+)?|m=\+[\d.]+|\d{8,}([-_T.]\d+)*`)
 	randomLike = lazyregexp.New(`[[:alnum:]]{16,}|[[:xdigit:]]{8,}|\d{5,}`)
+	minuteLike = lazyregexp.New(`(^|[^:\d])\d?\d:\d\d$|^\d{4}-?\d\d-?\d\d\D?\d\d\D?\d\d$`)
 	number     = lazyregexp.New(`\d+([-:._T]\d+)*`)
 )
 
@@ -31,6 +32,28 @@ func isClock(match string) bool {
 	return near(day) || near(time.Unix(seconds, 0))
 }
 
+// tickOf returns how often a value changes if it looks like the present time, or else 0.
+func tickOf(value string) time.Duration {
+	if !unicode.IsDigit(rune(value[0])) {
+		return 0
+	}
+	digits := strings.Join(wordsOf(value), "")
+	for _, t := range []time.Time{time.Now(), time.Now().Add(-time.Minute)} {
+		switch {
+		case minuteLike().MatchString(value) && strings.HasSuffix(value, t.Format("04")):
+			return time.Minute
+		case strings.Contains(digits, t.Format("1504")), strings.Contains(digits, t.UTC().Format("1504")):
+			return time.Second
+		}
+	}
+	if textOf(value).HasTime() {
+		return time.Second
+	}
+	return 0
+}
+
+func isPresent(value string) bool { return tickOf(value) > 0 }
+
 func (c Content) rewritten(rewrite func(string) string) Content {
 	c.Texts = slices.Clone(c.Texts)
 	for i, text := range c.Texts {
@@ -44,6 +67,9 @@ func (c Content) rewritten(rewrite func(string) string) Content {
 // Timeless returns the content without what looks like the present time.
 func (c Content) Timeless() Content {
 	return c.rewritten(func(text string) string {
+		if !strings.ContainsAny(text, "0123456789") {
+			return text
+		}
 		return clockLike().ReplaceAllStringFunc(text, func(match string) string {
 			if isClock(match) {
 				return " "
@@ -91,6 +117,13 @@ func (c Content) values() (all []string) {
 
 // Closest returns the index of the candidate that is most like c. The preferred one wins a tie.
 func (c Content) Closest(candidates []Content, preferred int) int {
+	equal := func(other Content) bool { return slices.Equal(c.Texts, other.Texts) }
+	if equal(candidates[preferred]) {
+		return preferred
+	}
+	if i := slices.IndexFunc(candidates, equal); i >= 0 && !c.HasTime() {
+		return i
+	}
 	own := c.shape().words()
 	scores := make([]int, len(candidates))
 	for i, candidate := range candidates {

@@ -33,8 +33,14 @@ func (c Caller) String() string {
 	if c == 0 {
 		return ""
 	}
+	file, line := c.Position()
+	return file + ":" + strconv.Itoa(line)
+}
+
+// Position returns the parts of [Caller.String].
+func (c Caller) Position() (file string, line int) {
 	frame, _ := runtime.CallersFrames([]uintptr{uintptr(int64(anchor()) + int64(c))}).Next()
-	return frame.File + ":" + strconv.Itoa(frame.Line)
+	return frame.File, frame.Line
 }
 
 // Short is like [Caller.String], with only the last directory of the file.

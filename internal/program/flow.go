@@ -22,6 +22,8 @@ type Flow struct {
 
 	Call *Call // nil unless it stands for one task
 
+	Vars string // that a Go recipe gives a role; they are only compared between builds
+
 	First func(host string) []*Step // probed with the host's first round trip; may be nil
 	Tags  []string                  // that it is known to have; it may have others
 

@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/identity"
 )
@@ -11,12 +12,18 @@ import (
 type Outline struct {
 	Steps func(stage int) []identity.Step
 
+	// Replay must follow [identity.Step.Hidden] in a play that is running. It gives the functions of After
+	// their real results again, since one may set a variable for another.
+	Replay func()
+
 	Repeats bool // it has a step with [Step.Repeat]
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
-	return PerBuild(ctx, struct{}{}, func() *Outline { return &Outline{Steps: func(int) []identity.Step { return nil }} })
+	return PerBuild(ctx, struct{}{}, func() *Outline {
+		return &Outline{Steps: func(int) []identity.Step { return nil }, Replay: func() {}}
+	})
 }
 
 // Between returns the steps of the stages from one index up to another.
@@ -31,6 +38,12 @@ func (o *Outline) Between(from, to int) (all []identity.Step) {
 type Past struct {
 	Stages int
 	Prints map[string][]identity.Print // by host
+
+	ByPosition bool // the steps keep their positions as names, and the engine checks that none has moved
+
+	// The build is to wait after the stage with that [identity.Step.StageNumber].
+	PauseAfter int
+	PauseUntil time.Time
 }
 
 // The place of a [Past] among the facts. No host has an empty name.

@@ -1,6 +1,7 @@
 package playbook_test
 
 import (
+	"crypto/rand"
 	"fmt"
 	"slices"
 	"strings"
@@ -212,4 +213,53 @@ func TestGoRoleInAnotherOrderEachTime(t *testing.T) {
 	l.must(l.applyPlan(l.pinned(b), b))
 	l.apply(b)
 	l.expect(l.read("a/ann")+l.read("a/bob"), "annbob")
+}
+
+func TestRunOnceInALoopWithAnotherOrderOnEachHost(t *testing.T) {
+	l := newLab(t, "a", "b")
+	for _, c := range []struct {
+		once, use string
+		mixes     bool
+	}{
+		{`command: "echo {{ word }}", register: got`, "{{ got.stdout | default('none') }}", true},
+		{`set_fact: {got: "{{ word }}"}`, "{{ got }}", true},
+		{`command: "echo {{ word }}", register: got`, "{{ word }}", false},
+	} {
+		l.write("b/log", "")
+		names := map[string][]string{"a": {"ann", "bob"}, "b": {"bob", "ann"}}
+		role := func(h *recipes.Host) error {
+			for _, name := range names[h.Name] {
+				playbook.Task(h, "{run_once: true, "+c.once+"}", &word{Word: name})
+				say(h, "{{ word }}="+c.use, &word{Word: name})
+			}
+			return nil
+		}
+		l.goRole("roles/app", func(h *recipes.Host, _ *appState) error { return role(h) })
+		for _, r := range []recipes.Recipe{onAll(role), l.play("\nroles: [app]")} {
+			names["a"] = []string{"ann", "bob"}
+			if c.mixes {
+				l.fails("sort the keys", r)
+				names["a"] = names["b"]
+			}
+			l.apply(r)
+		}
+		l.expect(l.read("b/log"), "bob=bob ann=ann bob=bob ann=ann")
+	}
+}
+
+func TestRoleDoesNotGetAnotherValueThanAnEarlierStage(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/app/tasks/main.yml", "- debug: {var: release}")
+	l.fails("would use the new ones", recipe(func(p *recipes.Play) error {
+		release := rand.Text()
+		var step recipes.Step
+		p.AddError(p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			step = h.Task(file.Content{Path: l.dir + "/a/release", Body: release})
+			return nil
+		})))
+		if _, known := p.Result(step); !known {
+			return nil
+		}
+		return p.On("all", playbook.Role{Name: "app", Dir: l.dir, Vars: "release: " + release}.In(p))
+	}))
 }

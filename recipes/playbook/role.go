@@ -74,7 +74,9 @@ func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	if err := run.CheckSettings(func(*interp.Play) []inventory.Host { return nil }); err != nil {
 		return nil, err
 	}
-	w := work{play.Role(params)}
+	flow := play.Role(params)
+	flow.Vars = r.Vars
+	w := work{flow}
 	return func(h *recipes.Host) error {
 		play.Assign(h.Name)
 		build := program.BuildOf(p.Context())

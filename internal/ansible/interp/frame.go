@@ -32,6 +32,7 @@ type Frame struct {
 	unsealed []func() error
 	last     *syncPoint
 	times    map[syncPointKey]int
+	turns    map[*Written]*turns
 	flushes  bool // the stage ends with [Frame.Last], which it does unless After has added all tasks
 
 	memory *sync.Map // identifies the run that saved belongs to; a test may simulate several
@@ -64,7 +65,7 @@ func (p *Play) Frame(host *inventory.Host, stage int) *Frame {
 	if !program.Built(p.run.options.Context) {
 		p.recipe.hosts[stage] = append(p.recipe.hosts[stage], host.Name)
 	}
-	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[syncPointKey]int{}}
+	return &Frame{play: p, host: host, stage: stage, declared: map[string]*Single{}, times: map[syncPointKey]int{}, turns: map[*Written]*turns{}}
 }
 
 // Task adds a task. Late means that hosts are already running.
@@ -76,6 +77,7 @@ func (f *Frame) Task(w *Written, given vars.Ranked, late bool) (*Single, error) 
 		return s, w.once
 	}
 	s.syncPoint = f.syncPointAt(w.Node.Place, w.sum)
+	s.turn = addTurn(f.turns, w, given)
 	f.singles = append(f.singles, s)
 	f.play.recipe.singles = append(f.play.recipe.singles, s)
 	return s, nil

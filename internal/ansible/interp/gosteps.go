@@ -34,6 +34,7 @@ type goStep struct {
 	output bool         // see [GoYAML]
 	follow [][]string   // the tags of what it reacts to
 	key    string       // is the same on all hosts, even if they differ in the steps before it
+	turn   turn
 }
 
 // translator turns the steps of one use of a Go role into tasks.
@@ -44,7 +45,7 @@ type translator struct {
 	selects func(tags []string) bool // given those that the role inherits
 	at      string                   // the role's position
 
-	seen       map[value.Place]int
+	seen       map[value.Place]*turns
 	conditions []*project.Task  // see [translator.condition]
 	imported   project.Included // the handlers and the roles that steps in YAML bring
 	err        error
@@ -54,7 +55,7 @@ func (w *walker) translator(work *GoWork, sc *scope) *translator {
 	inherited := (&keyword.Evaluator{View: w.quietVariables(sc, nil)}).Tags(sc.keywords.Tags)
 	filter := w.filter
 	return &translator{
-		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]int{},
+		run: w.run, work: work, role: sc.role(), at: fmt.Sprint(w.placeOf(sc)), seen: map[value.Place]*turns{},
 		selects: func(tags []string) bool { return filter.Selects == nil || filter.Selects(extend(inherited, tags...)) },
 	}
 }
@@ -118,8 +119,8 @@ func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	task.Place = t.work.Place(s)
 	task.Code = code
 	task.Place.File = t.run.Loader.Shown(task.Place.File)
-	t.seen[task.Place]++
-	code.key = fmt.Sprint(t.at, task.Place.Line, t.seen[task.Place])
+	code.turn = addTurn(t.seen, task.Place, callData(s))
+	code.key = fmt.Sprint(t.at, task.Place.Line, code.turn.index+1)
 	task.Tags = t.tags(s, follow)
 	task.Become = becomes(t.work)
 	for _, m := range s.Notify {

@@ -168,7 +168,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	}
 	t := *code.of // a lookahead may expand it too
 	t.at = code.key
-	t.seen = map[value.Place]int{}
+	t.seen = map[value.Place]*turns{}
 	t.conditions = nil
 	t.imported = project.Included{}
 	t.err = nil

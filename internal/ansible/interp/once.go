@@ -27,6 +27,7 @@ type onceTask struct {
 	arrived map[string]bool // by host
 	outcome *outcome        // nil until the leader has finished
 	role    *project.Role   // of the leader's task, if that is on this worker; may be nil
+	turn    turn            // likewise
 }
 
 // runsOnce reports whether the first host runs the task for all, so that only its conditions
@@ -93,6 +94,10 @@ func (once *onceTask) follow(w *walker, t *project.Task, sc *scope) *outcome {
 	}
 	for _, e := range led.varChanges {
 		w.changeVars(e)
+	}
+	mixed := sc.turn().hasOtherItem(once.turn)
+	if mixed && led.err == nil && o.result != nil {
+		w.withholdItem(t, o)
 	}
 	if led.err != nil || led.fatal != nil {
 		o.result = cmp.Or[jinja.Mapping](o.result, jinja.DictOf("failed", true, "changed", false))

@@ -19,6 +19,7 @@ type Single struct {
 	Vars vars.Ranked // from the recipe's structs; a handler has them once its frame is sealed
 
 	frame     *Frame
+	turn      turn
 	syncPoint *syncPoint // nil if hosts do not wait for each other there
 	after     *syncPoint // if it is added during the run: the host's latest one; may be nil
 }

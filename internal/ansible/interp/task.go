@@ -78,6 +78,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		o = w.performAndCompare(t, outer, sc, k.Err)
 		once.outcome = o
 		once.role = sc.role()
+		once.turn = sc.turn()
 		once.share(w, t, sc)
 	default:
 		o = once.follow(w, t, sc)

@@ -37,6 +37,7 @@ type builder struct {
 	done  []*recipes.Stage // that next has returned so far
 	last  *recipes.Play    // that they are from
 	past  past
+	told  program.Past // what builds know of it
 
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
@@ -55,7 +56,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 // next returns the stages that can run with the facts that are available, and those
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
-	play, err := b.continuation(ctx)
+	play, err := b.play(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -153,7 +154,7 @@ func (b *builder) learnResults() {
 // play builds the play until it needs no more facts that can be gathered now.
 func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 	for round := 0; ; round++ {
-		play, err := b.build(b.facts)
+		play, err := b.continuation(ctx)
 		if err != nil {
 			return nil, err
 		}

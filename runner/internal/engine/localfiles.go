@@ -93,6 +93,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 			c.all.add(stepsOf(c.last, i))
 		}
 	}
+	program.OutlineOf(c.last.Context()).Replay()
 	c.listed = c.all.with(c.rest)
 	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {

@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,6 +19,7 @@ import (
 const (
 	maxRebuilds    = 500
 	maxRebuildTime = 10 * time.Second
+	randomAfter    = 100 // builds without a value, after which it is not taken for an item of a map
 )
 
 const steadyHint = "Build runs several times, and must give the same work: pass a time or a random value as a parameter, and sort the keys of a map"
@@ -30,9 +33,8 @@ type pastStage struct {
 }
 
 func stagesOf(play *recipes.Play, from, to int) (all past) {
-	outline := program.OutlineOf(play.Context())
 	for i := from; i < to; i++ {
-		all = append(all, pastStage{play.Stages[i].Name, outline.Steps(i)})
+		all = append(all, pastStage{play.Stages[i].Name, stepsOf(play, i)})
 	}
 	return all
 }
@@ -40,6 +42,17 @@ func stagesOf(play *recipes.Play, from, to int) (all past) {
 func (p past) steps() (all []identity.Step) {
 	for _, s := range p {
 		all = append(all, s.steps...)
+	}
+	return all
+}
+
+// expanded also returns the steps that the functions of After have added.
+func (p past) expanded(known recipes.Facts) []identity.Step {
+	all := p.steps()
+	for _, s := range all {
+		if s.Added != nil {
+			all = append(all, s.Added(known)...)
+		}
 	}
 	return all
 }
@@ -58,43 +71,96 @@ func (b *builder) notePast() {
 		return
 	}
 	b.past = append(b.past, stagesOf(b.last, len(b.past), len(b.done))...)
-	byHost := map[string][]identity.Step{}
-	for _, s := range b.past.steps() {
-		byHost[s.Host] = append(byHost[s.Host], s)
+	b.told = program.Past{Stages: len(b.past), Prints: map[string][]identity.Print{}}
+	listed := slices.DeleteFunc(b.past.steps(), func(s identity.Step) bool { return s.Stage == "" }) // not those around a rolling update
+	for host, steps := range identity.ByHost(listed) {
+		b.told.Prints[host] = identity.Prints(steps)
 	}
-	fact := program.Past{Stages: len(b.past), Prints: map[string][]identity.Print{}}
-	for host, steps := range byHost {
-		fact.Prints[host] = identity.Prints(steps)
-	}
-	b.facts.Add(program.PastHost, program.PastFact, fact.Fact())
 }
 
-// continuation returns a play that starts with the stages that have run, in any order, and whose other
-// stages agree with them.
-func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
-	b.notePast()
-	started := time.Now()
-	for n := 0; ; n++ {
-		play, err := b.play(ctx)
-		if err != nil || len(b.past) == 0 {
-			return play, err
+// rebuilt is a build after some stages have run.
+type rebuilt struct {
+	play        *recipes.Play
+	start, rest past            // as many stages as have run, and the others
+	then, now   []identity.Step // that have run, and those of start; nil if there is no rest
+}
+
+func (b *builder) rebuild() (r rebuilt, err error) {
+	b.facts.Add(program.PastHost, program.PastFact, b.told.Fact())
+	r.play, err = b.build(b.facts)
+	if err != nil {
+		return rebuilt{}, err
+	}
+	stages := stagesOf(r.play, 0, len(r.play.Stages))
+	n := min(len(b.past), len(stages))
+	r.start, r.rest = stages[:n], stages[n:]
+	if len(r.rest) > 0 {
+		r.then = b.past.expanded(b.facts)
+		r.now = r.start.expanded(b.facts)
+	}
+	return r, nil
+}
+
+// search looks for builds in which each step that has run gets its own result.
+type search struct {
+	*builder
+	loop   identity.Loop
+	misses int // the builds that loop has seen
+}
+
+// find tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any content.
+func (s *search) find(ctx context.Context) (rebuilt, error) {
+	var mismatch, failure error
+	end := time.Now().Add(maxRebuildTime)
+	for n := 0; n < 2*maxRebuilds && (n < 2 || time.Now().Before(end)) && ctx.Err() == nil; n++ {
+		r, err := s.rebuild()
+		if err != nil && !s.told.ByPosition {
+			return r, err
 		}
-		stages := stagesOf(play, 0, len(play.Stages))
-		err = b.past.checkStart(stages)
+		failure = cmp.Or(failure, err) // it may come from the result of another step
 		if err == nil {
-			return play, b.checkValues(stages)
+			err = s.check(r)
+			if err == nil {
+				return r, nil
+			}
+			s.loop.Add(slices.Concat(r.start, r.rest).steps())
+			s.misses++
 		}
-		// Workers have to agree on each build.
-		if n == maxRebuilds || time.Since(started) > maxRebuildTime || ctx.Err() != nil || b.run.engine.share != nil {
-			return nil, err
+		if err == errUndecided {
+			end = time.Now().Add(maxRebuildTime)
+			continue
 		}
+		mismatch = cmp.Or(mismatch, err)
+		s.told.ByPosition = !s.told.ByPosition
 	}
+	return rebuilt{}, cmp.Or(ctx.Err(), errors.Join(failure, mismatch))
 }
 
-// checkStart returns an error unless the stages start with those that have run.
-func (p past) checkStart(stages past) error {
-	n := min(len(p), len(stages))
-	start, rest := stages[:n], stages[n:]
+var errUndecided = errors.New("more builds have to show whether a value is random")
+
+// check returns an error unless a build starts with the stages that have run.
+func (s *search) check(r rebuilt) error {
+	err := s.past.checkNames(r.start)
+	if err != nil {
+		return err
+	}
+	if step, found := identity.Mistaken(r.then, r.now); found {
+		return unmatched(step)
+	}
+	err = s.past.checkContent(r.start, r.rest)
+	if err == nil || !s.told.ByPosition || !identity.InPlace(s.past.steps(), r.start.steps()) {
+		return err
+	}
+	switch lost, seen := s.loop.Lost(s.past.steps(), r.start.steps(), r.rest.steps()); {
+	case seen:
+		return err
+	case lost && s.misses < randomAfter:
+		return errUndecided
+	}
+	return nil
+}
+
+func (p past) checkNames(start past) error {
 	names := map[string]int{}
 	for _, s := range start {
 		names[s.name]++
@@ -105,9 +171,17 @@ func (p past) checkStart(stages past) error {
 			return s.missing()
 		}
 	}
+	return nil
+}
+
+func unmatched(s identity.Step) error {
+	return fmt.Errorf("%s: the recipe uses the result of %s, but has built that task differently since its stage ran; %s", s.Line, s.Title, steadyHint)
+}
+
+func (p past) checkContent(start, rest past) error {
 	for _, s := range start.steps() {
 		if s.Unmatched {
-			return fmt.Errorf("%s: the recipe uses the result of %s, but has built that task differently since its stage ran; %s", s.Line, s.Title, steadyHint)
+			return unmatched(s)
 		}
 	}
 	sums := map[string]int{}
@@ -148,39 +222,4 @@ func (s pastStage) missing() error {
 		return err
 	}
 	return fmt.Errorf("%s: %w", s.steps[0].Line, err)
-}
-
-// checkValues returns an error if a step that has run now has another value, such as the name of a release,
-// on which the remaining stages rely. A difference that they do not share is harmless.
-func (b *builder) checkValues(stages past) error {
-	n := len(b.past)
-	rest := stages[n:].steps()
-	if len(rest) == 0 {
-		return nil
-	}
-	differences := identity.Differences(b.past.steps(), stages[:n].steps())
-	if source, user, found := identity.FirstUse(differences, rest); found {
-		return unsteady(source, user)
-	}
-	i := slices.IndexFunc(differences, func(d identity.Difference) bool { return !d.OnlyTime })
-	if i < 0 {
-		return nil
-	}
-	// A value that is derived from a random one, such as its hash, only shows in one more build.
-	again, err := b.build(b.facts)
-	if err != nil {
-		return err
-	}
-	for _, d := range identity.Differences(stagesOf(again, 0, len(again.Stages)).steps(), stages.steps()) {
-		remains := slices.ContainsFunc(rest, func(s identity.Step) bool { return s.Line == d.Line && s.Title == d.Title })
-		if remains && !d.OnlyTime {
-			return unsteady(differences[i].Step, d.Step)
-		}
-	}
-	return nil
-}
-
-func unsteady(source, user identity.Step) error {
-	return fmt.Errorf("%s: %s has run with other values than the recipe gives it now, and %s (%s) would use the new ones; %s",
-		source.Line, source.Title, user.Title, user.Line, steadyHint)
 }

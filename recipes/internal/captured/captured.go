@@ -1,0 +1,159 @@
+// Package captured finds, in a recipe's source, a variable that a function of Host.After sets and that the
+// build reads. The function runs later, so the build gets the initial value. Nothing shows that at run time.
+//
+// It goes by names, without types, and reports nothing if a variable has any use that it does not understand.
+package captured
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+)
+
+// Read is the use of such a variable.
+type Read struct {
+	Name string
+	Line int
+}
+
+// Find returns the reads in a file, by the line of the call of After.
+func Find(source []byte) map[int]Read {
+	lines := token.NewFileSet()
+	file, err := parser.ParseFile(lines, "", source, parser.SkipObjectResolution)
+	if err != nil { // it has been edited since it was compiled
+		return nil
+	}
+	found := map[int]Read{}
+	for _, declaration := range file.Decls {
+		all := map[string]*variable{}
+		ast.PreorderStack(declaration, nil, func(n ast.Node, around []ast.Node) bool {
+			if id, ok := n.(*ast.Ident); ok && id.Name != "_" {
+				if all[id.Name] == nil {
+					all[id.Name] = &variable{}
+				}
+				all[id.Name].note(id, around)
+			}
+			return true
+		})
+		for name, v := range all {
+			if v.declarations == 1 && !v.unclear && v.read.IsValid() {
+				found[lines.Position(v.set).Line] = Read{name, lines.Position(v.read).Line}
+			}
+		}
+	}
+	return found
+}
+
+// variable is what one top-level declaration does with a name.
+type variable struct {
+	declarations int
+	set, read    token.Pos // the call of After, and the first read that follows it
+	indexed      bool      // it is a map or a slice, which the build may pass on for later
+	unclear      bool
+}
+
+func (v *variable) note(id *ast.Ident, around []ast.Node) {
+	after, building := timeOf(around)
+	var target ast.Expr = id
+	parent := around[len(around)-1]
+	if index, ok := parent.(*ast.IndexExpr); ok && index.X == id {
+		target, parent = index, around[len(around)-2]
+	}
+	switch p := parent.(type) {
+	case *ast.ValueSpec:
+		if slices.Contains(p.Names, id) {
+			v.declare(building && nameOf(p.Type) != "error", p.Values)
+			return
+		}
+	case *ast.AssignStmt:
+		switch {
+		case len(p.Lhs) == 1 && nameOf(p.Lhs[0]) == "_":
+			return
+		case !slices.Contains(p.Lhs, target):
+		case p.Tok == token.DEFINE:
+			v.declare(building, p.Rhs)
+			return
+		case after.IsValid():
+			v.set = after
+			v.indexed = target != id
+		default:
+			v.unclear = true
+		}
+	case *ast.SelectorExpr: // a field of that name, or a method that may set it
+		v.unclear = v.unclear || p.Sel != id && !after.IsValid()
+		return
+	case *ast.KeyValueExpr:
+		if p.Key == id {
+			return
+		}
+	case *ast.CallExpr:
+		if nameOf(p.Fun) == "Debug" { // it changes no host
+			return
+		}
+	case *ast.RangeStmt:
+		v.unclear = v.unclear || p.X != target
+	case *ast.UnaryExpr:
+		v.unclear = v.unclear || p.Op == token.AND
+	case *ast.Field, *ast.IncDecStmt:
+		v.unclear = true
+	}
+	_, ranges := parent.(*ast.RangeStmt)
+	reads := !v.indexed || target != id || ranges
+	if reads && building && v.set.IsValid() && !v.read.IsValid() {
+		v.read = id.Pos()
+	}
+}
+
+func (v *variable) declare(building bool, values []ast.Expr) {
+	v.declarations++
+	v.unclear = v.unclear || !building || slices.ContainsFunc(values, hasValue)
+}
+
+// hasValue reports whether an initial value may be of use by itself.
+func hasValue(e ast.Expr) bool {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		return e.Value != `""` && e.Value != "0"
+	case *ast.CompositeLit:
+		return len(e.Elts) > 0
+	case *ast.CallExpr:
+		return nameOf(e.Fun) != "make"
+	}
+	return nameOf(e) != "false"
+}
+
+// timeOf tells when code runs: in the function of a call of After, or surely during the build.
+func timeOf(around []ast.Node) (after token.Pos, building bool) {
+	for i, n := range around {
+		switch f := n.(type) {
+		case *ast.FuncDecl:
+			building = takes(f.Type, "Play") || takes(f.Type, "Host")
+		case *ast.FuncLit:
+			call, isArgument := around[i-1].(*ast.CallExpr)
+			if isArgument && nameOf(call.Fun) == "After" {
+				return call.Lparen, false
+			}
+			_, isReturned := around[i-1].(*ast.ReturnStmt)
+			building = takes(f.Type, "Play") || (isArgument || isReturned) && takes(f.Type, "Host") && !takes(f.Type, "Result")
+		}
+	}
+	return token.NoPos, building
+}
+
+func takes(f *ast.FuncType, typeName string) bool {
+	return slices.ContainsFunc(f.Params.List, func(p *ast.Field) bool { return nameOf(p.Type) == typeName })
+}
+
+// nameOf returns the last name in an expression such as *recipes.Host, or "".
+func nameOf(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return e.Sel.Name
+	case *ast.StarExpr:
+		return nameOf(e.X)
+	}
+	return ""
+}

@@ -1,0 +1,99 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// If the stages that have run are built with other values now, more builds show whether that matters. One
+// of them may have the old values again, if those came from the order of a map.
+const (
+	minTrials    = 5
+	maxTrials    = 200
+	maxTrialTime = 3 * time.Second
+)
+
+// continuation builds a play that starts with the stages that have run, in any order, and whose other
+// stages agree with them.
+func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
+	b.notePast()
+	if len(b.past) == 0 {
+		return b.build(b.facts)
+	}
+	s := search{builder: b}
+	first, err := s.find(ctx)
+	if err != nil || len(first.rest) == 0 || identity.Same(first.then, first.now) {
+		return first.play, err
+	}
+	mayRepeat := !identity.SameShape(first.now, first.then)
+	end := time.Now().Add(maxTrialTime)
+	var trials []identity.Trial // they call the functions of After with made-up results, so their plays never run
+	for len(trials) < minTrials || mayRepeat && len(trials) < maxTrials && time.Now().Before(end) {
+		next, err := s.find(ctx)
+		if err != nil || identity.Same(next.then, next.now) {
+			return next.play, err
+		}
+		trials = append(trials, next.trial())
+	}
+	return first.play, s.judge(ctx, first, trials)
+}
+
+func (r rebuilt) trial() identity.Trial { return identity.NewTrial(r.then, r.now, r.rest.steps()) }
+
+// judge returns an error if the remaining stages take a new value from those that have run.
+func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Trial) error {
+	suspects := append(identity.Varying(trials), trials[0].Opaque()...)
+	var link *identity.Link
+	if tick := trials[0].Tick(); tick > 0 {
+		around, err := s.aroundTick(ctx, first, tick)
+		if err != nil {
+			return err
+		}
+		link = around[1].SharedTime(around[0], around[2])
+		trials = append(around[1:], trials...)
+	}
+	if link == nil {
+		link = trials[0].SharedRandom(trials[1])
+	}
+	if link == nil {
+		link = identity.SharedAlways(trials)
+	}
+	if link != nil {
+		return fmt.Errorf("%s: %s has run with other values than the recipe gives it now, and %s (%s) would use the new ones; %s",
+			link.Source.Line, link.Source.Title, link.User.Title, link.User.Line, steadyHint)
+	}
+	if len(suspects) > 0 {
+		s.run.events.Warn(warning.VaryingTask.Labelf(
+			"%s: a stage has run with other values than the recipe gives it now, and hrun cannot tell whether this task uses them; %s", suspects[0].Line, steadyHint))
+	}
+	return nil
+}
+
+// aroundTick returns three builds: before a tick of the clock, across it, and after it. The second one waits for
+// the tick after the stages that have run, so that two readings of the clock differ, unlike two uses of one.
+func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Duration) (trials []identity.Trial, err error) {
+	if !s.run.started.Before(time.Now().Truncate(tick)) { // every build has had the same minute
+		tick = time.Second
+	}
+	if left := time.Until(time.Now().Truncate(tick).Add(tick)); left < time.Second/2 {
+		time.Sleep(left)
+	}
+	s.told.PauseAfter = 0
+	for _, step := range first.start.steps() {
+		s.told.PauseAfter = max(s.told.PauseAfter, step.StageNumber)
+	}
+	for _, until := range []time.Time{{}, time.Now().Truncate(tick).Add(tick), {}} {
+		s.told.PauseUntil = until
+		next, err := s.rebuild()
+		if err != nil {
+			return nil, err
+		}
+		trials = append(trials, next.trial())
+	}
+	return trials, ctx.Err()
+}
