@@ -116,6 +116,9 @@ type Ordering struct {
 	// Settles are the records of a handler, if the step's task is all that it does.
 	Settles []Record
 
+	// Job means that the step runs alone, and that its change outlives a lost connection, up to its timeout.
+	Job bool
+
 	// ResultUsed means that later tasks can read the step's result.
 	ResultUsed bool
 

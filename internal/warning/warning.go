@@ -57,6 +57,7 @@ const (
 	LeftoverKept         Name = "leftover-kept"
 	LinkDown             Name = "link-down"
 	LocalFile            Name = "local-file"
+	LockHeld             Name = "lock-held"
 	MaintenanceMode      Name = "maintenance-mode"
 	MissingHandler       Name = "missing-handler"
 	MissingValue         Name = "missing-value"
@@ -110,7 +111,7 @@ func Names() []Name {
 		DefaultMode, DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
-		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
+		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnboundParameters, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,

@@ -30,6 +30,7 @@ type Task struct {
 
 	Diff, NoLog bool
 	Async       time.Duration // the limit of a task that is started in the background, or 0
+	Polled      bool          // its scripts are jobs, which must not depend on a resident
 	Timeout     time.Duration // for all of it, or 0
 
 	ControlNode controlnode.Reader // for the files that the task sends to its host
@@ -111,7 +112,9 @@ func (b *Bridge) Run(ctx context.Context, t Task, host module.Host, scope Scope)
 	if file := b.Standalone(t.Name, t.Collections); file != "" {
 		got, err = standalone(file, t, r, scope)
 	} else {
-		r.residents = b.fleet.of(t.Target)
+		if !t.Polled {
+			r.residents = b.fleet.of(t.Target)
+		}
 		got, err = b.inAnsible(ctx, t, r, scope)
 	}
 	if err != nil {

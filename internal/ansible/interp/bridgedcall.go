@@ -186,6 +186,7 @@ func (b *bridgedCall) task(checking bool) (bridge.Task, error) {
 	limit := k.Seconds(c.task.Async, 0)
 	poll := k.Number(c.task.Poll, module.DefaultPoll)
 	if poll != 0 {
+		t.Polled = limit > 0
 		t.Timeout = cmp.Or(t.Timeout, module.JobLimit(limit, poll))
 	} else if !t.Probes {
 		t.Async = limit

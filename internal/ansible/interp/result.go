@@ -99,10 +99,16 @@ func addCause(result *jinja.Dict, err error) {
 	}
 }
 
+// isPolled reports whether the call has async, and waits for its job.
+func isPolled(c *call) bool {
+	k := keyword.Evaluator{View: c.view}
+	return k.Seconds(c.task.Async, 0) > 0 && k.Number(c.task.Poll, 1) != 0
+}
+
 // addJob adds the keys of a finished job to the result of a task that has async and is polled.
 // No file has its ID, as in Ansible once the job is over.
 func (c *call) addJob(result *jinja.Dict) {
-	if k := (keyword.Evaluator{View: c.view}); k.Seconds(c.task.Async, 0) > 0 && k.Number(c.task.Poll, 1) != 0 {
+	if isPolled(c) {
 		result.Set("started", true)
 		result.Set("finished", true)
 		result.Set("ansible_job_id", fmt.Sprintf("j%d.%d", crc32.ChecksumIEEE([]byte(c.host+c.id)), os.Getpid()))

@@ -77,6 +77,7 @@ func (b *stepBuilder) readOrdering(ts []tasks.Task) {
 	c := h.call
 	b.ordering.RemovesRecords = c.scope.lastRun.removedBy(c)
 	b.ordering.Settles = c.scope.lastRun.settledBy(c)
+	b.ordering.Job = isPolled(c)
 	b.ordering.ResultUsed = resultIsUsed(c)
 	if c.isCertain() {
 		b.ordering.DependsOn = causesOf(c)

@@ -31,6 +31,9 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	}
 	b.Chain = links
 	h.record.writeWith(&b, plans)
+	if b.Record != nil {
+		h.Lock.keep()
+	}
 	b.Printed = func(id int, line string) { h.items[id].progress(line) }
 	b.Applying = func(id int) {
 		h.applying.Store(h.items[id])

@@ -118,7 +118,11 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 	}
 	if del.remote == nil {
 		del.addRemote(d)
-		if !it.independent && (entry == nil || entry.takesLock()) {
+		switch {
+		case it.independent || entry != nil && !entry.takesLock():
+		case it.held != nil:
+			d.Lock.requireTurn()
+		default:
 			d.Lock.Require(true)
 		}
 	}
@@ -132,6 +136,7 @@ func (it *item) onDelegate(ctx context.Context, work func(remote *item) error) e
 	if d.delegations.isExtraShell || it.held != nil {
 		defer d.unlist(remote)
 	}
+	defer d.Lock.endTurn()
 	del.updateRemote(d)
 	defer h.seen.include(&d.seen)
 	return work(remote)

@@ -156,8 +156,7 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 	}
 	in := h.inventory
 	newSession := s.ExtraShells()
-	scope := h.Lock.scope
-	whole := h.Lock.whole
+	lock := h.Lock
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := entry.pool
@@ -167,8 +166,8 @@ func (l *delegateShells) shareLogin(entry *queueEntry) {
 	}
 	p.newShell = func() *Host {
 		shell := newExtraShell(h.fleet, in, newSession())
-		shell.Lock.scope = scope
-		shell.Lock.whole = whole
+		shell.Lock = lock
+		shell.Lock.host = shell
 		return shell
 	}
 	l.changed.Broadcast()

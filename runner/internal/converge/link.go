@@ -109,6 +109,9 @@ func (b *chainBuilder) newLink(p *plan, seen string, index int) session.Link {
 	if p.change.Write != nil && mayJoinSeries(it, l.Edit) {
 		l.Writer = it.writer()
 	}
+	if b.size == 1 && p.runsAsJob() {
+		l.JobLimit = it.timeout()
+	}
 	reportRestored(*p, &l)
 	return l
 }
@@ -129,6 +132,14 @@ func (b *chainBuilder) add(p *plan, l *session.Link) {
 	if !hostVerifies {
 		b.unverified = p
 	}
+}
+
+// runsAsJob reports whether the change goes on if the connection is lost. One that needs the control node
+// cannot, and a reboot or a wait deals with that loss itself.
+func (p plan) runsAsJob() bool {
+	s := p.item.step
+	needsControlNode := s.Probing.Paired || p.change.Upload() != nil
+	return s.Ordering().Job && !needsControlNode && p.change.Reboots == 0 && !p.change.Waits
 }
 
 // runsCommand reports whether the plan has a change that is more than an edit of one path.

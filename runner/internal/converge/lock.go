@@ -26,6 +26,10 @@ type Lock struct {
 	whole    bool // the run needs the machine to itself
 	required bool
 	conflict *fault.LockedError // of the last attempt
+
+	// See turn.go.
+	takesTurns bool // the run waits for it, although it may hold other locks
+	brief      bool // it is given back after each step
 }
 
 // Cover extends the lock to work in a scope. The empty scope is the whole machine.
@@ -45,6 +49,15 @@ func (l *Lock) Prefer(take bool) {
 
 // Require says whether the run needs the lock, and closes a shell that does not match.
 func (l *Lock) Require(required bool) {
+	if l.brief && l.required { // the shell may have yielded it
+		l.Release()
+	}
+	l.takesTurns = false
+	l.brief = false
+	l.require(required)
+}
+
+func (l *Lock) require(required bool) {
 	l.required = required && !l.host.fleet.cfg.Check
 	l.setWait(LockGrace)
 	switch s := l.host.session.Status(); {
@@ -59,7 +72,12 @@ func (l *Lock) Require(required bool) {
 }
 
 func (l *Lock) setWait(wait time.Duration) {
-	l.host.session.SetLock(session.Lock{Take: l.required, Wait: wait, Scope: l.scope})
+	want := session.Lock{Take: l.required, Wait: wait, Scope: l.scope}
+	if l.required && l.takesTurns {
+		want.Patience = l.patience()
+		want.Brief = l.brief
+	}
+	l.host.session.SetLock(want)
 }
 
 // Required reports whether the run needs the lock.
@@ -120,15 +138,16 @@ func (l *Lock) Try(ctx context.Context, first *Part) {
 	}
 }
 
-// Await is like Try, but waits until the deadline.
+// Await is like Try, but waits until the deadline, or for its turn on the control node.
 func (l *Lock) Await(ctx context.Context, first *Part, deadline time.Time) {
 	for ctx.Err() == nil {
 		left := max(time.Until(deadline), 0)
 		if l.conflict != nil {
 			l.host.events.Progress(first.Stage, l.host.Name, "waiting for the lock", "held by "+l.conflict.Holder)
 		}
+		l.takesTurns = l.heldByUnrelatedRun()
 		l.acquire(ctx, first, min(left, lockSlice))
-		if l.conflict == nil || left <= lockSlice {
+		if l.conflict == nil || l.takesTurns || !l.heldByUnrelatedRun() && left <= lockSlice {
 			return
 		}
 	}

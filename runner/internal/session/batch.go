@@ -43,6 +43,7 @@ type Batch struct {
 
 	timeouts map[int]time.Duration // by ID
 	alone    bool                  // the run has no other session
+	unlocked bool                  // see [wire.Batch.Unlocked]
 	outdated bool                  // the chain has changed the shell's login, so the results of Then are void
 
 	elsewhere sh.Script // see [withoutRecord]
@@ -91,7 +92,12 @@ type Link struct {
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
 
+	// JobLimit, if not 0, lets the change go on for that long without a connection; see [wire.Job]. The
+	// link must be the only one of its chain.
+	JobLimit time.Duration
+
 	wire wire.Link
+	job  wire.Job // empty unless the prepared link is one
 }
 
 // Parts of a link.

@@ -74,6 +74,8 @@ type Manager struct {
 	machines sync.Map     // lock ID to *machine
 	limited  sync.Map     // host name to time; see [Manager.ExpectLimit]
 
+	holdings holdings
+
 	latest atomic.Pointer[shell] // whose batch was the last to end, on any host
 }
 

@@ -22,7 +22,7 @@ func (s *shell) dispatch(ctx context.Context, host string, b *Batch, chains *ato
 	}
 	rest := *b
 	rest.Probes = slices.DeleteFunc(slices.Clone(b.Probes), Probe.paired)
-	if len(rest.Probes)+len(rest.Scripts) > 0 || s.wire.Trips == 0 { // the first trip takes the lock
+	if len(rest.Probes)+len(rest.Scripts) > 0 || s.lacksLock() {
 		if err := s.run(ctx, host, &rest, chains, each); err != nil {
 			return err
 		}

@@ -82,6 +82,7 @@ func (f freshness) stale(b *Batch) bool {
 // the new one has joined it.
 func (s *Session) renew(ctx context.Context) (retire func(), err error) {
 	old := s.shell.wire
+	s.manager.holdings.shells.Delete(s.shell)
 	s.shell = nil
 	s.past.trips += old.Trips
 	s.past.responded, s.past.group, s.past.boot = true, 0, old.Boot()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
@@ -23,7 +24,17 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b.chainSent = new(bool)
-	err := s.roundTrip(ctx, b, each)
+	var err error
+	switch {
+	case b.job() != "":
+		err = s.doJob(ctx, b, each)
+	case s.lock.want.Brief && b.onlyWaits():
+		s.yield()
+		b.unlocked = true
+		err = s.roundTrip(ctx, b, each)
+	default:
+		err = s.roundTrip(ctx, b, each)
+	}
 	if lost, ok := errors.AsType[*fault.HostError](err); ok && lost.Lost && len(b.Chain) > 0 && !*b.chainSent {
 		lost.Err = &unsentError{lost.Err}
 	}
@@ -67,6 +78,7 @@ func (s *Session) roundTrip(ctx context.Context, b Batch, each func(Result)) err
 // do runs a batch in the session's own shell.
 func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 	b.alone = !s.isOneShot && s.manager.sessions.Load() == 1
+	since := time.Now()
 	for ctx.Err() == nil {
 		if s.shell.login.stale(&b) {
 			if b.onlyAhead() { // see [Session.split]
@@ -99,17 +111,23 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			}
 		}
 		if err == nil {
+			if s.shell.lock.Take && !s.lock.want.Brief {
+				s.manager.holdings.shells.LoadOrStore(s.shell, s.host.Connection.State)
+			}
 			if len(b.Chain) > 0 {
 				s.uploads.unused = nil // the chain has removed them
 			}
 			return nil
 		}
-		if !s.canRetry(err) {
+		if !s.canRetry(err) && !s.waitsForTurn(ctx, err, since) {
 			return s.classify(err)
 		}
 		s.closeShell() // none of the batch has run
 		if err := s.connect(ctx, 1); err != nil {
 			return err
+		}
+		if locked, ok := errors.AsType[*wire.LockedError](err); ok && s.lock.want.Patience > 0 {
+			s.cfg.Events.Progress("", s.host.Name, "waiting for the lock", "held by "+locked.Holder)
 		}
 	}
 	return ctx.Err()

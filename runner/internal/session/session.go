@@ -54,7 +54,7 @@ type history struct {
 type Status struct {
 	Open      bool   // it has a shell
 	Lock      Lock   // that the shell was opened with
-	Locked    bool   // the shell holds the lock
+	Locked    bool   // the shell holds the lock, or has yielded it
 	LockID    string // the same for all names of one machine; empty if unknown
 	BootID    string // empty until the shell has responded
 	Responded bool   // an earlier shell did, so a host that is now unreachable is lost
@@ -229,6 +229,7 @@ func (s *Session) closeShell() {
 	if s.shell == nil {
 		return
 	}
+	s.manager.holdings.shells.Delete(s.shell)
 	w := s.shell.wire
 	_ = w.Close()
 	s.past.trips += w.Trips

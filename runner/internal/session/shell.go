@@ -45,6 +45,9 @@ var errAbandoned = errors.New("an earlier batch was abandoned")
 // run sends the batch and passes on its results.
 func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.Int64, each func(Result)) error {
 	program := &wire.Batch{}
+	if b.unlocked {
+		program.Unlocked()
+	}
 	before := chains.Load()
 	if len(b.Chain) > 0 {
 		defer chains.Add(1)

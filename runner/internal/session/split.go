@@ -27,7 +27,7 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 		return s.splitChain(b), true
 	}
 	empty := Batch{Watch: b.Watch, Slow: b.Slow}
-	ordered = s.shell.wire.Trips == 0 && s.shell.lock.Take
+	ordered = s.shell.lacksLock() && s.shell.lock.Take
 	if ordered { // nothing is probed before the lock is taken
 		shares = append(shares, share{Batch: empty})
 	}
@@ -71,7 +71,7 @@ func (s *Session) splitChain(b Batch) (shares []share) {
 	case g == nil:
 	case len(notify) > 0: // they belong to the session's account
 		shares = append(shares, share{Batch: Batch{Scripts: []Script{{Purpose: Notification, Body: ":", Notify: notify}}}, first: -1})
-	case s.shell.wire.Trips == 0:
+	case s.shell.lacksLock() && !b.unlocked:
 		shares = append(shares, share{})
 	}
 	var note *Batch

@@ -20,13 +20,13 @@ const grace = 10 * time.Second
 // interrupt is like kill for a run that is canceled. A package manager that is stopped halfway leaves
 // the host in need of repair, so one that is installing may finish if [Config.InstallWait] allows it. The
 // script's timeout still applies.
-func (s *shell) interrupt(host string, done <-chan struct{}) bool {
+func (s *shell) interrupt(host string, job wire.Job, done <-chan struct{}) bool {
 	installWait := s.cfg.InstallWait
 	if installWait == nil || installWait.Err() != nil {
-		return s.kill(done)
+		return s.kill(job, done)
 	}
-	defer context.AfterFunc(installWait, func() { s.terminate(grace, 2*grace, nil) })()
-	s.terminate(grace, 2*grace, func() {
+	defer context.AfterFunc(installWait, func() { s.terminate(job, grace, 2*grace, nil) })()
+	s.terminate(job, grace, 2*grace, func() {
 		s.cfg.Events.Warn(warning.PackagesInstalling.Label(host + ": waiting for the package manager, which is in the middle of installing; interrupt again to stop waiting"))
 	})
 	return s.awaitEnd(done)
@@ -35,8 +35,8 @@ func (s *shell) interrupt(host string, done <-chan struct{}) bool {
 // kill ends the shell and its running script through a second shell, and waits for
 // done. If that does not help, it closes the connection, and reports false if a
 // script may still be running.
-func (s *shell) kill(done <-chan struct{}) bool {
-	s.terminate(grace, 2*grace, nil)
+func (s *shell) kill(job wire.Job, done <-chan struct{}) bool {
+	s.terminate(job, grace, 2*grace, nil)
 	return s.awaitEnd(done)
 }
 
@@ -54,14 +54,14 @@ func (s *shell) awaitEnd(done <-chan struct{}) bool {
 // host still allows that. Other hosts may be waiting, so the attempt is brief.
 func (s *shell) abandon() {
 	const brief = 3 * time.Second
-	s.terminate(brief, brief, nil)
+	s.terminate("", brief, brief, nil)
 	_ = s.conn.Close()
 }
 
 // terminate runs [procgroup.Stop] in a second shell. The limits are for opening that shell and for its
 // work. If waiting is not nil, a package manager may finish first; waiting is then called, and that time
-// does not count.
-func (s *shell) terminate(open, work time.Duration, waiting func()) {
+// does not count. The job, if not empty, is stopped after the shell.
+func (s *shell) terminate(job wire.Job, open, work time.Duration, waiting func()) {
 	group := s.wire.Group()
 	if group == 0 {
 		return
@@ -80,7 +80,11 @@ func (s *shell) terminate(open, work time.Duration, waiting func()) {
 	if waiting != nil {
 		manner = "patiently"
 	}
-	_, _ = fmt.Fprintf(shell.Stdin, "%secho; stop_script %d %d %s\nexit\n", wire.Pristine+procgroup.Stop, s.wire.Process(), group, manner)
+	stopJob := ""
+	if job != "" {
+		stopJob = string(job.Stop(s.wire, manner))
+	}
+	_, _ = fmt.Fprintf(shell.Stdin, "%secho; stop_script %d %d %s\n%sexit\n", wire.Pristine+procgroup.Stop, s.wire.Process(), group, manner, stopJob)
 	_ = shell.Stdin.Close()
 	for lines := bufio.NewScanner(shell.Stdout); lines.Scan(); {
 		switch line := lines.Text(); {

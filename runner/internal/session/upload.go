@@ -47,22 +47,15 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 			return err
 		}
 	}
-	unchanged := l.wire.Unchanged()
-	if l.Change.Always { // no probe can tell
-		unchanged = "false"
+	if l.Login == nil || !l.Login.Become.Enabled { // see [Session.splitChain]
+		l.wire.Notify = l.Notify
 	}
-	notify := l.Notify
-	if l.Login != nil && l.Login.Become.Enabled { // see [Session.splitChain]
-		notify = nil
-	}
-	l.wire.Notify = notify
-	record := func(change, unchanged sh.Script) sh.Script { return program.MarkPending(notify, change, unchanged) }
 	script := asUser(l.User, l.Login, applyScript(l.Change))
-	if len(notify) > 0 && uncounted.Judged(l.Change.Script()) {
-		script = uncounted.Retracting(script, record)
-	} else {
-		script = record(script, unchanged)
+	if l.JobLimit > 0 {
+		l.job = wire.NewJob()
+		script = l.job.Start(script, l.JobLimit)
 	}
+	script = l.notifying(script)
 	if len(script) < uploadAbove {
 		l.wire.Script = script
 		return nil
@@ -70,6 +63,19 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	var err error
 	l.wire.Staged, err = s.upload(ctx, l.Login, "the apply script", strings.NewReader(string(wire.Staged(script))))
 	return err
+}
+
+// notifying adds the recording of the link's pending handlers to its script.
+func (l *Link) notifying(script sh.Script) sh.Script {
+	notify := l.wire.Notify
+	record := func(change, unchanged sh.Script) sh.Script { return program.MarkPending(notify, change, unchanged) }
+	switch {
+	case len(notify) > 0 && uncounted.Judged(l.Change.Script()):
+		return uncounted.Retracting(script, record)
+	case l.Change.Always: // no probe can tell
+		return record(script, "false")
+	}
+	return record(script, l.wire.Unchanged())
 }
 
 // applyScript is like [tasks.Change.Script], for a caller that gives the script a subshell. So a single
@@ -87,6 +93,12 @@ func (s *Session) upload(ctx context.Context, login *program.Login, what string,
 	defer s.mu.Unlock()
 	if s.conn == nil {
 		return "", &fault.UploadError{What: what, Err: errNoConnection}
+	}
+	if s.shell != nil && s.shell.wire.Yielded() { // whoever holds the lock removes the uploads of others
+		err := s.roundTrip(ctx, Batch{}, func(Result) {})
+		if err != nil {
+			return "", &fault.UploadError{What: what, Err: err}
+		}
 	}
 	var path string
 	var err error

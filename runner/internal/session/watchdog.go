@@ -69,7 +69,7 @@ func (w *watchdog) guard(host string) {
 				_ = w.shell.conn.Close()
 			}
 		case <-w.ctx.Done():
-			ended := w.shell.interrupt(host, w.done)
+			ended := w.shell.interrupt(host, w.batch.job(), w.done)
 			if !ended {
 				w.shell.cfg.Events.Warn(warning.UnkilledScript.Label(host + ": a script could not be killed: it may still be running, and holding the lock"))
 			}
@@ -109,7 +109,7 @@ func (w *watchdog) arm(k wire.Kind, id int) {
 		}
 		err := &fault.TimeoutError{What: what, Limit: timeout, Line: report.Excerpt(w.shell.cfg.Events.Mask.Text(w.line))}
 		w.late = &Result{Kind: k, ID: id, Took: timeout, Err: err}
-		w.workers.Go(func() { err.Running = !w.shell.kill(w.done) })
+		w.workers.Go(func() { err.Running = !w.shell.kill(w.batch.job(), w.done) })
 	})
 	w.deadline = timer
 }

@@ -153,6 +153,11 @@ func (a *answers) opening(o Options) error {
 	if o.Owner == "" {
 		return nil
 	}
+	return a.lock(o)
+}
+
+// lock takes the outcome of an attempt at the lock.
+func (a *answers) lock(o Options) error {
 	if err := a.expect("start lock"); err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ type Batch struct {
 	probes        dictionary
 	functions     []string
 	epilogue      string // runs once the batch is answered, and prints nothing
+	unlocked      bool   // see [Batch.Unlocked]
 	hasManyProbes bool   // see [Batch.Holds]
 
 	recording *recording.Chain // nil unless its chain is recorded

@@ -53,6 +53,8 @@ type Link struct {
 
 	Record *recording.Entry // may be nil; see [Batch.StartRecording]
 
+	Resumes bool // its script follows a [Job] that has started, so it has no guard
+
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
 
@@ -202,7 +204,9 @@ func (c *chain) take(a *answers) (int, error) {
 // change adds a link that has an apply script.
 func (c *chain) change(i int) {
 	l := c.links[i]
-	c.guard(i, "")
+	if !l.Resumes {
+		c.guard(i, "")
+	}
 	apply := l.Script
 	if l.Staged != "" {
 		apply = "hrun_staged=" + sh.Word(l.Staged) + "\n. " + `"$hrun_staged"`

@@ -13,6 +13,7 @@ type LockedError struct {
 	Holder string   // who holds it, as they wrote it
 	Runs   []string // see [Options.Run]; empty for a run that wrote none
 	Groups []int    // the process groups of their shells
+	Jobs   bool     // the holders are jobs, and not shells; see [Job]
 	Lock   string   // see [Session.Lock]
 }
 

@@ -25,7 +25,8 @@ const (
 // Shells are those of a run that hold a lock.
 type Shells struct {
 	Run   string
-	Group int // the process group of one of them; 0 means all
+	Group int  // the process group of one of them; 0 means all
+	Jobs  bool // the run's jobs, too
 }
 
 // lock takes the lock, or prints the reason and exits the shell. The lock belongs to
@@ -47,6 +48,8 @@ type Shells struct {
 //
 // A nested run joins the group of an enclosing one (_inherit). It then takes one more lock,
 // for which only the runs at its depth compete, whatever their scopes.
+//
+// A running [Job] keeps other runs from even trying (_jobless), so its own run can come back to it.
 //
 // Many flock implementations lack -w, so the script polls. It tries at least four
 // times, because the shell of a run that just ended may take a moment to exit. Only
@@ -177,25 +180,36 @@ _ends() {
   [ -r "$_lock" ] || return 0
   %[5]s
 }
+_jobless() {
+  for _job in "$_disk"/job.*; do
+    _runs "$_job" && [ "${_scope:-$_jscope}" = "${_jscope:-$_scope}" ] || continue
+    case $_tab$_run$_tab$_within in *"$_tab$_jrun$_tab"*) continue ;; esac
+    _h="an async job (process ${_jpid%%:*}) of $_jowner$_tab$_jrun$_tab${_jpid%%:*}${_tab}job"
+    _id=$(exec stat -c %%d:%%i "$_disk/lock" 2>/dev/null)
+    return 1
+  done
+}
 _lock() {
   for _s in sha256sum tee; do
     command -v $_s >/dev/null || { echo $_s >&2; return 2; }
   done
   _ends "$_disk"
   ! _spared || _ends "$_spare"
-  _now; _until=$((_t+%[6]d)) _tries=0 _id= _h=
+  _now; _until=$((_t+%[6]d)) _tries=0 _naps=0 _id= _h=
   while :; do
-    umask 077; _try; _rc=$?; umask 022
-    [ $_rc = 1 ] || break
-    _h=$(_holders $_at "$_in") _tries=$((_tries+1))
+    if _jobless; then
+      umask 077; _try; _rc=$?; umask 022
+      [ $_rc = 1 ] || break
+      _h=$(_holders $_at "$_in") _tries=$((_tries+1))
+    fi
+    _naps=$((_naps+1))
     _now
-    if [ $_t -ge $_until ] && [ $_tries -gt 3 ]; then printf '%%s\n' "${_id:--}" "$_h"; return 1; fi
+    if [ $_t -ge $_until ] && [ $_naps -gt 3 ]; then printf '%%s\n' "${_id:--}" "$_h"; return 1; fi
     _nap || return 3
   done
   printf '%%s\n' "${_id:--}" "$hrun_state"
   return $_rc
 }
-_m "start lock"; _lock; _rc=$?; _m "end lock $_rc"; case $_rc in 0 | 5 | 6) ;; *) exit 1 ;; esac
 `
 
 // onDisk defines _try, which makes one attempt at the lock in the state directory. Any write can be
@@ -217,6 +231,9 @@ func lockProgram(o Options) string {
 		if o.Ends.Group != 0 {
 			ends += fmt.Sprintf(" %d", o.Ends.Group)
 		}
+		if o.Ends.Jobs {
+			ends += "\n" + stopJobs + "stop_jobs " + sh.Quote(o.Ends.Run)
+		}
 	}
 	run := o.Run
 	if run == "" {
@@ -234,7 +251,7 @@ func lockProgram(o Options) string {
 	if o.Spare {
 		try = onDiskOrSpare
 	}
-	return fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try)
+	return jobRuns + fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait, sh.Quote(within), len(o.Within), try) + o.takeLock()
 }
 
 // RunOf returns the run that a shell belongs to, from the text of a lock that it holds, or "".
@@ -291,6 +308,7 @@ func heldBy(holders, lock string) *LockedError {
 		if len(f) < 3 {
 			continue
 		}
+		e.Jobs = len(f) > 3
 		if group, err := strconv.Atoi(f[2]); err == nil {
 			e.Runs, e.Groups = append(e.Runs, f[1]), append(e.Groups, group)
 		}

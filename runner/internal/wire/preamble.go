@@ -28,6 +28,9 @@ type Options struct {
 	// shares their locks, and excludes the other runs that they start.
 	Within []string
 
+	// Blocked lists the runs that cannot go on until the shell has the lock; see [ListBlocked].
+	Blocked []string
+
 	// Ends lists abandoned shells that still hold the lock. They and their running scripts are
 	// killed before the lock is taken.
 	Ends Shells

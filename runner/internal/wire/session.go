@@ -52,6 +52,7 @@ type Session struct {
 	boot    string
 
 	lock     string    // see [Session.Lock]
+	yielded  bool      // see [Session.Yield]
 	shortage *Shortage // may be nil
 }
 
@@ -102,6 +103,11 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	if s.Trips == 0 {
 		program = s.options.program(s.nonce, time.Now()) + program
 	}
+	relocks := s.yielded && !b.unlocked
+	if relocks {
+		s.yielded = false
+		program = s.options.takeLock() + program
+	}
 	if s.options.OneShot {
 		program += oneShotEnd
 	}
@@ -113,6 +119,11 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	a := answers{session: s, each: each, room: maxBatch, sent: len(program)}
 	if s.Trips == 1 {
 		if err := a.opening(s.options); err != nil {
+			return err
+		}
+	}
+	if relocks {
+		if err := a.lock(s.options); err != nil {
 			return err
 		}
 	}

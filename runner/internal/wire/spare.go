@@ -129,7 +129,7 @@ _import() (
     _duplicate "$f" || exit
   done
   for f in *; do
-    case $f in lock | lock[-.]* | upload-* | owed) continue ;; esac
+    case $f in lock | lock[-.]* | upload-* | job.* | owed) continue ;; esac
     [ ! -d "$_spare/.copied" ] && [ -e "$f" ] && [ ! -e "$_spare/.linked/$f" ] || continue
     _record "$f" && _duplicate "$f" || [ -e "$_spare/$f" ] || ln -sn "$_disk/$f" "$_spare/$f" || continue
     { [ -L "$_spare/$f" ] || _sums "$f"; } >"$_spare/.linked/$f"

@@ -1,0 +1,49 @@
+package wire_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func TestJobHasTheResultOfItsScript(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		s := open(t, wire.Options{Owner: "me"})
+		const script = `echo "$hrun_state $hrun_path $hrun_umask"; env | grep -i hrun_job; sh -c 'kill -INT $$; echo ignored'; printf "it's" >&2; exit 7`
+		want, err := run(s, script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		job := wire.NewJob()
+		for _, attach := range []sh.Script{job.Start(script, time.Minute), job.Resume()} {
+			got, err := run(s, attach)
+			if err != nil || got.Status != 7 || got.Stdout != want.Stdout || got.Stderr != want.Stderr {
+				t.Errorf("got %+v and %v, want %+v", got, err, want)
+			}
+		}
+		got, err := run(s, job.Remove()+"\n"+job.Resume())
+		if err != nil || !wire.JobIsGone(got.Stderr) {
+			t.Errorf("after its removal: %+v, %v", got, err)
+		}
+	})
+}
+
+func TestHostStopsAJobAtItsLimit(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		got, err := run(open(t, wire.Options{Owner: "me"}), wire.NewJob().Start("sleep 100; echo survived", time.Second-wire.JobSlack))
+		if _, late := wire.JobWasLate(got.Stderr); err != nil || !late || strings.Contains(got.Stdout, "survived") {
+			t.Errorf("%+v, %v", got, err)
+		}
+	})
+}
+
+func TestJobWithoutAStateDirectoryRunsInTheShell(t *testing.T) {
+	t.Parallel()
+	got, err := run(open(t, wire.Options{State: "/dev/null/state"}), wire.NewJob().Start("echo ran; exit 3", time.Minute))
+	if err != nil || got.Status != 3 || got.Stdout != "ran\n" {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
