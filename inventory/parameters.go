@@ -34,12 +34,13 @@ func (h Host) Decode(variable string, into any) error {
 		}
 		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
-	var faults *multierror.Error
-	for _, f := range decode.Variable(variable, v.node, target.Elem(), h.scope()) {
-		faults = multierror.Append(faults, &ParameterError{File: f.Place.File, Line: f.Place.Line, Variable: variable, Name: f.Name, Nearest: f.Nearest, Cause: f.Cause})
+	var decoded *decode.Ledger
+	if ok && h.env != nil {
+		decoded = &h.env.used.decoded
 	}
-	if ok && faults == nil && h.env != nil {
-		h.env.used.decoded.Note(variable, target.Elem())
+	var faults *multierror.Error
+	for _, f := range decode.Variable(variable, v.node, target.Elem(), h.scope(), decoded) {
+		faults = multierror.Append(faults, &ParameterError{File: f.Place.File, Line: f.Place.Line, Variable: variable, Name: f.Name, Nearest: f.Nearest, Cause: f.Cause})
 	}
 	return joinFaults(faults)
 }

@@ -35,6 +35,17 @@ func (r webShop) Build(p *recipes.Play) error {
 	}))
 }
 
+type switched struct {
+	TLS  bool
+	Port int
+}
+
+func (switched) WithDefaults() switched { return switched{TLS: true, Port: 443} }
+
+func (r *switched) Build(p *recipes.Play) error {
+	return webShop{Version: fmt.Sprint(r.TLS, r.Port)}.Build(p)
+}
+
 func TestParametersOfAProgram(t *testing.T) {
 	const (
 		none   = "all: {hosts: {a: {}}}"
@@ -45,22 +56,28 @@ func TestParametersOfAProgram(t *testing.T) {
 	set := webShop{Version: "own", Spares: 2}
 	withPort := webShop{Version: "own"}
 	withPort.Listen.Port = 81
+	cleared := webShop{}.WithDefaults()
+	cleared.Version, cleared.Listen.Backlog = "own", 0
 	for name, test := range map[string]struct {
 		inventory     string
 		recipe        recipes.Recipe
 		want, warning string // no task is wanted if a parameter is missing
 	}{
-		"bound":                  {common, recipes.Bind("web_shop", webShop{}), "v1 0 {8080 9}", ""},
-		"the program wins":       {common, recipes.Bind("web_shop", &withPort), "own 0 {81 9}", ""},
-		"per host":               {varied, recipes.Bind("web_shop", webShop{Spares: 1}), "v2 1 {8080 5}", ""},
-		"unexported field":       {common, recipes.Bind("unset", webShop{Version: "own", Spares: 1, decodes: true}), "v1 0 {8080 9}", ""},
-		"bound and missing":      {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
-		"missing text":           {common, webShop{Spares: 1}, "", ""},
-		"missing number":         {none, recipes.Named{Name: "x", Recipe: &webShop{Version: "own"}}, "", ""},
-		"unbound variable":       {common, set, "own 2 {0 0}", "the inventory sets web_shop"},
-		"under another name":     {other, set, "own 2 {0 0}", "the inventory sets store"},
-		"unbound defaults":       {none, set, "own 2 {0 0}", "no listen.port, listen.backlog"},
-		"decodes its parameters": {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
+		"bound":                    {common, recipes.Bind("web_shop", webShop{}), "v1 0 {8080 9}", ""},
+		"the program wins":         {common, recipes.Bind("web_shop", &withPort), "own 0 {81 9}", ""},
+		"per host":                 {varied, recipes.Bind("web_shop", webShop{Spares: 1}), "v2 1 {8080 5}", ""},
+		"unexported field":         {common, recipes.Bind("unset", webShop{Version: "own", Spares: 1, decodes: true}), "v1 0 {8080 9}", ""},
+		"bound and missing":        {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
+		"missing text":             {common, webShop{Spares: 1}, "", ""},
+		"missing number":           {common, recipes.Named{Name: "web_shop", Recipe: &webShop{Version: "own"}}, "", ""},
+		"required number set to 0": {none, webShop{Version: "own"}, "own 0 {8080 5}", "spares, which is required"},
+		"unbound variable":         {common, set, "own 2 {8080 5}", "the inventory sets web_shop"},
+		"under another name":       {other, set, "own 2 {8080 5}", "the inventory sets store"},
+		"unbound defaults":         {none, set, "own 2 {8080 5}", "listen.port, listen.backlog, which selects"},
+		"some defaults":            {none, &withPort, "own 0 {81 5}", "listen.backlog, which selects"},
+		"default set to 0":         {none, cleared, "own 0 {8080 0}", "listen.backlog, which hrun keeps"},
+		"default set to false":     {none, &switched{}, "false 443", "tls, which hrun keeps"},
+		"decodes its parameters":   {common, webShop{decodes: true}, "v1 0 {8080 9}", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.AuditsParameters = true })
@@ -80,7 +97,7 @@ func TestParametersOfAProgram(t *testing.T) {
 	}
 
 	t.Run("decoded by the program", func(t *testing.T) {
-		inv, r := recipestest.Inventory(t, common), webShop{}.WithDefaults()
+		inv, r := recipestest.Inventory(t, strings.Replace(common, "backlog: 9", "backlog: 0, port: 0", 1)), webShop{}.WithDefaults()
 		if err := inv.Parameters("web_shop", &r); err != nil {
 			t.Fatal(err)
 		}

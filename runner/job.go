@@ -312,7 +312,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Cleanups = j.cleanups
 		b.AwaitsLocalFiles = remote.ClientOf(ctx) == nil && remote.WorkerOf(ctx) == nil
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
-		b.AuditsParameters = !j.request.options.CommandLine
+		b.AuditsParameters = b.AuditsParameters || !j.request.options.CommandLine
 		b.Order = j.order
 	})
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)

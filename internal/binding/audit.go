@@ -22,17 +22,20 @@ type Audit struct {
 	inv    *inventory.Inventory
 	ledger *decode.Ledger
 	before map[reflect.Type]int
+
+	filled, kept []string // the zero parameters that have got their defaults, and those that have not
 }
 
-// StartAudit is called before the recipe is built.
-func StartAudit(inv *inventory.Inventory) Audit {
+// StartAudit returns the recipe to build, whose unset fields have their defaults.
+func StartAudit[R any](inv *inventory.Inventory, recipe R) (*Audit, R) {
 	ledger := cmp.Or(decode.LedgerOf(inv), &decode.Ledger{})
-	return Audit{inv, ledger, ledger.Types()}
+	a := &Audit{inv: inv, ledger: ledger, before: ledger.Types()}
+	return a, a.withDefaults(recipe).(R)
 }
 
 // Finish returns an error for each required parameter that is missing, and warnings of variables
-// and defaults that the recipe has not got. Name is as in the recipe's errors.
-func (a Audit) Finish(name string, recipe any) (warnings []string, err error) {
+// that the recipe has not got and of zeros that hrun may have misread. Name is as in the recipe's errors.
+func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	decoded := map[reflect.Type]bool{}
 	for t, n := range a.ledger.Types() {
 		decoded[t] = n > a.before[t]
@@ -48,40 +51,22 @@ func (a Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	for _, variable := range unbound {
 		warnings = append(warnings, warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe %s has not got those parameters; %s", variable, name, advice))
 	}
-	missing, defaulted := a.unset(given, decode.Parameters(reflect.ValueOf(Defaults(recipe)), decoded))
-	if len(defaulted) > 0 && !isBuiltIn(t) {
-		warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s was given no %s, and hrun has not applied its defaults; %s", name, strings.Join(defaulted, ", "), advice))
+	missing, doubtful := a.missing(given)
+	if len(unbound) > 0 { // that is where they were to come from
+		missing, doubtful = append(missing, doubtful...), nil
 	}
+	warn := func(parameters []string, outcome string) {
+		if len(parameters) > 0 {
+			warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s has a zero in %s, %s", name, strings.Join(parameters, ", "), outcome))
+		}
+	}
+	warn(a.filled, "which selects the default; to confirm that, "+advice)
+	warn(a.kept, "which hrun keeps; for the default, "+advice)
+	warn(doubtful, "which is required; unless you mean 0, set the field, or "+advice)
 	for _, parameter := range missing {
 		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
 	}
 	return warnings, err
-}
-
-// unset returns the names of the zero parameters that are required, and of those that have a default.
-func (a Audit) unset(given, defaults []decode.Parameter) (missing, defaulted []string) {
-	hasDefault := map[string]bool{}
-	for _, p := range defaults {
-		hasDefault[p.Name] = !p.Value.IsZero()
-	}
-	for _, p := range given {
-		switch {
-		case !p.Value.IsZero() || a.ledger.SetToZero(p):
-		case hasDefault[p.Name]:
-			if !decode.IsGroup(p.Value.Type()) { // whose fields follow
-				defaulted = append(defaulted, p.Name)
-			}
-		case p.Required && p.Value.Kind() != reflect.Bool: // a program has no other way to say false
-			missing = append(missing, p.Name)
-		}
-	}
-	return missing, defaulted
-}
-
-// isBuiltIn reports whether the recipe is one of hrun's, whose Build applies its defaults.
-func isBuiltIn(t reflect.Type) bool {
-	module := strings.TrimSuffix(reflect.TypeFor[Audit]().PkgPath(), "internal/binding")
-	return strings.HasPrefix(t.PkgPath(), module+"recipes/") && !strings.HasSuffix(t.PkgPath(), "_test")
 }
 
 // variableNames returns the variables that may be meant for a recipe, the most likely first.
@@ -98,7 +83,7 @@ func variableNames(name string, recipe any, t reflect.Type) []string {
 
 // unbound returns the variables that nothing has read, and that have one of the names or else
 // consist of the recipe's parameters.
-func (a Audit) unbound(names []string, parameters []decode.Parameter) (found []string) {
+func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []string) {
 	unused := a.inv.Unused()
 	for _, h := range a.inv.Hosts() {
 		for name, v := range h.Vars {
@@ -114,15 +99,15 @@ func (a Audit) unbound(names []string, parameters []decode.Parameter) (found []s
 		return names[i : i+1]
 	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
-		if fills(unused[name], parameters) {
+		if a.fills(unused[name], parameters) {
 			found = append(found, name)
 		}
 	}
 	return found
 }
 
-// fills reports whether a value is a mapping of nothing but parameters, of which one is zero.
-func fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
+// fills reports whether a value is a mapping of nothing but parameters, of which one was not set.
+func (a *Audit) fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
 	var mapping map[string]any
 	text, _ := json.Marshal(v)
 	_ = json.Unmarshal(text, &mapping) // any other value has no keys
@@ -131,7 +116,8 @@ func fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
 		if i < 0 {
 			return false
 		}
-		fills = fills || parameters[i].Value.IsZero()
+		defaulted := slices.ContainsFunc(a.filled, func(name string) bool { return strings.HasPrefix(name+".", key+".") })
+		fills = fills || defaulted || parameters[i].Value.IsZero()
 	}
 	return fills
 }

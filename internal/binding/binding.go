@@ -1,5 +1,5 @@
 // Package binding gives a recipe its parameters, by the same rules for the command, a program
-// and a test. A recipe is a value or a pointer to one, and is never modified.
+// and a test. A recipe is a value or a pointer to one.
 package binding
 
 import (
@@ -22,9 +22,8 @@ func Bind[R any](inv *inventory.Inventory, variable string, recipe R) (R, error)
 // WithDefaults, if it has one.
 func Defaults[R any](recipe R) R {
 	made := copyOf(recipe)
-	method := made.Addr().MethodByName("WithDefaults")
-	if method.IsValid() && method.Type() == reflect.FuncOf(nil, []reflect.Type{made.Type()}, false) {
-		made.Set(method.Call(nil)[0])
+	if hasDefaults(made.Type()) {
+		made.Set(made.Addr().MethodByName("WithDefaults").Call(nil)[0])
 		for _, p := range decode.Parameters(made, nil) {
 			if p.Derived && p.Value.CanSet() {
 				p.Value.SetZero()
@@ -33,6 +32,11 @@ func Defaults[R any](recipe R) R {
 		overlay(made, copyOf(recipe)) // the method may ignore its receiver
 	}
 	return like(recipe, made)
+}
+
+func hasDefaults(t reflect.Type) bool {
+	method := reflect.New(t).MethodByName("WithDefaults")
+	return method.IsValid() && method.Type() == reflect.FuncOf(nil, []reflect.Type{t}, false)
 }
 
 // copyOf returns a settable copy of the recipe, or of what it points to.

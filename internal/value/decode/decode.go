@@ -35,17 +35,21 @@ type Resolver interface {
 	Open(n value.Node) (value.Node, error)
 }
 
-// Variable decodes the named variable into a settable value, and returns all faults.
-func Variable(name string, n value.Node, into reflect.Value, r Resolver) []Fault {
+// Variable decodes the named variable into a settable value, and returns all faults. If there are
+// none, it tells the ledger, which may be nil.
+func Variable(name string, n value.Node, into reflect.Value, r Resolver, l *Ledger) []Fault {
 	d := decoder{variable: name, resolver: r}
 	d.decode(n, into, "")
+	if l != nil && len(d.faults) == 0 {
+		l.note(name, into.Type(), d.zeros)
+	}
 	return d.faults
 }
 
 // Into decodes into a pointer, and returns the cause of the first fault. Templates
 // and value sources are errors.
 func Into(n value.Node, into any) error {
-	if faults := Variable("", n, reflect.ValueOf(into).Elem(), nil); len(faults) > 0 {
+	if faults := Variable("", n, reflect.ValueOf(into).Elem(), nil, nil); len(faults) > 0 {
 		return faults[0].Cause
 	}
 	return nil
@@ -55,6 +59,7 @@ type decoder struct {
 	variable string   // for the messages
 	resolver Resolver // nil disables templates and value sources
 	faults   []Fault
+	zeros    []fieldID // the fields that were set to zero
 
 	// flat selects the rules for the variables of a role: the templates are evaluated already, null
 	// is the zero value, and text is what Jinja would print.
@@ -203,6 +208,9 @@ func (d *decoder) assign(f field, n value.Node, at value.Place, name string) {
 	d.conversion = f.conversion
 	d.decode(n, f.value, name)
 	d.conversion = outer
+	if f.value.IsZero() {
+		d.zeros = append(d.zeros, fieldID{f.of, f.name})
+	}
 	if f.required && f.isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
 		d.fault(at, name, "", fmt.Errorf("%w, and must not be empty", ErrRequired))
 	}

@@ -43,6 +43,7 @@ type field struct {
 	value    reflect.Value
 
 	conversion Conversion
+	of         reflect.Type // its struct
 }
 
 // isEmptyText reports whether the field is an empty string or secret.
@@ -62,7 +63,7 @@ func fieldsOf(v reflect.Value) []field {
 			if yamlName(f) == "" {
 				alias = snakeCase(f.Name)
 			}
-			fields = append(fields, field{name, alias, IsRequired(f), value, conversionOf(f)})
+			fields = append(fields, field{name, alias, IsRequired(f), value, conversionOf(f), v.Type()})
 		} else if f.IsExported() && f.Anonymous && f.Tag.Get("yaml") == "" && !IsFlat(f.Type) {
 			fields = append(fields, fieldsOf(value)...)
 		}

@@ -18,23 +18,20 @@ type Ledger struct {
 }
 
 type fieldID struct {
-	of   reflect.Type
-	name string
+	of  reflect.Type
+	key string
 }
 
-// Note records that a variable was decoded without a fault.
-func (l *Ledger) Note(variable string, into reflect.Value) {
+func (l *Ledger) note(variable string, into reflect.Type, zeros []fieldID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.types == nil {
 		l.types, l.variables, l.zeros = map[reflect.Type]int{}, map[string]bool{}, map[fieldID]bool{}
 	}
-	l.types[into.Type()]++
+	l.types[into]++
 	l.variables[variable] = true
-	for _, p := range Parameters(into, nil) {
-		if p.Required && p.Value.IsZero() {
-			l.zeros[p.id] = true
-		}
+	for _, id := range zeros {
+		l.zeros[id] = true
 	}
 }
 
@@ -52,11 +49,11 @@ func (l *Ledger) Has(variable string) bool {
 	return l.variables[variable]
 }
 
-// SetToZero reports whether a variable has set the required parameter to 0, false or the like.
-func (l *Ledger) SetToZero(p Parameter) bool {
+// SetToZero reports whether a variable has set a field of a struct to 0, false or the like.
+func (l *Ledger) SetToZero(of reflect.Type, key string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.zeros[p.id]
+	return l.zeros[fieldID{of, key}]
 }
 
 // Hook gives hrun the ledger of an exported type that embeds it, without adding to that type's API.
@@ -77,7 +74,8 @@ type Parameter struct {
 	Required bool
 	Derived  bool // it has the tag `hrun:"derived"`: the recipe's Build fits its default to the inventory
 
-	id fieldID
+	Of  reflect.Type // its struct
+	Key string       // its name there
 }
 
 // Parameters lists the fields of a value at any depth, except within the skipped types.
@@ -102,7 +100,7 @@ func Parameters(v reflect.Value, skipped map[reflect.Type]bool) (all []Parameter
 			for f, inner := range v.Fields() {
 				key, named := FieldName(f)
 				if named && !skipped[f.Type] {
-					all = append(all, Parameter{join(name, key), inner, IsRequired(f), hasOption(f, "derived"), fieldID{v.Type(), key}})
+					all = append(all, Parameter{join(name, key), inner, IsRequired(f), hasOption(f, "derived"), v.Type(), key})
 					visit(inner, join(name, key))
 				} else if f.IsExported() && f.Anonymous && yamlName(f) == "" {
 					visit(inner, name)

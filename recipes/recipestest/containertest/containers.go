@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -154,7 +155,8 @@ func (c *Containers) log(e report.Event) {
 func (c *Containers) apply(inv *inventory.Inventory, source secrets.Source, rs ...recipes.Recipe) (report.Summary, error) {
 	o := c.Options()
 	o.Secrets = source
-	result, err := runner.New(inv, o).Apply(context.WithoutCancel(c.t.Context()), rs...)
+	ctx := program.WithBuild(context.WithoutCancel(c.t.Context()), func(b *program.Build) { b.AuditsParameters = true })
+	result, err := runner.New(inv, o).Apply(ctx, rs...)
 	if errors.As(err, new(*runner.NoHostError)) { // a test may want to show that there is no work
 		err = nil
 	}
