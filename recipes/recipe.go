@@ -16,7 +16,7 @@ import (
 )
 
 // A Recipe assigns roles to hosts, in stages. Its exported fields are its
-// parameters; [Bind] fills in the zero ones, as the command does.
+// parameters; a zero field selects the default. [Bind] adds those of the inventory.
 type Recipe interface {
 	Build(*Play) error
 }

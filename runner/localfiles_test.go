@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -141,6 +142,13 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 				after(h, dist, func() { h.Do(a.upload(h)) })
 			})
 		},
+		"by an earlier After": func(a *artifact, p *recipes.Play) error {
+			a.locally(p, "prepare", a.run("mkdir -p dist; touch dist/app"))
+			return a.onWeb(p, func(h *recipes.Host) {
+				after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/dist/app", Body: a.text()}) })
+				after(h, recipes.Step{}, func() { h.Do(a.upload(h)) })
+			})
+		},
 		"only if it is not there yet": func(a *artifact, p *recipes.Play) error {
 			a.locally(p, "build", a.compile(sh.Cmd("touch", a.version)))
 			if _, err := os.Stat(a.dir + "/" + a.version); err == nil {
@@ -167,7 +175,7 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 		"in the same stage": func(a *artifact, h *recipes.Host) { h.Do(a.compile(""), a.upload(h)) },
 		"in the chain of an After": func(a *artifact, h *recipes.Host) {
 			after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/dist/app", Body: a.text()}) })
-			after(h, recipes.Step{}, func() { h.Do(a.upload(h)) })
+			after(h, recipes.Step{}, func() { h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")}) })
 		},
 		"in the same After": func(a *artifact, h *recipes.Host) {
 			after(h, recipes.Step{}, func() { h.Do(a.compile(""), a.upload(h)) })
@@ -179,7 +187,8 @@ func TestLocalFileWhereverItIsMade(t *testing.T) {
 				a.locally(p, "prepare", a.run("mkdir -p dist; touch dist/app"))
 				return a.onWeb(p, func(h *recipes.Host) { role(a, h) })
 			})
-			if _, err := a.client.Apply(t.Context(), a); err == nil || !strings.Contains(err.Error(), "/out/app on web is out of date") {
+			_, err := a.client.Apply(t.Context(), a)
+			if err == nil || !regexp.MustCompile("/out/app(: the task| on web) is out of date").MatchString(err.Error()) {
 				t.Errorf("error: %v", err)
 			}
 			a.expectShipped(a.client.Apply(t.Context(), a))

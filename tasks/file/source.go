@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -23,12 +24,18 @@ const inline = 1 << 20
 type Source struct {
 	Text string       `hrun:"verbatim"` // the body itself
 	File tasks.Upload `hrun:"verbatim"` // a local file that holds it
+
+	//lint:ignore U1000 package localfile calls its unexported method
+	readFrom `definition:"-" digest:"-"`
 }
+
+// readFrom has the file that [Local] has read Text from.
+type readFrom = localfile.Hook
 
 // Local returns a Source for a file on the control node. Relative paths are
 // resolved against the working directory. Files up to 1 MiB are embedded in the
-// task, so that plans can show them. For larger files only the digest is kept,
-// and sending the file fails if it no longer matches.
+// task, so that plans can show them. For larger files only the digest is kept.
+// An [Upload] fails if the file has other content by the time that it is reached.
 //
 // Call it while the play is built. hrun builds that again after a stage has
 // changed the control node, so an earlier stage can make the file.
@@ -61,8 +68,11 @@ func Local(path string) (Source, error) {
 	switch {
 	case err != nil:
 		return Source{}, err
-	case rest == 0:
+	case rest == 0 && n != info.Size(): // as in /proc, where each read may differ
 		return Source{Text: head.String()}, nil
+	case rest == 0:
+		from := localfile.Origin{Path: absolute, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
+		return Source{Text: head.String(), readFrom: localfile.NewHook(from)}, nil
 	}
 	return Source{File: tasks.Upload{Path: absolute, Size: n + rest, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}}, nil
 }

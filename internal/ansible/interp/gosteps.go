@@ -44,6 +44,7 @@ type translator struct {
 	role    *project.Role
 	selects func(tags []string) bool // given those that the role inherits
 	at      string                   // the role's position
+	built   *builtSteps              // nil unless the steps are applied
 
 	seen       map[value.Place]*turns
 	conditions []*project.Task  // see [translator.condition]

@@ -26,6 +26,9 @@ func (c *call) typedStep() *program.Step {
 // dispatchGo is [call.dispatch] for what a Go role has led to. It reports false for other tasks.
 func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
 	if s := c.typedStep(); s != nil {
+		if err := checkLocalFiles(c); err != nil {
+			return nil, true, err
+		}
 		t, err := c.withBoot(s.Task)
 		if err != nil {
 			return nil, true, err
@@ -113,6 +116,9 @@ func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
 	if len(sc.steps) == 0 || o.result == nil {
 		return
 	}
+	if o.changed && mayChangeLocalFiles(w, sc) {
+		w.localChanges++
+	}
 	failed, mayFail := o.result.Get("failed")
 	r := stepResult{Result: program.Result{Changed: o.changed, Skipped: o.skipped}, unknown: o.waits}
 	switch {
@@ -184,6 +190,10 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		for _, text := range e.Warnings {
 			c.notice(text)
 		}
+		t.built = c.watchFiles(e.Steps, func(a Arrival) ([]*program.Step, error) {
+			again, err := t.work.Expand(code.Branch, r, a)
+			return again.Steps, err
+		})
 		list = append(list, t.tasks(e.Steps, code.follow)...)
 	}
 	if t.err != nil && !guesses {

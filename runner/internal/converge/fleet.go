@@ -110,6 +110,7 @@ type Fleet struct {
 	peers   *peers                    // nil unless the run is distributed
 
 	local        localChanges
+	origins      localOrigins
 	machines     machines     // check mode
 	irreversible irreversible // check mode
 	restored     restoredPaths

@@ -20,7 +20,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 	for i := range plans {
 		p := &plans[i]
 		seen, ok := b.replan(p)
-		if !ok || i > 0 && !b.mayFollow(p) {
+		if !ok || i > 0 && (!b.mayFollow(p) || p.mayBeStaleAfter(plans[:i])) {
 			break
 		}
 		l := b.newLink(p, seen, i)

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/boot"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -20,8 +21,9 @@ import (
 
 // LocalChange is a step that has changed the control node or, in a check, would.
 type LocalChange struct {
-	Host, Task string
-	Script     bool // it may have altered anything
+	Host, Task, Line string
+	Auxiliary        bool // the host is only there to work for others
+	Script           bool // it may have altered anything
 
 	step      *program.Step
 	forOthers bool // the control node is not just one of the managed hosts
@@ -36,6 +38,9 @@ type LocalBranch struct {
 type localChanges struct {
 	count atomic.Int64
 
+	readBoot sync.Once
+	boot     string // the ID of the control node
+
 	mu       sync.Mutex
 	inStage  []LocalChange
 	branches []*item // taken in this stage
@@ -44,12 +49,21 @@ type localChanges struct {
 	planned, forOthers, scriptForOthers string
 }
 
+// sharesKernel reports whether the host is the control node under any name, or a container that may
+// have its files.
+func (h *Host) sharesKernel() bool {
+	l := &h.fleet.local
+	l.readBoot.Do(func() { l.boot = boot.ID() })
+	return h.machine() == controlNode || l.boot != "" && l.boot == h.handlers.leftover.dir.boot
+}
+
 // noteChangeOf says that the item alters a machine.
 func (it *item) noteChangeOf(machine string) {
 	if machine != controlNode || it.silent() || it.endsUpdate() {
 		return
 	}
-	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Script: true, step: it.step}
+	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step}
+	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
 	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
 	if it.task != nil && it.held == nil {
 		c.Task, c.Script = it.task.String(), it.runsScript()
@@ -169,16 +183,16 @@ func (it *item) expandedTooEarly() bool {
 
 // followLocalChanges ends the chain before a branch if the chain may change the control node. Many
 // branches would then take a round trip each, so it goes on after their own changes, except scripts.
-// Such an expansion is compared at the end of the stage.
+// It always goes on if the connection is not local. Such an expansion is compared at the end of the stage.
 func (w *remainingWork) followLocalChanges(e *expansion) {
-	if w.cut || w.host.fleet.cfg.Check || w.host.machine() != controlNode {
+	if w.cut || w.host.fleet.cfg.Check || !w.host.sharesKernel() {
 		return
 	}
 	early := false
 	for _, it := range w.chain {
 		switch {
 		case w.host.seen.valid(it) && it.planTask().inSync():
-		case it.dynamic && !it.runsScript():
+		case it.dynamic && !it.runsScript(), w.host.machine() != controlNode:
 			early = true
 		default:
 			w.cut = true

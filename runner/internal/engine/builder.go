@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -42,6 +43,7 @@ type builder struct {
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
 	stale, staleAtEnd error
+	rewritten         identity.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
@@ -64,6 +66,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
 	b.last = play
+	b.run.fleet.NoteOrigins(play.Stages)
 	end := len(play.Stages)
 	for _, n := range play.Needs() {
 		if program.IsResult(n.Name) {

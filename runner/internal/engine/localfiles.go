@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -23,14 +22,6 @@ import (
 //
 // Invariant: later stages run as they are built now. If a step of the stage itself has come after the
 // change, and is built differently now, the run fails.
-
-// A difference is put down to a file if many builds over more than a second have it. One that comes from
-// the clock, a random value or the order of a map does not last.
-const (
-	confirmations = 100
-	confirmEvery  = 11 * time.Millisecond
-	confirmWithin = 5 * time.Second // if builds are slow
-)
 
 // afterStage implements [schedule.Scheduler.Proceed].
 func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
@@ -67,17 +58,18 @@ type comparison struct {
 	branches []converge.LocalBranch
 
 	// Of the running play:
-	rest   values // the stages that are left
-	listed values // all stages
-	all    values // those, and the branches
+	rest   identity.Values // the stages that are left
+	listed identity.Values // all stages
+	all    identity.Values // those, and the branches
 }
 
 // difference is how a new build differs.
 type difference struct {
-	stale   values // new in the stage that has just run
-	later   values // new in later stages, or gone from them
-	dropped values // of later stages, from lines that add nothing now
-	earlier bool   // anything that has run is built differently
+	stale   identity.Values // new in the stage that has just run
+	later   identity.Values // new in later stages, or gone from them
+	dropped identity.Values // of later stages, from lines that add nothing now
+	own     identity.Values // new in the very steps that have changed the control node
+	earlier bool            // anything that has run is built differently
 }
 
 // compare reports whether the stages that are left have to be replaced.
@@ -85,31 +77,47 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(c.branches) == 0 && !c.hasGoSteps() {
 		return false, nil
 	}
-	c.all, c.rest = values{}, values{}
+	c.all, c.rest = identity.Values{}, identity.Values{}
 	for i := range c.last.Stages {
 		if i > c.at {
-			c.rest.add(stepsOf(c.last, i))
+			c.rest.Add(stepsOf(c.last, i), c.run.started)
 		} else {
-			c.all.add(stepsOf(c.last, i))
+			c.all.Add(stepsOf(c.last, i), c.run.started)
 		}
 	}
 	program.OutlineOf(c.last.Context()).Replay()
-	c.listed = c.all.with(c.rest)
+	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {
-		c.all.add(branch.Ran)
+		c.all.Add(branch.Ran, c.run.started)
 	}
 	d, err := c.lastingDifference(ctx)
 	if err != nil {
 		return false, c.unbuildable(err)
 	}
+	c.rewritten = c.rewritten.With(d.own)
+	if len(c.rewritten) > 0 {
+		return false, c.keepValues(d.stale.With(d.later))
+	}
 	if len(d.stale) > 0 {
-		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", d.stale.step(), c.done[c.at].Name)
+		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", d.stale.Step(), c.done[c.at].Name)
 	}
 	if len(d.later) > 0 && len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
-		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.step(), c.done[c.at].Name, d.dropped.step())
+		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.Step(), c.done[c.at].Name, d.dropped.Step())
 	}
 	return len(d.later) > 0, nil
+}
+
+// keepValues is for a recipe that rewrites a file which it has read, as to count its releases. A new build
+// would count twice, so the running one stands, unless more than that count has changed.
+func (c *comparison) keepValues(changed identity.Values) error {
+	counted := c.rewritten.NewWords(c.all)
+	for word := range changed.NewWords(c.all) {
+		if !counted[word] {
+			return fmt.Errorf("a local file is out of date after stage %s, but the recipe cannot read it again, since %s rewrites a file that it was built from; do that in a script", c.done[c.at].Name, c.rewritten.Step())
+		}
+	}
+	return nil
 }
 
 // hasGoSteps reports whether a step of a Go recipe comes after a change. A playbook reads its files late.
@@ -130,14 +138,19 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 	if err != nil || !d.earlier && len(d.stale) == 0 { // whatever the cause, the new stages fit those that have run
 		return d, err
 	}
-	end := time.Now().Add(confirmWithin)
-	for n := 0; n < confirmations && time.Now().Before(end) && len(d.stale)+len(d.later) > 0; n++ {
-		time.Sleep(confirmEvery)
+	if len(d.stale)+len(d.later) == 0 {
+		return d, nil
+	}
+	for range identity.Confirmations(ctx) {
 		again, err := c.difference()
 		if err != nil || ctx.Err() != nil {
 			return difference{}, err
 		}
-		d.stale, d.later = d.stale.within(again.stale), d.later.within(again.later)
+		d.stale, d.later = d.stale.Within(again.stale), d.later.Within(again.later)
+		d.own = d.own.Within(again.own)
+		if len(d.stale)+len(d.later) == 0 {
+			break
+		}
 	}
 	return d, nil
 }
@@ -152,18 +165,26 @@ func (c *comparison) difference() (d difference, err error) {
 	for _, s := range c.done[:c.at+1] {
 		unseen[s.Name]++
 	}
-	ran, current, later := values{}, values{}, values{}
+	alone := !slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Host != c.changes[0].Host })
+	changed := map[[2]string]bool{} // if several hosts have, one may have outdated the step of another
+	for _, l := range c.changes {
+		changed[[2]string{l.Host, l.Line}] = alone
+	}
+	ran, current, later := identity.Values{}, identity.Values{}, identity.Values{}
 	for i, s := range play.Stages {
 		steps := stepsOf(play, i)
 		if unseen[s.Name] == 0 {
-			later.add(steps)
+			later.Add(steps, c.run.started)
 			continue
 		}
 		unseen[s.Name]--
 		lacking--
-		ran.add(steps)
+		ran.Add(steps, c.run.started)
 		if s.Name == c.done[c.at].Name && unseen[s.Name] == 0 {
-			current.add(c.afterChanges(steps))
+			current.Add(c.afterChanges(steps), c.run.started)
+			changers := identity.Values{}
+			changers.Add(slices.DeleteFunc(slices.Clone(steps), func(s identity.Step) bool { return !changed[[2]string{s.Host, s.Line}] }), c.run.started)
+			d.own = changers.Without(current).Without(c.all)
 		}
 	}
 	for _, n := range play.Needs() {
@@ -172,21 +193,21 @@ func (c *comparison) difference() (d difference, err error) {
 		}
 	}
 	for _, branch := range c.branches {
-		current.add(branch.Again())
+		current.Add(branch.Again(), c.run.started)
 	}
-	d.stale, d.earlier = current.without(c.all), len(ran.without(c.all)) > 0
-	all := ran.with(later)
+	d.stale, d.earlier = current.Without(c.all), len(ran.Without(c.all)) > 0
+	all := ran.With(later)
 	if c.at+1 < len(c.done) { // other stages get a new build anyway
-		d.later = later.without(c.all).with(c.rest.without(all))
+		d.later = later.Without(c.all).With(c.rest.Without(all))
 	}
 	// A recipe may choose its work by a local file, as in "unless the key exists, make it and hand it
 	// out". That choice stands, so only the lines that are in both builds count.
 	needsMore := slices.ContainsFunc(play.Needs(), func(n recipes.Need) bool {
 		return !slices.ContainsFunc(c.last.Needs(), func(old recipes.Need) bool { return old.Name == n.Name })
 	})
-	if !needsMore && len(c.listed.fromLinesOf(all)) < len(c.listed) {
-		d.stale, d.later = d.stale.fromLinesOf(c.all), d.later.fromLinesOf(c.all).fromLinesOf(all)
-		d.dropped = c.rest.without(c.rest.fromLinesOf(all))
+	if !needsMore && len(c.listed.FromLinesOf(all)) < len(c.listed) {
+		d.stale, d.later = d.stale.FromLinesOf(c.all), d.later.FromLinesOf(c.all).FromLinesOf(all)
+		d.dropped = c.rest.Without(c.rest.FromLinesOf(all))
 		d.earlier = true
 	}
 	return d, nil
@@ -199,13 +220,17 @@ func (c *comparison) afterChanges(steps []identity.Step) (after []identity.Step)
 	for _, s := range steps {
 		byHost[s.Host] = append(byHost[s.Host], s)
 	}
+	byControlNode := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary })
 	for _, h := range c.done[c.at].Hosts {
 		auxiliary := program.IsAuxiliary(h.Host)
 		first := slices.IndexFunc(c.changes, func(l converge.LocalChange) bool { return l.Host == h.Name && (l.Script || !auxiliary) })
 		own := byHost[h.Name]
 		switch {
-		case first >= 0:
+		case first >= 0 && (auxiliary || !byControlNode):
 			at := slices.IndexFunc(own, func(s identity.Step) bool { return s.Title == c.changes[first].Task })
+			if at < 0 { // its name has changed
+				at = slices.IndexFunc(own, func(s identity.Step) bool { return s.Line == c.changes[first].Line })
+			}
 			after = append(after, own[at+1:]...)
 		case !auxiliary && c.run.fleet.Selected(h.Name):
 			after = append(after, own...)
@@ -227,4 +252,20 @@ func (c *comparison) unbuildable(err error) error {
 		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, cmp.Or(errors.Unwrap(err), err)))
 	}
 	return nil
+}
+
+// stepsOf returns the steps of a stage, including those around its rolling updates.
+func stepsOf(play *recipes.Play, stage int) []identity.Step {
+	steps := program.OutlineOf(play.Context()).Steps(stage)
+	if !play.Stages[stage].Rolls() {
+		return steps
+	}
+	for _, segment := range program.Unwrap(play.Stages[stage].Handle()) {
+		for host, part := range segment.Parts {
+			for s := range program.Walk(slices.Concat(part.Before, part.After, part.Gate)...) {
+				steps = append(steps, identity.Step{Host: host, Title: s.Title, Content: identity.Of(s.Task)})
+			}
+		}
+	}
+	return steps
 }

@@ -1,0 +1,102 @@
+package interp
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// A Go role reads local files when a host reaches it, and one of its own steps may then change them. So
+// its code runs again after such a step, and a later step fails if it would be built differently now.
+
+// builtSteps is what the code of a role, or a function of Host.After, has added.
+type builtSteps struct {
+	steps []*program.Step
+	at    time.Time
+	again func() ([]*program.Step, error)
+
+	compared int // [walker.localChanges] as of stale
+	stale    identity.Values
+}
+
+// watchFiles takes a function that builds the steps again. That sees the variables as they are now, and
+// no lookup has an effect.
+func (c *call) watchFiles(steps []*program.Step, build func(Arrival) ([]*program.Step, error)) *builtSteps {
+	if c.ahead != nil || c.check != nil {
+		return nil
+	}
+	layers := c.layers(c.scope, c.locals)
+	layers.Ahead = true
+	layers.Record = nil
+	a := c.arrival(c.scope, layers)
+	return &builtSteps{steps: steps, at: time.Now(), compared: c.localChanges, again: func() ([]*program.Step, error) { return build(a) }}
+}
+
+// mayChangeLocalFiles reports whether the step of a scope is delegated, or is a script on a local host.
+func mayChangeLocalFiles(w *walker, sc *scope) bool {
+	if sc.keywords.DelegateTo != nil {
+		return true
+	}
+	s := sc.steps[len(sc.steps)-1]
+	if s.Kind != program.Task || w.run.vars.Host(w.host).Connection.Kind != inventory.Local {
+		return false
+	}
+	e, _ := effect.Of(s.Task, "")
+	return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
+}
+
+// checkLocalFiles returns an error if the call's typed step is out of date.
+func checkLocalFiles(c *call) error {
+	code := c.task.Code.(*goStep)
+	if code.of == nil || code.of.built == nil || c.ahead != nil {
+		return nil
+	}
+	b := code.of.built
+	if b.compared != c.localChanges {
+		b.compared = c.localChanges
+		b.compare(c.ctx)
+	}
+	if len(b.stale) == 0 || len(b.stale.FromLinesOf(b.values([]*program.Step{code.Step}))) == 0 {
+		return nil
+	}
+	return errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
+}
+
+func (b *builtSteps) compare(ctx context.Context) {
+	old := b.values(b.steps)
+	difference := func() identity.Values {
+		steps, err := b.again()
+		if err != nil { // the role may have removed a file
+			return nil
+		}
+		return b.values(steps).Without(old)
+	}
+	b.stale = difference()
+	if len(b.stale) == 0 {
+		return
+	}
+	for range identity.Confirmations(ctx) {
+		b.stale = b.stale.Within(difference())
+		if len(b.stale) == 0 {
+			return
+		}
+	}
+}
+
+func (b *builtSteps) values(steps []*program.Step) identity.Values {
+	var typed []identity.Step
+	for s := range program.Walk(steps...) {
+		if s.Kind == program.Task {
+			typed = append(typed, identity.Step{Line: s.Caller.Short(), Content: identity.Of(s.Task)})
+		}
+	}
+	v := identity.Values{}
+	v.Add(typed, b.at)
+	return v
+}

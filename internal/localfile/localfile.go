@@ -1,0 +1,70 @@
+// Package localfile tells whether a file on the control node is still as it was read.
+package localfile
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+	"sync"
+)
+
+// Origin is a path and what was read from it. The zero value is that of data from anywhere else.
+type Origin struct{ Path, SHA256 string }
+
+// Hook gives hrun the origin of an exported type that embeds it, without adding to that type's API.
+type Hook struct{ from Origin }
+
+// NewHook returns a hook for the origin.
+func NewHook(o Origin) Hook { return Hook{o} }
+
+func (h Hook) hookedOrigin() Origin { return h.from }
+
+// OriginOf returns the origin of a value that embeds a [Hook].
+func OriginOf(v interface{ hookedOrigin() Origin }) Origin { return v.hookedOrigin() }
+
+// Equal is like ==, but ignores origins, and is false for values that cannot be compared.
+func Equal(a, b any) bool {
+	return reflect.TypeOf(a) == reflect.TypeOf(b) && equal(reflect.ValueOf(a), reflect.ValueOf(b))
+}
+
+func equal(a, b reflect.Value) bool {
+	if a.Kind() != reflect.Struct {
+		return a.Comparable() && a.Equal(b)
+	}
+	for i := range a.NumField() {
+		if a.Type() != reflect.TypeFor[Hook]() && !equal(a.Field(i), b.Field(i)) {
+			return false
+		}
+	}
+	return true
+}
+
+// Digests reads a path only once as long as its metadata stay the same, however many hosts ask.
+// It is safe for concurrent use.
+type Digests struct{ byStamp sync.Map }
+
+// Changed reports whether the path has other content now. One that cannot be read any more has
+// not changed, since a program may remove its temporary files.
+func (d *Digests) Changed(o Origin) bool {
+	info, err := os.Stat(o.Path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	stamp := fmt.Sprint(info.Sys()) // with the inode and its last change, since a build may keep the modification time
+	read, _ := d.byStamp.LoadOrStore(stamp, sync.OnceValues(func() (string, error) { return digest(o.Path) }))
+	now, err := read.(func() (string, error))()
+	return err == nil && now != o.SHA256
+}
+
+func digest(path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = f.Close() }() // it was only read
+	sum := sha256.New()
+	_, err = io.Copy(sum, f)
+	return fmt.Sprintf("%x", sum.Sum(nil)), err
+}

@@ -1,0 +1,83 @@
+package converge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/localfile"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// An upload knows the local path that it was read from, wherever that was done.
+//
+// Invariant: such a task fails if the path has other content when the task is reached, even if the host
+// is in sync. So it never follows a link of its chain that may change the path.
+
+// localOrigins is what a run knows of those paths.
+type localOrigins struct {
+	digests localfile.Digests
+	reused  map[localfile.Origin]bool // the recipe has read several versions at once, as from a temporary file
+}
+
+func localOrigin(t tasks.Task) localfile.Origin {
+	switch t := innermost(t).(type) {
+	case recipes.Delegated:
+		return localOrigin(t.Task)
+	case *file.Upload:
+		return localOrigin(*t)
+	case file.Upload:
+		if large := t.Source.File; large.Path != "" {
+			return localfile.Origin{Path: large.Path, SHA256: large.SHA256}
+		}
+		return localfile.OriginOf(t.Source)
+	}
+	return localfile.Origin{}
+}
+
+// NoteOrigins is called with each build of the play that may run. No host may be at work.
+func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
+	added, versions := map[localfile.Origin]bool{}, map[string]int{}
+	for _, s := range stages {
+		for _, h := range s.Hosts {
+			for _, w := range h.Work {
+				o := localOrigin(w.Task)
+				if _, known := f.origins.reused[o]; !known && !added[o] {
+					added[o] = true
+					versions[o.Path]++
+				}
+			}
+		}
+	}
+	for o := range added {
+		set(&f.origins.reused, o, versions[o.Path] > 1)
+	}
+}
+
+// staleError says that the task's local path has changed, or is nil. A rollback may want the old
+// content, and a large file is verified while it is sent.
+func (p plan) staleError() error {
+	o, known := localOrigin(p.item.task), &p.item.host.fleet.origins
+	exempt := o.Path == "" || p.skipped || p.item.cleansUp || p.change.Upload() != nil || known.reused[o]
+	if exempt || !known.digests.Changed(o) {
+		return nil
+	}
+	return &tasks.FinalError{Err: fmt.Errorf("the task is out of date: %s has changed since the recipe read it; run again, or read it in a later stage or in Host.After", o.Path)}
+}
+
+// mayBeStaleAfter reports whether the task has to wait until the plans are applied.
+func (p plan) mayBeStaleAfter(earlier []plan) bool {
+	path := localOrigin(p.item.task).Path
+	if path == "" {
+		return false
+	}
+	overlaps := func(r effect.Resource) bool {
+		return r.Kind == effect.Anything || r.Kind == effect.Path && strings.HasPrefix(path, r.Name)
+	}
+	return p.staleError() != nil || slices.ContainsFunc(earlier, func(e plan) bool {
+		return e.changes() && (e.change.Waits || slices.ContainsFunc(e.item.effects(e.from).Alters, overlaps))
+	})
+}

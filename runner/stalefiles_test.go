@@ -1,0 +1,138 @@
+package runner_test
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+func (a *artifact) write(name, text string) {
+	a.t.Helper()
+	_ = os.Mkdir(a.dir+"/dist", 0o755) // it may exist
+	if err := os.WriteFile(a.dir+"/"+name, []byte(text), 0o644); err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+func (a *artifact) read(name string) string {
+	return string(recipes.Must(os.ReadFile(a.dir + "/" + name)))
+}
+
+func (a *artifact) expectStale(_ runner.Result, err error) {
+	a.t.Helper()
+	if err == nil || !strings.Contains(err.Error(), "is out of date") {
+		a.t.Fatalf("error: %v", err)
+	}
+}
+
+func TestLocalFileThatIsReadOutsideBuild(t *testing.T) {
+	for _, kind := range []string{"small", "large"} {
+		t.Run(kind, func(t *testing.T) {
+			var work []tasks.Task
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return a.onWeb(p, func(h *recipes.Host) { h.Do(work...) })
+			})
+			text := "one"
+			if kind == "large" {
+				text += strings.Repeat(" ", 1<<20)
+			}
+			a.write("dist/app", text)
+			ship := a.upload(nil)
+			apply := func(all ...tasks.Task) (runner.Result, error) {
+				work = all
+				return a.client.Apply(t.Context(), a)
+			}
+			a.expectShipped(apply(a.run("touch dist/app"), ship))
+			a.expectStale(apply(a.compile(""), ship))
+			a.expectStale(apply(ship))
+			a.expectStale(a.client.Check(t.Context(), a))
+			a.write("dist/app", text)
+			a.expectShipped(apply(ship, a.compile("")))
+			a.expectShipped(apply(a.run("rm -r dist"), ship))
+		})
+	}
+}
+
+func TestLocalFileThatIsReusedOrHasACopy(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			for _, f := range [][3]string{{"temporary", "one", "app"}, {"copy", "one", "app"}, {"temporary", "two", "other"}} {
+				a.write(f[0], f[1])
+				h.Do(file.Upload{Path: a.dir + "/out/" + f[2], Source: recipes.Must(file.Local(a.dir + "/" + f[0]))})
+			}
+		})
+	})
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalFileThatChoosesTheTasks(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		if _, err := os.Stat(a.dir + "/built"); err == nil {
+			return a.ship(p)
+		}
+		a.locally(p, "build", a.compile("touch built"))
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(a.upload(h)) })
+	})
+	a.write("dist/app", "old")
+	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalFileThatCountsReleases(t *testing.T) {
+	builds := false
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		n := recipes.Must(strconv.Atoi(a.read("count"))) + 1
+		a.locally(p, "count", file.Content{Path: a.dir + "/count", Body: fmt.Sprint(n)})
+		if builds {
+			a.locally(p, "build", a.compile(""))
+		}
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(file.Content{Path: a.dir + "/out/app", Body: fmt.Sprint(a.read("dist/app"), " v3.", n)})
+		})
+	})
+	a.write("count", "1")
+	a.write("dist/app", "old")
+	a.version = "old v3.2"
+	a.expectShipped(a.client.Apply(t.Context(), a))
+	builds = true
+	a.expectStale(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalFileThatIsMadeOverSSH(t *testing.T) {
+	ship := func(a *artifact, h *recipes.Host) {
+		h.Do(file.Content{Path: a.dir + "/out/app", Body: a.read("dist/app")})
+	}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(p.On("builder", recipes.RoleFunc(func(h *recipes.Host) error { h.Do(a.compile("")); return nil })))
+		return a.onWeb(p, func(h *recipes.Host) { ship(a, h) })
+	})
+	const ssh = " ansible_connection=ssh ansible_host=127.0.0.1 ansible_become=false"
+	a.client = runner.New(clientHosts(t, "builder"+ssh, "web"+ssh), runner.Options{Dialers: transport.ByKind{inventory.SSH: local.Dialer{}}})
+	a.write("dist/app", "old")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+
+	a.version = "two"
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(a.compile("")); ship(a, h) })
+	}
+	a.expectStale(a.client.Apply(t.Context(), a))
+
+	a.version = "three"
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(a.compile(""))
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error { ship(a, h); return nil })
+		})
+	}
+	a.expectStale(a.client.Apply(t.Context(), a))
+}
