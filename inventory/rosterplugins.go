@@ -65,6 +65,9 @@ func (r *liveRoster) Pending(owners, playbooks []string) (_ varsplugins.Plugin, 
 	if inv.env.Confined {
 		return newest, true, fmt.Errorf("%s cannot run: %w; to run without the plugin, add %s to HRUN_IGNORE_SETTINGS", newest, source.ErrConfined, newest.Key())
 	}
+	if more.session.Dispensable() {
+		return newest, true, nil
+	}
 	return newest, true, varsplugins.Runnable(more.python.process, newest)
 }
 

@@ -131,6 +131,7 @@ func (p *varsPlugins) start(warned int) {
 	from := p.from
 	p.session = varsplugins.New(varsplugins.Options{
 		Python: p.python.process, Settings: p.settings(), Plugins: p.found, Dirs: p.dirs, Playbooks: p.playbooks, Limit: limit,
+		Need: varsplugins.NeedOf(from.Context),
 		Warn: func(text string) { from.warn(warning.VarsPlugin, value.Place{}, "%s", text) },
 	})
 }

@@ -19,6 +19,7 @@ type Playbook struct {
 	Keywords                   value.Layer // for the plays that do not have them
 	Managed                    string      // the format of ansible_managed; empty means the default
 	NoInjectedFacts            bool        // facts are only in ansible_facts
+	MaskPrinted                bool        // debug and set_stats show no secret of any kind
 	LegacyValues               bool        // templates have the values of Ansible 2.18
 	AnsibleVersion             string      // that hrun claims to be, as three numbers; empty means that of its values
 	SmartGathering             bool        // a host that has facts does not gather them again
@@ -99,6 +100,7 @@ func (p *Playbook) options() []option {
 		{"defaults", "async_dir", "ASYNC_DIR", p.variable("ansible_async_dir", configText)},
 		{"defaults", "home", "HOME", p.setHome},
 		{"hrun", "ignore_settings", "HRUN_IGNORE_SETTINGS", store(&p.waived, configNames)},
+		{"hrun", "mask_printed", "HRUN_MASK_PRINTED", store(&p.MaskPrinted, configBool)},
 		{"hrun", "legacy_values", "HRUN_LEGACY_VALUES", store(&p.LegacyValues, configBool)},
 		{"hrun", "ansible_version", "HRUN_ANSIBLE_VERSION", store(&p.AnsibleVersion, configRelease)},
 	}

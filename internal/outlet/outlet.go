@@ -84,6 +84,14 @@ func (p Policy) Title(s string, playbook bool) string {
 	return p.Message(s)
 }
 
+// LiteralTitle is like Title for a task whose name the playbook spells out. No variable's name masks that.
+func (p Policy) LiteralTitle(s string) string {
+	name, item := redact.SplitTitle(s)
+	item = p.hide(item, redact.Title)
+	p.Secrets = nil
+	return p.Name(name) + item
+}
+
 // Message is like Text for hrun's own words, such as a warning.
 func (p Policy) Message(s string) string { return p.hide(s, redact.Message) }
 

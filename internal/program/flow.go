@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -104,6 +105,10 @@ type Status interface {
 	// Shown also hides the inferred ones, which differ between a check and a run.
 	Mask(text string) string
 	Shown(text string) string
+
+	// Printed is like Shown, but keeps the printable secrets. NoteLiteral has events mask a task's name in that way.
+	Printed(text string) string
+	NoteLiteral(name string)
 }
 
 // Driver is the engine, as the flow of one host sees it. Unless a method says otherwise,
@@ -170,7 +175,7 @@ type Driver interface {
 
 	Warn(warning string)
 	Conceal(secret string)
-	Infer(line string) // like Conceal, for a secret that only Shown and the events hide
+	Infer(text string, k secret.Kind) // like Conceal, for a secret that is not declared
 }
 
 // Batch is the hosts that work on a stage together.
@@ -302,10 +307,14 @@ type Verdict struct {
 	Path      string     // that a bridged module works on; may be empty
 
 	Message string
-	YAML    string // the message on several lines; may be empty
+	YAML    string   // the message on several lines; may be empty
+	Printed *Printed // nil unless the task prints its message on purpose
 	Tries   int
 	Bridged *Bridged // nil unless the steps were those of a bridged module
 }
+
+// Printed is a message on one line and on several, with its printable secrets.
+type Printed struct{ Found, YAML string }
 
 // Bridged describes the work of a module that hrun does not implement, and so cannot plan.
 type Bridged struct {

@@ -16,9 +16,17 @@ func Name(name string) string {
 	return hideAll(certain, keys(name, same), secret.Placeholder)
 }
 
+// opening starts the item of a loop in a title.
+const opening = " (item="
+
+// SplitTitle returns the name of a task, and the rest of its title.
+func SplitTitle(title string) (name, item string) {
+	name, _, _ = strings.Cut(title, opening)
+	return name, title[len(name):]
+}
+
 // Title is like [Name] for a task of a playbook. The item of a loop is data.
 func Title(title string) string {
-	const opening = " (item="
 	name, item, looped := strings.Cut(title, opening)
 	if !looped {
 		return Name(title)

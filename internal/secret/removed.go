@@ -9,13 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/samelines"
 )
 
-// What files call a password, and how they set one: password = x, "token": "x",
+// How files set a password: password = x, "token": "x",
 // --password=x; requirepass x alone in a line; login me password x, as in .netrc;
 // and https://me:x@host.
 var (
 	settings = []*regexp.Regexp{
-		regexp.MustCompile(`(?i)([\w.-]*(?:password|passwd|passphrase|secret|token|credential|api_?key|auth_?key|private_?key)[\w.-]*|[\w.-]*pass)["']?[ \t]*[:=][ \t]*("[^"\n]*"|'[^'\n]*'|(?:[^\s,;}"']|[,;}"'][^\s,;}"'])+)`),
-		regexp.MustCompile(`(?im)^[ \t]*([\w.-]*(?:password|passwd|pass|secret|token))[ \t]+([^\s=:]\S*)[ \t]*$`),
+		regexp.MustCompile(`(?i)(` + namePattern() + `)["']?[ \t]*[:=][ \t]*("[^"\n]*"|'[^'\n]*'|(?:[^\s,;}"']|[,;}"'][^\s,;}"'])+)`),
+		regexp.MustCompile(`(?im)^[ \t]*(` + namePattern() + `)[ \t]+([^\s=:]\S*)[ \t]*$`),
 		regexp.MustCompile(`(?i)\blogin[ \t]+\S+[ \t]+(password)[ \t]+(\S+)`),
 		regexp.MustCompile(`(://[^\s:/@]*):([^\s/@]+)@`),
 	}

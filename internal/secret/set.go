@@ -18,71 +18,90 @@ type Set struct {
 	certain  group
 	inferred group     // see [Set.Infer]
 	both     *matcher  // nil until it is needed, and after either group has grown
+	strict   *matcher  // the same for [Set.Strict]
 	lists    []*func() // each adds what is new in a list that the set follows
 	blind    atomic.Bool
 }
 
-// group is the secrets of one kind.
+// group is the certain secrets, or the inferred ones.
 type group struct {
-	values  []string
-	has     map[string]bool
-	trimmed Index    // for [Masker.replaced]
-	matcher *matcher // nil until the first use
-	matched int      // how many of the values it finds
+	all, strict list            // the latter lacks those that are only printable
+	isStrict    map[string]bool // has all as keys
+	trimmed     Index           // for [Masker.replaced]
 }
 
-// add reports whether a secret was new.
-func (g *group) add(secrets []string) (grown bool) {
-	if g.has == nil {
-		g.has = map[string]bool{}
+// add reports whether a secret was new, or has ceased to be printable.
+func (g *group) add(secrets []string, strict bool) (grown bool) {
+	if g.isStrict == nil {
+		g.isStrict = map[string]bool{}
 	}
 	for _, secret := range secrets {
-		if secret != "" && !g.has[secret] {
-			g.has[secret] = true
-			g.values = append(g.values, secret)
+		wasStrict, known := g.isStrict[secret]
+		if secret == "" || wasStrict || known && !strict {
+			continue
+		}
+		g.isStrict[secret] = strict
+		grown = true
+		if strict {
+			g.strict.values = append(g.strict.values, secret)
+		}
+		if !known {
+			g.all.values = append(g.all.values, secret)
 			g.trimmed.Add(strings.TrimSpace(secret))
-			grown = true
 		}
 	}
 	return grown
 }
 
+// selected returns all secrets, or only the strict ones. If those are the same, they share a matcher.
+func (g *group) selected(strict bool) *list {
+	if strict && len(g.strict.values) < len(g.all.values) {
+		return &g.strict
+	}
+	return &g.all
+}
+
+// list is secrets in the order in which they were added.
+type list struct {
+	values  []string
+	matcher *matcher // nil until the first use
+	matched int      // how many of the values it finds
+}
+
 // current returns a matcher for all values, given the forms of one.
-func (g *group) current(formsOf func(string) []string) *matcher {
-	if g.matcher == nil {
-		g.matcher = &matcher{}
+func (l *list) current(formsOf func(string) []string) *matcher {
+	if l.matcher == nil {
+		l.matcher = &matcher{}
 	}
 	var added []string
-	for _, secret := range g.values[g.matched:] {
+	for _, secret := range l.values[l.matched:] {
 		added = append(added, formsOf(secret)...)
 	}
-	g.matcher, g.matched = g.matcher.with(added), len(g.values)
-	return g.matcher
+	l.matcher, l.matched = l.matcher.with(added), len(l.values)
+	return l.matcher
 }
 
-// Add adds secrets. It skips empty ones.
-func (s *Set) Add(secrets ...string) {
+// Add adds secrets of the kind [Declared].
+func (s *Set) Add(secrets ...string) { s.AddAs(Declared, secrets...) }
+
+// Infer adds lines of the kind [NoLog]; see [Evidence.Secrets]. Which of them a run knows depends on its mode
+// and on timing. So they are masked in what is shown, but [Set.Certain] and [Set.All] leave them out.
+func (s *Set) Infer(lines ...string) { s.AddAs(NoLog, lines...) }
+
+// AddAs adds secrets of a kind. It skips empty ones.
+func (s *Set) AddAs(k Kind, secrets ...string) {
 	if s.Outer != nil {
-		s.Outer.Add(secrets...)
+		s.Outer.AddAs(k, secrets...)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.certain.add(secrets) {
-		s.both = nil
+	to := &s.inferred
+	if k.Certain() {
+		to = &s.certain
 	}
-}
-
-// Infer adds lines that are only taken for secrets, because of a variable's name or no_log; see
-// [Evidence.Secrets]. Which of them a run knows depends on its mode and on timing. So they are masked in
-// what is shown, but [Set.Certain] and [Set.All] leave them out.
-func (s *Set) Infer(lines ...string) {
-	if s.Outer != nil {
-		s.Outer.Infer(lines...)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.inferred.add(lines) {
+	if to.add(secrets, !k.Printable()) {
 		s.both = nil
+		s.strict = nil
 	}
 }
 
@@ -147,7 +166,7 @@ func (s *Set) All() []string {
 	s.Refresh()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clip(s.certain.values)
+	return slices.Clip(s.certain.all.values)
 }
 
 // HideAll makes [Set.Text] hide everything from now on, because some secrets are not known.
@@ -155,21 +174,25 @@ func (s *Set) HideAll() { s.blind.Store(true) }
 
 // Text returns the text without the secrets: whole, line by line, escaped, and in the
 // usual encodings.
-func (s *Set) Text(text string) string { return Masker{s, true}.Text(text) }
+func (s *Set) Text(text string) string { return Masker{set: s, inferred: true}.Text(text) }
 
 // Sides masks both sides of a diff; see [Masker.Sides].
 func (s *Set) Sides(was, want string) (shownWas, shownWant string) {
-	return Masker{s, true}.Sides(was, want)
+	return Masker{set: s, inferred: true}.Sides(was, want)
 }
 
 // Certain returns a masker that ignores the inferred secrets. It is for text that goes into a digest, or that
 // a later task may read.
 func (s *Set) Certain() Masker { return Masker{set: s} }
 
+// Strict returns a masker that ignores the printable secrets. It is for what an author prints on purpose.
+func (s *Set) Strict() Masker { return Masker{set: s, inferred: true, strict: true} }
+
 // Masker masks the secrets of a set.
 type Masker struct {
 	set      *Set
 	inferred bool // those count too
+	strict   bool // the printable ones do not
 }
 
 // Text is like [Set.Text].
@@ -188,12 +211,17 @@ func (m Masker) matcher() *matcher {
 	s := m.set
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	certain := s.certain.current(forms)
-	if !m.inferred || len(s.inferred.values) == 0 {
+	certain := s.certain.selected(m.strict).current(forms)
+	inferred := s.inferred.selected(m.strict)
+	if !m.inferred || len(inferred.values) == 0 {
 		return certain
 	}
-	if s.both == nil { // in one pass, since a secret may contain one of the other group
-		s.both = certain.union(s.inferred.current(inferredForms))
+	both := &s.both
+	if m.strict {
+		both = &s.strict
 	}
-	return s.both
+	if *both == nil { // in one pass, since a secret may contain one of the other group
+		*both = certain.union(inferred.current(inferredForms))
+	}
+	return *both
 }

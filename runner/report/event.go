@@ -43,6 +43,13 @@ type Event struct {
 	// YAML is a list or a mapping that a task prints, on several lines. Found has it on one.
 	YAML string
 
+	// Printed is set for a message that a playbook prints on purpose; see [Event.AsPrinted].
+	Printed *Printed
+
+	// LiteralName says that Task, up to the item of a loop, is written in a playbook without a template. A value
+	// that only has a secret's name is not masked in it.
+	LiteralName bool
+
 	// Continued says that the host's next event has more steps of this task, with the same result. A
 	// module of a playbook may do its work in several parts, each with its own ID and Digest.
 	Continued bool
@@ -103,6 +110,20 @@ type Event struct {
 	WarningName  string   // Warning events: by which an inventory can accept it; may be empty
 	HostKey      *HostKey // NewHostKey events only
 	Summary      *Summary // Done events only
+}
+
+// Printed is the Found and the YAML of an event as the playbook's author means them to be read. They keep generated
+// passwords, and values that only have a secret's name. All other secrets are masked.
+type Printed struct{ Found, YAML string }
+
+// AsPrinted returns the event with the texts of its Printed, if it has any. Show that to whoever has started the
+// run, but do not store it.
+func (e Event) AsPrinted() Event {
+	if e.Printed != nil {
+		e.Found = e.Printed.Found
+		e.YAML = e.Printed.YAML
+	}
+	return e
 }
 
 // Kind is the type of an event.

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -54,6 +55,12 @@ func (j *journey) role(name, options, tasks string) string {
 
 const ordinary = "ordinary" // the source that is no secret, and so shows that a route gets its value out
 
+// printable has the sources whose values debug shows, and told finds its messages.
+var (
+	printable = []string{"name", "key", "generated"}
+	told      = regexp.MustCompile(`TOLD [\w+/=-]+`)
+)
+
 var journeySources = map[string]func(*journey, sequel) string{
 	ordinary: func(j *journey, next sequel) string {
 		j.define("plain_ID", j.value)
@@ -75,6 +82,10 @@ var journeySources = map[string]func(*journey, sequel) string{
 	"key": func(j *journey, next sequel) string {
 		j.define("users_ID", "[{name: bob, password: "+j.value+"}]")
 		return next("users_" + j.id + "[0].password")
+	},
+	"generated": func(j *journey, next sequel) string {
+		j.write("data/"+j.id, j.value)
+		return j.expand(`- set_fact: {drawn_ID: "{{ lookup('password', 'data/ID') }}"}`, "") + next("drawn_"+j.id)
 	},
 	"register": func(j *journey, next sequel) string {
 		j.write("data/"+j.id, j.value)
@@ -117,10 +128,10 @@ var journeyRoutes = map[string]func(j *journey, expression string, next sequel) 
 		return j.expand(fmt.Sprintf(task, j.role("plain", "given_ID: {}", next("given_"+j.id))), from)
 	},
 	"add_host": func(j *journey, from string, next sequel) string {
-		return j.expand(`- add_host: {name: added_ID, v: "{{ EXPR }}"}`, from) + next("hostvars.added_"+j.id+".v")
+		return j.expand(`- add_host: {name: added_ID, v_ID: "{{ EXPR }}"}`, from) + next("hostvars.added_"+j.id+".v_"+j.id)
 	},
 	"result": func(j *journey, from string, next sequel) string {
-		return j.expand(`- {debug: {msg: "{{ EXPR }}"}, register: echo_ID}`, from) + next("echo_"+j.id+".msg")
+		return j.expand(`- {debug: {msg: "TOLD {{ EXPR }}"}, register: echo_ID}`, from) + next("echo_"+j.id+".msg[5:]")
 	},
 	"filter": func(j *journey, from string, next sequel) string { return next("(" + from + " | upper)") },
 }
@@ -129,7 +140,7 @@ var journeyRoutes = map[string]func(j *journey, expression string, next sequel) 
 const otherHost = "hostvars"
 
 const journeyEnd = `
-- {name: "Show {{ carried }}", debug: {msg: ["{{ carried }}", "{{ carried | b64encode }}"]}}
+- {name: "Show {{ carried }}", debug: {msg: ["TOLD {{ carried }}", "TOLD {{ carried | b64encode }}"]}}
 - {name: Guard, fail: {}, when: carried == ""}
 - {name: Assert, assert: {that: item == ""}, loop: ["{{ carried }}"], ignore_errors: true}
 - {name: Fail, shell: "echo {{ carried }}; false", ignore_errors: true, when: acts}
@@ -259,8 +270,19 @@ func TestSecrecyFollowsTheValue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			it := newItinerary(t, rand.New(rand.NewPCG(seed, 0)))
-			text := it.outputs(c.commands, c.workers) + it.stored()
+			output := it.outputs(c.commands, c.workers)
+			stored := it.stored()
+			text := output + stored
+			unasked := told.ReplaceAllString(output, "") + stored
+			lower := strings.ToLower(text)
 			for value, about := range it.secrets {
+				text := text
+				if source, _, _ := strings.Cut(about, " through "); slices.Contains(printable, source) && name != "explain" {
+					text = unasked
+					if !strings.Contains(lower, "told "+value) {
+						t.Errorf("%s is not printed", about)
+					}
+				}
 				for _, form := range []string{value, strings.ToUpper(value)} {
 					for _, form := range []string{form, base64.RawStdEncoding.EncodeToString([]byte(form))[:20]} {
 						if at := strings.Index(text, form); at >= 0 {
@@ -269,7 +291,6 @@ func TestSecrecyFollowsTheValue(t *testing.T) {
 					}
 				}
 			}
-			lower := strings.ToLower(text)
 			for value, about := range it.shown {
 				needsRun := strings.Contains(about, "result") || strings.Contains(about, "add_host") || strings.Contains(about, otherHost)
 				if !strings.Contains(lower, value) && (name != "explain" || !needsRun) {

@@ -22,7 +22,7 @@ func InferSecrets(v *vars.Run, spec *jinja.Dict, given any) {
 		rule, _ := rules.(*jinja.Dict)
 		for _, alias := range optionNames(name, rule) {
 			if hasNoLogRule(rule) {
-				v.Infer(field(values, alias), secret.Named, vars.Whole)
+				v.Infer(field(values, alias), secret.Named, secret.NoLog, vars.Whole)
 			} else if inner, ok := field(rule, "options").(*jinja.Dict); ok {
 				InferSecrets(v, inner, field(values, alias))
 			}

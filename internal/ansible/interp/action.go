@@ -81,7 +81,7 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 			return nil, err
 		}
 		if name != "cacheable" {
-			facts.Set(name, c.factValue(v))
+			facts.Set(name, c.factValue(name, v))
 			empty = false
 		}
 	}
@@ -104,9 +104,10 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 	return module.Result{"ansible_facts": facts}, nil
 }
 
-// factValue returns what set_fact makes of an argument.
-func (c *call) factValue(v any) any {
-	if text, ok := v.(string); ok && c.run.options.LegacyValues {
+// factValue returns what set_fact makes of an argument. Up to 2.18, Ansible made a boolean of a word
+// such as "no". The form NAME=no keeps that rule, since it has no other way to write one.
+func (c *call) factValue(name string, v any) any {
+	if text, ok := v.(string); ok && (c.run.options.LegacyValues || isLiteralPair(c.task, name)) {
 		switch strings.ToLower(text) {
 		case "yes", "true":
 			return true
@@ -115,6 +116,16 @@ func (c *call) factValue(v any) any {
 		}
 	}
 	return v
+}
+
+// isLiteralPair reports whether an argument is written as NAME=VALUE, without a template.
+func isLiteralPair(t *project.Task, name string) bool {
+	for _, args := range slices.Backward(t.Args) {
+		if n, ok := args.Get(name); ok {
+			return t.KeyValue && !n.IsTemplate()
+		}
+	}
+	return false
 }
 
 func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {

@@ -31,3 +31,5 @@ func (unstartedRun) Shared() bool                           { return false }
 func (unstartedRun) Elsewhere(string) bool                  { return false }
 func (unstartedRun) Shown(text string) string               { return text }
 func (unstartedRun) Mask(text string) string                { return text }
+func (unstartedRun) Printed(text string) string             { return text }
+func (unstartedRun) NoteLiteral(string)                     {}

@@ -102,6 +102,9 @@ func (c *call) title() string {
 		return c.name
 	}
 	c.name = titleOf(c.task, c.scope, c.view)
+	if hasLiteralName(c.task, c.scope) {
+		c.driver.NoteLiteral(c.name)
+	}
 	if c.item == nil || c.hasNoLog() {
 		return c.name
 	}

@@ -53,7 +53,9 @@ func (p *Play) definer(mask observe.Mask) observe.Definer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	early := &secret.Set{}
-	early.Infer(r.inferred...)
+	for _, s := range r.inferred {
+		early.AddAs(s.Kind, s.Text)
+	}
 	shown := early.Text
 	if r.driver != nil {
 		shown = r.driver.Shown
@@ -171,7 +173,7 @@ func (ob observation) notified(handlers []int) {
 		sc := h.scope.enter(&h.task.Keywords)
 		sc.handler = true
 		plugins.Notify(observe.Task{
-			Host: c.host, Title: c.driver.Shown(titleOf(h.task, sc, c.quietVariables(sc, nil))), Action: h.task.Action, Module: h.task.Module,
+			Host: c.host, Title: shownTitle(c.walker, h.task, sc, titleOf(h.task, sc, c.quietVariables(sc, nil))), Action: h.task.Action, Module: h.task.Module,
 			Place: h.task.Place, Handler: true, Define: c.taskDefinition(h.task, sc),
 		})
 	}

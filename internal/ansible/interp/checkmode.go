@@ -102,7 +102,7 @@ func (c *call) setInRun() bool {
 		if err != nil {
 			v = vars.UnknownMode()
 		}
-		v = c.factValue(v)
+		v = c.factValue(e.Key, v)
 		c.check.inRunChanges = append(c.check.inRunChanges, inRun(func(s vars.State) vars.State { return s.WithSet(e.Key, v) }))
 	}
 	return true

@@ -213,6 +213,9 @@ func (s *scan) settings() {
 	if set.AnsibleVersion != "" {
 		s.entries["version "+set.AnsibleVersion] = true
 	}
+	if set.MaskPrinted {
+		s.entries["mask printed"] = true
+	}
 	if o.CheckCommands {
 		s.entries["check commands"] = true
 	}

@@ -126,6 +126,7 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 		return
 	}
 	v.YAML = c.printed.asYAML(c.driver.Shown)
+	v.Printed = printedMessage(c)
 	v.Path = c.path
 	command := program.Command{Line: c.commandLine, Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -49,13 +50,16 @@ func (d *driver) Shared() bool              { return len(d.engine.builds) > 1 }
 func (d *driver) Mask(text string) string   { return d.engine.secrets.Certain().Text(text) }
 func (d *driver) Shown(text string) string  { return d.engine.secrets.Text(text) }
 func (d *driver) Conceal(secret string)     { d.engine.secrets.Add(secret) }
-func (d *driver) Infer(line string)         { d.engine.secrets.Infer(line) }
-func (d *driver) Warn(warning string)       { d.engine.warn(warning) }
-func (d *driver) Skip(v program.Verdict)    { d.engine.skips = append(d.engine.skips, v) }
-func (d *driver) Expire()                   { d.engine.expired++ }
-func (d *driver) Stop()                     { d.engine.halted = true }
-func (d *driver) Resume()                   { d.engine.halted = false }
-func (d *driver) Login(h inventory.Host)    { d.host.login = h }
+func (d *driver) NoteLiteral(string)        {}
+
+func (d *driver) Infer(text string, k secret.Kind) { d.engine.secrets.AddAs(k, text) }
+func (d *driver) Printed(text string) string       { return d.engine.secrets.Strict().Text(text) }
+func (d *driver) Warn(warning string)              { d.engine.warn(warning) }
+func (d *driver) Skip(v program.Verdict)           { d.engine.skips = append(d.engine.skips, v) }
+func (d *driver) Expire()                          { d.engine.expired++ }
+func (d *driver) Stop()                            { d.engine.halted = true }
+func (d *driver) Resume()                          { d.engine.halted = false }
+func (d *driver) Login(h inventory.Host)           { d.host.login = h }
 
 func (d *driver) ClearFailures(host string, cleared bool) { d.engine.hosts[host].cleared = cleared }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -33,7 +34,7 @@ func (idleDriver) Mark(bool, ...program.Record) error                       { re
 func (idleDriver) Login(inventory.Host)                                     {}
 func (idleDriver) Publish([]byte)                                           {}
 func (idleDriver) Warn(string)                                              {}
-func (idleDriver) Infer(string)                                             {}
+func (idleDriver) Infer(string, secret.Kind)                                {}
 func (idleDriver) Conceal(string)                                           {}
 
 func (idleDriver) Record(string, bool, func() []byte) ([]byte, bool, error) {

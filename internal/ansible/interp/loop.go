@@ -50,7 +50,7 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if c.keywordErr != nil {
 		return c.executeInvalid(l.name, l.index, "ansible_loop")
 	}
-	l.template.itemMarks = c.view.Marks() | w.run.vars.InferBelow(l.name, l.items, secret.NoEvidence, vars.Whole)
+	l.template.itemMarks = c.view.Marks() | w.run.vars.InferBelow(l.name, l.items, secret.NoEvidence, secret.Guessed, vars.Whole)
 	l.marks = withMarks(sc.localMarks, l.template.itemMarks, l.name, "ansible_loop")
 	if len(l.items) == 0 {
 		w.mode().reportSkip(&c, "the loop has no items")

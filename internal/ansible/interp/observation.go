@@ -99,6 +99,7 @@ func (ob observation) withOutcome(r observe.Result, o *outcome, result jinja.Map
 			known.Delete("results")
 		}
 		r.Values = observe.Values(known, c.driver.Shown)
+		r.Printed = printedValues(c.driver, known, o.printedKey)
 	}
 	return r
 }
@@ -143,7 +144,7 @@ func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) 
 		title = t.Action + " : " + k.Title(t.Target().Text, t.Place)
 	}
 	observer.Start(observe.Task{
-		Host: w.host, ID: sc.id(), Title: w.driver.Shown(title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
+		Host: w.host, ID: sc.id(), Title: shownTitle(w, t, sc, title), Action: t.Action, Module: t.Module, Place: t.Place, Handler: sc.handler,
 		Flushes: t.Module == "meta" && metaAction(t) == "flush_handlers", Define: w.taskDefinition(t, sc),
 	})
 	if t.Loop == nil && invalid == nil {

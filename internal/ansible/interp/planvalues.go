@@ -42,7 +42,7 @@ func (p *planValues) get(name string, at value.Place, compute func() (any, error
 		if failed != nil {
 			return nil
 		}
-		return r.message(sentValue).Value(v).Bytes()
+		return r.message(sentValue).ForPlan().Value(v).Bytes()
 	})
 	if !repeated {
 		return v, failed

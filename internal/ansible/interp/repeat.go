@@ -75,7 +75,7 @@ func (c *call) presentFacts(facts *jinja.Dict) varChange {
 				continue
 			}
 			if v, differs := c.view.PresentValue(e.Key, e.Value); differs {
-				present = withLocals(present, jinja.DictOf(e.Key, c.factValue(v)))
+				present = withLocals(present, jinja.DictOf(e.Key, c.factValue(e.Key, v)))
 			}
 		}
 	}

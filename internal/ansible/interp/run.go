@@ -53,6 +53,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -134,8 +135,8 @@ type Run struct {
 
 	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
 	driver    program.Driver
-	inferred  []string  // the secrets that were inferred before there was a driver
-	memory    *sync.Map // see [Run.resume]
+	inferred  []secret.Entry // the secrets that were inferred before there was a driver
+	memory    *sync.Map      // see [Run.resume]
 	hosts     map[string]*hostState
 	stepping  bool            // --step still asks before each task
 	sources   map[string]bool // the files that loaders have read

@@ -21,19 +21,23 @@ import (
 // marks of the variables that are made of it. A result is searched before anything of it is shown.
 
 // infer has a secret masked in what the run shows.
-func (r *Run) infer(line string) {
+func (r *Run) infer(text string, k secret.Kind) {
+	if k.Certain() && (r.options.Infer != nil || r.engine() == nil) {
+		r.conceal(text)
+		return
+	}
 	if r.options.Infer != nil {
-		r.options.Infer(line)
+		r.options.Infer(text)
 		return
 	}
 	r.mu.Lock()
 	d := r.driver
 	if d == nil {
-		r.inferred = append(r.inferred, line)
+		r.inferred = append(r.inferred, secret.Entry{Text: text, Kind: k})
 	}
 	r.mu.Unlock()
 	if d != nil {
-		d.Infer(line)
+		d.Infer(text, k)
 	}
 }
 
@@ -41,8 +45,8 @@ func (r *Run) infer(line string) {
 func (r *Run) drive(d program.Driver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, line := range r.inferred {
-		d.Infer(line)
+	for _, s := range r.inferred {
+		d.Infer(s.Text, s.Kind)
 	}
 	r.driver = d
 	r.inferred = nil
@@ -52,6 +56,7 @@ func (r *Run) drive(d program.Driver) {
 func inferResult(c *call, result *jinja.Dict, hidden bool, parts int) (marks vars.Marks) {
 	v := c.run.vars
 	t := c.task
+	kind := vars.InferredKind(hidden)
 	ofResult := secret.NoEvidence
 	ofVariables := secret.NoEvidence
 	if hidden || t.Register != nil && v.IsSecretName(t.Register.Text) {
@@ -65,15 +70,15 @@ func inferResult(c *call, result *jinja.Dict, hidden bool, parts int) (marks var
 	}
 	kept := t.Register != nil || c.failed || t.Module == "add_host"
 	if kept && c.item != nil {
-		marks |= v.Infer(*c.item, ofResult, parts)
+		marks |= v.Infer(*c.item, ofResult, kind, parts)
 	}
 	for key, got := range result.All {
 		switch name := fmt.Sprint(key); {
 		case name == "ansible_facts" && !c.run.gathersFacts(t):
-			marks |= v.Infer(got, ofVariables, parts)
+			marks |= v.Infer(got, ofVariables, kind, parts)
 		case name == "ansible_facts", strings.HasSuffix(name, "_lines"):
 		case kept:
-			marks |= v.InferBelow(name, got, ofResult, parts)
+			marks |= v.InferBelow(name, got, ofResult, kind, parts)
 		}
 	}
 	return marks

@@ -125,6 +125,7 @@ func (s *settlement) completeOutcome() {
 	c := s.call
 	o := s.outcome
 	o.result = c.visibleResult(s.result)
+	o.printedKey = printedKey(c)
 	if c.followUp != nil && !c.failed {
 		o.followUps = append(o.followUps, c.followUp)
 	}

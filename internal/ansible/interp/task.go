@@ -26,6 +26,8 @@ type outcome struct {
 	fatal            error // the host cannot go on at all
 
 	followUps []func(*walker) error // what it includes, or does to the play
+
+	printedKey string // see [printedKey]
 }
 
 // task runs a call of a module, with its loop. It first waits for the other hosts, and for its turn among them.

@@ -1,7 +1,6 @@
 package lacking
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -19,16 +18,7 @@ var (
 
 	altersRun = lazyregexp.New(`\b(?:set_host_variable|set_host_facts|set_nonpersistent_facts|set_variable|add_host|subset|restrict_to_hosts|putenv)\s*\(|` +
 		`(?:extra_vars|environ|CLIARGS|(?:^|[^\w.])(?:playbook|play|task|play_context)\.\w+)(?:(?:\.\w+|\[[^\]\n]*\])*\s*[+|]?=[^=]|\.(?:update|append|insert|extend|clear|pop|remove)\()`)
-
-	imported = lazyregexp.New(`(?m)^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+import\b|import[ \t]+([^#;\n]+))`)
 )
-
-// plainPackages are those that do not end a run unless the callback's own code asks for it.
-const plainPackages = `__future__ abc ansible atexit base64 codecs collections concurrent configparser contextlib copy csv dataclasses
-	datetime difflib email enum errno fcntl fnmatch functools getpass glob gzip hashlib hmac html http inspect io itertools jinja2
-	json logging math multiprocessing operator os pathlib platform pprint pwd queue random re requests shlex shutil six smtplib
-	socket sqlite3 ssl stat string subprocess sys syslog tempfile textwrap threading time traceback types typing urllib urllib2
-	urllib3 uuid warnings xml yaml zoneinfo`
 
 // interference returns why a callback may do more than report, or "".
 func interference(name, source string) string {
@@ -41,18 +31,6 @@ func interference(name, source string) string {
 	}
 	if altersRun().MatchString(code) {
 		return "it changes a play or its variables"
-	}
-	if strings.Contains(name, ".") { // those of collections import the clients of many services
-		return ""
-	}
-	for _, match := range imported().FindAllStringSubmatch(code, -1) {
-		for clause := range strings.SplitSeq(match[1]+match[2], ",") {
-			module, _, _ := strings.Cut(strings.TrimSpace(clause), " ")
-			top, _, _ := strings.Cut(module, ".")
-			if module != "" && !slices.Contains(strings.Fields(plainPackages), top) {
-				return "it imports " + module
-			}
-		}
 	}
 	return ""
 }

@@ -18,14 +18,11 @@ func TestInterference(t *testing.T) {
 		"manager.extra_vars['stage'] = 'test'":                    alters,
 		"play.tasks = []":                                         alters,
 		"task.when.append('false')":                               alters,
-		"import os, corp.freeze":                                  "it imports corp.freeze",
-		"from . import policy":                                    "it imports .",
+		"import os, prometheus_client":                            "",
+		"from sys import exit as stop":                            "it uses import exit",
 	} {
 		if got := interference("own", source); got != want {
 			t.Errorf("%q: got %q, want %q", source, got, want)
 		}
-	}
-	if got := interference("acme.ops.log", "import logstash"); got != "" {
-		t.Errorf("a collection's callback: %q", got)
 	}
 }

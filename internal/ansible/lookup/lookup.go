@@ -43,6 +43,9 @@ type Context interface {
 	Hosts(pattern string) ([]string, error)
 	Dir() string    // of the playbook
 	Conceal(string) // masks a secret in all output
+
+	// Generated is like Conceal for a password that the playbook may print, unless its seed is a secret.
+	Generated(password, seed string)
 	Context() context.Context
 	Check() bool      // nothing may be written
 	Creatable() error // why a new password cannot be stored

@@ -64,6 +64,7 @@ func (t *task) Var(name string) (any, bool, error) {
 func (t *task) VarNames(string) []string               { return []string{"port", "ports"} }
 func (t *task) Hosts(pattern string) ([]string, error) { return []string{"<" + pattern + ">"}, nil }
 func (t *task) Dir() string                            { return t.dir }
+func (t *task) Generated(s, _ string)                  { t.Conceal(s) }
 func (t *task) Conceal(s string)                       { t.concealed = append(t.concealed, s) }
 func (t *task) Context() context.Context               { return context.Background() }
 func (t *task) Acted()                                 {}

@@ -57,7 +57,8 @@ func password(c Context, term string, o *options) ([]any, error) {
 			return nil, err
 		}
 	}
-	c.Conceal(got.password)
+	seed, _ := jinja.String(o.given["seed"]) // newCredential has checked it
+	c.Generated(got.password, seed)
 	if fresh.salt == "" {
 		return []any{got.password}, nil
 	}
@@ -65,7 +66,7 @@ func password(c Context, term string, o *options) ([]any, error) {
 		return nil, errors.New("the file has another ident")
 	}
 	hash, err := pwhash.Hash(c.Context(), got.password, pwhash.Options{Scheme: o.text("encrypt", ""), Salt: got.salt, Ident: got.ident})
-	c.Conceal(hash)
+	c.Generated(hash, got.password)
 	return []any{hash}, err
 }
 
@@ -156,6 +157,9 @@ func load(c Context, path string, fresh credential) (got credential, complete bo
 	if i := strings.LastIndex(got.password, " salt="); i >= 0 {
 		got.salt, got.ident, _ = strings.Cut(got.password[i+len(" salt="):], " ident=")
 		got.password = got.password[:i]
+	}
+	if decrypted {
+		c.Conceal(got.password)
 	}
 	old := got
 	got.salt, got.ident = cmp.Or(got.salt, fresh.salt), cmp.Or(got.ident, fresh.ident)

@@ -98,14 +98,18 @@ func (d *Decoder) Texts() (all []string) {
 func (d *Decoder) traced() string {
 	text := d.Text()
 	o := vars.Origin{}
-	var retired, encrypted, inferred bool // older journals may have the first set
-	d.Flags(&retired, &o.Authored, &encrypted, &inferred)
+	var retired, encrypted, inferred, printable bool // older journals may have the first set
+	d.Flags(&retired, &o.Authored, &encrypted, &inferred, &printable)
 	o.Secrets = d.Texts()
 	if encrypted {
 		o.Ciphertext = d.Text()
 	}
 	if inferred {
 		o.Inferred = d.Texts()
+	}
+	if printable {
+		o.Generated = d.Texts()
+		o.Guessed = d.Texts()
 	}
 	return d.vars.Adopt(text, o)
 }

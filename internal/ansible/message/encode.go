@@ -41,8 +41,9 @@ const (
 
 // Encoder writes a message. Its methods return it, so that calls can be chained.
 type Encoder struct {
-	data []byte
-	vars *vars.Run
+	data    []byte
+	vars    *vars.Run
+	forPlan bool
 }
 
 // New starts a message of some kind. The variables tell which of its texts are secret.
@@ -89,13 +90,24 @@ func (e *Encoder) Texts(all []string) *Encoder {
 // every worker.
 func (e *Encoder) traced(text string) *Encoder {
 	o := e.vars.Origin(text)
-	e.Text(text).Flags(false, o.Authored, o.Ciphertext != "", len(o.Inferred) > 0).Texts(o.Secrets)
+	printable := !e.forPlan && len(o.Generated)+len(o.Guessed) > 0
+	e.Text(text).Flags(false, o.Authored, o.Ciphertext != "", len(o.Inferred) > 0, printable).Texts(o.Secrets)
 	if o.Ciphertext != "" {
 		e.Text(o.Ciphertext)
 	}
 	if len(o.Inferred) > 0 {
 		e.Texts(o.Inferred)
 	}
+	if printable {
+		e.Texts(o.Generated).Texts(o.Guessed)
+	}
+	return e
+}
+
+// ForPlan leaves the printable secrets out of the origins of texts. The format of saved plans has no place for
+// them, and a plan's run finds them as its check did.
+func (e *Encoder) ForPlan() *Encoder {
+	e.forPlan = true
 	return e
 }
 

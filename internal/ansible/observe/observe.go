@@ -4,6 +4,7 @@ package observe
 
 import (
 	"context"
+	"maps"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -91,6 +92,10 @@ type Result struct {
 	// It is nil if the host has ended without a result.
 	Values map[string]any
 
+	// Printed has those of the values that the task prints on purpose, with their printable secrets. It is only
+	// for the run's own output, and may be nil.
+	Printed map[string]any
+
 	Label    string // of an item
 	Delegate string // may be empty
 	Path     string // of the file that the task works on, if Diff is set; may be empty
@@ -100,6 +105,17 @@ type Result struct {
 	Hidden  bool // by no_log; Values has only "changed"
 	Diff    bool // the task is to show its differences
 	Speaks  bool // the result is meant for the user, as that of debug is
+}
+
+// AsPrinted returns the values for the run's own output. It does not modify the result.
+func (r Result) AsPrinted() map[string]any {
+	values := maps.Clone(r.Values)
+	for key, v := range r.Printed {
+		if _, has := values[key]; has {
+			values[key] = v
+		}
+	}
+	return values
 }
 
 // HiddenLabel stands for the label of an item that no_log hides.

@@ -1,7 +1,6 @@
 package vars
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -33,22 +32,10 @@ func (v *View) Condition(n value.Node) (bool, error) {
 		v.warn(warning.AnsibleVersion, n.Place, "this condition is %s, which is an error in Ansible 2.19 and later; compare it, or add | bool", describe(got))
 		holds = holds && !v.setToFalse(n, got)
 	}
-	return holds, located(n.Place, err)
-}
-
-var identifiers = lazyregexp.New(`\w+`)
-
-// setToFalse reports whether the value of a condition is a "no" or "false" from set_fact. The releases
-// that accept such a condition have made a boolean of that.
-func (v *View) setToFalse(condition value.Node, got any) bool {
-	text, _ := got.(string)
-	if !strings.EqualFold(text, "no") && !strings.EqualFold(text, "false") {
-		return false
+	if err == nil && !v.legacy {
+		err = v.checkFalseWords(n, holds)
 	}
-	return slices.ContainsFunc(identifiers().FindAllString(condition.Text, -1), func(name string) bool {
-		set, _ := v.state.Set(name)
-		return set == text
-	})
+	return holds, located(n.Place, err)
 }
 
 // Expression returns the value of an expression without delimiters, as [View.Value] would.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -76,12 +77,28 @@ type Origin struct {
 	Inferred   []string // the same for what is only taken for secrets
 	Ciphertext string   // if it is a !vault value
 	Authored   bool     // it may become an expression
+
+	Generated, Guessed []string // the printable secrets in it, which Secrets and Inferred lack
 }
 
 // Origin returns what the run knows of a text.
 func (r *Run) Origin(text string) Origin {
 	_, authored := r.authored.get(text)
-	return Origin{Secrets: r.secrets.within(text), Inferred: r.inferred.within(text), Ciphertext: r.vaulted.Ciphertext(text), Authored: authored}
+	o := Origin{Ciphertext: r.vaulted.Ciphertext(text), Authored: authored}
+	o.Generated, o.Secrets = partition(r.secrets.within(text), r.secrets.isPrintable)
+	o.Guessed, o.Inferred = partition(r.inferred.within(text), r.inferred.isPrintable)
+	return o
+}
+
+func partition(texts []string, matches func(string) bool) (matching, others []string) {
+	for _, text := range texts {
+		if matches(text) {
+			matching = append(matching, text)
+		} else {
+			others = append(others, text)
+		}
+	}
+	return matching, others
 }
 
 // Adopt records what another process knows of a text, and returns the string to use for it.
@@ -90,7 +107,13 @@ func (r *Run) Adopt(text string, o Origin) string {
 		r.secrets.add(secret)
 	}
 	for _, line := range o.Inferred {
-		r.inferred.add(line)
+		r.inferred.add(line, secret.NoLog)
+	}
+	for _, password := range o.Generated {
+		r.secrets.addAs(password, secret.Generated)
+	}
+	for _, line := range o.Guessed {
+		r.inferred.add(line, secret.Guessed)
 	}
 	if o.Authored {
 		r.authored.add(text, true)

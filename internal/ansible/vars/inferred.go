@@ -15,46 +15,72 @@ import (
 
 // A plain value is taken for a secret if its variable has a name such as db_password, or if it comes from a
 // task or an option with no_log. From then on its text is masked, under whatever name it appears.
+// A name is only a guess, so a playbook may still print such a value on purpose.
 
 // inferred holds those secrets, and what filters have made of them.
 type inferred struct {
-	tell   func(line string)      // may be nil
-	public func(text string) bool // it is never a secret
+	tell    func(string, secret.Kind)
+	isSlice func(text string) bool // of a declared secret
+	public  func(text string) bool // it is never a secret
 
 	judged table[judgement, bool]
 
 	// passwords has the values with a secret's name, including those that are too common to be masked everywhere.
 	passwords secret.Set
 
-	mu    sync.RWMutex
-	lines secret.Index
+	mu     sync.RWMutex
+	lines  secret.Index
+	strict map[string]bool // the lines that are not printable
 }
 
 type judgement struct {
 	text     string
 	evidence secret.Evidence
+	kind     secret.Kind
 }
 
 // judge adds the parts of a text that are secrets, given the evidence.
-func (s *inferred) judge(text string, e secret.Evidence) {
-	if _, done := s.judged.get(judgement{text, e}); done || len(text) < secret.Distinct {
+func (s *inferred) judge(text string, e secret.Evidence, k secret.Kind) {
+	if _, done := s.judged.get(judgement{text, e, k}); done || len(text) < secret.Distinct {
 		return
 	}
 	for _, line := range e.Secrets(text) {
-		if !s.public(line) {
-			s.add(line)
+		switch {
+		case s.public(line):
+		case k.Printable() && s.isSlice(line):
+			s.add(line, secret.NoLog)
+		default:
+			s.add(line, k)
 		}
 	}
-	s.judged.set(judgement{text, e}, true) // last, since others skip what it has
+	s.judged.set(judgement{text, e, k}, true) // last, since others skip what it has
 }
 
-func (s *inferred) add(line string) {
-	if s.tell != nil {
-		s.tell(line)
-	}
+func (s *inferred) add(line string, k secret.Kind) {
+	s.tell(line, k)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lines.Add(line)
+	if s.strict == nil {
+		s.strict = map[string]bool{}
+	}
+	if !k.Printable() {
+		s.strict[line] = true
+	}
+}
+
+func (s *inferred) isPrintable(line string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return !s.strict[line]
+}
+
+// InferredKind returns the kind of what is inferred with or without no_log.
+func InferredKind(noLog bool) secret.Kind {
+	if noLog {
+		return secret.NoLog
+	}
+	return secret.Guessed
 }
 
 func (s *inferred) within(text string) []string {
@@ -72,6 +98,19 @@ func (s *inferred) all() []string {
 // derive is like [secrets.derive]. It judges each line of the result by itself.
 func (s *inferred) derive(from string, args []any, result any) {
 	found := s.within(from)
+	strict := withoutPrintable(found, s.isPrintable)
+	s.deriveAs(secret.NoLog, strict, from, args, result)
+	if len(strict) < len(found) {
+		s.deriveAs(secret.Guessed, found, from, args, result)
+	}
+}
+
+// masks reports whether a line holds a secret that is masked wherever those of a kind are.
+func (s *inferred) masks(line string, k secret.Kind) bool {
+	return slices.ContainsFunc(s.within(line), func(found string) bool { return k.Printable() || !s.isPrintable(found) })
+}
+
+func (s *inferred) deriveAs(k secret.Kind, found []string, from string, args []any, result any) {
 	if len(found) == 0 {
 		return
 	}
@@ -84,8 +123,8 @@ func (s *inferred) derive(from string, args []any, result any) {
 			return
 		}
 		for _, line := range secret.Unlogged.Secrets(text) {
-			if len(s.within(line)) == 0 && slices.ContainsFunc(words(line), isNew) && !s.public(line) {
-				s.add(line)
+			if !s.masks(line, k) && slices.ContainsFunc(words(line), isNew) && !s.public(line) {
+				s.add(line, k)
 			}
 		}
 	})
@@ -148,7 +187,7 @@ func (r *Run) suggestsSecret(name string) bool {
 	return is
 }
 
-// Suspect has the values of a variable taken for secrets whenever they are read, on any host.
+// Suspect has the values of a variable taken for secrets whenever they are read, on any host. It is for no_log.
 func (r *Run) Suspect(name string, e secret.Evidence) {
 	if earlier, _ := r.suspects.get(name); e > earlier {
 		r.suspects.set(name, e)
@@ -164,6 +203,12 @@ func (r *Run) evidenceOf(variable string) secret.Evidence {
 		return e
 	}
 	return r.evidenceBelow(e, variable)
+}
+
+// kindOf returns the kind of the secrets that are inferred in a variable.
+func (r *Run) kindOf(variable string) secret.Kind {
+	_, suspect := r.suspects.get(variable)
+	return InferredKind(suspect || r.marksOf(variable).Has(Withheld))
 }
 
 // evidenceBelow returns the evidence for the value of a key, given that for its mapping.
@@ -190,20 +235,21 @@ const (
 
 // Infer searches a final value for secrets: all that the evidence covers, and whatever is below a key that is
 // named like one. It evaluates nothing, and returns the marks of the value.
-func (r *Run) Infer(got any, e secret.Evidence, parts int) Marks {
-	s := search{run: r, left: parts}
+func (r *Run) Infer(got any, e secret.Evidence, k secret.Kind, parts int) Marks {
+	s := search{run: r, kind: k, left: parts}
 	s.value(got, e, 0)
 	return s.marks
 }
 
 // InferBelow is like [Run.Infer] for the value of a key or a variable. The evidence is that for what holds it.
-func (r *Run) InferBelow(key string, got any, e secret.Evidence, parts int) Marks {
-	return r.Infer(got, r.evidenceBelow(e, key), parts)
+func (r *Run) InferBelow(key string, got any, e secret.Evidence, k secret.Kind, parts int) Marks {
+	return r.Infer(got, r.evidenceBelow(e, key), k, parts)
 }
 
 // search is the state of one [Run.Infer].
 type search struct {
 	run   *Run
+	kind  secret.Kind
 	left  int
 	marks Marks
 }
@@ -253,10 +299,13 @@ func isResult(d *jinja.Dict) bool {
 }
 
 func (s *search) scalar(text string, isText bool, e secret.Evidence) {
-	if s.run.secrets.is(text) { // it is masked already
+	if _, is := s.run.secrets.kindOf(text); is { // it is masked already
+		if !s.kind.Printable() {
+			s.run.secrets.add(text)
+		}
 		return
 	}
-	s.run.inferred.judge(text, e)
+	s.run.inferred.judge(text, e, s.kind)
 	if e == secret.Named && mayBePassword(text, isText) {
 		s.run.inferred.passwords.Infer(text)
 		s.marks |= Password
@@ -270,15 +319,15 @@ func mayBePassword(text string, isText bool) bool {
 }
 
 // noteValue searches what the view has just read.
-func (v *View) noteValue(got any, e secret.Evidence) {
-	v.task.marks |= v.run.Infer(got, e, Sample)
+func (v *View) noteValue(got any, e secret.Evidence, k secret.Kind) {
+	v.task.marks |= v.run.Infer(got, e, k, Sample)
 }
 
 // noteLocal is [View.noteOrigin] and [View.noteValue] for a local variable. A loop has searched its items.
 func (v *View) noteLocal(name string, got any) {
 	v.task.marks |= v.scope.LocalMarks[name]
 	if v.run.suggestsSecret(name) {
-		v.noteValue(got, secret.Named)
+		v.noteValue(got, secret.Named, InferredKind(v.scope.LocalMarks[name].Has(Withheld)))
 	}
 }
 
@@ -288,6 +337,6 @@ func (v *View) noteEnvironment(q request, found []any) {
 		return
 	}
 	for i, name := range q.terms {
-		v.noteValue(found[i], v.run.evidenceBelow(secret.NoEvidence, name))
+		v.noteValue(found[i], v.run.evidenceBelow(secret.NoEvidence, name), secret.Guessed)
 	}
 }

@@ -119,7 +119,7 @@ func (v *View) lazy(n value.Node, of naming) (any, error) {
 	if _, encrypted := n.Ciphertext(); encrypted || n.Kind < value.List {
 		return undefinedOr(v.scalar(n, of))
 	}
-	if c := v.run.constant(n, of.evidence); c != nil {
+	if c := v.run.constant(n, of.evidence, v.run.kindOf(of.name)); c != nil {
 		return c, nil
 	}
 	if n.Kind == value.Mapping {
@@ -201,7 +201,7 @@ func (m *mapping) Get(key any) (any, error) {
 	return m.view.remember(&m.memo, i, of.name+of.key, func() (any, error) {
 		of.evidence = m.view.run.evidenceBelow(of.evidence, m.pairs[i].Key)
 		got, err := m.view.lazy(m.pairs[i].Value, of)
-		m.view.noteValue(got, of.evidence)
+		m.view.noteValue(got, of.evidence, m.view.run.kindOf(of.name))
 		return got, err
 	})
 }
@@ -241,12 +241,13 @@ type identity struct {
 	size  int
 
 	evidence secret.Evidence // with which it has been searched
+	kind     secret.Kind
 }
 
 // constant returns the value of a collection that is the same for every task and host, or nil.
 // Sharing it keeps a loop over a large variable from converting that for each item.
-func (r *Run) constant(n value.Node, e secret.Evidence) any {
-	id := identity{size: len(n.Items) + len(n.Pairs), evidence: e}
+func (r *Run) constant(n value.Node, e secret.Evidence, k secret.Kind) any {
+	id := identity{size: len(n.Items) + len(n.Pairs), evidence: e, kind: k}
 	switch {
 	case id.size < 8 || n.Place.File == "":
 		return nil
@@ -258,7 +259,7 @@ func (r *Run) constant(n value.Node, e secret.Evidence) any {
 	c, ok := r.constants.get(id)
 	if !ok {
 		c, _ = constant(n)
-		r.Infer(c, e, Whole)
+		r.Infer(c, e, k, Whole)
 		r.constants.set(id, c)
 	}
 	return c

@@ -149,8 +149,8 @@ func (r *Run) once(key string, ahead bool, run func() ([]any, error)) ([]any, er
 // surroundings is a view as a lookup plugin sees it.
 type surroundings struct {
 	*View
-	err       error // of a method that cannot return one
-	concealed []any
+	err                  error // of a method that cannot return one
+	concealed, generated []any
 }
 
 func (s *surroundings) ControlNode() controlnode.Reader {
@@ -177,6 +177,15 @@ func (s *surroundings) ReadSecret(path string) ([]byte, bool, error) {
 func (s *surroundings) Conceal(secret string) {
 	s.run.secrets.add(secret)
 	s.concealed = append(s.concealed, secret)
+}
+
+func (s *surroundings) Generated(password, seed string) {
+	if s.run.holdsStrict(seed) {
+		s.Conceal(password)
+		return
+	}
+	s.run.addGenerated(password)
+	s.generated = append(s.generated, password)
 }
 
 func (s *surroundings) Acted() {

@@ -54,7 +54,7 @@ func (v *View) recordedLookup(q request) ([]any, error) {
 	name := fmt.Sprintf("%s %.8x", q.plugin, sha256.Sum256([]byte(strings.ReplaceAll(terms, dir, ""))))
 	got, err := v.root.scope.Record(name, lookup.Pure(q.plugin) && !q.bridged, func() (any, error) {
 		found, err := s.answer(q)
-		return []any{found, s.concealed, dir}, err
+		return []any{found, s.concealed, dir, s.generated}, err
 	})
 	if errors.Is(err, ErrNotRecorded) { // in a view that records, so that a template repeats no effect
 		return (&surroundings{View: v}).answer(q)
@@ -65,6 +65,11 @@ func (v *View) recordedLookup(q request) ([]any, error) {
 	found, concealed, earlier := parts[0].([]any), parts[1].([]any), parts[2].(string)
 	for _, secret := range concealed {
 		v.run.secrets.add(secret.(string))
+	}
+	if len(parts) > 3 { // older journals lack it
+		for _, password := range parts[3].([]any) {
+			v.run.addGenerated(password.(string))
+		}
 	}
 	if earlier != dir && findsPaths(q.plugin) {
 		found = moved(found, earlier, dir).([]any)

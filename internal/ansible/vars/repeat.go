@@ -41,17 +41,17 @@ func (v *View) repeatedLookup(q request) ([]any, error) {
 		found, err := s.answer(q)
 		for _, item := range found {
 			if text, _ := asText(item); makesPasswords().MatchString(q.plugin+terms) && len(text) >= longSecret {
-				s.Conceal(text)
+				s.Generated(text, terms)
 			}
 		}
-		return []any{found, s.concealed}, err
+		return []any{found, append(s.concealed, s.generated...)}, err
 	})
 	if err != nil {
 		return nil, err
 	}
 	parts := got.([]any)
-	for _, secret := range parts[1].([]any) {
-		v.run.secrets.add(secret.(string))
+	for _, password := range parts[1].([]any) { // one that is not printable has come back as such
+		v.run.addGenerated(password.(string))
 	}
 	return parts[0].([]any), nil
 }

@@ -58,9 +58,9 @@ type Options struct {
 
 	Bridge *bridge.Bridge // runs plugins in Python; may be nil
 
-	Warn    func(string) // gets each warning once
-	Conceal func(string) // gets each secret before it is used
-	Infer   func(string) // the same for what is only taken for one; may be nil
+	Warn    func(string)              // gets each warning once
+	Conceal func(string)              // gets each secret before it is used
+	Infer   func(string, secret.Kind) // gets those that are not declared instead; may be nil
 }
 
 // Run is what all hosts of a run share. It is safe for concurrent use.
@@ -78,6 +78,7 @@ type Run struct {
 	cache      factCache
 	analysis   *Analysis // nil in a real run
 	inferred   inferred
+	generated  table[string, bool] // the passwords that lookups have made
 	hosts      hostNames
 
 	states    table[string, State]
@@ -102,8 +103,9 @@ func New(o Options) *Run {
 	r.resolver, r.settings = *r.roster.Resolver(), r.roster.Settings()
 	r.options.Context = cmp.Or(o.Context, r.resolver.Context())
 	r.configFile, r.config = r.roster.Config()
-	r.secrets.conceal, r.cache.stored = o.Conceal, map[string]*tree[any]{}
-	r.inferred.tell, r.inferred.public = o.Infer, r.isHostOrGroup
+	r.secrets.tell, r.cache.stored = r.tell, map[string]*tree[any]{}
+	r.inferred.tell, r.inferred.public = r.tell, r.isHostOrGroup
+	r.inferred.isSlice = r.secrets.hasPart
 	r.python = sync.OnceValue(func() string {
 		path, _ := exec.LookPath("python3")
 		return cmp.Or(path, "/usr/bin/python3")
@@ -181,7 +183,7 @@ func (r *Run) Continue(earlier *Run) {
 	r.marks.addAll(&earlier.marks)
 	r.suspects.addAll(&earlier.suspects)
 	for _, line := range earlier.inferred.all() {
-		r.inferred.add(line)
+		r.inferred.add(line, InferredKind(!earlier.inferred.isPrintable(line)))
 	}
 }
 

@@ -1,6 +1,7 @@
 package vars
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,39 +12,96 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// secrets holds the encrypted values that a run has read, and what filters have made of them.
+// secrets holds the encrypted values that a run has read, the passwords that it has generated, and what filters
+// have made of them.
 type secrets struct {
-	conceal func(string) // may be nil
+	tell func(string, secret.Kind)
 
-	mu   sync.RWMutex
-	has  map[string]bool
-	long secret.Index
+	mu       sync.RWMutex
+	kinds    map[string]secret.Kind
+	long     secret.Index
+	declared []byte // the long ones of that kind, joined
 }
 
 const longSecret = secret.Distinct
 
-func (s *secrets) is(text string) bool {
+func (s *secrets) kindOf(text string) (_ secret.Kind, is bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.has[text]
+	k, is := s.kinds[text]
+	return k, is
 }
 
-func (s *secrets) add(text string) {
-	if s.is(text) || text == "" {
+func (s *secrets) isPrintable(text string) bool {
+	k, _ := s.kindOf(text)
+	return k.Printable()
+}
+
+// hasPart reports whether a text is part of a declared secret, as a slice of that is.
+func (s *secrets) hasPart(text string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return bytes.Contains(s.declared, []byte(text))
+}
+
+func (s *secrets) add(text string) { s.addAs(text, secret.Declared) }
+
+// addAs adds a secret. One that is declared stays so.
+func (s *secrets) addAs(text string, k secret.Kind) {
+	if was, is := s.kindOf(text); is && was >= k || text == "" {
 		return
 	}
-	if s.conceal != nil { // first, since others skip what the set has
-		s.conceal(text)
-	}
+	s.tell(text, k) // first, since others skip what the set has
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.has == nil {
-		s.has = map[string]bool{}
+	if s.kinds == nil {
+		s.kinds = map[string]secret.Kind{}
 	}
-	s.has[text] = true
-	if len(text) >= longSecret {
-		s.long.Add(text)
+	s.kinds[text] = max(s.kinds[text], k)
+	if len(text) < longSecret {
+		return
 	}
+	s.long.Add(text)
+	if k == secret.Declared {
+		s.declared = append(append(s.declared, text...), 0)
+	}
+}
+
+// tell passes a secret on to whoever masks it.
+func (r *Run) tell(text string, k secret.Kind) {
+	switch o := &r.options; {
+	case k != secret.Declared && o.Infer != nil:
+		o.Infer(text, k)
+	case k.Certain() && o.Conceal != nil:
+		o.Conceal(text)
+	}
+}
+
+func (r *Run) addGenerated(password string) {
+	r.generated.set(password, true)
+	r.secrets.addAs(password, secret.Generated)
+}
+
+// holdsStrict reports whether a text has a secret that is not printable.
+func (r *Run) holdsStrict(text string) bool {
+	o := r.Origin(text)
+	return len(o.Secrets)+len(o.Inferred) > 0
+}
+
+// Generated returns the passwords in a text that a lookup has made.
+func (r *Run) Generated(text string) []string {
+	return slices.DeleteFunc(r.secrets.within(text), func(found string) bool {
+		is, _ := r.generated.get(found)
+		return !is
+	})
+}
+
+// withoutPrintable returns the other secrets of a list, which it does not modify.
+func withoutPrintable(found []string, isPrintable func(string) bool) []string {
+	if !slices.ContainsFunc(found, isPrintable) {
+		return found
+	}
+	return slices.DeleteFunc(slices.Clone(found), isPrintable)
 }
 
 // addSealed adds the values of a variable from an encrypted file.
@@ -66,6 +124,14 @@ func (s *secrets) addSealed(name string, n value.Node) {
 // secret is still there to be masked, or the result is one of the arguments or a public part.
 func (s *secrets) derive(from string, args []any, result any) {
 	found := s.within(from)
+	strict := withoutPrintable(found, s.isPrintable)
+	s.deriveAs(secret.Declared, strict, from, args, result)
+	if len(strict) < len(found) {
+		s.deriveAs(secret.Generated, found, from, args, result)
+	}
+}
+
+func (s *secrets) deriveAs(k secret.Kind, found []string, from string, args []any, result any) {
 	if len(found) == 0 {
 		return
 	}
@@ -80,7 +146,7 @@ func (s *secrets) derive(from string, args []any, result any) {
 		case given[text] || isPublic(text, public) || !isText && !strings.Contains(from, text):
 		case len(text) < longSecret && strings.Contains(from, text): // masking it would garble all output, and so reveal it
 		case slices.ContainsFunc(found, func(secret string) bool { return !strings.Contains(text, secret) }):
-			s.add(text)
+			s.addAs(text, k)
 		}
 	})
 }
@@ -133,7 +199,7 @@ func (v *View) hidden() bool {
 func (s *secrets) within(text string) []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	if s.has[text] {
+	if k, is := s.kinds[text]; k == secret.Declared || is && len(text) < longSecret { // a generated one may hold a declared one
 		return []string{text}
 	}
 	return s.long.Within(text)

@@ -306,7 +306,7 @@ func (v *View) variable(name string) (any, error) {
 			return jinja.Undefined{}, nil
 		}
 		got, err := v.evaluate(name, d)
-		v.noteValue(got, v.run.evidenceOf(name))
+		v.noteValue(got, v.run.evidenceOf(name), v.run.kindOf(name))
 		return got, err
 	})
 	if err != nil || !isMissing(got) {

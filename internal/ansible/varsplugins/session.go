@@ -33,9 +33,10 @@ const (
 type Options struct {
 	Python    *python.Process
 	Settings  *ansiblecfg.Playbook
-	Plugins   []Plugin      // all that were found, the ignored ones too
-	Dirs      []string      // with plugins, besides the search path, in Ansible's order
-	Playbooks []string      // the directories that may have collections; the first is the base of relative paths
+	Plugins   []Plugin // all that were found, the ignored ones too
+	Dirs      []string // with plugins, besides the search path, in Ansible's order
+	Playbooks []string // the directories that may have collections; the first is the base of relative paths
+	Need      Need
 	Limit     time.Duration // for one answer; 0 means none
 	Warn      func(string)  // gets each warning of a plugin or of ansible-core once
 }
@@ -52,6 +53,7 @@ type Session struct {
 	answers       map[[sha256.Size]byte][]Answer    // by question
 	layers        map[[sha256.Size]byte]value.Layer // by content, since many hosts get the same
 	warned        map[string]bool
+	abandoned     bool // the command goes on without the plugins
 }
 
 // New returns a session that has started nothing.
@@ -135,7 +137,21 @@ type reply struct {
 	}
 }
 
+// ask is like askPlugins, but only warns of a failure that the command can bear.
 func (s *Session) ask(r *source.Resolver, stage Stage, dir string, entities map[string]any, host json.RawMessage) ([]Answer, error) {
+	if s.abandoned {
+		return s.builtinOnly(), nil
+	}
+	answers, err := s.askPlugins(r, stage, dir, entities, host)
+	if err == nil || r.Lifetime().Err() != nil || !s.Dispensable() {
+		return answers, err
+	}
+	s.abandoned = true
+	s.Warn("going on without the values of vars plugins: " + err.Error())
+	return s.builtinOnly(), nil
+}
+
+func (s *Session) askPlugins(r *source.Resolver, stage Stage, dir string, entities map[string]any, host json.RawMessage) ([]Answer, error) {
 	key := sha256.Sum256(fmt.Appendf(nil, "%s %q %q %s", stage, dir, entities, host))
 	answers, asked := s.answers[key]
 	if asked || s.failures[key] != nil {

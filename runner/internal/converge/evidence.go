@@ -106,6 +106,9 @@ func addEvidence(e *report.Event, v program.Verdict) {
 	e.Condition = conditionOf(v)
 	e.Quote = (*report.Quote)(v.Quote)
 	e.YAML = v.YAML
+	if e.Found == v.Message { // and not why it is unchecked
+		e.Printed = (*report.Printed)(v.Printed)
+	}
 	c := v.Command
 	if c == nil {
 		return

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -122,11 +123,16 @@ func (d *driver) Pending() bool             { return d.host.pending }
 func (d *driver) Filter() program.Filter    { return d.flow.step.Flow.Filter }
 func (d *driver) Mask(text string) string   { return d.host.events.Mask.Certain().Text(text) }
 func (d *driver) Shown(text string) string  { return d.host.events.Mask.Text(text) }
-func (d *driver) Infer(line string)         { d.host.fleet.infer(line) }
+func (d *driver) NoteLiteral(name string)   { d.host.events.Mask.NoteLiteral(name) }
 func (d *driver) Stop()                     { d.host.fleet.halted.Store(true) }
 func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }
 func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
+
+func (d *driver) Printed(text string) string { return d.host.events.Mask.Strict().Text(text) }
+func (d *driver) Infer(text string, k secret.Kind) {
+	d.host.fleet.infer(secret.Entry{Text: text, Kind: k})
+}
 
 // Login implements [program.Driver]. A call of a single module stays in the recipe's account, unless its
 // task asks for root.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/journal"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -230,22 +231,22 @@ func (f *Fleet) conceal(secrets ...sh.Secret) {
 	}
 }
 
-// infer is like conceal for an inferred secret.
-func (f *Fleet) infer(line string) {
-	f.cfg.Events.Mask.Infer(line)
+// infer is like conceal for a secret that is not declared.
+func (f *Fleet) infer(s secret.Entry) {
+	f.cfg.Events.Mask.AddAs(s.Kind, s.Text)
 	if f.peers == nil {
 		return
 	}
-	_, known := f.peers.inferred.LoadOrStore(line, true)
+	_, known := f.peers.inferred.LoadOrStore(s, true)
 	if !known {
-		f.peers.Log.Infer(line)
+		f.peers.Log.Infer(s)
 	}
 }
 
 func (p *peers) maskSecrets() {
-	for _, line := range p.Log.Inferred() {
-		p.inferred.Store(line, true)
-		p.fleet.cfg.Events.Mask.Infer(line)
+	for _, s := range p.Log.Inferred() {
+		p.inferred.Store(s, true)
+		p.fleet.cfg.Events.Mask.AddAs(s.Kind, s.Text)
 	}
 	for _, secret := range p.Log.Secrets() {
 		p.fleet.cfg.Events.Mask.Add(sh.NewSecret(secret))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
@@ -23,7 +24,7 @@ func TestWorkerDoesItsOwnHostsAndMirrorsTheOthers(t *testing.T) {
 	stage := onWorkers((*world).stage)
 	publishes := flow(func(d program.Driver) error {
 		d.Conceal("hunter2")
-		d.Infer("swordfish-42")
+		d.Infer("swordfish-42", secret.NoLog)
 		d.Publish(fmt.Appendf(nil, "hunter2 swordfish-42 %t %t", d.Elsewhere("db1"), d.Elsewhere("web2")))
 		return d.Wait([]int{0})
 	})
@@ -200,7 +201,7 @@ func TestWorkerDoesItsOwnHostsAndMirrorsTheOthers(t *testing.T) {
 	}, {
 		rule: "a run in one process shares nothing, but masks the same",
 		work: steps{flow(func(d program.Driver) error {
-			d.Infer("swordfish-42")
+			d.Infer("swordfish-42", secret.NoLog)
 			d.Warn(fmt.Sprint("swordfish-42 ", d.Shared(), d.Elsewhere("db1")))
 			return nil
 		})},

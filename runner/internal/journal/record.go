@@ -13,6 +13,7 @@ package journal
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -205,8 +206,9 @@ type shared struct {
 	Arrival  *Arrival
 	Question *Question
 	Reply    *Reply
-	Secret   string // to mask from now on
-	Inferred string // the same, but only in what is shown
+	Secret   string      // to mask from now on
+	Inferred string      // the same for one that is not declared
+	Kind     secret.Kind // of Inferred
 }
 
 // event is a [report.Event] whose error is data.

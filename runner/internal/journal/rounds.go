@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 // rounds holds the shared records that a worker has read and not used yet.
@@ -14,7 +16,7 @@ type rounds struct {
 	begun    bool             // a worker of this queue has arrived
 	asked    int
 	secrets  []string
-	inferred []string
+	inferred []secret.Entry
 	news     chan struct{} // closed, and replaced, with each page
 }
 
@@ -47,7 +49,7 @@ func (rs *rounds) add(queue string, own bool, records []shared, ends bool) {
 		case s.Secret != "":
 			rs.secrets = append(rs.secrets, s.Secret)
 		case s.Inferred != "":
-			rs.inferred = append(rs.inferred, s.Inferred)
+			rs.inferred = append(rs.inferred, secret.Entry{Text: s.Inferred, Kind: s.Kind})
 		case s.Reply != nil:
 			rs.replies[s.Reply.ID] = *s.Reply
 		case own && s.Status != nil:
@@ -186,10 +188,10 @@ func (l *Log) Conceal(secret string) {
 }
 
 // Infer is like Conceal for an inferred secret, which must not be empty.
-func (l *Log) Infer(line string) { l.share(shared{Inferred: line}, false) }
+func (l *Log) Infer(s secret.Entry) { l.share(shared{Inferred: s.Text, Kind: s.Kind}, false) }
 
 // Inferred returns what other and earlier workers have inferred since the last call.
-func (l *Log) Inferred() []string {
+func (l *Log) Inferred() []secret.Entry {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	lines := l.rounds.inferred

@@ -4,9 +4,11 @@ package mask
 
 import (
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -20,6 +22,9 @@ type Mask struct {
 
 	broken atomic.Pointer[fault.PanicError] // of a list that it follows
 	stops  []func()                         // of the lists of [Mask.FollowPlays]
+
+	mu      sync.RWMutex
+	literal map[string]bool // see [Mask.NoteLiteral]
 }
 
 // Add masks the secrets from now on.
@@ -33,12 +38,39 @@ func (m *Mask) Known() []sh.Secret {
 // Error returns err without secrets, see [fault.Masked].
 func (m *Mask) Error(err error) error { return fault.Masked(err, m) }
 
+// NoteLiteral notes the name of a task that a playbook spells out, so that no guess masks it.
+func (m *Mask) NoteLiteral(name string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.literal == nil {
+		m.literal = map[string]bool{}
+	}
+	m.literal[name] = true
+}
+
+// title masks the task of an event. The item of a loop is data.
+func (m *Mask) title(e *report.Event) {
+	name, item := redact.SplitTitle(e.Task)
+	m.mu.RLock()
+	e.LiteralName = m.literal[name]
+	m.mu.RUnlock()
+	if e.LiteralName {
+		e.Task = m.Strict().Text(name) + m.Text(item)
+	} else {
+		e.Task = m.Text(e.Task)
+	}
+}
+
 // Event masks every text of the event.
 func (m *Mask) Event(e *report.Event) {
 	for _, s := range []*string{&e.Stage, &e.Source, &e.Place, &e.Role} { // they identify a task, and hold no data
 		*s = m.Certain().Text(*s)
 	}
-	for _, s := range []*string{&e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning} {
+	m.title(e)
+	if p := e.Printed; p != nil {
+		e.Printed = &report.Printed{Found: m.Strict().Text(p.Found), YAML: m.Strict().Text(p.YAML)}
+	}
+	for _, s := range []*string{&e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning} {
 		*s = m.Text(*s)
 	}
 	if l := e.Leftover; l != nil {

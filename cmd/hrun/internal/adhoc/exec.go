@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner"
@@ -111,6 +112,7 @@ arguments may use templates and variables. "hrun doc" lists the modules.
 }
 
 func runScript(ctx context.Context, in *invocation.Invocation, f *execFlags, pattern string, s sh.Script) error {
+	f.inventory.Need = varsplugins.ForLogins
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
@@ -118,6 +119,7 @@ func printFacts(ctx context.Context, in *invocation.Invocation, f *factsFlags, a
 	if f.factTimeout <= 0 {
 		return cmderr.Usagef("--fact-timeout %s must be positive", f.factTimeout)
 	}
+	f.inventory.Need = varsplugins.ForLogins
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err

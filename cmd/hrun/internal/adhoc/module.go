@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/recipes"
@@ -46,6 +49,7 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 		return err
 	}
 	f.inventory.OnlyPlaybooks, f.inventory.RecipeDirs = true, []string{"."} // localhost needs no inventory
+	f.inventory.Need = f.moduleNeed()
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err
@@ -105,6 +109,17 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 	err = errors.Join(err, out.close())
 	guard.after()
 	return err
+}
+
+// moduleNeed returns what the call uses variables for. Some modules read them without a template in their arguments.
+func (f *execFlags) moduleNeed() varsplugins.Need {
+	name := project.ShortName(f.module)
+	includes := strings.HasPrefix(name, "include") || strings.HasPrefix(name, "import_")
+	reads := slices.Contains([]string{"template", "debug", "assert", "validate_argument_spec"}, name)
+	if includes || reads || jinja.IsTemplate(f.module+" "+f.arguments) {
+		return varsplugins.ForTasks
+	}
+	return varsplugins.ForLogins
 }
 
 // play returns the play, as if it had been read from a playbook.

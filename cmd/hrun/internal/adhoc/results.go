@@ -88,7 +88,7 @@ func (r *results) Item(host string, got observe.Result) { r.Result(host, got) }
 
 // Result implements [observe.Observer]. It prints the events of a call, and then its result.
 func (r *results) Result(host string, got observe.Result) {
-	data := got.Values
+	data := got.AsPrinted()
 	if data == nil {
 		return
 	}
@@ -113,6 +113,7 @@ func (r *results) Result(host string, got observe.Result) {
 	}
 	if r.module == "debug" {
 		last.Found, last.YAML = "", "" // they repeat the result
+		last.Printed = nil
 	}
 	r.send(events)
 	maps.DeleteFunc(data, func(key string, _ any) bool { // what has been said

@@ -130,9 +130,7 @@ func display(in *invocation.Invocation, line commandLine, settings ansiblecfg.Ou
 		o.Color = !settings.NoColor && in.Config.Getenv("NO_COLOR") == "" && in.Config.Getenv("TERM") != "dumb"
 	}
 	o.Color = o.Color || settings.ForceColor
-	if log != nil {
-		o.Stdout = log.Tee(in.Stdout)
-	}
+	o.Log = log
 	return o
 }
 

@@ -31,6 +31,12 @@ func newPluginProject(t *testing.T, tasks ...string) project {
 	return p
 }
 
+// withoutAnsible returns the start of a command line that finds no ansible-core.
+func (p project) withoutAnsible() string {
+	p.expect("mkdir tools && ln -s /bin/* tools && rm -f tools/ansible*", 0)
+	return "PATH=$PWD/bin:$PWD/tools "
+}
+
 func (p project) lacks(out string, secrets ...string) {
 	p.Helper()
 	for _, secret := range secrets {
@@ -69,7 +75,7 @@ func TestVarsPluginsRunOrAreRefused(t *testing.T) {
 			p.write("ansible.cfg", "[defaults]\n"+c.config)
 			const line = " ansible-playbook -i one site.yml"
 
-			stdout, stderr, status := p.run("PATH=$PWD/bin:$(mkdir tools && ln -s /bin/* tools && rm tools/ansible* && echo $PWD/tools)" + line)
+			stdout, stderr, status := p.run(p.withoutAnsible() + line)
 			if out := stdout + stderr; status == 0 || !strings.Contains(out, "needs ansible-core") || !strings.Contains(out, "add "+c.key+" to HRUN_IGNORE_SETTINGS") {
 				t.Fatalf("without ansible-core, the run exits with %d:\n%s", status, out)
 			}
@@ -81,6 +87,34 @@ func TestVarsPluginsRunOrAreRefused(t *testing.T) {
 			p.expect("HRUN_IGNORE_SETTINGS="+c.key+line, 0, `"the default"`, "has no effect")
 		})
 	}
+}
+
+const withoutValues = "going on without the values of vars plugins"
+
+func TestListsGoOnIfAVarsPluginFails(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
+	p := newPluginProject(t, `debug: {msg: "{{ database }}"}`)
+	p.write("vars_plugins/cmdb.py", varsModule("raise OSError('no key')"))
+	p.expect("hrun apply site.yml -i one --syntax-check", 0, withoutValues, "no key")
+	p.expect("ansible-playbook site.yml -i one --syntax-check", 0, withoutValues)
+	p.expect("hrun exec -i one a -- true", 1, "no key")
+}
+
+func TestOnlyCommandsThatUseVariablesNeedAnsibleForAVarsPlugin(t *testing.T) {
+	p := newPluginProject(t, showDatabase, "import_role: {name: r}")
+	p.write("vars_plugins/cmdb.py", varsModule(cmdb))
+	p.write("roles/r/vars_plugins/other.py", varsModule(cmdb))
+	p.write("one", "a ansible_host=127.0.0.1 ansible_port=1 hrun_state="+p.path("state"))
+	p.write("host_vars/a.yml", "ansible_connection: local")
+	hrun := p.withoutAnsible() + "hrun "
+	for _, line := range []string{"apply site.yml -i one --list-tasks", "apply site.yml -i one --syntax-check", "exec -i one a -- true", "exec -i one a -m ping", "ssh -i one a -- true"} {
+		p.expect(hrun+line, 0, withoutValues)
+	}
+	for _, line := range []string{"apply site.yml -i one --check", "exec -i one a -m debug -a var=database", "exec -i one a -a 'echo {{ database | d }}'", "inventory -i one --list"} {
+		p.expect(hrun+line, 1, "needs ansible-core")
+	}
+	p.write("vars_plugins/cmdb.py", varsModule(`return {"ansible_port": 2}`))
+	p.expect(hrun+"exec -i one a -- true", 1, "needs ansible-core")
 }
 
 func TestOtherCommandsGetTheValuesOfVarsPlugins(t *testing.T) {

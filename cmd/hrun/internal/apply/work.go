@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
@@ -37,6 +38,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	connection := &f.connection
 	if f.listing() { // which needs no passwords
 		connection = &flags.Connection{}
+		f.inventory.Need = varsplugins.ForLists
 	}
 	compiled := slices.DeleteFunc(slices.Clone(names), in.Config.Catalog.IsPlaybook)
 	f.inventory.RecipeDirs, f.inventory.OnlyPlaybooks = in.Config.Catalog.SourceDirs(compiled), len(compiled) == 0 && len(names) > 0

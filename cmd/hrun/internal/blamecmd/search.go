@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
@@ -66,7 +67,7 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 		a.add(o.Before)
 	}
 	for _, text := range a.secrets {
-		d.Infer(text)
+		d.Infer(text, secret.NoLog)
 	}
 	a.Task = d.Shown(a.Task)
 	a.Path = d.Shown(a.Path)

@@ -22,6 +22,8 @@ type Options struct {
 	Columns        int // of the terminal, or 0
 	Check          bool
 
+	Log *Log // gets a copy of the output; may be nil
+
 	OnlyPlugins bool // the command has its own output, so the run only serves callback plugins
 	NoDiffs     bool // plugins get none, although the tasks ask for them
 
@@ -71,12 +73,9 @@ type host struct {
 // New returns the callback that the options select.
 func New(o Options) *Run {
 	r := &Run{options: o, screen: &screen{Options: o}, hosts: map[string]*host{}, working: map[string]int{}, begun: map[string]bool{}}
-	r.format = (&text{screen: r.screen})
-	switch {
-	case o.OnlyPlugins:
-		r.format = silent{}
-	case o.JSON:
-		r.format = &document{screen: r.screen}
+	r.format = silent{}
+	if !o.OnlyPlugins {
+		r.format = newNative(r.screen)
 	}
 	return r
 }

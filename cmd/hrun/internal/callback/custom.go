@@ -18,6 +18,11 @@ func (s *stats) addCustom(r result) {
 	if r.Hidden && r.task.Module == "set_stats" && r.status != skipped {
 		s.hidden = append(s.hidden, r.task.Place.String())
 	}
+	addStats(s.custom, r)
+	addStats(s.printed, r.asPrinted())
+}
+
+func addStats(custom map[string]map[string]any, r result) {
 	set, _ := r.Values["ansible_stats"].(map[string]any)
 	data, _ := set["data"].(map[string]any)
 	var host string
@@ -25,13 +30,13 @@ func (s *stats) addCustom(r result) {
 		host = r.task.Host
 	}
 	for name, v := range data {
-		if s.custom[host] == nil {
-			s.custom[host] = map[string]any{}
+		if custom[host] == nil {
+			custom[host] = map[string]any{}
 		}
-		if old, isSet := s.custom[host][name]; isSet && set["aggregate"] == true {
+		if old, isSet := custom[host][name]; isSet && set["aggregate"] == true {
 			v = aggregate(old, v)
 		}
-		s.custom[host][name] = v
+		custom[host][name] = v
 	}
 }
 
@@ -98,13 +103,13 @@ func mergeDeeply(old, added map[string]any) map[string]any {
 
 // artifacts returns the custom statistics for callback plugins, and a warning for each that they do not get.
 // AWX passes them to the next job of a workflow, which would take a masked value for the real one.
-func (s *stats) artifacts() (custom map[string]map[string]any, warnings []string) {
+func (s *stats) artifacts(all map[string]map[string]any) (custom map[string]map[string]any, warnings []string) {
 	const left = "callback plugins do not get %s, so a job's artifacts lack it"
 	for _, place := range s.hidden {
 		warnings = append(warnings, warning.AnsibleDifference.Label(place+": "+fmt.Sprintf(left, "what set_stats sets under no_log")))
 	}
 	custom = map[string]map[string]any{}
-	for host, values := range s.custom {
+	for host, values := range all {
 		custom[host] = map[string]any{}
 		for name, v := range values {
 			if strings.Contains(toJSON(v, 0), secret.Placeholder) {

@@ -18,6 +18,7 @@ type feed struct {
 	mask    observe.Mask
 	warn    func(labeled string)
 	noDiffs bool
+	logged  bool // ansible-core copies what plugins print to log_path
 
 	plays    []observe.Play  // of all playbooks
 	playbook int             // the index of the first play of the playbook that has started, or -1
@@ -38,7 +39,7 @@ type attempt struct {
 }
 
 func newFeed(ctx context.Context, session *callbacks.Session, projects []observe.Project, o Options) *feed {
-	f := &feed{ctx: ctx, session: session, mask: o.Mask, warn: o.Warn, noDiffs: o.NoDiffs, playbook: -1, attempts: map[string]attempt{}}
+	f := &feed{ctx: ctx, session: session, mask: o.Mask, warn: o.Warn, noDiffs: o.NoDiffs, logged: o.Log != nil, playbook: -1, attempts: map[string]attempt{}}
 	for _, p := range projects {
 		f.plays = append(f.plays, p.Plays...)
 	}
@@ -235,6 +236,21 @@ func (f *feed) send(method string, r result) {
 	if !f.begun[key(r.task)] {
 		return
 	}
+	e := callbacks.Event{
+		"op": "result", "method": method, "key": key(r.task), "host": r.task.Host, "title": r.task.Title, "values": f.values(method, r),
+		"loops": len(r.items) > 0, "hidden": r.Hidden, "ignored": r.status == ignored, "delegate": r.Delegate, "why": r.why,
+	}
+	if f.showsPrinted() && r.prints() {
+		e["printed"] = f.values(method, r.asPrinted())
+	}
+	f.session.Send(e)
+}
+
+// showsPrinted reports whether a stdout callback gets what tasks print on purpose. No other plugin does.
+func (f *feed) showsPrinted() bool { return f.session.HasStdout() && !f.logged }
+
+// values returns those of a result as a method of the plugins gets them.
+func (f *feed) values(method string, r result) object {
 	values := r.document()
 	if strings.HasPrefix(method, "v2_runner_item_") {
 		values["_ansible_item_label"] = r.Label
@@ -248,10 +264,7 @@ func (f *feed) send(method string, r result) {
 	if f.noDiffs {
 		dropDiffs(values)
 	}
-	f.session.Send(callbacks.Event{
-		"op": "result", "method": method, "key": key(r.task), "host": r.task.Host, "title": r.task.Title, "values": values,
-		"loops": len(r.items) > 0, "hidden": r.Hidden, "ignored": r.status == ignored, "delegate": r.Delegate, "why": r.why,
-	})
+	return values
 }
 
 func dropDiffs(values object) {
@@ -266,9 +279,13 @@ func dropDiffs(values object) {
 
 func (f *feed) finish(s *stats) {
 	f.endBatch()
-	custom, warnings := s.artifacts()
+	custom, warnings := s.artifacts(s.custom)
+	e := callbacks.Event{"op": "stats", "hosts": s.summary(), "custom": custom}
+	if f.showsPrinted() {
+		e["printed"], warnings = s.artifacts(s.printed)
+	}
 	for _, text := range warnings {
 		f.warn(text)
 	}
-	f.session.Send(callbacks.Event{"op": "stats", "hosts": s.summary(), "custom": custom})
+	f.session.Send(e)
 }

@@ -9,6 +9,7 @@ type counts struct{ ok, changed, unreachable, failed, skipped, rescued, ignored 
 type stats struct {
 	hosts   map[string]*counts
 	custom  map[string]map[string]any // of set_stats, by host; "" has those of the run
+	printed map[string]map[string]any // the same for the run's own output
 	hidden  []string                  // the places of set_stats under no_log
 	waiting bool
 }
@@ -19,6 +20,7 @@ func (s *stats) count(r result) {
 	}
 	if s.hosts == nil {
 		s.hosts, s.custom = map[string]*counts{}, map[string]map[string]any{}
+		s.printed = map[string]map[string]any{}
 	}
 	c := s.hosts[r.task.Host]
 	if c == nil {

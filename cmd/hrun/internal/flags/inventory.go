@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -34,6 +35,8 @@ type Inventory struct {
 	OnlyPlaybooks bool
 
 	Connection string // of the hosts that set none; may be empty
+
+	Need varsplugins.Need // what the command uses variables for
 
 	Watch input.Watch // observes the files and programs that the inventory uses
 
@@ -69,7 +72,7 @@ func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inven
 	source := in.Secrets(f.Files)
 	f.readVault = sync.OnceValues(func() ([]inventory.Password, error) { return f.vaultPasswords(ctx, in) })
 	from := inventory.Sources{
-		Context:        input.WithWatch(ctx, f.Watch),
+		Context:        input.WithWatch(varsplugins.WithNeed(ctx, f.Need), f.Watch),
 		Prompt:         func(question string) (string, error) { return in.AskVariable(ctx, question) },
 		VaultPasswords: f.readVault,
 		Secret: func(name string) (string, error) {

@@ -57,7 +57,12 @@ func (h hiding) Report(e report.Event) {
 			e.Err = errors.New(text)
 		}
 	}
-	e.Stage, e.Task = h.policy.Name(e.Stage), h.policy.Title(e.Task, e.Playbook)
+	e.Stage = h.policy.Name(e.Stage)
+	if e.LiteralName {
+		e.Task = h.policy.LiteralTitle(e.Task)
+	} else {
+		e.Task = h.policy.Title(e.Task, e.Playbook)
+	}
 	e.Hint, e.Warning = h.policy.Message(e.Hint), h.policy.Warning(e.Warning, e.WarningName)
 	for _, text := range []*string{&e.Found, &e.Stdout, &e.Stderr} {
 		*text = h.policy.Text(*text)
@@ -82,6 +87,9 @@ func (h hiding) Report(e report.Event) {
 		s.Field, s.Expect = h.policy.Message(s.Field), h.policy.Text(s.Expect)
 		s.Path, s.Summary.Planned, s.Summary.Done = h.policy.Name(s.Path), h.policy.Message(s.Summary.Planned), h.policy.Message(s.Summary.Done)
 		e.Steps[i] = s
+	}
+	if h.outlet != outlet.Callback { // that one prints the results of tasks instead
+		e = e.AsPrinted()
 	}
 	h.Reporter.Report(e)
 }

@@ -70,6 +70,8 @@ func TestEveryFieldSurvives(t *testing.T) {
 	r.Report(report.Event{Kind: report.Done, Summary: summary})
 	r.End(at(40), Ending{})
 	run := assemble(t, r)
+	e.Printed = nil       // it must not be stored
+	e.LiteralName = false // it only decides how the name is masked
 	if diff := cmp.Diff(e, run.Entries[0].Event, cmp.Transformer("text", error.Error)) + cmp.Diff(summary, run.Summary); diff != "" {
 		t.Error(diff)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
@@ -97,6 +98,7 @@ func (f *sshFlags) run(ctx context.Context, in *invocation.Invocation, pattern s
 		return cmderr.Usagef("--tty needs a terminal as standard input")
 	}
 	f.connection.LoginOnly = !f.become
+	f.inventory.Need = varsplugins.ForLogins
 	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
 	if err != nil {
 		return err

@@ -46,6 +46,7 @@ class Plugin:
     def __init__(self, name, limit):
         self.name, self.limit = name, limit
         self.instance = None
+        self.is_stdout = False
         self.alters = False  # there has been a warning that it changes tasks
         self.hung = set()  # the methods that are no longer called
 
@@ -114,6 +115,7 @@ class Plugins:
     def load(self, name, enabled, stdout):
         """Loads a plugin if Ansible would, and returns whether it has."""
         plugin = Plugin(name, self._limit)
+        plugin.is_stdout = stdout
 
         def work():
             try:
@@ -131,11 +133,13 @@ class Plugins:
     def may_stop_at_tasks(self):
         return any(_may_stop_at_tasks(type(plugin.instance)) for plugin in self._all)
 
-    def send(self, method, *args, at_start=False, watched=(), **kwargs):
+    def send(self, method, *args, at_start=False, watched=(), printed=None, **kwargs):
+        """Calls a method of each plugin. If printed is set, the stdout callback gets that as its argument."""
         for plugin in self._all:
             if method not in plugin.hung:
                 self._manager._callback_plugins = [plugin.instance]
-                self._timed(plugin, method, lambda: self._manager.send_callback(method, *args, **kwargs), plugin.limit)
+                own = (printed,) if plugin.is_stdout and printed is not None else args
+                self._timed(plugin, method, lambda: self._manager.send_callback(method, *own, **kwargs), plugin.limit)
                 self._judge_changes(plugin, at_start, *watched)
 
     def set_play_context(self, play_context):
@@ -329,13 +333,15 @@ class Events:
 
     def result(self, message):
         method = message["method"]
-        result = objects.result(self._world.host(message["host"]), self._tasks[message["key"]][0], message)
+        host, task = self._world.host(message["host"]), self._tasks[message["key"]][0]
+        result = objects.result(host, task, message)
+        printed = objects.result(host, task, dict(message, values=message["printed"])) if "printed" in message else None
         if "diff" in message["values"] and method.endswith("_ok"):
             self._send("v2_on_file_diff", result)
         if method == "v2_runner_on_failed":
             self._send(method, result, ignore_errors=message["ignored"] or None)
         else:
-            self._send(method, result)
+            self._send(method, result, printed=printed)
 
     def notify(self, message):
         self._notified.append((self._new_task(message), message["host"]))
@@ -368,7 +374,8 @@ class Events:
             self._send("v2_playbook_on_no_hosts_remaining")
 
     def stats(self, message):
-        self._send("v2_playbook_on_stats", objects.stats(message))
+        printed = objects.stats(dict(message, custom=message["printed"])) if "printed" in message else None
+        self._send("v2_playbook_on_stats", objects.stats(message), printed=printed)
         self._plugins.warn_of_late_changes()
 
     def wait(self, _message):

@@ -24,5 +24,5 @@
     - {name: no output is an empty text, assert: {that: silent | length == 0}}
     - {name: omit in an item, debug: {msg: "{{ item.msg }}"}, loop: [{msg: "{{ omit }}"}]}
     - {name: the words yes and no, set_fact: flag=yes other=no}
-    - {name: yes is true, assert: {that: [flag, not 'maybe' | bool]}}
+    - {name: yes is true, assert: {that: [flag is sameas true, not other, not 'maybe' | bool]}}
     - {name: no is false, fail: {}, when: other}
