@@ -1,12 +1,11 @@
 package session
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 )
@@ -31,13 +30,14 @@ func enclosingRuns() (runs []string) {
 	return runs
 }
 
-// parentOf returns the parent of a process, or 0 (proc_pid_stat(5)).
-func parentOf(pid int) int {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
-	if len(fields) < 2 {
-		return 0
+// isAncestor reports whether the process of a run has started this one, directly or not.
+func isAncestor(run string) bool {
+	_, presence, _ := strings.Cut(run, " ")
+	where := here()
+	for pid := os.Getppid(); pid > 0; pid = parentOf(pid) {
+		if strings.HasPrefix(presence, fmt.Sprintf("%s %d ", where, pid)) {
+			return true
+		}
 	}
-	parent, _ := strconv.Atoi(string(fields[1]))
-	return parent
+	return false
 }

@@ -63,6 +63,11 @@ func (s *Session) waitsForTurn(ctx context.Context, err error, since time.Time) 
 	if !ok || left <= 0 || ctx.Err() != nil {
 		return false
 	}
+	for _, run := range locked.Runs {
+		if isAncestor(run) && !slices.Contains(s.manager.within, run) {
+			return false // it waits for this run, which cannot share its lock
+		}
+	}
 	if waited > longWait {
 		s.warnOfHolder(locked)
 	}
