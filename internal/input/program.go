@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 	"strings"
 	"sync"
@@ -22,6 +23,7 @@ type Program struct {
 	TimeHint string            // ends the error after a timeout; may be empty
 	Stdin    []byte            // nil means none
 	Stderr   func(text string) // gets what the program has printed there, unless the error has that; may be nil
+	Live     io.Writer         // also gets its stderr, at once; may be nil
 }
 
 // Patience is the timeout for programs that print a secret or an inventory.
@@ -47,6 +49,9 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	printed, complaint := &output{limit: p.Limit, over: tooLong}, &output{limit: p.Limit, over: tooLong}
 	cmd := exec.Command(p.Args[0], p.Args[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, printed, complaint
+	if p.Live != nil {
+		cmd.Stderr = io.MultiWriter(complaint, p.Live)
+	}
 	cmd.Env = append(cmd.Environ(), p.Env...)
 	if p.Stdin != nil {
 		cmd.Stdin = bytes.NewReader(p.Stdin)

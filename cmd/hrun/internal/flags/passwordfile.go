@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,8 +16,8 @@ import (
 
 // readPasswordFile returns the content of a password file or, like Ansible, its output if it
 // is a program. The executable bit is not enough, because some file systems set it on
-// every file.
-func readPasswordFile(ctx context.Context, file string, args ...string) (text []byte, ran bool, err error) {
+// every file. Live gets the program's stderr at once, and may be nil.
+func readPasswordFile(ctx context.Context, file string, live io.Writer, args ...string) (text []byte, ran bool, err error) {
 	if file, err = expandHome(file); err != nil {
 		return nil, false, err
 	}
@@ -27,7 +28,7 @@ func readPasswordFile(ctx context.Context, file string, args ...string) (text []
 	if text, err = input.File(ctx, file, input.Secret); err == nil && !bytes.HasPrefix(input.Text(text), []byte("#!")) && !bytes.Contains(input.Value(text), []byte{0}) {
 		return text, false, nil
 	}
-	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience}
+	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience, Live: live}
 	if text, err = program.Output(ctx); err != nil {
 		return nil, true, fmt.Errorf("running the executable %s: %w", paths.Abs(file), err)
 	}
@@ -46,7 +47,7 @@ func expandHome(file string) (string, error) {
 // passwordIn returns the first line of a password file that is not blank. Surrounding spaces
 // count only in the output of a program.
 func passwordIn(ctx context.Context, file string) (inventory.Password, error) {
-	text, ran, err := readPasswordFile(ctx, file)
+	text, ran, err := readPasswordFile(ctx, file, nil)
 	if err != nil {
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -85,7 +86,7 @@ func (f *Inventory) readVaultIDs(ctx context.Context, in *invocation.Invocation,
 		if id.configured && f.config.File != "" { // it may have changed since a plan was saved
 			readCtx = input.WithWatch(ctx, f.Watch)
 		}
-		found, err := id.passwords(readCtx, cmp.Or(id.label, f.config.VaultLabel, "default"), ask)
+		found, err := id.passwords(readCtx, cmp.Or(id.label, f.config.VaultLabel, "default"), in.Stderr, ask)
 		all = append(all, found...)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("vault password: %w", err))
@@ -102,7 +103,7 @@ func (f *Inventory) readVaultIDs(ctx context.Context, in *invocation.Invocation,
 
 // passwords returns the password exactly as ansible-vault reads it, which is the one to
 // encrypt with. If that has a byte-order mark or surrounding whitespace, the one without follows.
-func (id vaultID) passwords(ctx context.Context, label string, ask asker) ([]inventory.Password, error) {
+func (id vaultID) passwords(ctx context.Context, label string, stderr io.Writer, ask asker) ([]inventory.Password, error) {
 	const space = " \t\n\r\v\f"
 	if id.prompt {
 		question := "vault password: "
@@ -118,8 +119,9 @@ func (id vaultID) passwords(ctx context.Context, label string, ask asker) ([]inv
 	var args []string
 	if strings.HasSuffix(strings.TrimSuffix(id.source, filepath.Ext(id.source)), "-client") { // Ansible's convention for keyring scripts
 		args = []string{"--vault-id", label}
+		stderr = nil // Ansible shows theirs only after a failure
 	}
-	text, ran, err := readPasswordFile(ctx, id.source, args...)
+	text, ran, err := readPasswordFile(ctx, id.source, stderr, args...)
 	if err != nil {
 		return nil, err
 	}

@@ -135,7 +135,7 @@ func (v *Vault) readNew(ctx context.Context, in *invocation.Invocation, id vault
 	if strings.ContainsFunc(label, func(r rune) bool { return r == ';' || unicode.IsControl(r) }) || label != strings.TrimSpace(label) {
 		return VaultKey{}, cmderr.Usagef("the vault ID %q cannot be part of a vault's header", label)
 	}
-	passwords, err := id.passwords(ctx, label, func(ctx context.Context, question string) (inventory.Password, error) {
+	passwords, err := id.passwords(ctx, label, in.Stderr, func(ctx context.Context, question string) (inventory.Password, error) {
 		first, err := ask(ctx, "new "+question)
 		if err != nil {
 			return "", err
