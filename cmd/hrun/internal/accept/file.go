@@ -4,12 +4,14 @@ package accept
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
@@ -78,15 +80,51 @@ func readEntry(item value.Node, inv *inventory.Inventory) (*entry, error) {
 	if texts["hosts"] == "" {
 		return e, nil
 	}
-	hosts, err := inv.Match(texts["hosts"])
+	e.hosts, err = match(inv, texts["hosts"])
 	if err != nil { // not wrapped: its exit code is for a pattern on the command line
 		return nil, item.Place.Errorf("hosts: %v", err)
 	}
-	e.hosts = map[string]bool{}
-	for _, h := range hosts {
-		e.hosts[h.Name] = true
-	}
 	return e, nil
+}
+
+// match returns the hosts of a pattern, as a play would. One file may serve several inventories, so an
+// unknown name is an error only if it looks misspelled.
+func match(inv *inventory.Inventory, pattern string) (map[string]bool, error) {
+	names, unmatched, err := roster.Unwrap(inv.Roster(inventory.Host{Name: "localhost"})).Match(pattern)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range unmatched {
+		_, err := inv.Match(name)
+		if none, ok := errors.AsType[*inventory.NoMatchError](err); ok && isMisspelled(name, none.Nearest) {
+			return nil, err
+		}
+	}
+	hosts := map[string]bool{}
+	for _, name := range names {
+		hosts[name] = true
+	}
+	return hosts, nil
+}
+
+// isMisspelled is false for names such as db and lb, or web1 and web2. Nearest may be empty.
+func isMisspelled(name, nearest string) bool {
+	return nearest != "" && len(name) > 2 && !strings.ContainsAny(name, "0123456789*")
+}
+
+// joined returns a list of patterns as one pattern, or else the value that is none.
+func joined(n value.Node) value.Node {
+	var parts []string
+	for _, item := range n.Items {
+		if item.Text == "" || item.Kind == value.Null || item.Kind == value.Vault {
+			return item
+		}
+		parts = append(parts, item.Text)
+	}
+	if n.Kind != value.List {
+		return n
+	}
+	return value.Node{Place: n.Place, Kind: value.Text, Text: strings.Join(parts, ",")}
 }
 
 // readKeys returns the values of an entry, each on one line.
@@ -98,6 +136,9 @@ func readKeys(item value.Node) (map[string]string, error) {
 	known := slices.Concat(required, []string{"hosts"})
 	texts := map[string]string{}
 	for _, pair := range item.Pairs {
+		if pair.Key == "hosts" {
+			pair.Value = joined(pair.Value)
+		}
 		text := strings.TrimSpace(pair.Value.Text)
 		switch kind := pair.Value.Kind; {
 		case !slices.Contains(known, pair.Key):
