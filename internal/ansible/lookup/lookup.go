@@ -123,6 +123,9 @@ func Acts(plugin string) bool { return plugins[shortName(plugin)].traits&acts !=
 
 var generators = lazyregexp.New(`^\s*(/usr)?(/bin/)?(date|uuidgen|pwgen|openssl +rand)( [^;&|<>$\x60\n]*)?$`)
 
+// usesFile matches the options with which a generator reads or writes a file.
+var usesFile = lazyregexp.New(` -out|^\s*\S*date\b.*\s['"]?(-[uR]*[rf]|--re|--f)|^\s*\S*pwgen\b.*\s(-\w*H|--sha1)`)
+
 // Varies reports whether a lookup only reads the clock or makes something up, and so differs each time.
 func Varies(plugin string, terms []any) bool {
 	all := func(is func(term string) bool) bool {
@@ -137,7 +140,7 @@ func Varies(plugin string, terms []any) bool {
 	case "password":
 		return all(func(term string) bool { return strings.HasPrefix(strings.TrimSpace(term)+" ", os.DevNull+" ") })
 	case "pipe":
-		return all(func(term string) bool { return generators().MatchString(term) && !strings.Contains(term, " -out") })
+		return all(func(term string) bool { return generators().MatchString(term) && !usesFile().MatchString(term) })
 	}
 	return false
 }
