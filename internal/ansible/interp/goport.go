@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -31,7 +32,7 @@ func isFirstTask(pattern, name string, sc *scope) bool {
 	return false
 }
 
-// moduleDefaults returns [Arrival.Defaults].
+// moduleDefaults returns [Arrival.Defaults], which leaves out the arguments that change nothing.
 func moduleDefaults(w *walker, sc *scope, view func(vars.Ranked) *vars.View) func(module string) (*jinja.Dict, error) {
 	if len(sc.keywords.ModuleDefaults) == 0 {
 		return nil
@@ -43,6 +44,9 @@ func moduleDefaults(w *walker, sc *scope, view func(vars.Ranked) *vars.View) fun
 		for _, n := range c.defaults(k, w.run.modules[module]) {
 			for name, v := range k.Mapping(&n).All {
 				all.Set(name, v)
+				if param, _ := name.(string); isOwnDefault(w.run.modules[module], param, v) {
+					all.Delete(param)
+				}
 			}
 		}
 		return all, k.Err
@@ -57,4 +61,19 @@ func noteFailedBuild(c *call, work *GoWork) {
 	} else if len(vars.Record(nil, work.Assigned.Assign)) > 0 {
 		c.changeVars(work.Assigned.Assign)
 	}
+}
+
+// isOwnDefault reports whether an argument only says what the module does without it.
+func isOwnDefault(m module.Module, name string, v any) bool {
+	p, _ := m.Param(name)
+	switch usual := p.Default.(type) {
+	case bool:
+		given, ok := module.Bool(v)
+		return ok && given == usual
+	case string:
+		return v == usual
+	case int:
+		return v == int64(usual)
+	}
+	return false
 }

@@ -21,9 +21,9 @@ import (
 type Source struct {
 	Tasks []Task
 
-	selected map[string]bool // the names that follow a dot
-	chosenBy map[string]bool // the fields that decide a conditional expression
-	included map[string]bool // by assigned field: all its assignments are in the cases of a switch
+	uses     map[string][]use // by the names that follow a dot
+	chosenBy map[string]bool  // the fields that decide a conditional expression
+	included map[string]bool  // by assigned field: all its assignments are in the cases of a switch
 }
 
 // Task is a task of the original role that has a name.
@@ -50,7 +50,7 @@ func In(ctx context.Context, dir string) *Source {
 }
 
 func read(dir string) *Source {
-	s := &Source{selected: map[string]bool{}, chosenBy: map[string]bool{}, included: map[string]bool{}}
+	s := &Source{uses: map[string][]use{}, chosenBy: map[string]bool{}, included: map[string]bool{}}
 	for _, name := range project.GoFiles(dir) {
 		set := token.NewFileSet()
 		file, err := parser.ParseFile(set, filepath.Join(dir, name), nil, parser.ParseComments|parser.SkipObjectResolution)
@@ -64,7 +64,7 @@ func read(dir string) *Source {
 }
 
 // Reads reports whether Go code may read a field. Otherwise, only templates read its variable.
-func (s *Source) Reads(field string) bool { return s.selected[field] }
+func (s *Source) Reads(field string) bool { return s.uses[field] != nil }
 
 // ChoosesBy reports whether a field is the condition of what was "a if field else b".
 func (s *Source) ChoosesBy(field string) bool { return s.chosenBy[field] }
@@ -76,7 +76,7 @@ func (s *Source) noteFields(file *ast.File) {
 	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			s.selected[n.Sel.Name] = true
+			s.uses[n.Sel.Name] = append(s.uses[n.Sel.Name], useAt(n, around))
 		case *ast.CallExpr:
 			if function, ok := n.Fun.(*ast.Ident); ok && function.Name == "choose" && len(n.Args) > 0 {
 				s.chosenBy[fieldOf(n.Args[0])] = true

@@ -37,6 +37,7 @@ type binding struct {
 	old *portsource.Source // see [port]
 
 	deferred []error // what is wrong with the variable, for [Scope.Need]
+	inexact  bool    // its only fault is that the field cannot have its value
 
 	found  bool       // the variable is set, if only by the field
 	value  value.Node // of the variable, evaluated
@@ -84,8 +85,13 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 	}
 	bindAll := func() (faults []error) {
 		view := s.View(r)
-		for _, b := range all {
-			faults = append(faults, b.report(s.bind(view, b, others))...)
+		found := make([][]decode.Fault, len(all))
+		for i, b := range all {
+			found[i] = s.bind(view, b, others)
+		}
+		s.judgeByReads(r, all, found)
+		for i, b := range all {
+			faults = append(faults, b.report(found[i])...)
 		}
 		return faults
 	}

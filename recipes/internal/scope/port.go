@@ -45,6 +45,7 @@ func (s *Scope) decode(b *binding, open decode.Opener) []decode.Fault {
 		how.Strict = f.Value.Kind() == reflect.Bool && s.old.ChoosesBy(f.Field.Name)
 	}
 	faults := f.DecodeExactly(b.value, open, how)
+	b.inexact = faults != nil
 	isTextForFalse := f.Value.Kind() == reflect.Bool && !f.Value.Bool() && (b.value.Kind == value.Text || b.value.Kind == value.Verbatim)
 	if s.old != nil && faults == nil && isTextForFalse {
 		program.PlayOf(s.host).Warn("%s", warning.AnsibleDifference.Labelf("%s is text, which the port in %s takes for false, even where "+

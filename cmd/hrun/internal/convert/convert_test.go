@@ -231,3 +231,17 @@ func TestOddFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestGeneratedTestHasAbsolutePaths(t *testing.T) {
+	p, err := role(t, "defaults/main.yml", `logs: "{{ base }}/logs"`, "tasks/main.yml", `
+- copy: {dest: "{{ out }}/{{ site }}.conf", content: x}
+- file: {path: "{{ logs }}", state: directory}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"base=/srv/example", "out=/srv/example", "site=example"} {
+		if !strings.Contains(story(p), want) {
+			t.Errorf("%s is not in:\n%s", want, story(p))
+		}
+	}
+}

@@ -22,7 +22,25 @@ var (
 // examples implements [typed.Call.Examples].
 func (s *source) examples(name string) []string {
 	n, _ := s.args.Get(name)
+	if slices.Contains([]string{"dest", "path", "src"}, name) {
+		s.notePathStart(n.Text, 0)
+	}
 	return s.expansions(n.Text, "/x", 0)
+}
+
+// notePathStart notes the variables that the template of a path starts with.
+func (s *source) notePathStart(text string, depth int) {
+	m := firstExpression().FindStringSubmatch(text)
+	if m == nil || m[1] != "" || depth > maxExampleDepth {
+		return
+	}
+	if s.pathStarts == nil {
+		s.pathStarts = map[string]bool{}
+	}
+	s.pathStarts[m[2]] = true
+	for _, n := range s.referents(m[2]) {
+		s.notePathStart(n.Text, depth+1)
+	}
 }
 
 // expansions fills in a template. An unknown value at its start becomes first.

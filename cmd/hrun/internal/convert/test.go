@@ -58,12 +58,15 @@ func factsFor(units ...*unit) string {
 // has a value for each variable that they need.
 func sampleInventory(groups []string, units ...*unit) string {
 	values := map[string]string{}
+	directories := map[string]bool{}
 	for _, u := range units {
+		maps.Copy(directories, u.pathStarts)
 		var read uses
 		for _, some := range u.log.jinja {
 			read.add(some)
 		}
 		groups = append(groups, read.groups...)
+		read.names = slices.AppendSeq(read.names, maps.Keys(u.pathStarts)) // a default may be the only one to read them
 		for _, name := range slices.Concat(read.names, read.indirect) {
 			v := u.find(name)
 			if (v == nil || v.written == nil && !v.Tested) && shape.IsKey(name) && !isMagic(name) && !u.tainted[name] && !slices.Contains(u.registered, name) &&
@@ -88,7 +91,7 @@ func sampleInventory(groups []string, units ...*unit) string {
 		text += "\n[all:vars]\n"
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if strings.HasSuffix(name, "_dir") || strings.HasSuffix(name, "_path") || strings.HasSuffix(name, "_home") || strings.HasSuffix(name, "_file") {
+		if directories[name] || strings.HasSuffix(name, "_dir") || strings.HasSuffix(name, "_path") || strings.HasSuffix(name, "_home") || strings.HasSuffix(name, "_file") {
 			values[name] = strings.Replace(values[name], "example", "/srv/example", 1)
 		} else if strings.HasSuffix(name, "_port") {
 			values[name] = "8080"

@@ -32,6 +32,7 @@ type unit struct {
 	localNames []string // of loops and of the keyword vars
 	prefix     string   // of most variables
 	literals   map[value.Place]*shape.Slot
+	pathStarts map[string]bool // the variables that need an absolute path in the generated test
 	guess      bool
 
 	shared map[*project.Task]bool // the handlers that are notified outside On

@@ -1,0 +1,126 @@
+package portsource
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+	"strconv"
+)
+
+// use is a place that names a field or a method.
+type use struct {
+	method     string      // that it is in; empty in any other function
+	conditions []condition // under which it is reached
+	loops      []string    // the variables of the loops around it
+}
+
+// condition is that of an if statement, with the value that it must have.
+type condition struct {
+	ast.Expr
+	holds bool
+}
+
+func useAt(n ast.Node, around []ast.Node) (u use) {
+	path := append(slices.Clip(around), n)
+	for i, outer := range around {
+		inner := path[i+1]
+		switch outer := outer.(type) {
+		case *ast.FuncDecl:
+			if outer.Recv != nil && !outer.Name.IsExported() {
+				u.method = outer.Name.Name
+			}
+		case *ast.IfStmt:
+			if inner == outer.Body || inner == outer.Else {
+				u.conditions = append(u.conditions, condition{outer.Cond, inner == outer.Body})
+			}
+		case *ast.BinaryExpr:
+			if inner == outer.Y && (outer.Op == token.LAND || outer.Op == token.LOR) {
+				u.conditions = append(u.conditions, condition{outer.X, outer.Op == token.LAND})
+			}
+		case *ast.RangeStmt:
+			if inner == outer.Body {
+				u.loops = append(u.loops, loopVariables(outer)...)
+			}
+		}
+	}
+	return u
+}
+
+func loopVariables(loop *ast.RangeStmt) (names []string) {
+	for _, x := range []ast.Expr{loop.Key, loop.Value} {
+		if name, ok := x.(*ast.Ident); ok && name.Name != "_" {
+			names = append(names, name.Name)
+		}
+	}
+	if loop.Value == nil { // the converter leaves out one that is not used
+		names = append(names, "item")
+	}
+	return names
+}
+
+// Reach reports whether Go code may get to read a field, and returns the variables of the loops that
+// it then is in. Values has the booleans and strings of the fields that are known.
+func (s *Source) Reach(field string, values map[string]any) (loops []string, reached bool) {
+	return s.reach(field, values, nil)
+}
+
+func (s *Source) reach(name string, values map[string]any, callees []string) (loops []string, reached bool) {
+	for _, u := range s.uses[name] {
+		ruledOut := slices.ContainsFunc(u.conditions, func(c condition) bool { return s.evaluate(c.Expr, values) == !c.holds })
+		if ruledOut || slices.Contains(callees, u.method) {
+			continue
+		}
+		if u.method != "" {
+			outer, called := s.reach(u.method, values, append(slices.Clip(callees), u.method))
+			if !called {
+				continue
+			}
+			loops = append(loops, outer...)
+		}
+		loops = append(loops, u.loops...)
+		reached = true
+	}
+	return loops, reached
+}
+
+// evaluate returns the value of an expression, or nil if that is not known.
+func (s *Source) evaluate(x ast.Expr, values map[string]any) any {
+	switch x := x.(type) {
+	case *ast.ParenExpr:
+		return s.evaluate(x.X, values)
+	case *ast.BasicLit:
+		if text, err := strconv.Unquote(x.Value); err == nil {
+			return text
+		}
+	case *ast.SelectorExpr:
+		_, assigned := s.included[x.Sel.Name]
+		if role, ok := x.X.(*ast.Ident); ok && role.Name == "r" && !assigned {
+			return values[x.Sel.Name]
+		}
+	case *ast.UnaryExpr:
+		if v, known := s.evaluate(x.X, values).(bool); known && x.Op == token.NOT {
+			return !v
+		}
+	case *ast.BinaryExpr:
+		return combine(x.Op, s.evaluate(x.X, values), s.evaluate(x.Y, values))
+	}
+	return nil
+}
+
+func combine(op token.Token, a, b any) any {
+	switch {
+	case op == token.LAND && (a == false || b == false):
+		return false
+	case op == token.LOR && (a == true || b == true):
+		return true
+	case a == nil || b == nil:
+		return nil
+	case op == token.LAND || op == token.LOR:
+		return a
+	case op == token.EQL:
+		return a == b
+	case op == token.NEQ:
+		return a != b
+	}
+	return nil
+}

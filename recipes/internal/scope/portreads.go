@@ -1,0 +1,69 @@
+package scope
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/recipes/internal/portsource"
+)
+
+// A role evaluates a variable in each task that reads it, and a port evaluates all of them at its start.
+
+// judgeByReads corrects the faults of each binding by where the port's source reads its field.
+func (s *Scope) judgeByReads(r vars.Ranked, all []*binding, faults [][]decode.Fault) {
+	if !s.exact || s.Incomplete {
+		return
+	}
+	source := portsource.In(s.build, s.at.Base)
+	if source == nil {
+		return
+	}
+	view := s.View(r)
+	values := map[string]any{}
+	for i, b := range all {
+		n, _, _ := view.Declaration(b.field.Name) // its error is among the faults
+		mayChange := n.HasTemplate() && source.Reads("Rebind")
+		if kind := b.field.Value.Type(); faults[i] == nil && !mayChange && (kind == reflect.TypeFor[bool]() || kind == reflect.TypeFor[string]()) {
+			values[b.field.Field.Name] = b.field.Value.Interface()
+		}
+	}
+	for i, b := range all {
+		loops, reached := source.Reach(b.field.Field.Name, values)
+		switch {
+		case faults[i] == nil && loops != nil:
+			faults[i] = s.readsLoopVariable(r, b, loops)
+		case s.old != nil && !reached && b.inexact: // newer ports have deferred fields for this
+			faults[i] = nil
+		}
+	}
+}
+
+var wordStart = lazyregexp.New(`([a-z0-9])([A-Z])`)
+
+// readsLoopVariable returns a fault if the site's template for a field reads one of these variables,
+// which have their Go names.
+func (s *Scope) readsLoopVariable(r vars.Ranked, b *binding, loops []string) []decode.Fault {
+	f := b.field
+	n, _, _ := s.View(r).Declaration(f.Name) // it has just been bound
+	if !n.HasTemplate() || reflect.DeepEqual(n, b.node) || decode.IsYAML(f.Value.Type()) || f.Assigned() {
+		return nil
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(loops))) {
+		name = strings.ToLower(wordStart().ReplaceAllString(name, "${1}_$2"))
+		item := jinja.Unknown{Cause: "the loop variable " + name}
+		r.Locals = jinja.DictOf(name, item)
+		_, err := s.View(r).Final(f.Name, n)
+		if read, ok := errors.AsType[jinja.Unknown](err); ok && read.Cause == item.Cause {
+			cause := fmt.Errorf("its template reads %s, but the port evaluates it before the loop; run the tasks that read it with playbook.Task", name)
+			return []decode.Fault{{Place: n.Place, Cause: cause}}
+		}
+	}
+	return nil
+}
