@@ -43,9 +43,15 @@ func (j *Job) expect(ctx context.Context, made plan.Plan) {
 		digests[t.KeyedDigest] = true
 	}
 	planned := func(digest string) bool { return digests[digest] || digests[key.Task(digest)] }
+	if made.Made.IsZero() { // it has only the tasks of a recorder
+		made.Pins.JobTokens = pin.PlainTokens()
+	}
 	j.book.Apply(pin.Applied{
 		Earlier: made.Format != 0 && made.Format < portableFormat,
 		Moved:   pin.NewRelocation(made.Places, j.places(), planned),
+
+		HasDigest:   planned,
+		PlainTokens: made.Pins.JobTokens,
 	})
 }
 

@@ -36,6 +36,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 			made.Snapshot = j.snapshot(in, key)
 		}
 	}
+	made.Pins.JobTokens = pin.PlainTokens()
 	made.Order = j.savedOrder(key)
 	made.Rollbacks = j.savedRollbacks(key)
 	made.Places = j.places()
@@ -91,6 +92,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 			in = j.inputs(ctx, made.Tasks, sources, nil)
 		}
 		made.Tasks = rename.Tasks(made.Tasks, found, j.book.Applied().Moved, in.IdleNames)
+		made.Tasks = rename.Labels(made.Tasks, found, in.Delegated)
 		s.tasks, stale.Differences = j.compare(made, found)
 	}
 	s.saved = made.Tasks

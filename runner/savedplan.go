@@ -116,7 +116,7 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	var unreached atomic.Pointer[plan.UnreachedError]
 	build := j.notingRollbacks(ctx, j.notingWaitingStages(j.frozen(), gate), made, gate)
 	pass := jobPass{build: j.askLate(build, j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
-	err := found.guard.AdmitSecrets()
+	err := found.guard.AdmitExpected()
 	if err != nil {
 		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")
 		return Result{}, j.request.abort(fmt.Errorf("%w\nnothing was changed; %s lets the run use the new value", err, hint))

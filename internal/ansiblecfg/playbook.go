@@ -22,6 +22,7 @@ type Playbook struct {
 	MaskPrinted                bool        // debug and set_stats show no secret of any kind
 	LegacyValues               bool        // templates have the values of Ansible 2.18
 	AnsibleVersion             string      // that hrun claims to be, as three numbers; empty means that of its values
+	JobTokens                  []string    // the environment variables that may differ from a saved plan
 	SmartGathering             bool        // a host that has facts does not gather them again
 	MissingHandlersWarn        bool        // notifying one is not an error
 	PrivateRoleVars            *bool       // nil if it is not set, which include_role tells from false
@@ -101,6 +102,7 @@ func (p *Playbook) options() []option {
 		{"defaults", "home", "HOME", p.setHome},
 		{"hrun", "ignore_settings", "HRUN_IGNORE_SETTINGS", store(&p.waived, configNames)},
 		{"hrun", "mask_printed", "HRUN_MASK_PRINTED", store(&p.MaskPrinted, configBool)},
+		{"hrun", "job_tokens", "HRUN_JOB_TOKENS", store(&p.JobTokens, configNames)},
 		{"hrun", "legacy_values", "HRUN_LEGACY_VALUES", store(&p.LegacyValues, configBool)},
 		{"hrun", "ansible_version", "HRUN_ANSIBLE_VERSION", store(&p.AnsibleVersion, configRelease)},
 	}

@@ -49,6 +49,9 @@ type Applied struct {
 	Earlier bool        // its format is before 6, so its digests depend on the connection and the times of files
 	Moved   *Relocation // may be nil
 	Guard   *Guard      // nil before the run, and if the plan's tasks show all that it may do
+
+	HasDigest   func(digest string) bool // reports whether one of its tasks has
+	PlainTokens []string                 // what [PlainTokens] has returned for it
 }
 
 // Apply sets what [Book.Applied] returns.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/secret"
 )
@@ -28,6 +29,12 @@ type Guard struct {
 	flows    map[int][]Flow
 	matched  map[string]string // sums, by path
 	secrets  []string          // see [Inputs.SecretEnv]
+	tokens   []string          // see [Inputs.JobTokens]
+	extent   Extent
+
+	mayHaveBuilt atomic.Bool // see [LocalWork.Opaque]
+	accounted    sync.Map    // paths that work with known inputs has written since
+	editedBefore sync.Map    // paths that differed from the plan before the run edited them
 
 	writes writes
 	sums   sync.Map // of type summed, by path
@@ -109,13 +116,15 @@ func (g *Guard) Compared(in *Inputs, changed map[string]string) {
 	g.changed = changed
 	g.deferred = *in.Deferred()
 	g.flows = in.Flows
+	g.tokens = in.JobTokens
+	g.extent = in.Extent
 	g.matched = in.added
 	g.secrets = slices.Compact(slices.Sorted(slices.Values(in.SecretEnv)))
 }
 
-// AdmitSecrets admits [Inputs.SecretEnv], so that a run which has no consent to a new token stops before
-// its first change. The guard may be nil.
-func (g *Guard) AdmitSecrets() error {
+// AdmitExpected admits [Inputs.SecretEnv] and [Extent.Expected], so that a run which has no consent to them
+// stops before its first change. The guard may be nil.
+func (g *Guard) AdmitExpected() error {
 	if g == nil {
 		return nil
 	}
@@ -126,7 +135,7 @@ func (g *Guard) AdmitSecrets() error {
 			return err
 		}
 	}
-	return nil
+	return g.Local(Reader{}, g.extent.Expected)
 }
 
 // Deferred admits one of [Inputs.Deferred].
@@ -141,6 +150,7 @@ func (g *Guard) Env(by Reader, name, text string, set bool) error {
 	switch {
 	case !wasSet && !set, wasSet && sum == "":
 	case secret.IsCoreName(name) && !g.Snapshot.Private:
+	case wasSet && text != "" && slices.Contains(g.tokens, name):
 	case !set:
 		d.How = removed
 	case !wasSet && g.Snapshot.AllEnv:

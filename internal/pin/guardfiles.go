@@ -28,14 +28,22 @@ func (g *Guard) File(by Reader, path string, what Aspect) error {
 	if how == "" {
 		return nil
 	}
-	written := g.writes.include(path)
-	if written && what == Content {
-		written = !g.writes.onlyAttributes(path)
+	switch {
+	case !g.isOwnWork(path, what):
+		return g.admit(by, Difference{Input: File + g.Moved.shown(path), How: how, lookedUp: by.Lookup})
+	case what == Content:
+		return g.admitSourcesOf(by, path)
 	}
-	if written {
-		return nil
+	return nil
+}
+
+// isOwnWork reports whether the run has made an aspect of a path what it is.
+func (g *Guard) isOwnWork(path string, what Aspect) bool {
+	if !g.writes.include(path) {
+		return false
 	}
-	return g.admit(by, Difference{Input: File + g.Moved.shown(path), How: how, lookedUp: by.Lookup})
+	_, edited := g.editedBefore.Load(path)
+	return what != Content || !edited && !g.writes.onlyAttributes(path)
 }
 
 // compare returns how a path differs from the snapshot, or "".

@@ -20,9 +20,14 @@ type Inputs struct {
 	// reach a change.
 	IdleNames []string
 
+	// Delegated are the titles, without labels, of the loops whose items may choose their delegates.
+	Delegated []string
+
 	// SecretEnv are the environment variables that can reach a change, and whose names say that they are
-	// secret. Each job of a pipeline may have its own token, so a run can get consent to another value.
+	// secret. A run can get consent to another value.
 	SecretEnv []string
+
+	JobTokens []string // see [Applied.JobTokens]
 
 	Planned *Guard // of the plan that the inputs are compared with; may be nil
 

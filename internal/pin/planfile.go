@@ -3,6 +3,7 @@ package pin
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 
 	"github.com/hrun-dev/hrun/internal/input"
 )
@@ -23,3 +24,7 @@ func IsPlan(path string) bool {
 	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
 	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
 }
+
+// IsByproduct reports whether a file is a log or a plan, which may be written anywhere after the review.
+// It counts only if a task names it.
+func IsByproduct(path string) bool { return filepath.Ext(path) == ".log" || IsPlan(path) }

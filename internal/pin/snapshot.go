@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // A project may lie in a large directory. What does not fit is not pinned.
@@ -42,6 +43,7 @@ type entry struct {
 	Sum    string      `json:"sum,omitempty"` // empty if the content is not pinned
 	Link   string      `json:"link,omitempty"`
 	Listed bool        `json:"listed,omitempty"` // the snapshot has all that is in this directory
+	InUse  bool        `json:"in_use,omitempty"` // see [Extent.inUse]
 }
 
 // Extent says what a snapshot covers. The paths are absolute.
@@ -57,6 +59,13 @@ type Extent struct {
 	// Roots are the directories of the project, most important first. They are covered as far as the
 	// limits allow.
 	Roots []string
+
+	// For [LocalWork]:
+	Tops      []string               // the roots that are not those of roles
+	Local     []string               // what such work reads in or near the project; it has limits of its own
+	Expected  LocalWork              // what it reads as it is before the run
+	Since     time.Time              // when the check began
+	IsClutter func(name string) bool // reports whether tools leave such a file in any checkout
 }
 
 // Snapshot records the extent of the inputs. If that is to be encrypted, it includes the sensitive files,
@@ -77,6 +86,15 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 			r.add(path, true)
 		}
 		r.walk(in.Extent.Roots, false)
+	}
+	r.entries, r.bytes = maxListed, maxHashed
+	for _, path := range in.Extent.Local {
+		r.add(path, (encrypted || !isForeign(path, true)) && r.fits(path))
+	}
+	r.walk(in.Extent.Local, false)
+	for path, e := range s.Files {
+		e.InUse = in.Extent.inUse(path)
+		s.Files[path] = e
 	}
 	for _, pair := range os.Environ() {
 		name, text, _ := strings.Cut(pair, "=")

@@ -127,6 +127,7 @@ func (p Plan) Compare(now []Task) []Difference {
 			ds = append(ds, Difference{Now: is})
 		}
 	}
+	ds = withoutRelabeled(ds)
 	if slices.ContainsFunc(p.Tasks, Task.awaitsResult) && slices.ContainsFunc(now, Task.awaitsResult) {
 		// Each stands for the rest of the play, whichever result the recipe has asked for first.
 		ds = slices.DeleteFunc(ds, func(d Difference) bool { return cmp.Or(d.Then, d.Now).awaitsResult() })

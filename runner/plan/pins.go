@@ -24,6 +24,10 @@ type Pins struct {
 	// Values has the readings of the clock and the random values that templates have used, encrypted with
 	// that secret. Without one, it has only the former.
 	Values string `json:"values,omitempty"`
+
+	// JobTokens are the tokens of GitHub or GitLab that the job had, as far as their names do not say that they
+	// are secret. Digests leave out the values of these environment variables.
+	JobTokens []string `json:"job_tokens,omitempty"`
 }
 
 // Keyed returns the plan with a [Task.KeyedDigest] for each task that needs one. It changes nothing if

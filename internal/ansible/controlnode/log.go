@@ -1,8 +1,12 @@
 package controlnode
 
 import (
+	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
@@ -11,8 +15,61 @@ import (
 // Log is what the readers of a check have read. The zero value is empty, and nil stays so. It is safe
 // for concurrent use.
 type Log struct {
+	Since time.Time // when the check began
+
 	paths, secrets, dirs, trees, env sync.Map
 	mayVary                          atomic.Bool
+
+	// Of [Work]:
+	nearby, outputs   sync.Map
+	reads, mentions   sync.Map // as far as no earlier work may write them
+	builds, usesBuild atomic.Bool
+}
+
+// NoteWork says that the run may come to some work.
+func (l *Log) NoteWork(w *Work) {
+	if l == nil {
+		return
+	}
+	for _, path := range w.nearby {
+		l.nearby.Store(path, true)
+	}
+	for into, paths := range map[*sync.Map][]string{&l.reads: w.found.Reads, &l.mentions: w.found.Mentions} {
+		for _, path := range paths {
+			if !l.mayBeWritten(path) && !slices.Contains(w.guessed, path) {
+				into.Store(path, true)
+			}
+		}
+	}
+	for _, path := range w.found.Writes {
+		l.outputs.Store(path, true)
+	}
+	if w.found.Opaque {
+		l.builds.Store(true)
+	}
+}
+
+func (l *Log) mayBeWritten(path string) bool {
+	for output := range l.outputs.Range {
+		if isWithin(path, output.(string)) || isWithin(output.(string), path) {
+			return true
+		}
+	}
+	return l.builds.Load()
+}
+
+// NoteMissingSource says that a task needs a file that does not exist yet. Unless some work names it, an
+// unknown program is going to build it.
+func (l *Log) NoteMissingSource(name string) {
+	if l == nil || !l.builds.Load() {
+		return
+	}
+	for output := range l.outputs.Range {
+		if strings.Contains("/"+name+"/", "/"+filepath.Base(output.(string))+"/") {
+			return
+		}
+	}
+	l.usesBuild.Store(true)
 }
 
 // NoteOutput says that a lookup has run a program or sent a request.
@@ -71,10 +128,18 @@ func (l *Log) AddTo(e *pin.Extent) {
 	if l == nil {
 		return
 	}
-	lists := map[*[]string]*sync.Map{&e.Paths: &l.paths, &e.Sensitive: &l.secrets, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env}
+	lists := map[*[]string]*sync.Map{
+		&e.Paths: &l.paths, &e.Sensitive: &l.secrets, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env,
+		&e.Local: &l.nearby, &e.Expected.Reads: &l.reads, &e.Expected.Mentions: &l.mentions,
+	}
 	for into, keys := range lists {
 		for key := range keys.Range {
 			*into = append(*into, key.(string))
 		}
+		slices.Sort(*into)
+	}
+	e.Since = l.Since
+	if l.usesBuild.Load() {
+		e.Expected.Mentions = append(e.Expected.Mentions, e.Tops...)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja/pypath"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -31,6 +32,8 @@ type Reader struct {
 	Guard *pin.Guard // nil unless a plan is applied
 	Log   *Log       // nil unless one may be made
 	By    pin.Reader
+
+	JobTokens []string // see [pin.Applied.JobTokens]; nil unless a plan is made or applied
 }
 
 // IsGuarded reports whether a read can be refused. Only then is it worth admitting files that
@@ -39,7 +42,7 @@ func (r Reader) IsGuarded() bool { return r.Guard != nil }
 
 // Admit must precede learning an aspect of a path by other means than the reader's.
 func (r Reader) Admit(path string, what pin.Aspect) error {
-	if r.Guard == nil && r.Log == nil {
+	if !r.IsForPlan() {
 		return nil
 	}
 	path = paths.Abs(path)
@@ -170,7 +173,7 @@ func (r Reader) admitListing(dir string, matches func(name string) bool) error {
 // LookupEnv is [os.LookupEnv].
 func (r Reader) LookupEnv(name string) (text string, set bool, err error) {
 	text, set = os.LookupEnv(name)
-	if r.Guard == nil && r.Log == nil {
+	if !r.IsForPlan() {
 		return text, set, nil
 	}
 	r.Log.addEnv(name)
@@ -178,6 +181,11 @@ func (r Reader) LookupEnv(name string) (text string, set bool, err error) {
 		err = wrapped(r.Guard.Env(r.By, name, text, set))
 	}
 	return text, set, err
+}
+
+// IsSecretEnv reports whether the value of an environment variable is a secret, which digests leave out.
+func (r Reader) IsSecretEnv(name string) bool {
+	return secret.IsCoreName(name) || slices.Contains(r.JobTokens, name)
 }
 
 // AdmitVariable must precede reading a variable of a host, whether or not the inventory has it. Selected

@@ -70,6 +70,9 @@ func (b *bridgedCall) run() (module.Result, error) {
 	if err := admitBridgedSource(c.view, b.given); err != nil {
 		return nil, err
 	}
+	if err := admitLocalWork(c, b.action, b.given, t.Target.Local); err != nil {
+		return nil, err
+	}
 
 	t.ControlNode = c.view.ControlNode()
 	defer t.ControlNode.Writing()() // an action plugin runs there

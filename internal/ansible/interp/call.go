@@ -108,6 +108,9 @@ func (c *call) title() string {
 	if c.item == nil || c.hasNoLog() {
 		return c.name
 	}
+	if to := cmp.Or(c.task.DelegateTo, c.scope.keywords.DelegateTo); to != nil && to.Text != "localhost" {
+		c.run.reads.delegated.Store(c.name, true)
+	}
 	item := *c.item
 	k := keyword.Evaluator{View: c.view}
 	if c.task.Loop.Label != nil {

@@ -70,6 +70,9 @@ func (n *nativeCall) run() (module.Result, error) {
 	if err != nil {
 		return n.bridgeIfUnsupported(nil, err)
 	}
+	if n.wasPlannedAsBridged(args) {
+		return n.bridged().run()
+	}
 	n.warnOfIgnored(args)
 
 	request := n.request(args)
@@ -158,7 +161,7 @@ func (n *nativeCall) warnOfIgnored(args *module.Args) {
 func (n *nativeCall) request(args *module.Args) *module.Call {
 	c := n.call
 	k := &n.keys
-	h := &host{call: c, args: args, limit: module.JobLimit(n.async, n.poll), readOnly: n.readOnly}
+	h := &host{call: c, args: args, given: n.given, limit: module.JobLimit(n.async, n.poll), readOnly: n.readOnly}
 	request := &module.Call{Host: h, Args: args, Name: project.ShortName(n.written), ReadOnly: n.readOnly}
 	h.request = request
 	if c.ahead != nil {

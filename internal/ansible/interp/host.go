@@ -18,6 +18,7 @@ import (
 type host struct {
 	call     *call
 	args     *module.Args
+	given    *jinja.Dict   // the arguments before they were bound; may be nil
 	request  *module.Call  // what the module was called with; may be nil
 	limit    time.Duration // the time limit of async, or 0
 	readOnly bool          // a check runs the task's command as its probe, so a lookahead must not send that
@@ -27,6 +28,9 @@ type host struct {
 
 func (h *host) Do(ts ...tasks.Task) (module.Outcome, error) {
 	to, err := h.call.locateTarget()
+	if err == nil && h.given != nil && h.call.stepCount == 0 {
+		err = admitLocalWork(h.call, h.request.Name, h.given, to.local)
+	}
 	if err != nil {
 		return module.Outcome{}, err
 	}

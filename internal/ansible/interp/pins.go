@@ -18,7 +18,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -33,6 +32,7 @@ type reads struct {
 	lookedUp     sync.Map // paths that lookups have found
 	varsFiles    sync.Map // paths
 	env, answers sync.Map // pairs of a name and a text
+	delegated    sync.Map // see [pin.Inputs.Delegated]
 }
 
 func (r *reads) File(path string)      { r.files.Store(path, true) }
@@ -53,6 +53,8 @@ func (c *call) traceReads() {
 				templates = append(templates, path)
 			} else if err == nil {
 				c.run.reads.trees.Store(path, true)
+			} else if len(c.scope.keywords.When) == 0 {
+				c.run.reader.Log.NoteMissingSource(name)
 			}
 		}
 	}
@@ -74,13 +76,13 @@ func (r *Run) Pin(in *pin.Inputs) {
 	s := r.scan(in.FileSums())
 	found := map[string]bool{}
 	for path := range s.files {
-		found[path] = s.read[path] != "password" && !isByproduct(path) && !isInventoryFile(path)
+		found[path] = s.read[path] != "password" && !pin.IsByproduct(path) && !isInventoryFile(path)
 	}
 	for path := range r.reads.trees.Range {
 		tree := r.newScan(in.FileSums())
 		tree.add("", path.(string))
 		for path := range tree.files {
-			found[path] = found[path] || !isByproduct(path)
+			found[path] = found[path] || !pin.IsByproduct(path)
 			s.direct[path] = true
 		}
 	}
@@ -129,6 +131,9 @@ func (r *Run) Pin(in *pin.Inputs) {
 	flow := graph.Graph
 	in.AddFlow(r.options.FirstStage, graph)
 	in.IdleNames = append(in.IdleNames, flow.IdleNames()...)
+	for title := range r.reads.delegated.Range {
+		in.Delegated = append(in.Delegated, title.(string))
+	}
 	r.extend(&in.Extent, s, files)
 	r.deferInventory(in)
 	for _, path := range files {
@@ -136,10 +141,11 @@ func (r *Run) Pin(in *pin.Inputs) {
 	}
 	r.pinInventory(in, m, flow)
 	r.pinSettings(in)
+	in.JobTokens = r.reader.JobTokens
 	for pair := range r.reads.env.Range {
 		name := pair.([2]string)[0]
 		text := pair.([2]string)[1]
-		if !secret.IsCoreName(name) {
+		if !r.reader.IsSecretEnv(name) {
 			in.Unless(flow.IdleEnv(name)).Add(pin.Env+name, in.Planned.PlannedEnv(name, text))
 		} else if !flow.IdleEnv(name) {
 			in.SecretEnv = append(in.SecretEnv, name)
@@ -151,10 +157,6 @@ func (r *Run) Pin(in *pin.Inputs) {
 		in.Unless(flow.IdleVariable(name)).Add("the answer for "+name, text)
 	}
 }
-
-// isByproduct reports whether a file is a log or a plan, which may be written anywhere after the review.
-// It counts only if a task names it.
-func isByproduct(path string) bool { return filepath.Ext(path) == ".log" || pin.IsPlan(path) }
 
 func isInventoryFile(path string) bool {
 	return strings.Contains(path, "/group_vars/") || strings.Contains(path, "/host_vars/")

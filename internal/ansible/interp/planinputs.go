@@ -5,8 +5,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
+	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -25,7 +28,10 @@ import (
 func newReader(o Options, book *pin.Book) controlnode.Reader {
 	r := controlnode.Reader{Guard: book.Applied().Guard, By: pin.Reader{Source: o.FirstStage}}
 	if o.ForPlan && r.Guard == nil {
-		r.Log = &controlnode.Log{}
+		r.Log = &controlnode.Log{Since: time.Now()}
+	}
+	if o.ForPlan {
+		r.JobTokens = book.Applied().JobTokens(o.Settings.JobTokens)
 	}
 	return r
 }
@@ -46,7 +52,6 @@ func (r *Run) isPortable() bool { return r.options.ForPlan && !r.book.Applied().
 
 // extend makes the snapshot of a plan cover the run's project, and all that its check has come across.
 func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
-	r.reader.Log.AddTo(e)
 	e.Paths = append(e.Paths, found...)
 	for path := range s.files {
 		if s.read[path] == "password" || isInventoryFile(path) {
@@ -60,11 +65,16 @@ func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
 	}
 	for _, p := range r.plays {
 		e.Roots = append(e.Roots, paths.Abs(p.tree.Dir))
+		e.Tops = append(e.Tops, paths.Abs(p.tree.Dir))
 	}
 	e.Roots = append(e.Roots, r.Loader.RoleRoots()...)
 	if r.workDir != "/" && strings.HasPrefix(s.top, r.workDir+"/") { // the playbook is in a subdirectory
 		e.Roots = append(e.Roots, r.workDir)
+		e.Tops = append(e.Tops, r.workDir)
 	}
+	e.Tops = slices.Compact(slices.Sorted(slices.Values(e.Tops)))
+	e.IsClutter = checkout.IsClutter
+	r.reader.Log.AddTo(e)
 }
 
 // deferInventory adds all variables and groups, to be compared when the run reads them.
@@ -180,6 +190,22 @@ func refusedInput(c *call, failed error) *outcome {
 	return &outcome{fatal: c.driver.Report(program.Verdict{
 		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hasNoLog(), Place: c.task.Place.String(), Err: refusal,
 	})}
+}
+
+// wasPlannedAsBridged reports whether an earlier version has planned the call for ansible-core, as it did
+// with a [module.Param.Fallback]. Only the same means give the same digest.
+func (n *nativeCall) wasPlannedAsBridged(args *module.Args) bool {
+	applied := n.call.run.book.Applied()
+	fallsBack := func(p module.Param) bool { return p.Fallback && args.Bool(p.Name, false) }
+	if !applied.Earlier || n.call.driver == nil || !slices.ContainsFunc(n.module.Params, fallsBack) {
+		return false
+	}
+	b := n.bridged()
+	if b.available() != nil {
+		return false
+	}
+	t, err := b.task(n.checking)
+	return err == nil && applied.HasDigest(b.digest(t))
 }
 
 // onControlNode is a task in the playbook's directory. A plan's digest has only the task itself, as it has

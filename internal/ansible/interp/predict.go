@@ -58,12 +58,14 @@ func (p prediction) remainingEffects() (opaque bool) {
 	m := c.run.modules[project.ShortName(action)]
 	if c.bridged != nil || c.bridges(action) {
 		all, _ := p.arguments(module.Module{Names: []string{project.ShortName(action)}})
+		p.noteLocalWork(action, all)
 		return p.bridged(action, all, false)
 	}
 	if m.Run == nil {
 		return false
 	}
 	all, known := p.arguments(m)
+	p.noteLocalWork(action, all)
 	var steps []module.Collected
 	for _, given := range []*jinja.Dict{all, known} { // a wildcard may not be a valid argument
 		if args, err := m.Bind(given); err == nil && len(steps) == 0 {

@@ -11,6 +11,9 @@ import (
 const maxOutput = 256 << 20
 
 func output(c Context, command string) (string, error) {
+	if err := c.ControlNode().AdmitCommand(c.Dir(), command); err != nil {
+		return "", err
+	}
 	printed, err := input.Program{Args: []string{"/bin/sh", "-c", command}, Dir: c.Dir(), Limit: maxOutput}.Output(c.Context())
 	return string(printed), err
 }

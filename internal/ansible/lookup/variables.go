@@ -7,7 +7,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
-	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 func env(c Context, term string, o *options) ([]any, error) {
@@ -19,7 +18,7 @@ func env(c Context, term string, o *options) ([]any, error) {
 	if fallback := o.given["default"]; !set && fallback != nil {
 		return []any{fallback}, unusable(fallback)
 	}
-	if secret.IsCoreName(name) {
+	if c.ControlNode().IsSecretEnv(name) {
 		c.Conceal(text)
 	}
 	return []any{text}, nil

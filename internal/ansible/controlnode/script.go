@@ -1,0 +1,280 @@
+package controlnode
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+)
+
+// The limits for following the scripts that a command runs.
+const (
+	maxNesting    = 3
+	maxScriptSize = 1 << 20
+)
+
+// Script adds what a shell script names, and what the project's shell scripts name that it runs.
+func (w *Work) Script(text string) { shell{Work: w, variables: map[string]string{}}.run(text) }
+
+// shell goes through a script in the order of its text.
+type shell struct {
+	*Work
+	variables map[string]string
+	depth     int
+}
+
+func (s shell) run(text string) {
+	s.depth++
+	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
+	if err != nil || s.depth > maxNesting {
+		s.Builds()
+		s.Mentions(strings.Fields(text)...)
+		return
+	}
+	s.walk(file)
+}
+
+func (s shell) walk(root syntax.Node) {
+	defer func(dir string) { s.dir = dir }(s.dir) // a cd ends with its shell
+	syntax.Walk(root, func(n syntax.Node) bool {
+		switch n := n.(type) {
+		case *syntax.Subshell, *syntax.CmdSubst:
+			if n != root {
+				s.walk(n)
+				return false
+			}
+		case *syntax.CallExpr:
+			s.call(s.words(n.Args))
+		case *syntax.Assign:
+			if n.Name != nil && n.Value != nil {
+				s.variables[n.Name.Value] = s.text(n.Value.Parts)
+			}
+		case *syntax.WordIter:
+			s.Mentions(s.words(n.Items)...)
+		case *syntax.Redirect:
+			s.redirect(n.Op, s.text(n.Word.Parts))
+		}
+		return true
+	})
+}
+
+func (s shell) redirect(op syntax.RedirOperator, name string) {
+	switch op {
+	case syntax.RdrIn:
+		s.Reads(name)
+	case syntax.AppOut, syntax.AppAll:
+		s.Edits(name)
+	case syntax.RdrOut, syntax.RdrClob, syntax.RdrAll:
+		s.Writes(name)
+	}
+}
+
+func (s shell) call(argv []string) {
+	if len(argv) == 0 {
+		return
+	}
+	args := argv[1:]
+	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	first, last := min(1, len(operands)), max(len(operands)-1, 0)
+	program := filepath.Base(argv[0])
+	if s.isInProject(argv[0]) {
+		s.follow(argv[0])
+		program = ""
+	}
+	switch program {
+	case ":", "[", "basename", "chgrp", "chmod", "chown", "date", "df", "dirname", "du", "echo", "exit", "false", "hostname", "id",
+		"logger", "ls", "mkdir", "mktemp", "ping", "printf", "pwd", "read", "readlink", "realpath", "seq", "set", "sleep", "ssh",
+		"ssh-keygen", "ssh-keyscan", "stat", "test", "tr", "true", "uname", "which", "whoami":
+	case "cd":
+		s.Chdir(strings.Join(operands, effect.Wildcard))
+	case "tee":
+		if len(operands) < len(args) { // it appends
+			s.Edits(operands...)
+		} else {
+			s.Writes(operands...)
+		}
+	case "rm", "rmdir":
+		s.Writes(operands...)
+	case "touch":
+		s.Edits(operands...)
+	case "base64", "bzip2", "cat", "envsubst", "gzip", "head", "md5sum", "sha1sum", "sha256sum", "sha512sum", "sort", "tail", "wc", "xz":
+		s.Reads(operands...)
+	case "awk", "cut", "grep", "jq", "sed", "yq":
+		if len(operands) > 0 && operands[0] == "." { // a filter, a pattern or a delimiter
+			operands = operands[1:]
+		}
+		s.Reads(operands...)
+	case "cp", "install", "mv", "rsync", "scp":
+		s.copy(args, operands[last:])
+	case "zip":
+		s.Writes(operands[:first]...)
+		s.Reads(operands[first:]...)
+	case "tar":
+		s.tar(args)
+	case "curl", "wget":
+		s.arguments(args)
+	case ".", "bash", "dash", "python", "python3", "sh", "source":
+		s.interpret(args, !strings.HasPrefix(program, "python"))
+	default:
+		s.Builds()
+		s.arguments(args)
+	}
+}
+
+// copy takes the arguments of a program such as cp, and the last operand if there is one.
+func (s shell) copy(args, dest []string) {
+	var sources []string
+	for i, arg := range args {
+		switch option := args[max(i-1, 0)]; {
+		case strings.HasPrefix(arg, "-"), option == "--exclude", option == "-i":
+		case !slices.Contains(dest, arg):
+			sources = append(sources, arg)
+		}
+	}
+	s.Reads(sources...)
+	if slices.Contains(args, "-t") { // to cp, the last operand is then a source
+		s.Mentions(dest...)
+	}
+	s.Writes(dest...)
+}
+
+func (s shell) tar(args []string) {
+	defer func(dir string) { s.dir = dir }(s.dir)
+	start := s.dir
+	creates := false
+	pending := "" // the option whose value comes next
+	for i, arg := range args {
+		option := pending
+		pending = ""
+		if strings.HasPrefix(arg, "--") {
+			option, arg, _ = strings.Cut(arg, "=")
+		}
+		switch {
+		case option == "--create":
+			creates = true
+		case arg == "" && slices.Contains([]string{"--file", "--directory", "--exclude"}, option):
+			pending = option
+		case option == "--directory":
+			s.Chdir(arg)
+		case option == "--file":
+			dir := s.dir
+			s.dir = start
+			if creates {
+				s.Writes(arg)
+			} else {
+				s.Reads(arg)
+			}
+			s.dir = dir
+		case option != "":
+		case i == 0 || strings.HasPrefix(arg, "-"):
+			creates = creates || strings.ContainsAny(arg, "cru")
+			if strings.Contains(arg, "f") {
+				pending = "--file"
+			} else if strings.Contains(arg, "C") {
+				pending = "--directory"
+			}
+		case creates:
+			s.Reads(arg)
+		}
+	}
+}
+
+// interpret takes the arguments of a shell or of Python.
+func (s shell) interpret(args []string, isShell bool) {
+	i := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
+	if isShell && i > 0 && strings.HasSuffix(args[i-1], "c") {
+		s.run(args[i])
+		s.Mentions(args[i+1:]...)
+		return
+	}
+	s.Builds()
+	if i >= 0 && s.isInProject(s.join(args[i])) {
+		s.follow(args[i])
+	}
+	s.arguments(args)
+}
+
+// arguments takes those of a program that may read any file among them.
+func (s shell) arguments(args []string) {
+	previous := ""
+	for _, arg := range args {
+		for word := range strings.FieldsFuncSeq(arg, func(r rune) bool { return strings.ContainsRune("=@,:'\"", r) }) {
+			if previous == "-o" || strings.HasPrefix(previous, "--out") || previous == "-out" {
+				s.Writes(word)
+			} else if !strings.HasPrefix(word, "-") {
+				s.Mentions(word)
+			}
+			previous = word
+		}
+	}
+}
+
+func (s shell) isInProject(program string) bool {
+	return strings.Contains(program, "/") && strings.HasPrefix(s.join(program), s.home+"/")
+}
+
+// follow takes a program of the project. If that is not a shell script, its strings may name files.
+func (s shell) follow(program string) {
+	s.Reads(program)
+	info, err := os.Stat(s.join(program))
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxScriptSize {
+		return
+	}
+	content, _ := os.ReadFile(s.join(program)) // the command reports that
+	text := string(content)
+	heading, _, _ := strings.Cut(text, "\n")
+	switch {
+	case strings.Contains(text, "\x00"):
+	case filepath.Ext(program) != ".py" && (!strings.HasPrefix(heading, "#!") || strings.Contains(heading, "sh")):
+		s.run(text)
+	default:
+		for _, quoted := range fileName().FindAllStringSubmatch(text, -1) {
+			s.Mentions(quoted[1])
+		}
+	}
+}
+
+var fileName = lazyregexp.New(`['"]([./]*\w[\w./*-]*)['"]`)
+
+func (s shell) words(all []*syntax.Word) (texts []string) {
+	for _, w := range all {
+		texts = append(texts, s.text(w.Parts))
+	}
+	return texts
+}
+
+// text returns a word with a wildcard for each part that is not known.
+func (s shell) text(parts []syntax.WordPart) string {
+	var b strings.Builder
+	for _, part := range parts {
+		switch part := part.(type) {
+		case *syntax.Lit:
+			b.WriteString(strings.ReplaceAll(part.Value, `\`, ""))
+		case *syntax.SglQuoted:
+			b.WriteString(part.Value)
+		case *syntax.DblQuoted:
+			b.WriteString(s.text(part.Parts))
+		case *syntax.ParamExp:
+			b.WriteString(s.variable(part))
+		default:
+			b.WriteString(effect.Wildcard)
+		}
+	}
+	return b.String()
+}
+
+func (s shell) variable(p *syntax.ParamExp) string {
+	switch {
+	case p.Param == nil:
+		return effect.Wildcard
+	case p.Param.Value == "PWD":
+		return s.dir
+	}
+	return cmp.Or(s.variables[p.Param.Value], os.Getenv(p.Param.Value), effect.Wildcard)
+}

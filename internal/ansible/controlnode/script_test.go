@@ -1,0 +1,32 @@
+package controlnode
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestScriptNamesItsInputs(t *testing.T) {
+	dir := t.TempDir()
+	for script, want := range map[string]string{ // what it reads, mentions and edits, and whether it builds
+		"tar czf app.tgz src":                             "{[src] [] [] false}",
+		"tar -C src --exclude tmp -czf app.tgz .":         "{[src] [] [] false}",
+		"tar --create --file=app.tgz --directory src a":   "{[src/a] [] [] false}",
+		"tar -C out -xf app.tgz member":                   "{[app.tgz] [] [] false}",
+		"(cd src && zip -r ../app.zip .); cat a":          "{[src a] [] [] false}",
+		"rm -rf out && cp -r src out && tar cf a.tar out": "{[src] [] [] false}",
+		`d=src; rsync -a "$PWD/$d/" host:/srv`:            "{[src] [] [] false}",
+		"sh -ec 'jq . <a >b; cat b' >>c":                  "{[a] [] [c] false}",
+		"echo src; mkdir -p src; ssh -i key host true":    "{[] [] [] false}",
+		"curl -o reply -d @body":                          "{[] [body] [] false}",
+		"cc -o app main.c":                                "{[] [main.c] [] true}",
+		"make":                                            "{[] [] [] true}",
+		"cp; zip; tar; cd; sh; sed":                       "{[] [] [] true}",
+	} {
+		w := NewWork(dir)
+		w.Script(script)
+		if got := strings.ReplaceAll(fmt.Sprintf("{%v %v %v %v}", w.found.Reads, w.found.Mentions, w.found.Edits, w.found.Opaque), dir+"/", ""); got != want {
+			t.Errorf("%s: got %s, want %s", script, got, want)
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package controlnode
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/pin"
+)
+
+// Work collects the files that a task or a lookup names on the control node. A name may be a pattern, or
+// have an [effect.Wildcard].
+type Work struct {
+	found   pin.LocalWork
+	guessed []string // the matches of names with a wildcard
+	nearby  []string // what it reads by a path that starts in the playbook's directory
+
+	// These are absolute, but not clean, so that "../src" can be told from any other directory.
+	home, dir string
+}
+
+// NewWork returns work that starts in the absolute directory of a playbook.
+func NewWork(dir string) *Work { return &Work{home: dir, dir: dir} }
+
+// Chdir changes the directory, if the new one is known.
+func (w *Work) Chdir(name string) {
+	if name != "" && !strings.Contains(name, effect.Wildcard) {
+		w.dir = w.join(name)
+	}
+}
+
+// Reads adds files or directories whose content the work uses.
+func (w *Work) Reads(names ...string) {
+	for _, name := range names {
+		inputs := w.inputs(name)
+		w.found.Reads = append(w.found.Reads, inputs...)
+		if strings.HasPrefix(w.join(name), w.home+"/") {
+			w.nearby = append(w.nearby, inputs...)
+		}
+	}
+}
+
+// Mentions adds words that may name such files.
+func (w *Work) Mentions(names ...string) {
+	w.found.Mentions = append(w.found.Mentions, w.inputs(names...)...)
+}
+
+// Edits adds files that the work changes in part.
+func (w *Work) Edits(names ...string) { w.found.Edits = append(w.found.Edits, w.inputs(names...)...) }
+
+// Writes adds paths that the work creates, replaces or removes.
+func (w *Work) Writes(names ...string) { w.found.Writes = append(w.found.Writes, w.resolve(names)...) }
+
+// Builds says that the work may read and write files that it does not name.
+func (w *Work) Builds() { w.found.Opaque = true }
+
+// inputs leaves out what the work has written so far.
+func (w *Work) inputs(names ...string) []string {
+	return slices.DeleteFunc(w.resolve(names), func(path string) bool {
+		return slices.ContainsFunc(w.found.Writes, func(output string) bool { return isWithin(path, output) && !isWithin(w.home, output) })
+	})
+}
+
+func (w *Work) resolve(names []string) (all []string) {
+	for _, name := range names {
+		if name == "" || strings.HasPrefix(name, effect.Wildcard) {
+			continue
+		}
+		path := filepath.Clean(w.join(name))
+		matches, _ := filepath.Glob(strings.ReplaceAll(path, effect.Wildcard, "*")) // a bad pattern is a plain name
+		if matches == nil {
+			matches = []string{path}
+		}
+		if strings.Contains(name, effect.Wildcard) {
+			w.guessed = append(w.guessed, matches...)
+		}
+		all = append(all, matches...)
+	}
+	return all
+}
+
+func (w *Work) join(name string) string {
+	switch {
+	case filepath.IsAbs(name):
+		return name
+	case strings.HasPrefix(name, "~/"):
+		return os.Getenv("HOME") + name[1:]
+	}
+	return w.dir + "/" + name
+}
+
+func isWithin(path, dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
+
+// IsForPlan reports whether a plan is made or applied. Only then is it worth collecting [Work].
+func (r Reader) IsForPlan() bool { return r.Guard != nil || r.Log != nil }
+
+// AdmitWork must precede work that reads the control node by itself.
+func (r Reader) AdmitWork(w *Work) error {
+	if !r.By.Ahead {
+		r.Log.NoteWork(w)
+	}
+	if r.Guard == nil {
+		return nil
+	}
+	return wrapped(r.Guard.Local(r.By, w.found))
+}
+
+// AdmitCommand is [Reader.AdmitWork] for the command of a lookup, which builds files only if it names one to write.
+func (r Reader) AdmitCommand(dir, command string) error {
+	if !r.IsForPlan() {
+		return nil
+	}
+	w := NewWork(paths.Abs(dir))
+	w.Script(command)
+	w.found.Opaque = w.found.Opaque && slices.ContainsFunc(w.found.Writes, func(path string) bool { return path != os.DevNull })
+	return r.AdmitWork(w)
+}

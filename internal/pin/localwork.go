@@ -1,0 +1,144 @@
+package pin
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// A task on the control node reads files by itself, and what it writes counts as the run's own work. So
+// the guard compares what such a task names before it runs. A program such as make names nothing. The
+// whole project is compared once the run uses a file that the program may have built.
+
+// LocalWork is what a task or a lookup does to the files of the control node. The paths are absolute, and
+// each stands for all that is below it.
+type LocalWork struct {
+	Reads    []string
+	Mentions []string // it passes them to a program that is not known
+	Edits    []string // it changes them, and keeps some of their content
+	Writes   []string // it creates, replaces or removes them
+	Opaque   bool     // it may read and write any file
+}
+
+// Local admits work before it starts. Only the files that the snapshot covers count.
+func (g *Guard) Local(by Reader, w LocalWork) error {
+	by.Lookup = false // the flows know only the files that lookups read by themselves
+	for i, path := range slices.Concat(w.Reads, w.Mentions) {
+		if _, exists := describe(path); !exists { // the work creates it, or fails
+			continue
+		}
+		isRead := i < len(w.Reads)
+		t := treeComparison{guard: g, by: by, lenient: !isRead || g.isTop(path)}
+		if err := t.admit(path); err != nil {
+			return err
+		}
+		if isRead && (t.built || g.writes.include(path)) {
+			if err := g.admitSourcesOf(by, path); err != nil {
+				return err
+			}
+		}
+	}
+	for _, path := range w.Edits {
+		if g.compare(path, Content) == changed && !g.isOwnWork(path, Content) {
+			g.editedBefore.Store(path, true)
+		}
+	}
+	if w.Opaque {
+		g.mayHaveBuilt.Store(true)
+		g.accounted.Clear()
+	} else if !by.Ahead {
+		for _, path := range w.Writes {
+			g.accounted.Store(path, true)
+		}
+	}
+	return nil
+}
+
+// admitSourcesOf precedes the use of a path that the run has written.
+func (g *Guard) admitSourcesOf(by Reader, path string) error {
+	_, accounted := g.accounted.Load(path)
+	now, _ := describe(path)
+	if !g.mayHaveBuilt.Load() || accounted && now.Mode.IsRegular() {
+		return nil
+	}
+	if err := g.Local(by, LocalWork{Mentions: g.extent.Tops}); err != nil {
+		return err
+	}
+	g.mayHaveBuilt.Store(false)
+	return nil
+}
+
+func (g *Guard) isTop(dir string) bool { return slices.Contains(g.extent.Tops, dir) }
+
+// treeComparison compares a path, and all that is below it, with the snapshot.
+type treeComparison struct {
+	guard *Guard
+	by    Reader
+
+	// lenient is for files that may not be read at all. It passes what differs between any two jobs.
+	lenient bool
+
+	built bool // it has found a file that the run has written
+}
+
+func (t *treeComparison) admit(path string) error {
+	g := t.guard
+	then := g.planned(path)
+	how := g.compare(path, Content)
+	switch {
+	case how == "" || how == Unpinned:
+	case g.isOwnWork(path, Content):
+		t.built = true
+	case t.lenient && t.belongsToJob(path, then, how):
+	default:
+		return g.admit(t.by, Difference{Input: File + g.Moved.shown(path), How: how})
+	}
+	if !then.Listed || how != "" {
+		return nil
+	}
+	names := g.Names(path)
+	children, _ := os.ReadDir(path) // the work cannot read them either
+	for _, child := range children {
+		names = append(names, child.Name())
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		child := filepath.Join(path, name)
+		if g.extent.IsClutter(name) || isForeign(child, false) {
+			continue
+		}
+		if err := t.admit(child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// belongsToJob reports whether a difference is likely to be a job's output, its credentials, or the
+// directory of an earlier build.
+func (t *treeComparison) belongsToJob(path string, then entry, how string) bool {
+	atTop := t.guard.isTop(filepath.Dir(path))
+	comesAndGoes := atTop && how != changed || how == removed && then.Mode.IsDir()
+	return comesAndGoes || then.InUse || t.guard.extent.inUse(path) || IsByproduct(path)
+}
+
+// planned returns what the snapshot has for a path, or the zero entry.
+func (g *Guard) planned(path string) entry {
+	for _, earlier := range g.Moved.paths(path) {
+		if then, existed := g.Snapshot.Files[earlier]; existed {
+			return then
+		}
+	}
+	return entry{}
+}
+
+// inUse reports whether the job seems to be writing a file, as it does if its output goes there.
+func (e *Extent) inUse(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || e.Since.IsZero() {
+		return false
+	}
+	isRecent := info.ModTime().After(e.Since) && !info.ModTime().After(time.Now())
+	return isRecent || info.Size() == 0 && slices.Contains(e.Tops, filepath.Dir(path))
+}
