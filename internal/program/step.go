@@ -131,6 +131,8 @@ type Dependency struct {
 	Place   string // of that task; see [Site.Place]
 	Details bool   // the condition asks what the task has changed, and not only whether it has
 	AnyHost bool   // the result may be that of another host
+
+	OtherWorker bool // it may come from another worker, so nothing else is known of it
 }
 
 // Reply is the exit status and the output of a command that writes nothing to standard error.

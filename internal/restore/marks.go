@@ -88,6 +88,6 @@ func (Marks) Sample() (before, after string) { return "done", "pending" }
 
 // Plan implements [tasks.Task].
 func (m Marks) Plan(got string) (c tasks.Change, err error) {
-	c.Differ("for tasks in this account", got, "pending", m.print()+" | "+writeMarks)
+	c.Differ("for tasks in this account, until 30 days after the first", got, "pending", m.print()+" | "+writeMarks)
 	return c, nil
 }

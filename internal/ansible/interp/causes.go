@@ -38,6 +38,9 @@ func causesOf(c *call) []program.Dependency {
 			AnyHost: search.words["hostvars"],
 		})
 	}
+	if search.words["hostvars"] && c.driver != nil && c.driver.Shared() {
+		search.causes = append(search.causes, program.Dependency{OtherWorker: true})
+	}
 	return search.causes
 }
 

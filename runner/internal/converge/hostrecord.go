@@ -291,7 +291,7 @@ func (p plan) work() recording.Work {
 	}
 	return recording.Describe(recording.Plan{
 		Step: it.step, Task: it.task, Got: p.from, Change: p.change, Effects: it.effects(p.from), Counts: p.mayCount(),
-		Caused: len(it.host.fleet.readings.causes(it)) > 0,
+		Caused: it.host.fleet.readings.mayHaveCause(it),
 	})
 }
 

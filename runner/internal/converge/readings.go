@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
@@ -125,6 +126,11 @@ func (r *readings) causes(it *item) (all []cause) {
 		}
 	}
 	return slices.DeleteFunc(all, func(c cause) bool { return c.place == "" })
+}
+
+// mayHaveCause also counts the changes that another worker may have made.
+func (r *readings) mayHaveCause(it *item) bool {
+	return len(r.causes(it)) > 0 || slices.Contains(it.step.Ordering().DependsOn, program.Dependency{OtherWorker: true})
 }
 
 // noteSequel returns [hostrecord.Change.Causes] for a plan, and keeps the causes in other records for later.
