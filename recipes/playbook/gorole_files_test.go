@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -13,7 +14,7 @@ import (
 )
 
 func TestGoRoleThatChangesItsLocalFile(t *testing.T) {
-	for _, kind := range []string{"template", "in After", "read beforehand"} {
+	for _, kind := range []string{"template", "in After", "read beforehand", "built in YAML"} {
 		t.Run(kind, func(t *testing.T) {
 			l := newLab(t, "a")
 			path := l.write("built", "old")
@@ -24,7 +25,11 @@ func TestGoRoleThatChangesItsLocalFile(t *testing.T) {
 					if kind == "read beforehand" {
 						ship = file.Upload{Path: s.Dir + "/app", Source: source}
 					}
-					h.Do(command.Run{Name: "build", Script: "echo new | " + sh.Cmd("tee", path)})
+					if kind == "built in YAML" {
+						playbook.Task(h, "{shell: echo new >"+path+", changed_when: false}")
+					} else {
+						h.Do(command.Run{Name: "build", Script: "echo new | " + sh.Cmd("tee", path)})
+					}
 					h.Do(ship)
 					h.Do(file.Content{Path: s.Dir + "/id", Body: rand.Text()})
 					return nil

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/inventory"
 )
 
 // A Go role reads local files when a host reaches it, and one of its own steps may then change them. So
@@ -38,14 +37,12 @@ func (c *call) watchFiles(steps []*program.Step, build func(Arrival) ([]*program
 	return &builtSteps{steps: steps, at: time.Now(), compared: c.localChanges, again: func() ([]*program.Step, error) { return build(a) }}
 }
 
-// mayChangeLocalFiles reports whether the step of a scope is delegated, or is a script on a local host.
-func mayChangeLocalFiles(w *walker, sc *scope) bool {
-	if sc.keywords.DelegateTo != nil {
-		return true
-	}
+// mayChangeLocalFiles reports whether the step of a scope is delegated, is in YAML, or is a script. Any host
+// may be this machine, or share a directory with it.
+func mayChangeLocalFiles(sc *scope) bool {
 	s := sc.steps[len(sc.steps)-1]
-	if s.Kind != program.Task || w.run.vars.Host(w.host).Connection.Kind != inventory.Local {
-		return false
+	if sc.keywords.DelegateTo != nil || s.Kind != program.Task {
+		return true
 	}
 	e, _ := effect.Of(s.Task, "")
 	return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
