@@ -47,14 +47,13 @@ func (b bound) Build(p *Play) error {
 	return p.buildRecipe(r)
 }
 
-// buildAudited builds a recipe with its defaults, and reports the parameters that a program has failed to give it.
+// buildAudited builds a recipe, and reports the parameters that a program has failed to give it.
 func (p *Play) buildAudited(name string, r Recipe) error {
 	_, isBound := r.(perHost)
 	if isBound || p.Inventory == nil || !program.BuildOf(p.Context()).AuditsParameters {
 		return p.buildRecipe(r)
 	}
-	audit, r := binding.StartAudit(p.Inventory, r)
-	p.give(r) // a default may be secret
+	audit := binding.StartAudit(p.Inventory)
 	err := p.buildRecipe(r)
 	if len(p.known) == 0 && slices.ContainsFunc(p.Needs(), func(n Need) bool { return !program.IsResult(n.Name) }) {
 		return err // it may decode them once it has its facts, and no task runs before that build

@@ -70,14 +70,14 @@ func TestParametersOfAProgram(t *testing.T) {
 		"bound and missing":        {none, recipes.Bind("web_shop", webShop{Spares: 1}), "", ""},
 		"missing text":             {common, webShop{Spares: 1}, "", ""},
 		"missing number":           {common, recipes.Named{Name: "web_shop", Recipe: &webShop{Version: "own"}}, "", ""},
-		"required number set to 0": {none, webShop{Version: "own"}, "own 0 {8080 5}", "spares, which is required"},
-		"unbound variable":         {common, set, "own 2 {8080 5}", "the inventory sets web_shop"},
-		"under another name":       {other, set, "own 2 {8080 5}", "the inventory sets store"},
-		"unbound defaults":         {none, set, "own 2 {8080 5}", "listen.port, listen.backlog, which selects"},
-		"some defaults":            {none, &withPort, "own 0 {81 5}", "listen.backlog, which selects"},
+		"required number set to 0": {none, webShop{Version: "own"}, "own 0 {0 0}", "spares, which is required"},
+		"unbound variable":         {common, set, "own 2 {0 0}", "the inventory sets web_shop"},
+		"under another name":       {other, set, "own 2 {0 0}", "the inventory sets store"},
+		"unbound defaults":         {none, set, "own 2 {0 0}", "listen.port, listen.backlog, which hrun keeps"},
+		"some defaults":            {none, &withPort, "own 0 {81 0}", "listen.backlog, which hrun keeps"},
 		"default set to 0":         {none, cleared, "own 0 {8080 0}", "listen.backlog, which hrun keeps"},
-		"default set to false":     {none, &switched{}, "false 443", "tls, which hrun keeps"},
-		"decodes its parameters":   {common, webShop{decodes: true}, "v1 0 {8080 9}", ""},
+		"default set to false":     {none, &switched{}, "false 0", "tls, port, which hrun keeps"},
+		"decodes its parameters":   {common, webShop{decodes: true}, "v1 0 {0 9}", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.AuditsParameters = true })

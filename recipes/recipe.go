@@ -16,7 +16,8 @@ import (
 )
 
 // A Recipe assigns roles to hosts, in stages. Its exported fields are its
-// parameters; a zero field selects the default. [Bind] adds those of the inventory.
+// parameters; with the hrun command or [Bind], a zero field gets the inventory's
+// value, or else the default.
 type Recipe interface {
 	Build(*Play) error
 }

@@ -33,9 +33,9 @@ func New(inv *inventory.Inventory, options Options) *Client {
 // Apply brings the hosts to the state that the recipes describe. The result is valid even
 // if there is an error.
 //
-// The recipes keep the fields that are set, and the others get their defaults; [recipes.Bind] also adds
+// The recipes keep their fields as they are; [recipes.Bind] adds the defaults and
 // the inventory's parameters. Like every method that takes recipes, Apply refuses one that lacks a
-// required parameter, and warns of parameters that it has not got.
+// required parameter, and warns of defaults and parameters that it has not got.
 func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error) {
 	if client := remote.ClientOf(ctx); client != nil && client.Attached != nil {
 		return follow(ctx, client.Attached, client.Request, nil, c.options.Reporter)

@@ -22,19 +22,16 @@ type Audit struct {
 	inv    *inventory.Inventory
 	ledger *decode.Ledger
 	before map[reflect.Type]int
-
-	filled, kept []string // the zero parameters that have got their defaults, and those that have not
 }
 
-// StartAudit returns the recipe to build, whose unset fields have their defaults.
-func StartAudit[R any](inv *inventory.Inventory, recipe R) (*Audit, R) {
+// StartAudit is called before the recipe is built.
+func StartAudit(inv *inventory.Inventory) *Audit {
 	ledger := cmp.Or(decode.LedgerOf(inv), &decode.Ledger{})
-	a := &Audit{inv: inv, ledger: ledger, before: ledger.Types()}
-	return a, a.withDefaults(recipe).(R)
+	return &Audit{inv: inv, ledger: ledger, before: ledger.Types()}
 }
 
 // Finish returns an error for each required parameter that is missing, and warnings of variables
-// that the recipe has not got and of zeros that hrun may have misread. Name is as in the recipe's errors.
+// that the recipe has not got and of zeros that may be unintended. Name is as in the recipe's errors.
 func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 	decoded := map[reflect.Type]bool{}
 	for t, n := range a.ledger.Types() {
@@ -60,8 +57,7 @@ func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
 			warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s has a zero in %s, %s", name, strings.Join(parameters, ", "), outcome))
 		}
 	}
-	warn(a.filled, "which selects the default; to confirm that, "+advice)
-	warn(a.kept, "which hrun keeps; for the default, "+advice)
+	warn(a.lackingDefaults(recipe, given), "which hrun keeps; for the default, "+advice)
 	warn(doubtful, "which is required; unless you mean 0, set the field, or "+advice)
 	for _, parameter := range missing {
 		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
@@ -116,8 +112,7 @@ func (a *Audit) fills(v inventory.Value, parameters []decode.Parameter) (fills b
 		if i < 0 {
 			return false
 		}
-		defaulted := slices.ContainsFunc(a.filled, func(name string) bool { return strings.HasPrefix(name+".", key+".") })
-		fills = fills || defaulted || parameters[i].Value.IsZero()
+		fills = fills || parameters[i].Value.IsZero()
 	}
 	return fills
 }

@@ -31,7 +31,7 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 // [Secrets]. If a recipe asks for a [recipes.Play.Result], the play ends there, and a [World]
 // builds the rest as a run does.
 //
-// As in a program, a recipe gets the inventory's parameters from [recipes.Bind],
+// As in a program, a recipe gets its defaults and the inventory's parameters from [recipes.Bind],
 // and is refused if it lacks a required one.
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
