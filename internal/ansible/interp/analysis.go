@@ -73,15 +73,17 @@ type analyzedPlay struct {
 	mayHaveRun map[string]bool // by the keys of roles
 	reached    int             // how many tasks may have run
 
-	endings     []*guard               // of the tasks that may have ended the play, a role or a block
-	toldOthers  map[*project.Task]bool // the tasks whose definitions the other hosts have been given
-	followed    map[*project.Task]bool // the includes that have been followed, each by its first task
-	maybePublic map[string]bool        // by directory: the roles that may or may not have become public
-	notified    map[int]bool           // the handlers that may be due; false if only on other hosts
-	roleNotRun  bool                   // no task of the innermost role is known to run
-	hostHasLeft bool                   // the play has ended for the host of the walker
-	hasLeftRole bool                   // the same for the innermost role
-	stops       int                    // how many there have been in this play
+	endings      []*guard               // of the tasks that may have ended the play, a role or a block
+	toldOthers   map[*project.Task]bool // the tasks whose definitions the other hosts have been given
+	followed     map[*project.Task]bool // the includes that have been followed, each by its first task
+	maybePublic  map[string]bool        // by directory: the roles that may or may not have become public
+	requested    map[string]bool        // the names and topics that tasks may have notified
+	requestedAny bool                   // some of those are not known
+	notified     map[int]bool           // the handlers that may be due; false if only on other hosts
+	roleNotRun   bool                   // no task of the innermost role is known to run
+	hostHasLeft  bool                   // the play has ended for the host of the walker
+	hasLeftRole  bool                   // the same for the innermost role
+	stops        int                    // how many there have been in this play
 }
 
 // guardedScope is a scope with what must hold to get there.
@@ -143,7 +145,7 @@ func (s *Analysis) play(p *Play) error {
 	}
 	s.analyzedPlay = &analyzedPlay{
 		hosts: hosts, member: map[string]bool{}, toldOthers: map[*project.Task]bool{}, followed: map[*project.Task]bool{},
-		maybePublic: map[string]bool{}, notified: map[int]bool{}, mayHaveRun: map[string]bool{},
+		maybePublic: map[string]bool{}, notified: map[int]bool{}, requested: map[string]bool{}, mayHaveRun: map[string]bool{},
 	}
 	for _, host := range hosts {
 		s.member[host] = true
@@ -273,7 +275,7 @@ func (s *Analysis) begin(at guardedScope) error {
 	}
 	w.answers = []value.Node{answers}
 	s.Label(&answers, vars.Setter{Level: "vars_prompt"})
-	w.handlers.add(w.Play, tree.Handlers, at.sc)
+	w.handlers.add(w, tree.Handlers, at.sc)
 	if w.gather != nil && s.selects(at.sc.enter(&w.gather.Keywords)) {
 		if err := s.gatherFacts(at); err != nil {
 			return err

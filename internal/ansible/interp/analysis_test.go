@@ -234,7 +234,7 @@ func TestAnalysisFollowsThePartsOfAPlay(t *testing.T) {
 		"handler of others":     {"tasks: [{ping: , notify: h, when: inventory_hostname == 'g'}]" + handler + post, "base"},
 		"handler after all":     {"tasks: [{ping: , notify: P}, " + setX + "], handlers: [" + p + "]", "set"},
 		"forced handler":        {"force_handlers: true, tasks: [{ping: , notify: P}, " + setX + "], handlers: [" + p + "]", "?"},
-		"any leader if free":    {"strategy: free" + led, "?"},
+		"no leader if free":     {"strategy: free" + led, "h"},
 		"or shuffled":           {"order: shuffle" + led, "?"},
 		"or in batches":         {"serial: 2" + led, "?"},
 		"others may be ahead":   {"serial: 1, tasks: [{name: P, debug: , vars: {x: '{{ hostvars.g.x }}'}}, " + setX + "]", "?"},

@@ -113,7 +113,7 @@ func (s *Analysis) define(t *project.Task, at guardedScope) {
 		setter.Loop = &t.Loop.Items
 		setter.Items = at.loop.names()
 	}
-	once := k.Bool(at.sc.keywords.RunOnce, false)
+	once := !s.w.free && k.Bool(at.sc.keywords.RunOnce, false)
 	if k.Err != nil {
 		at = at.with(doubtful("run_once is false", t.Place, causeOf(k.Err)))
 	}

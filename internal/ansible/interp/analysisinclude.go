@@ -187,6 +187,7 @@ func (s *Analysis) mayDoAnything(t *project.Task, at guardedScope, cause string)
 	s.mayDefine(t, at, vars.AsSet, cause)
 	s.broadcast("", &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownFacts(cause) })
 	s.facts.outdated = true
+	s.requestedAny = true
 	for i := range s.w.handlers {
 		s.notified[i] = s.notified[i] || !at.others
 	}
@@ -236,6 +237,10 @@ func (s *Analysis) enter(c *call, at guardedScope) error {
 		}
 		at.sc = sc
 		return s.list(tasks, at)
+	}
+	c.announce(w)
+	if !at.others {
+		s.notifyLate(len(handlers))
 	}
 	return c.followUp(w)
 }

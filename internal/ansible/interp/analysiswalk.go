@@ -163,7 +163,13 @@ func (s *Analysis) notify(t *project.Task, at guardedScope) {
 	c := s.call(s.w, t, at, at.anyItem(), nil)
 	k := keyword.Evaluator{View: c.view}
 	handlers := newNotifier(c, &k).handlers
+	for _, n := range names {
+		for _, name := range k.Strings(&n) {
+			s.requested[name] = true
+		}
+	}
 	mayDiffer := s.peers.several && slices.ContainsFunc(names, value.Node.HasTemplate)
+	s.requestedAny = s.requestedAny || k.Err != nil || mayDiffer
 	for i := range s.w.handlers {
 		if k.Err != nil || slices.Contains(handlers, i) {
 			s.notified[i] = s.notified[i] || runs
@@ -173,9 +179,24 @@ func (s *Analysis) notify(t *project.Task, at guardedScope) {
 	}
 }
 
+// notifyLate notes the handlers from an index on that an earlier task may have notified.
+func (s *Analysis) notifyLate(from int) {
+	for i := from; i < len(s.w.handlers); i++ {
+		due := s.requestedAny
+		for name := range s.requested {
+			found, _ := s.w.handlers[i:i+1].find(s.w, name)
+			due = due || len(found) > 0
+		}
+		if due {
+			s.notified[i] = true
+		}
+	}
+}
+
 // flush goes through the handlers that may have been notified.
 func (s *Analysis) flush(at guardedScope) error {
-	for i := 0; i < len(s.w.handlers); i++ {
+	for n := 0; n < len(s.w.handlers); n++ {
+		i := s.w.handlers.inOrder()[n]
 		h := s.w.handlers[i]
 		own, due := s.notified[i]
 		if !due {

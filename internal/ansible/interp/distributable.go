@@ -198,7 +198,7 @@ func hasArgument(t *project.Task, names ...string) bool {
 // checkDelegates returns why a task's delegate may be out of reach for one of the hosts.
 func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
 	to := sc.keywords.DelegateTo
-	if to == nil || t.Module == "meta" || !d.connects(t) && !delegatesFacts(sc) {
+	if to == nil || t.Module == "meta" || !d.connects(t) && !d.delegatesFacts(sc) {
 		return nil
 	}
 	hosts := d.hosts
@@ -257,9 +257,9 @@ func (w *walker) delegates(t *project.Task, sc *scope) (names []string, known bo
 func (p *Play) connects(t *project.Task) bool { return p.run.actions[t.Module].run == nil }
 
 // delegatesFacts reports whether several hosts may set the facts of a delegate at once.
-func delegatesFacts(sc *scope) bool {
+func (p *Play) delegatesFacts(sc *scope) bool {
 	facts := sc.keywords.DelegateFacts
-	return !runsOnceForSure(sc) && facts != nil && !keyword.IsFalse([]value.Node{*facts})
+	return (p.free || !runsOnceForSure(sc)) && facts != nil && !keyword.IsFalse([]value.Node{*facts})
 }
 
 // runsOnceForSure reports whether run_once is true, and not a template.
@@ -278,8 +278,8 @@ func (p *Play) delegationRefusal(t *project.Task, sc *scope, s distribution, hos
 	case apart && !local && p.connects(t):
 		return sc.keywords.DelegateTo.Place.Errorf("%s cannot delegate to %s, which is in another queue; give both the same %s, or move the task to a play for %[2]s",
 			host, delegate, remote.QueueVariable)
-	case s.spans && (apart || local) && delegatesFacts(sc):
-		return sc.keywords.DelegateFacts.Place.Errorf("with delegate_facts, hosts of several queues would set the facts of %s at once; add run_once: true", delegate)
+	case s.spans && (apart || local) && p.delegatesFacts(sc):
+		return sc.keywords.DelegateFacts.Place.Errorf("with delegate_facts, hosts of several queues would set the facts of %s at once; add run_once: true, under the linear strategy", delegate)
 	}
 	return nil
 }

@@ -145,8 +145,11 @@ func (hs *handlerSet) declare(w *walker, role *project.Role, list []*project.Tas
 	standIn := (*hs)[at]
 	for _, t := range list {
 		h := handler{task: t, scope: standIn.scope, group: standIn.group, marker: w.markerOf(t, standIn.scope), usage: &usage{}, owner: standIn.task}
-		i := slices.IndexFunc(*hs, func(other handler) bool { return other.owner == h.owner && other.marker == h.marker })
+		i := slices.IndexFunc(*hs, func(other handler) bool {
+			return other.owner == h.owner && other.marker == h.marker && other.name(w) == h.name(w)
+		})
 		if i < 0 {
+			h.order = hs.nextOrder()
 			*hs = append(*hs, h)
 			continue
 		}
@@ -156,6 +159,7 @@ func (hs *handlerSet) declare(w *walker, role *project.Role, list []*project.Tas
 			w.notice(warning.PlaybookTask.Labelf("%s: the role %s has replaced its notified handler %q with a different one, and as in Ansible only that "+
 				"one runs; give each use of the role its own name for it", t.Place, fullName(role), t.Name))
 		}
+		h.order = old.order
 		h.notifications = old.notifications
 		(*hs)[i] = h
 	}

@@ -222,6 +222,9 @@ type placedStep struct {
 
 // sharedID is like [scope.id], but the same for the hosts that reach one line of a Go role.
 func (sc *scope) sharedID() string {
+	if sc.inFlush != nil {
+		return sc.inFlush.id(sc.position)
+	}
 	if len(sc.steps) == 0 || sc.handler {
 		return sc.id()
 	}
@@ -229,10 +232,10 @@ func (sc *scope) sharedID() string {
 	return fmt.Sprint(s.key, sc.position[min(s.depth, len(sc.position)):])
 }
 
-// arrivalKey is the [walker.taskKey] with which a host reaches a task that runs once. In a Go role, hosts may
-// have it at different positions, so that follows on a second line.
+// arrivalKey is the [walker.taskKey] with which a host reaches a task that runs once. In a Go role or a handler,
+// hosts may have it at different positions, so that follows on a second line.
 func (w *walker) arrivalKey(t *project.Task, sc *scope) string {
-	if len(sc.steps) == 0 {
+	if len(sc.steps) == 0 && sc.inFlush == nil {
 		return w.taskKey(t, sc)
 	}
 	return w.taskKey(t, sc) + "\n" + (&scope{position: w.placeOf(sc)}).id()

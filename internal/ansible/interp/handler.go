@@ -25,6 +25,8 @@ import (
 type handler struct {
 	task   *project.Task
 	scope  *scope // of its definition
+	use    *scope // of the play or the include that has added it
+	order  int    // handlers run from the lowest to the highest
 	group  int    // identifies the list that defines it; of two with one name, the first of the last group counts
 	marker string // the name of its record on the host; see [notification]
 	usage  *usage // shared with lookaheads
@@ -43,6 +45,7 @@ type notifications struct {
 	notified  bool        // a change in this run has notified it
 	maybe     error       // check mode: why it is not known whether it is notified
 	inherited *jinja.Dict // the values of the carryovers that have notified it
+	requests  []request   // see [handlerSet.notifyLate]
 
 	own         []notification // of this run, as they are on the host: one for each record
 	earlier     []earlierRun   // of the failed runs whose records this one has claimed

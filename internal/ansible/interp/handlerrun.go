@@ -2,6 +2,7 @@ package interp
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -95,6 +96,7 @@ func (r *handlerRun) forThisRun() error {
 func (sc *scope) runningAt(flush *scope, values *jinja.Dict) *scope {
 	inner := *sc
 	inner.position = flush.position
+	inner.inFlush = flush.inFlush
 	inner.cleansUp = flush.cleansUp
 	inner.rescuable = flush.rescuable
 	inner.inBlock = flush.inBlock
@@ -131,6 +133,18 @@ func (run *lastRun) removedBy(c *call) []program.Record {
 	return run.records
 }
 
+// handlerTurn identifies a handler in a flush. Its position cannot, since hosts may have included different roles.
+type handlerTurn struct {
+	name  string // its marker
+	use   int    // counts the handlers with that marker
+	depth int    // the length of its position
+}
+
+// id returns what the hosts have in common of a position within the handler.
+func (t *handlerTurn) id(position []int) string {
+	return fmt.Sprintf("%v %q #%d %v", position[:t.depth-1], t.name, t.use, position[t.depth:])
+}
+
 // maxPasses is how often handlers may notify earlier ones in one flush.
 const maxPasses = 100
 
@@ -151,8 +165,15 @@ func (w *walker) flush(sc *scope, last bool) error {
 		if pass > maxPasses {
 			return errors.New("the handlers keep notifying each other")
 		}
-		for i := 0; i < len(w.handlers); i++ {
-			if err := w.runInPlace(i, sc.below(pass, i+1)); err != nil {
+		uses := map[string]int{}
+		for n, i := range w.handlers.inOrder() {
+			h := w.handlers[i]
+			uses[h.marker]++
+			at := sc.below(pass, n+1)
+			if h.scope.includes > 0 && w.inRecipe == nil {
+				at.inFlush = &handlerTurn{name: h.marker, use: uses[h.marker], depth: len(at.position)}
+			}
+			if err := w.runInPlace(i, at); err != nil {
 				return err
 			}
 		}

@@ -1,12 +1,10 @@
 package interp
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -14,32 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// handlerSet is the handlers that one host has so far, in the order in which they run. An include may
-// add more, but none is ever removed, so an index identifies a handler for the rest of the play.
+// handlerSet is the handlers that one host has so far. An include may add more
+// (handleruse.go), but none is ever removed, so an index identifies a handler for the rest of the play.
 //
 // A lookahead has a copy, made by [slices.Clone], and so can notify handlers without the real walk noticing.
 type handlerSet []handler
-
-// add adds handlers that are defined in a scope. Those of a role that is used again get its new variables.
-func (hs *handlerSet) add(p *Play, tasks []*project.Task, sc *scope) {
-	group := len(*hs)
-	for _, t := range tasks {
-		if t.Block != nil {
-			hs.add(p, slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc.enterBlock(t))
-			group = len(*hs)
-			continue
-		}
-		i := slices.IndexFunc(*hs, func(h handler) bool { return h.task == t })
-		if i < 0 {
-			i = len(*hs)
-			*hs = append(*hs, handler{task: t, marker: p.markerOf(t, sc)})
-		}
-		h := &(*hs)[i]
-		h.scope = sc.forHandler()
-		h.group = group
-		h.usage = &usage{}
-	}
-}
 
 // forHandler returns the scope of a handler that is defined in this one. It runs later, and elsewhere,
 // so nothing that only concerns the present place applies to it.
@@ -62,19 +39,18 @@ func (hs handlerSet) find(w *walker, name string) (found []int, names []string) 
 	listeners := map[string]int{}
 	replaces := func(i, other int) bool { return other < 0 || hs[i].group > hs[other].group }
 	for i, h := range hs {
-		own := h.task.Name
-		if jinja.IsTemplate(own) {
-			k := keyword.Evaluator{View: w.variables(h.scope.enter(&h.task.Keywords), nil)}
-			own = k.Title(own, h.task.Place)
-		}
+		own := h.name(w)
 		names = append(names, own)
 		if own != "" && h.answers(name, own) && replaces(i, named) {
 			named = i
 		}
 		for _, topic := range h.task.Listen { // never a template
-			key := cmp.Or(own, h.task.Place.String())
-			if other, ok := listeners[key]; h.answers(name, topic.Text) && (!ok || replaces(i, other)) {
-				listeners[key] = i
+			switch other, ok := listeners[own]; {
+			case !h.answers(name, topic.Text):
+			case own == "":
+				found = append(found, i)
+			case !ok || replaces(i, other):
+				listeners[own] = i
 			}
 		}
 	}
@@ -94,7 +70,8 @@ func (hs handlerSet) claim(w *walker, i int) {
 	if h.script != nil { // see [Frame.takeNotices]
 		return
 	}
-	for _, r := range w.driver.Claim(h.marker, func(r program.Record) bool { return hs.belongs(w, r, h) }) {
+	claimed := w.driver.Claim(h.marker, func(r program.Record) bool { return hs.belongs(w, r, h) })
+	for _, r := range append(claimed, hs.sharedRecords(w, h)...) {
 		if len(r.Notes) == 0 {
 			r.Notes = []string{""}
 		}
@@ -105,6 +82,23 @@ func (hs handlerSet) claim(w *walker, i int) {
 			}
 		}
 	}
+}
+
+// sharedRecords returns the records that another use of a handler has claimed, and that may as well be its own.
+// Uses have the same record if they differ only in values that [handler.instance] leaves out.
+func (hs handlerSet) sharedRecords(w *walker, h *handler) (shared []program.Record) {
+	for _, other := range hs {
+		if len(other.earlier) == 0 || other.task.Place != h.task.Place || other.marker != h.marker || other.scope == h.scope {
+			continue
+		}
+		isNamesake := h.task.Name != "" && other.name(w) == h.name(w)
+		for _, e := range other.earlier {
+			if !isNamesake && e.line != "" && hs.belongs(w, *e.claimed, h) {
+				shared = append(shared, *e.claimed)
+			}
+		}
+	}
+	return shared
 }
 
 // belongs reports whether a record is that of the handler's present instance.

@@ -89,11 +89,12 @@ func (c *call) include(included *project.Included, public bool) error {
 	if err := includeVarsPlugins(c, included); err != nil {
 		return err
 	}
+	handlers := *sc
+	handlers.keywords.When = nil
+	c.announce = func(w *walker) { w.handlers.announce(w, included.Handlers, &handlers) }
 	c.followUp = func(w *walker) error {
 		w.roles.include(included.Public, public)
-		handlers := *sc
-		handlers.keywords.When = nil
-		w.handlers.add(w.Play, included.Handlers, &handlers)
+		w.handlers.add(w, included.Handlers, &handlers)
 		describerOf(w).passOver(included.Handlers, &handlers)
 		if w.onInclude != nil {
 			return w.onInclude(included.Tasks, sc)

@@ -68,6 +68,7 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 		case failed: // see [handlerSet.dropWithdrawn]
 			h.notified = before.notified
 			h.maybe = before.maybe
+			h.requests = before.requests
 			h.inherited = before.inherited
 		case n.mayFail != nil && h.notified && !before.notified:
 			h.notified = false

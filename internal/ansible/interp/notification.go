@@ -2,6 +2,7 @@ package interp
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
@@ -71,6 +72,20 @@ func (h *handler) hasNoLog() bool { return h.task.NoLog != nil || h.scope.keywor
 // isSecret also finds the secrets that are too short to be masked, since a digest would reveal them.
 func (w *walker) isSecret(text string) bool {
 	return w.driver.Mask(text) != text || w.run.vars.HoldsSecret(text)
+}
+
+// notification returns what a record has to say of the handler now. For assumed, see [handler.noteValues].
+func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
+	n := notification{name: h.marker}
+	if len(h.reads(w).names) == 0 {
+		return n
+	}
+	n.note = note{Version: noteVersion, Instance: h.instance(w)}
+	if len(n.note.Instance) > 0 {
+		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance))[:6]
+	}
+	h.noteValues(w, &n, assumed)
+	return n
 }
 
 // noteValues notes the variables that tasks have set, and whether the handler's condition holds. Assumed

@@ -2,11 +2,9 @@ package interp
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
-	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -16,8 +14,9 @@ import (
 
 // notifier is what the keyword notify means for one call. The zero value notifies nothing.
 type notifier struct {
-	handlers []int // those that a change notifies, as indexes into the walker's [handlerSet]
-	missing  error // for a name that no handler has; it fails the call only if that changes something
+	handlers []int    // those that a change notifies, as indexes into the walker's [handlerSet]
+	names    []string // the name or the topic by which it notifies each of them
+	missing  error    // for a name that no handler has; it fails the call only if that changes something
 
 	// recorded has the notification of each handler once it is known. The record that is written
 	// before a change and any correction after it must have the same name.
@@ -32,6 +31,7 @@ func newNotifier(c *call, k *keyword.Evaluator) (nf notifier) {
 		for _, name := range own.Strings(&n) {
 			found, names := c.handlers.find(c.walker, name)
 			nf.handlers = append(nf.handlers, found...)
+			nf.names = append(nf.names, slices.Repeat([]string{name}, len(found))...)
 			if len(found) == 0 {
 				nf.missing = n.Place.Errorf("no handler has the name or the topic %q%s", name, spelling.Suggestion(spelling.Nearest(name, names)))
 			}
@@ -68,7 +68,7 @@ func (nf *notifier) notify(c *call, o *outcome) error {
 
 	var write, remove []program.Record
 	var first []int // the handlers that no earlier call has notified
-	for _, i := range nf.handlers {
+	for at, i := range nf.handlers {
 		h := &c.handlers[i]
 		if o.err == nil {
 			c.handlers.claim(c.walker, i)
@@ -99,6 +99,11 @@ func (nf *notifier) notify(c *call, o *outcome) error {
 			h.inherited = withLocals(h.inherited, carry.values)
 		}
 		h.notified = h.notified || changed
+		if changed {
+			h.addRequest(request{name: nf.names[at], origin: originOf(c)})
+		} else if waits != nil && !keyword.IsFalse(c.task.ChangedWhen) {
+			h.addRequest(request{name: nf.names[at], maybe: waits})
+		}
 	}
 	c.mode().remember(c, o, first)
 	observationOf(c).notified(first)
@@ -114,13 +119,8 @@ func (nf *notifier) notification(c *call, i int) notification {
 		return n
 	}
 	h := &c.handlers[i]
-	n := notification{name: h.marker}
 	if !c.isCertain() || len(h.reads(c.walker).names) == 0 {
-		return n
-	}
-	n.note = note{Version: noteVersion, Instance: h.instance(c.walker)}
-	if len(n.note.Instance) > 0 {
-		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance))[:6]
+		return notification{name: h.marker}
 	}
 	var registered *jinja.Dict
 	if r := c.task.Register; r != nil && r.Kind != value.Mapping {
@@ -133,7 +133,7 @@ func (nf *notifier) notification(c *call, i int) notification {
 			c.hide(r.Text)
 		}
 	}
-	h.noteValues(c.walker, &n, registered)
+	n := h.notification(c.walker, registered)
 	if nf.recorded == nil {
 		nf.recorded = map[int]notification{}
 	}
@@ -141,9 +141,14 @@ func (nf *notifier) notification(c *call, i int) notification {
 	return n
 }
 
-// record returns the record of a notification. It names the task as it is written, since its values may be secret.
+// record returns the record of a notification.
 func (*notifier) record(c *call, i int, n notification) program.Record {
 	r := c.handlers[i].record(n.name, n.line())
-	r.Origin = program.Origin{Task: c.scope.qualified(cmp.Or(c.task.Name, c.task.Action)), Source: c.task.Place.String()}
+	r.Origin = originOf(c)
 	return r
+}
+
+// originOf names a call's task as it is written, since its values may be secret.
+func originOf(c *call) program.Origin {
+	return program.Origin{Task: c.scope.qualified(cmp.Or(c.task.Name, c.task.Action)), Source: c.task.Place.String()}
 }

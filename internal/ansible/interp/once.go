@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Some tasks run on one host for the whole batch:
@@ -34,9 +35,20 @@ type onceTask struct {
 // count. The action of meta decides that, whatever run_once says.
 func (w *walker) runsOnce(t *project.Task, sc *scope, k *keyword.Evaluator) bool {
 	if t.Module != "meta" {
-		return k.Bool(sc.keywords.RunOnce, false) || w.run.actions[t.Module].once
+		return k.Bool(sc.keywords.RunOnce, false) && !w.ignoresRunOnce() || w.run.actions[t.Module].once
 	}
 	return !w.free && slices.Contains([]string{"end_play", "end_batch", "clear_facts", "clear_host_errors", "refresh_inventory"}, metaAction(t))
+}
+
+// ignoresRunOnce reports whether every host runs a task with run_once, as under Ansible's free strategy.
+func (w *walker) ignoresRunOnce() bool { return w.free && w.inRecipe == nil }
+
+// warnOfRunOnce warns if the task's run_once is ignored.
+func (w *walker) warnOfRunOnce(sc *scope, k keyword.Evaluator) {
+	if w.ignoresRunOnce() && k.Bool(sc.keywords.RunOnce, false) && len(w.batch.Hosts) > 1 {
+		w.notice(warning.PlaybookTask.Labelf("%s: as in Ansible, run_once has no effect under the strategies free and host_pinned, so every host "+
+			"runs the task; move it to a play with the strategy linear", sc.keywords.RunOnce.Place))
+	}
 }
 
 // arrive registers a host for a task that runs once. The first of those that arrive leads.
@@ -84,6 +96,7 @@ func (once *onceTask) follow(w *walker, t *project.Task, sc *scope) *outcome {
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
 	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
+		o.announcements = led.announcements
 		o.followUps = led.followUps
 	}
 	if (&call{scope: sc, view: w.quietVariables(sc, nil)}).hasNoLog() { // the leader may be on another worker

@@ -251,7 +251,7 @@ func (w *walker) play(sc *scope) error {
 	}
 	w.answers = prompted
 	w.startShell(sc)
-	w.handlers.add(w.Play, w.tree.Handlers, sc)
+	w.handlers.add(w, w.tree.Handlers, sc)
 	w.run.vars.CacheFacts(w.host) // even a play without facts flushes the cache
 	if err := w.readVarsFiles(sc); err != nil && !w.gathers() {
 		return err

@@ -41,9 +41,10 @@ type scope struct {
 
 	// Within a handler:
 	handler   bool
-	byResult  bool       // the result of a task has decided on an include around it
-	carryover *carryover // nil unless the handler runs for an earlier run
-	lastRun   *lastRun   // nil unless the handler's records are removed after it
+	byResult  bool         // the result of a task has decided on an include around it
+	inFlush   *handlerTurn // nil unless an include has added the handler
+	carryover *carryover   // nil unless the handler runs for an earlier run
+	lastRun   *lastRun     // nil unless the handler's records are removed after it
 
 	// In check mode:
 	notifyUnknown error          // why the handler may not be notified; nil if it is

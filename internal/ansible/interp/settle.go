@@ -126,6 +126,9 @@ func (s *settlement) completeOutcome() {
 	o := s.outcome
 	o.result = c.visibleResult(s.result)
 	o.printedKey = printedKey(c)
+	if c.announce != nil && !c.failed {
+		o.announcements = append(o.announcements, c.announce)
+	}
 	if c.followUp != nil && !c.failed {
 		o.followUps = append(o.followUps, c.followUp)
 	}

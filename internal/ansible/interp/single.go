@@ -61,8 +61,8 @@ func (s *Single) runOn(w *walker, step *program.Step) error {
 	if err == errEndRole { // only in a simulation
 		err = nil
 	}
-	for i := len(w.inRecipe.around.Notices); err == nil && !s.frame.flushes && i < len(w.handlers); i++ { // those of included roles
-		err = w.runHandler(i, sc.below(0, i))
+	for n := len(w.inRecipe.around.Notices); err == nil && !s.frame.flushes && n < len(w.handlers); n++ { // those of included roles
+		err = w.runHandler(w.handlers.inOrder()[n], sc.below(0, n))
 	}
 	if err == nil && s.stopsOthers { // they must not go on with tasks that do not wait
 		err = w.wait(sc.below(math.MaxInt), true)
@@ -141,7 +141,7 @@ func (in *recipePosition) assign(w *walker, s *Single) {
 func (s *Single) addImports(w *walker) {
 	w.roles.publish(s.public)
 	if len(s.handlers) > 0 {
-		w.handlers.add(w.Play, s.handlers, s.scope(w))
+		w.handlers.add(w, s.handlers, s.scope(w))
 	}
 }
 

@@ -56,3 +56,14 @@ func TestPlayWithoutHostsSaysWhy(t *testing.T) {
 	l.contains(l.apply(l.plays("- hosts: web\n- hosts: db")).Warnings, `no host matches "db"`)
 	l.contains(l.flowOf(l.plays("- hosts: wbe")).WhyNoHosts(), "site.yml:2", `"web"`)
 }
+
+func TestFreeStrategiesIgnoreRunOnce(t *testing.T) {
+	forEach(t, "a b c", map[string]example{
+		"free":        {"free", "b:ping c:ping"},
+		"host_pinned": {"host_pinned", "b:ping c:ping"},
+	}, func(l *lab, strategy string) string {
+		r := l.apply(l.play("\nstrategy: " + strategy + "\ntasks: [{ping: , run_once: true, when: inventory_hostname != 'a'}]"))
+		l.contains(r.Warnings, "run_once has no effect")
+		return r.order()
+	})
+}

@@ -25,7 +25,8 @@ type outcome struct {
 	err              error // it has failed, and that is not ignored
 	fatal            error // the host cannot go on at all
 
-	followUps []func(*walker) error // what it includes, or does to the play
+	announcements []func(*walker)       // see [call.announce]
+	followUps     []func(*walker) error // what it includes, or does to the play
 
 	printedKey string // see [printedKey]
 }
@@ -41,6 +42,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if len(sc.keywords.Notify) > 0 && !sc.handler {
 		w.addGoHandlerNames()
 	}
+	w.warnOfRunOnce(sc, k)
 	var once *onceTask
 	forAll := w.runsOnce(t, sc, &k)
 	if forAll {
@@ -153,6 +155,13 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	w.moment = nil
 	w.noteOutcome(t, sc, o)
 	if err := w.mode().finish(w, t, sc, o); err != nil {
+		return err
+	}
+	known := len(w.handlers)
+	for _, announce := range o.announcements {
+		announce(w)
+	}
+	if err := w.handlers.notifyLate(w, known); err != nil {
 		return err
 	}
 	for i, then := range o.followUps {

@@ -1,0 +1,84 @@
+package interp_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+const (
+	looped   = "{include_role: {name: unit}, vars: {unit: '{{ item }}'}, loop: [web, db]}"
+	useWeb   = "{include_role: {name: unit}, vars: {unit: web}}"
+	useDB    = "{include_role: {name: unit}, vars: {unit: db}}"
+	separate = useWeb + ", " + useDB
+)
+
+// unitRole writes a role whose file is in sync only for db.
+func unitRole(l *lab, notify, handler string) {
+	l.write("a/db", "x")
+	l.write("roles/unit/tasks/main.yml", `[{copy: {content: x, dest: "{{ dir }}/{{ unit }}"}, notify: "`+notify+`"}]`)
+	l.write("roles/unit/handlers/main.yml", "[{"+handler+", "+echo("{{ unit }}")+"}]")
+}
+
+func TestEachUseOfARoleHasItsOwnHandlers(t *testing.T) {
+	t.Parallel()
+	const named = "name: 'restart {{ unit }}'"
+	for name, c := range map[string]struct{ tasks, notify, handler, want string }{
+		"loop":           {looped, "restart {{ unit }}", named, "web"},
+		"two includes":   {separate, "restart {{ unit }}", named, "web"},
+		"same use again": {separate + ", " + useWeb, "restart {{ unit }}", named, "web"},
+		"a later item's": {looped, "restart db", named, "db"},
+		"topic":          {looped, "all", named + ", listen: all", "web db"},
+		"later listener": {separate, "all", named + ", listen: all", "web db"},
+		"order":          {separate + ", " + useWeb, "all", named + ", listen: all", "db web"},
+		"no name":        {looped, "all", "listen: all", "web db"},
+		"one record":     {"{include_role: {name: unit}, loop: [0, 1], loop_control: {loop_var: unit}}", "all", "listen: all", "0 1"},
+	} {
+		for _, crashes := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " ", crashes), func(t *testing.T) {
+				l := newLab(t, "a")
+				unitRole(l, c.notify, c.handler)
+				site := l.tasks(c.tasks + ", " + gate)
+				if crashes {
+					l.fails("gate", site)
+				}
+				l.write("a/fixed", "")
+				l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
+				l.expect(l.read("a/log")+l.records(), c.want)
+			})
+		}
+	}
+}
+
+func TestCheckShowsTheHandlersOfEachUse(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"by name":  {"restart {{ unit }}", "unit : copy=planned unit : copy=ok unit : restart web=planned"},
+		"by topic": {"all", "unit : copy=planned unit : copy=ok unit : restart web=planned unit : restart db=planned"},
+	}, func(l *lab, notify string) string {
+		unitRole(l, notify, "name: 'restart {{ unit }}', listen: all")
+		return l.check(l.tasks(separate)).results()
+	})
+}
+
+func TestLastUseTakesOverAHandlerOfTheSameName(t *testing.T) {
+	l := newLab(t, "a")
+	unitRole(l, "restart", "name: restart")
+	l.contains(l.apply(l.tasks(looped)).Warnings, "put a variable in its name")
+	l.expect(l.read("a/log")+l.records(), "db")
+}
+
+func TestRolesOfOneLoopKeepTheirHandlersOfTheSameName(t *testing.T) {
+	l := newLab(t, "a")
+	for _, role := range []string{"web", "db"} {
+		l.write("roles/"+role+"/tasks/main.yml", "[{command: echo, notify: restart}]")
+		l.write("roles/"+role+"/handlers/main.yml", "[{name: restart, debug: {msg: "+role+"}}]")
+	}
+	l.expect(saidBy(l, "{include_role: {name: '{{ item }}'}, loop: [web, db]}"), "web; db")
+}
+
+func TestHandlerRunsOnceForHostsWithDifferentUses(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.write("roles/unit/tasks/main.yml", "[{command: echo, notify: reload}]")
+	l.write("roles/unit/handlers/main.yml", "[{name: 'restart {{ item }}', debug: }, {name: reload, debug: {msg: reload}, run_once: true}]")
+	r := l.apply(l.tasks(`{include_role: {name: unit}, loop: [web, db], when: "item == 'web' or inventory_hostname == 'b'"}`))
+	l.expect(r.said("a")+r.said("b"), "reload")
+}

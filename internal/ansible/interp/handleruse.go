@@ -1,0 +1,181 @@
+package interp
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
+)
+
+// Each use of a role has its own handlers, with the variables of that use:
+//
+//	- {include_role: {name: unit}, loop: [web, db]}
+//
+// The role's "restart {{ item }}" becomes two handlers. Its "reload" stays one, which each use takes over
+// with its notifications, since Ansible runs only the last handler of a name.
+//
+// As in Ansible, the handlers of all items are announced before the first item runs. That decides their
+// order, and lets one item notify those of a later one.
+
+// unreached is the group of a handler that is only announced, so any other of its name counts first.
+const unreached = -1
+
+// announce puts the handlers of an include after all others.
+func (hs *handlerSet) announce(w *walker, tasks []*project.Task, use *scope) {
+	forEachHandler(tasks, use, func(t *project.Task, sc *scope, _ bool) {
+		i := hs.findOrAppend(w, t, sc, use)
+		(*hs)[i].order = hs.nextOrder()
+	})
+}
+
+// add adds the handlers of a play, or of a use of a role that the host has reached.
+func (hs *handlerSet) add(w *walker, tasks []*project.Task, use *scope) {
+	group := 0
+	for _, h := range *hs {
+		group = max(group, h.group)
+	}
+	forEachHandler(tasks, use, func(t *project.Task, sc *scope, startsList bool) {
+		if startsList {
+			group++
+		}
+		i := hs.findOrAppend(w, t, sc, use)
+		h := &(*hs)[i]
+		old := *h
+		h.group = group
+		if h.use == use {
+			return
+		}
+		h.use = use
+		h.scope = sc
+		h.usage = &usage{}
+		if old.notified && w.ahead == nil && !maps.Equal(old.instance(w), h.instance(w)) {
+			w.notice(warning.PlaybookTask.Labelf("%s: the handler %q is notified, but as in Ansible it runs only with the variables of the "+
+				"role's last use; to run it for each use, put a variable in its name", t.Place, sc.qualified(t.Name)))
+		}
+	})
+}
+
+// forEachHandler visits the handlers in a list and in its blocks, each with its scope.
+func forEachHandler(tasks []*project.Task, sc *scope, visit func(t *project.Task, sc *scope, startsList bool)) {
+	for i, t := range tasks {
+		if t.Block != nil {
+			forEachHandler(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc.enterBlock(t), visit)
+		} else {
+			visit(t, sc.forHandler(), i == 0 || tasks[i-1].Block != nil)
+		}
+	}
+}
+
+// findOrAppend returns the index of the handler that a definition has in one use.
+func (hs *handlerSet) findOrAppend(w *walker, t *project.Task, sc, use *scope) int {
+	h := handler{task: t, scope: sc, use: use, group: unreached, order: hs.nextOrder(), marker: w.markerOf(t, sc), usage: &usage{}}
+	i := slices.IndexFunc(*hs, func(other handler) bool { return other.task == t && other.use == use })
+	if i < 0 && (t.Name != "" || h.isStandIn()) {
+		i = slices.IndexFunc(*hs, func(other handler) bool { return other.task == t && other.name(w) == h.name(w) })
+	}
+	if i >= 0 {
+		return i
+	}
+	*hs = append(*hs, h)
+	return len(*hs) - 1
+}
+
+// name returns the handler's name with its templates evaluated.
+func (h handler) name(w *walker) string {
+	if !jinja.IsTemplate(h.task.Name) {
+		return h.task.Name
+	}
+	k := keyword.Evaluator{View: w.variables(h.scope.enter(&h.task.Keywords), nil)}
+	return k.Title(h.task.Name, h.task.Place)
+}
+
+func (hs handlerSet) nextOrder() (next int) {
+	for i := range hs {
+		next = max(next, hs[i].order)
+	}
+	return next + 1
+}
+
+// inOrder returns the indexes of the handlers in the order in which they run.
+func (hs handlerSet) inOrder() []int {
+	indexes := make([]int, len(hs))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	slices.SortStableFunc(indexes, func(a, b int) int { return hs[a].order - hs[b].order })
+	return indexes
+}
+
+// request is a name or a topic that a task has notified since the last flush.
+type request struct {
+	name   string
+	origin program.Origin
+	maybe  error // check mode: why it is not known whether the task notifies it
+}
+
+// addRequest notes a request, unless one that is as certain has its name.
+func (ns *notifications) addRequest(r request) {
+	covers := func(other request) bool { return other.name == r.name && (other.maybe == nil || r.maybe != nil) }
+	if !slices.ContainsFunc(ns.requests, covers) {
+		ns.requests = extend(ns.requests, r)
+	}
+}
+
+// notifyLate notifies the handlers from an index on that listen to an earlier notification, since Ansible
+// looks for listeners only at the flush. It leaves out one whose namesake is already due.
+func (hs handlerSet) notifyLate(w *walker, from int) error {
+	var write []program.Record
+	for i := from; i < len(hs); i++ {
+		h := &hs[i]
+		r, found := hs[:from].requestFor(h)
+		if !found {
+			continue
+		}
+		listeners, _ := hs.find(w, r.name)
+		hasNamesake := h.task.Name != "" && slices.ContainsFunc(hs[:from], func(other handler) bool { return other.pending() && other.name(w) == h.name(w) })
+		if hasNamesake || !slices.Contains(listeners, i) {
+			continue
+		}
+		w.endChain() // only the real walk writes the record
+		hs.claim(w, i)
+		if doubt := h.use.unreached(); doubt != nil {
+			r.maybe = *doubt
+		}
+		h.notified = r.maybe == nil
+		h.maybe = r.maybe
+		if h.notified && w.ahead == nil {
+			n := h.notification(w, nil)
+			h.add(n)
+			record := h.record(n.name, n.line())
+			record.Origin = r.origin
+			write = append(write, record)
+		}
+	}
+	if len(write) == 0 {
+		return nil
+	}
+	return w.driver.Mark(true, write...)
+}
+
+// requestFor returns a request for one of a listener's topics, and a certain one if there is any.
+func (hs handlerSet) requestFor(listener *handler) (best request, found bool) {
+	for _, topic := range listener.task.Listen {
+		for _, h := range hs {
+			for _, r := range h.requests {
+				if !listener.answers(r.name, topic.Text) || found && best.maybe == nil {
+					continue
+				}
+				if !h.notified {
+					r.maybe = h.maybe
+				}
+				best = r
+				found = true
+			}
+		}
+	}
+	return best, found
+}
