@@ -5,7 +5,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -63,13 +62,33 @@ if [ "$z" = zip ]; then
 	` + s.unzip("-p") + ` 2>/dev/null | sha256sum
 	if unzip -Z >/dev/null 2>&1; then echo zipinfo; ` + s.unzip("-Z -T") + `; else echo unzip; ` + s.unzip("-l") + `; fi
 else
-	` + s.tar("-xO") + ` 2>/dev/null | sha256sum
+	` + s.contents() + ` 2>/dev/null | sha256sum
 	export TZ=UTC0
 	case $(tar --version 2>&1) in
 	*GNU*) echo gnu; ` + s.tar("-tv --full-time --numeric-owner --quoting-style=literal --show-transformed-names") + ` ;;
 	*) echo busybox; ` + s.tar("-tv") + ` ;;
 	esac
 fi`
+}
+
+// contents returns the command that prints the files that tar extracts. BusyBox would also print those whose
+// whole name it strips.
+func (s selection) contents() sh.Script {
+	depth := stripped(s.Options)
+	if depth == 0 || namesMembers(s.Options) {
+		return s.tar("-xO")
+	}
+	patterns := s.Include
+	if len(patterns) == 0 {
+		patterns = []string{"*"}
+	}
+	deep := s
+	deep.Include = nil
+	for _, pattern := range patterns {
+		pattern = strings.TrimRight(pattern, "/")
+		deep.Include = append(deep.Include, pattern+strings.Repeat("/*", max(depth-strings.Count(pattern, "/"), 0)))
+	}
+	return `case $(tar --version 2>&1) in *busybox*) ` + deep.tar("-xO") + ` ;; *) ` + s.tar("-xO") + ` ;; esac`
 }
 
 // member is a file in an archive.
@@ -96,7 +115,6 @@ var (
 	tarLine     = lazyregexp.New(`^([-a-zC][-a-zA-Z]{9}) +.+? +[\d, ]+ (-?\d+-\d\d-\d\d \d\d:\d\d:\d\d)(?:\.\d+)? +(.*)$`)
 	zipinfoLine = lazyregexp.New(`^([-a-z?][-a-zA-Z]{6,9}) +\d+\.\d+ \S+ +\d+ \S\S \S{4} (\d{8}\.\d{6}) (.*)$`)
 	unzipLine   = lazyregexp.New(`^() *\d+ +([\d-]{8,10} [\d:]{5}) +(.*)$`)
-	stripOption = lazyregexp.New(`--strip[-a-z]*[= ](\d+)`)
 )
 
 // parse reads what list has printed after its look.
@@ -108,10 +126,11 @@ func (s selection) parse(got string) (m manifest, err error) {
 	if form == nil {
 		return m, fmt.Errorf("the probe printed %q, want the kind of a listing", lister)
 	}
+	depth := stripped(s.Options)
 	m.Plain = lister == "unzip"
 	for line := range strings.Lines(got) {
 		f := form.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
-		if f == nil || f[3] == "" {
+		if f == nil || f[3] == "" || lister == "gnu" && isNameless(f[1][0], f[3]) {
 			continue
 		}
 		x := memberOf(f[1], f[3], m.Format != "zip")
@@ -121,8 +140,7 @@ func (s selection) parse(got string) (m manifest, err error) {
 		if t, err := time.Parse(time.DateTime, f[2]); err == nil {
 			x.Modified = t.Unix()
 		}
-		if n := stripOption().FindStringSubmatch(strings.Join(s.Options, " ")); n != nil && lister == "busybox" {
-			depth, _ := strconv.Atoi(n[1])
+		if lister == "busybox" {
 			parts := strings.Split(x.Listed, "/")
 			x.Listed = strings.Join(parts[min(depth, len(parts)):], "/")
 		}
@@ -142,6 +160,15 @@ func (s selection) parse(got string) (m manifest, err error) {
 	}
 	return m, nil
 }
+
+// isNameless reports whether GNU tar lists a link whose whole name it has stripped, and so does not extract.
+func isNameless(kind byte, rest string) bool {
+	return kind == 'l' && strings.HasPrefix(rest, "-> ") || kind == 'h' && strings.HasPrefix(rest, "link to ")
+}
+
+// isStripped reports whether GNU tar has stripped the whole name of a directory. It then stands for the
+// destination, which gets the task's attributes as in Ansible, but nothing from the archive.
+func (m member) isStripped() bool { return m.Listed == "/" || strings.HasSuffix(m.Listed, "//") }
 
 // memberOf reads a type and permissions as ls(1) prints them, and the rest of the line.
 func memberOf(bits, name string, tar bool) member {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -33,6 +34,27 @@ func listingOptions(options []string) (safe []string) {
 		}
 	}
 	return safe
+}
+
+var stripOption = lazyregexp.New(`--strip[-a-z]*[= ](\d+)`)
+
+// stripped returns how many leading parts of each name the options remove.
+func stripped(options []string) (depth int) {
+	for _, found := range stripOption().FindAllStringSubmatch(strings.Join(options, " "), -1) {
+		depth, _ = strconv.Atoi(found[1])
+	}
+	return depth
+}
+
+// namesMembers reports whether the [listingOptions] include the name of a member.
+func namesMembers(options []string) bool {
+	for i, word := range options {
+		isValue := i > 0 && selectingOption().MatchString(options[i-1])
+		if !isValue && !strings.HasPrefix(word, "-") {
+			return true
+		}
+	}
+	return false
 }
 
 // topLevel returns a member's name as the option --one-top-level makes it.

@@ -108,12 +108,7 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 	if masked {
 		umask = dest.Umask
 	}
-	var differing []string
-	for _, m := range u.members() {
-		if !u.matches(m, there[m.Name], umask) {
-			differing = append(differing, m.Name)
-		}
-	}
+	differing := u.differing(there, umask)
 	if len(differing) == 0 && !u.KeepNewer && !strings.HasSuffix(got, u.Manifest.Digest+"\n") {
 		differing = []string{"the content of files"}
 	}
@@ -202,6 +197,20 @@ func linksOf(items []item) (names []string) {
 	return names
 }
 
+// differing returns the names of the members that do not match. Options can give several directories one
+// name, and it depends on the program which of their modes remains.
+func (u unpack) differing(there map[string]item, umask uint32) (names []string) {
+	directories := map[string]bool{}
+	for _, m := range u.members() {
+		if !u.matches(m, there[m.Name], umask) {
+			names = append(names, m.Name)
+		} else if m.Kind == hostfile.Directory {
+			directories[m.Name] = true
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return directories[name] })
+}
+
 // matches compares everything but the content and the desired attributes.
 func (u unpack) matches(m member, it item, umask uint32) bool {
 	switch {
@@ -209,7 +218,7 @@ func (u unpack) matches(m member, it item, umask uint32) bool {
 		return false
 	case u.KeepNewer:
 		return m.Kind != hostfile.Regular || it.Modified.Unix() >= m.Modified
-	case !m.HasMode:
+	case !m.HasMode || m.isStripped():
 		return true
 	case it.Kind != m.Kind:
 		return it.Kind == hostfile.Link && m.Kind == hostfile.Directory && u.keepsLinks()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // umask replaces the umask that the shell gives later scripts.
@@ -61,5 +62,36 @@ func TestWithoutRsyncNewFilesFollowTheUmask(t *testing.T) {
 		s.umask(mask)
 		s.Expect("synchronize", args{"src": "src/", "dest": s.Root + "/to", "perms": false}, module.Result{"changed": true})
 		s.prints("stat -c %a to/dir to/file", want)
+	}
+}
+
+func TestUnarchiveComparesOnlyWhatTarExtracts(t *testing.T) {
+	const strip = "--strip-components=1"
+	for name, tt := range map[string]struct {
+		members string
+		options []any
+		want    string
+	}{
+		"the top directory":   {"app", []any{strip}, "bin bin/run"},
+		"a separate value":    {"./app", []any{"--strip-components", "2"}, "bin bin/run"},
+		"the last value":      {"app", []any{strip, "--strip-components=2"}, "run"},
+		"files beside it":     {"run app", []any{strip}, "bin bin/run"},
+		"a chosen member":     {"app extra", []any{strip, "app"}, "bin bin/run"},
+		"links beside it":     {"run hard soft app", []any{strip}, "bin bin/run"},
+		"directories merging": {"app extra", []any{strip}, "bin bin/more bin/run"},
+	} {
+		for _, kind := range []string{"dash", "busybox"} {
+			t.Run(name+" "+kind, func(t *testing.T) {
+				t.Parallel()
+				s := newScene(t, kind, `mkdir -p app/bin extra/bin to && chmod 750 to extra/bin && echo 1 >app/bin/run && echo 2 >extra/bin/more &&
+echo 3 >run && ln run hard && ln -s app soft && tar cf a.tar `+sh.Script(tt.members))
+				a := args{"src": s.Root + "/a.tar", "dest": s.Root + "/to", "remote_src": true, "extra_opts": tt.options}
+				s.Expect("unarchive", a, module.Result{"changed": true})
+				s.prints("cd to && stat -c %a . && find * | sort", "750 "+tt.want)
+				s.Expect("unarchive", a, module.Result{"changed": false})
+				s.prints(`echo edited >"$(find to -name run)"`, "")
+				s.Expect("unarchive", a, module.Result{"changed": true})
+			})
+		}
 	}
 }
