@@ -121,6 +121,7 @@ func (ld *load) play(n value.Node, file string, outer Keywords) *Play {
 	p.inherit(outer)
 	p.collections = s.collections
 
+	s.roleHandlers = new([]*Task)
 	for _, entry := range ld.list("roles", get(n, "roles")) {
 		if t := ld.roleEntry(entry, false, s); t != nil {
 			p.Roles = append(p.Roles, t)
@@ -128,11 +129,15 @@ func (ld *load) play(n value.Node, file string, outer Keywords) *Play {
 	}
 	forHandlers := s
 	forHandlers.handlers = true
-	s.into.Handlers = append(s.into.Handlers, ld.tasks("handlers", get(n, "handlers"), forHandlers)...)
+	own := ld.tasks("handlers", get(n, "handlers"), forHandlers)
 	p.PreTasks = append(ld.playValidation(n, file, s), ld.tasks("pre_tasks", get(n, "pre_tasks"), s)...)
+	beforeTasks := len(s.into.Handlers)
 	p.Tasks = ld.tasks("tasks", get(n, "tasks"), s)
+	afterTasks := len(s.into.Handlers)
 	p.PostTasks = ld.tasks("post_tasks", get(n, "post_tasks"), s)
-	p.Handlers, p.Public = slices.Clip(s.into.Handlers), slices.Clip(s.into.Public)
+	imported := s.into.Handlers // Ansible reads post_tasks before tasks
+	p.Handlers = slices.Clip(slices.Concat(*s.roleHandlers, own, imported[:beforeTasks], imported[afterTasks:], imported[beforeTasks:afterTasks]))
+	p.Public = slices.Clip(s.into.Public)
 	return p
 }
 

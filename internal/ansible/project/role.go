@@ -102,6 +102,9 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	duplicates, _ := value.ParseBool(get(meta, "allow_duplicates").Text)
 	r.Key, r.Repeats = roleKey(t, u), u.included && !u.NoDuplicates || !u.included && duplicates
 	s = s.within(t)
+	if u.included {
+		s.roleHandlers = new([]*Task)
+	}
 	public := len(s.into.Public)
 	t.Block.Tasks = ld.dependencies(r, meta, s)
 	s.into.Public = append(s.into.Public, r)
@@ -115,7 +118,7 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 		handlers = append(handlers, ld.standIn(r, GoHandlers))
 	}
 	if len(handlers) > 0 {
-		s.into.Handlers = append(s.into.Handlers, s.nest(handlers)...)
+		*s.roleHandlers = append(*s.roleHandlers, s.nest(handlers)...)
 	}
 	if !u.NoValidation {
 		t.Block.Tasks = append(t.Block.Tasks, ld.validation(r, meta, cmp.Or(u.TasksFrom, "main"))...)
@@ -123,6 +126,9 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	t.Block.Tasks = append(t.Block.Tasks, ld.taskFile(ld.roleFile(r, "tasks", u.TasksFrom, t.Place), t.Place, s)...)
 	if r.Go {
 		t.Block.Tasks = append(t.Block.Tasks, ld.standIn(r, GoRole))
+	}
+	if u.included { // they follow those of the roles that its tasks import
+		s.into.Handlers = append(s.into.Handlers, *s.roleHandlers...)
 	}
 	return true
 }

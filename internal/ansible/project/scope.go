@@ -17,6 +17,8 @@ type scope struct {
 
 	around []*Task   // the blocks, imports and roles, outermost first
 	into   *Included // collects the handlers and public roles
+
+	roleHandlers *[]*Task // collects those of the listed roles, or of one imported role, with their dependencies
 }
 
 // within returns the scope inside a block, an import or a role.
