@@ -57,13 +57,13 @@ func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	w := s.w
 	if slices.Contains(w.roles.finished, t.Role.Key) && !t.Role.Repeats {
-		return nil
+		return s.list(onlyRoles(t.Block.Tasks), at)
 	}
 	if s.mayHaveRun[t.Role.Key] && !t.Role.Repeats {
 		at = at.with(doubtful("the role has not run before", t.Place, theRun))
 	}
 	s.labelRole(t.Role, nil)
-	before := w.executed
+	outerNotRun := s.roleNotRun
 	reached := s.reached
 	hasLeftRole := s.hasLeftRole
 	endings := len(s.endings)
@@ -73,9 +73,10 @@ func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	if s.reached > reached {
 		s.mayHaveRun[t.Role.Key] = true
 	}
-	if w.executed > before {
+	if !s.roleNotRun {
 		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
+	s.roleNotRun = outerNotRun
 	s.endings = append(s.endings[:endings:endings], slices.DeleteFunc(slices.Clone(s.endings[endings:]), func(g *guard) bool { return g.endsRole })...)
 	if err == errEndRole {
 		return nil
@@ -143,7 +144,6 @@ func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 	for _, doubts := range s.calls(w, t, at) {
 		s.reached++
 		if len(doubts) == 0 {
-			w.executed++
 			s.roleNotRun = false
 		}
 	}

@@ -127,3 +127,17 @@ func TestIncludeRoleChoosesItsFiles(t *testing.T) {
 		return saidBy(l, "include_role: {name: r, "+argument+`}, debug: {msg: "{{ v | default('private') }}"}`)
 	})
 }
+
+func TestEachRoleDecidesWhetherItRunsAgain(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"its dependency":      {"debug: {msg: outer}", "inner; outer; inner"},
+		"its import":          {"debug: {msg: outer}, block: [import_role: {name: inner}]", "inner; outer; inner; inner; inner"},
+		"it has been skipped": {"{debug: {msg: outer}, when: runs == 2}", "inner; inner; outer"},
+	}, func(l *lab, tasks string) string {
+		l.write("roles/inner/tasks/main.yml", "[debug: {msg: inner}, set_fact: {runs: '{{ runs | default(0) + 1 }}'}]")
+		l.write("roles/inner/meta/main.yml", "allow_duplicates: true")
+		l.write("roles/outer/tasks/main.yml", "["+tasks+"]")
+		l.write("roles/outer/meta/main.yml", "dependencies: [inner]")
+		return l.apply(l.play("\nroles: [outer, outer]")).said("a")
+	})
+}

@@ -49,3 +49,19 @@ func (rs *roleSet) filter(dependencies bool) []*project.Role {
 		return isDependency != dependencies
 	})
 }
+
+// onlyRoles returns a role's tasks with an empty block in place of each call, which leaves its
+// dependencies and its imports at their positions.
+func onlyRoles(tasks []*project.Task) (rest []*project.Task) {
+	for _, t := range tasks {
+		switch b := t.Block; {
+		case b == nil:
+			t = &project.Task{Block: &project.Block{}}
+		case t.Role == nil:
+			t = new(*t)
+			t.Block = &project.Block{Tasks: onlyRoles(b.Tasks), Rescue: onlyRoles(b.Rescue), Always: onlyRoles(b.Always), Imported: b.Imported}
+		}
+		rest = append(rest, t)
+	}
+	return rest
+}

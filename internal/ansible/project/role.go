@@ -103,6 +103,7 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	r.Key, r.Repeats = roleKey(t, u), u.included && !u.NoDuplicates || !u.included && duplicates
 	s = s.within(t)
 	if u.included {
+		s.imports = append(slices.Clip(s.imports), t)
 		s.roleHandlers = new([]*Task)
 	}
 	public := len(s.into.Public)

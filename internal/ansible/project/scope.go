@@ -15,8 +15,9 @@ type scope struct {
 	collections []string
 	handlers    bool
 
-	around []*Task   // the blocks, imports and roles, outermost first
-	into   *Included // collects the handlers and public roles
+	around  []*Task   // the blocks, imports and roles, outermost first
+	imports []*Task   // those of them that import or include a role
+	into    *Included // collects the handlers and public roles
 
 	roleHandlers *[]*Task // collects those of the listed roles, or of one imported role, with their dependencies
 }
@@ -35,8 +36,17 @@ func (s scope) within(t *Task) scope {
 // nest returns handlers inside copies of all that surrounds them, so that they inherit the
 // same keywords and variables as the tasks of their role.
 func (s scope) nest(handlers []*Task) []*Task {
+	imports := 0
 	for _, t := range slices.Backward(s.around) {
-		handlers = []*Task{{Keywords: t.Keywords, Role: t.Role, Block: &Block{Tasks: handlers, Imported: t.Block.Imported}}}
+		isImport := slices.Contains(s.imports, t)
+		if isImport {
+			imports++
+		}
+		k := t.Keywords
+		if imports > 1 && (isImport || t.Role == nil) { // in Ansible, only the innermost import passes on its conditions
+			k.When = nil
+		}
+		handlers = []*Task{{Keywords: k, Role: t.Role, Block: &Block{Tasks: handlers, Imported: t.Block.Imported}}}
 	}
 	return handlers
 }
