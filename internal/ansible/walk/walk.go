@@ -75,7 +75,7 @@ type state struct {
 	guesses  map[*project.Included]bool // the candidates that have been visited
 	mayEnd   bool                       // an earlier task may have ended the play
 	visits   int
-	selected int // the visits of selected calls
+	selected int // the visits of selected calls, without those in roles that have ended
 }
 
 // handlerList is the handlers that an include has brought.
@@ -165,15 +165,16 @@ func mayEndPlay(t *project.Task) bool {
 }
 
 // block visits a block, an import or a role, and its tasks. As in a run, a role is left out if a task
-// of it has run with the same parameters.
+// of its own has run with the same parameters, but the roles in it are not.
 func (s *state) block(v Visit, outer frame) {
 	role := v.Role
 	isDuplicate := role != nil && s.ran[role.Key] && !role.Repeats
-	if isDuplicate && !v.Handler && !s.EveryUse {
-		return
-	}
 	inner := outer.note(&v.Keywords)
 	inner.Scope = v.Scope
+	if isDuplicate && !v.Handler && !s.EveryUse {
+		s.tasks(rolesIn(v.Block.Tasks), inner)
+		return
+	}
 	uncertain := inner
 	uncertain.certain = false
 	isCertain := inner.certain && !s.mayEnd
@@ -192,6 +193,26 @@ func (s *state) block(v Visit, outer frame) {
 	if hasRun && role != nil && role.Key != "" {
 		s.ran[role.Key] = true
 	}
+	if role != nil {
+		s.selected = selectedBefore
+	}
+}
+
+// rolesIn returns the roles among some tasks, within the blocks that are around them.
+func rolesIn(tasks []*project.Task) (rest []*project.Task) {
+	for _, t := range tasks {
+		if t.Role != nil {
+			rest = append(rest, t)
+		} else if t.Block != nil {
+			b := project.Block{Tasks: rolesIn(t.Block.Tasks), Rescue: rolesIn(t.Block.Rescue), Always: rolesIn(t.Block.Always), Imported: t.Block.Imported}
+			if len(b.Tasks)+len(b.Rescue)+len(b.Always) > 0 {
+				t = new(*t)
+				t.Block = &b
+				rest = append(rest, t)
+			}
+		}
+	}
+	return rest
 }
 
 // goRole visits the task that stands for a Go role's tasks or handlers, and those that it probably has.
