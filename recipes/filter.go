@@ -53,7 +53,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p := &Play{ctx: program.StartBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
 	p.past = program.PastOf(known)
 	program.OutlineOf(p.ctx).Steps = p.outline
-	program.OutlineOf(p.ctx).Replay = p.replay
+	program.OutlineOf(p.ctx).Hides = p.hides
 	err := p.build(rs)
 	program.EndBuild(p.ctx)
 	if err != nil {

@@ -158,6 +158,7 @@ func (h *Host) addAgain(last int, added Work) {
 		}
 	}
 	if !h.needsRepeat(last) {
+		h.warnOfDropped(last, added.caller)
 		return
 	}
 	added.repeat = true

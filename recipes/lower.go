@@ -192,7 +192,6 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 		if err != nil {
 			return program.Expansion{}, err
 		}
-		b.last.Store(&result)
 		work, e, err := l.host.expand(b, result, l.stage.Tags)
 		if err == nil {
 			e.Steps = l.steps(work)

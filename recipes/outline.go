@@ -112,7 +112,7 @@ func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*opti
 
 // likelyWork returns what a branch adds for the usual results.
 func (h *Host) likelyWork(b *branch) (all identity.Content) {
-	defer func() { _ = recover() }()        // the function may need real output
+	defer func() { _ = recover() }() // the function may need real output
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
 		for _, w := range work {
@@ -122,26 +122,16 @@ func (h *Host) likelyWork(b *branch) (all identity.Content) {
 	return all
 }
 
-// replay implements [program.Outline.Replay].
-func (p *Play) replay() {
+// hides implements [program.Outline.Hides].
+func (p *Play) hides() bool {
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
-			for _, w := range h.Work {
-				if w.branch != nil && h.frame == nil {
-					h.replay(w.branch, s.Tags)
-				}
+			if h.frame == nil && slices.ContainsFunc(h.Work, func(w Work) bool { return w.branch != nil }) {
+				return true
 			}
 		}
 	}
-}
-
-// replay returns what a branch adds for its latest result, if it has had one.
-func (h *Host) replay(b *branch, stageTags []string) (work []Work) {
-	defer func() { _ = recover() }() // the run may not have reached it
-	if last := b.last.Load(); last != nil {
-		work, _, _ = h.expand(b, *last, stageTags) // the run has reported any error
-	}
-	return work
+	return false
 }
 
 // addedWork implements [identity.Step.Added]. It also gives a new build the variables that the function sets
@@ -153,8 +143,8 @@ func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []iden
 		return nil
 	}
 	r, _ := resultOf(b.of, parsed)
-	b.last.Store(&r)
-	work := h.replay(b, stageTags)
+	defer func() { _ = recover() }()        // the run may not have reached it
+	work, _, _ := h.expand(b, r, stageTags) // the run has reported any error
 	for _, w := range unmerged(work) {
 		if isTask(w) && !w.debug && !w.repeat {
 			all = append(all, identity.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}})

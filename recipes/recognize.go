@@ -108,7 +108,7 @@ func (p *Play) pauseIfAsked() {
 		return
 	}
 	select {
-	case <-time.After(time.Until(p.past.PauseUntil)):
+	case <-time.After(time.Until(time.Now().Truncate(p.past.Tick).Add(p.past.Tick))):
 	case <-p.Context().Done():
 	}
 }

@@ -31,6 +31,20 @@ func (h *Host) needsRepeat(i int) bool {
 	return false
 }
 
+// warnOfDropped takes work that is not added again. If that always runs, the recipe may have meant it to follow a change.
+func (h *Host) warnOfDropped(i int, again program.Caller) {
+	w := h.Work[i]
+	t := w.Task
+	if d, ok := t.(Delegated); ok {
+		t = d.Task
+	}
+	changes := func(later Work) bool { return len(later.effects().Alters) > 0 }
+	if h.play != nil && settledPlan(t).Always && slices.ContainsFunc(h.Work[i+1:], changes) {
+		text := fmt.Sprintf("%s: %s is dropped, since %s has already added it; to run it again, use Task instead of Do", again.Short(), w.Task, w.caller.Short())
+		h.play.Warn("%s", warning.DroppedScript.Label(text))
+	}
+}
+
 // runsOnce reports whether a task is a script, or anything else that is no state. For one that
 // only shows this on a host, see [program.Step.Repeat].
 func runsOnce(t tasks.Task) bool {

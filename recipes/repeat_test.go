@@ -38,6 +38,8 @@ func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
 		{packages.Set{Names: []string{"curl"}}, packages.Set{Absent: []string{"curl"}}, 2},
 		{command.Read{Name: "test", Script: "true"}, script, 2},
 		{script, nil, 1},
+		{script, conf, 1},
+		{script, healthy, 1},
 		{command.Command{Name: "init", Script: "true", Creates: "/srv/app"}, script, 1},
 	} {
 		s := recipes.Must(build(t, func(h *recipes.Host) {
@@ -50,6 +52,11 @@ func TestDoRepeatsWhatMayHaveChanged(t *testing.T) {
 			}
 			h.DoThen(c.task, ring)
 		}))
+		_, isRun := c.task.(command.Run)
+		_, onlyWaits := c.between.(wait.Until)
+		if got := strings.Join(s.Play().Warnings, ""); strings.Contains(got, "use Task instead of Do") != (isRun && !onlyWaits) {
+			t.Errorf("%s around %v warns %q", c.task, c.between, got)
+		}
 		notifying := slices.DeleteFunc(s.Hosts[0].Work, func(w recipes.Work) bool { return len(w.Notify) == 0 })
 		if len(notifying) != c.want {
 			t.Errorf("%s around %v notifies in %d steps, want %d", c.task, c.between, len(notifying), c.want)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -99,8 +98,6 @@ type branch struct {
 	place, within string
 	source        Work // of the step
 	caller        program.Caller
-
-	last atomic.Pointer[Result] // that the run has given it
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

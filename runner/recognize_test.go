@@ -176,3 +176,35 @@ func TestVariableFromAfterReachesALaterAfter(t *testing.T) {
 	})
 	l.expectText(l.read("a", "number"), "1\n")
 }
+
+func TestVariableFromAfterSurvivesALocalChange(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"old", "new"} {
+		l := newLab(t, "a")
+		l.write("a", "app", "old")
+		l.succeeds(false, func(p *recipes.Play) error {
+			var seen string
+			var dirty bool
+			var step recipes.Step
+			p.Stage("first", l.host, asRole(func(h *recipes.Host) {
+				step = h.Task(command.Read{Name: "look", Script: "printf seen"})
+				h.After(step, func(_ *recipes.Host, r recipes.Result) error {
+					seen = r.Stdout
+					dirty = dirty || r.Changed
+					return nil
+				})
+			}))
+			p.Stage("local", []inventory.Host{recipes.ControlNode(p.Inventory)}, asRole(func(h *recipes.Host) {
+				h.Do(command.Run{Name: "build", Script: sh.Cmd("printf", version) + " >" + sh.Word(l.path("a", "app"))})
+			}))
+			app := l.read("a", "app")
+			return p.On("a", asRole(func(h *recipes.Host) {
+				h.After(step, func(h *recipes.Host, _ recipes.Result) error {
+					h.Do(file.Content{Path: l.path("a", "out"), Body: fmt.Sprintln(app, seen, dirty)})
+					return nil
+				})
+			}))
+		})
+		l.expectText(l.read("a", "out"), version+" seen false\n")
+	}
+}

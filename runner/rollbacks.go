@@ -65,7 +65,7 @@ func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
 					at := surprise.Step{Host: host, Stage: stage.Name, ID: s.ID, Title: s.Title}
 					var digest string
 					if rollsBack[s] {
-						digest = rollbackVersion + key.Digest("rollback", sumOfStep(at, s))
+						digest = digestOfStep(key, at, s)
 					}
 					all[at] = append(all[at], digest)
 				}
@@ -75,10 +75,26 @@ func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
 	return all
 }
 
-func sumOfStep(at surprise.Step, s *program.Step) string {
+// digestOfStep returns "" if a part of the step's definition cannot be read.
+func digestOfStep(key seal.Key, at surprise.Step, s *program.Step) string {
 	var work any = s.Task
 	if s.Marker != nil {
 		work = s.Marker.Action
 	}
-	return identity.Of(at, fmt.Sprintf("%T", work), work, s.User).Sum() // the title names a delegate
+	options := map[string]any{"user": s.User, "ignores failure": s.IgnoreFailure, "limits": []any{s.Timeout, s.Attempts, s.Delay}}
+	for _, m := range s.Notify {
+		options["notifies "+m.Name] = true
+	}
+	if s.If != nil {
+		options["if"] = s.If.Title
+	}
+	if s.On != nil { // the title has its name
+		c := s.On.Connection
+		options["on"] = []any{c.Kind, c.Address, c.Port, c.User, c.Via, c.Container}
+	}
+	content := identity.Of(at, fmt.Sprintf("%T", work), work, options)
+	if content.Partial {
+		return ""
+	}
+	return rollbackVersion + key.Digest("rollback", content.Sum())
 }

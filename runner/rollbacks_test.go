@@ -1,10 +1,15 @@
 package runner_test
 
 import (
+	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/ship"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -66,5 +71,54 @@ func TestStrictPlanRunsOnlyTheRollbackThatItLists(t *testing.T) {
 				t.Errorf("the release is %q, want %q; error %v", got, want, err)
 			}
 		})
+	}
+}
+
+func TestRollbackDigestCoversTheWholeStep(t *testing.T) {
+	type holding struct {
+		tasks.Task
+		More any
+	}
+	digest := func(more any, option string) string {
+		play := recipestest.Build(t, recipestest.Inventory(t, "[web]\na\n"), everywhere(func(h *recipes.Host) {
+			restart := h.Handler("restart", command.Action{Script: "true"})
+			h.Try(asRole(func(h *recipes.Host) { h.Do(file.Content{Path: "/new"}) })).Rollback(asRole(func(h *recipes.Host) {
+				first := h.Task(file.Absent{Path: "/new"})
+				step := h.Task(holding{file.Content{Path: "/old"}, more}).On(inventory.Host{Name: "b"})
+				switch option {
+				case "if":
+					step.IfChanged(first)
+				case "notify":
+					step.Notify(restart)
+				case "ignore":
+					step.IgnoreFailure()
+				case "address":
+					step.On(inventory.Host{Name: "b", Connection: inventory.Connection{Address: "127.0.0.2"}})
+				}
+			}))
+		}))
+		return runner.RollbackDigests(play)["3 -> b: file /old"]
+	}
+	for _, option := range []string{"if", "notify", "ignore", "address"} {
+		if got := digest(nil, option); got == "" || got == digest(nil, "") || got != digest(nil, option) {
+			t.Errorf("%s: digest %q", option, got)
+		}
+	}
+	for _, more := range []any{func() {}, &struct{ sync.Mutex }{}} {
+		if digest(more, "") != "" {
+			t.Errorf("a task with a %T has a digest", more)
+		}
+	}
+}
+
+func TestRollbackDigestsOfAShippedService(t *testing.T) {
+	service := ship.Service{Name: "app", Command: []string{"/bin/sh", "run"}, Files: map[string]string{"run": "sleep 9"}}
+	const earlier = "history # Healthy releases, the latest first. Written by hrun, format 1.\nhistory aaaaaaaaaaaa-1\nrelease aaaaaaaaaaaa-1\nunit # old\n"
+	for survey, want := range map[string]int{"": 3, earlier: 6} {
+		known := recipes.Facts{"a": {"shipped releases of app": "machine x86_64\n" + survey}}
+		play := recipestest.BuildKnowing(t, known, recipestest.Inventory(t, "[web]\na\n"), recipe(func(p *recipes.Play) error { return p.On("a", service) }))
+		if got := runner.RollbackDigests(play); len(got) != want {
+			t.Errorf("want %d digests: %q", want, got)
+		}
 	}
 }

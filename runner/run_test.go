@@ -42,6 +42,7 @@ func (l *lab) client(opts runner.Options) *runner.Client {
 		opts.Dialers = via(local.Dialer{})
 	}
 	opts.CommandLine = true
+	opts.RebuildFor(time.Hour) // only the number of builds counts, whatever the load
 	return runner.New(inv, opts)
 }
 

@@ -25,6 +25,7 @@ import (
 type Content struct {
 	Texts   []string
 	Secrets []string // those of the texts that are from an [sh.Secret]
+	Partial bool     // the values also have a function, a channel or a struct with a lock, which cannot be read
 }
 
 // Of returns the content of values, without the fields that digests and definitions leave out.
@@ -62,7 +63,9 @@ type reader struct {
 
 func (r *reader) read(v reflect.Value) {
 	switch v.Kind() {
-	case reflect.Invalid, reflect.Func, reflect.Chan, reflect.UnsafePointer: // not data
+	case reflect.Invalid:
+	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
+		r.Partial = r.Partial || !v.IsNil()
 	case reflect.String:
 		r.Texts = append(r.Texts, v.String())
 	case reflect.Interface:
@@ -103,7 +106,11 @@ func (r *reader) follow(v reflect.Value) {
 }
 
 func (r *reader) fields(v reflect.Value) {
-	if pkg := v.Type().PkgPath(); v.Type() == reflect.TypeFor[value.Place]() || pkg == "sync" || pkg == "sync/atomic" || secret.HasLock(v.Type()) {
+	if v.Type() == reflect.TypeFor[value.Place]() {
+		return
+	}
+	if pkg := v.Type().PkgPath(); pkg == "sync" || pkg == "sync/atomic" || secret.HasLock(v.Type()) {
+		r.Partial = true
 		return
 	}
 	for field, f := range v.Fields() {

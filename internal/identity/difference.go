@@ -83,3 +83,12 @@ func Same(a, b []Step) bool { return len(a) == len(b) && len(without(a, b)) == 0
 func SameShape(a, b []Step) bool {
 	return len(withoutBy(a, b, func(c Content) string { return c.shape().Sum() })) == 0
 }
+
+// SumOfSteps is equal for the same steps, in any order, and with any times and long random values.
+func SumOfSteps(steps []Step) string {
+	var sums []string
+	for _, s := range steps {
+		sums = append(sums, s.Host+s.shape().Sum())
+	}
+	return SumOfSet(sums)
+}

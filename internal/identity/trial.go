@@ -37,6 +37,11 @@ func (t Trial) Opaque() []Step {
 	return slices.DeleteFunc(slices.Clone(t.rest), func(s Step) bool { return !s.Opaque || t.changed == nil })
 }
 
+// SameRest reports whether the remaining steps are known to be the same in both trials.
+func (t Trial) SameRest(other Trial) bool {
+	return Same(t.rest, other.rest) && !slices.ContainsFunc(t.rest, func(s Step) bool { return s.Opaque })
+}
+
 // Link is a step that has run with other values, and a remaining one that has the new ones.
 type Link struct{ Source, User Step }
 
@@ -46,7 +51,11 @@ func (t Trial) Tick() (tick time.Duration) {
 		return 0
 	}
 	for u := range usesOf(t.rest) {
-		tick = max(tick, tickOf(u.value))
+		own := tickOf(u.value)
+		isNew := func(d difference) bool { return slices.Contains(d.added, u.value) } // in any time zone
+		if own < time.Minute || hasPresentHour(u.value) || slices.ContainsFunc(t.changed, isNew) {
+			tick = max(tick, own)
+		}
 	}
 	return tick
 }
@@ -57,9 +66,9 @@ func (t Trial) clockReader() int {
 
 // SharedTime finds a time, in any format, that was read before the remaining stages were added. The
 // trial has paused before those until the clock ticked, and the other two come just before and after it.
-func (t Trial) SharedTime(before, after Trial) *Link {
+func (t Trial) SharedTime(before, after Trial, tick time.Duration) *Link {
 	source := t.clockReader()
-	isEarly := func(v string) bool { return before.values[v] && !after.values[v] && isPresent(v) }
+	isEarly := func(v string) bool { return before.values[v] && !after.values[v] && isPresent(v) && tickOf(v) <= tick }
 	user := slices.IndexFunc(t.rest, func(s Step) bool { return slices.ContainsFunc(s.values(), isEarly) })
 	if source < 0 || user < 0 {
 		return nil

@@ -52,6 +52,15 @@ func tickOf(value string) time.Duration {
 	return 0
 }
 
+// hasPresentHour reports whether a time without seconds has the present hour, and not just the minute.
+func hasPresentHour(value string) bool {
+	digits := strings.Join(wordsOf(value), "")
+	now := time.Now()
+	return slices.ContainsFunc([]time.Time{now, now.UTC(), now.Add(-time.Minute), now.UTC().Add(-time.Minute)}, func(t time.Time) bool {
+		return strings.HasSuffix(digits, t.Format("1504")) || value == t.Format("3:04")
+	})
+}
+
 func isPresent(value string) bool { return tickOf(value) > 0 }
 
 func (c Content) rewritten(rewrite func(string) string) Content {

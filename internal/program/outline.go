@@ -12,9 +12,7 @@ import (
 type Outline struct {
 	Steps func(stage int) []identity.Step
 
-	// Replay must follow [identity.Step.Hidden] in a play that is running. It gives the functions of After
-	// their real results again, since one may set a variable for another.
-	Replay func()
+	Hides func() bool // reports whether a step has [identity.Step.Hidden]
 
 	Repeats bool // it has a step with [Step.Repeat]
 }
@@ -22,7 +20,7 @@ type Outline struct {
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
-		return &Outline{Steps: func(int) []identity.Step { return nil }, Replay: func() {}}
+		return &Outline{Steps: func(int) []identity.Step { return nil }, Hides: func() bool { return false }}
 	})
 }
 
@@ -41,9 +39,9 @@ type Past struct {
 
 	ByPosition bool // the steps keep their positions as names, and the engine checks that none has moved
 
-	// The build is to wait after the stage with that [identity.Step.StageNumber].
+	// The build is to wait after the stage with that [identity.Step.StageNumber], for the next tick of the clock.
 	PauseAfter int
-	PauseUntil time.Time
+	Tick       time.Duration
 }
 
 // The place of a [Past] among the facts. No host has an empty name.

@@ -32,6 +32,7 @@ const (
 	DecimalMode          Name = "decimal-mode"
 	DefaultMode          Name = "default-mode"
 	DefaultStatsPassword Name = "default-stats-password"
+	DroppedScript        Name = "dropped-script"
 	DuplicateKey         Name = "duplicate-key"
 	ExperimentalProvider Name = "experimental-provider"
 	FactCache            Name = "fact-cache"
@@ -108,7 +109,7 @@ const (
 func Names() []Name {
 	return []Name{
 		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
-		DefaultMode, DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
+		DefaultMode, DefaultStatsPassword, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MoveRolledBack, NameResolution, NoCrashTest,

@@ -48,13 +48,14 @@ func Find(source []byte) map[int]Read {
 // variable is what one top-level declaration does with a name.
 type variable struct {
 	declarations int
-	set, read    token.Pos // the call of After, and the first read that follows it
-	indexed      bool      // it is a map or a slice, which the build may pass on for later
+	scope        *ast.FuncType // of the declaration; see timeOf
+	set, read    token.Pos     // the call of After, and the first read that follows it
+	indexed      bool          // it is a map or a slice, which the build may pass on for later
 	unclear      bool
 }
 
 func (v *variable) note(id *ast.Ident, around []ast.Node) {
-	after, building := timeOf(around)
+	after, scope := timeOf(around)
 	var target ast.Expr = id
 	parent := around[len(around)-1]
 	if index, ok := parent.(*ast.IndexExpr); ok && index.X == id {
@@ -63,7 +64,8 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 	switch p := parent.(type) {
 	case *ast.ValueSpec:
 		if slices.Contains(p.Names, id) {
-			v.declare(building && nameOf(p.Type) != "error", p.Values)
+			v.declare(scope, p.Values)
+			v.unclear = v.unclear || nameOf(p.Type) == "error"
 			return
 		}
 	case *ast.AssignStmt:
@@ -72,7 +74,7 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 			return
 		case !slices.Contains(p.Lhs, target):
 		case p.Tok == token.DEFINE:
-			v.declare(building, p.Rhs)
+			v.declare(scope, p.Rhs)
 			return
 		case after.IsValid():
 			v.set = after
@@ -100,12 +102,14 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 	}
 	_, ranges := parent.(*ast.RangeStmt)
 	reads := !v.indexed || target != id || ranges
-	if reads && building && v.set.IsValid() && !v.read.IsValid() {
+	if reads && scope == v.scope && v.set.IsValid() && !v.read.IsValid() {
 		v.read = id.Pos()
 	}
 }
 
-func (v *variable) declare(building bool, values []ast.Expr) {
+func (v *variable) declare(scope *ast.FuncType, values []ast.Expr) {
+	building := scope != nil && (takes(scope, "Play") || takes(scope, "Host") && !takes(scope, "Result"))
+	v.scope = scope
 	v.declarations++
 	v.unclear = v.unclear || !building || slices.ContainsFunc(values, hasValue)
 }
@@ -123,22 +127,39 @@ func hasValue(e ast.Expr) bool {
 	return nameOf(e) != "false"
 }
 
-// timeOf tells when code runs: in the function of a call of After, or surely during the build.
-func timeOf(around []ast.Node) (after token.Pos, building bool) {
+// timeOf tells when code runs: in the function of a call of After, or else surely within a call of scope.
+func timeOf(around []ast.Node) (after token.Pos, scope *ast.FuncType) {
 	for i, n := range around {
 		switch f := n.(type) {
 		case *ast.FuncDecl:
-			building = takes(f.Type, "Play") || takes(f.Type, "Host")
+			scope = f.Type
 		case *ast.FuncLit:
 			call, isArgument := around[i-1].(*ast.CallExpr)
 			if isArgument && nameOf(call.Fun) == "After" {
-				return call.Lparen, false
+				return call.Lparen, nil
 			}
-			_, isReturned := around[i-1].(*ast.ReturnStmt)
-			building = takes(f.Type, "Play") || (isArgument || isReturned) && takes(f.Type, "Host") && !takes(f.Type, "Result")
+			if !takes(f.Type, "Host") || takes(f.Type, "Result") || !runsAtOnce(around[:i]) {
+				scope = f.Type
+			}
 		}
 	}
-	return token.NoPos, building
+	return token.NoPos, scope
+}
+
+// runsAtOnce reports whether a function literal is passed to a method that calls it before it returns.
+func runsAtOnce(around []ast.Node) bool {
+	call, isArgument := around[len(around)-1].(*ast.CallExpr)
+	if !isArgument {
+		return false
+	}
+	switch nameOf(call.Fun) {
+	case "RoleFunc", "Tagged":
+		return runsAtOnce(around[:len(around)-1])
+	case "On", "Stage", "StageOnce", "StageReadOnly", "Try", "Rescue", "Rollback", "Always":
+		_, isMethod := call.Fun.(*ast.SelectorExpr)
+		return isMethod
+	}
+	return false
 }
 
 func takes(f *ast.FuncType, typeName string) bool {

@@ -25,6 +25,13 @@ func TestFind(t *testing.T) {
 		`v := "default"; <v = r.Stdout; f(v)>; f(v)`:                          false,
 		`v := map[K]V{}; <v[h.Name] = r.Stdout>; later(h, v)`:                 false,
 		`<global = r.Stdout>; f(global)`:                                      false,
+
+		`var v V; <v = r>; p.On("a", RoleFunc(func(h *Host) { f(v) }))`:                    true,
+		`own(func(h *Host) { var v V; <v = r>; f(v) })`:                                    true,
+		`var v V; <v = r>; g := RoleFunc(func(h *Host) { f(v) }); <g(h)>`:                  false,
+		`var v V; <v = r>; whenChanged(h, s, func(h *Host) { f(v) })`:                      false,
+		`var v V; <v = r>; g := func(h *Host, r Result) { h.Try(func(h *Host) { f(v) }) }`: false,
+		`var v V; <v = r>; return func(h *Host) { f(v) }`:                                  false,
 	} {
 		body := strings.NewReplacer("<", "h.After(s, func(h *Host, r Result) error {", ">", "})").Replace(code)
 		got := captured.Find([]byte("package p\nfunc On(h *recipes.Host) error {" + body + "}"))

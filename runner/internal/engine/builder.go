@@ -43,11 +43,13 @@ type builder struct {
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
 	stale, staleAtEnd error
+	spare             *recipes.Play   // see [builder.needsSpare]; may be nil
 	rewritten         identity.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
 	results        []recipes.Need     // of tasks in the stages that run next
+	usesResults    bool               // a build has asked for one
 	idle, reported int                // how often in a row the new stages did nothing, and the tasks with a result by then
 }
 
@@ -98,13 +100,27 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 // advance reports, once the stages from next have run, whether to call it again.
 func (b *builder) advance(ctx context.Context) bool {
 	more := b.outdated || len(b.awaited) > 0 || len(b.results) > 0 && ctx.Err() == nil
-	if len(b.results) > 0 {
+	b.usesResults = b.usesResults || len(b.results) > 0
+	if len(b.results) > 0 || more && program.OutlineOf(b.last.Context()).Hides() { // one After may set a variable for another
 		b.learnResults()
 	}
 	clear(b.awaited)
 	b.outdated = false
 	b.results = nil
 	return more
+}
+
+// forgetUnusedResults removes those that only After has got, since only runs with equal facts prune each other's work.
+func (b *builder) forgetUnusedResults() {
+	if b.usesResults {
+		return
+	}
+	for host, facts := range b.facts {
+		maps.DeleteFunc(facts, func(name, _ string) bool { return program.IsResult(name) })
+		if len(facts) == 0 {
+			delete(b.facts, host)
+		}
+	}
 }
 
 // learnResults turns all results so far into facts, so that one more build is enough.

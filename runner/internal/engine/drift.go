@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -22,23 +23,41 @@ const (
 // stages agree with them.
 func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	b.notePast()
+	b.spare = nil
 	if len(b.past) == 0 {
+		play, err := b.build(b.facts)
+		if err != nil || !b.needsSpare(play) {
+			return play, err
+		}
+		b.spare = play
 		return b.build(b.facts)
 	}
 	s := search{builder: b}
 	first, err := s.find(ctx)
+	if err == nil && len(first.rest) > 0 && b.needsSpare(first.play) {
+		fresh, _ := b.build(b.facts) // unlike first, it has had no results; it may fail in another order
+		b.spare = cmp.Or(fresh, first.play)
+		first, err = s.find(ctx)
+	}
 	if err != nil || len(first.rest) == 0 || identity.Same(first.then, first.now) {
 		return first.play, err
 	}
 	mayRepeat := !identity.SameShape(first.now, first.then)
-	end := time.Now().Add(maxTrialTime)
-	var trials []identity.Trial // they call the functions of After with made-up results, so their plays never run
+	end := time.Now().Add(cmp.Or(b.run.engine.Timing.Rebuilds, maxTrialTime))
+	var trials []identity.Trial   // they call the functions of After with made-up results, so their plays never run
+	steady := true                // the remaining stages are the same in all of them
+	variants := map[string]bool{} // of those that have run; a small map often repeats its order, which shows nothing
 	for len(trials) < minTrials || mayRepeat && len(trials) < maxTrials && time.Now().Before(end) {
 		next, err := s.find(ctx)
 		if err != nil || identity.Same(next.then, next.now) {
 			return next.play, err
 		}
 		trials = append(trials, next.trial())
+		steady = steady && identity.Same(first.rest.steps(), next.rest.steps()) && trials[0].SameRest(trials[len(trials)-1])
+		variants[identity.SumOfSteps(next.now)] = true
+		if steady && len(variants) >= minTrials {
+			break
+		}
 	}
 	return first.play, s.judge(ctx, first, trials)
 }
@@ -50,11 +69,14 @@ func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Tri
 	suspects := append(identity.Varying(trials), trials[0].Opaque()...)
 	var link *identity.Link
 	if tick := trials[0].Tick(); tick > 0 {
+		if !s.run.started.Before(time.Now().Truncate(tick)) { // every build has had the same minute
+			tick = time.Second
+		}
 		around, err := s.aroundTick(ctx, first, tick)
 		if err != nil {
 			return err
 		}
-		link = around[1].SharedTime(around[0], around[2])
+		link = around[1].SharedTime(around[0], around[2], tick)
 		trials = append(around[1:], trials...)
 	}
 	if link == nil {
@@ -76,10 +98,8 @@ func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Tri
 
 // aroundTick returns three builds: before a tick of the clock, across it, and after it. The second one waits for
 // the tick after the stages that have run, so that two readings of the clock differ, unlike two uses of one.
+// If builds are so slow that it begins in a later tick than the first, two uses may only get a warning.
 func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Duration) (trials []identity.Trial, err error) {
-	if !s.run.started.Before(time.Now().Truncate(tick)) { // every build has had the same minute
-		tick = time.Second
-	}
 	if left := time.Until(time.Now().Truncate(tick).Add(tick)); left < time.Second/2 {
 		time.Sleep(left)
 	}
@@ -87,8 +107,8 @@ func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Durati
 	for _, step := range first.start.steps() {
 		s.told.PauseAfter = max(s.told.PauseAfter, step.StageNumber)
 	}
-	for _, until := range []time.Time{{}, time.Now().Truncate(tick).Add(tick), {}} {
-		s.told.PauseUntil = until
+	for _, pause := range []time.Duration{0, tick, 0} {
+		s.told.Tick = pause
 		next, err := s.rebuild()
 		if err != nil {
 			return nil, err

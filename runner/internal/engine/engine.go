@@ -97,6 +97,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		return b.done, err
 	}
 	delete(b.facts, program.PastHost) // it covers secrets, and hosts keep a digest of the facts
+	b.forgetUnusedResults()
 	pruning, err := r.settleLeftovers(ctx, b.done, b.facts)
 	return slices.Concat(b.done, pruning), err
 }

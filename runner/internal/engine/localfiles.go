@@ -78,14 +78,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, nil
 	}
 	c.all, c.rest = identity.Values{}, identity.Values{}
-	for i := range c.last.Stages {
-		if i > c.at {
-			c.rest.Add(stepsOf(c.last, i), c.run.started)
-		} else {
-			c.all.Add(stepsOf(c.last, i), c.run.started)
-		}
+	c.addBaseline(c.last, false)
+	if c.spare != nil {
+		c.addBaseline(c.spare, true)
 	}
-	program.OutlineOf(c.last.Context()).Replay()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {
@@ -106,6 +102,36 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.Step(), c.done[c.at].Name, d.dropped.Step())
 	}
 	return len(d.later) > 0, nil
+}
+
+// needsSpare reports whether the play may be compared, and has functions of After. The comparison gives
+// those made-up results, so it takes them from a spare build that has read the same files. That is made
+// before the build that runs, since a recipe may keep its latest steps and handlers in its own fields.
+func (b *builder) needsSpare(play *recipes.Play) bool {
+	ctx := play.Context()
+	return !b.run.fleet.Check() && !program.BuildOf(ctx).Simulation.Active && program.OutlineOf(ctx).Hides()
+}
+
+// addBaseline adds either the hidden steps of a play, or the others.
+func (c *comparison) addBaseline(play *recipes.Play, hidden bool) {
+	unseen := c.stagesRun()
+	for i, s := range play.Stages {
+		to := c.rest
+		if unseen[s.Name] > 0 {
+			to = c.all
+		}
+		unseen[s.Name]--
+		to.Add(slices.DeleteFunc(stepsOf(play, i), func(s identity.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
+	}
+}
+
+// stagesRun counts them by name.
+func (c *comparison) stagesRun() map[string]int {
+	count := map[string]int{}
+	for _, s := range c.done[:c.at+1] {
+		count[s.Name]++
+	}
+	return count
 }
 
 // keepValues is for a recipe that rewrites a file which it has read, as to count its releases. A new build
@@ -161,10 +187,7 @@ func (c *comparison) difference() (d difference, err error) {
 	if err != nil {
 		return d, err
 	}
-	unseen, lacking := map[string]int{}, c.at+1
-	for _, s := range c.done[:c.at+1] {
-		unseen[s.Name]++
-	}
+	unseen, lacking := c.stagesRun(), c.at+1
 	alone := !slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Host != c.changes[0].Host })
 	changed := map[[2]string]bool{} // if several hosts have, one may have outdated the step of another
 	for _, l := range c.changes {

@@ -111,7 +111,8 @@ type search struct {
 // find tries two ways in turn. Steps are known by their content, in any order; or by their positions, with any content.
 func (s *search) find(ctx context.Context) (rebuilt, error) {
 	var mismatch, failure error
-	end := time.Now().Add(maxRebuildTime)
+	limit := cmp.Or(s.run.engine.Timing.Rebuilds, maxRebuildTime)
+	end := time.Now().Add(limit)
 	for n := 0; n < 2*maxRebuilds && (n < 2 || time.Now().Before(end)) && ctx.Err() == nil; n++ {
 		r, err := s.rebuild()
 		if err != nil && !s.told.ByPosition {
@@ -127,7 +128,7 @@ func (s *search) find(ctx context.Context) (rebuilt, error) {
 			s.misses++
 		}
 		if err == errUndecided {
-			end = time.Now().Add(maxRebuildTime)
+			end = time.Now().Add(limit)
 			continue
 		}
 		mismatch = cmp.Or(mismatch, err)

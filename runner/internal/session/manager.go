@@ -41,11 +41,12 @@ type Config struct {
 	StopIfKilled bool
 }
 
-// Timing shortens waits for tests and simulations. The zero value changes nothing.
+// Timing changes waits for tests and simulations. The zero value changes nothing.
 type Timing struct {
 	MaxPause    time.Duration // between two attempts of any kind
 	UploadStall time.Duration // how long an upload through a shell may make no progress
 	KillWait    time.Duration // how long to wait for a script that cannot be killed
+	Rebuilds    time.Duration // how long to look for a build of a recipe that continues the run
 }
 
 // Sleep pauses for d, or returns the context's error.
