@@ -167,3 +167,43 @@ func migrations(check sh.Script, names ...string) recipes.RoleFunc {
 		return nil
 	}
 }
+
+func TestRandomValueAfterADeferredTaskWarns(t *testing.T) {
+	t.Parallel()
+	for warns, draw := range map[bool]func() string{true: rand.Text, false: func() string { return "fixed" }} {
+		l := newLab(t, "a")
+		rec, _ := l.succeeds(false, func(p *recipes.Play) error {
+			write := l.word("a", "token", draw())
+			resolve := func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{Task: write}, nil }
+			var step recipes.Step
+			p.Stage("first", l.host, asRole(func(h *recipes.Host) {
+				step = h.Task(recipes.Deferred{Name: "token", From: l.host, Source: "true", Make: resolve})
+			}))
+			if _, known := p.Result(step); known {
+				p.Stage("second", l.host, asRole(func(h *recipes.Host) { h.Do(write) }))
+			}
+			return nil
+		})
+		if strings.Contains(fmt.Sprint(rec.warnings()), "a deferred task has run") != warns {
+			t.Errorf("warnings: %q", rec.warnings())
+		}
+	}
+}
+
+func TestStepThatANewBuildLeavesOutWarns(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		if _, err := os.Stat(a.dir + "/dist"); err == nil {
+			return nil
+		}
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("cp dist/app out")) })
+	})
+	for _, warns := range []bool{true, false} {
+		result, err := a.client.Apply(t.Context(), a)
+		a.expectShipped(result, err)
+		if strings.Contains(fmt.Sprint(result.Warnings), "command script on web runs with the local files from before") != warns {
+			t.Errorf("warnings: %q", result.Warnings)
+		}
+	}
+}

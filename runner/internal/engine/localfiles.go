@@ -101,6 +101,9 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.later) > 0 && len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.Step(), c.done[c.at].Name, d.dropped.Step())
 	}
+	if len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
+		c.run.events.Warn(warning.LocalFile.Labelf("%s runs with the local files from before stage %s, since with the new ones the recipe leaves it out", d.dropped.Step(), c.done[c.at].Name))
+	}
 	return len(d.later) > 0, nil
 }
 
