@@ -32,12 +32,13 @@ func Labels(planned, found []plan.Task, delegated []string) []plan.Task {
 // work is what an item does.
 type work struct {
 	host, stage, name, digest string
+	path                      string // the digest of a task with secrets leaves it out
 	result                    report.Result
 }
 
 func workOf(t plan.Task) work {
 	name, _, _ := strings.Cut(t.Task, " (item=")
-	return work{t.Host, t.Stage, name, t.Digest, t.Result}
+	return work{t.Host, t.Stage, name, t.Digest, t.Path, t.Result}
 }
 
 // isKnownWithoutLabel reports whether an item is a definite command or change of a file, or is certain to do nothing.
