@@ -41,6 +41,8 @@ type Job struct {
 	answers  program.Answers   // to their prompts
 	book     pin.Book          // of what they read, for a plan
 
+	delegates delegates // of its last check
+
 	order *identity.Order // nil unless it is making or applying a plan
 
 	pruning *engine.Review // nil unless its runs remove leftovers
@@ -159,6 +161,10 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		return plan.Plan{}, result, err
 	}
 	made.Tasks = found.Tasks()
+	if sources != nil { // a Go task has its delegate in its title
+		made.Tasks = j.delegates.addedTo(made.Tasks)
+		made.NamesDelegates = true
+	}
 	if hasResults(j.facts) { // the recipe has built its play from them
 		for i, t := range made.Tasks {
 			made.Tasks[i].UsesResults = t.Result != report.OK || t.Provisional
@@ -199,8 +205,8 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
 }
 
-// ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins, Snapshot, Places and
-// CheckCommands. It checks all hosts first, and changes nothing if one differs from the plan: that is a
+// ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins, Snapshot, Places,
+// NamesDelegates and CheckCommands. It checks all hosts first, and changes nothing if one differs from the plan: that is a
 // [*plan.StaleError]. So is the cause of a task that only differs once the run is underway;
 // see Options.BeyondPlan. If the run misses planned tasks, and the plan has no reason for
 // that, the error is a [*plan.UnreachedError].
@@ -283,6 +289,8 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	}))
 	engine.Leftovers = j.leftovers(ctx, engine.HostRecord)
 	engine.Moved = j.book.Applied().Moved
+	j.delegates.byChange.Clear()
+	engine.Delegated = j.delegates.add
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()

@@ -95,6 +95,9 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 		made.Tasks = rename.Labels(made.Tasks, found, in.Delegated)
 		s.tasks, stale.Differences = j.compare(made, found)
 	}
+	if made.NamesDelegates {
+		stale.Differences = append(stale.Differences, delegateDifferences(made.Tasks, j.delegates.addedTo(found))...)
+	}
 	s.saved = made.Tasks
 	if stale.Differences != nil || stale.Inputs != nil {
 		var err error

@@ -161,3 +161,30 @@ func TestPlanHoldsAnItemToItsDelegate(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+func TestPlanHoldsATaskToItsDelegate(t *testing.T) {
+	for _, c := range []struct{ then, now string }{{"b", "c"}, {"a", "b"}, {"b", "a"}} {
+		t.Run(c.then+" to "+c.now, func(t *testing.T) {
+			l := newLab(t, "a", "b", "c")
+			l.write("job/site.yml", `
+- hosts: a
+  gather_facts: false
+  tasks: [{copy: {content: x, dest: "{{ dir }}/out", mode: "600"}, delegate_to: "{{ primary }}"}]`)
+			setsVariables("primary: " + c.then)(l)
+			made := l.pinned(l.checkout("job"))
+			setsVariables("primary: " + c.now)(l)
+			err := l.applyPlan(made, l.checkout("job"))
+			if !errors.As(err, new(*plan.StaleError)) || !strings.Contains(err.Error(), "planned on b") {
+				t.Fatalf("the error is %v", err)
+			}
+			setsVariables("primary: " + c.then)(l)
+			l.must(l.applyPlan(made, l.checkout("job")))
+
+			l.must(os.Remove(filepath.Join(l.dir, "a/out")))
+			made.NamesDelegates = false // as in a plan of an earlier version
+			made.Tasks[0].Delegate = ""
+			l.must(l.applyPlan(made, l.checkout("job")))
+			l.expect(l.read("a/out"), "x")
+		})
+	}
+}

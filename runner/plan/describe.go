@@ -111,6 +111,9 @@ func (t *Task) text(other *Task) string {
 	}
 	t = new(t.stored())
 	s := string(t.Result)
+	if t.Delegate != "" {
+		s += " on " + t.Delegate
+	}
 	for i, step := range t.Steps {
 		s += []string{"; ", ", "}[min(i, 1)] + step.text(other.step(step.Field))
 	}

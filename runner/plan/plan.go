@@ -72,6 +72,9 @@ type Plan struct {
 	// runner.Options.StrictPlan, those that Tasks lists need no consent as long as they are the same.
 	Rollbacks []string `json:"rollbacks,omitempty"`
 
+	// NamesDelegates says that a change without a [Task.Delegate] is made on the task's own host.
+	NamesDelegates bool `json:"names_delegates,omitempty"`
+
 	// Places are the directories of the project and of installed roles. In another checkout, a task that
 	// differs only by these paths is the same task.
 	Places map[string]string `json:"places,omitempty"`
@@ -98,6 +101,10 @@ type Task struct {
 
 	// Path is the file or directory that the steps concern. It is only shown, and never compared.
 	Path string `json:"path,omitempty"`
+
+	// Delegate is the host that the change is made on, if that is not Host. Only a runner.Job sets and
+	// compares it; see [Plan.NamesDelegates].
+	Delegate string `json:"delegate,omitempty"`
 
 	// See [report.Event]. A provisional task may do whatever turns out to be needed.
 	Opaque      bool `json:"opaque,omitempty"`

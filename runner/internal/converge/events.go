@@ -147,6 +147,9 @@ func (p *plan) addCertainty(e *report.Event) {
 	it := p.item
 	p.provisionalCause = new(p.uncertainty())
 	e.Digest = p.digest()
+	if tell := it.host.fleet.cfg.Delegated; tell != nil && e.Digest != "" && it.step.On != nil {
+		tell(*e, it.host.events.Mask.Certain().Text(it.step.On.Name))
+	}
 	e.Provisional = p.contingent || *p.provisionalCause != ""
 	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || it.step.Branch != nil)
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0

@@ -67,6 +67,10 @@ type Config struct {
 	// Moved gives changes the digests that a saved plan has for them in another checkout. It may be nil.
 	Moved *pin.Relocation
 
+	// Delegated is told where a check plans a change that is not on the task's own host. It may be nil, and
+	// hosts call it concurrently.
+	Delegated func(change report.Event, delegate string)
+
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool
 

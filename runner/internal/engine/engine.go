@@ -34,6 +34,7 @@ type Engine struct {
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error // see [converge.Config]
 	Moved     *pin.Relocation                            // likewise
+	Delegated func(change report.Event, delegate string) // likewise
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
