@@ -2,10 +2,14 @@ package runner
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Neither the title nor the digest of a playbook's task says where it runs, so a plan names the delegates.
@@ -30,8 +34,18 @@ func (d *delegates) addedTo(tasks []plan.Task) []plan.Task {
 	return tasks
 }
 
-// delegateDifferences returns the planned changes that would now be made on another host.
-func delegateDifferences(planned, found []plan.Task) (ds []plan.Difference) {
+// sameTarget compares the delegates of two changes, and their paths, which the digest of a task with secrets
+// leaves out. Moved may be nil.
+func sameTarget(then, now plan.Task, moved *pin.Relocation) bool {
+	isKnown := func(path string) bool {
+		return strings.HasPrefix(path, "/") && !strings.Contains(redact.Name(path), sh.Masked)
+	}
+	samePath := !isKnown(then.Path) || !isKnown(now.Path) || slices.Contains(moved.Texts(now.Path), then.Path)
+	return samePath && then.Delegate == now.Delegate
+}
+
+// targetDifferences returns the planned changes that would now be made on another host or at another path.
+func targetDifferences(planned, found []plan.Task, moved *pin.Relocation) (ds []plan.Difference) {
 	type work struct{ host, stage, digest string }
 	workOf := func(t plan.Task) work { return work{t.Host, t.Stage, t.Digest} }
 	left := map[work][]*plan.Task{}
@@ -43,7 +57,7 @@ func delegateDifferences(planned, found []plan.Task) (ds []plan.Difference) {
 	var unmatched []plan.Task
 	for _, then := range planned {
 		w := workOf(then)
-		if i := slices.IndexFunc(left[w], func(now *plan.Task) bool { return now.Delegate == then.Delegate }); i >= 0 {
+		if i := slices.IndexFunc(left[w], func(now *plan.Task) bool { return sameTarget(then, *now, moved) }); i >= 0 {
 			left[w] = slices.Delete(left[w], i, i+1)
 		} else if len(left[w]) > 0 {
 			unmatched = append(unmatched, then)

@@ -96,7 +96,8 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 		s.tasks, stale.Differences = j.compare(made, found)
 	}
 	if made.NamesDelegates {
-		stale.Differences = append(stale.Differences, delegateDifferences(made.Tasks, j.delegates.addedTo(found))...)
+		elsewhere := targetDifferences(made.Tasks, j.delegates.addedTo(found), j.book.Applied().Moved)
+		stale.Differences = append(stale.Differences, elsewhere...)
 	}
 	s.saved = made.Tasks
 	if stale.Differences != nil || stale.Inputs != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -109,10 +110,14 @@ func (t *Task) text(other *Task) string {
 	if t == nil {
 		return "no such task"
 	}
+	elsewhere := other != nil && t.Digest == other.Digest && t.Path != other.Path
 	t = new(t.stored())
 	s := string(t.Result)
 	if t.Delegate != "" {
 		s += " on " + t.Delegate
+	}
+	if elsewhere && t.Path != "" {
+		s += " at " + printable.Text(t.Path)
 	}
 	for i, step := range t.Steps {
 		s += []string{"; ", ", "}[min(i, 1)] + step.text(other.step(step.Field))

@@ -99,7 +99,7 @@ type Task struct {
 
 	ID string `json:"id,omitempty"` // see [report.Event]
 
-	// Path is the file or directory that the steps concern. It is only shown, and never compared.
+	// Path is the file or directory that the steps concern. [Plan.Compare] ignores it.
 	Path string `json:"path,omitempty"`
 
 	// Delegate is the host that the change is made on, if that is not Host. Only a runner.Job sets and
