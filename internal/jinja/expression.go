@@ -155,6 +155,9 @@ func (e *evaluation) slice(n *syntax.Slice, s *scope) any {
 		}
 	}
 	v := e.tolerate(n.Of, s, of, func(of any) any { return slice(of, bounds[0], bounds[1], bounds[2]) })
+	if text, ok := plain(of).(string); ok && e.env.Sliced != nil {
+		e.env.Sliced(text, v)
+	}
 	return e.computed(v)
 }
 

@@ -59,6 +59,9 @@ type Environment struct {
 	// text, so that what is made of a secret can be masked too. It may be nil.
 	Derived func(subject string, arguments []any, result any)
 
+	// Sliced is like Derived for a slice of a text. It may be nil.
+	Sliced func(subject string, result any)
+
 	// Absent is told of each key that an expression looks for in a Dict, and does not find. It may be nil.
 	Absent func(of *Dict, key string)
 

@@ -20,7 +20,7 @@ func (m Masker) Sides(was, want string) (shownWas, shownWant string) {
 		shownWas = withoutFormer(m.Text(m.replaced(was, want)), shownWant)
 	}
 	if was != "" && was != want {
-		shownWas = withoutRemoved(shownWas, shownWant)
+		shownWas = m.withoutRemoved(shownWas, shownWant)
 	}
 	if shownWas == shownWant && was != want { // only secrets differ
 		shownWas = strings.ReplaceAll(shownWas, Placeholder, former)

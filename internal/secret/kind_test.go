@@ -35,3 +35,11 @@ func TestADiffHidesRemovedValuesByTheSameNames(t *testing.T) {
 		}
 	}
 }
+
+func TestDigestsKeepTheirNamesOfRemovedValues(t *testing.T) {
+	const kept = "db_pw = hunter22\napi-key: hunter22\nsecret_key hunter22\n"
+	was, _ := new(Set).Certain().Sides(kept+"password = hunter22\n", "")
+	if want := kept + "password = " + former + "\n"; was != want {
+		t.Errorf("got %q, want %q", was, want)
+	}
+}

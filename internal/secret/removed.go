@@ -9,16 +9,26 @@ import (
 	"github.com/hrun-dev/hrun/internal/samelines"
 )
 
-// How files set a password: password = x, "token": "x",
+// settingPatterns returns how files set a password, given patterns for its name: password = x, "token": "x",
 // --password=x; requirepass x alone in a line; login me password x, as in .netrc;
 // and https://me:x@host.
-var (
-	settings = []*regexp.Regexp{
-		regexp.MustCompile(`(?i)(` + namePattern() + `)["']?[ \t]*[:=][ \t]*("[^"\n]*"|'[^'\n]*'|(?:[^\s,;}"']|[,;}"'][^\s,;}"'])+)`),
-		regexp.MustCompile(`(?im)^[ \t]*(` + namePattern() + `)[ \t]+([^\s=:]\S*)[ \t]*$`),
+func settingPatterns(assigned, alone string) []*regexp.Regexp {
+	return []*regexp.Regexp{
+		regexp.MustCompile(`(?i)(` + assigned + `)["']?[ \t]*[:=][ \t]*("[^"\n]*"|'[^'\n]*'|(?:[^\s,;}"']|[,;}"'][^\s,;}"'])+)`),
+		regexp.MustCompile(`(?im)^[ \t]*(` + alone + `)[ \t]+([^\s=:]\S*)[ \t]*$`),
 		regexp.MustCompile(`(?i)\blogin[ \t]+\S+[ \t]+(password)[ \t]+(\S+)`),
 		regexp.MustCompile(`(://[^\s:/@]*):([^\s/@]+)@`),
 	}
+}
+
+var (
+	shownSettings = settingPatterns(namePattern(), namePattern())
+
+	// The digests of saved plans depend on digestedSettings, so these names must not change.
+	digestedSettings = settingPatterns(
+		`[\w.-]*(?:password|passwd|passphrase|secret|token|credential|api_?key|auth_?key|private_?key)[\w.-]*|[\w.-]*pass`,
+		`[\w.-]*(?:password|passwd|pass|secret|token)`,
+	)
 
 	// notSecret matches values that describe a password's use or location, and
 	// notSecretKey matches the names of such settings. Neither applies to passwords in
@@ -29,7 +39,11 @@ var (
 
 // withoutRemoved hides passwords that appear only in the old text. The run does not
 // know them, and they may still be in use elsewhere. Both texts are already masked.
-func withoutRemoved(was, want string) string {
+func (m Masker) withoutRemoved(was, want string) string {
+	settings := digestedSettings
+	if m.inferred {
+		settings = shownSettings
+	}
 	head := samelines.Head(was, want)
 	end := len(was) - samelines.Tail(was[head:], want[head:])
 	if head == end {
@@ -44,7 +58,7 @@ func withoutRemoved(was, want string) string {
 			stays[strings.TrimSpace(line)] = true
 		}
 	}
-	open := sync.OnceValue(func() map[string]bool { return setOpenly(want) }) // few texts have a password
+	open := sync.OnceValue(func() map[string]bool { return setOpenly(want, settings) }) // few texts have a password
 	var out strings.Builder
 	for line := range strings.Lines(was[head:end]) {
 		if !stays[strings.TrimSpace(line)] {
@@ -58,7 +72,7 @@ func withoutRemoved(was, want string) string {
 }
 
 // setOpenly returns what a text sets to passwords that are not masked.
-func setOpenly(text string) map[string]bool {
+func setOpenly(text string, settings []*regexp.Regexp) map[string]bool {
 	open := map[string]bool{}
 	for _, s := range settings {
 		for _, found := range s.FindAllStringSubmatch(text, -1) {

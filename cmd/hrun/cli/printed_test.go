@@ -9,7 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblevault"
 )
 
-// In this playbook, all values have a secret's name. Those with NEVER also come from a vault or from no_log.
+// In this playbook, all values have a secret's name. Those with NEVER also come from a vault or from no_log, or
+// are for a login.
 const printingPlaybook = `
 - hosts: a
   gather_facts: false
@@ -35,6 +36,8 @@ const printingPlaybook = `
     - debug: {msg: "{{ late_password }} {{ sites }} {{ lookup('password', 'encrypted') }} {{ 'Z' * 20 }}"}
     - debug: {msg: "{{ (late_password ~ drawn) | lower }} {{ (sealed ~ drawn) | lower }}"}
     - debug: {msg: "{{ lookup('password', '/dev/null', chars='J', seed=sealed) }}"}
+    - {debug: {msg: "{{ cut_password }}"}, vars: {cut_password: "{{ sealed[:9] | lower }}-suffix"}}
+    - {debug: {msg: "{{ ansible_become_pass }} {{ ansible_become_pass | lower }}"}, vars: {ansible_become_pass: NEVER-become}}
     - {debug: {msg: NEVER-logged}, no_log: true}
 `
 

@@ -33,7 +33,7 @@ func (v *View) Condition(n value.Node) (bool, error) {
 		holds = holds && !v.setToFalse(n, got)
 	}
 	if err == nil && !v.legacy {
-		err = v.checkFalseWords(n, holds)
+		err = v.checkFalseWords(n, got, holds)
 	}
 	return holds, located(n.Place, err)
 }

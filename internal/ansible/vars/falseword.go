@@ -9,11 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Up to 2.18, set_fact made a boolean of the text "no" or "false", even if that was quoted or came from a
 // template. Later releases keep the text, which is true, and refuse it as a whole condition. So "when: x" has
-// only ever been false. If "when: not x" followed the later releases, neither task would run, so it fails.
+// only ever been false. "when: not x" follows the later releases. Each is right by itself, but of two such tasks
+// neither would run, so the second one fails.
 
 var (
 	identifiers      = lazyregexp.New(`\w+`)
@@ -38,32 +40,53 @@ func (v *View) setToFalse(condition value.Node, got any) bool {
 	})
 }
 
-// checkFalseWords returns an error if a condition has its result only because such a word counts as true.
-func (v *View) checkFalseWords(condition value.Node, holds bool) error {
+// wordUse says that a condition of a host has taken the word in a variable for true, or for false.
+type wordUse struct {
+	host, variable string
+	asTrue         bool
+}
+
+// checkFalseWords warns if a condition has its result only because such a word counts as true. It returns an
+// error if the host's conditions have taken one word for both true and false.
+func (v *View) checkFalseWords(condition value.Node, got any, holds bool) error {
+	text, _ := got.(string)
 	for name := range strings.FieldsFuncSeq(condition.Text, surroundsOperand) {
 		word := v.falseWord(name)
-		if word == "" {
+		asTrue := word != text
+		if word == "" || asTrue && !v.dependsOnWord(condition, name, holds) {
 			continue
 		}
-		earlier := condition
-		earlier.Text = withFalseOperand(condition.Text, name)
-		if earlier.Text == condition.Text {
-			continue
+		const problem = "set_fact has given %s a text that is false in Ansible 2.18, and true in later releases; write %[1]s | bool, or pass --legacy-values"
+		if contradicts, _ := v.run.wordUses.get(wordUse{v.host.Name, name, !asTrue}); contradicts {
+			return fmt.Errorf(problem, name)
 		}
-		silent := v.fresh()
-		silent.quiet = true
-		silent.ahead = true
-		effective, _ := silent.variable(name) // -e may override it
-		got, err := silent.expression(earlier)
-		if err != nil || effective != word {
-			continue
+		if !v.quiet {
+			v.run.wordUses.set(wordUse{v.host.Name, name, asTrue}, true)
 		}
-		held, err := jinja.Truth(got)
-		if err == nil && holds != (held && !v.setToFalse(earlier, got)) {
-			return fmt.Errorf("set_fact has given %s a text that is false in Ansible 2.18, and true in later releases; write %[1]s | bool, or pass --legacy-values", name)
+		if asTrue {
+			v.warn(warning.AnsibleVersion, condition.Place, problem, name)
 		}
 	}
 	return nil
+}
+
+// dependsOnWord reports whether a condition would have the other result if the word in a variable were false.
+func (v *View) dependsOnWord(condition value.Node, name string, holds bool) bool {
+	earlier := condition
+	earlier.Text = withFalseOperand(condition.Text, name)
+	if earlier.Text == condition.Text {
+		return false
+	}
+	silent := v.fresh()
+	silent.quiet = true
+	silent.ahead = true
+	effective, _ := silent.variable(name) // -e may override it
+	got, err := silent.expression(earlier)
+	if err != nil || effective != v.falseWord(name) {
+		return false
+	}
+	held, err := jinja.Truth(got)
+	return err == nil && holds != (held && !v.setToFalse(earlier, got))
 }
 
 func surroundsOperand(r rune) bool { return unicode.IsSpace(r) || r == '(' || r == ')' }

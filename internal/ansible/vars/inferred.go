@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -148,9 +149,10 @@ func words(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
-// derive follows both kinds of secrets through a filter or a method.
+// derive follows all kinds of secrets through a filter or a method.
 func (r *Run) derive(from string, args []any, result any) {
 	r.secrets.derive(from, args, result)
+	r.sliced.derive(from, args, result)
 	r.inferred.derive(from, args, result)
 }
 
@@ -205,10 +207,13 @@ func (r *Run) evidenceOf(variable string) secret.Evidence {
 	return r.evidenceBelow(e, variable)
 }
 
+// loginSecret matches the variables that are secrets by definition, even if no connection uses them.
+var loginSecret = lazyregexp.New(`^ansible_(?:(?:ssh|become|sudo|su|doas)_)?(?:pass|password|private_key|private_key_passphrase)$`)
+
 // kindOf returns the kind of the secrets that are inferred in a variable.
 func (r *Run) kindOf(variable string) secret.Kind {
 	_, suspect := r.suspects.get(variable)
-	return InferredKind(suspect || r.marksOf(variable).Has(Withheld))
+	return InferredKind(suspect || r.marksOf(variable).Has(Withheld) || loginSecret().MatchString(variable))
 }
 
 // evidenceBelow returns the evidence for the value of a key, given that for its mapping.

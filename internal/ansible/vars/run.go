@@ -79,6 +79,8 @@ type Run struct {
 	analysis   *Analysis // nil in a real run
 	inferred   inferred
 	generated  table[string, bool] // the passwords that lookups have made
+	sliced     secrets             // see [Run.noteSlice]
+	wordUses   table[wordUse, bool]
 	hosts      hostNames
 
 	states    table[string, State]
@@ -105,7 +107,8 @@ func New(o Options) *Run {
 	r.configFile, r.config = r.roster.Config()
 	r.secrets.tell, r.cache.stored = r.tell, map[string]*tree[any]{}
 	r.inferred.tell, r.inferred.public = r.tell, r.isHostOrGroup
-	r.inferred.isSlice = r.secrets.hasPart
+	r.inferred.isSlice = r.holdsSlice
+	r.sliced.tell = func(string, secret.Kind) {}
 	r.python = sync.OnceValue(func() string {
 		path, _ := exec.LookPath("python3")
 		return cmp.Or(path, "/usr/bin/python3")

@@ -82,6 +82,19 @@ func (r *Run) addGenerated(password string) {
 	r.secrets.addAs(password, secret.Generated)
 }
 
+// noteSlice remembers a slice of a declared secret. That is not masked by itself, but a value with a secret's
+// name that is made of it is not printable.
+func (r *Run) noteSlice(from string, result any) {
+	declared := withoutPrintable(r.secrets.within(from), r.secrets.isPrintable)
+	r.sliced.deriveAs(secret.Declared, declared, from, nil, result)
+	r.sliced.derive(from, nil, result)
+}
+
+// holdsSlice reports whether a text is part of a declared secret, or is made of a slice of one.
+func (r *Run) holdsSlice(text string) bool {
+	return r.secrets.hasPart(text) || r.sliced.hasPart(text) || len(r.sliced.within(text)) > 0
+}
+
 // holdsStrict reports whether a text has a secret that is not printable.
 func (r *Run) holdsStrict(text string) bool {
 	o := r.Origin(text)

@@ -63,6 +63,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		},
 		Printed:  v.isPrinted,
 		Derived:  v.run.derive,
+		Sliced:   v.run.noteSlice,
 		Absent:   func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
 		Conceal:  v.run.secrets.add,
 		Contains: v.membership(),
