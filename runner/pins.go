@@ -68,9 +68,7 @@ func (j *Job) replay(ctx context.Context, made plan.Plan) (err error) {
 func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sources []pin.Source) checked {
 	var stale plan.StaleError
 	var in *pin.Inputs
-	if !onlyPlaybooks(j.play) {
-		made.Tasks = rename.Positions(made.Tasks, s.tasks)
-	}
+	made.Tasks = rename.Positions(made.Tasks, s.tasks)
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, s.tasks, key)
 		s.guard, s.err = j.newGuard(made, key)

@@ -45,3 +45,20 @@ func TestPlanOfAPlainCheckStillApplies(t *testing.T) {
 	}
 	l.expect(l.read("a/first"), "False")
 }
+
+// Earlier builds number the handlers of roles differently.
+func TestStrictPlanAppliesIfItsHandlersHaveMoved(t *testing.T) {
+	l := newLab(t, "a")
+	l.options.StrictPlan = true
+	site := l.play(`
+tasks: [{copy: {content: x, dest: "{{ dir }}/conf"}, notify: reload}]
+handlers: [{name: reload, copy: {content: reloaded, dest: "{{ dir }}/log"}}]`)
+	made := l.saved(site)
+	handler := &made.Tasks[len(made.Tasks)-1]
+	l.expect(handler.Task, "reload")
+	handler.ID += "0"
+	if err := l.applyPlan(made, site); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(l.read("a/log"), "reloaded")
+}

@@ -108,7 +108,8 @@ func (r renamer) steps(planned, found []plan.Step) []plan.Step {
 }
 
 // Positions returns the planned tasks with the IDs that a check has found for them, as far as their
-// titles tell. These differ if a plan lacks its order, and the recipe has a loop over a map.
+// titles tell. These differ if a plan lacks its order, and the recipe has a loop over a map, or if an earlier
+// build has numbered the handlers. Tasks with one title are paired in order, as [plan.Plan.Compare] does.
 func Positions(planned, found []plan.Task) []plan.Task {
 	type name struct{ host, stage, title string }
 	idsOf := func(tasks []plan.Task) map[name][]string {
@@ -121,10 +122,13 @@ func Positions(planned, found []plan.Task) []plan.Task {
 	}
 	then, now := idsOf(planned), idsOf(found)
 	planned = slices.Clone(planned)
+	seen := map[name]int{}
 	for i, t := range planned {
-		if n := (name{t.Host, t.Stage, t.Task}); t.ID != "" && len(then[n]) == 1 && len(now[n]) == 1 {
-			planned[i].ID = now[n][0]
+		n := name{t.Host, t.Stage, t.Task}
+		if t.ID != "" && len(then[n]) == len(now[n]) {
+			planned[i].ID = now[n][seen[n]]
 		}
+		seen[n]++
 	}
 	return planned
 }
