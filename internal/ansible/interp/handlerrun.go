@@ -135,8 +135,8 @@ func (run *lastRun) removedBy(c *call) []program.Record {
 
 // handlerTurn identifies a handler in a flush. Its position cannot, since hosts may have included different roles.
 type handlerTurn struct {
-	name  string // its marker
-	use   int    // counts the handlers with that marker
+	name  string // its marker and its [handler.useKey]
+	use   int    // counts the handlers with that name
 	depth int    // the length of its position
 }
 
@@ -168,10 +168,11 @@ func (w *walker) flush(sc *scope, last bool) error {
 		uses := map[string]int{}
 		for n, i := range w.handlers.inOrder() {
 			h := w.handlers[i]
-			uses[h.marker]++
+			name := h.marker + h.useKey(w)
+			uses[name]++
 			at := sc.below(pass, n+1)
 			if h.scope.includes > 0 && w.inRecipe == nil {
-				at.inFlush = &handlerTurn{name: h.marker, use: uses[h.marker], depth: len(at.position)}
+				at.inFlush = &handlerTurn{name: name, use: uses[name], depth: len(at.position)}
 			}
 			if err := w.runInPlace(i, at); err != nil {
 				return err

@@ -2,6 +2,8 @@ package interp_test
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -81,4 +83,55 @@ func TestHandlerRunsOnceForHostsWithDifferentUses(t *testing.T) {
 	l.write("roles/unit/handlers/main.yml", "[{name: 'restart {{ item }}', debug: }, {name: reload, debug: {msg: reload}, run_once: true}]")
 	r := l.apply(l.tasks(`{include_role: {name: unit}, loop: [web, db], when: "item == 'web' or inventory_hostname == 'b'"}`))
 	l.expect(r.said("a")+r.said("b"), "reload")
+}
+
+func TestHandlerRunsOnceForEachUse(t *testing.T) {
+	const include = "{include_role: {name: unit}, "
+	const byItem = include + "vars: {unit: '{{ item }}'}, "
+	const webOnB = `loop: [web, db], when: "item == 'db' or inventory_hostname == 'b'"}`
+	for name, c := range map[string]struct{ tasks, want string }{
+		"skipped item":    {byItem + webOnB, "db web"},
+		"other lists":     {byItem + `loop: "{{ ['db'] if inventory_hostname == 'a' else ['web', 'db'] }}"}`, "db web"},
+		"skipped include": {include + "vars: {unit: web}, when: inventory_hostname == 'b'}, " + useDB, "db web"},
+		"host variable":   {include + "vars: {unit: '{{ inventory_hostname }}'}, " + webOnB, "a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			l.write("a/log", "")
+			l.write("b/log", "")
+			l.write("roles/unit/tasks/main.yml", "[{command: echo, notify: 'restart {{ unit }}'}]")
+			l.write("roles/unit/handlers/main.yml", "[{name: 'restart {{ unit }}', run_once: true, "+echo("{{ unit }}")+"}]")
+			l.apply(l.tasks(c.tasks))
+			ran := slices.Sorted(strings.FieldsSeq(l.read("a/log") + " " + l.read("b/log")))
+			l.expect(strings.Join(ran, " "), c.want)
+		})
+	}
+}
+
+func TestListenersOfARoleThatFlushes(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"looped file":  {"{include_tasks: use.yml, loop: [web, db]}", "web; db"},
+		"looped role":  {looped, "web; db; web; db"},
+		"two includes": {separate, "web; web; db"},
+	}, func(l *lab, tasks string) string {
+		l.write("use.yml", "[{include_role: {name: unit}, vars: {unit: '{{ item }}'}}]")
+		l.write("roles/unit/tasks/main.yml", "[{command: echo, notify: all}, {meta: flush_handlers}]")
+		l.write("roles/unit/handlers/main.yml", "[{name: 'restart {{ unit }}', listen: all, debug: {msg: '{{ unit }}'}}]")
+		return saidBy(l, tasks)
+	})
+}
+
+func TestPendingHandlerWithASecretInItsNameKeepsItsUse(t *testing.T) {
+	for inSync, want := range map[string]string{"postgres-a": "postgres-b", "postgres-b": "postgres-a", "neither": "postgres-a postgres-b"} {
+		t.Run(inSync, func(t *testing.T) {
+			l := newLab(t, "a")
+			unitRole(l, "restart {{ unit }}", "name: 'restart {{ unit }}'")
+			l.write("a/"+inSync, "x")
+			site := l.tasks("{set_fact: {db_password: postgres}}, " + strings.Replace(looped, "web, db", "postgres-a, postgres-b", 1) + ", " + gate)
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			l.apply(site)
+			l.expect(l.read("a/log")+l.records(), want)
+		})
+	}
 }

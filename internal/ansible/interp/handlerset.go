@@ -110,9 +110,13 @@ func (hs handlerSet) belongs(w *walker, r program.Record, h *handler) bool {
 		return r.Name == h.marker && (jinja.IsTemplate(h.task.Name) || !hs.isShadowed(w, h))
 	}
 	now := h.instance(w)
+	masked := h.maskedName(w)
 	view := w.quietVariables(h.scope.enter(&h.task.Keywords), nil)
 	return slices.ContainsFunc(r.Notes, func(line string) bool {
 		then, ok := parseNote(line)
+		if masked != "" && then.MaskedName != "" && masked != then.MaskedName {
+			return false
+		}
 		for name, digest := range then.Instance {
 			if got, err := instanceValue(view, h, name); !isUnknown(err) && memento.Digest(got) != digest {
 				return false

@@ -127,6 +127,21 @@ func (h *handler) instance(w *walker) map[string]string {
 	return digests
 }
 
+// maskedName returns a digest of what is visible of a name with a secret, which [handler.instance] leaves out.
+// It returns "" for any other name.
+func (h *handler) maskedName(w *walker) string {
+	if !jinja.IsTemplate(h.task.Name) || h.hasNoLog() {
+		return ""
+	}
+	v, err := instanceValue(w.quietVariables(h.scope.enter(&h.task.Keywords), nil), h, renderedName)
+	name, _ := jinja.String(v)
+	masked := w.driver.Mask(name)
+	if err != nil || masked == name || w.run.vars.HoldsSecret(masked) {
+		return ""
+	}
+	return memento.Digest(masked)
+}
+
 func instanceValue(view *vars.View, h *handler, name string) (any, error) {
 	if name == renderedName {
 		return view.Text(value.Node{Place: h.task.Place, Kind: value.Text, Text: h.task.Name})

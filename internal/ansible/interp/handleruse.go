@@ -1,13 +1,18 @@
 package interp
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
@@ -91,6 +96,65 @@ func (h handler) name(w *walker) string {
 	}
 	k := keyword.Evaluator{View: w.variables(h.scope.enter(&h.task.Keywords), nil)}
 	return k.Title(h.task.Name, h.task.Place)
+}
+
+// useKey tells apart the included uses of a definition, in the same way on every host. It is a digest of the
+// items and parameters in the handler's name. Parameters count as they are written, since their values may
+// depend on the host. Workers exchange the key, so a use with a secret goes by its position instead.
+func (h handler) useKey(w *walker) string {
+	switch {
+	case h.use == nil || h.scope.includes == 0 || h.isStandIn():
+		return ""
+	case h.task.Name == "":
+		return instanceMark + h.use.sharedID()
+	case !jinja.IsTemplate(h.task.Name):
+		return ""
+	}
+	names := map[string]bool{}
+	view := w.quietVariables(h.scope.enter(&h.task.Keywords), nil)
+	view.Mention(names, value.Node{Place: h.task.Place, Kind: value.Text, Text: h.task.Name}, false)
+	var texts []any
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		text := h.scope.givenText(name)
+		if text == "" {
+			continue
+		}
+		if h.hasNoLog() || secret.IsCoreName(name) || w.isSecret(text) {
+			return instanceMark + h.use.sharedID()
+		}
+		texts = append(texts, text)
+	}
+	return instanceMark + memento.Digest(texts)
+}
+
+// givenText returns a loop's variable as text, or an include's parameter as it is written. For a parameter that
+// is a list or a mapping, its line stands in. Any other variable gives "".
+func (sc *scope) givenText(name string) string {
+	if item, ok := sc.locals.Lookup(name); ok {
+		item, _ = memento.WithoutSecrets(item)
+		text, _ := jinja.String(item)
+		return text
+	}
+	for _, params := range slices.Backward(slices.Concat(sc.vars, sc.params)) {
+		if n, ok := params.Get(name); ok {
+			return cmp.Or(n.Text, fmt.Sprint("line ", n.Place.Line))
+		}
+	}
+	return ""
+}
+
+// withoutEarlierItems leaves out the named listeners that an earlier item of a looped include_tasks has added,
+// if the notifying task's item has its own. So does ansible-core 2.14.
+func (hs handlerSet) withoutEarlierItems(found []int, sc *scope) []int {
+	if sc.fileItem == "" {
+		return found
+	}
+	return slices.DeleteFunc(slices.Clone(found), func(i int) bool {
+		h := &hs[i]
+		isEarlier := h.scope.fileItem != "" && h.scope.fileItem != sc.fileItem
+		replaces := func(j int) bool { return hs[j].task == h.task && hs[j].scope.fileItem == sc.fileItem }
+		return isEarlier && h.task.Name != "" && slices.ContainsFunc(found, replaces)
+	})
 }
 
 func (hs handlerSet) nextOrder() (next int) {

@@ -82,6 +82,9 @@ func (c *call) include(included *project.Included, public bool) error {
 	sc.localMarks = c.scope.localMarks
 	sc.byResult = sc.byResult || readsResults(c)
 	sc.causes = causesOf(c)
+	if c.task.Module == "include_tasks" && c.task.Loop != nil {
+		sc.fileItem = sc.id()
+	}
 	sc.includes++
 	if sc.includes > maxIncludes {
 		return invalidError{fmt.Errorf("includes are nested deeper than the limit of %d levels", maxIncludes)}

@@ -42,7 +42,8 @@ type note struct {
 	Values   map[string]any    `json:"values,omitempty"`
 	Held     bool              `json:"held,omitempty"` // the handler has a condition, and it was true
 
-	Repeatable []string `json:"repeatable,omitempty"` // of Values; see [assignment.isRepeatable]
+	Repeatable []string `json:"repeatable,omitempty"`  // of Values; see [assignment.isRepeatable]
+	MaskedName string   `json:"masked_name,omitempty"` // see [handler.maskedName]
 }
 
 func parseNote(line string) (n note, ok bool) {
@@ -80,9 +81,9 @@ func (h *handler) notification(w *walker, assumed *jinja.Dict) notification {
 	if len(h.reads(w).names) == 0 {
 		return n
 	}
-	n.note = note{Version: noteVersion, Instance: h.instance(w)}
-	if len(n.note.Instance) > 0 {
-		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance))[:6]
+	n.note = note{Version: noteVersion, Instance: h.instance(w), MaskedName: h.maskedName(w)}
+	if len(n.note.Instance) > 0 || n.note.MaskedName != "" {
+		n.name += instanceMark + memento.Digest(fmt.Sprint(n.note.Instance) + n.note.MaskedName)[:6]
 	}
 	h.noteValues(w, &n, assumed)
 	return n

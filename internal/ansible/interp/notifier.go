@@ -30,6 +30,7 @@ func newNotifier(c *call, k *keyword.Evaluator) (nf notifier) {
 		own := keyword.Evaluator{View: k.View}
 		for _, name := range own.Strings(&n) {
 			found, names := c.handlers.find(c.walker, name)
+			found = c.handlers.withoutEarlierItems(found, c.scope)
 			nf.handlers = append(nf.handlers, found...)
 			nf.names = append(nf.names, slices.Repeat([]string{name}, len(found))...)
 			if len(found) == 0 {

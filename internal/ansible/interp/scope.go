@@ -32,6 +32,7 @@ type scope struct {
 	projections *projections // nil unless they are being evaluated
 
 	includes         int                  // how deep it is in dynamic includes
+	fileItem         string               // the ID of the innermost item of a looped include_tasks around it; may be empty
 	followedIncludes []value.Place        // the includes around it that were followed without being run
 	causes           []program.Dependency // of the includes around it; see [causesOf]
 
