@@ -116,6 +116,10 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	var unreached atomic.Pointer[plan.UnreachedError]
 	build := j.notingRollbacks(ctx, j.notingWaitingStages(j.frozen(), gate), made, gate)
 	pass := jobPass{build: j.askLate(build, j.losses(j.hasHosts)), planned: j.enforce(found.guard, gate)}
+	var newFiles inbox[string]
+	if found.guard != nil {
+		found.guard.Warn = newFiles.add
+	}
 	err := found.guard.AdmitExpected()
 	if err != nil {
 		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")
@@ -130,6 +134,13 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 		}
 		warn := func(name warning.Name, notes []taskNote, format string) {
 			for _, text := range j.taskWarnings(name, notes, format) {
+				warnings.add(text)
+				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(name)})
+			}
+		}
+		if name := warning.UnreviewedChange; !j.request.accepts("", name) {
+			for _, text := range newFiles.all() {
+				text = j.request.mask.Text(text)
 				warnings.add(text)
 				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(name)})
 			}

@@ -23,6 +23,8 @@ type Guard struct {
 	// Surprised returns nil to let the run go on, or else the error that ends it for the host.
 	Surprised func(Surprise) error
 
+	Warn func(text string) // may be nil
+
 	// See [Guard.Compared].
 	changed  map[string]string
 	deferred Inputs
@@ -47,6 +49,7 @@ type Guard struct {
 	tolerated map[Difference]bool // they cannot reach a change, by the text that is known so far
 	evaluated map[string]bool     // by path
 	unscanned []text              // of those, the ones that the flows have not been given
+	warned    map[string]bool     // by path
 	refusals  map[string]error    // by host; that of "" holds for all
 }
 

@@ -15,21 +15,33 @@ import (
 // each stands for all that is below it.
 type LocalWork struct {
 	Reads    []string
+	Partial  []Tree   // it reads them, except for some files
 	Mentions []string // it passes them to a program that is not known
 	Edits    []string // it changes them, and keeps some of their content
 	Writes   []string // it creates, replaces or removes them
 	Opaque   bool     // it may read and write any file
 }
 
+// Tree is a path, and what is below it.
+type Tree struct {
+	Path     string
+	Excludes func(path string, isDir bool) bool // may be nil
+}
+
 // Local admits work before it starts. Only the files that the snapshot covers count.
 func (g *Guard) Local(by Reader, w LocalWork) error {
 	by.Lookup = false // the flows know only the files that lookups read by themselves
-	for i, path := range slices.Concat(w.Reads, w.Mentions) {
+	trees := slices.Clone(w.Partial)
+	for _, path := range slices.Concat(w.Reads, w.Mentions) {
+		trees = append(trees, Tree{Path: path})
+	}
+	for i, tree := range trees {
+		path := tree.Path
 		if _, exists := describe(path); !exists { // the work creates it, or fails
 			continue
 		}
-		isRead := i < len(w.Reads)
-		t := treeComparison{guard: g, by: by, lenient: !isRead || g.isTop(path)}
+		isRead := i < len(w.Partial)+len(w.Reads)
+		t := treeComparison{guard: g, by: by, tree: tree, isRead: isRead, lenient: !isRead || g.isTop(path)}
 		if err := t.admit(path); err != nil {
 			return err
 		}
@@ -73,8 +85,10 @@ func (g *Guard) isTop(dir string) bool { return slices.Contains(g.extent.Tops, d
 
 // treeComparison compares a path, and all that is below it, with the snapshot.
 type treeComparison struct {
-	guard *Guard
-	by    Reader
+	guard  *Guard
+	by     Reader
+	tree   Tree
+	isRead bool // it is not just mentioned
 
 	// lenient is for files that may not be read at all. It passes what differs between any two jobs.
 	lenient bool
@@ -85,12 +99,18 @@ type treeComparison struct {
 func (t *treeComparison) admit(path string) error {
 	g := t.guard
 	then := g.planned(path)
+	if t.excludes(path, then) {
+		return nil
+	}
 	how := g.compare(path, Content)
 	switch {
 	case how == "" || how == Unpinned:
 	case g.isOwnWork(path, Content):
 		t.built = true
 	case t.lenient && t.belongsToJob(path, then, how):
+		if t.isRead && how == added && !g.extent.inUse(path) && !IsByproduct(path) {
+			g.warnOfNew(t.by, path)
+		}
 	default:
 		return g.admit(t.by, Difference{Input: File + g.Moved.shown(path), How: how})
 	}
@@ -113,6 +133,31 @@ func (t *treeComparison) admit(path string) error {
 		}
 	}
 	return nil
+}
+
+func (t *treeComparison) excludes(path string, then entry) bool {
+	if t.tree.Excludes == nil {
+		return false
+	}
+	e, exists := describe(path)
+	if !exists {
+		e = then
+	}
+	return t.tree.Excludes(path, e.Mode.IsDir() && e.Link == "")
+}
+
+// warnOfNew names a new path at the top of the project, once. A refusal would also hit the saved output
+// of an earlier command, which looks like any other file.
+func (g *Guard) warnOfNew(by Reader, path string) {
+	if by.Ahead || g.Warn == nil {
+		return
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.warned[path] {
+		set(&g.warned, path, true)
+		g.Warn(File + g.Moved.shown(path) + " is new since the plan was made, and a task on the control node reads it with the rest of the project")
+	}
 }
 
 // belongsToJob reports whether a difference is likely to be a job's output, its credentials, or the
@@ -140,5 +185,12 @@ func (e *Extent) inUse(path string) bool {
 		return false
 	}
 	isRecent := info.ModTime().After(e.Since) && !info.ModTime().After(time.Now())
-	return isRecent || info.Size() == 0 && slices.Contains(e.Tops, filepath.Dir(path))
+	return isRecent || isOwnOutput(info) || info.Size() == 0 && slices.Contains(e.Tops, filepath.Dir(path))
+}
+
+func isOwnOutput(file os.FileInfo) bool {
+	return slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr"}, func(stream string) bool {
+		info, err := os.Stat(stream)
+		return err == nil && os.SameFile(file, info)
+	})
 }

@@ -23,6 +23,7 @@ type Log struct {
 	// Of [Work]:
 	nearby, outputs   sync.Map
 	reads, mentions   sync.Map // as far as no earlier work may write them
+	partial           sync.Map // likewise; the keys are of type *pin.Tree
 	builds, usesBuild atomic.Bool
 }
 
@@ -39,6 +40,11 @@ func (l *Log) NoteWork(w *Work) {
 			if !l.mayBeWritten(path) && !slices.Contains(w.guessed, path) {
 				into.Store(path, true)
 			}
+		}
+	}
+	for _, tree := range w.found.Partial {
+		if !l.mayBeWritten(tree.Path) && !slices.Contains(w.guessed, tree.Path) {
+			l.partial.Store(&tree, true)
 		}
 	}
 	for _, path := range w.found.Writes {
@@ -138,6 +144,10 @@ func (l *Log) AddTo(e *pin.Extent) {
 		}
 		slices.Sort(*into)
 	}
+	for tree := range l.partial.Range {
+		e.Expected.Partial = append(e.Expected.Partial, *tree.(*pin.Tree))
+	}
+	slices.SortFunc(e.Expected.Partial, func(a, b pin.Tree) int { return strings.Compare(a.Path, b.Path) })
 	e.Since = l.Since
 	if l.usesBuild.Load() {
 		e.Expected.Mentions = append(e.Expected.Mentions, e.Tops...)

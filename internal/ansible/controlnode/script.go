@@ -27,6 +27,8 @@ type shell struct {
 	*Work
 	variables map[string]string
 	depth     int
+
+	passesOutput bool // see [shell.takesOutput]
 }
 
 func (s shell) run(text string) {
@@ -42,7 +44,16 @@ func (s shell) run(text string) {
 
 func (s shell) walk(root syntax.Node) {
 	defer func(dir string) { s.dir = dir }(s.dir) // a cd ends with its shell
+	inherited := s.passesOutput
+	var takenUntil uint // an offset in the script
 	syntax.Walk(root, func(n syntax.Node) bool {
+		if n == nil {
+			return true
+		}
+		if s.takesOutput(n) {
+			takenUntil = max(takenUntil, n.End().Offset())
+		}
+		s.passesOutput = inherited || n.Pos().Offset() < takenUntil
 		switch n := n.(type) {
 		case *syntax.Subshell, *syntax.CmdSubst:
 			if n != root {
@@ -80,17 +91,17 @@ func (s shell) call(argv []string) {
 		return
 	}
 	args := argv[1:]
-	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
-	first, last := min(1, len(operands)), max(len(operands)-1, 0)
+	operands := withoutOptions(args)
+	first := min(1, len(operands))
 	program := filepath.Base(argv[0])
 	if s.isInProject(argv[0]) {
 		s.follow(argv[0])
 		program = ""
 	}
+	if s.ignoresContent(program, args) {
+		return
+	}
 	switch program {
-	case ":", "[", "basename", "chgrp", "chmod", "chown", "date", "df", "dirname", "du", "echo", "exit", "false", "hostname", "id",
-		"logger", "ls", "mkdir", "mktemp", "ping", "printf", "pwd", "read", "readlink", "realpath", "seq", "set", "sleep", "ssh",
-		"ssh-keygen", "ssh-keyscan", "stat", "test", "tr", "true", "uname", "which", "whoami":
 	case "cd":
 		s.Chdir(strings.Join(operands, effect.Wildcard))
 	case "tee":
@@ -110,8 +121,10 @@ func (s shell) call(argv []string) {
 			operands = operands[1:]
 		}
 		s.Reads(operands...)
-	case "cp", "install", "mv", "rsync", "scp":
-		s.copy(args, operands[last:])
+	case "cp", "install", "mv", "scp":
+		s.copy(exclusion{}, args)
+	case "rsync":
+		s.copy(rsyncExclusion(args))
 	case "zip":
 		s.Writes(operands[:first]...)
 		s.Reads(operands[first:]...)
@@ -127,17 +140,23 @@ func (s shell) call(argv []string) {
 	}
 }
 
-// copy takes the arguments of a program such as cp, and the last operand if there is one.
-func (s shell) copy(args, dest []string) {
+func withoutOptions(args []string) []string {
+	return slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
+}
+
+// copy takes the arguments of a program such as cp.
+func (s shell) copy(excluded exclusion, args []string) {
+	operands := withoutOptions(args)
+	dest := operands[max(len(operands)-1, 0):]
 	var sources []string
 	for i, arg := range args {
 		switch option := args[max(i-1, 0)]; {
-		case strings.HasPrefix(arg, "-"), option == "--exclude", option == "-i":
+		case strings.HasPrefix(arg, "-"), option == "-i" && !excluded.isRsync:
 		case !slices.Contains(dest, arg):
 			sources = append(sources, arg)
 		}
 	}
-	s.Reads(sources...)
+	s.readsExcept(excluded, sources...)
 	if slices.Contains(args, "-t") { // to cp, the last operand is then a source
 		s.Mentions(dest...)
 	}
@@ -148,6 +167,8 @@ func (s shell) tar(args []string) {
 	defer func(dir string) { s.dir = dir }(s.dir)
 	start := s.dir
 	creates := false
+	var excluded exclusion // a pattern holds for the operands after it
+	matchesAsUsual := !slices.Contains(args, "--anchored") && !slices.Contains(args, "--no-wildcards")
 	pending := "" // the option whose value comes next
 	for i, arg := range args {
 		option := pending
@@ -160,6 +181,8 @@ func (s shell) tar(args []string) {
 			creates = true
 		case arg == "" && slices.Contains([]string{"--file", "--directory", "--exclude"}, option):
 			pending = option
+		case option == "--exclude" && matchesAsUsual:
+			excluded.patterns = append(excluded.patterns, arg)
 		case option == "--directory":
 			s.Chdir(arg)
 		case option == "--file":
@@ -180,7 +203,7 @@ func (s shell) tar(args []string) {
 				pending = "--directory"
 			}
 		case creates:
-			s.Reads(arg)
+			s.readsExcept(excluded, arg)
 		}
 	}
 }

@@ -10,7 +10,7 @@ func TestScriptNamesItsInputs(t *testing.T) {
 	dir := t.TempDir()
 	for script, want := range map[string]string{ // what it reads, mentions and edits, and whether it builds
 		"tar czf app.tgz src":                             "{[src] [] [] false}",
-		"tar -C src --exclude tmp -czf app.tgz .":         "{[src] [] [] false}",
+		"tar -C src -czf app.tgz .":                       "{[src] [] [] false}",
 		"tar --create --file=app.tgz --directory src a":   "{[src/a] [] [] false}",
 		"tar -C out -xf app.tgz member":                   "{[app.tgz] [] [] false}",
 		"(cd src && zip -r ../app.zip .); cat a":          "{[src a] [] [] false}",
@@ -20,6 +20,15 @@ func TestScriptNamesItsInputs(t *testing.T) {
 		"echo src; mkdir -p src; ssh -i key host true":    "{[] [] [] false}",
 		"curl -o reply -d @body":                          "{[] [body] [] false}",
 		"cc -o app main.c":                                "{[] [main.c] [] true}",
+		"find . -name none":                               "{[] [] [] false}",
+		"find . 2>/dev/null | sort | wc -l":               "{[] [] [] false}",
+		"find src -exec chmod 644 {} +":                   "{[] [] [] false}",
+		"git -C src rev-parse HEAD":                       "{[] [] [] false}",
+		"find src -exec cat {} +":                         "{[] [src cat {} +] [] true}",
+		"find src | sort | cpio -o":                       "{[] [src] [] true}",
+		"find src | sort >list":                           "{[] [src] [] true}",
+		"cat $(find src); find b":                         "{[] [src] [] true}",
+		"sh -c 'find src' | zip a -@":                     "{[] [src] [] true}",
 		"make":                                            "{[] [] [] true}",
 		"cp; zip; tar; cd; sh; sed":                       "{[] [] [] true}",
 	} {

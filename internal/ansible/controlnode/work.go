@@ -35,12 +35,17 @@ func (w *Work) Chdir(name string) {
 // Reads adds files or directories whose content the work uses.
 func (w *Work) Reads(names ...string) {
 	for _, name := range names {
-		inputs := w.inputs(name)
-		w.found.Reads = append(w.found.Reads, inputs...)
-		if strings.HasPrefix(w.join(name), w.home+"/") {
-			w.nearby = append(w.nearby, inputs...)
-		}
+		w.found.Reads = append(w.found.Reads, w.sources(name)...)
 	}
+}
+
+// sources returns the paths that the work reads by a name, and notes those that are nearby.
+func (w *Work) sources(name string) []string {
+	inputs := w.inputs(name)
+	if strings.HasPrefix(w.join(name), w.home+"/") {
+		w.nearby = append(w.nearby, inputs...)
+	}
+	return inputs
 }
 
 // Mentions adds words that may name such files.

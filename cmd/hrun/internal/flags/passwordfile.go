@@ -3,9 +3,11 @@ package flags
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 
@@ -29,7 +31,11 @@ func readPasswordFile(ctx context.Context, file string, live io.Writer, args ...
 		return text, false, nil
 	}
 	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience, Live: live}
-	if text, err = program.Output(ctx); err != nil {
+	text, err = program.Output(ctx)
+	if exit, failed := errors.AsType[*exec.ExitError](err); failed && live != nil {
+		err = exit // without its stderr, which has been shown
+	}
+	if err != nil {
 		return nil, true, fmt.Errorf("running the executable %s: %w", paths.Abs(file), err)
 	}
 	return text, true, nil
