@@ -107,14 +107,15 @@ func TestGuardsGetThePresentThroughVariables(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
-			book := l.play("\ntasks: [" + gatherTime + ", " + c.before + `{command: "cat {{ dir }}/until", register: until}, {name: guard, ` + c.guard + `}, ` + echo("removed") + "]")
+			until := t.TempDir() + "/until" // the plan would pin a file of the project
+			book := l.play("\ntasks: [" + gatherTime + ", " + c.before + `{command: "cat ` + until + `", register: until}, {name: guard, ` + c.guard + `}, ` + echo("removed") + "]")
 			made := l.pinned(book)
-			l.write("a/until", time.Now().UTC().Format("2006-01-02T15:04:05.000000Z"))
+			l.must(os.WriteFile(until, time.Now().UTC().AppendFormat(nil, "2006-01-02T15:04:05.000000Z"), 0o644))
 			err := l.applyPlan(made, book)
 			if err == nil || !strings.Contains(err.Error(), "guard") || l.read("a/log") != "" {
 				t.Errorf("the error is %v, and the log %q", err, l.read("a/log"))
 			}
-			l.write("a/until", "9999")
+			l.must(os.WriteFile(until, []byte("9999"), 0o644))
 			l.must(l.applyPlan(l.pinned(book), book))
 			l.expect(l.read("a/log"), "removed")
 		})
