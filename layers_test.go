@@ -36,7 +36,7 @@ var layers = []struct{ pkg, never, why string }{
 	{"runner/internal/engine", module + "runner/transport/local", "the engine works over any transport"},
 	{"runner/simulation", module + "runner/transport/sshx", "simulated hosts are in memory"},
 	{"runner", module + "runner/report/human", "the runner reports to any reporter"},
-	{"runner", "github.com/charmbracelet/lipgloss", "the runner does not know what its events look like"},
+	{"runner", "charm.land/lipgloss/v2", "the runner does not know what its events look like"},
 	{"runner", "github.com/spf13/cobra", "only the command line parses flags"},
 }
 

@@ -83,7 +83,7 @@ const (
 func New(w io.Writer, o Options) *Reporter {
 	stopped := make(chan struct{})
 	r := &Reporter{
-		options: o, styles: newStyles(w, o.Color), width: hostColumn(o), screen: screen{w: w},
+		options: o, styles: newStyles(o.Color), width: hostColumn(o), screen: screen{w: w},
 		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[describe.Digest]string{},
 		problems: describe.Problems{Verbose: o.Verbose, Diff: o.Diff},
 	}

@@ -2,7 +2,6 @@ package human
 
 import (
 	"fmt"
-	"io"
 	"strings"
 	"testing"
 	"time"
@@ -21,7 +20,7 @@ func progress(seconds int, host, task, line string) report.Event {
 }
 
 func TestFrame(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 6, 8)
+	l := newLive(newStyles(false), 6, 8)
 	l.note(progress(0, "node01", "package haproxy", ""))
 	l.note(progress(1, "node02", "package haproxy", ""))
 	l.note(progress(2, "node01", "package haproxy", "Unpacking\thaproxy \x1b[2J(2.6.12)"))
@@ -45,7 +44,7 @@ func TestFrame(t *testing.T) {
 }
 
 func TestFrameStartsAnewWithTheNextTask(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 6, 0)
+	l := newLive(newStyles(false), 6, 0)
 	l.note(progress(0, "node01", "package haproxy", ""))
 	l.note(progress(1, "node01", "package haproxy", "Unpacking"))
 	l.note(progress(9, "node01", "service haproxy", ""))
@@ -54,7 +53,7 @@ func TestFrameStartsAnewWithTheNextTask(t *testing.T) {
 
 // A host that has looked and waits for the turns of others does nothing.
 func TestFrameWithoutHostsThatWait(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 6, 0)
+	l := newLive(newStyles(false), 6, 0)
 	l.note(progress(0, "node01", "probing", ""))
 	l.note(progress(0, "node02", "probing", ""))
 	l.note(progress(1, "node01", "", ""))
@@ -63,14 +62,14 @@ func TestFrameWithoutHostsThatWait(t *testing.T) {
 
 // The start of a task and what it prints come on different streams.
 func TestFrameKeepsALineThatCameFirst(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 6, 0)
+	l := newLive(newStyles(false), 6, 0)
 	l.note(progress(0, "node01", "package haproxy", "Unpacking"))
 	l.note(progress(1, "node01", "package haproxy", ""))
 	check(t, l.frame(at(10), 80, 24), `  0:10     node01  package haproxy  | Unpacking`, `  0:10     nodes`)
 }
 
 func TestFrameFitsAnyTerminal(t *testing.T) {
-	l := newLive(newStyles(io.Discard, true), 6, 200)
+	l := newLive(newStyles(true), 6, 200)
 	for i := range 50 {
 		l.note(progress(i, fmt.Sprintf("node%02d", i), fmt.Sprint("package 漢字 ", i), strings.Repeat("漢", i)))
 	}
@@ -101,7 +100,7 @@ func check(t *testing.T, got []string, want ...string) {
 }
 
 func TestFrameBetweenTasks(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 2, 0)
+	l := newLive(newStyles(false), 2, 0)
 	l.note(progress(0, "w1", "a", ""))
 	l.note(progress(0, "w2", "a", ""))
 	l.note(progress(1, "w2", "b", "")) // overtakes the result of a
@@ -112,7 +111,7 @@ func TestFrameBetweenTasks(t *testing.T) {
 }
 
 func TestFrameFoldsHostsThatDoNotFit(t *testing.T) {
-	l := newLive(newStyles(io.Discard, false), 0, 0)
+	l := newLive(newStyles(false), 0, 0)
 	for i := range 300 {
 		l.note(progress(i/200, fmt.Sprintf("w%03d", i), fmt.Sprint("task ", i/200), ""))
 	}

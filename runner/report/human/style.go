@@ -1,10 +1,7 @@
 package human
 
 import (
-	"io"
-
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
 
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -15,13 +12,11 @@ type styles struct {
 	plain, added, removed, hunk                  lipgloss.Style
 }
 
-func newStyles(w io.Writer, color bool) styles {
-	r := lipgloss.NewRenderer(w)
-	r.SetColorProfile(termenv.Ascii)
-	if color {
-		r.SetColorProfile(termenv.ANSI)
+func newStyles(color bool) styles {
+	plain := lipgloss.NewStyle().TabWidth(lipgloss.NoTabConversion)
+	if !color {
+		return styles{plain, plain, plain, plain, plain, plain, plain, plain, plain, plain, plain}
 	}
-	plain := r.NewStyle().TabWidth(lipgloss.NoTabConversion)
 	paint := func(color string) lipgloss.Style { return plain.Foreground(lipgloss.Color(color)) }
 	return styles{
 		good: paint("2"), change: paint("3"), wait: paint("6"), warn: paint("3").Bold(true), bad: paint("1").Bold(true),
