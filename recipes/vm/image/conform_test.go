@@ -12,7 +12,7 @@ import (
 
 // apt stands in for what fetches packages and lists them.
 var apt = map[string]string{
-	"apt-get":        `for dir; do case $dir in Dir::Cache::archives=*) : >"${dir#*=}/a.deb" ;; esac; done`,
+	"apt-get":        `for word; do case $word in Dir::Cache::archives=*) : >"${word#*=}/a.deb" ;; conflicting) exit 100 ;; esac; done`,
 	"apt-ftparchive": `for deb in *.deb; do echo "Filename: ./$deb"; done`,
 }
 
@@ -43,6 +43,7 @@ func TestConform(t *testing.T) {
 		taskstest.Case{Name: "open cache", Task: cache, MachineTools: true, Setup: file("it's/images/bookworm/lock", "")},
 		taskstest.Case{Name: "repository", Task: repository, Commands: apt, MachineTools: true},
 		taskstest.Case{Name: "repository half made", Task: repository, Commands: apt, MachineTools: true, Setup: file("it's/repository/names", "zsh\n")},
+		taskstest.Case{Name: "repository of another lab", Task: repository, Commands: apt, MachineTools: true, Setup: file("it's/repository/names", "conflicting\n")},
 		taskstest.Case{Name: "repository made", Task: repository, MachineTools: true, Setup: file("it's/repository/names", "haproxy\nzsh\n"), InSync: true},
 		taskstest.Case{Name: "purged", Task: purged, MachineTools: true, Setup: file("it's/new/etc/left", "")},
 		taskstest.Case{Name: "purged before", Task: purged, MachineTools: true, InSync: true},

@@ -44,7 +44,8 @@ func (r Repository) Plan(got string) (c tasks.Change, err error) {
 }
 
 // fetch has apt resolve what the image lacks, with lists of its own, and
-// writes the index and then the names when all is there.
+// writes the index and then the names when all is there. It resolves only this
+// lab's packages, since those of another may conflict with them.
 func (r Repository) fetch(names []string) sh.Script {
 	return hypervisor.With(hypervisor.Alone+`repository=$image/repository
 mkdir -p "$repository/partial" "$image/lists/partial" || exit
@@ -56,8 +57,9 @@ get() {
 		-o Dir::State::extended_states=/dev/null -o Dir::Cache::archives="$repository" \
 		-o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= "$@" >&2
 }
-get update && get --download-only install $names || exit
+get update && get --download-only install $packages || exit
 cd "$repository" &&
 apt-ftparchive packages . >Packages.new && mv Packages.new Packages &&
-printf '%s\n' $names >names.new && mv names.new names`, "image", r.Image, "status", r.Status, "names", strings.Join(names, " "))
+printf '%s\n' $names >names.new && mv names.new names`,
+		"image", r.Image, "status", r.Status, "packages", strings.Join(r.Packages, " "), "names", strings.Join(names, " "))
 }
