@@ -16,7 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
-	"github.com/hrun-dev/hrun/runner"
 )
 
 // applyFlags are the flags of apply.
@@ -227,7 +226,11 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	case f.listTasks:
 		return printTasks(in, w.draft, func(host string) bool { return w.Job != nil && w.Includes(host) })
 	}
-	return callbacks.around(ctx, w, names, f.check, func() error { return w.run(ctx, f) })
+	err = callbacks.around(ctx, w, names, f.check, func() error { return w.run(ctx, f) })
+	if err != nil && !f.output.JSON() {
+		w.suggestRerun(in, f, err)
+	}
+	return err
 }
 
 // listing reports whether the command only lists, without contacting hosts.
@@ -237,22 +240,21 @@ func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks || f.lis
 func (w *work) run(ctx context.Context, f *applyFlags) (err error) {
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	w.draft = nil // the job builds its play again, and both may be large
-	var result runner.Result
 	switch {
 	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
 		_, err = w.Apply(ctx)
 	case f.check:
-		result, err = w.Check(ctx, w.accepted.Before(w.out))
+		w.result, err = w.Check(ctx, w.accepted.Before(w.out))
 	case f.assertIdempotent:
-		result, err = applyAndCheck(ctx, w.Job, w.out)
+		w.result, err = applyAndCheck(ctx, w.Job, w.out)
 	default:
-		result, err = w.Apply(ctx, w.out)
+		w.result, err = w.Apply(ctx, w.out)
 	}
 	if err != nil {
 		return err
 	}
-	if hosts := result.Pending(); hosts != nil && f.assertIdempotent {
+	if hosts := w.result.Pending(); hosts != nil && f.assertIdempotent {
 		return &cmderr.PendingError{Hosts: hosts, Second: true}
 	}
-	return f.exitCode.Err(w.accepted.Without(result))
+	return f.exitCode.Err(w.accepted.Without(w.result))
 }

@@ -28,6 +28,7 @@ type work struct {
 	recipes     []recipes.Recipe
 	out         *output.Display
 	accepted    *accept.Findings // nil without --accept
+	result      runner.Result    // zero until the job has run
 }
 
 // prepare reads the inventory and builds the recipes. A preview stores no secret.
