@@ -93,6 +93,7 @@ const (
 	directory = "/etc/corosync"
 	keyPath   = directory + "/authkey"
 	confPath  = directory + "/corosync.conf"
+	pidPath   = "/run/corosync.pid"
 )
 
 // On writes the key and configuration before installing the package, which would
@@ -117,6 +118,9 @@ func (m Member) On(h *recipes.Host) error {
 		transport: m.Maintenance.warning("corosync restarts"),
 		startup:   m.Maintenance.warning("corosync restarts"),
 		nodeList:  m.Maintenance.warning("the node list changes"),
+	}
+	for _, k := range []kind{transport, startup, nodeList, tuning} {
+		h.DoThen(current{Kind: k, Body: body, Warning: warnings[k]}, notify[k]...)
 	}
 	key := file.Secret{Path: keyPath, Body: m.Key, Mode: 0o400, Owner: "root:root", Backup: true}
 	h.Do(keyNotice{Secret: key, Warning: warnings[transport]})

@@ -35,6 +35,10 @@ func TestTasksAndHandlers(t *testing.T) {
 	}
 	want := `directory /etc/corosync
 directory of corosync's log
+corosync has loaded its key and transport -> restart corosync everywhere
+corosync has loaded its startup settings -> reload corosync, restart corosync
+corosync has loaded its node list -> reload corosync
+corosync has loaded its other settings -> reload corosync
 corosync key
 file /etc/corosync/authkey -> restart corosync everywhere
 corosync transport -> restart corosync everywhere

@@ -134,5 +134,5 @@ if ` + p.Member.Maintenance.passive() + `; then echo passive; fi
 	// A reload alone may be for tuning, which needs no agreement.
 	return script + "everywhere() " + sh.Subshell(pendingHandler(RestartEverywhere).Probe()) + "\nreload() " + sh.Subshell(pendingHandler(Reload).Probe()) + `
 if [ "$(everywhere)" = owed ] || { ` + marked(LeaveMaintenance) + ` && [ "$(reload)" = owed ]; }; then echo pending; fi
-` + describe
+` + askDaemon() + "\n" + describe
 }

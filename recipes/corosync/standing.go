@@ -21,13 +21,18 @@ func marked(handler string) sh.Script {
 	return `[ -e "$hrun_state"/owed/` + sh.Word(pendingHandler(handler).File()) + ` ]`
 }
 
-// describe prints whether corosync runs, the digest of its key, and its configuration.
-const describe sh.Script = `if { read -r pid </run/corosync.pid && read -r name <"/proc/$pid/comm"; } 2>/dev/null && [ "$name" = corosync ]; then echo running; fi
+// describe prints whether corosync runs, the digest of its key, its configuration, and what
+// [askDaemon] has found.
+const describe sh.Script = `if { read -r pid <` + pidPath + ` && read -r name <"/proc/$pid/comm"; } 2>/dev/null && [ "$name" = corosync ]; then echo running; fi
 if [ -e ` + keyPath + ` ]; then printf 'key '; sha256sum <` + keyPath + `; fi
 if [ -e ` + confPath + ` ]; then
 	echo configuration
 	while IFS= read -r line || [ -n "$line" ]; do printf '%s\n' "$line"; done <` + confPath + `
-fi`
+fi
+printf '` + daemonHeading + `'
+` + printDaemon
+
+const daemonHeading = "\n# daemon\n"
 
 // desired is what all nodes are to have.
 type desired struct{ Cluster, Body, KeySum string }
@@ -42,7 +47,7 @@ type standing struct {
 	pending    bool            // it has new files, but runs with the old ones
 	configured bool            // it has a configuration other than that of Debian's package
 	votes      bool            // its quorum settings differ
-	differs    string          // the most disruptive difference of its files, if they need agreement
+	differs    string          // the most disruptive difference of its files or its daemon, if that needs agreement
 }
 
 func (s standing) stopped() string {
@@ -56,7 +61,8 @@ var voteSettings = lazyregexp.New(`^quorum\.(two_node|device\.(model|net\.(host|
 
 func (d desired) compare(a recipes.Answer) standing {
 	s, sum := standing{Answer: a, listed: map[string]bool{}}, ""
-	head, body, _ := strings.Cut(a.Printed, "configuration\n")
+	files, asked, _ := strings.Cut(a.Printed, daemonHeading)
+	head, body, _ := strings.Cut(files, "configuration\n")
 	for line := range strings.Lines(head) {
 		switch f := strings.Fields(line); {
 		case len(f) == 1:
@@ -75,12 +81,14 @@ func (d desired) compare(a recipes.Answer) standing {
 		return s
 	}
 	s.votes = !maps.Equal(has.matching(voteSettings()), want.matching(voteSettings()))
+	daemon := parseDaemon(asked)
+	behind, _ := daemon.behind(want)
 	switch kind := classify(has, want); {
-	case sum != d.KeySum:
+	case sum != d.KeySum, behind == transport && daemon.otherKey:
 		s.differs = "the key"
-	case kind == transport:
+	case kind == transport, behind == transport:
 		s.differs = "the transport"
-	case !has.sameNodes(want):
+	case !has.sameNodes(want), behind == nodeList:
 		s.differs = "the node list"
 	case s.votes:
 		s.differs = "the quorum device"
@@ -97,13 +105,15 @@ type unchanged struct {
 func (unchanged) String() string { return "no change that needs all nodes" }
 
 // Probe describes the node.
-func (unchanged) Probe() sh.Script {
+func (u unchanged) Probe() sh.Script { return askDaemon() + "\n" + u.answer() }
+
+func (unchanged) answer() sh.Script {
 	return "if " + marked(RestartEverywhere) + " || " + marked(Reload) + "; then echo pending; fi\n" + describe
 }
 
 // Question implements [tasks.Questioner].
 func (u unchanged) Question() tasks.Question {
-	return tasks.Question{Probe: u.Probe(), Answer: u.Probe()}
+	return tasks.Question{Probe: u.Probe(), Query: askDaemon(), Answer: u.answer()}
 }
 
 // Plan fails if there is such a change.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/relay"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -35,17 +36,17 @@ func TestReloadIsTheManagers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(h.Handlers) != 1 || h.Handlers[0].Name != Reload || h.Handlers[0].Action != want {
+		if len(h.Handlers) != 2 || h.Handlers[0].Name != Reload || h.Handlers[0].Action != want {
 			t.Errorf("managed by %q: handlers are %+v", manager, h.Handlers)
 		}
 	}
 }
 
 func TestTheUnitIsTheManagers(t *testing.T) {
-	for manager, want := range map[Manager]systemd.Unit{
+	for manager, want := range map[Manager]any{
 		Systemd:       systemd.Running("haproxy"),
-		Pacemaker:     systemd.Off("haproxy"),
-		PacemakerUnit: {Name: "haproxy", Boot: systemd.Disabled},
+		Pacemaker:     relay.OrOff(),
+		PacemakerUnit: systemd.Unit{Name: "haproxy", Boot: systemd.Disabled},
 	} {
 		h, err := build(Proxy{ManagedBy: manager})
 		if err != nil {

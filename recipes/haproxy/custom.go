@@ -76,6 +76,13 @@ func (p Proxy) checkCustom(fault reporter) {
 		if p.extended() || p.Check != (Check{}) {
 			fault("file and config replace the whole configuration, so they exclude frontends, backends, check and extra")
 		}
+		if len(p.ErrorFiles) > 0 || p.Stats.Metrics {
+			fault("file and config replace the whole configuration, so they exclude error_files and stats.metrics")
+		}
+	case p.Stats.Metrics && p.NoStats:
+		fault("stats.metrics needs the stats page, so set stats.password and leave out no_stats")
+	case p.Stats.Metrics && p.Stats.Path == "/metrics":
+		fault("the metrics are at /metrics, so the stats page needs another path")
 	case len(p.Servers) == 0 && len(p.Frontends) == 0 && p.Extra.Sections == "":
 		fault("there are no servers")
 	case len(p.Servers) == 0 && (p.Check != Check{} || p.Extra.Frontend != "" || p.Extra.Backend != ""):

@@ -21,9 +21,11 @@ func ExampleProxy() {
 	fmt.Println(host.Handlers[0].Name)
 	// Output:
 	// directory /etc/haproxy
+	// haproxy has loaded its files
 	// file /etc/haproxy/haproxy.cfg
 	// packages haproxy
 	// file /usr/local/sbin/proxy-state
+	// file /usr/local/sbin/proxy-loaded
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
 	// mount point /var/lib/haproxy/dev/log

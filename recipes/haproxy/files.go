@@ -60,7 +60,15 @@ func (p Proxy) installFiles(h *recipes.Host, reload *recipes.Handler) {
 
 var fileName = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 
+var statusCode = lazyregexp.New(`^[2-5][0-9][0-9]$`)
+
 func (p Proxy) checkFiles(fault reporter) {
+	for _, code := range slices.Sorted(maps.Keys(p.ErrorFiles)) {
+		if !statusCode().MatchString(code) {
+			fault("error_files: %q is not an HTTP status code", code)
+		}
+		fault.in("error_files").reference("files", p.ErrorFiles[code], slices.Sorted(maps.Keys(p.Files)))
+	}
 	certificates := slices.Sorted(maps.Keys(p.Certificates))
 	for _, name := range slices.Concat(certificates, slices.Sorted(maps.Keys(p.Files))) {
 		if !fileName().MatchString(name) {

@@ -61,7 +61,7 @@ func (l live) moved(text string) string {
 
 func (l live) install(p Proxy) {
 	l.t.Helper()
-	p.NoStats, p.Logs = true, []string{}
+	p.NoStats, p.Logs = !p.Stats.Metrics, []string{}
 	h, err := build(p)
 	must(l.t, err)
 	for _, work := range h.Work {
@@ -74,7 +74,7 @@ func (l live) install(p Proxy) {
 		case file.Content:
 			path, body = task.Path, task.Body
 		}
-		if len(work.Notify) > 0 {
+		if strings.HasPrefix(path, "/etc/haproxy/") {
 			must(l.t, os.MkdirAll(filepath.Dir(l.moved(path)), 0o700))
 			must(l.t, os.WriteFile(l.moved(path), []byte(l.moved(body)), 0o600))
 		}

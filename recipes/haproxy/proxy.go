@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/relay"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -37,6 +38,10 @@ type Proxy struct {
 
 	Certificates map[string]Certificate // TLS certificates by name, each with a PEM chain and key, installed as /etc/haproxy/certificates/NAME.pem; default: none
 	Files        map[string]string      // contents of CA files, maps and error pages by name, installed as /etc/haproxy/files/NAME and shown in diffs; default: none
+
+	// ErrorFiles maps HTTP status codes to the responses that replace haproxy's own (errorfile). Each is a
+	// name in files, or a path on the nodes, such as Debian's /etc/haproxy/errors/503.http; default: none.
+	ErrorFiles map[string]string
 
 	File   string // path of your own haproxy.cfg, relative to the inventory, to use instead of a generated one; default: none
 	Config string // text of your own haproxy.cfg, as an alternative to file; default: none
@@ -70,6 +75,7 @@ type Proxy struct {
 	Socket        string        // runtime API socket, under /run/haproxy; default "/run/haproxy/admin.sock"
 	SocketTimeout time.Duration // idle timeout of the runtime API; default 30s
 	Logs          []string      // log targets, each with a facility and an optional level; default: "/dev/log local0" and "/dev/log local1 notice"
+	LogFile       bool          // install rsyslog, and have it write haproxy's messages to /var/log/haproxy.log; default false
 }
 
 // Resolver configures haproxy's DNS lookups.
@@ -90,7 +96,7 @@ const (
 	// Pacemaker runs haproxy through the resource agent ocf:heartbeat:haproxy, which
 	// the role installs. The systemd unit is stopped and disabled, so that no second
 	// haproxy runs outside the cluster's control. That does not affect the agent's
-	// process.
+	// process. A unit that the recipe hapx has made a relay for reloads stays on.
 	Pacemaker Manager = "pacemaker"
 
 	// PacemakerUnit is Pacemaker with the resource systemd:haproxy. The unit
@@ -130,6 +136,7 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 		return err
 	}
 	h.Do(file.Directory{Path: "/etc/haproxy", Mode: 0o755})
+	h.DoThen(p.current(body, p.reload(h)), p.reload(h))
 	p.installFiles(h, p.reload(h))
 	h.DoThen(p.configuration(body), p.reload(h))
 	if firewall != nil {
@@ -138,17 +145,21 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 		}
 	}
 	h.Do(packages.Set{Names: []string{"haproxy"}}, stateSaver())
+	installRecorder(h)
+	if p.LogFile {
+		installLogFile(h)
+	}
 	switch p.ManagedBy {
 	case Pacemaker:
 		if err := installAgent(h, p.Backup); err != nil {
 			return err
 		}
-		h.Do(systemd.Off("haproxy"))
+		h.Do(relay.OrOff())
 	case PacemakerUnit:
-		prepareUnit(h)
+		prepareUnit(h, unitSettings+onlyOnce)
 		h.Do(systemd.Unit{Name: "haproxy", Boot: systemd.Disabled})
 	default:
-		prepareUnit(h)
+		prepareUnit(h, unitSettings)
 		h.Do(systemd.Running("haproxy"))
 	}
 	return nil

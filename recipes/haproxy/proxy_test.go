@@ -22,9 +22,11 @@ func build(p Proxy) (*recipes.Host, error) { return recipestest.Host("hapx-node0
 
 func TestTasks(t *testing.T) {
 	const head = `directory /etc/haproxy
+haproxy has loaded its files -> reload haproxy
 file /etc/haproxy/haproxy.cfg -> reload haproxy
 packages haproxy
 file /usr/local/sbin/proxy-state
+file /usr/local/sbin/proxy-loaded -> record haproxy's files
 `
 	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nmount point /var/lib/haproxy/dev/log\ndrop-in 10-hrun of haproxy.service\nunit haproxy\n"
 	for manager, tail := range map[Manager]string{

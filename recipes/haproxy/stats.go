@@ -16,6 +16,8 @@ type Stats struct {
 	// password offers no protection. Any other value is treated as a secret, and makes the
 	// configuration readable only by root.
 	Password sh.Secret
+
+	Metrics bool // serve haproxy's Prometheus metrics at /metrics, on the same port and behind the same login; default false
 }
 
 // DefaultPassword is the default password of the stats page.

@@ -2,6 +2,8 @@ package haproxy
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/files"
@@ -29,8 +31,8 @@ type values struct {
 
 type statsValues struct {
 	Stats
-	Credential string
-	Extra      directives
+	Credential, QuotedPassword string
+	Extra                      directives
 }
 
 func (p Proxy) render() (string, error) {
@@ -60,6 +62,9 @@ func (p Proxy) render() (string, error) {
 	}
 	// Without the 1, only the last retry goes to another server.
 	v.Defaults.addIf(!p.NoRedispatch, "option redispatch 1")
+	for _, code := range slices.Sorted(maps.Keys(p.ErrorFiles)) {
+		v.Defaults.add("errorfile", code, filePath(p.ErrorFiles[code]))
+	}
 	v.Defaults = append(v.Defaults, snippet(p.Extra.Defaults)...)
 	for _, f := range p.frontends() {
 		v.Sections = append(v.Sections, f.section().block())
@@ -69,6 +74,7 @@ func (p Proxy) render() (string, error) {
 	}
 	if !p.NoStats {
 		v.Stats = &statsValues{Stats: p.Stats, Credential: quote(p.Stats.User + ":" + p.Stats.Password.Reveal()), Extra: snippet(p.Extra.Stats)}
+		v.Stats.QuotedPassword = quote(p.Stats.Password.Reveal())
 	}
 	v.Extra.Sections = strings.TrimSpace(p.Extra.Sections)
 	return files.Render("haproxy.cfg", v)

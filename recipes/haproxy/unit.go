@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/relay"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -33,19 +34,31 @@ const unitSettings = `[Service]
 TimeoutStopSec=5
 BindReadOnlyPaths=-/dev/log:` + chrootLog + `
 ExecStartPre=-` + saverPath + ` $CONFIG
+ExecStartPost=-` + recorderPath + `
 ExecReload=
 ExecReload=/bin/sh -c 'exec /usr/sbin/haproxy -Ws -c -q -f "$$CONFIG" $${CFGDIR:+-f "$$CFGDIR"} $$EXTRAOPTS $$OPTIONS'
 ExecReload=-` + saverPath + ` $CONFIG
+ExecReload=-` + recorderPath + `
 ExecReload=/bin/kill -USR2 $MAINPID
+ExecReload=-` + recorderPath + ` next
+`
+
+// onlyOnce skips a start by hand while the cluster runs haproxy on another node. Pacemaker
+// writes its drop-in before a start of its own.
+const onlyOnce = `ExecCondition=/bin/sh -c '[ ! -e /run/systemd/system/haproxy.service.d/50-pacemaker.conf ] || exit 0; \
+	nodes=$$(timeout 10 crm_mon -1 2>/dev/null | sed -n "s/.*(systemd:haproxy):[[:space:]]*Started //p"); \
+	[ -n "$$nodes" ] || exit 0; \
+	case "$$nodes " in "$$(crm_node -n) "*) exit 0 ;; esac; \
+	echo "pacemaker runs haproxy on $$nodes: reload or restart it there"; exit 1'
 `
 
 // prepareUnit provides what haproxy needs to run under systemd.
-func prepareUnit(h *recipes.Host) {
+func prepareUnit(h *recipes.Host, settings string) {
 	h.Do(
 		file.Content{Path: tmpfilesPath, Body: tmpfiles},
 		labeled{file.Directory{Path: runDir, Mode: fs.ModeSetgid | 0o775, Owner: "root:haproxy"}},
 		mountPoint(chrootLog),
-		systemd.DropIn{Unit: "haproxy.service", Name: "10-hrun", Body: unitSettings},
+		relay.Replacement{DropIn: systemd.DropIn{Unit: "haproxy.service", Name: "10-hrun", Body: settings}},
 	)
 }
 

@@ -63,6 +63,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.resources(p, nodes); err != nil {
 		return err
 	}
+	r.relay(p, nodes)
 	if err := r.endpoint(p); err != nil {
 		return err
 	}

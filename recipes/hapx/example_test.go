@@ -78,6 +78,10 @@ func Example() {
 	// absent /etc/corosync/qdevice
 	// directory /etc/corosync
 	// directory of corosync's log
+	// corosync has loaded its key and transport -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
+	// corosync has loaded its startup settings -> enter maintenance mode, reload corosync, restart corosync, restart pacemaker, leave maintenance mode
+	// corosync has loaded its node list -> enter maintenance mode, reload corosync, leave maintenance mode
+	// corosync has loaded its other settings -> reload corosync
 	// corosync key
 	// file /etc/corosync/authkey -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
 	// corosync transport -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
@@ -88,10 +92,12 @@ func Example() {
 	// unit corosync
 	// haproxy is responsive
 	// directory /etc/haproxy
+	// haproxy has loaded its files -> reload haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
 	// file /usr/local/sbin/proxy-state
+	// file /usr/local/sbin/proxy-loaded -> record haproxy's files
 	// directory /usr/lib/ocf
 	// directory /usr/lib/ocf/resource.d
 	// directory /usr/lib/ocf/resource.d/heartbeat
@@ -117,6 +123,7 @@ func Example() {
 	// then restart pacemaker
 	// then leave maintenance mode
 	// then reload haproxy
+	// then record haproxy's files
 	// then drop haproxy's rollback copy
 	// then restart hrun-guard
 	// then restart hrun-backends
@@ -132,6 +139,10 @@ func Example() {
 	// cluster configuration
 	// --- former VIPs
 	// no former VIP is left
+	// --- reloads
+	// directory /etc/systemd/system/haproxy.service.d
+	// file /etc/systemd/system/haproxy.service.d/10-hrun.conf
+	// systemctl reloads the cluster's haproxy
 	// --- service
 	// resources are started
 	// --- holders

@@ -22,7 +22,7 @@ echo $((last - $$ - 1)) >>/run/processes
 `
 
 func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
-	const node, limit = "hapx-node01", 53 // the node that also configures the cluster
+	const node, limit = "hapx-node01", 55 // the node that also configures the cluster
 	cluster.On(t, node, "printf %s "+sh.Quote(countingShell)+" >/run/sh && install /run/sh /usr/local/sbin/sh")
 	defer cluster.On(t, node, "rm /usr/local/sbin/sh /run/sh")
 	const watchers = " hrun-guard hrun-backends hrun-links"

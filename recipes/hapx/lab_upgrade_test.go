@@ -80,7 +80,7 @@ func versions(t *testing.T, node, suffix string) int {
 func whole(t *testing.T) {
 	t.Helper()
 	for _, node := range []string{"hapx-node01", "hapx-node02"} {
-		if out := cluster.On(t, node, `cibadmin -Q --scope nodes | grep standby; ls -A /var/lib/hrun/owed 2>/dev/null; dpkg-query -W -f '${Package} ${db:Status-Status}\n' | grep -v ' installed$\| config-files$'; systemctl is-active haproxy | grep -vx inactive; crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .' || crm_mon -1`); out != "" {
+		if out := cluster.On(t, node, `cibadmin -Q --scope nodes | grep standby; ls -A /var/lib/hrun/owed 2>/dev/null; dpkg-query -W -f '${Package} ${db:Status-Status}\n' | grep -v ' installed$\| config-files$'; systemctl show --value -p MainPID haproxy | grep -vx 0; crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .' || crm_mon -1`); out != "" {
 			t.Errorf("%s: this is left:\n%s", node, out)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/relay"
 	"github.com/hrun-dev/hrun/recipes/internal/rollback"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -26,6 +27,13 @@ func (r Recipe) proxyRole(nodes []inventory.Host) recipes.Role {
 	return liveness.Watched{
 		Proxy: r.rollback(nodes).Around(proxy.Behind(r.firewall(nodes))),
 		Agent: proxy.ManagedBy == haproxy.Pacemaker, NoWatchdog: r.NoSupervision,
+	}
+}
+
+// relay adds the stage that lets systemctl reload the resource agent's haproxy.
+func (r Recipe) relay(p *recipes.Play, nodes []inventory.Host) {
+	if r.proxy().ManagedBy == haproxy.Pacemaker {
+		p.Stage("reloads", nodes, relay.Unit{Agent: haproxy.AgentPath})
 	}
 }
 

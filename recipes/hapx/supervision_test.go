@@ -8,13 +8,13 @@ import (
 )
 
 func TestSupervision(t *testing.T) {
-	const unguarded = "hrun-backends hrun-links hrun-maintenance hrun-reach proxy-state"
+	const unguarded = "hrun-backends hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state"
 	for parameters, want := range map[string]string{
-		"":                           "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach proxy-state",
+		"":                           "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state",
 		"pacemaker: {stonith: true}": unguarded,
 		"pacemaker: {fencing: [{id: power, agent: fence_dummy}]}": unguarded,
-		"no_supervision: true": "proxy-state",
-		"no_supervision: true, pacemaker: {proxy: {agent: 'systemd:haproxy'}}": "proxy-state",
+		"no_supervision: true": "proxy-loaded proxy-state",
+		"no_supervision: true, pacemaker: {proxy: {agent: 'systemd:haproxy'}}": "proxy-loaded proxy-state",
 	} {
 		p, err := buildLayout(t, "", "hapx: {"+parameters+"}")
 		if err != nil {
@@ -32,7 +32,7 @@ func TestSupervision(t *testing.T) {
 		if got := strings.Join(programs, " "); got != want {
 			t.Errorf("%s: installs %q, want %q", parameters, got, want)
 		}
-		if rules := configuration(t, p).Locations; want == "proxy-state" && len(rules) > 0 {
+		if rules := configuration(t, p).Locations; want == "proxy-loaded proxy-state" && len(rules) > 0 {
 			t.Errorf("%s: has the constraints %v", parameters, rules)
 		}
 	}

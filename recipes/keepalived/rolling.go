@@ -19,7 +19,8 @@ const patience = 60 * time.Second
 // rolling updates one router at a time, backups first. Each must pass its gate
 // before the next starts.
 func (r Router) rolling() *recipes.Rolling {
-	return &recipes.Rolling{Name: "keepalived " + r.Name, Rank: r.rank(), Gate: r.Gate()}
+	read := wait.Until{Name: "keepalived has read its configuration", Holds: stale + "! keepalived_stale", Within: patience}
+	return &recipes.Rolling{Name: "keepalived " + r.Name, Rank: r.rank(), Gate: append(r.Gate(), read)}
 }
 
 // Gate waits until the router runs and, if it is preferred, holds the VIPs.

@@ -126,6 +126,7 @@ func (r Router) On(h *recipes.Host) error {
 	}
 	h.Do(r.installComplete()...)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
+	h.DoThen(current{sh.NewSecret(body)}, reload)
 	h.DoThen(r.configuration(body), reload)
 	h.Do(packages.Set{Names: []string{"keepalived"}}, systemd.Running("keepalived"))
 	if r.Preferred {

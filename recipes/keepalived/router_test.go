@@ -49,6 +49,7 @@ func TestTasks(t *testing.T) {
 	}
 	want := `packages procps
 directory /etc/keepalived
+keepalived has loaded its configuration -> reload keepalived
 file /etc/keepalived/keepalived.conf -> reload keepalived
 packages keepalived
 unit keepalived
@@ -64,7 +65,7 @@ func TestOnlyThePreferredRouterIsWaitedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if work := recipestest.Outline(h); strings.Contains(work, "wait") || len(h.Handlers[0].Rolling.Gate) != 1 {
+	if work := recipestest.Outline(h); strings.Contains(work, "wait") || len(h.Handlers[0].Rolling.Gate) != 2 {
 		t.Errorf("the gate is %v, the work\n%s", h.Handlers[0].Rolling.Gate, work)
 	}
 }

@@ -99,7 +99,7 @@ func (c contested) String() string {
 // Probe prints the configuration, where haproxy listens, and the list.
 func (contested) Probe() sh.Script {
 	return `if [ -r ` + configPath + ` ]; then
-	` + configSource + `
+	` + configSource() + `
 fi
 if [ -r ` + proxyPath + ` ]; then
 	while read -r word address rest; do [ "$word" != bind ] || printf 'bind %s\n' "$address"; done <` + proxyPath + `

@@ -58,10 +58,12 @@ func Example() {
 	// the VIPs stay in place while shared settings change
 	// haproxy is responsive
 	// directory /etc/haproxy
+	// haproxy has loaded its files -> reload haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
 	// file /usr/local/sbin/proxy-state
+	// file /usr/local/sbin/proxy-loaded -> record haproxy's files
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
 	// mount point /var/lib/haproxy/dev/log
@@ -88,6 +90,7 @@ func Example() {
 	// directory /usr/libexec/keepalived
 	// file /usr/libexec/keepalived/proxy-runs
 	// directory /etc/keepalived
+	// keepalived has loaded its configuration -> reload keepalived
 	// file /etc/keepalived/keepalived.conf -> reload keepalived
 	// packages keepalived
 	// unit keepalived
@@ -99,6 +102,7 @@ func Example() {
 	// directory /etc/kubernetes
 	// file /etc/kubernetes/kubeadm-endpoint.yaml
 	// then reload haproxy
+	// then record haproxy's files
 	// then drop haproxy's rollback copy
 	// then restart proxy-watchdog
 	// then reload systemd-networkd

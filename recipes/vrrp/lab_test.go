@@ -88,7 +88,7 @@ func TestLabVRRP(t *testing.T) {
 		name string
 		test func(*testing.T, pairOf)
 	}
-	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver})
+	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver}, part{"PutBack", putBack})
 	for _, part := range append([]part{{"Refused", refused}, {"Moves", moves}}, later...) {
 		if !t.Run(part.name, func(t *testing.T) { part.test(t, l) }) {
 			break // the next one builds on it

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -20,27 +21,38 @@ type standing struct {
 	// shared holds the settings on which the routers must agree, or else they ignore each
 	// other, and all take the VIPs. The keys are those of settingNames.
 	shared  map[string]string
-	unicast []string // the addresses of all routers, sorted
-	vips    []string // all of them, without prefix lengths
+	running map[string]string // the same in the daemon, if it tells and no reload is pending
+	unicast []string          // the addresses of all routers, sorted
+	vips    []string          // all of them, without prefix lengths
 }
 
 // settingNames lists the shared settings as messages name them.
 var settingNames = []string{"password", "router id", "advertisement interval", "main VIP", "interface", "unicast setting", "members"}
 
-// configSource prints the configuration for parseStanding. It leaves out an interface that
+// reloadMarked is the condition that a reload is pending.
+func reloadMarked() sh.Script {
+	return `[ -e "$hrun_state"/owed/` + sh.Word(program.Marker{Name: keepalived.Reload}.File()) + ` ]`
+}
+
+// configSource prints the file and the running configuration for parseStanding. It leaves out an interface that
 // no longer exists, so that a node can follow a renamed one automatically.
-const configSource sh.Script = `echo configured
+func configSource() sh.Script {
+	return loaded.Keepalived + `vrrp_settings() {
 	while read -r word rest; do
-		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '> %s %s\n' "$word" "$rest"
-	done <` + configPath
+		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '%s %s %s\n' "$1" "$word" "$rest"
+	done <"$2"
+}
+echo configured
+vrrp_settings '>' ` + configPath + `
+if ! ` + reloadMarked() + ` && keepalived_copy; then vrrp_settings running "$keepalived_copy"; fi`
+}
 
 // standingSource prints the input of parseStanding.
 func standingSource() sh.Script {
-	reload := program.Marker{Name: keepalived.Reload}.File()
 	return `if [ -r ` + configPath + ` ]; then
-	` + configSource + `
+	` + configSource() + `
 	if systemctl is-active --quiet keepalived; then echo runs; fi
-	if [ -e "$hrun_state"/owed/` + sh.Word(reload) + ` ]; then echo pending; fi
+	if ` + reloadMarked() + `; then echo pending; fi
 fi
 ` + roster{}.Probe()
 }
@@ -53,6 +65,9 @@ func parseStanding(printed string) standing {
 		}
 	}
 	s := parseConfig(strings.Join(config, ""))
+	if running := prefixed("running ", printed); len(running) > 0 {
+		s.running = parseConfig(strings.Join(running, "\n")).shared
+	}
 	lines := strings.Split(printed, "\n")
 	s.configured, s.runs, s.pending = slices.Contains(lines, "configured"), slices.Contains(lines, "runs"), slices.Contains(lines, "pending")
 	s.members = prefixed("member ", printed)
@@ -91,20 +106,25 @@ func parseConfig(text string) standing {
 	return s
 }
 
-// secrets returns the password, which may be an earlier one that the run does not know.
-func (s standing) secrets() []sh.Secret {
-	if password := s.shared["password"]; password != "" {
-		return []sh.Secret{sh.NewSecret(password)}
+// secrets returns the passwords, which may be earlier ones that the run does not know.
+func (s standing) secrets() (all []sh.Secret) {
+	for _, password := range []string{s.shared["password"], s.running["password"]} {
+		if password != "" {
+			all = append(all, sh.NewSecret(password))
+		}
 	}
-	return nil
+	return all
 }
 
 // differences returns the names of the shared settings that both have, with
-// different values.
+// different values. Those that s runs with count too.
 func (s standing) differences(other standing) []string {
 	return slices.DeleteFunc(slices.Clone(settingNames), func(name string) bool {
-		a, here := s.shared[name]
-		b, there := other.shared[name]
-		return !s.configured || !here || !there || a == b
+		differs := func(settings map[string]string) bool {
+			a, here := settings[name]
+			b, there := other.shared[name]
+			return here && there && a != b
+		}
+		return !s.configured || !differs(s.shared) && !differs(s.running)
 	})
 }

@@ -87,7 +87,7 @@ func sharedFootprint() footprint {
 		services: []string{"proxy-watchdog"},
 		files: []string{
 			units + "haproxy.service.d/10-hrun.conf", "/etc/tmpfiles.d/hrun-haproxy.conf",
-			sbin + "proxy-state", "/run/haproxy/hrun-servers*",
+			sbin + "proxy-state", "/run/haproxy/hrun-servers*", sbin + "proxy-loaded", "/run/hrun-haproxy.*",
 			"/etc/haproxy/.previous", state + "haproxy-refused", pending + "reload+haproxy", pending + "*+haproxy%27s+*",
 			"/etc/systemd/network/*.d/hrun-vip.conf", pending + "reload+systemd-networkd",
 		},

@@ -51,7 +51,7 @@ filled() {
 	for path; do [ ! -d "$path" ] || [ -z "$(ls -A "$path")" ] || echo "filled $path"; done
 }
 unmanaged() {
-	! ` + proxyRuns + ` || [ -n "$(running haproxy)" ] || echo unmanaged
+	! ` + proxyRuns + ` || [ "$(systemctl show --value -p MainPID haproxy)" = "$master" ] || echo unmanaged
 }
 `
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -12,9 +13,8 @@ import (
 const showAddresses sh.Script = "ip -o address show"
 
 // source prints a node's view, or only its addresses if corosync does not run there.
-// corosync-quorumtool exits 2 without quorum, and 1 without corosync. A key is
-// "not loaded" if an interrupted run has replaced it and still has to restart
-// corosync.
+// corosync-quorumtool exits 2 without quorum, and 1 without corosync. Nodes that have
+// not loaded their key may each run with another.
 const source sh.Script = `command -v corosync-quorumtool >/dev/null || exit 0
 ` + showAddresses + ` || exit
 timeout 10 corosync-quorumtool -s
@@ -22,8 +22,7 @@ case $? in 0|2) ;; 1) exit 0 ;; 124) echo 'corosync hangs'; exit 0 ;; *) exit 1 
 timeout 10 corosync-cmapctl totem. nodelist.node. || exit
 key=/etc/corosync/authkey
 if [ -e $key ]; then echo "key $(sha256sum <$key)"; fi
-set -- "$hrun_state"/owed/*corosync*
-if [ -e "$1" ] && [ $key -nt /run/corosync.pid ]; then echo 'key not loaded'; fi
+! command -v perl >/dev/null || LC_ALL=C perl -e '` + loaded.CorosyncKey + `' $key /run/corosync.pid
 if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi`
 
 // view is the cluster as one node sees it.
@@ -53,6 +52,8 @@ func parse(host, text string) view {
 			v.hangs = true
 		case f[0] == "pacemaker":
 			v.passive = true
+		case line == loaded.KeyNotLoaded+"\n":
+			v.settings += "the key of " + host + "\n"
 		case f[0] == "key":
 			v.settings += line
 		case len(f) > 3 && f[2] == "=":

@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -46,7 +47,7 @@ func (g Guard) Around(proxy recipes.Role) recipes.Role {
 		reload := h.Handlers[i]
 		settle := h.Handler(settling, drop{s})
 		for i, w := range h.Work {
-			if slices.Contains(w.Notify, reload) {
+			if slices.Contains(w.Notify, reload) && w.Task.String() != loaded.ProxyTask {
 				h.Work[i].Task, h.Work[i].Notify = keeping{w.Task, s}, append(slices.Clone(w.Notify), settle)
 			}
 		}

@@ -65,7 +65,7 @@ type recording struct {
 // Do fails only if there are no other files to go back to, or no room for the record.
 func (r recording) Do() sh.Script {
 	return `said=$( ` + sh.Subshell(r.Action.Do()) + ` 2>&1) && {
-	if ` + r.Store.kept() + ` && ` + r.running() + `; then touch ` + r.Store.note(loaded) + `; fi
+	if ` + r.Store.kept() + ` && ` + r.running() + `; then touch ` + r.Store.note(inUse) + `; fi
 	exec rm -f ` + record + `
 }
 if ` + r.Store.kept() + `; then

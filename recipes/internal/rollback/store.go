@@ -23,7 +23,7 @@ func (s store) kept() sh.Script { return "[ -d " + s.previous() + " ]" }
 
 // Notes in the directory of the previous files, which go away with it.
 const (
-	loaded = ".loaded" // haproxy has loaded the current files, so the previous ones are stale
+	inUse  = ".loaded" // haproxy has loaded the current files, so the previous ones are stale
 	wanted = ".wanted" // Wanted of the last change
 	newer  = ".newer"  // links to the files that an earlier, unconfirmed change has left
 	hold   = ".hold"   // why the previous files must stay: excluded or failed
@@ -41,7 +41,7 @@ func (s store) drop() sh.Script {
 func (s store) keep() sh.Script {
 	stamp := "echo " + sh.Word(s.Wanted) + " >" + s.note(wanted)
 	return `hrun_kept=
-[ ! -e ` + s.note(loaded) + ` ] || ` + sh.Group(s.drop()) + ` || exit
+[ ! -e ` + s.note(inUse) + ` ] || ` + sh.Group(s.drop()) + ` || exit
 if ` + s.kept() + `; then
 	[ "$(cat ` + s.note(wanted) + ` 2>/dev/null)" = ` + sh.Word(s.Wanted) + ` ] || { ` + s.link(".previous/"+newer) + ` && ` + stamp + `; } || exit
 elif [ -e ` + sh.Word(path.Join(s.Dir, config)) + ` ]; then
@@ -65,7 +65,7 @@ rm -rf ` + sh.Word(to) + ` && mv .partial ` + sh.Word(to) + ` && ` + stage.Sync 
 func (s store) restore(good string) sh.Script {
 	other := s
 	other.Dir = path.Join(s.Dir, ".previous", newer)
-	return sh.Subshell(`cd ` + sh.Word(s.Dir) + ` && rm -f ` + s.note(loaded) + ` || exit
+	return sh.Subshell(`cd ` + sh.Word(s.Dir) + ` && rm -f ` + s.note(inUse) + ` || exit
 from=.previous
 if [ -d ` + s.note(newer) + ` ] && [ "$(` + other.checksum() + `)" = ` + sh.Word(good) + ` ]; then from=` + s.note(newer) + `; fi
 ` + sh.Cmd("set", append([]string{"--"}, s.Files...)...) + `

@@ -52,7 +52,7 @@ func rounds() []round {
 			changed("peer forgotten", "ACTIVE", "/etc/hosts", "sed -i /PASSIVE/d", "ACTIVE: nodes: hosts entry"),
 			{"agent missing", "PASSIVE", "mv /usr/lib/ocf/resource.d/heartbeat/haproxy /root/kept", "mv /root/kept /usr/lib/ocf/resource.d/heartbeat/haproxy",
 				"PASSIVE: nodes: file /usr/lib/ocf/resource.d/heartbeat/haproxy"},
-			{"haproxy enabled in systemd", "PASSIVE", "systemctl enable haproxy", "systemctl disable haproxy", `PASSIVE: nodes: unit haproxy: boot is "enabled", want "disabled"`},
+			{"no reloads after a boot", "PASSIVE", "systemctl disable haproxy", "systemctl enable haproxy", "PASSIVE: reloads: systemctl reloads the cluster's haproxy"},
 			{"pacemaker not started at boot", "PASSIVE", "systemctl disable pacemaker", "systemctl enable pacemaker", `PASSIVE: nodes: unit pacemaker: boot is "disabled", want "enabled"`},
 			{"pending reload", "ACTIVE", "echo \"$(cat /proc/sys/kernel/random/boot_id) -\" >/var/lib/hrun/owed/to-reload+haproxy", "rm /var/lib/hrun/owed/to-reload+haproxy", "ACTIVE: nodes: handler reload haproxy|still pending"},
 			{"cluster configured otherwise", "ACTIVE", "crm_attribute --name no-quorum-policy --update stop", "crm_attribute --name no-quorum-policy --update ignore", "ACTIVE: resources: cluster configuration"},
@@ -69,7 +69,7 @@ func rounds() []round {
 		{"haproxy and the address", []fault{
 			{"haproxy hangs", "ACTIVE", "crm_attribute --name maintenance-mode --update true" + settle + " && pkill -STOP " + liveness.Processes, // or it would be replaced
 				"pkill -CONT " + liveness.Processes + " && crm_attribute --name maintenance-mode --delete" + settle, "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
-			{"second haproxy", "PASSIVE", "systemctl start haproxy", "systemctl stop haproxy", "PASSIVE: machines: haproxy is where the address is: haproxy runs here, and 192.168.4.20 is not here"},
+			{"second haproxy", "PASSIVE", "systemd-run --unit=second -p Type=notify /usr/sbin/haproxy -Ws -f " + cfg, "systemctl stop second", "PASSIVE: machines: haproxy is where the address is: haproxy runs here, and 192.168.4.20 is not here"},
 			{"address on another interface", "ACTIVE", "ip addr add 192.168.4.20/32 dev lo", "ip addr del 192.168.4.20/32 dev lo",
 				"ACTIVE has 192.168.4.20/32 on lo and 192.168.4.20/27 on enp0s3.41, want 192.168.4.20/27 on enp0s3.41 and nowhere else"},
 		}},

@@ -1,0 +1,97 @@
+package corosync
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// current is in sync unless corosync needs the handlers of its kind to catch up with its files;
+// see package [loaded].
+type current struct {
+	Kind    kind
+	Body    string
+	Warning string // what clients will notice
+}
+
+var (
+	_ tasks.Questioner = current{}
+	_ tasks.Sampler    = current{}
+)
+
+func (c current) String() string {
+	what := map[kind]string{transport: "key and transport", startup: "startup settings", nodeList: "node list", tuning: "other settings"}
+	return "corosync has loaded its " + what[c.Kind]
+}
+
+// Probe prints the input of [parseDaemon].
+func (current) Probe() sh.Script { return askDaemon() + "\n" + printDaemon }
+
+// Question implements [tasks.Questioner].
+func (c current) Question() tasks.Question {
+	return tasks.Question{Probe: c.Probe(), Query: askDaemon(), Answer: printDaemon}
+}
+
+// Effects are none, because the task only notifies.
+func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
+
+// Plan has a step for each difference.
+func (c current) Plan(got string) (change tasks.Change, err error) {
+	k, steps := parseDaemon(got).behind(parse(c.Body))
+	if k != c.Kind {
+		return change, nil
+	}
+	return tasks.Change{Steps: steps, Warning: warning.CorosyncChange.Label(c.Warning)}, nil
+}
+
+// Sample simulates a host on which corosync does not run.
+func (current) Sample() (before, after string) { return "", "" }
+
+// behind returns what corosync has yet to load, and what that takes. The kind is empty if
+// there is nothing, or if a pending handler or the change of the file will see to it.
+func (d daemon) behind(want configuration) (k kind, steps []tasks.Step) {
+	if len(d.running.nodes) == 0 {
+		return "", nil
+	}
+	if len(differences(d.running, d.file)) > 0 {
+		k, steps = classify(d.running, want), differences(d.running, want)
+	}
+	if d.otherKey {
+		k, steps = transport, append(steps, loaded.File(keyPath))
+	}
+	handler := map[kind]string{transport: RestartEverywhere, startup: Restart, nodeList: Reload, tuning: Reload}[k]
+	if len(steps) == 0 || slices.Contains(d.pending, handler) || slices.Contains(d.pending, RestartEverywhere) {
+		return "", nil
+	}
+	return k, steps
+}
+
+func differences(running, want configuration) []tasks.Step {
+	has, wants := running.flat(), want.flat()
+	all := maps.Clone(has)
+	maps.Copy(all, wants)
+	var c tasks.Change
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		c.Add(loaded.Setting(name, cmp.Or(has[name], "unset"), cmp.Or(wants[name], "unset")))
+	}
+	return c.Steps
+}
+
+// flat returns all settings as they may be shown, including those of the nodes.
+func (c configuration) flat() map[string]string {
+	all := maps.Clone(c.settings)
+	if all["totem.key"] != "" {
+		all["totem.key"] = "(secret)"
+	}
+	for _, n := range c.nodes {
+		for name, value := range n {
+			all["node."+n["nodeid"]+"."+name] = value
+		}
+	}
+	return all
+}

@@ -1,0 +1,55 @@
+package corosync
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
+	read := func(name string) string {
+		text, err := os.ReadFile("testdata/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	conf, cmap := read("reference.conf"), read("reference.cmap")
+	slower := strings.NewReplacer("3000", "5000").Replace
+	for name, c := range map[string]struct {
+		file, cmap string
+		want       kind
+		needsAll   string
+	}{
+		"current":             {conf, cmap, "", ""},
+		"silent":              {conf, "", "", ""},
+		"its own keys":        {conf, cmap + "quorum.cancel_wait_for_all (u8) = 0\ntotem.interface.0.mcastaddr (str) = ::\n", "", ""},
+		"token":               {conf, slower(cmap), tuning, ""},
+		"deleted setting":     {conf, cmap + "totem.join (u32) = 60\n", tuning, ""},
+		"wait for all":        {conf, cmap + "quorum.wait_for_all (u8) = 0\n", startup, ""},
+		"third node":          {conf, cmap + "nodelist.node.2.nodeid (u32) = 3\n", nodeList, "the node list"},
+		"second link":         {conf, cmap + "totem.interface.1.mcastport (u16) = 5406\n", transport, "the transport"},
+		"inline key":          {conf, cmap + "totem.key (str) = hunter2\n", transport, "the transport"},
+		"key":                 {conf, "key not loaded\n" + slower(cmap), transport, "the key"},
+		"key, reload pending": {conf, "key not loaded\n" + cmap + "pending " + Reload, transport, "the key"},
+		"restart pending":     {conf, "key not loaded\n" + cmap + "pending " + RestartEverywhere, "", ""},
+		"reload pending":      {conf, slower(cmap) + "pending " + Reload, "", ""},
+		"edited":              {slower(conf), cmap, "", ""},
+		"edited and loaded":   {slower(conf), slower(cmap), "", ""},
+	} {
+		printed := c.file + cmapHeading + c.cmap
+		for _, k := range []kind{transport, startup, nodeList, tuning} {
+			change, err := current{Kind: k, Body: conf}.Plan(printed)
+			if err != nil || change.Empty() == (k == c.want) || strings.Contains(fmt.Sprint(change), "hunter2") {
+				t.Errorf("%s: the task for the %s plans %v, %v", name, k, change.Steps, err)
+			}
+		}
+		node := desired{Body: conf}.compare(recipes.Answer{Printed: "configuration\n" + c.file + daemonHeading + printed})
+		if node.differs != c.needsAll {
+			t.Errorf("%s: all nodes must take part for %q, want %q", name, node.differs, c.needsAll)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+//go:build lab
+
+package hapx_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+)
+
+// losesNothing starts clients, and returns the function that stops them and counts their losses.
+func losesNothing(t *testing.T) (end func()) {
+	clients := cluster.Watch(t, "busybox", "http://admin:admin@192.168.4.20:32700/", 10*time.Second)
+	return func() {
+		seen := clients.End(t)
+		t.Logf("%+v", seen)
+		if seen.Asked == 0 || seen.Lost > 0 {
+			t.Error("want no lost request")
+		}
+	}
+}
+
+// foundAndRepaired expects that verify, check and apply all report the tasks, and that nothing remains.
+func foundAndRepaired(t *testing.T, tasks ...string) {
+	t.Helper()
+	for _, run := range [][]string{{"failed", "hapx/verify"}, {"planned", "hapx", "-C"}, {"changed", "hapx"}} {
+		events, code := cluster.Events(t, run[1:]...)
+		seen := labtest.With(events, run[0])
+		if (code != 0) != (run[0] == "failed") || slices.ContainsFunc(tasks, func(task string) bool { return !slices.Contains(seen, task) }) {
+			t.Errorf("%q: exit %d with %q, want %q\n%s", run, code, seen, tasks, labtest.Failures(events))
+		}
+	}
+	onNodes(t, "touch /etc/haproxy/haproxy.cfg /etc/corosync/authkey /etc/corosync/corosync.conf")
+	cluster.Apply(t, "hapx", "--assert-idempotent")
+}
+
+func TestLabSettingsThatWerePutBackAreLoaded(t *testing.T) {
+	defer losesNothing(t)()
+	active, passive := cluster.active(t)
+	const daemons = "pidof corosync pacemakerd; pgrep -o " + liveness.Processes + " || :"
+	before := onNodes(t, daemons)
+	onNodes(t, `sed -i.kept 's/token: 3000/token: 5000/; s/connect 4s/connect 9s/' /etc/corosync/corosync.conf /etc/haproxy/haproxy.cfg`)
+	cluster.On(t, active, "corosync-cfgtool -R")
+	cluster.Eventually(t, passive, "corosync-cmapctl -g totem.token | grep 5000")
+	for _, verb := range []string{"reload", "restart"} {
+		const newest = "pgrep -n " + liveness.Processes
+		worker := cluster.On(t, active, newest)
+		onNodes(t, "systemctl "+verb+" haproxy")
+		if cluster.On(t, active, newest) == worker {
+			t.Errorf("systemctl %s has not reloaded haproxy", verb)
+		}
+	}
+	cluster.On(t, active, "echo nonsense >>/etc/haproxy/haproxy.cfg && ! systemctl reload haproxy")
+	onNodes(t, "for f in /etc/corosync/corosync.conf /etc/haproxy/haproxy.cfg; do mv $f.kept $f; done")
+
+	foundAndRepaired(t, active+": haproxy has loaded its files", active+": corosync has loaded its other settings", passive+": corosync has loaded its other settings")
+	onNodes(t, "corosync-cmapctl -g runtime.config.totem.token | grep 3000")
+	if after := onNodes(t, daemons); after != before {
+		t.Errorf("a daemon was started: %q became %q", before, after)
+	}
+}
+
+func TestLabNewKeyThatWasPutBackIsLoaded(t *testing.T) {
+	defer losesNothing(t)()
+	active, passive := cluster.active(t)
+	onNodes(t, "cp -p /etc/corosync/authkey /root/authkey")
+	cluster.Apply(t, "hapx", "-e", "hapx.auth_key="+strings.Repeat("other", 40))
+	onNodes(t, "mv /root/authkey /etc/corosync/authkey")
+	if out, code := cluster.apply(t, "--limit", passive); code == 0 || !strings.Contains(out, "a change of the key needs all nodes") {
+		t.Errorf("with a limit: exit %d\n%s", code, out)
+	}
+	foundAndRepaired(t, active+": corosync has loaded its key and transport", passive+": corosync has loaded its key and transport")
+}
