@@ -21,6 +21,7 @@ type environment struct {
 
 func newEnvironment(from Sources) *environment {
 	o := source.Options{Context: from.Context, Prompt: from.Prompt, Secret: from.Secret, PlayDirs: from.PlayDirs}
+	o.TrustDynamic = from.Config.defaults.TrustDynamic
 	if from.VaultPasswords != nil {
 		o.VaultPasswords = func() ([]string, error) {
 			passwords, err := from.VaultPasswords()

@@ -17,7 +17,8 @@ import (
 // win. Paths in values are relative to the working directory, or to FILE's directory.
 //
 // A dotted KEY, such as vm.machine.cpus, sets one entry of a mapping on each host that
-// has the variable. If no host has it, it is created on all hosts.
+// has the variable. If no host has it, it is created on all hosts. In a mapping, such a
+// key also defines a variable of that whole name.
 func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 	hosts := slices.Clone(inv.declared)
 	for i, h := range hosts {
@@ -78,6 +79,9 @@ func (x *extra) assign(assignment string, env *environment) error {
 			x.set(e.Key, e.Value)
 		} else if err := x.setKey(e.Key, e.Value); err != nil {
 			return err
+		} else if name != e.Key && !strings.HasPrefix(name, "hrun_") {
+			x.set(e.Key, e.Value) // Ansible has it only under this name
+			env.used.names.Store(e.Key, true)
 		}
 	}
 	return nil

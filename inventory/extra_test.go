@@ -94,3 +94,17 @@ func TestWithExtraFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestADottedKeyInAMappingIsAlsoAName(t *testing.T) {
+	inv, err := loadText(t, "a").WithExtra(`{"app.version": 3}`, "app.port=80")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := dump(inv)
+	if !strings.Contains(got, "app.version = 3") || !strings.Contains(got, `"version":3`) || strings.Contains(got, "app.port") {
+		t.Error(got)
+	}
+	if _, unused := inv.Unused()["app.version"]; unused {
+		t.Error("a recipe that reads the mapping would cause a warning")
+	}
+}

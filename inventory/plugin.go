@@ -80,6 +80,11 @@ func (d *draft) runPlugin(config value.Node, name string) (value.Node, error) {
 	if !ok || !isListing(root) {
 		return value.Node{}, errors.New("has made ansible-inventory print something other than an inventory")
 	}
+	meta, _ := root.Get("_meta")
+	registered, _ := meta.Get("secrets")
+	for _, secret := range registered.Items {
+		d.env.Secrets.Add(secret.Text)
+	}
 	return root, nil
 }
 

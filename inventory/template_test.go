@@ -177,7 +177,7 @@ func TestForeignTemplates(t *testing.T) {
 		if err == nil {
 			_, err = inv.Hosts()[0].Evaluate("x")
 		}
-		if err == nil || !strings.HasSuffix(err.Error(), "may not run commands") {
+		if err == nil || !strings.Contains(err.Error(), "may not run commands") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -46,6 +46,7 @@ func newPythonOwner(env *environment) *pythonOwner {
 	ctx := context.WithoutCancel(env.Context())
 	process := &python.Process{
 		Settings: python.Settings{Config: config.File, CollectionsPath: settings.CollectionsPath, SearchPaths: settings.SearchPaths()},
+		Warn:     env.from.Warn,
 		Core:     sync.OnceValues(func() (*ansiblecore.Installation, error) { return ansiblecore.Find(ctx, os.Getenv("PATH")) }),
 	}
 	owner := &pythonOwner{process}

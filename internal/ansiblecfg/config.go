@@ -42,6 +42,7 @@ type Defaults struct {
 	Playbook   Playbook
 
 	InventoryTimeout *time.Duration // for a program that prints an inventory; 0 means none, and nil the default
+	TrustDynamic     bool           // the templates of a dynamic inventory may run programs and plugins
 
 	extensions []string // to ignore; nil means Ansible's
 	patterns   []*regexp.Regexp
@@ -115,6 +116,7 @@ func (c *Config) options() []option {
 		{"defaults inventory:ignore_extensions", "inventory_ignore_extensions", "INVENTORY_IGNORE", store(&c.Defaults.extensions, configExtensions)},
 		{"defaults inventory:ignore_patterns", "inventory_ignore_patterns", "INVENTORY_IGNORE_REGEX", store(&c.Defaults.patterns, configPatterns)},
 		{"inventory", "enable_plugins", "INVENTORY_ENABLED", func(n value.Node) error { c.Defaults.plugins = n; return nil }},
+		{"hrun", "trust_dynamic_inventory", "HRUN_TRUST_DYNAMIC_INVENTORY", store(&c.Defaults.TrustDynamic, configBool)},
 		{"hrun", "inventory_timeout", "HRUN_INVENTORY_TIMEOUT", store(&c.Defaults.InventoryTimeout, configTimeout)},
 		{"defaults", "force_valid_group_names", "TRANSFORM_INVALID_GROUP_CHARS", store(&c.Defaults.validNames, configValidNames)},
 		{"defaults", "vault_identity", "VAULT_IDENTITY", store(&c.VaultLabel, configText)},

@@ -25,17 +25,6 @@ type Installation struct {
 	Package string   // the directory of the Python package ansible; empty if only Python knows it
 }
 
-var oldRelease = lazyregexp.New(`(?m)^__version__ = ['"](1\.|2\.(\d|1[0-3])\.)`)
-
-// IsTooOld reports whether the release is known to be earlier than 2.14. It starts no Python.
-func (i *Installation) IsTooOld() bool {
-	if i.Package == "" {
-		return false
-	}
-	text, _ := os.ReadFile(filepath.Join(i.Package, "release.py")) // Python reports an error
-	return oldRelease().Match(text)
-}
-
 // Find returns the first installation in a search path such as $PATH, or [ErrMissing]. It
 // starts no Python, unless the programs are wrappers, as those of pyenv and Nix are.
 func Find(ctx context.Context, path string) (*Installation, error) {

@@ -8,6 +8,9 @@ import (
 
 // inventoryMain runs ansible-inventory with further arguments from stdin, and hands it each vault
 // password through a pipe. It drops the working directory from the path before it imports anything.
+//
+// Since 2.22, Ansible replaces registered secrets in what it prints. Hosts need the real values, so the listing
+// bypasses that, and names them in _meta.secrets.
 const inventoryMain = `import sys
 sys.path[:] = [entry for entry in sys.path if entry]
 import base64, json, os
@@ -21,6 +24,15 @@ for password in private["passwords"] or []:
     os.close(sink)
     sys.argv.append("--vault-password-file=/dev/fd/%d" % source)
 from ansible.cli import inventory
+registry = sys.modules.get("ansible.module_utils.secrets")
+if registry:
+    tracker, dump = registry._secret_masker.track_new_secrets(), inventory.InventoryCLI.dump
+    def show(listing):
+        listing = json.loads(dump(listing))
+        listing["_meta"]["secrets"] = sorted(tracker.flush())
+        print(json.dumps(listing), flush=True)
+        sys.exit()
+    inventory.InventoryCLI.dump = staticmethod(show)
 if private["bare"]:
     from ansible.inventory import manager
     nothing = lambda *_args: {}
@@ -32,7 +44,7 @@ inventory.main()
 // private arguments and the vault passwords appear in no process list, environment or file. With bare, the listing
 // lacks the values of vars plugins, although an inventory plugin can still ask for them.
 func (c *Installation) InventoryCommand(args, private, vaultPasswords []string, bare bool) (command []string, stdin []byte) {
-	if len(private)+len(vaultPasswords) == 0 && !bare {
+	if len(private)+len(vaultPasswords) == 0 && !bare && c.Release().Before("2.22") {
 		return append([]string{filepath.Join(c.Bin, "ansible-inventory")}, args...), nil
 	}
 	var passwords [][]byte // they need not be UTF-8

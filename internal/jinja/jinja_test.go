@@ -166,3 +166,11 @@ func FuzzEvaluate(f *testing.F) {
 		_, _ = example{template, variables, native}.evaluate()
 	})
 }
+
+// The release that the other filters are compared with lacks this type.
+func TestRegexEscapeForExtendedExpressions(t *testing.T) {
+	got, err := example{Template: `{{ '(a|b)+?{2}.[c]*^$-d e' | regex_escape('posix_extended') }}`, Variables: "{}"}.evaluate()
+	if want := `'\\(a\\|b\\)\\+\\?\\{2\\}\\.\\[c\\]\\*\\^\\$-d e'`; got != want || err != nil {
+		t.Errorf("got %s and %v, want %s", got, err, want)
+	}
+}

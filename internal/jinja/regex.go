@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -129,6 +130,8 @@ func regexEscape(v any, c *call) any {
 		return pyregexp.Escape(str(v))
 	case "posix_basic":
 		return strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`, ".", `\.`, "^", `\^`, "$", `\$`, "*", `\*`).Replace(str(v))
+	case "posix_extended":
+		return regexp.QuoteMeta(str(v))
 	}
-	panic(failf("the re_type must be python or posix_basic"))
+	panic(failf("the re_type must be python, posix_basic or posix_extended"))
 }

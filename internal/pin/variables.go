@@ -1,6 +1,8 @@
 package pin
 
 import (
+	"strings"
+
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
@@ -41,7 +43,7 @@ func collect(all roster.Roster[inventory.Host], hosts []inventory.Host, wanted f
 	vars := Variables{}
 	for _, h := range hosts {
 		for name := range h.Vars {
-			if !wanted(name) {
+			if !wanted(name) || repeatsPart(all, &h, name) {
 				continue
 			}
 			if vars[name] == nil {
@@ -51,6 +53,14 @@ func collect(all roster.Roster[inventory.Host], hosts []inventory.Host, wanted f
 		}
 	}
 	return vars
+}
+
+// repeatsPart reports whether a variable is a dotted key of -e that has also set a part of a mapping. That
+// mapping is pinned, and earlier plans have only that.
+func repeatsPart(all roster.Roster[inventory.Host], h *inventory.Host, name string) bool {
+	mapping, _, isDotted := strings.Cut(name, ".")
+	_, has := h.Vars[mapping]
+	return isDotted && has && all.Written(h, name).Place.Extra
 }
 
 // Generated reports whether a dynamic inventory has set the variable. It may then differ each time, as

@@ -96,6 +96,7 @@ const (
 	UnreachedTask        Name = "unreached-task"
 	UnreviewedChange     Name = "unreviewed-change"
 	UnselectedResult     Name = "unselected-result"
+	UntestedAnsible      Name = "untested-ansible"
 	UnusedAcceptance     Name = "unused-acceptance"
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
@@ -116,7 +117,7 @@ func Names() []Name {
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnboundParameters, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
-		UnreviewedChange, UnselectedResult, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
+		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }
 

@@ -70,12 +70,21 @@ type Scope interface {
 	Decrypt(vaultText string) (string, error)
 	SearchPath() []string // absolute directories, nearest first; the last is the playbook's
 	Warn(warning string)
+	Mask(secret string) // gets what a plugin has registered as secret
 }
 
 type preparation = python.Preparation
 
 // fork returns a new worker.
 func (b *Bridge) fork(ctx context.Context, p preparation) (*worker, error) {
+	part := python.Templates
+	if p.Op == "task" {
+		part = python.Tasks
+	}
+	err := b.Python.Try(ctx, part)
+	if err != nil {
+		return nil, err
+	}
 	p.Owners, p.Playbooks = b.Owners()
 	conn, err := b.Python.Fork(ctx, p)
 	if err != nil {

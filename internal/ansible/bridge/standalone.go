@@ -160,6 +160,11 @@ func resultIn(e output, scope Scope) *jinja.Dict {
 	if err != nil || !ok {
 		return jinja.DictOf("failed", true, "msg", "the module has printed no JSON object", "rc", int64(e.status), "module_stdout", e.stdout, "module_stderr", e.stderr)
 	}
+	registered, _ := printed.Lookup("_ansible_new_secrets")
+	secrets, _ := jinja.List(registered)
+	for _, secret := range secrets {
+		scope.Mask(fmt.Sprint(secret))
+	}
 	result := &jinja.Dict{}
 	for key, item := range printed.All {
 		if warnings, _ := jinja.List(item); key == "warnings" {

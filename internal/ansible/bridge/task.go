@@ -220,6 +220,15 @@ func TakeNoLog(result module.Result) bool {
 	return asked
 }
 
+// TakeVariables returns the variables that an action plugin has registered, and removes them from the result.
+// They are in a mapping for each of Ansible's layers, the weakest first. It may return nil.
+func TakeVariables(result module.Result) *jinja.Dict {
+	const key = "_ansible_variables"
+	layers, _ := result[key].(*jinja.Dict)
+	delete(result, key)
+	return layers
+}
+
 // isTrue reads a flag of a result. Modules in other languages often print it as text.
 func isTrue(v any) bool {
 	if b, ok := module.Bool(v); ok {

@@ -18,12 +18,13 @@ type Evaluation struct {
 	Subject    any // of a filter or a test
 	Positional []any
 	Named      *jinja.Dict // may be nil
+	Secrets    []string    // that Ansible has to know for this call
 }
 
 // Evaluate returns the value of a call, which is a list for a lookup. The error may be a
 // [jinja.Undefined], or a [jinja.Unknown] that the plugin has read.
 func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any, err error) {
-	request, codec := fields{"op": e.Kind, "name": e.Name}, b.codec
+	request, codec := fields{"op": e.Kind, "name": e.Name, "secrets": e.Secrets}, b.codec
 	codec.lazy = new([]Lazy)
 	for part, v := range map[string]any{"subject": e.Subject, "positional": append([]any{}, e.Positional...), "named": cmp.Or(e.Named, &jinja.Dict{})} {
 		request[part], err = codec.encode(v)

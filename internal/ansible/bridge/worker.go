@@ -36,6 +36,7 @@ type message struct {
 	Data, Rest    []byte
 	Library       string // comes between Data and Rest
 	Local, Remote string
+	Secrets       []string // that have been registered since the last message
 
 	Value     json.RawMessage
 	Error     string
@@ -71,6 +72,9 @@ func (w *worker) do(ctx context.Context, limit time.Duration, request fields, sc
 		m, err := w.exchange(next, limit)
 		if err != nil {
 			return m, cmp.Or(context.Cause(ctx), err)
+		}
+		for _, secret := range m.Secrets {
+			scope.Mask(secret)
 		}
 		switch m.Op {
 		case "done":

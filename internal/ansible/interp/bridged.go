@@ -2,13 +2,17 @@ package interp
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -36,4 +40,29 @@ func (r *Run) taskTimeout() time.Duration {
 func (c *call) bridges(action string) bool {
 	_, native := c.run.modules[project.ShortName(action)]
 	return !native || !c.controlsFlow() && c.run.bridge.Replaces(action, c.task.Collections)
+}
+
+// defineRegistered gives the host the variables of [bridge.TakeVariables].
+func defineRegistered(c *call, layers *jinja.Dict) {
+	for layer, v := range layers.All {
+		variables, _ := v.(*jinja.Dict)
+		for name := range variables.All {
+			c.defined = append(c.defined, fmt.Sprint(name))
+		}
+		if c.hasNoLog() {
+			c.run.vars.Infer(variables, secret.Unlogged, secret.NoLog, vars.Whole)
+		}
+		c.define(func(s vars.State) vars.State {
+			switch layer {
+			case "CACHEABLE_FACT":
+				return s.WithFacts(variables)
+			case "INCLUDE_VARS":
+				return s.WithIncluded(vars.Written(variables))
+			}
+			for name, item := range variables.All {
+				s = s.WithSet(fmt.Sprint(name), item)
+			}
+			return s
+		})
+	}
 }

@@ -84,6 +84,7 @@ func (b *bridgedCall) run() (module.Result, error) {
 	if c.noLog {
 		c.name = "" // it may show the item
 	}
+	defineRegistered(c, bridge.TakeVariables(result))
 	c.changes = result["changed"] == true
 	if t.Diff {
 		c.bridged.Steps = bridge.Differences(result)

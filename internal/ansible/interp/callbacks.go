@@ -34,7 +34,7 @@ func (r *Run) offerCallbacks(guard lacking.Plugins) error {
 	}
 	first := r.plays[0]
 	offered := observe.Project{
-		Selection: selected, Python: r.bridge.Python,
+		Selection: selected, Python: r.bridge.Python, Register: r.vars.Register,
 		Extra:     func(mask observe.Mask) map[string]any { return first.listedVariables("", true, mask) },
 		Variables: func(host string, mask observe.Mask) map[string]any { return first.listedVariables(host, false, mask) },
 	}

@@ -168,6 +168,7 @@ func New(o Options) *Run {
 	started := time.Now()
 	r.verifier = sync.OnceValues(func() (*checkout.Verifier, error) { return r.newVerifier(started) })
 	r.bridge = newBridge(o)
+	r.bridge.Python.Warn = r.warn
 	r.bridge.Limit = r.taskTimeout
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,

@@ -24,9 +24,15 @@ func (r *Run) ActivateVarsPlugins() error {
 	return err
 }
 
-// checkLateVarsPlugins returns an error if an include that the run may reach brings a plugin that cannot run.
+// checkLateVarsPlugins returns an error if an include that the run may reach brings a plugin that cannot run, or
+// if nothing brings one that is enabled.
 func (r *Run) checkLateVarsPlugins(onWorkers bool) error {
 	owners, _ := r.bridge.Owners()
+	if !program.BuildOf(r.options.Context).SyntaxCheck {
+		if err := varsplugins.RefuseAbsent(&r.options.Settings, owners, r.Loader.RoleRoots); err != nil {
+			return err
+		}
+	}
 	p, found, err := r.vars.Plugins().Pending(owners, nil)
 	if !found || err != nil {
 		return err

@@ -38,6 +38,7 @@ type Project struct {
 	Selection callbacks.Selection
 	Python    *python.Process
 	Plays     []Play
+	Register  func(secret string) // masks what a callback has registered as secret
 
 	Extra     func(Mask) map[string]any                // the variables of -e
 	Variables func(host string, _ Mask) map[string]any // those of the inventory

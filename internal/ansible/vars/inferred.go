@@ -156,6 +156,17 @@ func (r *Run) derive(from string, args []any, result any) {
 	r.inferred.derive(from, args, result)
 }
 
+// Register masks a text that a plugin has called a secret, however ordinary it looks. It does not count as
+// certain, since the digests of a plan must not depend on which plugins have run so far.
+func (r *Run) Register(text string) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if line != "" {
+			r.inferred.add(line, secret.NoLog)
+		}
+	}
+}
+
 // hostNames is the set of the inventory's hosts.
 type hostNames struct {
 	mu  sync.Mutex

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"path/filepath"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
 // Lookup runs a lookup plugin for with_NAME. The task's module decides the subdirectory that
@@ -71,8 +71,8 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	if v.wary {
 		return nil, errDeferred
 	}
-	if at.Generated { // whoever can tag a machine in a cloud can write this template
-		return nil, fmt.Errorf("a value from a dynamic inventory may not use the lookup %s", plugin)
+	if v.run.resolver.Distrusts(at) {
+		return nil, source.Untrusted("use the lookup " + plugin)
 	}
 	key, err := jinja.String([]any{plugin, terms, options})
 	if err != nil {

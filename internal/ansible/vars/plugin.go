@@ -90,8 +90,8 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 	switch {
 	case v.run.resolver.Confined:
 		return nil, source.ErrConfined
-	case at.Generated:
-		return nil, errors.New("a value from a dynamic inventory may not use a plugin in Python")
+	case v.run.resolver.Distrusts(at):
+		return nil, source.Untrusted("use a plugin in Python")
 	}
 	v.read.data = true
 	all, err := v.finish([]any{e.Subject, e.Positional, cmp.Or(e.Named, &jinja.Dict{})}, finishing{keepOmit: true, onDemand: v.evaluation})
@@ -100,6 +100,10 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 	}
 	parts := all.([]any)
 	e.Subject, e.Positional, e.Named = parts[0], parts[1].([]any), parts[2].(*jinja.Dict)
+	if text, isText := asText(e.Subject); isText && strings.HasSuffix(e.Name, "mask_secrets") {
+		o := v.run.Origin(text)
+		e.Secrets = slices.Concat(o.Secrets, o.Generated, o.Inferred)
+	}
 	return v.run.options.Bridge.Evaluate(v.run.options.Context, e, PluginScope{View: v, Place: at})
 }
 
@@ -172,6 +176,9 @@ func (s PluginScope) Names(path []string) (names []string, err error) {
 
 // Decrypt returns the content of a file of ansible-vault.
 func (s PluginScope) Decrypt(text string) (string, error) { return s.View.run.resolver.Decrypt(text) }
+
+// Mask hides a secret in all further output.
+func (s PluginScope) Mask(secret string) { s.View.run.Register(secret) }
 
 // SearchPath returns the absolute directories in which the task's files are looked for.
 func (s PluginScope) SearchPath() []string {

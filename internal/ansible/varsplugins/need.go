@@ -14,9 +14,10 @@ type Need int
 
 // The needs.
 const (
-	ForTasks  Need = iota // any value may decide what happens to a host
-	ForLogins             // it only logs in
-	ForLists              // it contacts no host
+	ForTasks   Need = iota // any value may decide what happens to a host
+	ForLogins              // it only logs in
+	ForLists               // it contacts no host
+	ForReading             // it needs the installed plugins, but runs no task that uses their values
 )
 
 type needKey struct{}

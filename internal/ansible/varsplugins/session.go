@@ -53,7 +53,8 @@ type Session struct {
 	answers       map[[sha256.Size]byte][]Answer    // by question
 	layers        map[[sha256.Size]byte]value.Layer // by content, since many hosts get the same
 	warned        map[string]bool
-	abandoned     bool // the command goes on without the plugins
+	missing       []Plugin // enabled, but not installed
+	abandoned     bool     // the command goes on without the plugins
 }
 
 // New returns a session that has started nothing.
@@ -123,14 +124,18 @@ func (s *Session) Ask(r *source.Resolver, q Question) ([]Answer, error) {
 		entities["host"] = q.Host.Name
 		host = s.addHost(*q.Host)
 	}
-	return s.ask(r, q.Stage, q.Dir, entities, host)
+	answers, err := s.ask(r, q.Stage, q.Dir, entities, host)
+	if err != nil {
+		return nil, err
+	}
+	return answers, s.refuseMissing(q)
 }
 
 // reply is what the worker sends: a request to decrypt, or with the Op "done" its answers.
 type reply struct {
-	Op, Text, Error string
-	Warnings        []string
-	Answers         []struct {
+	Op, Text, Error            string
+	Warnings, Secrets, Missing []string
+	Answers                    []struct {
 		Plugin, File string
 		Builtin      bool
 		Variables    json.RawMessage
@@ -172,6 +177,10 @@ func (s *Session) askPlugins(r *source.Resolver, stage Stage, dir string, entiti
 			return nil, fmt.Errorf("the answer of the vars plugin %s: %w", a.Plugin, err)
 		}
 		answers = append(answers, Answer{Builtin: a.Builtin, Variables: layer})
+	}
+	s.noteMissing(got.Missing)
+	if stage == Task && len(s.missing) > 0 {
+		answers = append(answers, Answer{}) // or the inventory would ask no questions
 	}
 	s.answers[key] = answers
 	return answers, nil
@@ -219,6 +228,7 @@ func (s *Session) exchange(r *source.Resolver, request map[string]any) (reply, e
 	for {
 		var got reply
 		err := s.worker.Exchange(request, &got, s.Limit)
+		r.Secrets.Add(got.Secrets...)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			err = fmt.Errorf("timed out after %s; to allow more, set HRUN_INVENTORY_TIMEOUT, for example to 5m", s.Limit)
 		}
@@ -261,7 +271,7 @@ func (s *Session) start(ctx context.Context, r *source.Resolver) error {
 func Runnable(in *python.Process, p Plugin) error {
 	_, err := in.Core()
 	if err != nil {
-		return fmt.Errorf("%s %w; to run without the plugin, add %s to HRUN_IGNORE_SETTINGS", p, err, p.Key())
+		return fmt.Errorf("%s %w%s%s", p, err, p.needsCollection(), p.optOut())
 	}
 	return nil
 }

@@ -22,6 +22,7 @@ type Options struct {
 	Secret         func(name string) (string, error)
 	VaultPasswords func() ([]string, error) // called once, on first use
 	PlayDirs       []string                 // where lookups start, weakest first; empty means the working directory
+	TrustDynamic   bool                     // see [Resolver.Distrusts]
 }
 
 // Resolver reads value sources, and adds what it has read to its secrets. Its methods are

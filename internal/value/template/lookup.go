@@ -1,7 +1,6 @@
 package template
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -28,8 +27,8 @@ func (r *Rendering) lookup(plugin, term string) (value string, err error) {
 	case plugin == "file":
 		value, err = from.LookUpFile(term)
 		hidden = filepath.Ext(term) != ".pub"
-	case r.at.Generated: // whoever can tag a machine in a cloud can write this template
-		return "", errors.New("a value from a dynamic inventory may not run commands")
+	case from.Distrusts(r.at):
+		return "", source.Untrusted("run commands")
 	default:
 		value, err = from.LookUpPipe(term)
 	}

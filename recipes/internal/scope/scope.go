@@ -55,6 +55,7 @@ func newShared(p *recipes.Play) *shared {
 		Warn:    func(warning string) { p.Warn("%s", warning) },
 		Conceal: func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})
+	s.python.Python.Warn = func(warning string) { p.Warn("%s", warning) }
 	s.python.Python.Earlier = s.run.Plugins().Python()
 	return s
 }

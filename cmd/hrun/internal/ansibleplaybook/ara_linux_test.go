@@ -61,3 +61,15 @@ func TestSoakRunnerARA(t *testing.T) {
 		})
 	}
 }
+
+func TestSoakRunnerARAPlugins(t *testing.T) {
+	p := newPluginProject(t, "ara_record: {key: revision, value: abc}", "{ara_playbook: {}, register: run}",
+		`debug: {msg: "{{ run.playbook.id }} has {{ lookup('ara_api', '/api/v1/records/%d' % run.playbook.id).value }}"}`)
+	ara, err := unpack.ARA()
+	p.must(err)
+	line := fmt.Sprintf("PYTHONPATH=%s ARA_TIME_ZONE=UTC PATH=$PWD/bin:/usr/bin:$PATH ansible-playbook -i one site.yml", sh.Word(ara.Dir))
+	p.write("ansible.cfg", fmt.Sprintf("[defaults]\ncallback_plugins = %s/callback\naction_plugins = %[1]s/action\nlookup_plugins = %[1]s/lookup\n", ara.Dir+"/ara/plugins"))
+	p.expect(line, 0, "1 has abc")
+	p.expect(line, 0, "2 has abc")
+	p.expect("HRUN_IGNORE_SETTINGS=callback_plugins "+line, 2, "needs ARA's callback")
+}

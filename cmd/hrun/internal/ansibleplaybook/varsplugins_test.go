@@ -261,3 +261,35 @@ func TestASavedPlanPinsTheValuesOfVarsPlugins(t *testing.T) {
 		p.expect("hrun plan site.yml -i one -o plan.json", 1, "a saved plan could not pin its values")
 	})
 }
+
+func TestAMissingVarsPluginStopsTheRunsThatItCouldAffect(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
+	const apply = "hrun apply site.yml -i one"
+	for name, c := range map[string]struct {
+		plugin, file string
+		status       int
+	}{
+		"sops":                   {"community.sops.sops", "host_vars/a.sops.yml", 1},
+		"sops for another group": {"community.sops.sops", "group_vars/production.sops.yml", 0},
+		"unknown":                {"acme.ops.cmdb", "unrelated", 1},
+		"in no collection":       {"cmdb", "unrelated", 1},
+		"of an unused role":      {"cmdb", "roles/other/vars_plugins/cmdb.py", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPluginProject(t, showDatabase)
+			p.write("ansible.cfg", "[defaults]\ncollections_scan_sys_path = false\nvars_plugins_enabled = host_group_vars,"+c.plugin)
+			p.write(c.file, "")
+			p.expect(apply, c.status, c.plugin+", which is not installed")
+			if c.status == 0 {
+				return
+			}
+			p.lines("made", "")
+			p.expect(apply+" --syntax-check", 0)
+			p.expect("HRUN_IGNORE_SETTINGS=vars_plugins/"+c.plugin+" "+apply, 0, "the default")
+			if name == "sops" {
+				p.expect("hrun exec -i one a -- true", 0)
+				p.expect(p.withoutAnsible()+apply, 1, "needs ansible-core", "ansible-galaxy collection install community.sops")
+			}
+		})
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -42,6 +43,7 @@ both that of the login user and that of root.
 		RunE:              invocation.Action(f.run),
 	}
 	cmd.Flags().StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none, such as local")
+	f.inventory.Need = varsplugins.ForReading
 	f.inventory.Register(cmd)
 	f.connection.Register(cmd)
 	f.output.Register(cmd)

@@ -68,6 +68,7 @@ func (r *Run) LoadPlugins(ctx context.Context, o PluginOptions) error {
 		Color: r.options.Color, Columns: r.options.Columns, OneStream: sameStream(o.Stdout, o.Stderr),
 		Print:     func(text []byte, stderr bool) { r.printFor(o, text, stderr) },
 		Warn:      r.options.Warn,
+		Register:  first.Register,
 		Variables: func(host string) map[string]any { return first.Variables(host, mask) },
 		Stop:      func(e *callbacks.StopError) { o.Stop(e) },
 	})

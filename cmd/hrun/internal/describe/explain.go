@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/ansible/explain"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/runner"
@@ -63,6 +64,7 @@ the connection flags apply. Secrets are masked.
 			return printExplanation(ctx, in, &f)
 		}),
 	}
+	f.inventory.Need = varsplugins.ForReading
 	f.inventory.Register(cmd)
 	f.connection.Register(cmd)
 	f.output.RegisterFormat(cmd)

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
@@ -51,6 +52,7 @@ playbooks, the JSON has that of playbooks, and a note or --explain has both.
 			return printInventory(ctx, in, &f, args)
 		}),
 	}
+	f.inventory.Need = varsplugins.ForReading
 	f.inventory.Register(cmd)
 	fs := cmd.Flags()
 	fs.BoolVar(&f.list, "list", false, "print the groups and all variables as JSON")

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
+	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/undo"
@@ -81,6 +82,7 @@ directory also its flags for connecting. For any other run, pass -i.
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none, such as local")
 	f.loginTest.Register(fs, "the undo")
+	f.inventory.Need = varsplugins.ForReading
 	f.inventory.Register(cmd)
 	f.connection.Register(cmd)
 	f.output.Register(cmd)

@@ -30,6 +30,9 @@ func AnsibleRunner() (Python, error) { return unpack("trixie", "python3-ansible-
 // ARA returns the packages of Debian 12's ARA, with its server. Debian 13 has none.
 func ARA() (Python, error) { return unpack("bookworm", "ara-server") }
 
+// NewestAnsible returns the packages of the ansible-core that Debian unstable had when it was first called.
+func NewestAnsible() (Python, error) { return unpack("sid", "ansible-core") }
+
 // download gives apt a state of its own, in which nothing is installed, so that it fetches all
 // that the package depends on.
 const download = `mkdir -p "$dir" && exec 8>"$dir/lock" && flock 8 || exit

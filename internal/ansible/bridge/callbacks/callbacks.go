@@ -1,12 +1,14 @@
 // Package callbacks runs callback plugins in a worker of the bridge's Python, and passes events to them
-// in order. The Python side is callbacks.py, and dispatch.py has a method for each kind of event.
+// in order. The Python side is callbacks.py, and events.py has a method for each kind of event.
 package callbacks
 
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -44,6 +46,7 @@ type Options struct {
 	// Print gets all that the plugins have printed to a stream for one event.
 	Print     func(text []byte, stderr bool)   `json:"-"`
 	Warn      func(labeled string)             `json:"-"`
+	Register  func(secret string)              `json:"-"`
 	Variables func(host string) map[string]any `json:"-"`
 
 	// Stop is called once if a plugin stops the run, before [Session.Wait] returns.
@@ -72,20 +75,22 @@ type Session struct {
 	idle    chan struct{} // gets the answer to each wait
 	ended   chan struct{} // closed when the plugins' process has ended
 
-	hasStdout, lockstep atomic.Bool
+	loaded, hasStdout, lockstep atomic.Bool
 
 	// Only [Session.listen] uses these until the process has ended.
 	concluded bool // it is known why the process ends
 	stopped   *StopError
+	unusable  error           // the bridge has failed before the plugins were loaded
+	faults    map[string]bool // that there has been a warning of
 }
 
-// Start loads the plugins. One that stops the run meanwhile is not an error of Start.
+// Start tests the bridge, and loads the plugins. One that stops the run meanwhile is not an error of Start.
 func Start(ctx context.Context, process *python.Process, o Options) (*Session, error) {
 	worker, err := process.Fork(ctx, python.Preparation{Op: "callbacks", Owners: o.Owners, Playbooks: o.Playbooks})
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{options: o, worker: worker, release: worker.Keep(), idle: make(chan struct{}, 1), ended: make(chan struct{})}
+	s := &Session{options: o, worker: worker, release: worker.Keep(), faults: map[string]bool{}, idle: make(chan struct{}, 1), ended: make(chan struct{})}
 	s.outbox.filled = make(chan struct{}, 1)
 	s.send(struct {
 		Op      string  `json:"op"`
@@ -95,6 +100,10 @@ func Start(ctx context.Context, process *python.Process, o Options) (*Session, e
 	go s.outbox.deliver(worker.Messages, s.ended)
 	go s.listen()
 	s.Wait(ctx)
+	if s.Ended() && s.unusable != nil {
+		s.release()
+		return nil, s.unusable
+	}
 	return s, nil
 }
 
@@ -149,6 +158,8 @@ func (s *Session) Close() *StopError {
 // reply is a message of the plugins' process, or of the worker that supervises it.
 type reply struct {
 	Op, Plugin, Text string
+	Error            string // an exception of the bridge itself
+	Secrets          []string
 	Data             []byte
 	Stderr, Stdout   bool
 	Lockstep         bool
@@ -161,6 +172,10 @@ func (s *Session) listen() {
 	defer close(s.ended)
 	for {
 		line, err := s.worker.Reader.ReadBytes('\n')
+		if errors.Is(err, net.ErrClosed) { // by hrun, because the server has died
+			s.crashed(s.worker.Died().Error())
+			return
+		}
 		if err != nil {
 			s.stop(1, "the process of the callback plugins was killed, which stops the run")
 			return
@@ -169,6 +184,10 @@ func (s *Session) listen() {
 		err = json.Unmarshal(line, &r)
 		if err != nil { // the process has died in the middle of it
 			continue
+		}
+		if r.Op == "done" { // the supervisor has failed
+			s.crashed(r.Error)
+			return
 		}
 		s.handle(r)
 		if r.Op == "exit" {
@@ -185,12 +204,16 @@ func (s *Session) handle(r reply) {
 	if r.Plugin == "" {
 		plugin = "a callback plugin"
 	}
+	for _, secret := range r.Secrets {
+		s.options.Register(secret)
+	}
 	switch r.Op {
 	case "output":
 		s.options.Print(r.Data, r.Stderr)
 	case "variables":
 		s.send(Event{"op": "variables", "host": r.Text, "variables": s.options.Variables(r.Text)})
 	case "loaded":
+		s.loaded.Store(true)
 		s.hasStdout.Store(r.Stdout)
 		s.lockstep.Store(r.Lockstep)
 	case "idle":
@@ -206,11 +229,37 @@ func (s *Session) handle(r reply) {
 		s.stop(1, fmt.Sprintf("%s has changed %s, which hrun does not support; to run without it, add callback_plugins/%s to HRUN_IGNORE_SETTINGS", plugin, r.Text, r.Plugin))
 	case "stop":
 		s.stop(r.Status, stopText(plugin, r))
+	case "fault":
+		s.missed(r)
+	case "crash":
+		s.crashed(r.Error)
 	case "finished":
 		s.concluded = true
 	case "exit":
 		s.exited(plugin, r)
 	}
+}
+
+// missed warns of an event that the bridge could not pass on. That is no decision of a plugin, so the run goes on.
+func (s *Session) missed(r reply) {
+	text := fmt.Sprintf("the callback plugins have missed the event %s, because of an error in hrun's bridge: %s", r.Text, r.Error)
+	if !s.faults[text] {
+		s.faults[text] = true
+		s.warn(text)
+	}
+}
+
+// crashed is like missed for a failure that ends the plugins' process.
+func (s *Session) crashed(why string) {
+	switch {
+	case s.concluded:
+	case s.loaded.Load():
+		s.hasStdout.Store(false)
+		s.warn("the callback plugins get no more calls, because of an error in hrun's bridge: " + why)
+	default:
+		s.unusable = s.worker.Incompatible("callbacks", why)
+	}
+	s.concluded = true
 }
 
 func (s *Session) exited(plugin string, r reply) {

@@ -8,6 +8,7 @@ import importlib
 import os
 import sys
 import types
+from collections.abc import Mapping
 
 from ansible.errors import AnsibleError
 from ansible.playbook.block import Block
@@ -15,14 +16,15 @@ from ansible.playbook.play import Play
 from ansible.playbook.play_context import PlayContext
 from ansible.playbook.task import Task
 
-from hrun_bridge import runtime
+from hrun_bridge import ara, masking, runtime
 from hrun_bridge.connection import Connection
 from hrun_bridge.runtime import loaders
 from hrun_bridge.values import from_wire, to_wire
 
 DISCOVERED = "discovered_interpreter_python"
 DROPPED = ("deprecations", "invocation")  # from results; the second repeats the arguments, which may be secret
-NO_LOG = "_ansible_no_log"  # the only internal key of a result that hrun reads
+NO_LOG = "_ansible_no_log"  # the only one of Ansible's internal keys that hrun reads
+VARIABLES = "_ansible_variables"  # our own key, for those that an action plugin has registered
 PLAIN = "ansible.legacy.normal"  # the action plugin of a module without one
 
 
@@ -113,6 +115,8 @@ def run(channel, request):
     context.remote_addr, context.remote_user, context.become = target["address"], None, False
     context.connection = "local" if target["local"] else "ssh"
     with runtime.task_context(task, target["name"]):
+        registered = accept_variables()
+        ara.provide(task._parent._play)
         plugin = loaders.action_loader.get(
             plugin_name, task=task, connection=make_connection(channel, context, target, of_target), play_context=context,
             loader=loader, templar=runtime.template.Templar(loader=loader, variables=variables), shared_loader_obj=loaders,
@@ -121,18 +125,49 @@ def run(channel, request):
             result = plugin.run(task_vars=variables)
         except AnsibleError as error:
             result = result_of(error)
+            registered = {}
         finally:
             plugin.cleanup()
             loader.cleanup_all_tmp_files()
     if not isinstance(result, dict):
         raise AnsibleError("the action plugin has returned %s instead of a dict" % type(result).__name__)
     plain = plugin_name == PLAIN and runtime.is_ansibles(plugin._original_path)
-    return {"value": to_wire(tidy(result, target)), "text": of_target["ansible_facts"].get(DISCOVERED) or "", "plain": plain}
+    result = to_wire(with_variables(tidy(result, target), registered))
+    masking.note_values(full_name, [result.get("ansible_facts"), result.get(VARIABLES)])
+    return {"value": result, "text": of_target["ansible_facts"].get(DISCOVERED) or "", "plain": plain}
+
+
+def accept_variables():
+    """Returns the mapping in which an action plugin registers variables, by their layer."""
+    if not runtime.UNIFIES_RESULTS:
+        return {}
+    internals = runtime.task_internals()
+    pending = internals.TaskContext.current().pending_changes = internals.PendingChanges()
+    return pending.register_host_variables
+
+
+def with_variables(result, registered):
+    if has_template(registered):
+        raise AnsibleError("the action plugin has set a variable to a template, which hrun cannot evaluate later")
+    if registered:
+        result[VARIABLES] = {layer.name: registered[layer] for layer in sorted(registered)}
+    return result
+
+
+def has_template(value):
+    if isinstance(value, (Mapping, list)):
+        return any(map(has_template, value.values() if isinstance(value, Mapping) else value))
+    return isinstance(value, str) and runtime.template.is_trusted_as_template(value) and ("{{" in value or "{%" in value)
 
 
 def result_of(error):
     """Returns the result of an action that has failed or was skipped by raising an error."""
-    result = dict(getattr(error, "result_contribution", None) or getattr(error, "result", None) or {})
+    if hasattr(error, "as_task_result"):
+        result = error.as_task_result(runtime.task_internals().UnifiedTaskResult(is_module=False)).as_result_dict()
+        if error.omit_failed_key:  # the action has not run
+            result["skipped"] = True
+    else:
+        result = dict(getattr(error, "result_contribution", None) or getattr(error, "result", None) or {})
     result.setdefault("msg", runtime.explain(error))
     if not result.get("skipped"):
         result["failed"] = True

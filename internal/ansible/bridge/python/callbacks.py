@@ -1,7 +1,7 @@
 """Runs the callback plugins of a run, in a process that the worker supervises.
 
 A plugin may end its process in any way, or hang in it. So the worker stays outside, and says
-which plugin has done what. The parts "dispatch" and "objects" are loaded only in that process.
+which plugin has done what. The parts that call plugins are loaded only in that process.
 """
 import base64
 import io
@@ -17,6 +17,7 @@ import traceback
 import warnings
 
 import hrun_bridge
+from hrun_bridge import runtime
 
 INTERRUPT = signal.SIGVTALRM  # one that plugins are unlikely to use
 GRACE = 5  # seconds that a plugin gets to give way to it
@@ -90,9 +91,12 @@ def run(channel, request):
 def serve(channel, request, shared):
     try:
         shared.capture_output()
-        hrun_bridge.load("objects")
-        hrun_bridge.load("dispatch").serve(channel, request, shared)
+        for part in ("objects", "events", "dispatch", "rehearsal"):
+            hrun_bridge.load(part)
+        hrun_bridge.dispatch.serve(channel, request, shared, hrun_bridge.rehearsal.rehearse)
         os._exit(0)
+    except Exception as error:  # those of plugins do not come this far
+        channel.send(op="crash", error=runtime.locate(error))
     except BaseException:
         traceback.print_exc()
     finally:

@@ -1,4 +1,4 @@
-"""Loads the callback plugins, and makes the calls that Ansible would make for hrun's events."""
+"""Loads the callback plugins, and calls them."""
 import atexit
 import contextlib
 import gc
@@ -11,22 +11,22 @@ import re
 import signal
 import sys
 import threading
+import traceback
 import types
 
 from ansible import context
 from ansible.executor.task_queue_manager import TaskQueueManager
-from ansible.playbook.play_context import PlayContext
+from ansible.plugins.callback import CallbackBase
 from ansible.utils import color
 from ansible.utils.display import Display
 
-from hrun_bridge import objects, runtime
+from hrun_bridge import masking, objects, runtime
 from hrun_bridge.callbacks import INTERRUPT
+from hrun_bridge.events import Events
 from hrun_bridge.runtime import loaders
 
 LOADING = 3  # times the limit of a call, since a plugin may import much, or set up a database
 AFTER_A_HANG = 0.1
-NOTIFIES_AT_FLUSH = runtime.RELEASE >= (2, 15)
-SHOWS_INCLUDED_ROLES = runtime.RELEASE >= (2, 17)
 PRIVATE_VARIABLES = ("DJANGO_", "ARA_", "TZ")  # ARA's offline client sets these for itself
 
 HOOK = re.compile("v2_|playbook_on_|runner_on_|on_")
@@ -51,18 +51,37 @@ class Plugin:
         self.hung = set()  # the methods that are no longer called
 
 
+class Caller:
+    """Lets Ansible make a call, since it knows older names of methods, and copies the arguments."""
+
+    def __init__(self, world):
+        self._manager = TaskQueueManager(world.inventory, world.variables, world.loader, {})
+        self._manager._stdout_callback = types.SimpleNamespace(disabled=True)  # older releases keep it apart
+
+    @staticmethod
+    def prepare(instance):
+        if hasattr(instance, "_init_callback_methods"):
+            instance._init_callback_methods()
+
+    def call(self, instance, method, *args, **kwargs):
+        self._manager._callback_plugins = [instance]
+        try:
+            self._manager.send_callback(method, *args, **kwargs)
+        finally:
+            self._manager._callback_plugins = []
+
+
 class Plugins:
     """Makes calls, each within a time limit."""
 
-    def __init__(self, channel, request, shared, world):
+    def __init__(self, channel, request, shared, world, caller):
         self._channel, self._shared, self._world = channel, shared, world
         self._limit = request["limit"]
         self._pid = os.getpid()
         self._interrupted = False
         self._environment = dict(os.environ)
         self._all = []
-        self._manager = TaskQueueManager(world.inventory, world.variables, world.loader, {})
-        self._manager._stdout_callback = types.SimpleNamespace(disabled=True)  # older releases keep it apart
+        self._caller = caller
         signal.signal(INTERRUPT, self._interrupt)
         signal.signal(signal.SIGINT, signal.default_int_handler)
         for ending in (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT):  # hrun's caller may ignore them
@@ -104,6 +123,8 @@ class Plugins:
                 stream.flush()
         if os.getpid() != self._pid:  # the plugin has forked
             os._exit(_status_of(ending)[0] if ending else 0)
+        if isinstance(ending, Exception) and not _comes_from_a_plugin(ending):
+            raise ending
         if ending:
             self._stop(plugin, *_status_of(ending))
         if self._interrupted:
@@ -119,7 +140,7 @@ class Plugins:
 
         def work():
             try:
-                plugin.instance = _instance(name, enabled, stdout)
+                plugin.instance = _instance(name, enabled, stdout, self._world)
             except Exception as error:
                 self.warn(plugin, "cannot be loaded: " + runtime.explain(error))
 
@@ -130,6 +151,9 @@ class Plugins:
             self._all.append(plugin)
         return is_new
 
+    def instances(self):
+        return [plugin.instance for plugin in self._all]
+
     def may_stop_at_tasks(self):
         return any(_may_stop_at_tasks(type(plugin.instance)) for plugin in self._all)
 
@@ -137,9 +161,8 @@ class Plugins:
         """Calls a method of each plugin. If printed is set, the stdout callback gets that as its argument."""
         for plugin in self._all:
             if method not in plugin.hung:
-                self._manager._callback_plugins = [plugin.instance]
                 own = (printed,) if plugin.is_stdout and printed is not None else args
-                self._timed(plugin, method, lambda: self._manager.send_callback(method, *own, **kwargs), plugin.limit)
+                self._timed(plugin, method, lambda: self._caller.call(plugin.instance, method, *own, **kwargs), plugin.limit)
                 self._judge_changes(plugin, at_start, *watched)
 
     def set_play_context(self, play_context):
@@ -184,7 +207,6 @@ class Plugins:
             threading._shutdown()
             atexit._run_exitfuncs()
             logging.shutdown()
-            self._manager._callback_plugins = []
             self._all.clear()
             gc.collect()
             for thing in gc.get_objects():
@@ -218,7 +240,7 @@ class NoInput(io.TextIOBase):
     readline = read
 
 
-def _instance(name, enabled, stdout):
+def _instance(name, enabled, stdout, world):
     kind = loaders.callback_loader.get(name, class_only=True)
     if kind is None:
         if enabled or stdout:
@@ -229,10 +251,22 @@ def _instance(name, enabled, stdout):
     if not stdout and not is_wanted:
         return None
     instance = loaders.callback_loader.get(name)
-    if hasattr(instance, "_init_callback_methods"):
-        instance._init_callback_methods()
-    instance.set_options()
+    Caller.prepare(instance)
+    if runtime.RELEASE < (2, 21):
+        instance.set_options()
+        return instance
+    extra = world.variables.extra_vars
+    given = {key: extra[key] for key in runtime.constants.config.get_plugin_vars("callback", instance._load_name) if key in extra}
+    instance.set_options(var_options=runtime.template.Templar(loader=world.loader, variables=extra).template(given))
     return instance
+
+
+def _comes_from_a_plugin(error):
+    """Returns whether an exception or its cause has passed through a method of a callback."""
+    frames = (frame for frame, _line in traceback.walk_tb(error.__traceback__))
+    if any(isinstance(frame.f_locals.get("self"), CallbackBase) for frame in frames):
+        return True
+    return error.__cause__ is not None and _comes_from_a_plugin(error.__cause__)
 
 
 def _may_stop_at_tasks(kind):
@@ -275,113 +309,6 @@ def _status_of(error):
     return 1, str(error.code)
 
 
-class Events:
-    """Has a method for each of hrun's events."""
-
-    def __init__(self, plugins, world):
-        self._plugins, self._world, self._send = plugins, world, plugins.send
-        self._described = self._play = None
-        self._lasting = []  # the snapshots that outlive a play
-        self._tasks = {}  # those of the batch with their snapshots, by key
-        self._uuids = {}  # of the play's tasks
-        self._notified = []  # handlers with their hosts, until the flush
-        self._in_handlers = self._flushed = False
-
-    def playbook(self, message):
-        self._plugins.warn_of_late_changes()
-        self._world.update(message)
-        self._send("v2_playbook_on_start", self._world.playbook(message), at_start=True)
-        self._lasting = list(self._world.watched_at_start)
-
-    def play(self, message):
-        self._plugins.warn_of_late_changes()
-        if message.get("play"):  # or else it is a further batch
-            self._world.update(message)
-            self._described, self._uuids = message["play"], {}
-        self._tasks, self._notified, self._in_handlers, self._flushed = {}, [], False, False
-        self._world.forget_plays(self._lasting)
-        self._play = self._world.play(self._described)
-        self._world.watched = self._world.watched_at_start[-1:]
-        watched = [self._plugins.set_play_context(PlayContext(self._play))] if message["hosts"] else []
-        self._send("v2_playbook_on_play_start", self._play, at_start=True, watched=watched)
-        if not message["hosts"]:
-            self._send("v2_playbook_on_no_hosts_matched")
-
-    def _new_task(self, message):
-        task = self._world.task(self._play, message["task"])
-        objects.rename(task, message["title"])
-        task._uuid = self._uuids.setdefault(message["identity"], task._uuid)
-        return task
-
-    def task(self, message):
-        task = self._new_task(message)
-        watched = [objects.Snapshot("the task " + task.get_name(), task)]
-        self._tasks[message["key"]] = task, watched
-        is_handler = message["task"]["handler"]
-        if is_handler and not self._in_handlers and not self._flushed:
-            self._flush(lambda _host: True)
-        self._in_handlers = is_handler
-        self._flushed = self._flushed and (is_handler or message["task"]["module"] == "meta")
-        if is_handler:
-            self._send("v2_playbook_on_handler_task_start", task, watched=watched)
-        else:
-            self._send("v2_playbook_on_task_start", task, is_conditional=False, watched=watched)
-
-    def start(self, message):
-        task, watched = self._tasks[message["key"]]
-        self._send("v2_runner_on_start", self._world.host(message["host"]), task, watched=watched)
-
-    def result(self, message):
-        method = message["method"]
-        host, task = self._world.host(message["host"]), self._tasks[message["key"]][0]
-        result = objects.result(host, task, message)
-        printed = objects.result(host, task, dict(message, values=message["printed"])) if "printed" in message else None
-        if "diff" in message["values"] and method.endswith("_ok"):
-            self._send("v2_on_file_diff", result)
-        if method == "v2_runner_on_failed":
-            self._send(method, result, ignore_errors=message["ignored"] or None)
-        else:
-            self._send(method, result, printed=printed)
-
-    def notify(self, message):
-        self._notified.append((self._new_task(message), message["host"]))
-        if self._in_handlers or not NOTIFIES_AT_FLUSH:
-            self._flush(lambda _host: True)
-
-    def flush(self, message):
-        self._flushed = True
-        self._flush(lambda host: host == message["host"])
-
-    def leave(self, message):
-        self._notified = [entry for entry in self._notified if entry[1] != message["host"]]
-
-    def _flush(self, includes):
-        due = [entry for entry in self._notified if includes(entry[1])]
-        self._notified = [entry for entry in self._notified if not includes(entry[1])]
-        for handler, host in due:
-            self._send("v2_playbook_on_notify", handler, self._world.host(host))
-
-    def include(self, message):
-        hosts = [self._world.host(name) for name in message["hosts"]]
-        included = objects.included_file(self._tasks[message["key"]][0], message, hosts)
-        if SHOWS_INCLUDED_ROLES or not included._is_role:
-            self._send("v2_playbook_on_include", included)
-
-    def halt(self, message):
-        """Ansible says it twice for max_fail_percentage. Only older releases say it for any_errors_fatal."""
-        times = 2 if message["percentage"] else int(runtime.RELEASE < (2, 17))
-        for _ in range(times):
-            self._send("v2_playbook_on_no_hosts_remaining")
-
-    def stats(self, message):
-        printed = objects.stats(dict(message, custom=message["printed"])) if "printed" in message else None
-        self._send("v2_playbook_on_stats", objects.stats(message), printed=printed)
-        self._plugins.warn_of_late_changes()
-
-    def wait(self, _message):
-        pass
-
-
 class Inbox:
     """Reads hrun's messages in a thread, since the answer to a question may be behind many events."""
 
@@ -393,10 +320,13 @@ class Inbox:
         threading.Thread(target=self._read, daemon=True).start()
 
     def _read(self):
-        with contextlib.suppress(OSError):
+        try:
             for message in iter(self._channel.receive, None):
                 (self._answers if message["op"] == "variables" else self.events).put(message)
-        os._exit(1)
+        except Exception as error:
+            self._channel.send(op="crash", error=runtime.locate(error))
+        finally:
+            os._exit(1)
 
     def host_variables(self, host):
         with self._asking:
@@ -423,11 +353,23 @@ def set_up(request):
     color.ANSIBLE_COLOR = request["color"]
 
 
-def serve(channel, request, shared):
+@contextlib.contextmanager
+def reporting(channel, what):
+    """Reports an exception of the bridge itself, after which the run and the plugins go on."""
+    try:
+        yield
+    except Exception as error:
+        channel.send(op="fault", text=what, error=runtime.locate(error))
+
+
+def serve(channel, request, shared, rehearse):
     set_up(request)
+    masking.read_input_files()
     inbox = Inbox(channel)
     world = objects.World(request, inbox.host_variables)
-    plugins = Plugins(channel, request, shared, world)
+    caller = Caller(world)
+    rehearse(request, caller)
+    plugins = Plugins(channel, request, shared, world, caller)
     events = Events(plugins, world)
     with contextlib.suppress(Stop):
         has_stdout = bool(request["stdout"]) and plugins.load(request["stdout"], True, True)
@@ -435,11 +377,13 @@ def serve(channel, request, shared):
             plugins.load(name, name in (request["enabled"] or ()), False)
         channel.send(op="loaded", stdout=has_stdout, lockstep=plugins.may_stop_at_tasks())
         for message in iter(inbox.events.get, {"op": "end"}):
-            getattr(events, message["op"])(message)
+            with reporting(channel, message.get("method", message["op"])):
+                getattr(events, message["op"])(message)
             shared.send_output()
             if message["op"] == "wait":
                 channel.send(op="idle")
-    with contextlib.suppress(Stop):
+            channel.send_secrets()
+    with contextlib.suppress(Stop), reporting(channel, "end"):
         plugins.finish()
     shared.send_output()
     channel.send(op="finished")

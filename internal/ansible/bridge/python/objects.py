@@ -31,7 +31,7 @@ from hrun_bridge import runtime
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
 EVALUATED = ("name", "hosts")  # the keywords of a play that may hold what a host has said
-Result = getattr(task_result, "_RawTaskResult", None) or task_result.TaskResult
+STATUS = ("changed", "failed", "skipped", "unreachable")
 
 
 class Snapshot:
@@ -345,7 +345,22 @@ def result(host, started, message):
             part["_ansible_item_label"] = item
         if runtime.TAGS_TRUST:
             _adapt(part, message["why"])
-    return Result(host, task, values, _fields(task))
+    if runtime.UNIFIES_RESULTS:
+        return runtime.task_internals().HostTaskResult(host=host, task=task, utr=_unified(values, message["loops"]))
+    kind = task_result._RawTaskResult if runtime.TAGS_TRUST else task_result.TaskResult
+    return kind(host, task, values, _fields(task))
+
+
+def _unified(values, loops):
+    """Returns the object for a result. Ansible gets only the status, so that it converts no other value."""
+    rest = dict(values)
+    status = {key: bool(rest.pop(key, False)) for key in STATUS}
+    status.update(exception=rest.pop("exception", None), msg=rest.get("msg"))
+    unified = runtime.task_internals().UnifiedTaskResult.from_action_result_dict(status)
+    if loops:
+        unified.loop_results = [_unified(item, False) for item in rest.pop("results")]
+    unified.result_data.update(rest)
+    return unified
 
 
 def _adapt(values, why):

@@ -24,9 +24,16 @@ type Process struct {
 	// that has the same settings, it is taken over. It may be nil.
 	Earlier *Process
 
-	mu     sync.Mutex
-	server *server
-	lent   bool // another process has taken over the server, and ends it
+	// Warn gets a labeled warning about the installed release. It may be nil.
+	Warn func(string)
+
+	trying   sync.Mutex
+	verdicts map[Part]error // see [Process.Try]
+
+	mu           sync.Mutex
+	firstScratch string // of the first server, which has the callbacks; see ara.py
+	server       *server
+	lent         bool // another process has taken over the server, and ends it
 }
 
 // Preparation tells the server what a worker will be asked for.
@@ -61,10 +68,11 @@ func (p *Process) Fork(ctx context.Context, prepared Preparation) (*Worker, erro
 	if err != nil {
 		return nil, err
 	}
-	s, err := start(ctx, core, p.Settings.Config, p.Settings.environment())
+	s, err := start(ctx, core, p.Settings.Config, p.firstScratch, p.Settings.environment())
 	if err != nil {
 		return nil, err
 	}
+	p.warnIfUntested(s.release)
 	p.use(s)
 	return s.fork(prepared)
 }
@@ -72,6 +80,9 @@ func (p *Process) Fork(ctx context.Context, prepared Preparation) (*Worker, erro
 func (p *Process) use(s *server) {
 	p.server = s
 	p.lent = false
+	if s != nil && p.firstScratch == "" {
+		p.firstScratch = s.scratch
+	}
 	if s != nil && p.Started != nil {
 		p.Started(s.stop)
 	}

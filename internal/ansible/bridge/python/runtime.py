@@ -7,6 +7,7 @@ import inspect
 import os
 import sys
 import tempfile
+import traceback
 from collections.abc import Mapping
 
 from hrun_bridge import settings
@@ -22,6 +23,7 @@ RELEASE = tuple(int(part) for part in version.split(".")[:2])
 if RELEASE < (2, 14):
     sys.exit("ansible-core %s is too old; install 2.14 or later" % version)
 TAGS_TRUST = RELEASE >= (2, 19)  # only marked text is a template; before, all but marked text was
+UNIFIES_RESULTS = RELEASE >= (2, 21)  # a result is an object; before, it was a dict
 
 # Ansible reads the same ansible.cfg as hrun. It has no name for none.
 with tempfile.NamedTemporaryFile(suffix=".cfg") as empty:
@@ -130,11 +132,15 @@ def evaluate(templar, expression, names):
     return kept[0]
 
 
+def task_internals():
+    return importlib.import_module("ansible._internal._task")
+
+
 def task_context(task, host):
     """Returns the context in which newer releases expect an action to run."""
     if not TAGS_TRUST:
         return contextlib.nullcontext()
-    context = importlib.import_module("ansible._internal._task").TaskContext
+    context = task_internals().TaskContext
     if not hasattr(context, "create"):
         return context(task)
     named = {"host_name": host} if "host_name" in inspect.signature(context.create).parameters else {}
@@ -195,6 +201,12 @@ def explain(error):
             texts.append(text)
         error = error.__cause__
     return ": ".join([text.rstrip(".") for text in texts[:-1]] + texts[-1:])
+
+
+def locate(error):
+    """Returns the message of an unexpected exception, with its type and its place."""
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return "%s: %s (%s, line %s)" % (type(error).__name__, explain(error), frame.filename, frame.lineno)
 
 
 def message_of(summary):

@@ -36,6 +36,7 @@ type server struct {
 	control *net.UnixConn
 	stderr  tail
 	ended   chan struct{}
+	release ansiblecore.Release
 	scratch string // Ansible's temporary directory
 	retired atomic.Bool
 	kept    atomic.Bool // see [Worker.Keep]
@@ -48,7 +49,7 @@ type server struct {
 var errGone = errors.New("the bridge to ansible-core has ended")
 
 // setup returns the script and its settings, for the server's standard input.
-func setup(core *ansiblecore.Installation, config string) ([]byte, error) {
+func setup(core *ansiblecore.Installation, config, firstScratch string) ([]byte, error) {
 	parts := map[string]string{}
 	names, _ := fs.Glob(script, "*.py")
 	for _, name := range names {
@@ -58,12 +59,12 @@ func setup(core *ansiblecore.Installation, config string) ([]byte, error) {
 	if info, err := os.Stat(config); err != nil || !info.Mode().IsRegular() {
 		config = ""
 	}
-	return json.Marshal(map[string]any{"parts": parts, "settings": map[string]string{"package": core.Package, "config": config}})
+	return json.Marshal(map[string]any{"parts": parts, "settings": map[string]string{"package": core.Package, "config": config, "first_scratch": firstScratch}})
 }
 
 // start returns a server that has imported ansible-core.
-func start(ctx context.Context, core *ansiblecore.Installation, config string, env []string) (*server, error) {
-	input, err := setup(core, config)
+func start(ctx context.Context, core *ansiblecore.Installation, config, firstScratch string, env []string) (*server, error) {
+	input, err := setup(core, config, firstScratch)
 	if err != nil {
 		return nil, err
 	}
@@ -89,15 +90,23 @@ func start(ctx context.Context, core *ansiblecore.Installation, config string, e
 	}()
 
 	defer context.AfterFunc(ctx, func() { control.Close() })()
-	var hello struct{ Scratch string }
+	var hello struct {
+		Version ansiblecore.Release
+		Scratch string
+	}
 	line, err := bufio.NewReader(control).ReadBytes('\n')
 	if err != nil || json.Unmarshal(line, &hello) != nil {
 		s.stop()
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return nil, fmt.Errorf("the ansible-core in %s does not start%s", core.Bin, s.stderr.lastLine())
+		why := s.stderr.lastLine()
+		if core.Release().IsUntested() {
+			why += "; " + ansiblecore.Advice
+		}
+		return nil, fmt.Errorf("the ansible-core in %s does not start%s", core.Bin, why)
 	}
+	s.release = hello.Version
 	s.scratch = hello.Scratch
 	return s, nil
 }

@@ -14,7 +14,7 @@ import traceback
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
-from hrun_bridge import action, callbacks, runtime, templating, varsplugins
+from hrun_bridge import action, callbacks, masking, runtime, selftest, templating, varsplugins
 from hrun_bridge.channel import Channel, Refused
 from hrun_bridge.runtime import loaders
 
@@ -27,6 +27,7 @@ HANDLERS = {
     "test": templating.run,
     "lookup": templating.run,
     "own": templating.is_own,
+    "selftest": selftest.run,
     "vars": varsplugins.run,
 }
 
@@ -71,7 +72,7 @@ def next_request(control):
 
 def prepare(request):
     """Loads what a worker will need, so that later ones inherit it."""
-    if request["op"] == "vars":  # its worker has playbooks of its own
+    if request["op"] in ("vars", "selftest"):  # their workers do not use the playbooks of the run
         return
     runtime.search(request["owners"] or [], request["playbooks"] or [])
     with contextlib.suppress(Exception):  # the worker fails in the same way, and says so
@@ -93,7 +94,7 @@ def work(messages, life):
         os.set_inheritable(messages, False)
         os.set_inheritable(life, False)
         threading.Thread(target=end_with, args=(life,), daemon=True).start()
-        channel = Channel(socket.socket(fileno=messages))
+        channel = Channel(socket.socket(fileno=messages), masking.take)
         for request in iter(channel.receive, None):
             channel.send(op="done", **answer(channel, request))
     except Exception:
@@ -113,7 +114,6 @@ def answer(channel, request):
     except (AnsibleError, Refused) as error:
         reply = {"error": runtime.explain(error), "undefined": isinstance(error, AnsibleUndefinedVariable)}
     except Exception as error:
-        frame = traceback.extract_tb(error.__traceback__)[-1]
-        reply = {"error": "%s: %s (%s, line %s)" % (type(error).__name__, runtime.explain(error), frame.filename, frame.lineno)}
+        reply = {"error": runtime.locate(error)}
     reply["warnings"], runtime.warnings[:] = list(dict.fromkeys(runtime.warnings)), []
     return reply

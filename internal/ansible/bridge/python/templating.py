@@ -3,7 +3,7 @@ import re
 
 from ansible.errors import AnsibleError
 
-from hrun_bridge import runtime
+from hrun_bridge import ara, masking, runtime
 from hrun_bridge.runtime import loaders
 from hrun_bridge.values import from_wire, to_wire
 
@@ -21,10 +21,16 @@ def run(channel, request):
     loader = runtime.data_loader(channel, request["basedir"])
     templar = runtime.template.Templar(loader=loader, variables=runtime.variables(channel))
     names = {"hrun_" + part: from_wire(request[part], channel) for part in ("subject", "positional", "named")}
+    masking.register(request["secrets"] or [])
+    if request["op"] == "lookup" and request["name"].endswith("ara_api"):
+        loaders.lookup_loader.get(request["name"], class_only=True)
+        ara.provide()
     try:
-        return {"value": to_wire(runtime.evaluate(templar, EXPRESSIONS[request["op"]] % request["name"], names))}
+        value = to_wire(runtime.evaluate(templar, EXPRESSIONS[request["op"]] % request["name"], names))
     finally:
         loader.cleanup_all_tmp_files()
+    masking.note_documents(request["name"], value)
+    return {"value": value}
 
 
 def is_own(_channel, request):

@@ -18,7 +18,7 @@ def run(channel, request):
     if _session is None:
         _session = Session(channel, request["setup"])
     _session.entities.update(request["groups"] or [], request["hosts"] or [])
-    return {"answers": _session.ask(request["stage"], request["path"], request["entities"])}
+    return {"answers": _session.ask(request["stage"], request["path"], request["entities"]), "missing": _session.missing}
 
 
 class Session:
@@ -42,6 +42,7 @@ class Session:
         dispatcher.vars_loader = self
         self._loader = runtime.data_loader(self._witness.listening(channel), setup["basedir"])
         self.entities = Entities(self._witness)
+        self.missing = []
         self._check(setup["enabled"] or [], setup["basedir"])
 
     def _check(self, enabled, path):
@@ -54,8 +55,7 @@ class Session:
             if file and runtime.is_ansibles(file) and file not in chosen:
                 raise AnsibleError("hrun cannot run the vars plugins of ansible-core %s" % runtime.version)
             if not file:
-                unless = "" if "." in name else ", unless a role has it"
-                runtime.warnings.append("vars_plugins_enabled lists %s, which is not installed%s" % (name, unless))
+                self.missing.append(name)
 
     def __getattr__(self, name):
         return getattr(self._plugins, name)

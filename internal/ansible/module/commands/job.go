@@ -126,9 +126,17 @@ if [ -f "$f" ]; then ` + action + "; fi"})
 		return result, nil
 	}
 	ended, err := readJob(job, boot)
+	secrets, _ := jinja.List(ended[newSecrets])
+	for _, secret := range secrets {
+		c.Conceal(fmt.Sprint(secret))
+	}
+	delete(ended, newSecrets)
 	maps.Copy(result, ended)
 	return result, err
 }
+
+// newSecrets is the key under which a module of ansible-core 2.22 or later lists the secrets in its result.
+const newSecrets = "_ansible_new_secrets"
 
 // readJob returns the result in a job's file, given the host's current boot ID.
 func readJob(job, boot string) (module.Result, error) {

@@ -1,0 +1,6 @@
+from hidden import hide
+
+
+class FilterModule:
+    def filters(self):
+        return {"hide": hide}
