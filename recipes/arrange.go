@@ -123,7 +123,8 @@ func (h *Host) arrange(scope string) {
 	count := counted(ids)
 	canExpand := !h.expanding && program.BuildOf(h.play.Context()).OrderScope == ""
 	for i, c := range calls {
-		if c.branch != nil && count[ids[i]] > 1 && canExpand { // only their functions differ
+		// Only their functions differ. This play will run, so made-up results must not set anything.
+		if c.branch != nil && count[ids[i]] > 1 && canExpand && c.branch.pure {
 			ids[i] += identity.SumOfSet(h.likelyWork(c.branch).Texts)
 		}
 	}

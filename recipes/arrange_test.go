@@ -67,3 +67,24 @@ func TestVariantsInAnotherOrderShareTheirStages(t *testing.T) {
 		t.Errorf("%d stages, want 2", len(stages))
 	}
 }
+
+func TestBuildForAPlanSetsNoVariable(t *testing.T) {
+	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Order = &identity.Order{} })
+	changed := map[string]bool{}
+	recipes.Must(recipes.BuildContext(ctx, nil, nil, nil, recipeFunc(func(p *recipes.Play) error {
+		p.Stage("s", []inventory.Host{{Name: "a"}}, recipes.RoleFunc(func(h *recipes.Host) error {
+			shared := h.Task(note{Name: "shared"})
+			for _, name := range []string{"x", "y"} {
+				h.After(shared, func(_ *recipes.Host, r recipes.Result) error {
+					changed[name] = changed[name] || r.Changed
+					return nil
+				})
+			}
+			return nil
+		}))
+		return nil
+	})))
+	if len(changed) > 0 {
+		t.Errorf("made-up results have set %v", changed)
+	}
+}

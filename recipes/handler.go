@@ -45,7 +45,7 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 		return hd
 	}
 	hd := &Handler{Name: name, Action: do}
-	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, declaration{hd, program.CallSite()})
+	h.Handlers, h.declared = append(h.Handlers, hd), append(h.declared, declaration{hd, program.PlaceFor(h, program.CallSite())})
 	return hd
 }
 

@@ -98,7 +98,7 @@ func (h *Host) AddError(err error) {
 }
 
 func (h *Host) addErrorAt(caller program.Caller, err error) {
-	h.AddError(&program.PlacedError{Caller: caller, Err: err})
+	h.AddError(&program.PlacedError{Caller: program.PlaceFor(h, caller), Err: err})
 }
 
 // Do appends tasks that describe the host's state, in order. Two roles can require the
@@ -182,6 +182,7 @@ func (h *Host) accepts(t tasks.Task, caller program.Caller) bool {
 }
 
 func (h *Host) append(w Work) {
+	w.caller = program.PlaceFor(h, w.caller)
 	if deferred, ok := w.Task.(Deferred); ok {
 		w.Task = deferred.revealed(h.play)
 	}

@@ -147,7 +147,7 @@ func (l *lowering) step(w Work) *program.Step {
 	case program.Flow:
 		s.Kind, s.Flow = program.Stream, l.flow(t, w)
 	case Deferred:
-		s.Query = &program.Query{From: t.From, Source: t.Source, Unless: t.Unless, Resolve: t.resolve}
+		s.Query = &program.Query{From: t.From, Source: t.Source, Unless: t.Unless, Resolve: l.resolver(t, w)}
 	default:
 		s.Task = t
 	}
@@ -192,6 +192,9 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 		if err != nil {
 			return program.Expansion{}, err
 		}
+		if b.setter != nil {
+			b.setter.Got.Store(new(r))
+		}
 		work, e, err := l.host.expand(b, result, l.stage.Tags)
 		if err == nil {
 			e.Steps = l.steps(work)
@@ -205,6 +208,17 @@ func markers(handlers []*Handler) (all []program.Marker) {
 		all = append(all, hd.marker())
 	}
 	return all
+}
+
+// resolver keeps the answers, so that a later build can show what it would make of them.
+func (l *lowering) resolver(d Deferred, w Work) func([]program.Answer) (tasks.Task, []sh.Secret, error) {
+	h := l.host
+	return func(answers []program.Answer) (tasks.Task, []sh.Secret, error) {
+		if h.play != nil {
+			program.OutlineOf(h.play.Context()).Answers.Store(h.keyOf(w), answers)
+		}
+		return d.resolve(answers)
+	}
 }
 
 // resolve builds and validates the task.

@@ -80,8 +80,8 @@ func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*opti
 		}
 		s := identity.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
 		s.StageNumber = h.stage
-		_, deferred := w.Task.(Deferred)
-		s.Opaque = deferred || w.branch != nil
+		s.Made = h.madeBy(w)
+		s.Opaque = s.Made != nil || w.branch != nil
 		if o := w.options; o != nil {
 			s.Name = o.name
 			s.Tags = fmt.Sprint(stageTags, w.tags)
@@ -108,6 +108,28 @@ func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*opti
 		steps = append(steps, s)
 	}
 	return steps, named
+}
+
+// keyOf finds the same work in another build.
+func (h *Host) keyOf(w Work) string {
+	return identity.Sum(h.Name, w.caller.Short(), w.content().Timeless().Sum())
+}
+
+// madeBy implements [identity.Step.Made].
+func (h *Host) madeBy(w Work) func(map[any]any) (identity.Content, bool) {
+	d, deferred := w.Task.(Deferred)
+	if !deferred {
+		return nil
+	}
+	return func(all map[any]any) (identity.Content, bool) {
+		answers, asked := all[h.keyOf(w)].([]program.Answer)
+		if !asked {
+			return identity.Content{}, false
+		}
+		defer func() { _ = recover() }() // the run has reported it
+		t, _, err := d.resolve(answers)
+		return identity.Of(t), err == nil
+	}
 }
 
 // likelyWork returns what a branch adds for the usual results.
@@ -147,7 +169,7 @@ func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []iden
 	work, _, _ := h.expand(b, r, stageTags) // the run has reported any error
 	for _, w := range unmerged(work) {
 		if isTask(w) && !w.debug && !w.repeat {
-			all = append(all, identity.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}})
+			all = append(all, identity.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}, Made: h.madeBy(w)})
 		}
 	}
 	return all

@@ -65,11 +65,11 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 		if s.host != h && !h.expanding { // its stage may have run
 			s.options.followed = true
 		}
-		if h.play != nil && !h.expanding {
-			h.AddError(h.play.checkCaptured(b.caller))
-		}
 		if h.play != nil && h.play.onceStage(s) != nil {
 			b.then = h.play.withSharedResult(s, then)
+		}
+		if h.play != nil && !h.expanding {
+			h.checkCaptured(b)
 		}
 		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b, caller: b.caller})
 	}
@@ -98,6 +98,9 @@ type branch struct {
 	place, within string
 	source        Work // of the step
 	caller        program.Caller
+
+	pure   bool            // its source shows that it only adds work
+	setter *program.Setter // may be nil
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

@@ -168,11 +168,11 @@ func migrations(check sh.Script, names ...string) recipes.RoleFunc {
 	}
 }
 
-func TestRandomValueAfterADeferredTaskWarns(t *testing.T) {
+func TestRandomValueAfterADeferredTaskIsRefused(t *testing.T) {
 	t.Parallel()
-	for warns, draw := range map[bool]func() string{true: rand.Text, false: func() string { return "fixed" }} {
+	for refused, draw := range map[bool]func() string{true: rand.Text, false: func() string { return "fixed" }} {
 		l := newLab(t, "a")
-		rec, _ := l.succeeds(false, func(p *recipes.Play) error {
+		_, _, err := l.recorded(false, func(p *recipes.Play) error {
 			write := l.word("a", "token", draw())
 			resolve := func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{Task: write}, nil }
 			var step recipes.Step
@@ -184,8 +184,8 @@ func TestRandomValueAfterADeferredTaskWarns(t *testing.T) {
 			}
 			return nil
 		})
-		if strings.Contains(fmt.Sprint(rec.warnings()), "a deferred task has run") != warns {
-			t.Errorf("warnings: %q", rec.warnings())
+		if strings.Contains(fmt.Sprint(err), "would use the new ones") != refused || (err != nil) != refused {
+			t.Errorf("error: %v", err)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func (a *artifact) write(name, text string) {
@@ -135,4 +136,53 @@ func TestLocalFileThatIsMadeOverSSH(t *testing.T) {
 		})
 	}
 	a.expectStale(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalTreeThatIsReadOutsideBuild(t *testing.T) {
+	for name, c := range map[string]struct {
+		script          sh.Script
+		filtered, stale bool
+	}{
+		"touched":           {script: "touch dist/app"},
+		"cleaned":           {script: "rm -r dist"},
+		"edited":            {script: "echo three >dist/app", stale: true},
+		"added to":          {script: "touch dist/new", stale: true},
+		"edited, in a part": {script: "echo three >dist/app", filtered: true, stale: true},
+		"outside the part":  {script: "echo more >dist/log; touch dist/log.1", filtered: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var entries []file.Entry
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run(c.script), file.Tree{Path: a.dir + "/out", Entries: entries}) })
+			})
+			a.write("dist/app", "one")
+			a.write("dist/log", "")
+			entries = recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))
+			if c.filtered {
+				entries = entries[:1]
+			}
+			if c.stale {
+				a.expectStale(a.client.Apply(t.Context(), a))
+			} else {
+				a.expectShipped(a.client.Apply(t.Context(), a))
+			}
+		})
+	}
+}
+
+func TestLocalFileThatIsOldOnPurpose(t *testing.T) {
+	var source file.Source
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Upload{Path: a.dir + "/out/app", Source: source}) })
+	})
+	a.write("dist/app", "one")
+	source = recipes.Must(file.Local(a.dir + "/dist/app"))
+	a.write("dist/app", "three")
+	_, err := a.client.Apply(t.Context(), a)
+	if err == nil || !strings.Contains(err.Error(), "file.Source{Text: source.Text}") {
+		t.Errorf("error: %v", err)
+	}
+	source = file.Source{Text: source.Text}
+	a.expectShipped(a.client.Apply(t.Context(), a))
 }

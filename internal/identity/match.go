@@ -27,6 +27,10 @@ type Step struct {
 	// Added returns what that function adds for the real result, if the facts have it.
 	Added func(facts map[string]map[string]string) []Step
 
+	// Made returns the task that a deferred one makes from the answers that it has had in an earlier build,
+	// or false. It is nil for other steps.
+	Made func(answers map[any]any) (Content, bool)
+
 	sums *[4]string // see [Print.Sums]
 }
 

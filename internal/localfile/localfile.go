@@ -6,56 +6,42 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"reflect"
 	"sync"
 )
 
-// Origin is a path and what was read from it. The zero value is that of data from anywhere else.
+// Origin is a path and what was read from it. For a directory, that is its [Listing].
 type Origin struct{ Path, SHA256 string }
 
-// Hook gives hrun the origin of an exported type that embeds it, without adding to that type's API.
-type Hook struct{ from Origin }
-
-// NewHook returns a hook for the origin.
-func NewHook(o Origin) Hook { return Hook{o} }
-
-func (h Hook) hookedOrigin() Origin { return h.from }
-
-// OriginOf returns the origin of a value that embeds a [Hook].
-func OriginOf(v interface{ hookedOrigin() Origin }) Origin { return v.hookedOrigin() }
-
-// Equal is like ==, but ignores origins, and is false for values that cannot be compared.
-func Equal(a, b any) bool {
-	return reflect.TypeOf(a) == reflect.TypeOf(b) && equal(reflect.ValueOf(a), reflect.ValueOf(b))
-}
-
-func equal(a, b reflect.Value) bool {
-	if a.Kind() != reflect.Struct {
-		return a.Comparable() && a.Equal(b)
-	}
-	for i := range a.NumField() {
-		if a.Type() != reflect.TypeFor[Hook]() && !equal(a.Field(i), b.Field(i)) {
-			return false
-		}
-	}
-	return true
-}
-
-// Digests reads a path only once as long as its metadata stay the same, however many hosts ask.
+// Digests reads a file only once as long as its metadata stay the same, however many hosts ask.
 // It is safe for concurrent use.
 type Digests struct{ byStamp sync.Map }
 
 // Changed reports whether the path has other content now. One that cannot be read any more has
-// not changed, since a program may remove its temporary files.
+// not changed, since a program may remove its temporary files. Nor has a directory that is empty now.
 func (d *Digests) Changed(o Origin) bool {
 	info, err := os.Stat(o.Path)
+	if err == nil && info.IsDir() {
+		now, err := List(o.Path)
+		return err == nil && now.size > 0 && now.SHA256 != o.SHA256
+	}
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	stamp := fmt.Sprint(info.Sys()) // with the inode and its last change, since a build may keep the modification time
 	read, _ := d.byStamp.LoadOrStore(stamp, sync.OnceValues(func() (string, error) { return digest(o.Path) }))
 	now, err := read.(func() (string, error))()
-	return err == nil && now != o.SHA256
+	return err == nil && now != o.SHA256 && !isOutput(info)
+}
+
+// isOutput reports whether this process prints to the file. A tree that holds the run's log could never be sent.
+func isOutput(file os.FileInfo) bool {
+	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
+		info, err := stream.Stat()
+		if err == nil && os.SameFile(info, file) {
+			return true
+		}
+	}
+	return false
 }
 
 func digest(path string) (string, error) {

@@ -21,7 +21,23 @@ func CallSite() Caller {
 	if runtime.Callers(3, pc[:]) == 0 {
 		return 0
 	}
-	offset := int64(pc[0]) - int64(anchor())
+	return callerAt(pc[0])
+}
+
+// UserSite returns the innermost call on the stack that is not hrun's own.
+func UserSite() Caller {
+	var stack [32]uintptr
+	for _, pc := range stack[:runtime.Callers(2, stack[:])] {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		if !isOwn(frame.Function) && !isStandard(frame.Function) {
+			return callerAt(pc)
+		}
+	}
+	return 0
+}
+
+func callerAt(pc uintptr) Caller {
+	offset := int64(pc) - int64(anchor())
 	if offset < math.MinInt32 || offset > math.MaxInt32 { // in a plugin
 		return 0
 	}

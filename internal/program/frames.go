@@ -14,18 +14,23 @@ func RecipeFrames(stack string) string {
 	found := false
 	for lines := range slices.Chunk(slices.Collect(strings.Lines(stack)), 2) {
 		function, frame := lines[0], strings.Join(lines, "")
-		name, inModule := strings.CutPrefix(function, module)
 		switch {
-		case !inModule || strings.HasPrefix(name, "examples/") || strings.Contains(name, "_test."):
+		case !isOwn(function):
 			kept += frame
 			found = found || !isStandard(function)
 		case kept == "":
 			kept = frame
-		case found && strings.HasPrefix(name, "recipes."):
+		case found && strings.HasPrefix(function, module+"recipes."):
 			own = kept
 		}
 	}
 	return own
+}
+
+// isOwn reports whether a frame is from hrun, but not from an example or a test.
+func isOwn(function string) bool {
+	name, inModule := strings.CutPrefix(function, module)
+	return inModule && !strings.HasPrefix(name, "examples/") && !strings.Contains(name, "_test.")
 }
 
 // isStandard reports whether a frame is from a part of Go's library that hrun calls during a build.

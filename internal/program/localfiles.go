@@ -19,3 +19,7 @@ func AwaitedFile(fact string) string {
 	}
 	return rest[:max(0, strings.LastIndex(rest, " ("))]
 }
+
+// LocalWatcher is a [Driver] that counts the steps of the run that have changed the control node, or a
+// container on it.
+type LocalWatcher interface{ LocalChanges() int64 }

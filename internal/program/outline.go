@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"encoding/json"
+	"sync"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/identity"
@@ -15,6 +16,9 @@ type Outline struct {
 	Hides func() bool // reports whether a step has [identity.Step.Hidden]
 
 	Repeats bool // it has a step with [Step.Repeat]
+
+	Setters []*Setter
+	Answers sync.Map // of the deferred tasks that a run has reached, for [identity.Step.Made]
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.

@@ -1,12 +1,18 @@
 package playbook_test
 
 import (
+	"bytes"
+	"context"
 	"crypto/rand"
+	"io"
 	"testing"
 
 	"github.com/hrun-dev/hrun/files"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -47,4 +53,48 @@ func TestGoRoleThatChangesItsLocalFile(t *testing.T) {
 			l.expect(l.read("a/app"), "new")
 		})
 	}
+}
+
+// otherMachine is a local connection whose shells read their boot ID from a file.
+type otherMachine struct {
+	transport.Conn
+	boot string
+}
+
+func (m otherMachine) Dial(ctx context.Context, h inventory.Host) (_ transport.Conn, err error) {
+	m.Conn, err = local.Dialer{}.Dial(ctx, h)
+	return m, err
+}
+
+func (m otherMachine) Shell(ctx context.Context) (*transport.Shell, error) {
+	shell, err := m.Conn.Shell(ctx)
+	if err == nil {
+		shell.Stdin = otherBoot{shell.Stdin, m.boot}
+	}
+	return shell, err
+}
+
+type otherBoot struct {
+	io.WriteCloser
+	file string
+}
+
+func (b otherBoot) Write(script []byte) (int, error) {
+	_, err := b.WriteCloser.Write(bytes.ReplaceAll(script, []byte("/proc/sys/kernel/random/boot_id"), []byte(b.file)))
+	return len(script), err
+}
+
+func TestGoRoleWhoseTemplateIsEditedDuringTheRun(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("host_vars/a.yml", "{ansible_connection: ssh, ansible_host: 127.0.0.1}")
+	l.load()
+	l.options.Dialers = transport.ByKind{inventory.SSH: otherMachine{boot: l.write("boot", "0f0f0f0f-0f0f-0f0f-0f0f-0f0f0f0f0f0f\n")}}
+	path := l.write("template", "old")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		h.Do(command.Run{Name: "meanwhile, the user edits it", Script: "echo new | " + sh.Cmd("tee", path)})
+		h.Do(file.Content{Path: s.Dir + "/app", Body: recipes.Must(files.RenderFile(path, nil))})
+		return nil
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app"), "old")
 }

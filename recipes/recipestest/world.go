@@ -26,7 +26,8 @@ type World struct {
 	play *recipes.Play                // as far as a run has built it
 	work func() map[[2]string][]place // by host and name; only tests that name a task need it
 
-	rebuild program.Rebuild[*recipes.Play] // nil unless the play depends on results
+	rebuild program.Rebuild[*recipes.Play] // nil unless the play may depend on results
+	whole   bool                           // the first play has all stages, so later builds are only compared with it
 	stages  []*recipes.Stage               // of all builds
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
@@ -71,7 +72,8 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
-	if len(play.Needs()) > 0 {
+	w.whole = len(play.Needs()) == 0
+	if !w.whole || len(program.OutlineOf(play.Context()).Setters) > 0 {
 		w.rebuild = program.RebuildOf[*recipes.Play](program.BuildOf(play.Context()))
 	}
 	w.adopt(play)
@@ -99,8 +101,11 @@ func (w *World) adopt(play *recipes.Play) {
 
 // extend builds the play again during a run.
 func (w *World) extend(results map[string]map[string]string) (*recipes.Play, error) {
+	if w.whole && len(results) == 0 {
+		return w.play, nil
+	}
 	play, err := w.rebuild(results)
-	if err == nil {
+	if err == nil && !w.whole {
 		w.adopt(play)
 	}
 	return play, err

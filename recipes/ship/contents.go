@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks"
@@ -30,6 +31,19 @@ type entry struct {
 	mode   fs.FileMode
 	source file.Source
 	target string
+	within *localfile.Listing // of [Service.Directory]; nil if it is from elsewhere
+}
+
+// hook lets the entry's task fail if the local files have changed since.
+func (e entry) hook() localfile.Hook {
+	origins := localfile.OriginsOf(e.source)
+	if large := e.source.File; large.Path != "" {
+		origins = append(origins, localfile.Origin{Path: large.Path, SHA256: large.SHA256})
+	}
+	if e.within != nil {
+		origins = append(origins, e.within.Origin)
+	}
+	return localfile.NewHook(origins...)
 }
 
 // contentsFor reads the local files once for all hosts of an architecture.
@@ -82,6 +96,7 @@ func (c *contents) add(name string, e entry) error {
 }
 
 func (c *contents) addDirectory(dir string) error {
+	listing, _ := localfile.List(dir) // the walk has the same error
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -93,6 +108,7 @@ func (c *contents) addDirectory(dir string) error {
 		if err != nil {
 			return err
 		}
+		e.within = listing
 		return c.add(name, e)
 	})
 }
@@ -139,11 +155,13 @@ func (c contents) tasks(dir string) []tasks.Task {
 	for _, name := range slices.Sorted(maps.Keys(c.entries)) {
 		e := c.entries[name]
 		if e.source.File.Path == "" {
-			tree.Entries = append(tree.Entries, file.Entry{Name: name, Mode: e.mode, Body: e.source.Text, Target: e.target})
+			small := file.Entry{Name: name, Mode: e.mode, Body: e.source.Text, Target: e.target}
+			localfile.Set(&small, e.hook())
+			tree.Entries = append(tree.Entries, small)
 			continue
 		}
 		task := file.Upload{Path: dir + "/" + name, Source: e.source, Mode: e.mode, Owner: root}
-		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256})
+		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256, Hook: e.hook()})
 	}
 	return append([]tasks.Task{tree}, uploads...)
 }
@@ -153,6 +171,8 @@ func (c contents) tasks(dir string) []tasks.Task {
 type upload struct {
 	fileTask
 	Digest string `definition:"instead"`
+
+	localfile.Hook `definition:"-" digest:"-"`
 }
 
 type fileTask interface {

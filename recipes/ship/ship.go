@@ -70,6 +70,7 @@ var _ recipes.Role = Service{}
 
 // On adds the service's tasks. It compiles Package, so that an error there fails the build of the play.
 func (s Service) On(h *recipes.Host) error {
+	defer program.AddFrom(h, program.UserSite())()
 	s.Settle = cmp.Or(s.Settle, 3*time.Second)
 	s.Within = cmp.Or(s.Within, defaultWithin)
 	s.Keep = cmp.Or(s.Keep, 5)

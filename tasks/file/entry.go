@@ -10,6 +10,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/localfile"
 )
 
 // Entry is a file, directory or link of a [Tree].
@@ -23,6 +25,9 @@ type Entry struct {
 
 	Body   string `hrun:"verbatim"` // file content, at most 1 MiB
 	Target string `hrun:"verbatim"` // link target
+
+	//lint:ignore U1000 package localfile calls its unexported methods
+	readFrom `definition:"-" digest:"-"`
 }
 
 // Entries returns the contents of a file system, such as an [embed.FS], an
@@ -30,8 +35,12 @@ type Entry struct {
 // mode 0755. Other permission bits are ignored, because they depend on the
 // local user and umask. It returns an error for files over 1 MiB, and for
 // anything that is not a file, directory or link.
+//
+// If the entries are from a local directory, a [Tree] fails if that has changed
+// by the time that it is reached.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
+	local := localfile.ListFS(fsys)
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -63,6 +72,7 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 		default:
 			return fmt.Errorf("%s is not a file, directory or link", name)
 		}
+		e.readFrom = local.Hook(name, e.Body)
 		entries = append(entries, e)
 		return nil
 	})

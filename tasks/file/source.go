@@ -29,7 +29,7 @@ type Source struct {
 	readFrom `definition:"-" digest:"-"`
 }
 
-// readFrom has the file that [Local] has read Text from.
+// readFrom has the local file that a value was read from. Comparisons ignore it.
 type readFrom = localfile.Hook
 
 // Local returns a Source for a file on the control node. Relative paths are

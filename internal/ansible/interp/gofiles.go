@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -20,7 +22,8 @@ type builtSteps struct {
 	at    time.Time
 	again func() ([]*program.Step, error)
 
-	compared int // [walker.localChanges] as of stale
+	counted  int64 // see [walker.countLocalChanges]; as of the build
+	compared int   // [walker.localChanges] as of stale
 	stale    identity.Values
 }
 
@@ -34,13 +37,26 @@ func (c *call) watchFiles(steps []*program.Step, build func(Arrival) ([]*program
 	layers.Ahead = true
 	layers.Record = nil
 	a := c.arrival(c.scope, layers)
-	return &builtSteps{steps: steps, at: time.Now(), compared: c.localChanges, again: func() ([]*program.Step, error) { return build(a) }}
+	again := func() ([]*program.Step, error) { return build(a) }
+	return &builtSteps{steps: steps, at: time.Now(), counted: c.countLocalChanges(), compared: c.localChanges, again: again}
 }
 
-// mayChangeLocalFiles reports whether the step of a scope is delegated, is in YAML, or is a script. Any host
-// may be this machine, or share a directory with it.
-func mayChangeLocalFiles(sc *scope) bool {
+// countLocalChanges returns how many steps of the run have changed the control node.
+func (w *walker) countLocalChanges() int64 {
+	if watcher, ok := w.driver.(program.LocalWatcher); ok {
+		return watcher.LocalChanges()
+	}
+	return 0
+}
+
+// mayChangeLocalFiles reports whether the step of a task is delegated, is in YAML, or is a script. Unless it
+// copies files from a host, the run must have changed the control node: anything else is the user's own edit.
+func (w *walker) mayChangeLocalFiles(t *project.Task, sc *scope) bool {
 	s := sc.steps[len(sc.steps)-1]
+	copies := strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")
+	if !copies && s.of != nil && s.of.built != nil && s.of.built.counted == w.countLocalChanges() {
+		return false
+	}
 	if sc.keywords.DelegateTo != nil || s.Kind != program.Task {
 		return true
 	}

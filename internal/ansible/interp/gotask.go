@@ -116,7 +116,7 @@ func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
 	if len(sc.steps) == 0 || o.result == nil {
 		return
 	}
-	if (o.changed || len(t.ChangedWhen) > 0) && mayChangeLocalFiles(sc) {
+	if (o.changed || len(t.ChangedWhen) > 0) && w.mayChangeLocalFiles(t, sc) {
 		w.localChanges++
 	}
 	failed, mayFail := o.result.Get("failed")

@@ -1,5 +1,6 @@
 // Package captured finds, in a recipe's source, a variable that a function of Host.After sets and that the
-// build reads. The function runs later, so the build gets the initial value. Nothing shows that at run time.
+// build reads. The function runs later, so the build gets the initial value. For a field, it only finds
+// the function; see [Effects].
 //
 // It goes by names, without types, and reports nothing if a variable has any use that it does not understand.
 package captured
@@ -108,10 +109,14 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 }
 
 func (v *variable) declare(scope *ast.FuncType, values []ast.Expr) {
-	building := scope != nil && (takes(scope, "Play") || takes(scope, "Host") && !takes(scope, "Result"))
 	v.scope = scope
 	v.declarations++
-	v.unclear = v.unclear || !building || slices.ContainsFunc(values, hasValue)
+	v.unclear = v.unclear || !builds(scope) || slices.ContainsFunc(values, hasValue)
+}
+
+// builds reports whether a function, which may be nil, is a recipe or a role.
+func builds(f *ast.FuncType) bool {
+	return f != nil && (takes(f, "Play") || takes(f, "Host") && !takes(f, "Result"))
 }
 
 // hasValue reports whether an initial value may be of use by itself.

@@ -75,6 +75,12 @@ func (it *item) noteChangeOf(machine string) {
 	l.inStage = append(l.inStage, c)
 }
 
+// LocalChanges implements [program.LocalWatcher].
+func (d *driver) LocalChanges() int64 { return d.host.fleet.local.count.Load() }
+
+// LocalChanges implements [program.LocalWatcher].
+func (d refusalDriver) LocalChanges() int64 { return d.Driver.(program.LocalWatcher).LocalChanges() }
+
 func (l *localChanges) noteBranch(it *item) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,6 +41,9 @@ type builder struct {
 	past  past
 	told  program.Past // what builds know of it
 
+	answers map[any]any // see [program.Outline.Answers]
+	setters setters
+
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
 	stale, staleAtEnd error
@@ -54,7 +58,7 @@ type builder struct {
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
-	return &builder{run: r, build: build, facts: recipes.Facts{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	return &builder{run: r, build: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 }
 
 // next returns the stages that can run with the facts that are available, and those
@@ -94,7 +98,35 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	if len(now) > 0 {
 		b.idle++
 	}
-	return now, play.Stages[end:], nil
+	return now, play.Stages[end:], b.failure(b.settersBeforeStages(ctx))
+}
+
+// afterStage implements [schedule.Scheduler.Proceed].
+func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
+	c := comparison{builder: b, at: slices.Index(b.done, s)}
+	if c.at < 0 {
+		return true
+	}
+	var err error
+	b.outdated, err = c.followLocalFiles(ctx)
+	if err == nil {
+		err = b.settersAfterStage(ctx, len(c.changes) > 0)
+	}
+	b.stale = b.failure(err)
+	if !b.outdated && b.stale == nil {
+		return true
+	}
+	b.done, b.results, b.idle = b.done[:c.at+1], nil, 0
+	return false
+}
+
+// failure returns an error that may end the run now. One worker cannot leave a run, so it keeps that for the end.
+func (b *builder) failure(err error) error {
+	if b.run.engine.share == nil {
+		return err
+	}
+	b.staleAtEnd = cmp.Or(b.staleAtEnd, err)
+	return nil
 }
 
 // advance reports, once the stages from next have run, whether to call it again.

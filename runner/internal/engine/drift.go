@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/identity"
@@ -34,7 +33,6 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 		return b.build(b.facts)
 	}
 	s := search{builder: b}
-	s.warnAfterDeferred(ctx)
 	first, err := s.find(ctx)
 	if err == nil && len(first.rest) > 0 && b.needsSpare(first.play) {
 		fresh, _ := b.build(b.facts) // unlike first, it has had no results; it may fail in another order
@@ -65,26 +63,6 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 }
 
 func (r rebuilt) trial() identity.Trial { return identity.NewTrial(r.then, r.now, r.rest.steps()) }
-
-// warnAfterDeferred names a remaining step that varies if a deferred task has run, whose values are not known.
-func (s *search) warnAfterDeferred(ctx context.Context) {
-	isDeferred := func(step identity.Step) bool { return step.Opaque && step.Added == nil }
-	if !s.usesResults || !slices.ContainsFunc(s.past.steps(), isDeferred) {
-		return
-	}
-	var trials []identity.Trial
-	for range 2 {
-		next, err := s.find(ctx)
-		if err != nil || len(next.rest) == 0 { // the build that is to run reports an error
-			return
-		}
-		trials = append(trials, next.trial())
-	}
-	if varying := identity.Varying(trials); len(varying) > 0 {
-		s.run.events.Warn(warning.VaryingTask.Labelf(
-			"%s: this task differs in each build, and hrun cannot tell whether a deferred task has run with an earlier value; %s", varying[0].Line, steadyHint))
-	}
-}
 
 // judge returns an error if the remaining stages take a new value from those that have run.
 func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Trial) error {

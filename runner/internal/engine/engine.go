@@ -106,7 +106,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 // RunOn is like [Engine.Apply] for hosts that the caller has set up, as a simulation does. Their
 // failures are only events.
 func RunOn(ctx context.Context, s *schedule.Scheduler, events *event.Emitter, build func(recipes.Facts) (*recipes.Play, error)) error {
-	_, err := (&run{events: events, fleet: s.Fleet, scheduler: s}).buildAndRun(ctx, build)
+	_, err := (&run{started: time.Now(), events: events, fleet: s.Fleet, scheduler: s}).buildAndRun(ctx, build)
 	return err
 }
 
@@ -131,6 +131,7 @@ func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summar
 		warnings = append(warnings, p.Warnings...)
 	}
 	r.events.Warn(warnings...)
+	r.fleet.NoteOrigins(stages)
 	r.stages(ctx, stages, nil)
 	return r.finish(ctx, stages, nil)
 }

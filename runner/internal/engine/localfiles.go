@@ -23,31 +23,21 @@ import (
 // Invariant: later stages run as they are built now. If a step of the stage itself has come after the
 // change, and is built differently now, the run fails.
 
-// afterStage implements [schedule.Scheduler.Proceed].
-func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
-	c := comparison{builder: b, at: slices.Index(b.done, s)}
-	if c.at < 0 || program.BuildOf(b.last.Context()).Simulation.Active {
-		return true
+// followLocalFiles is like [comparison.compare], if the stage has changed the control node.
+func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err error) {
+	if program.BuildOf(c.last.Context()).Simulation.Active {
+		return false, nil
 	}
-	c.changes, c.branches = b.run.fleet.TakeLocalChanges()
-	if len(c.changes) == 0 || b.run.fleet.Check() {
-		return true
+	c.changes, c.branches = c.run.fleet.TakeLocalChanges()
+	if len(c.changes) == 0 || c.run.fleet.Check() {
+		return false, nil
 	}
-	b.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
-	outdated, err := c.compare(ctx)
-	if b.run.engine.share != nil { // one worker can neither change the play nor leave it
-		if outdated {
-			err = fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", s.Name)
-		}
-		b.staleAtEnd = cmp.Or(b.staleAtEnd, err)
-		return true
+	c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	outdated, err = c.compare(ctx)
+	if outdated && c.run.engine.share != nil { // one worker cannot change the play
+		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
-	if !outdated && err == nil {
-		return true
-	}
-	b.done, b.results, b.idle = b.done[:c.at+1], nil, 0
-	b.outdated, b.stale = outdated, err
-	return false
+	return outdated, err
 }
 
 // comparison compares the running play with new builds, after the stage at an index.
@@ -96,7 +86,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, c.keepValues(d.stale.With(d.later))
 	}
 	if len(d.stale) > 0 {
-		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After", d.stale.Step(), c.done[c.at].Name)
+		return false, fmt.Errorf("%s is out of date: stage %s has changed a local file after the recipe read it; make the file in an earlier stage, or read it in Host.After; to use the old content, read it outside Build", d.stale.Step(), c.done[c.at].Name)
 	}
 	if len(d.later) > 0 && len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		return false, fmt.Errorf("%s is out of date after stage %s, but with the new local files the recipe leaves out %s; do not choose tasks by a file that the run changes", d.later.Step(), c.done[c.at].Name, d.dropped.Step())

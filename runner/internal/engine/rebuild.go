@@ -46,12 +46,21 @@ func (p past) steps() (all []identity.Step) {
 	return all
 }
 
-// expanded also returns the steps that the functions of After have added.
-func (p past) expanded(known recipes.Facts) []identity.Step {
+// expanded also returns the steps that the functions of After have added, and that deferred tasks have made.
+func (p past) expanded(known recipes.Facts, answers map[any]any) []identity.Step {
 	all := p.steps()
 	for _, s := range all {
 		if s.Added != nil {
 			all = append(all, s.Added(known)...)
+		}
+	}
+	for _, s := range all {
+		if s.Made == nil {
+			continue
+		}
+		content, made := s.Made(answers)
+		if made {
+			all = append(all, identity.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content})
 		}
 	}
 	return all
@@ -71,6 +80,7 @@ func (b *builder) notePast() {
 		return
 	}
 	b.past = append(b.past, stagesOf(b.last, len(b.past), len(b.done))...)
+	maps.Insert(b.answers, program.OutlineOf(b.last.Context()).Answers.Range)
 	b.told = program.Past{Stages: len(b.past), Prints: map[string][]identity.Print{}}
 	listed := slices.DeleteFunc(b.past.steps(), func(s identity.Step) bool { return s.Stage == "" }) // not those around a rolling update
 	for host, steps := range identity.ByHost(listed) {
@@ -95,8 +105,8 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	n := min(len(b.past), len(stages))
 	r.start, r.rest = stages[:n], stages[n:]
 	if len(r.rest) > 0 {
-		r.then = b.past.expanded(b.facts)
-		r.now = r.start.expanded(b.facts)
+		r.then = b.past.expanded(b.facts, b.answers)
+		r.now = r.start.expanded(b.facts, b.answers)
 	}
 	return r, nil
 }

@@ -1,0 +1,168 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// A function of After runs after the build, so the build cannot read a field that it sets. Once such a
+// [program.Setter] has run, the play is built again, with the function called at once on the same result.
+//
+// Invariant: if that gives other work, the run fails before its next stage.
+
+// setters is what a run knows of them.
+type setters struct {
+	called  map[string]*program.Setter // by key
+	results map[string]string          // by key: the facts for those that can be called again
+
+	accepted identity.Values // that the play has had without such calls
+	expected identity.Values // of its stages that have run, or are about to
+}
+
+func settersOf(play *recipes.Play) []*program.Setter {
+	return program.OutlineOf(play.Context()).Setters
+}
+
+// take notes the calls since the last time, and reports whether there were any.
+func (s *setters) take(all []*program.Setter) (called bool) {
+	if s.called == nil {
+		s.called, s.results = map[string]*program.Setter{}, map[string]string{}
+	}
+	count := countByKey(all)
+	for _, setter := range all {
+		r := setter.Got.Swap(nil)
+		if r == nil {
+			continue
+		}
+		called = true
+		s.called[setter.Key] = setter
+		if setter.Repeatable && count[setter.Key] == 1 { // otherwise it might get the result of another
+			s.results[setter.Key] = r.Fact()
+		}
+	}
+	return called
+}
+
+func countByKey(all []*program.Setter) map[string]int {
+	count := map[string]int{}
+	for _, setter := range all {
+		count[setter.Key]++
+	}
+	return count
+}
+
+// describe lists the fields that have been set, with their lines.
+func (s *setters) describe() string {
+	all := map[string]bool{}
+	for _, setter := range s.called {
+		all[setter.Field+" ("+setter.Caller.Short()+")"] = true
+	}
+	return strings.Join(slices.Sorted(maps.Keys(all)), ", ")
+}
+
+// valuesOf returns the values of a play's first stages. It calls no function of After.
+func (b *builder) valuesOf(play *recipes.Play, stages int) identity.Values {
+	steps := stagesOf(play, 0, min(stages, len(play.Stages))).steps()
+	for i := range steps {
+		steps[i].Hidden = nil
+	}
+	values := identity.Values{}
+	values.Add(steps, b.run.started)
+	return values
+}
+
+func (b *builder) accept(play *recipes.Play) {
+	b.setters.accepted = b.setters.accepted.With(b.valuesOf(play, len(play.Stages)))
+}
+
+// settersBeforeStages checks a new build before its stages run.
+func (b *builder) settersBeforeStages(ctx context.Context) error {
+	if len(settersOf(b.last)) == 0 {
+		return nil
+	}
+	b.accept(b.last)
+	b.setters.expected = b.valuesOf(b.last, len(b.done))
+	return b.checkSetters(ctx)
+}
+
+// settersAfterStage checks the running build.
+func (b *builder) settersAfterStage(ctx context.Context, changedLocally bool) error {
+	called := b.setters.take(settersOf(b.last))
+	if len(settersOf(b.last)) == 0 || b.outdated || !called && !changedLocally {
+		return nil
+	}
+	b.accept(b.last) // a task may hold a pointer to the field
+	if changedLocally {
+		b.acceptLocalFiles()
+	}
+	return b.checkSetters(ctx)
+}
+
+// acceptLocalFiles leaves what has changed with the control node, and any error, to [comparison].
+func (b *builder) acceptLocalFiles() {
+	play, err := b.build(b.facts)
+	if err != nil {
+		return
+	}
+	b.accept(play)
+	b.setters.expected = b.setters.expected.FromLinesOf(b.valuesOf(play, len(play.Stages)))
+}
+
+func (b *builder) checkSetters(ctx context.Context) error {
+	if len(b.setters.called) == 0 {
+		return nil
+	}
+	other := b.lastingSetterDifference(ctx, nil) // a field may outlive its build, and a list would grow with each call
+	if len(other) == 0 && len(b.setters.results) > 0 {
+		other = b.lastingSetterDifference(ctx, b.setters.results)
+	}
+	_, _ = b.build(b.facts) // a job keeps its last build and the facts of that
+	if len(other) == 0 || ctx.Err() != nil {
+		return nil
+	}
+	return fmt.Errorf("%s is out of date: it is built differently now that a function of After has set %s; "+
+		"unless a local file was edited meanwhile, add that work inside the function, or use Play.Result in a later stage",
+		other.Step(), b.setters.describe())
+}
+
+func (b *builder) lastingSetterDifference(ctx context.Context, results map[string]string) identity.Values {
+	other := b.setterDifference(results)
+	if len(other) == 0 {
+		return nil
+	}
+	for range identity.Confirmations(ctx) {
+		other = other.Within(b.setterDifference(results))
+		if len(other) == 0 {
+			break
+		}
+	}
+	return other
+}
+
+// setterDifference returns what is new or gone in a build that calls the setters with the results.
+func (b *builder) setterDifference(results map[string]string) identity.Values {
+	s := &b.setters
+	known := maps.Clone(b.facts)
+	known[program.PastHost] = map[string]string{}
+	maps.Copy(known[program.PastHost], results)
+	maps.Copy(known[program.PastHost], b.facts[program.PastHost])
+	play, err := b.build(known)
+	if err != nil { // a stage may have removed a file
+		return nil
+	}
+	count := countByKey(settersOf(play))
+	for key := range s.called {
+		if count[key] == 0 { // the recipe asks only as long as the field is empty
+			return nil
+		}
+	}
+	gone := s.expected.Without(s.expected.FromLinesOf(b.valuesOf(play, len(play.Stages))))
+	return b.valuesOf(play, len(b.done)).Without(s.accepted).With(gone)
+}
