@@ -11,7 +11,7 @@ import (
 )
 
 // putBack restores both daemons' files behind their backs. The routers must agree on their
-// id, so a repair in the wrong order would give the VIP to both.
+// password, so a repair in the wrong order would give the VIP to both.
 func putBack(t *testing.T, l pairOf) {
 	onBoth := func(script string) string { return l.On(t, "lb1", script) + l.On(t, "lb2", script) }
 	const (
@@ -21,13 +21,13 @@ func putBack(t *testing.T, l pairOf) {
 	)
 	l.Apply(t, "vrrp", "-e", page)
 	onBoth(each + "cp -p $f $f.kept; done")
-	l.Apply(t, "vrrp", "-e", page, "-e", "vrrp.router.router_id=52")
-	l.moves(t, "another router id", "lb1")
+	l.Apply(t, "vrrp", "-e", page, "-e", "vrrp.auth=Zq7xW2")
+	l.moves(t, "another password", "lb1")
 	before := onBoth(stable)
 	clients := l.Watch(t, "busybox", "http://admin:admin@192.168.1.100:32700/", 10*time.Second)
 	onBoth("echo >>/etc/haproxy/haproxy.cfg && systemctl reload haproxy && " + each + "mv $f.kept $f; done")
 
-	l.says(t, 2, "the router id cannot change while the limit leaves out lb1", "apply", "vrrp", "-e", page, "--limit", "lb2")
+	l.says(t, 2, "the password cannot change while the limit leaves out lb1", "apply", "vrrp", "-e", page, "--limit", "lb2")
 	for _, run := range [][]string{{"failed", "vrrp/verify"}, {"planned", "vrrp", "-C"}, {"changed", "vrrp"}} {
 		events, code := l.Events(t, append(run[1:], "-e", page)...)
 		seen := labtest.With(events, run[0])
