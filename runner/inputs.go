@@ -52,6 +52,8 @@ func (j *Job) expect(ctx context.Context, made plan.Plan) {
 
 		HasDigest:   planned,
 		PlainTokens: made.Pins.JobTokens,
+
+		SharesListeners: !made.NamesDelegates && !made.Made.IsZero(),
 	})
 }
 

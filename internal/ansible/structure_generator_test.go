@@ -12,7 +12,7 @@ const structureRoles = 3
 // tasks only print their variables. Role N has the parameter uN, which differs for each use, and uses only
 // later roles. The play counts as role 0.
 //
-// It avoids what docs/ansible-differences.md lists, and what depends on timing in Ansible.
+// It avoids the differences of which a run warns, and what depends on timing in Ansible.
 type structure struct {
 	random *rand.Rand
 	count  int
@@ -49,6 +49,9 @@ func randomStructure(seed uint64) string {
 		section("  roles:", g.entry(0), g.entry(0))
 	}
 	section("  tasks:", g.use(0), g.task(0, 0), g.useOfPlain(), g.task(0, 0), g.useOfPlain())
+	if !g.static && g.oneIn(2) {
+		fmt.Fprintf(&b, "  - {include_tasks: once.yml, loop: %s}\n", g.itemsByHost())
+	}
 	if g.oneIn(4) {
 		section("  post_tasks:", g.use(0))
 	}
@@ -58,12 +61,12 @@ func randomStructure(seed uint64) string {
 		section(file("tasks"), g.task(role, 0), g.task(role, 1))
 		section(file("handlers"), g.handlers(role)...)
 		fmt.Fprintf(&b, "%s\nu%d: default\nd%[2]d: 'of {{ u%[2]d }}'\n", file("defaults"), role)
-		// Only a static project has both topics and conditions. Its handlers can run for a skipped
-		// dependency, which Ansible then counts as done.
-		if role < structureRoles && g.oneIn(5) && !g.static {
+		if role < structureRoles && g.oneIn(5) {
 			section(file("meta")+"\ndependencies:", g.entry(role))
 		}
 	}
+	section("-- plain.yml --", "{include_role: {name: plain}}")
+	section("-- once.yml --", "{name: once, debug: {msg: '{{ item }}'}, run_once: true, register: once}", "{name: result, debug: {msg: '{{ once.msg }}'}}")
 	section("-- roles/plain/tasks/main.yml --", "{name: plain, debug: {msg: '{{ v }}'}, changed_when: v != 'y', notify: [before, 'plain {{ v }}', after]}")
 	section("-- roles/plain/handlers/main.yml --",
 		"{name: before, debug: {msg: '{{ v }}'}}", "{name: 'plain {{ v }}', debug: {msg: '{{ v }}'}}", "{name: after, debug: {msg: '{{ v }}'}}")
@@ -116,9 +119,21 @@ func (g *structure) use(role int) string {
 		action = "import_role"
 	case g.oneIn(2):
 		value += fmt.Sprintf("{{ item%d }}", used)
-		keywords += fmt.Sprintf(", loop: [x, y], loop_control: {loop_var: item%d}", used)
+		keywords += fmt.Sprintf(", loop: %s, loop_control: {loop_var: item%d}", g.items(), used)
 	}
 	return fmt.Sprintf("{%s: {name: r%d}, vars: {u%[2]d: '%s'}%s}", action, used, value, keywords)
+}
+
+// items returns those of a loop. Host b has its own last, since timing would otherwise decide Ansible's order.
+func (g *structure) items() string {
+	if !g.diverges {
+		return "[x, y]"
+	}
+	return g.itemsByHost()
+}
+
+func (g *structure) itemsByHost() string {
+	return `"{{ ('xy' if inventory_hostname == 'a' else '` + g.oneOf("xy", "y", "yz", "z") + `') | list }}"`
 }
 
 // useOfPlain returns a use of the role whose handlers replace those of its other uses.
@@ -126,8 +141,10 @@ func (g *structure) useOfPlain() string {
 	switch {
 	case g.static:
 		return "{import_role: {name: plain}, vars: {v: " + g.oneOf("x", "y", "z") + "}}"
-	case g.oneIn(2):
+	case g.oneIn(4):
 		return g.debug(0)
+	case g.oneIn(2):
+		return "{include_tasks: plain.yml, vars: {v: " + g.oneOf("x", "y", "z") + "}}"
 	}
 	return "{include_role: {name: plain}, vars: {v: '{{ item }}'}, loop: " + g.oneOf("[x]", "[y]", "[x, y]", "[z, x]") + "}"
 }

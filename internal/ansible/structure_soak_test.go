@@ -14,7 +14,7 @@ func TestSoakStructureRecordings(t *testing.T) {
 }
 
 func TestSoakStructureOfNewSeeds(t *testing.T) {
-	cases := structureCases(t, recordedStructures+soak.Random(t).Uint64N(1e9), 100)
+	cases := structureCases(t, recordedStructures+soak.Random(t).Uint64N(1e9), uint64(soak.Cases(20, 100)))
 	if t.Run("Ansible", func(t *testing.T) { playbooktest.Record(t, cases, true) }) {
 		t.Run("hrun", func(t *testing.T) { playbooktest.Replay(t, cases) })
 	}

@@ -52,6 +52,8 @@ type Applied struct {
 
 	HasDigest   func(digest string) bool // reports whether one of its tasks has
 	PlainTokens []string                 // what [PlainTokens] has returned for it
+
+	SharesListeners bool // its build gave all includes of a role the same handlers, also those without a name
 }
 
 // Apply sets what [Book.Applied] returns.

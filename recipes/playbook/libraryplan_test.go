@@ -1,9 +1,12 @@
 package playbook_test
 
 import (
+	"cmp"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/runner/plan"
 )
@@ -61,4 +64,23 @@ handlers: [{name: reload, copy: {content: reloaded, dest: "{{ dir }}/log"}}]`)
 		t.Fatal(err)
 	}
 	l.expect(l.read("a/log"), "reloaded")
+}
+
+// Earlier builds plan a listener without a name only for the last use of its role.
+func TestEarlierPlanWithANamelessListenerAppliesIfItsUsesAreAlike(t *testing.T) {
+	for word, want := range map[string]string{"reloaded": "reloaded", "{{ item }}": ""} {
+		t.Run(cmp.Or(want, "refused"), func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("roles/unit/tasks/main.yml", `[{copy: {content: x, dest: "{{ dir }}/{{ item }}"}, notify: all}]`)
+			l.write("roles/unit/handlers/main.yml", `[{listen: all, shell: "echo `+word+` >>{{ dir }}/log"}]`)
+			site := l.play("\ntasks: [{include_role: {name: unit}, loop: [web, db]}]")
+			made := l.saved(site)
+			made.Made = time.Now()
+			made.Tasks = slices.Delete(made.Tasks, 2, 3)
+			if err := l.applyPlan(made, site); (err == nil) != (want != "") {
+				t.Fatalf("the error is %v", err)
+			}
+			l.expect(l.read("a/log"), want)
+		})
+	}
 }

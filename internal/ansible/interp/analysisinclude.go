@@ -238,7 +238,7 @@ func (s *Analysis) enter(c *call, at guardedScope) error {
 		at.sc = sc
 		return s.list(tasks, at)
 	}
-	c.announce(w)
+	w.handlers.announce(w, c.inclusion)
 	if !at.others {
 		s.notifyLate(len(handlers))
 	}

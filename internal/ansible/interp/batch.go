@@ -22,8 +22,10 @@ type batch struct {
 	exceeded  bool  // more hosts have failed than max_fail_percentage allows
 	clearings int   // how often clear_host_errors has had an effect
 	members
-	onceTasks map[string]*onceTask // by [walker.taskKey]
-	failures  map[string]error     // see [batch.firstFailure]
+	onceTasks map[string]*onceTask  // by [walker.taskKey]
+	failures  map[string]error      // see [batch.firstFailure]
+	items     map[string]*itemLists // see [alignItems]
+	loaded    []*loadedHandlers
 
 	moments moments
 
@@ -43,7 +45,7 @@ func (p *Play) batchOf(d program.Driver) *batch {
 		b = &batch{
 			Batch: d.Batch(), play: p, selected: d.Selected,
 			rank: map[string]int{}, failed: map[string]bool{}, onceTasks: map[string]*onceTask{}, decisions: map[string]bool{},
-			failures: map[string]error{}, members: members{matched: p.matchAgain(), left: map[string]bool{}},
+			failures: map[string]error{}, items: map[string]*itemLists{}, members: members{matched: p.matchAgain(), left: map[string]bool{}},
 		}
 		for i, host := range b.Hosts {
 			b.rank[host] = i
@@ -139,7 +141,7 @@ func (w *walker) hasEnded() (bool, error) {
 		return ended(), nil
 	}
 	// Under the free strategy, only timing decides.
-	recorded, _, err := w.driver.Record((&scope{position: w.at}).id()+" end", true, func() []byte {
+	recorded, _, err := w.driver.Record(idOf(w.at)+" end", true, func() []byte {
 		if !ended() {
 			return nil
 		}

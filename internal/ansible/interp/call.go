@@ -76,7 +76,7 @@ type attemptState struct {
 	warnings   []any
 	noLog      bool                // an action plugin has asked for no_log
 	varChanges []varChange         // it has made them to the host's variables
-	announce   func(*walker)       // lists the handlers of an include, before the follow-up of any item; may be nil
+	inclusion  *inclusion          // nil unless it includes something
 	followUp   func(*walker) error // runs after the task, such as the tasks of an include; may be nil
 	bridged    *program.Bridged    // nil if hrun implements the module
 

@@ -163,7 +163,7 @@ func (c *call) mayInclude(o *outcome) {
 		predict(c).task(program.Declaration{Alters: effects.Anything.All()}, false, false)
 		return
 	}
-	o.announcements = append(o.announcements, predicted.announce)
+	o.inclusions = append(o.inclusions, predicted.inclusion)
 	o.followUps = append(o.followUps, func(w *walker) error {
 		public := w.roles.public
 		finished := w.roles.finished

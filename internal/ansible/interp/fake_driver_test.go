@@ -173,7 +173,7 @@ func (d *driver) Report(v program.Verdict) error {
 
 func (d *driver) Claim(_ string, belongs func(program.Record) bool) (claimed []program.Record) {
 	for _, name := range slices.Sorted(maps.Keys(d.host.unclaimed)) {
-		r := program.Record{Name: name, Notes: d.host.unclaimed[name], Path: "/owed/" + name}
+		r := program.Record{Name: name, Notes: d.host.unclaimed[name], Path: "/owed/" + name, Origin: d.engine.origins[d.Host()+name]}
 		if belongs(r) {
 			claimed = append(claimed, r)
 			delete(d.host.unclaimed, name)
@@ -186,14 +186,19 @@ func (d *driver) Mark(pending bool, all ...program.Record) error {
 	if d.Check() {
 		return nil
 	}
+	if d.engine.origins == nil {
+		d.engine.origins = map[string]program.Origin{}
+	}
 	if d.engine.pending[d.Host()] == nil {
 		d.engine.pending[d.Host()] = records{}
 	}
 	for _, r := range all {
 		if pending {
+			d.engine.origins[d.Host()+r.Name] = cmp.Or(d.engine.origins[d.Host()+r.Name], r.Origin)
 			d.engine.pending[d.Host()][r.Name] = slices.Compact(slices.Concat(d.host.unclaimed[r.Name], r.Notes))
 		} else {
 			delete(d.engine.pending[d.Host()], r.Name)
+			delete(d.engine.origins, d.Host()+r.Name)
 		}
 	}
 	return nil
@@ -203,7 +208,7 @@ func (d *driver) Mark(pending bool, all ...program.Record) error {
 func (d *driver) writeMarker(m program.Marker) {
 	notes := reflect.ValueOf(m).FieldByName("notes").String() // otherwise only its script has them
 	lines := strings.FieldsFunc(notes, func(r rune) bool { return r == '\n' })
-	d.engine.must(d.Mark(true, program.Record{Name: m.Name, Notes: lines}))
+	d.engine.must(d.Mark(true, program.Record{Name: m.Name, Notes: lines, Origin: m.Origin}))
 }
 
 func (d *driver) Publish(message []byte) {

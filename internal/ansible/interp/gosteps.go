@@ -222,14 +222,15 @@ type placedStep struct {
 
 // sharedID is like [scope.id], but the same for the hosts that reach one line of a Go role.
 func (sc *scope) sharedID() string {
+	at := sc.sharedPosition()
 	if sc.inFlush != nil {
-		return sc.inFlush.id(sc.position)
+		return sc.inFlush.id(at)
 	}
 	if len(sc.steps) == 0 || sc.handler {
-		return sc.id()
+		return idOf(at)
 	}
 	s := sc.steps[len(sc.steps)-1]
-	return fmt.Sprint(s.key, sc.position[min(s.depth, len(sc.position)):])
+	return fmt.Sprint(s.key, at[min(s.depth, len(at)):])
 }
 
 // arrivalKey is the [walker.taskKey] with which a host reaches a task that runs once. In a Go role or a handler,
@@ -238,7 +239,7 @@ func (w *walker) arrivalKey(t *project.Task, sc *scope) string {
 	if len(sc.steps) == 0 && sc.inFlush == nil {
 		return w.taskKey(t, sc)
 	}
-	return w.taskKey(t, sc) + "\n" + (&scope{position: w.placeOf(sc)}).id()
+	return w.taskKey(t, sc) + "\n" + idOf(w.placeOf(sc))
 }
 
 // splitArrival is the inverse of [walker.arrivalKey].

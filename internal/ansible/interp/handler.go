@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // A handler is due when a change has notified it:
@@ -27,6 +28,7 @@ type handler struct {
 	scope  *scope // of its definition
 	use    *scope // of the play or the include that has added it
 	order  int    // handlers run from the lowest to the highest
+	rank   []int  // like order, but the same on all hosts; nil unless an include has announced it
 	group  int    // identifies the list that defines it; of two with one name, the first of the last group counts
 	marker string // the name of its record on the host; see [notification]
 	usage  *usage // shared with lookaheads
@@ -42,10 +44,11 @@ type handler struct {
 
 // notifications say why a handler is due. Lookaheads share the lists, so they are copied to change them.
 type notifications struct {
-	notified  bool        // a change in this run has notified it
-	maybe     error       // check mode: why it is not known whether it is notified
-	inherited *jinja.Dict // the values of the carryovers that have notified it
-	requests  []request   // see [handlerSet.notifyLate]
+	notified  bool             // a change in this run has notified it
+	maybe     error            // check mode: why it is not known whether it is notified
+	inherited *jinja.Dict      // the values of the carryovers that have notified it
+	requests  []request        // see [handlerSet.notifyLate]
+	carried   []carriedRequest // see [handlerSet.carryLate]
 
 	own         []notification // of this run, as they are on the host: one for each record
 	earlier     []earlierRun   // of the failed runs whose records this one has claimed
@@ -96,6 +99,16 @@ func (p *Play) countHandlers(tasks []*project.Task) {
 func (h handler) answers(notification, name string) bool {
 	r := h.scope.role()
 	return notification == name || r != nil && (notification == r.Name+" : "+name || notification == h.scope.qualified(name))
+}
+
+func (h handler) listensTo(notification string) bool {
+	return slices.ContainsFunc(h.task.Listen, func(topic value.Node) bool { return h.answers(notification, topic.Text) })
+}
+
+// sameDefinition reports whether two handlers are written in one place. A role is read anew for each file that uses it.
+func (h *handler) sameDefinition(other *handler) bool {
+	isReadAgain := h.scope.role() != other.scope.role() && h.owner == nil && other.owner == nil && !h.isStandIn()
+	return h.task == other.task || isReadAgain && h.task.Place == other.task.Place && h.marker == other.marker
 }
 
 // due reports whether a flush runs the handler. The engine runs a rolling one itself.

@@ -28,7 +28,13 @@ func (w *walker) runHandler(i int, at *scope) error {
 	if r.handler.script != nil {
 		return r.runScript()
 	}
-	return r.runTask()
+	defer warnOfInheritance(w, &r.handler)
+	before := w.executed
+	err := r.runTask()
+	if role := r.handler.scope.role(); role != nil && r.handler.notified && w.executed > before {
+		w.roles.handled = extend(w.roles.handled, role.Key)
+	}
+	return err
 }
 
 // runTask runs a handler in YAML: for each earlier run whose values differ, and then for this one.
@@ -96,6 +102,8 @@ func (r *handlerRun) forThisRun() error {
 func (sc *scope) runningAt(flush *scope, values *jinja.Dict) *scope {
 	inner := *sc
 	inner.position = flush.position
+	inner.aligned = flush.aligned
+	inner.alignedDepth = flush.alignedDepth
 	inner.inFlush = flush.inFlush
 	inner.cleansUp = flush.cleansUp
 	inner.rescuable = flush.rescuable
@@ -135,14 +143,29 @@ func (run *lastRun) removedBy(c *call) []program.Record {
 
 // handlerTurn identifies a handler in a flush. Its position cannot, since hosts may have included different roles.
 type handlerTurn struct {
+	pass  []int  // the shared position of the flush, and the number of its pass
 	name  string // its marker and its [handler.useKey]
 	use   int    // counts the handlers with that name
-	depth int    // the length of its position
+	depth int    // the length of its shared position
 }
 
 // id returns what the hosts have in common of a position within the handler.
 func (t *handlerTurn) id(position []int) string {
-	return fmt.Sprintf("%v %q #%d %v", position[:t.depth-1], t.name, t.use, position[t.depth:])
+	return fmt.Sprintf("%v %q #%d %v", t.pass, t.name, t.use, position[t.depth:])
+}
+
+// align puts the turn of the i-th handler in order with those of other hosts: first the play's, then the included ones.
+func (h handler) align(at *scope, i int, turn handlerTurn) {
+	if h.rank == nil {
+		at.alignAt(extend(turn.pass, 0, i))
+	} else {
+		at.alignAt(slices.Concat(turn.pass, []int{1}, h.rank))
+	}
+	mayBeReplaced := h.scope.role() != nil && h.task.Name != "" && !jinja.IsTemplate(h.task.Name)
+	if h.scope.includes > 0 || mayBeReplaced {
+		turn.depth = len(at.aligned)
+		at.inFlush = &turn
+	}
 }
 
 // maxPasses is how often handlers may notify earlier ones in one flush.
@@ -161,6 +184,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 		}
 	}
 	defer w.pushContinuation(func(a *walker) error { return a.flush(sc, false) })()
+	var ran handlerSet
 	for pass := 1; slices.ContainsFunc(w.handlers, handler.due); pass++ {
 		if pass > maxPasses {
 			return errors.New("the handlers keep notifying each other")
@@ -171,14 +195,18 @@ func (w *walker) flush(sc *scope, last bool) error {
 			name := h.marker + h.useKey(w)
 			uses[name]++
 			at := sc.below(pass, n+1)
-			if h.scope.includes > 0 && w.inRecipe == nil {
-				at.inFlush = &handlerTurn{name: name, use: uses[name], depth: len(at.position)}
+			if w.inRecipe == nil && (h.due() || h.isStandIn()) {
+				h.align(at, i, handlerTurn{pass: extend(sc.sharedPosition(), pass), name: name, use: uses[name]})
+			}
+			if h.due() && h.use != nil {
+				ran = append(ran, h)
 			}
 			if err := w.runInPlace(i, at); err != nil {
 				return err
 			}
 		}
 	}
+	warnOfOtherChoices(w, ran)
 	if last {
 		return w.handlers.dropWithdrawn(w.driver)
 	}

@@ -135,3 +135,40 @@ func TestPendingHandlerWithASecretInItsNameKeepsItsUse(t *testing.T) {
 		})
 	}
 }
+
+func TestRoleOfSeveralFilesRunsItsHandlerOnce(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"two files": {"include_role: {name: unit}, include_tasks: use.yml", "restart"},
+		"imported":  {"import_role: {name: unit}, import_role: {name: unit}, include_tasks: use.yml", "restart"},
+	}, func(l *lab, tasks string) string {
+		l.write("use.yml", "[include_role: {name: unit}]")
+		l.write("roles/unit/tasks/main.yml", "[{command: echo, notify: restart}]")
+		l.write("roles/unit/handlers/main.yml", "[{name: restart, debug: {msg: restart}}]")
+		return saidBy(l, tasks) + l.records() + strings.Join(l.Warnings, "")
+	})
+}
+
+func TestListenerThatAFailedRunHasNotIncluded(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"topic": {"all", "web db"},
+		"name":  {"restart {{ unit }}", "web"},
+	}, func(l *lab, notify string) string {
+		unitRole(l, notify, "name: 'restart {{ unit }}', listen: all")
+		site := l.tasks(useWeb + ", " + gate + ", " + useDB)
+		l.fails("gate", site)
+		l.write("a/fixed", "")
+		l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
+		l.apply(site)
+		return l.read("a/log") + l.records()
+	})
+}
+
+func TestListenerIsOnlyMentionedIfAnotherTaskHasLeftTheRecord(t *testing.T) {
+	l := newLab(t, "a")
+	unitRole(l, "restart {{ unit }}", "name: 'restart {{ unit }}', listen: all")
+	site := l.tasks(useWeb + ", {ping: , notify: all}, " + gate + ", " + useDB)
+	l.fails("gate", site)
+	l.write("a/fixed", "")
+	l.contains(l.apply(site).Warnings, "may have notified the topic")
+	l.expect(l.read("a/log")+l.records(), "web")
+}

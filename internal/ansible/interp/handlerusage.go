@@ -127,6 +127,39 @@ func (h *handler) instance(w *walker) map[string]string {
 	return digests
 }
 
+// sameValuesIn reports whether the handler would do the same in the scope of another use.
+func (h *handler) sameValuesIn(w *walker, other *scope) bool {
+	return len(h.otherValuesIn(w, other)) == 0
+}
+
+// otherValuesIn names the items and parameters that the handler reads, and that differ in the scope of another use.
+func (h *handler) otherValuesIn(w *walker, other *scope) (names []string) {
+	valueIn := func(sc *scope, name string) string {
+		v, _, _ := w.quietVariables(sc.enter(&h.task.Keywords), nil).Var(name) // nil if it cannot be evaluated
+		return sortedText(v)
+	}
+	for _, name := range h.reads(w).names {
+		isOwnItem := name == "item" && h.task.Loop != nil && h.task.Loop.Var == nil
+		if !isOwnItem && h.scope.definitionOf(name) != other.definitionOf(name) && valueIn(h.scope, name) != valueIn(other, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// definitionOf identifies what the loops, includes and blocks around a scope say of a variable.
+func (sc *scope) definitionOf(name string) string {
+	if item, ok := sc.locals.Lookup(name); ok {
+		return sortedText(item)
+	}
+	for _, params := range slices.Backward(slices.Concat(sc.vars, sc.params)) {
+		if n, ok := params.Get(name); ok {
+			return fingerprint(n)
+		}
+	}
+	return ""
+}
+
 // maskedName returns a digest of what is visible of a name with a secret, which [handler.instance] leaves out.
 // It returns "" for any other name.
 func (h *handler) maskedName(w *walker) string {

@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -30,9 +29,12 @@ import (
 const unreached = -1
 
 // announce puts the handlers of an include after all others.
-func (hs *handlerSet) announce(w *walker, tasks []*project.Task, use *scope) {
-	forEachHandler(tasks, use, func(t *project.Task, sc *scope, _ bool) {
-		i := hs.findOrAppend(w, t, sc, use)
+func (hs *handlerSet) announce(w *walker, in *inclusion) {
+	n := 0
+	forEachHandler(in.Handlers, in.handlers, func(t *project.Task, sc *scope, _ bool) {
+		n++
+		i := hs.findOrAppend(w, t, sc, in.handlers)
+		(*hs)[i].rank = extend(in.rank(), n)
 		(*hs)[i].order = hs.nextOrder()
 	})
 }
@@ -51,12 +53,17 @@ func (hs *handlerSet) add(w *walker, tasks []*project.Task, use *scope) {
 		h := &(*hs)[i]
 		old := *h
 		h.group = group
-		if h.use == use {
+		if h.use == use && h.task == t {
 			return
 		}
+		h.task = t
 		h.use = use
 		h.scope = sc
 		h.usage = &usage{}
+		if old.notified && t.Name == "" && !h.isStandIn() {
+			w.notice(warning.PlaybookTask.Labelf("%s: this handler runs once, as the plan shows; a new plan would run it for each use of the role, "+
+				"as Ansible does", t.Place))
+		}
 		if old.notified && w.ahead == nil && !maps.Equal(old.instance(w), h.instance(w)) {
 			w.notice(warning.PlaybookTask.Labelf("%s: the handler %q is notified, but as in Ansible it runs only with the variables of the "+
 				"role's last use; to run it for each use, put a variable in its name", t.Place, sc.qualified(t.Name)))
@@ -79,14 +86,30 @@ func forEachHandler(tasks []*project.Task, sc *scope, visit func(t *project.Task
 func (hs *handlerSet) findOrAppend(w *walker, t *project.Task, sc, use *scope) int {
 	h := handler{task: t, scope: sc, use: use, group: unreached, order: hs.nextOrder(), marker: w.markerOf(t, sc), usage: &usage{}}
 	i := slices.IndexFunc(*hs, func(other handler) bool { return other.task == t && other.use == use })
-	if i < 0 && (t.Name != "" || h.isStandIn()) {
-		i = slices.IndexFunc(*hs, func(other handler) bool { return other.task == t && other.name(w) == h.name(w) })
+	if i < 0 {
+		i = hs.replacedBy(w, &h)
 	}
 	if i >= 0 {
 		return i
 	}
 	*hs = append(*hs, h)
 	return len(*hs) - 1
+}
+
+// replacedBy returns the index of the handler that a new use takes over, or -1.
+func (hs handlerSet) replacedBy(w *walker, h *handler) int {
+	for i := len(hs) - 1; i >= 0; i-- {
+		switch other := &hs[i]; {
+		case other.task != h.task && (h.scope.includes == 0 || !h.sameDefinition(other)):
+		case h.task.Name != "" || h.isStandIn():
+			if other.name(w) == h.name(w) {
+				return i
+			}
+		case other.task == h.task && w.run.book.Applied().SharesListeners && other.sameValuesIn(w, h.scope):
+			return i // the plan shows this work once
+		}
+	}
+	return -1
 }
 
 // name returns the handler's name with its templates evaluated.
@@ -172,74 +195,4 @@ func (hs handlerSet) inOrder() []int {
 	}
 	slices.SortStableFunc(indexes, func(a, b int) int { return hs[a].order - hs[b].order })
 	return indexes
-}
-
-// request is a name or a topic that a task has notified since the last flush.
-type request struct {
-	name   string
-	origin program.Origin
-	maybe  error // check mode: why it is not known whether the task notifies it
-}
-
-// addRequest notes a request, unless one that is as certain has its name.
-func (ns *notifications) addRequest(r request) {
-	covers := func(other request) bool { return other.name == r.name && (other.maybe == nil || r.maybe != nil) }
-	if !slices.ContainsFunc(ns.requests, covers) {
-		ns.requests = extend(ns.requests, r)
-	}
-}
-
-// notifyLate notifies the handlers from an index on that listen to an earlier notification, since Ansible
-// looks for listeners only at the flush. It leaves out one whose namesake is already due.
-func (hs handlerSet) notifyLate(w *walker, from int) error {
-	var write []program.Record
-	for i := from; i < len(hs); i++ {
-		h := &hs[i]
-		r, found := hs[:from].requestFor(h)
-		if !found {
-			continue
-		}
-		listeners, _ := hs.find(w, r.name)
-		hasNamesake := h.task.Name != "" && slices.ContainsFunc(hs[:from], func(other handler) bool { return other.pending() && other.name(w) == h.name(w) })
-		if hasNamesake || !slices.Contains(listeners, i) {
-			continue
-		}
-		w.endChain() // only the real walk writes the record
-		hs.claim(w, i)
-		if doubt := h.use.unreached(); doubt != nil {
-			r.maybe = *doubt
-		}
-		h.notified = r.maybe == nil
-		h.maybe = r.maybe
-		if h.notified && w.ahead == nil {
-			n := h.notification(w, nil)
-			h.add(n)
-			record := h.record(n.name, n.line())
-			record.Origin = r.origin
-			write = append(write, record)
-		}
-	}
-	if len(write) == 0 {
-		return nil
-	}
-	return w.driver.Mark(true, write...)
-}
-
-// requestFor returns a request for one of a listener's topics, and a certain one if there is any.
-func (hs handlerSet) requestFor(listener *handler) (best request, found bool) {
-	for _, topic := range listener.task.Listen {
-		for _, h := range hs {
-			for _, r := range h.requests {
-				if !listener.answers(r.name, topic.Text) || found && best.maybe == nil {
-					continue
-				}
-				if !h.notified {
-					r.maybe = h.maybe
-				}
-				best = r
-				found = true
-			}
-		}
-	}
-	return best, found
 }

@@ -77,6 +77,7 @@ func (c *call) include(included *project.Included, public bool) error {
 	if c.task.Apply != nil {
 		sc = sc.enter(c.task.Apply)
 	}
+	sc.around = extend(sc.around, c.task)
 	sc.params = extendBy(sc.params, c.task.Vars)
 	sc.locals = withLocals(sc.locals, c.locals)
 	sc.localMarks = c.scope.localMarks
@@ -94,7 +95,7 @@ func (c *call) include(included *project.Included, public bool) error {
 	}
 	handlers := *sc
 	handlers.keywords.When = nil
-	c.announce = func(w *walker) { w.handlers.announce(w, included.Handlers, &handlers) }
+	c.inclusion = &inclusion{Included: included, tasks: sc, handlers: &handlers}
 	c.followUp = func(w *walker) error {
 		w.roles.include(included.Public, public)
 		w.handlers.add(w, included.Handlers, &handlers)

@@ -26,7 +26,8 @@ type lab struct {
 	dir     string
 	sources inventory.Sources
 	inv     *inventory.Inventory
-	pending map[string]records // the handlers that each host has recorded
+	pending map[string]records        // the handlers that each host has recorded
+	origins map[string]program.Origin // of those records, by host and name
 
 	// The settings of the next runs; each may be zero.
 	filter   recipes.Filter

@@ -127,7 +127,7 @@ func (r *loopRun) add(c *call, o *outcome) jinja.Mapping {
 	all.err = cmp.Or(all.err, o.err)
 	all.waits = cmp.Or(all.waits, o.waits)
 	all.varChanges = appendChanges(all.varChanges, o.varChanges)
-	all.announcements = append(all.announcements, o.announcements...)
+	all.inclusions = append(all.inclusions, o.inclusions...)
 	all.followUps = append(all.followUps, o.followUps...)
 	return result
 }

@@ -73,6 +73,7 @@ func (nf *notifier) notify(c *call, o *outcome) error {
 		h := &c.handlers[i]
 		if o.err == nil {
 			c.handlers.claim(c.walker, i)
+			h.carryRequest(c, nf.names[at])
 		}
 		if changed && !h.notified {
 			first = append(first, i)

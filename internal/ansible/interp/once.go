@@ -93,10 +93,14 @@ func (once *onceTask) follow(w *walker, t *project.Task, sc *scope) *outcome {
 	if err := w.wait(after, true); err != nil {
 		return &outcome{fatal: err}
 	}
+	if sc.inFlush != nil && sc.keywords.DelegateTo == nil && w.batch.rank[w.host] < w.batch.rank[once.leader] {
+		w.notice(warning.PlaybookTask.Labelf("%s: this handler runs once, on %s, but Ansible would choose the first host that has notified it; "+
+			"use delegate_to if the host matters", t.Place, once.leader))
+	}
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
 	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
-		o.announcements = led.announcements
+		o.inclusions = led.inclusions
 		o.followUps = led.followUps
 	}
 	if (&call{scope: sc, view: w.quietVariables(sc, nil)}).hasNoLog() { // the leader may be on another worker

@@ -29,6 +29,10 @@ type others interface {
 	arrive(w *walker, key string) *onceTask
 	lead(w *walker, once *onceTask, changes []varChange)
 
+	// mergeItems waits for the hosts at a looped include, and returns the items of all.
+	mergeItems(w *walker, key string, sc *scope, own []string) ([]string, error)
+	loadHandlers(w *walker, in *inclusion) // see handlerchoice.go
+
 	fail(w *walker) // the host has failed, and no rescue follows
 	failTogether(w *walker, key string, sc *scope, o *outcome)
 	clearErrors(w *walker)
@@ -59,7 +63,7 @@ func (local) wait(w *walker, sc *scope, must bool) error {
 		w.stopped = err
 		return err
 	}
-	w.at = sc.position
+	w.at = sc.sharedPosition()
 	if w.inRecipe != nil && w.recipe != nil {
 		w.batch.follow(w.recipe.hosts[w.inRecipe.frame.stage])
 	}
@@ -168,6 +172,12 @@ func (isolated) useShell(w *walker, shell inventory.Host) (err error) {
 	return err
 }
 
+// mergeItems ends the chain, since the other hosts may change the order.
+func (isolated) mergeItems(w *walker, _ string, _ *scope, own []string) ([]string, error) {
+	w.endChain()
+	return own, nil
+}
+
 func (isolated) refresh(*walker) error { return fatalError{program.ErrEnough} }
 
 func (isolated) ask(*walker, string, bool) (string, error) { return "", fatalError{program.ErrEnough} }
@@ -178,6 +188,7 @@ func (isolated) warn(*walker, string)                           {}
 func (isolated) observer(*walker) observe.Observer              { return nil }
 func (isolated) arrive(*walker, string) *onceTask               { return nil }
 func (isolated) lead(*walker, *onceTask, []varChange)           {}
+func (isolated) loadHandlers(*walker, *inclusion)               {}
 func (isolated) fail(*walker)                                   {}
 func (isolated) failTogether(*walker, string, *scope, *outcome) {}
 func (isolated) clearErrors(*walker)                            {}

@@ -89,7 +89,7 @@ func (p *Play) answer(q project.Prompt, k *keyword.Evaluator) (any, error) {
 
 // confirmed asks, for Options.Step, whether to run a task. The first host asks for all.
 func (w *walker) confirmed(sc *scope, title string) (bool, error) {
-	return w.batch.decide(sc.id(), func() (bool, error) {
+	return w.batch.decide(idOf(sc.sharedPosition()), func() (bool, error) {
 		if !w.run.stepping {
 			return true, nil
 		}

@@ -74,6 +74,13 @@ func (p *published) lead(w *walker, once *onceTask, changes []varChange) {
 	}
 }
 
+func (p *published) mergeItems(w *walker, key string, sc *scope, own []string) ([]string, error) {
+	if w.batch.spans {
+		w.publish(w.run.message(sentItems).Text(key).Texts(own))
+	}
+	return p.local.mergeItems(w, key, sc, own)
+}
+
 func (p *published) fail(w *walker) {
 	p.local.fail(w)
 	w.publish(w.run.message(sentFailure))

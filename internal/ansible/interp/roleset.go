@@ -12,6 +12,7 @@ type roleSet struct {
 	public   []*project.Role // all tasks of the play see their variables
 	included []*project.Role // by include_role, public or not
 	finished []string        // the [project.Role.Key] of each role that has run, so that it is not repeated
+	handled  []string        // the key of each role of which a handler has run
 }
 
 // include adds the roles of a dynamic include.

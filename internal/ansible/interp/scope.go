@@ -18,6 +18,10 @@ type scope struct {
 	position []int            // orders the tasks of all hosts, and gives steps their IDs
 	keywords project.Keywords // with the inherited ones; see [project.Keywords.Within]
 
+	aligned      []int // stands for the start of the position where hosts count differently; see [scope.sharedPosition]
+	alignedDepth int   // the length of that start
+
+	around     []*project.Task       // the blocks, roles and includes that it is in, outermost first
 	vars       []value.Node          // of the blocks and tasks around it, outermost first
 	params     []value.Node          // of the roles and includes around it, outermost first
 	roles      []*project.Role       // those that it is in, outermost first
@@ -43,7 +47,7 @@ type scope struct {
 	// Within a handler:
 	handler   bool
 	byResult  bool         // the result of a task has decided on an include around it
-	inFlush   *handlerTurn // nil unless an include has added the handler
+	inFlush   *handlerTurn // nil unless an include has added the handler, or can replace it
 	carryover *carryover   // nil unless the handler runs for an earlier run
 	lastRun   *lastRun     // nil unless the handler's records are removed after it
 
@@ -67,10 +71,27 @@ func (sc *scope) below(position ...int) *scope {
 	return &inner
 }
 
+// sharedPosition is the position by which hosts wait for each other. It differs from the host's own in
+// the items of a loop (inclusion.go) and in handlers.
+func (sc *scope) sharedPosition() []int {
+	if sc.aligned == nil {
+		return sc.position
+	}
+	return slices.Concat(sc.aligned, sc.position[sc.alignedDepth:])
+}
+
+// alignAt sets the shared position of a scope that is not in use yet.
+func (sc *scope) alignAt(position []int) {
+	sc.aligned = position
+	sc.alignedDepth = len(sc.position)
+}
+
 // id returns the position as the ID of a step.
-func (sc *scope) id() string {
+func (sc *scope) id() string { return idOf(sc.position) }
+
+func idOf(position []int) string {
 	var id []byte
-	for _, n := range sc.position {
+	for _, n := range position {
 		id = append(strconv.AppendInt(id, int64(n), 10), '.')
 	}
 	return string(id[:len(id)-1])
@@ -88,6 +109,7 @@ func (sc *scope) enter(own *project.Keywords) *scope {
 // enterBlock is like enter, for a block, an import or a role.
 func (sc *scope) enterBlock(t *project.Task) *scope {
 	inner := sc.enter(&t.Keywords)
+	inner.around = extend(sc.around, t)
 	if t.Role != nil {
 		inner.roles = extend(sc.roles, t.Role)
 		inner.params = extendBy(sc.params, t.Role.Params)

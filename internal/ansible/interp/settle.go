@@ -126,8 +126,8 @@ func (s *settlement) completeOutcome() {
 	o := s.outcome
 	o.result = c.visibleResult(s.result)
 	o.printedKey = printedKey(c)
-	if c.announce != nil && !c.failed {
-		o.announcements = append(o.announcements, c.announce)
+	if c.inclusion != nil && !c.failed {
+		o.inclusions = append(o.inclusions, c.inclusion)
 	}
 	if c.followUp != nil && !c.failed {
 		o.followUps = append(o.followUps, c.followUp)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -42,6 +43,7 @@ const (
 	sentValue                // only to the next worker of the queue; see [walker.recorded]
 	sentLeaving              // see [batch.leave]
 	sentMarks                // of variables; see [markDefined]
+	sentItems                // of a looped include; see [alignItems]
 )
 
 // message starts a message of one of those kinds.
@@ -95,6 +97,10 @@ func (w *walker) read(kind int, m *message.Decoder) func() {
 	case sentArrival:
 		key := m.Text()
 		return func() { b.arrive(key, w.host) }
+	case sentItems:
+		key := m.Text()
+		items := m.Texts()
+		return func() { b.addItems(key, w.host, items) }
 	case sentOutcome:
 		key := m.Text()
 		o := decodeOutcome(m)
@@ -240,15 +246,16 @@ func (a *addition) apply(to *vars.Run) {
 // first, and make them in the order of the batch.
 func (c *call) addInOrder(a *addition) (changed bool, err error) {
 	a.by = c.host
-	c.batch.propose(c.id, a)
-	c.publish(c.run.message(sentAddition).Text(c.id).Text(a.host).Texts(a.groups).Text(a.group).Value(a.variables))
+	id := strings.Replace(c.id, c.scope.id(), idOf(c.scope.sharedPosition()), 1)
+	c.batch.propose(id, a)
+	c.publish(c.run.message(sentAddition).Text(id).Text(a.host).Texts(a.groups).Text(a.group).Value(a.variables))
 	at := c.scope.below(-2, len(c.batch.Hosts), c.index) // after any throttle, and before the hosts that follow this one
 	at.cleansUp = true
 	if err := c.wait(at, true); err != nil {
 		return false, fatalError{err}
 	}
-	c.batch.commit(c.id)
-	c.publish(c.run.message(sentCommit).Text(c.id))
+	c.batch.commit(id)
+	c.publish(c.run.message(sentCommit).Text(id))
 	return a.changed, a.err
 }
 

@@ -69,8 +69,9 @@ func (all *syncOrder) take(key syncPointKey, last *syncPoint) *syncPoint {
 
 // placeOf returns a position that can be compared with those of other hosts.
 func (w *walker) placeOf(sc *scope) []int {
+	at := sc.sharedPosition()
 	if w.inRecipe == nil {
-		return sc.position
+		return at
 	}
-	return slices.Concat(w.inRecipe.place, sc.position[min(len(w.inRecipe.position), len(sc.position)):])
+	return slices.Concat(w.inRecipe.place, at[min(len(w.inRecipe.position), len(at)):])
 }

@@ -25,8 +25,8 @@ type outcome struct {
 	err              error // it has failed, and that is not ignored
 	fatal            error // the host cannot go on at all
 
-	announcements []func(*walker)       // see [call.announce]
-	followUps     []func(*walker) error // what it includes, or does to the play
+	inclusions []*inclusion          // of an include, one for each follow-up
+	followUps  []func(*walker) error // what it includes, or does to the play
 
 	printedKey string // see [printedKey]
 }
@@ -157,9 +157,13 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	if err := w.mode().finish(w, t, sc, o); err != nil {
 		return err
 	}
+	if err := alignItems(w, t, sc, o); err != nil {
+		return err
+	}
 	known := len(w.handlers)
-	for _, announce := range o.announcements {
-		announce(w)
+	for _, in := range o.inclusions {
+		w.handlers.announce(w, in)
+		w.others.loadHandlers(w, in)
 	}
 	if err := w.handlers.notifyLate(w, known); err != nil {
 		return err

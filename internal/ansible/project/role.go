@@ -84,6 +84,7 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	}
 	meta := ld.roleMeta(r)
 	r.Params = u.params
+	r.ByTask = u.included
 	r.Go = IsGoRole(r.Dir)
 	if r.Go {
 		u.RoleOptions = ld.goOptions(r, u.RoleOptions, t.Place)

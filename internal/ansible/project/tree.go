@@ -127,6 +127,8 @@ type Role struct {
 	Key     string
 	Repeats bool
 
+	ByTask bool // import_role or include_role uses it, and not a list of roles or of dependencies
+
 	Recipe bool // its directory is that of a Go recipe, which may have roles of its own
 
 	Private bool // the play lists it among its roles, but does not see its variables

@@ -245,3 +245,20 @@ func TestGeneratedTestHasAbsolutePaths(t *testing.T) {
 		}
 	}
 }
+
+func TestRunOnceInAFreePlayIsNoted(t *testing.T) {
+	for play, want := range map[string]bool{
+		"strategy: free, tasks: [{ping: , run_once: true}]": true,
+		"strategy: free, roles: [once]":                     true,
+		"strategy: free, tasks: [ping: ]":                   false,
+		"strategy: linear, roles: [once]":                   false,
+	} {
+		p, err := role(t, "site.yml", "- {hosts: all,\n  "+play+"}", "roles/once/tasks/main.yml", "- {ping: , run_once: true}")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(story(p), "it ran on every host") != want {
+			t.Errorf("%s: the notes are %v", play, p.Notes)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -270,5 +271,15 @@ func (u *unit) stage(play *project.Play) string {
 	if (play.Strategy == nil || play.Strategy.Text != "free") && len(u.units) == 1 {
 		u.notes = append(u.notes, Note{play.Place, Differs, "hosts no longer wait for each other after a typed task; add Host.Barrier where they must"})
 	}
+	if play.Strategy != nil && play.Strategy.Text == "free" && u.mayRunOnce(play) {
+		u.notes = append(u.notes, Note{play.Strategy.Place, Differs, "a task with run_once now runs on one host, but under the strategy free " +
+			"it ran on every host; remove run_once to keep that"})
+	}
 	return code
+}
+
+// mayRunOnce reports whether a play has run_once, or includes something that cannot be read yet.
+func (u *unit) mayRunOnce(play *project.Play) (may bool) {
+	walk.Walker{Loader: u.loader}.Walk(play, func(v walk.Visit) { may = may || v.Inherited.RunOnce != nil || v.Opaque })
+	return may
 }

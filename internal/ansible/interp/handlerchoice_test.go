@@ -1,0 +1,61 @@
+package interp_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestRunWarnsIfAnsibleWouldRunHandlersDifferently(t *testing.T) {
+	t.Parallel()
+	const (
+		web    = "{include_role: {name: web}}, "
+		db     = "{include_role: {name: db}}, "
+		dbOnB  = "{include_role: {name: db}, when: inventory_hostname == 'b'}, "
+		flush  = "{meta: flush_handlers}, "
+		outer  = "{import_role: {name: outer}}"
+		blocks = "{include_role: {name: blocks}}, "
+	)
+	notify := func(name string) string { return "{debug: {msg: x}, changed_when: true, notify: '" + name + "'}, " }
+	for name, e := range map[string]example{
+		"later role":        {web + notify("restart") + db, "in place of this handler"},
+		"flushed first":     {web + notify("restart") + flush + db, ""},
+		"qualified name":    {web + notify("web : restart") + db + notify("restart"), ""},
+		"other host's name": {web + dbOnB + notify("restart"), "in place of this handler"},
+		"other's listener":  {web + dbOnB + notify("all"), "would also run"},
+		"own listeners":     {web + notify("all") + db, ""},
+		"unrelated role":    {web + dbOnB + notify("reload web"), ""},
+		"later item":        {"{include_role: {name: unit}, vars: {what: restart}, loop: [x, y]}", "last use on any host"},
+		"name with item":    {"{include_role: {name: unit}, vars: {what: 'reload {{ item }}'}, loop: [x, y]}", ""},
+		"earlier item":      {"{include_tasks: unit.yml, vars: {what: all}, loop: [x, y]}", "would also run"},
+		"nested variable":   {"{block: [" + outer + "], vars: {v: 1}}, " + notify("restart"), "inherits v from"},
+		"nested keyword":    {"{import_role: {name: outer}, run_once: true}, " + notify("restart"), "inherits run_once from"},
+		"nested in include": {"{block: [include_role: {name: outer}], vars: {v: 1}}, " + notify("restart"), "inherits v from"},
+		"unused variable":   {"{block: [" + outer + "], vars: {u: 1}}, " + notify("restart"), ""},
+		"import's variable": {"{import_role: {name: outer}, vars: {v: 1}}, " + notify("restart"), ""},
+		"parameter":         {"{include_role: {name: outer}, vars: {v: 1}}, " + notify("restart"), ""},
+		"not nested":        {"{block: [import_role: {name: web}], vars: {v: 1}}, " + notify("restart"), ""},
+		"rescue":            {blocks + notify("rescue"), "this block's rescue"},
+		"always":            {blocks + notify("always"), "this block's always"},
+		"other leader":      {web + "{include_role: {name: web}, when: inventory_hostname == 'a'}, " + notify("once"), "runs once, on b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			for _, role := range []string{"web", "db"} {
+				l.write("roles/"+role+"/handlers/main.yml", "- {name: restart, debug: {msg: '{{ v | default(0) }}'}}\n"+
+					"- {name: reload "+role+", listen: all, debug: }\n- {name: once, run_once: true, debug: }")
+			}
+			l.write("roles/outer/tasks/main.yml", "[import_role: {name: web}]")
+			l.write("roles/unit/tasks/main.yml", "["+notify("{{ what }}")+flush+"]")
+			l.write("roles/unit/handlers/main.yml", "[{name: restart, debug: {var: item}}, {name: 'reload {{ item }}', listen: all, debug: {var: item}}]")
+			l.write("unit.yml", "[include_role: {name: unit}]")
+			l.write("roles/blocks/handlers/main.yml", "[{name: rescue, include_tasks: rescue.yml}, {name: always, include_tasks: always.yml}]")
+			l.write("rescue.yml", "[{block: [fail: ], rescue: [debug: ]}]")
+			l.write("always.yml", "[{block: [debug: ], always: [debug: ]}]")
+			warnings := l.apply(l.tasks(e.given)).Warnings
+			if e.want == "" {
+				l.expect(fmt.Sprint(warnings), "[]")
+			}
+			l.contains(warnings, e.want)
+		})
+	}
+}
