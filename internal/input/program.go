@@ -23,7 +23,10 @@ type Program struct {
 	TimeHint string            // ends the error after a timeout; may be empty
 	Stdin    []byte            // nil means none
 	Stderr   func(text string) // gets what the program has printed there, unless the error has that; may be nil
-	Live     io.Writer         // also gets its stderr, at once; may be nil
+
+	// Confidential says that its stdout is a secret, which is kept out of what is shown of its stderr.
+	Confidential bool
+	Live         io.Writer // gets the stderr of such a program while it runs; may be nil
 }
 
 // Patience is the timeout for programs that print a secret or an inventory.
@@ -50,7 +53,9 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	cmd := exec.Command(p.Args[0], p.Args[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, printed, complaint
 	if p.Live != nil {
-		cmd.Stderr = io.MultiWriter(complaint, p.Live)
+		live := &messages{to: p.Live, secret: printed.String}
+		defer live.release(true)
+		cmd.Stderr = io.MultiWriter(complaint, live)
 	}
 	cmd.Env = append(cmd.Environ(), p.Env...)
 	if p.Stdin != nil {
@@ -71,21 +76,21 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 			return nil, context.Cause(run)
 		}
 		if err != nil {
-			return nil, failed(ctx, cmd, err, complaint.String())
+			return nil, failed(ctx, cmd, err, p.shown(complaint, printed))
 		}
-		p.passOn(complaint)
+		p.passOn(p.shown(complaint, printed))
 		return printed.Bytes(), nil
 	case <-run.Done():
 		stop(started, ended)
 		if !errors.As(context.Cause(run), new(*TooLongError)) {
-			p.passOn(complaint)
+			p.passOn(p.shown(complaint, printed))
 		}
 		return nil, context.Cause(run)
 	}
 }
 
-func (p Program) passOn(stderr *output) {
-	if text := strings.TrimSpace(stderr.String()); text != "" && p.Stderr != nil {
+func (p Program) passOn(stderr string) {
+	if text := strings.TrimSpace(stderr); text != "" && p.Stderr != nil {
 		p.Stderr(text)
 	}
 }

@@ -121,7 +121,7 @@ func (r *Resolver) fromStore(name string) (string, error) {
 
 // fromCommand runs a program on the control node.
 func (r *Resolver) fromCommand(words []string, dir string) (string, error) {
-	program := input.Program{Args: words, Dir: dir, Limit: input.Secret, Time: input.Patience}
+	program := input.Program{Args: words, Dir: dir, Limit: input.Secret, Time: input.Patience, Confidential: true}
 	printed, err := program.Output(r.Context())
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", words[0], err)

@@ -18,7 +18,7 @@ import (
 
 // readPasswordFile returns the content of a password file or, like Ansible, its output if it
 // is a program. The executable bit is not enough, because some file systems set it on
-// every file. Live gets the program's stderr at once, and may be nil.
+// every file. Live gets the program's messages while it runs, and may be nil.
 func readPasswordFile(ctx context.Context, file string, live io.Writer, args ...string) (text []byte, ran bool, err error) {
 	if file, err = expandHome(file); err != nil {
 		return nil, false, err
@@ -30,7 +30,7 @@ func readPasswordFile(ctx context.Context, file string, live io.Writer, args ...
 	if text, err = input.File(ctx, file, input.Secret); err == nil && !bytes.HasPrefix(input.Text(text), []byte("#!")) && !bytes.Contains(input.Value(text), []byte{0}) {
 		return text, false, nil
 	}
-	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience, Live: live}
+	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience, Confidential: true, Live: live}
 	text, err = program.Output(ctx)
 	if exit, failed := errors.AsType[*exec.ExitError](err); failed && live != nil {
 		err = exit // without its stderr, which has been shown
