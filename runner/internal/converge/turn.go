@@ -2,7 +2,6 @@ package converge
 
 import (
 	"cmp"
-	"math"
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -16,6 +15,10 @@ import (
 
 // defaultPatience is how long a step waits for its turn without [Config.LockWait].
 const defaultPatience = 10 * time.Minute
+
+// controlNodePatience takes its place on the control node. The holder may be waiting for this run in a way
+// that no run can see, as when its task has started this one over SSH.
+const controlNodePatience = time.Hour
 
 // requireTurn has the host take the lock for each delegated step, unless the run holds it anyway.
 func (l *Lock) requireTurn() {
@@ -47,11 +50,11 @@ func (l *Lock) endTurn() {
 }
 
 // patience is how long the run waits for its turn. Unrelated runs cannot avoid meeting on the control node,
-// so only a short limit applies there: ansible-playbook always sets the default one.
+// so the default is longer there, also if it is spelled out, as ansible-playbook does.
 func (l *Lock) patience() time.Duration {
 	limit := cmp.Or(l.host.fleet.cfg.LockWait, defaultPatience)
-	if limit >= defaultPatience && session.IsControlNode(l.host.inventory) {
-		return math.MaxInt64
+	if limit == defaultPatience && session.IsControlNode(l.host.inventory) {
+		return controlNodePatience
 	}
 	return max(limit, LockGrace)
 }
