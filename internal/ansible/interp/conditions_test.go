@@ -70,7 +70,7 @@ func TestResultHasTheKeysThatAnsibleAdds(t *testing.T) {
 		"broken failed_when":            {show("ping: , failed_when: typo", "[r.failed, 'typo' in r.failed_when_result]"), "[True, True]"},
 		"undefined argument":            {show("ping: {data: '{{ typo }}'}, failed_when: false", "[r.failed, 'typo' in r.exception]"), "[True, True]"},
 		"timeout":                       {show("command: sleep 9, timeout: 2", "[r.timedout.period, r.msg]"), "[2, 'Timed out after 2 seconds']"},
-		"polled job":                    {show("command: 'true', async: 9", "[r.started, r.finished, r.ansible_job_id[0]]"), "[True, True, 'j']"},
+		"polled job":                    {show("command: 'true', async: 9", "[r.started, r.finished, r.ansible_job_id[0], r.ansible_job_id in r.results_file]"), "[True, True, 'j', True]"},
 		"no job":                        {show("command: 'true'", "r.finished is defined"), "False"},
 		"false assertion":               {show("assert: {that: [true, 1 > 2]}", "[r.assertion, r.evaluated_to, r.msg]"), "['1 > 2', False, 'Assertion failed']"},
 		"delimited condition":           {show("ping: , when: '{{ 1 == 1 }}'", "r.deprecations | length"), "1"},

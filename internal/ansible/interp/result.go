@@ -111,7 +111,9 @@ func (c *call) addJob(result *jinja.Dict) {
 	if isPolled(c) {
 		result.Set("started", true)
 		result.Set("finished", true)
-		result.Set("ansible_job_id", fmt.Sprintf("j%d.%d", crc32.ChecksumIEEE([]byte(c.host+c.id)), os.Getpid()))
+		id := fmt.Sprintf("j%d.%d", crc32.ChecksumIEEE([]byte(c.host+c.id)), os.Getpid())
+		result.Set("ansible_job_id", id)
+		result.Set("results_file", "~/.ansible_async/"+id)
 	}
 }
 

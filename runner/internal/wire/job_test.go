@@ -47,3 +47,35 @@ func TestJobWithoutAStateDirectoryRunsInTheShell(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
+
+func TestJobIsStoppedByATakeoverAndByAnUndo(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		for name, c := range map[string]struct {
+			options wire.Options
+			script  sh.Script
+		}{
+			"takeover": {wire.Options{Owner: "second", LockWait: time.Minute, Ends: wire.Shells{Run: "first", Jobs: true}}, ":"},
+			"undo":     {wire.Options{}, wire.Detached("first") + "stop_shells"},
+		} {
+			state := t.TempDir()
+			c.options.State = state
+			job := wire.NewJob()
+			mark := sh.Word(state + "/started")
+			first := open(t, wire.Options{Owner: "first", State: state})
+			start := job.Start("echo >"+mark+"; sleep 100; echo survived", time.Hour)
+			_, err := run(first, "(\n"+start+"\n) >/dev/null 2>&1 &\nuntil [ -e "+mark+" ]; do sleep 0.1; done")
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = first.Close() // only the job is left to be stopped
+			_, err = run(open(t, wire.Options{Owner: "other", State: state}), ":")
+			if err == nil || !strings.Contains(err.Error(), "an async job") {
+				t.Errorf("before the %s, another run gets %v", name, err)
+			}
+			got, err := run(open(t, c.options), c.script+"\n"+job.Resume())
+			if err != nil || got.Status == 0 || strings.Contains(got.Stdout, "survived") {
+				t.Errorf("after the %s: %+v, %v", name, got, err)
+			}
+		}
+	})
+}

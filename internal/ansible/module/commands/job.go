@@ -61,6 +61,18 @@ kill 0
 `
 }
 
+// runningJobs prints a line with the IDs of the jobs that have this report, and that still have their output open.
+func runningJobs(report string) sh.Script {
+	return `for out in "$hrun_jobs"/j*.out; do
+	{ read -r line && read -r line && IFS= read -r line; } <"${out%.out}" && [ "$line" = ` + sh.Word(report) + ` ] || continue
+	for open in /proc/[0-9]*/fd/1; do
+		if [ "$open" -ef "$out" ]; then out=${out##*/}; printf ' %s' "${out%.out}"; break; fi
+	done
+done
+echo
+`
+}
+
 // startJob starts the process in the background. There is a job even if the guard finds
 // nothing to do, because a later task will ask for it.
 func startJob(c *module.Call, p launch.Process, r report) (module.Result, error) {
@@ -83,12 +95,16 @@ fi
 printf %s "$hrun_job"`
 	}
 	job := launch.Process{Title: p.Title, Script: start(c.Async), Actual: start(module.JobLimit(c.Async, 0)), Declared: p.Declared, Job: true}
+	job.Actual = "(\n" + directory + runningJobs(string(stored)) + ") 2>/dev/null\n" + job.Actual
 	job.Declared.Creates, job.Declared.Removes = "", ""
 	o, err := c.Do(job)
 	if err != nil || o.Planned {
 		return nil, err
 	}
-	file := launch.Printed(o.Stdout)
+	running, file, _ := strings.Cut(launch.Printed(o.Stdout), "\n")
+	if running != "" {
+		c.Warn("an earlier job with the same command is still running:" + running)
+	}
 	return module.Result{"ansible_job_id": path.Base(file), "results_file": file, "started": true, "finished": false}, nil
 }
 
