@@ -75,14 +75,16 @@ fi`
 // whole name it strips.
 func (s selection) contents() sh.Script {
 	depth := stripped(s.Options)
-	if depth == 0 || namesMembers(s.Options) {
+	if depth == 0 {
 		return s.tar("-xO")
 	}
-	patterns := s.Include
+	options, named := splitMembers(s.Options)
+	patterns := slices.Concat(named, s.Include)
 	if len(patterns) == 0 {
 		patterns = []string{"*"}
 	}
 	deep := s
+	deep.Options = options
 	deep.Include = nil
 	for _, pattern := range patterns {
 		pattern = strings.TrimRight(pattern, "/")

@@ -46,15 +46,17 @@ func stripped(options []string) (depth int) {
 	return depth
 }
 
-// namesMembers reports whether the [listingOptions] include the name of a member.
-func namesMembers(options []string) bool {
-	for i, word := range options {
-		isValue := i > 0 && selectingOption().MatchString(options[i-1])
-		if !isValue && !strings.HasPrefix(word, "-") {
-			return true
+// splitMembers separates the names of members from the other [listingOptions].
+func splitMembers(words []string) (options, members []string) {
+	for i, word := range words {
+		isValue := i > 0 && selectingOption().MatchString(words[i-1])
+		if isValue || strings.HasPrefix(word, "-") {
+			options = append(options, word)
+		} else {
+			members = append(members, word)
 		}
 	}
-	return false
+	return options, members
 }
 
 // topLevel returns a member's name as the option --one-top-level makes it.

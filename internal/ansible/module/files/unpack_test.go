@@ -77,6 +77,7 @@ func TestUnarchiveComparesOnlyWhatTarExtracts(t *testing.T) {
 		"the last value":      {"app", []any{strip, "--strip-components=2"}, "run"},
 		"files beside it":     {"run app", []any{strip}, "bin bin/run"},
 		"a chosen member":     {"app extra", []any{strip, "app"}, "bin bin/run"},
+		"a stripped member":   {"run app extra", []any{strip, "run", "app"}, "bin bin/run"},
 		"links beside it":     {"run hard soft app", []any{strip}, "bin bin/run"},
 		"directories merging": {"app extra", []any{strip}, "bin bin/more bin/run"},
 	} {
