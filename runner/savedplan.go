@@ -123,7 +123,7 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 	err := found.guard.AdmitExpected()
 	if err != nil {
 		hint := j.request.options.audience().Setting("--finish", "Options.BeyondPlan")
-		return Result{}, j.request.abort(fmt.Errorf("%w\nnothing was changed; %s lets the run use the new value", err, hint))
+		return Result{}, j.request.abort(fmt.Errorf("%w\nnothing was changed; %s lets the run use the new value, and so does a new plan", err, hint))
 	}
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		tracker.Report(e)

@@ -37,6 +37,11 @@ type Guard struct {
 	mayHaveBuilt atomic.Bool // see [LocalWork.Opaque]
 	accounted    sync.Map    // paths that work with known inputs has written since
 	editedBefore sync.Map    // paths that differed from the plan before the run edited them
+	surveyed     sync.Map    // directories that have been compared for a [Program]
+
+	asking  sync.Once
+	tracked map[string]bool // see [tracked]
+	ignored []string
 
 	writes writes
 	sums   sync.Map // of type summed, by path
@@ -138,7 +143,12 @@ func (g *Guard) AdmitExpected() error {
 			return err
 		}
 	}
-	return g.Local(Reader{}, g.extent.Expected)
+	named := g.extent.Expected
+	named.Programs = nil
+	if err := g.Local(Reader{}, named); err != nil {
+		return err
+	}
+	return g.admitPrograms(Reader{}, g.extent.Expected.Programs, true)
 }
 
 // Deferred admits one of [Inputs.Deferred].

@@ -4,12 +4,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 )
 
 // A task on the control node reads files by itself, and what it writes counts as the run's own work. So
-// the guard compares what such a task names before it runs. A program such as make names nothing. The
-// whole project is compared once the run uses a file that the program may have built.
+// the guard compares what such a task names before it runs. A program such as make names nothing, so the
+// whole project is compared before it starts, and more strictly once the run uses a file that it may have built.
 
 // LocalWork is what a task or a lookup does to the files of the control node. The paths are absolute, and
 // each stands for all that is below it.
@@ -20,6 +19,7 @@ type LocalWork struct {
 	Edits    []string // it changes them, and keeps some of their content
 	Writes   []string // it creates, replaces or removes them
 	Opaque   bool     // it may read and write any file
+	Programs []Program
 }
 
 // Tree is a path, and what is below it.
@@ -41,7 +41,13 @@ func (g *Guard) Local(by Reader, w LocalWork) error {
 			continue
 		}
 		isRead := i < len(w.Partial)+len(w.Reads)
-		t := treeComparison{guard: g, by: by, tree: tree, isRead: isRead, lenient: !isRead || g.isTop(path)}
+		t := treeComparison{guard: g, by: by, tree: tree, use: mentioned}
+		if isRead {
+			t.use = read
+		}
+		if isRead && g.isTop(path) {
+			t.why = ", and a task on the control node reads it with the rest of the project"
+		}
 		if err := t.admit(path); err != nil {
 			return err
 		}
@@ -50,6 +56,9 @@ func (g *Guard) Local(by Reader, w LocalWork) error {
 				return err
 			}
 		}
+	}
+	if err := g.admitPrograms(by, w.Programs, false); err != nil {
+		return err
 	}
 	for _, path := range w.Edits {
 		if g.compare(path, Content) == changed && !g.isOwnWork(path, Content) {
@@ -83,15 +92,22 @@ func (g *Guard) admitSourcesOf(by Reader, path string) error {
 
 func (g *Guard) isTop(dir string) bool { return slices.Contains(g.extent.Tops, dir) }
 
+// use is how sure it is that work reads a tree.
+type use int
+
+const (
+	read      use = iota
+	mentioned     // see [LocalWork.Mentions]
+	unknown       // see [Program]
+)
+
 // treeComparison compares a path, and all that is below it, with the snapshot.
 type treeComparison struct {
-	guard  *Guard
-	by     Reader
-	tree   Tree
-	isRead bool // it is not just mentioned
-
-	// lenient is for files that may not be read at all. It passes what differs between any two jobs.
-	lenient bool
+	guard *Guard
+	by    Reader
+	tree  Tree
+	use   use
+	why   string // follows a difference in a message; may be empty
 
 	built bool // it has found a file that the run has written
 }
@@ -107,12 +123,8 @@ func (t *treeComparison) admit(path string) error {
 	case how == "" || how == Unpinned:
 	case g.isOwnWork(path, Content):
 		t.built = true
-	case t.lenient && t.belongsToJob(path, then, how):
-		if t.isRead && how == added && !g.extent.inUse(path) && !IsByproduct(path) {
-			g.warnOfNew(t.by, path)
-		}
 	default:
-		return g.admit(t.by, Difference{Input: File + g.Moved.shown(path), How: how})
+		return t.admitDifference(path, then, how)
 	}
 	if !then.Listed || how != "" {
 		return nil
@@ -135,6 +147,16 @@ func (t *treeComparison) admit(path string) error {
 	return nil
 }
 
+func (t *treeComparison) admitDifference(path string, then entry, how string) error {
+	switch t.judge(path, then, how) {
+	case refuse:
+		return t.guard.admit(t.by, Difference{Input: File + t.guard.Moved.shown(path), How: how + t.why})
+	case warn:
+		t.warnOf(path, how)
+	}
+	return nil
+}
+
 func (t *treeComparison) excludes(path string, then entry) bool {
 	if t.tree.Excludes == nil {
 		return false
@@ -146,26 +168,26 @@ func (t *treeComparison) excludes(path string, then entry) bool {
 	return t.tree.Excludes(path, e.Mode.IsDir() && e.Link == "")
 }
 
-// warnOfNew names a new path at the top of the project, once. A refusal would also hit the saved output
-// of an earlier command, which looks like any other file.
-func (g *Guard) warnOfNew(by Reader, path string) {
-	if by.Ahead || g.Warn == nil {
+// mostWarnings keeps the output of a build from filling the screen.
+const mostWarnings = 10
+
+// warnOf names a difference that the run goes on with, once.
+func (t *treeComparison) warnOf(path, how string) {
+	g := t.guard
+	if t.by.Ahead || g.Warn == nil {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.warned[path] {
-		set(&g.warned, path, true)
-		g.Warn(File + g.Moved.shown(path) + " is new since the plan was made, and a task on the control node reads it with the rest of the project")
+	if g.warned[path] {
+		return
 	}
-}
-
-// belongsToJob reports whether a difference is likely to be a job's output, its credentials, or the
-// directory of an earlier build.
-func (t *treeComparison) belongsToJob(path string, then entry, how string) bool {
-	atTop := t.guard.isTop(filepath.Dir(path))
-	comesAndGoes := atTop && how != changed || how == removed && then.Mode.IsDir()
-	return comesAndGoes || then.InUse || t.guard.extent.inUse(path) || IsByproduct(path)
+	set(&g.warned, path, true)
+	if len(g.warned) <= mostWarnings {
+		g.Warn(File + g.Moved.shown(path) + " " + how + " since the plan was made" + t.why)
+	} else if len(g.warned) == mostWarnings+1 {
+		g.Warn("more files that tasks may read on the control node differ from the plan")
+	}
 }
 
 // planned returns what the snapshot has for a path, or the zero entry.
@@ -176,21 +198,4 @@ func (g *Guard) planned(path string) entry {
 		}
 	}
 	return entry{}
-}
-
-// inUse reports whether the job seems to be writing a file, as it does if its output goes there.
-func (e *Extent) inUse(path string) bool {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || e.Since.IsZero() {
-		return false
-	}
-	isRecent := info.ModTime().After(e.Since) && !info.ModTime().After(time.Now())
-	return isRecent || isOwnOutput(info) || info.Size() == 0 && slices.Contains(e.Tops, filepath.Dir(path))
-}
-
-func isOwnOutput(file os.FileInfo) bool {
-	return slices.ContainsFunc([]string{"/dev/stdout", "/dev/stderr"}, func(stream string) bool {
-		info, err := os.Stat(stream)
-		return err == nil && os.SameFile(file, info)
-	})
 }

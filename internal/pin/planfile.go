@@ -10,19 +10,31 @@ import (
 
 // IsPlan reports whether the path is a regular file that starts like a saved plan.
 func IsPlan(path string) bool {
+	rest, ok := bytes.CutPrefix(headOf(path), []byte("{"))
+	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
+}
+
+// isReport reports whether a file starts like JUnit XML, or like an HTML report of hrun.
+func isReport(path string) bool {
+	head := headOf(path)
+	isJUnit := bytes.HasPrefix(head, []byte("<?xml")) && bytes.Contains(head, []byte("<testsuites"))
+	return isJUnit || bytes.HasPrefix(head, []byte("<!doctype html>")) && bytes.Contains(head, []byte("· hrun</title>"))
+}
+
+// headOf returns the start of a regular file, or nothing.
+func headOf(path string) []byte {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
-		return false
+		return nil
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return false
+		return nil
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	head := make([]byte, 256)
-	n, _ := f.Read(head) // an unreadable file is not a plan
-	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
-	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
+	head := make([]byte, 1024)
+	n, _ := f.Read(head)
+	return bytes.TrimSpace(input.Text(head[:n]))
 }
 
 // IsByproduct reports whether a file is a log or a plan, which may be written anywhere after the review.

@@ -44,6 +44,8 @@ type entry struct {
 	Link   string      `json:"link,omitempty"`
 	Listed bool        `json:"listed,omitempty"` // the snapshot has all that is in this directory
 	InUse  bool        `json:"in_use,omitempty"` // see [Extent.inUse]
+
+	Tracked bool `json:"tracked,omitempty"` // see [tracked]
 }
 
 // Extent says what a snapshot covers. The paths are absolute.
@@ -64,6 +66,7 @@ type Extent struct {
 	Tops      []string               // the roots that are not those of roles
 	Local     []string               // what such work reads in or near the project; it has limits of its own
 	Expected  LocalWork              // what it reads as it is before the run
+	Outputs   []string               // what it creates, replaces or removes
 	Since     time.Time              // when the check began
 	IsClutter func(name string) bool // reports whether tools leave such a file in any checkout
 }
@@ -74,6 +77,7 @@ type Extent struct {
 func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool) *Snapshot {
 	s := &Snapshot{Version: snapshotVersion, Files: map[string]entry{}, Env: map[string]string{}, AllEnv: encrypted, Private: encrypted}
 	r := recorder{Snapshot: s, sums: in.FileSums(), entries: maxListed, bytes: maxHashed}
+	r.tracked = tracked(in.Extent.workspaces())
 	for _, path := range in.Extent.Paths {
 		r.add(path, true)
 	}
@@ -93,7 +97,8 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 	}
 	r.walk(in.Extent.Local, false)
 	for path, e := range s.Files {
-		e.InUse = in.Extent.inUse(path)
+		e.Tracked = r.tracked[path]
+		e.InUse = in.Extent.inUse(path) && (!e.Tracked || isOwnOutput(path))
 		s.Files[path] = e
 	}
 	for _, pair := range os.Environ() {
@@ -119,7 +124,8 @@ func sumOfText(text string) string { return shortened(fmt.Sprintf("%x", sha256.S
 // recorder fills a snapshot.
 type recorder struct {
 	*Snapshot
-	sums map[string]string // see [Inputs.FileSums]
+	sums    map[string]string // see [Inputs.FileSums]
+	tracked map[string]bool
 
 	// What is left of the limits.
 	entries int
@@ -182,8 +188,9 @@ func (r *recorder) walk(roots []string, whole bool) {
 			}
 			walked[dir] = true
 			for _, path := range r.list(dir, !whole) {
+				isSource := r.Private && r.tracked[path] // even if its name is hidden
 				switch {
-				case !whole && isForeign(path, dir == root):
+				case !whole && isForeign(path, dir == root && !isSource):
 				case r.Files[path].Mode.IsDir():
 					due = append(due, path)
 				case whole || r.fits(path):

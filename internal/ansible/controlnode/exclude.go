@@ -1,6 +1,7 @@
 package controlnode
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,10 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/pin"
 )
 
-// exclusion is the --exclude patterns of tar or rsync. In doubt, a file is not excluded.
+// exclusion is the --exclude patterns of tar, rsync or zip. In doubt, a file is not excluded.
 type exclusion struct {
 	patterns []string
 	isRsync  bool
+	isZip    bool
 }
 
 // readsExcept is [Work.Reads] for a program that leaves out some files.
@@ -54,6 +56,9 @@ func (e exclusion) rootName(dir, operand, path string) string {
 
 // matches reports whether a pattern matches the name, or what follows one of its slashes.
 func (e exclusion) matches(name string, isDir bool) bool {
+	if e.isZip {
+		return slices.ContainsFunc(e.patterns, func(pattern string) bool { return matchesInZip(pattern, name, isDir) })
+	}
 	for _, pattern := range e.patterns {
 		if e.isRsync && isDir {
 			pattern = strings.TrimSuffix(pattern, "/")
@@ -73,13 +78,17 @@ func (e exclusion) matches(name string, isDir bool) bool {
 }
 
 // rsyncExclusion splits the arguments of rsync. It returns no patterns if an option may overrule them.
-func rsyncExclusion(args []string) (e exclusion, rest []string) {
+func (w *Work) rsyncExclusion(args []string) (e exclusion, rest []string) {
 	for i, arg := range args {
 		pattern, isJoined := strings.CutPrefix(arg, "--exclude=")
+		file, isJoinedFile := strings.CutPrefix(arg, "--exclude-from=")
 		switch {
+		case isJoinedFile, i > 0 && args[i-1] == "--exclude-from":
+			isComment := func(line string) bool { return line[0] == '#' || line[0] == ';' }
+			e.patterns = append(e.patterns, slices.DeleteFunc(w.patternsIn(file), isComment)...)
 		case isJoined, i > 0 && args[i-1] == "--exclude":
 			e.patterns = append(e.patterns, pattern)
-		case arg != "--exclude":
+		case arg != "--exclude" && arg != "--exclude-from":
 			rest = append(rest, arg)
 		}
 	}
@@ -96,5 +105,51 @@ func overrulesExclusion(arg string) bool {
 		return strings.HasPrefix(arg, "-") && strings.ContainsAny(arg, "fFR")
 	}
 	option, _, _ := strings.Cut(arg, "=")
-	return slices.Contains([]string{"--exclude-from", "--files-from", "--filter", "--include", "--include-from", "--relative"}, option)
+	return slices.Contains([]string{"--files-from", "--filter", "--include", "--include-from", "--relative"}, option)
+}
+
+// patternsIn returns the lines of a file that are not empty. The work reads that file too.
+func (w *Work) patternsIn(name string) []string {
+	w.Reads(name)
+	info, err := os.Stat(w.join(name))
+	isRewritten := len(w.inputs(name)) == 0
+	if err != nil || isRewritten || !info.Mode().IsRegular() || info.Size() > maxScriptSize {
+		return []string{"!"} // to rsync, unknown lines may overrule all other patterns, as this one does
+	}
+	text, _ := os.ReadFile(w.join(name)) // the command reports that
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' })
+}
+
+// zipExclusion splits the arguments of zip. A list of patterns ends at the next option, or at "@".
+func zipExclusion(args []string) (e exclusion, operands []string) {
+	e.isZip = true
+	inList := false
+	for _, arg := range args {
+		switch {
+		case strings.HasPrefix(arg, "-") || arg == "@":
+			inList = arg == "-x" || arg == "--exclude"
+		case inList:
+			e.patterns = append(e.patterns, arg)
+		default:
+			operands = append(operands, arg)
+		}
+	}
+	limitsWildcards := func(arg string) bool {
+		return slices.Contains([]string{"-nw", "-ws", "--no-wild", "--wild-stop-dirs"}, arg)
+	}
+	if slices.ContainsFunc(args, limitsWildcards) {
+		e.patterns = nil
+	}
+	return e, operands
+}
+
+// matchesInZip compares the whole name, in which a wildcard also matches slashes. What is in a directory is
+// left out only if the pattern ends with a wildcard.
+func matchesInZip(pattern, name string, isDir bool) bool {
+	if isDir {
+		name += "/"
+	}
+	flat := func(text string) string { return strings.ReplaceAll(strings.TrimPrefix(text, "./"), "/", "\n") }
+	matched, _ := filepath.Match(strings.ReplaceAll(flat(pattern), "[!", "[^"), flat(name)) // a bad pattern excludes nothing
+	return matched && (!isDir || strings.HasSuffix(pattern, "*"))
 }

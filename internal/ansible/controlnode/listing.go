@@ -17,6 +17,11 @@ func (s shell) ignoresContent(program string, args []string) bool {
 		"realpath", "seq", "set", "setfacl", "sleep", "ssh", "ssh-keygen", "ssh-keyscan", "stat", "sync", "test", "tr", "true", "uname",
 		"which", "whoami":
 		return true
+	case "break", "continue", "dig", "getent", "host", "journalctl", "kill", "nc", "nslookup", "pgrep", "ps", "return", "shift", "ss",
+		"type", "umask", "unset", "uptime", "wait":
+		return true
+	case "command":
+		return len(args) > 0 && args[0] == "-v"
 	case "find", "tree":
 		return !s.passesOutput && s.actsOnNamesOnly(args)
 	case "git":

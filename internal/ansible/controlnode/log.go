@@ -24,6 +24,7 @@ type Log struct {
 	nearby, outputs   sync.Map
 	reads, mentions   sync.Map // as far as no earlier work may write them
 	partial           sync.Map // likewise; the keys are of type *pin.Tree
+	programs          sync.Map // the keys are of type pin.Program
 	builds, usesBuild atomic.Bool
 }
 
@@ -49,6 +50,11 @@ func (l *Log) NoteWork(w *Work) {
 	}
 	for _, path := range w.found.Writes {
 		l.outputs.Store(path, true)
+	}
+	for _, p := range w.found.Programs {
+		if !w.lost { // or else only the run can tell where it starts
+			l.programs.Store(p, true)
+		}
 	}
 	if w.found.Opaque {
 		l.builds.Store(true)
@@ -136,7 +142,7 @@ func (l *Log) AddTo(e *pin.Extent) {
 	}
 	lists := map[*[]string]*sync.Map{
 		&e.Paths: &l.paths, &e.Sensitive: &l.secrets, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env,
-		&e.Local: &l.nearby, &e.Expected.Reads: &l.reads, &e.Expected.Mentions: &l.mentions,
+		&e.Local: &l.nearby, &e.Expected.Reads: &l.reads, &e.Expected.Mentions: &l.mentions, &e.Outputs: &l.outputs,
 	}
 	for into, keys := range lists {
 		for key := range keys.Range {
@@ -148,6 +154,10 @@ func (l *Log) AddTo(e *pin.Extent) {
 		e.Expected.Partial = append(e.Expected.Partial, *tree.(*pin.Tree))
 	}
 	slices.SortFunc(e.Expected.Partial, func(a, b pin.Tree) int { return strings.Compare(a.Path, b.Path) })
+	for p := range l.programs.Range {
+		e.Expected.Programs = append(e.Expected.Programs, p.(pin.Program))
+	}
+	slices.SortFunc(e.Expected.Programs, func(a, b pin.Program) int { return strings.Compare(a.Dir+" "+a.Name, b.Dir+" "+b.Name) })
 	e.Since = l.Since
 	if l.usesBuild.Load() {
 		e.Expected.Mentions = append(e.Expected.Mentions, e.Tops...)

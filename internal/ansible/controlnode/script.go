@@ -2,6 +2,7 @@ package controlnode
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/pin"
 )
 
 // The limits for following the scripts that a command runs.
@@ -28,7 +30,8 @@ type shell struct {
 	variables map[string]string
 	depth     int
 
-	passesOutput bool // see [shell.takesOutput]
+	passesOutput bool     // see [shell.takesOutput]
+	globs        []string // the words of the present command that the shell may expand
 }
 
 func (s shell) run(text string) {
@@ -36,6 +39,7 @@ func (s shell) run(text string) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil || s.depth > maxNesting {
 		s.Builds()
+		s.Runs(aCommand)
 		s.Mentions(strings.Fields(text)...)
 		return
 	}
@@ -61,6 +65,7 @@ func (s shell) walk(root syntax.Node) {
 				return false
 			}
 		case *syntax.CallExpr:
+			s.globs = s.words(slices.DeleteFunc(slices.Clone(n.Args), isQuoted))
 			s.call(s.words(n.Args))
 		case *syntax.Assign:
 			if n.Name != nil && n.Value != nil {
@@ -92,11 +97,12 @@ func (s shell) call(argv []string) {
 	}
 	args := argv[1:]
 	operands := withoutOptions(args)
-	first := min(1, len(operands))
 	program := filepath.Base(argv[0])
 	if s.isInProject(argv[0]) {
 		s.follow(argv[0])
-		program = ""
+		s.Builds()
+		s.arguments(args)
+		return
 	}
 	if s.ignoresContent(program, args) {
 		return
@@ -120,24 +126,55 @@ func (s shell) call(argv []string) {
 		if len(operands) > 0 && operands[0] == "." { // a filter, a pattern or a delimiter
 			operands = operands[1:]
 		}
+		if len(operands) > 0 && strings.HasPrefix(operands[0], effect.Wildcard) { // likewise
+			operands = operands[1:]
+		}
 		s.Reads(operands...)
 	case "cp", "install", "mv", "scp":
 		s.copy(exclusion{}, args)
 	case "rsync":
-		s.copy(rsyncExclusion(args))
+		s.copy(s.rsyncExclusion(args))
 	case "zip":
-		s.Writes(operands[:first]...)
-		s.Reads(operands[first:]...)
+		s.zip(args)
 	case "tar":
 		s.tar(args)
 	case "curl", "wget":
 		s.arguments(args)
 	case ".", "bash", "dash", "python", "python3", "sh", "source":
-		s.interpret(args, !strings.HasPrefix(program, "python"))
-	default:
+		s.interpret(program, args)
+	case "find", "ln", "service", "systemctl", "tree": // they read no more of the project than they name
 		s.Builds()
 		s.arguments(args)
+	case "env", "exec", "nice", "nohup", "sudo":
+		s.wrapped(program, args)
+	default:
+		s.unknown(program, args)
 	}
+}
+
+// wrapped takes the arguments of a program that starts another.
+func (s shell) wrapped(program string, args []string) {
+	i := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") || !strings.Contains(arg, "=") })
+	switch {
+	case i < 0:
+	case strings.HasPrefix(args[i], "-"):
+		s.unknown(program, args)
+	default:
+		s.Builds()
+		s.arguments(args[:i])
+		s.call(args[i:])
+	}
+}
+
+// unknown takes a program that may read any file.
+func (s shell) unknown(program string, args []string) {
+	s.Builds()
+	s.arguments(args)
+	defer func(dir string) { s.dir = dir }(s.dir)
+	if i := slices.Index(args, "-C"); i >= 0 && i+1 < len(args) && (program == "make" || program == "git") {
+		s.Chdir(args[i+1])
+	}
+	s.Runs(program)
 }
 
 func withoutOptions(args []string) []string {
@@ -163,6 +200,17 @@ func (s shell) copy(excluded exclusion, args []string) {
 	s.Writes(dest...)
 }
 
+func (s shell) zip(args []string) {
+	excluded, operands := zipExclusion(args)
+	excluded.patterns = s.expanded(excluded.patterns)
+	first := min(1, len(operands))
+	s.Writes(operands[:first]...)
+	s.readsExcept(excluded, operands[first:]...)
+	if slices.Contains(args, "-@") {
+		s.Runs("zip")
+	}
+}
+
 func (s shell) tar(args []string) {
 	defer func(dir string) { s.dir = dir }(s.dir)
 	start := s.dir
@@ -179,10 +227,18 @@ func (s shell) tar(args []string) {
 		switch {
 		case option == "--create":
 			creates = true
-		case arg == "" && slices.Contains([]string{"--file", "--directory", "--exclude"}, option):
+		case arg == "" && slices.Contains([]string{"--file", "--directory", "--exclude", "--exclude-from", "--files-from"}, option):
 			pending = option
 		case option == "--exclude" && matchesAsUsual:
 			excluded.patterns = append(excluded.patterns, arg)
+		case option == "--exclude-from" && matchesAsUsual:
+			dir := s.dir
+			s.dir = start
+			excluded.patterns = append(excluded.patterns, s.patternsIn(arg)...)
+			s.dir = dir
+		case option == "--files-from":
+			s.Reads(arg)
+			s.Runs("tar")
 		case option == "--directory":
 			s.Chdir(arg)
 		case option == "--file":
@@ -195,6 +251,10 @@ func (s shell) tar(args []string) {
 			}
 			s.dir = dir
 		case option != "":
+		case arg == "-X":
+			pending = "--exclude-from"
+		case arg == "-T":
+			pending = "--files-from"
 		case i == 0 || strings.HasPrefix(arg, "-"):
 			creates = creates || strings.ContainsAny(arg, "cru")
 			if strings.Contains(arg, "f") {
@@ -209,7 +269,8 @@ func (s shell) tar(args []string) {
 }
 
 // interpret takes the arguments of a shell or of Python.
-func (s shell) interpret(args []string, isShell bool) {
+func (s shell) interpret(program string, args []string) {
+	isShell := !strings.HasPrefix(program, "python")
 	i := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
 	if isShell && i > 0 && strings.HasSuffix(args[i-1], "c") {
 		s.run(args[i])
@@ -217,8 +278,11 @@ func (s shell) interpret(args []string, isShell bool) {
 		return
 	}
 	s.Builds()
-	if i >= 0 && s.isInProject(s.join(args[i])) {
+	isFile := i == 0 || i > 0 && args[i-1] != "-c" && args[i-1] != "-m"
+	if isFile && s.isInProject(s.join(args[i])) {
 		s.follow(args[i])
+	} else {
+		s.Runs(program)
 	}
 	s.arguments(args)
 }
@@ -245,8 +309,11 @@ func (s shell) isInProject(program string) bool {
 // follow takes a program of the project. If that is not a shell script, its strings may name files.
 func (s shell) follow(program string) {
 	s.Reads(program)
+	unread := pin.Program{Name: strings.ReplaceAll(filepath.Base(program), effect.Wildcard, "*"), Dir: s.home} // it can find the project from anywhere
+	runs := func() { s.found.Programs = append(s.found.Programs, unread) }
 	info, err := os.Stat(s.join(program))
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxScriptSize {
+		runs()
 		return
 	}
 	content, _ := os.ReadFile(s.join(program)) // the command reports that
@@ -254,9 +321,11 @@ func (s shell) follow(program string) {
 	heading, _, _ := strings.Cut(text, "\n")
 	switch {
 	case strings.Contains(text, "\x00"):
+		runs()
 	case filepath.Ext(program) != ".py" && (!strings.HasPrefix(heading, "#!") || strings.Contains(heading, "sh")):
 		s.run(text)
 	default:
+		runs()
 		for _, quoted := range fileName().FindAllStringSubmatch(text, -1) {
 			s.Mentions(quoted[1])
 		}
@@ -300,4 +369,18 @@ func (s shell) variable(p *syntax.ParamExp) string {
 		return s.dir
 	}
 	return cmp.Or(s.variables[p.Param.Value], os.Getenv(p.Param.Value), effect.Wildcard)
+}
+
+func isQuoted(w *syntax.Word) bool { return w.Lit() == "" || strings.Contains(w.Lit(), `\`) }
+
+// expanded returns patterns as their program gets them.
+func (s shell) expanded(patterns []string) (all []string) {
+	for _, pattern := range patterns {
+		names, _ := fs.Glob(os.DirFS(s.dir), filepath.Clean(pattern)) // a bad pattern stays as it is
+		if names == nil || !slices.Contains(s.globs, pattern) {
+			names = []string{pattern}
+		}
+		all = append(all, names...)
+	}
+	return all
 }

@@ -39,3 +39,24 @@ func TestScriptNamesItsInputs(t *testing.T) {
 		}
 	}
 }
+
+func TestScriptNamesProgramsThatFindFiles(t *testing.T) {
+	for script, want := range map[string]string{
+		"make deploy":                "[{make /project}]",
+		"make -C ../app":             "[{make /app}]",
+		"cd /srv && env A=1 make":    "[{make /srv}]",
+		"cd /srv && /project/deploy": "[{deploy /project}]",
+		"python3 -m build":           "[{python3 /project}]",
+		"tar cf x -T list":           "[{tar /project}]",
+		"cat $(echo a)":              "[{a command /project}]",
+		"cd $(echo a); cat b":        "[{a command /project}]",
+		"grep $(id -u) a; sudo true": "[]",
+	} {
+		w := NewWork("/project")
+		w.Script(script)
+		err := Reader{}.AdmitWork(w)
+		if got := fmt.Sprint(w.found.Programs); err != nil || got != want {
+			t.Errorf("%s: got %s and %v, want %s", script, got, err, want)
+		}
+	}
+}

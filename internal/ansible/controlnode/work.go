@@ -17,6 +17,8 @@ type Work struct {
 	found   pin.LocalWork
 	guessed []string // the matches of names with a wildcard
 	nearby  []string // what it reads by a path that starts in the playbook's directory
+	unnamed bool     // it reads a file whose place is not known
+	lost    bool     // it has changed to a directory that is not known
 
 	// These are absolute, but not clean, so that "../src" can be told from any other directory.
 	home, dir string
@@ -27,7 +29,9 @@ func NewWork(dir string) *Work { return &Work{home: dir, dir: dir} }
 
 // Chdir changes the directory, if the new one is known.
 func (w *Work) Chdir(name string) {
-	if name != "" && !strings.Contains(name, effect.Wildcard) {
+	if strings.Contains(name, effect.Wildcard) {
+		w.lost = true
+	} else if name != "" {
 		w.dir = w.join(name)
 	}
 }
@@ -41,6 +45,7 @@ func (w *Work) Reads(names ...string) {
 
 // sources returns the paths that the work reads by a name, and notes those that are nearby.
 func (w *Work) sources(name string) []string {
+	w.unnamed = w.unnamed || strings.HasPrefix(name, effect.Wildcard) || w.lost && !filepath.IsAbs(name)
 	inputs := w.inputs(name)
 	if strings.HasPrefix(w.join(name), w.home+"/") {
 		w.nearby = append(w.nearby, inputs...)
@@ -61,6 +66,21 @@ func (w *Work) Writes(names ...string) { w.found.Writes = append(w.found.Writes,
 
 // Builds says that the work may read and write files that it does not name.
 func (w *Work) Builds() { w.found.Opaque = true }
+
+// Runs adds a program that finds files by itself, starting in the present directory.
+func (w *Work) Runs(program string) {
+	if strings.Contains(program, effect.Wildcard) {
+		program = aCommand
+	}
+	dir := filepath.Clean(w.dir)
+	w.found.Programs = append(w.found.Programs, pin.Program{Name: program, Dir: dir})
+	if strings.HasPrefix(w.dir, w.home+"/") && !isWithin(dir, w.home) {
+		w.nearby = append(w.nearby, dir)
+	}
+}
+
+// aCommand is the name of a program that has no better one.
+const aCommand = "a command"
 
 // inputs leaves out what the work has written so far.
 func (w *Work) inputs(names ...string) []string {
@@ -104,6 +124,9 @@ func (r Reader) IsForPlan() bool { return r.Guard != nil || r.Log != nil }
 
 // AdmitWork must precede work that reads the control node by itself.
 func (r Reader) AdmitWork(w *Work) error {
+	if w.unnamed { // all arguments are known by now, so only the shell can tell
+		w.Runs(aCommand)
+	}
 	if !r.By.Ahead {
 		r.Log.NoteWork(w)
 	}

@@ -59,6 +59,9 @@ func localWork(c *call, action string, given *jinja.Dict, local bool) *controlno
 		w.Reads(named("path")...)
 	case !native:
 		w.Builds()
+		if textAt(given, "chdir") != "" { // it runs a program there, as the module make does
+			w.Runs(name)
+		}
 		for param := range given.All {
 			if mayNameFile(fmt.Sprint(param)) {
 				w.Mentions(named(fmt.Sprint(param))...)
