@@ -17,17 +17,17 @@ import (
 // delegates are those of the changes that one check has found. It is safe for concurrent use.
 type delegates struct{ byChange sync.Map }
 
-type delegatedChange struct{ host, id, digest string }
+type changeKey struct{ host, id, digest string }
 
 func (d *delegates) add(change report.Event, delegate string) {
-	d.byChange.Store(delegatedChange{change.Host, change.ID, change.Digest}, delegate)
+	d.byChange.Store(changeKey{change.Host, change.ID, change.Digest}, delegate)
 }
 
 // addedTo returns the tasks of the check with their [plan.Task.Delegate].
 func (d *delegates) addedTo(tasks []plan.Task) []plan.Task {
 	tasks = slices.Clone(tasks)
 	for i, t := range tasks {
-		if name, ok := d.byChange.Load(delegatedChange{t.Host, t.ID, t.Digest}); ok {
+		if name, ok := d.byChange.Load(changeKey{t.Host, t.ID, t.Digest}); ok {
 			tasks[i].Delegate = name.(string)
 		}
 	}

@@ -120,7 +120,8 @@ func (j *Job) digestsOf(in *pin.Inputs, key seal.Key) map[string]string {
 	digests, known := map[string]string{}, j.Secrets()
 	for name, sum := range in.All {
 		isVariable := strings.HasPrefix(name, pin.Variable)
-		if key.ID() == "" && isVariable && secret.IsCoreName(strings.TrimSuffix(name, pin.OfOthers)) {
+		isSecret := isVariable && secret.IsCoreName(strings.TrimSuffix(name, pin.OfOthers))
+		if key.ID() == "" && (isSecret || strings.HasPrefix(name, argumentsOf)) {
 			continue
 		}
 		shown := Mask(name, known...)

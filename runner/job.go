@@ -42,6 +42,7 @@ type Job struct {
 	book     pin.Book          // of what they read, for a plan
 
 	delegates delegates // of its last check
+	arguments arguments
 
 	order *identity.Order // nil unless it is making or applying a plan
 
@@ -161,6 +162,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		return plan.Plan{}, result, err
 	}
 	made.Tasks = found.Tasks()
+	j.pinArguments(ctx, &made)
 	if sources != nil { // a Go task has its delegate in its title
 		made.Tasks = j.delegates.addedTo(made.Tasks)
 		made.NamesDelegates = true
@@ -291,6 +293,8 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	engine.Moved = j.book.Applied().Moved
 	j.delegates.byChange.Clear()
 	engine.Delegated = j.delegates.add
+	j.arguments.reset()
+	engine.Defined = j.arguments.add
 	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()

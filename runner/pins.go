@@ -80,6 +80,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 			in = j.inputs(ctx, made.Tasks, sources, s.guard)
 			stale.Inputs = j.compareInputs(made, in, key)
 		}
+		stale.Inputs = append(stale.Inputs, j.arguments.changes(made.Tasks, s.tasks, key, j.book.Applied().Moved)...)
 	} else {
 		j.request.warn(errNoPlanKey)
 	}
@@ -117,7 +118,11 @@ func (j *Job) compareInputs(made plan.Plan, in *pin.Inputs, key seal.Key) []stri
 	for _, name := range in.Idle() { // earlier versions pinned those too
 		delete(then, name)
 	}
-	return pin.Changes(then, pin.Without(j.digestsOf(in, key), made.Withheld))
+	now := pin.Without(j.digestsOf(in, key), made.Withheld)
+	if made.Format != 0 && made.Format < argumentsFormat {
+		maps.DeleteFunc(now, func(name, _ string) bool { return strings.HasPrefix(name, argumentsOf) })
+	}
+	return pin.Changes(then, now)
 }
 
 // withDigests replaces keyed digests with the plain ones that a check has found. One that it has not
@@ -199,7 +204,11 @@ func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
 		unknown = unknown || s.Query != nil || s.Branch != nil
 		if s.Kind == program.Task && s.Task != nil || s.Marker != nil {
 			text, whole := definition.Lasting(s)
-			in.Add("the definition of "+policy.Title(Mask(s.Title, own...), false), host+"\x00"+Mask(text, own...))
+			title := policy.Title(Mask(s.Title, own...), false)
+			in.Add("the definition of "+title, host+"\x00"+Mask(text, own...))
+			if !whole {
+				in.Add(argumentsOf+title, host+"\x00"+Mask(definition.BesidesSecrets(s, s.Task), own...))
+			}
 			unknown = unknown || !whole
 		}
 	}

@@ -149,6 +149,7 @@ func (t Task) same(now Task) bool {
 	t.Why, now.Why, now.ID, now.After, now.notes = "", "", t.ID, t.After, t.notes
 	now.Varies = t.Varies
 	now.Delegate = t.Delegate
+	now.Arguments = t.Arguments
 	now.KeyedDigest, now.Path = t.KeyedDigest, t.Path
 	now.UsesResults = t.UsesResults
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them

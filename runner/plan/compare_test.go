@@ -127,7 +127,7 @@ func TestFileOfAnotherKind(t *testing.T) {
 		is   bool
 		err  string
 	}{
-		{`{"hrun_plan": 7, "hrun": "v9", "new": true}`, true, "has format 7 (made by hrun v9), and this hrun reads formats 1 to 6"},
+		{`{"hrun_plan": 8, "hrun": "v9", "new": true}`, true, "has format 8 (made by hrun v9), and this hrun reads formats 1 to 7"},
 		{`{"hrun_plan": 0}`, true, "has format 0"},
 		{`{"hrun_plan": 1, "surprise": true}`, true, `unknown field "surprise"`},
 		{`{ "hrun_plan": 1,`, true, "unexpected end of JSON input"},

@@ -19,8 +19,9 @@ import (
 // earlier ones, too: plans of format 1 have no signature, those before format 3 no IDs, and
 // those before format 4 no opaque or provisional tasks. Those before format 5 were made by
 // a check that took more results for certain. Those before format 6 have no snapshot, and depend on
-// the checkout that they were made in.
-const Format = 6
+// the checkout that they were made in. Those before format 7 do not pin the arguments of tasks with secrets, and
+// may lack their order, rollbacks, delegates and job tokens.
+const Format = 7
 
 // Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {
@@ -96,6 +97,10 @@ type Task struct {
 	// KeyedDigest takes the place of Digest in the file, for a task whose file only its owner may read. It
 	// is keyed with the secret of [Pins.Key], so that the content cannot be guessed from it.
 	KeyedDigest string `json:"keyed_digest,omitempty"`
+
+	// Arguments is a digest of the other arguments of a task that has secrets, whose Digest covers only its diff.
+	// It is keyed likewise. Only a runner.Job sets and compares it.
+	Arguments string `json:"arguments,omitempty"`
 
 	ID string `json:"id,omitempty"` // see [report.Event]
 

@@ -40,7 +40,7 @@ func (s Step) covers(now Step) bool {
 
 // stored returns the plan as a file has it.
 func (p Plan) stored() Plan {
-	if p.Format != 5 { // its digests are of another kind
+	if p.Format != 5 && p.Format != 6 { // their digests and pins are of other kinds
 		p.Format = Format
 	}
 	p.Tasks = slices.Clone(p.Tasks)

@@ -77,3 +77,19 @@ func (p plan) digest() string {
 		return hex.EncodeToString(sum.Sum(nil))
 	})
 }
+
+// tellArguments gives [Config.Defined] what the digest of a change leaves out because of secrets.
+func (p plan) tellArguments(change report.Event) {
+	it := p.item
+	tell := it.host.fleet.cfg.Defined
+	if tell == nil || change.Digest == "" || it.step.Hidden || it.step.Bridged {
+		return
+	}
+	text := definition.BesidesSecrets(it.step, it.task)
+	for _, s := range it.step.Covers {
+		text += definition.BesidesSecrets(s, s.Task)
+	}
+	if text != "" {
+		tell(change, it.host.events.Mask.Certain().Text(text))
+	}
+}

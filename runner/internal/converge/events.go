@@ -150,6 +150,7 @@ func (p *plan) addCertainty(e *report.Event) {
 	if tell := it.host.fleet.cfg.Delegated; tell != nil && e.Digest != "" && it.step.On != nil {
 		tell(*e, it.host.events.Mask.Certain().Text(it.step.On.Name))
 	}
+	p.tellArguments(*e)
 	e.Provisional = p.contingent || *p.provisionalCause != ""
 	e.UsesResults = it.held == nil && it.marker() == nil && (it.dynamic || it.step.Branch != nil)
 	resultIsUsed := it.step.Name != "" || len(it.step.Notify) > 0

@@ -37,6 +37,18 @@ func Lasting(s *program.Step) (text string, whole bool) {
 	return text + " as " + s.User, whole
 }
 
+// BesidesSecrets returns what [Texts] and [Lasting] leave out for a task with secrets, and "" for any other.
+// A field may be derived from a secret, so only a keyed digest of the text may be stored.
+func BesidesSecrets(s *program.Step, task tasks.Task) string {
+	work := workOf(s, task)
+	if !hasSecrets(work) {
+		return ""
+	}
+	d := definer{seen: map[uintptr]bool{}, lasting: true, secrets: work.(tasks.Secretive).Secrets()}
+	d.value(reflect.ValueOf(&work).Elem())
+	return d.String()
+}
+
 func workOf(s *program.Step, task tasks.Task) any {
 	if s.Marker != nil {
 		return s.Marker.Action
@@ -67,6 +79,19 @@ type definer struct {
 	strings.Builder
 	seen    map[uintptr]bool // pointers that were followed: a value may hold itself
 	lasting bool             // see [Lasting]
+	secrets []sh.Secret      // are also left out of strings
+}
+
+// shortestPart is the length from which a secret does not occur in other text by chance.
+const shortestPart = 4
+
+func (d *definer) withoutSecrets(text string) string {
+	for _, s := range d.secrets {
+		if plain := s.Reveal(); len(plain) >= shortestPart || plain != "" && plain == text {
+			text = strings.ReplaceAll(text, plain, sh.Masked)
+		}
+	}
+	return text
 }
 
 func (d *definer) value(v reflect.Value) {
@@ -118,7 +143,7 @@ func (d *definer) value(v reflect.Value) {
 		}
 		d.WriteString("]")
 	case reflect.String:
-		d.WriteString(strconv.Quote(v.String()))
+		d.WriteString(strconv.Quote(d.withoutSecrets(v.String())))
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer: // not data
 	default:
 		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything

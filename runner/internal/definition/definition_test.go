@@ -66,3 +66,21 @@ func TestLastingLeavesOutTheClock(t *testing.T) {
 		t.Errorf("the text is %s", first)
 	}
 }
+
+type login struct{ URL, Password, User string }
+
+func (login) String() string                    { return "login" }
+func (login) Probe() sh.Script                  { return "" }
+func (login) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+func (l login) Secrets() []sh.Secret            { return []sh.Secret{sh.NewSecret(l.Password)} }
+
+func TestArgumentsCountBesidesSecrets(t *testing.T) {
+	of := func(l login) string { return BesidesSecrets(&program.Step{}, l) }
+	reviewed := of(login{"//first@db", "first", "app"})
+	if of(login{"//second@db", "second", "app"}) != reviewed || of(login{"db", "a", "app"}) != of(login{"db", "b", "app"}) {
+		t.Error("the password counts")
+	}
+	if of(login{"//first@db2", "first", "app"}) == reviewed || of(login{"//first@db", "first", "root"}) == reviewed {
+		t.Error("another argument does not count")
+	}
+}

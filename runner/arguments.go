@@ -1,0 +1,95 @@
+package runner
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// The digest of a task with secrets covers only its diff, since anyone could test guesses against it. So a
+// plan has a second, keyed digest of its other arguments.
+
+// argumentsFormat is the first format of plans that has these digests.
+const argumentsFormat = 7
+
+// argumentsOf starts the name of such an input.
+const argumentsOf = "an argument of "
+
+// arguments are those of the changes with secrets that one check has found. It is safe for concurrent use.
+type arguments struct {
+	mu       sync.Mutex
+	byChange map[changeKey][]stageText
+}
+
+type stageText struct{ stage, text string }
+
+func (a *arguments) reset() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.byChange = map[changeKey][]stageText{}
+}
+
+func (a *arguments) add(change report.Event, text string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	key := changeKey{change.Host, change.ID, change.Digest}
+	a.byChange[key] = append(a.byChange[key], stageText{change.Stage, text})
+}
+
+// of returns those of a task of the check, and of any task that cannot be told from it.
+func (a *arguments) of(t plan.Task) string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var texts []string
+	for _, found := range a.byChange[changeKey{t.Host, t.ID, t.Digest}] {
+		if found.stage == t.Stage || strings.Contains(t.Stage, sh.Masked) {
+			texts = append(texts, found.text)
+		}
+	}
+	return strings.Join(slices.Compact(texts), "\n")
+}
+
+// pinArguments sets the [plan.Task.Arguments] of a plan whose check has just ended.
+func (j *Job) pinArguments(ctx context.Context, made *plan.Plan) {
+	key := sync.OnceValue(func() seal.Key { return j.planKey(ctx, !j.preview) })
+	for i, t := range made.Tasks {
+		if text := j.arguments.of(t); text != "" && key().ID() != "" {
+			made.Tasks[i].Arguments = key().Digest("arguments", text)
+			made.Pins.Key = key().ID()
+		}
+	}
+}
+
+// changes names the tasks of the check that have the diff of a planned one, but other arguments.
+func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin.Relocation) (lines []string) {
+	left := map[changeKey][]string{}
+	for _, t := range planned {
+		if work := (changeKey{host: t.Host, digest: t.Digest}); t.Arguments != "" {
+			left[work] = append(left[work], t.Arguments)
+		}
+	}
+	for _, t := range found {
+		work, text := changeKey{host: t.Host, digest: t.Digest}, a.of(t)
+		if text == "" || len(left[work]) == 0 {
+			continue
+		}
+		at := -1
+		for _, was := range moved.Texts(text) {
+			at = max(at, slices.Index(left[work], key.Digest("arguments", was)))
+		}
+		if at < 0 {
+			lines = append(lines, argumentsOf+t.Task+" has changed")
+		} else {
+			left[work] = slices.Delete(left[work], at, at+1)
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
