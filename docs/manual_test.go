@@ -50,7 +50,7 @@ func dailyWalks() []walk {
 			},
 		},
 		{name: "go", pages: []string{"recipes.md", "shipping.md", "deploy.md", "writing-tasks.md", "importing.md", "library.md"}},
-		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
+		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "alerts.md", "retiring.md"}},
 		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}
 }
@@ -66,6 +66,9 @@ func soakWalks() (tutorial, cluster, lab walk) {
 			after:  []string{"lab.md#remove-the-lab"},
 		}
 }
+
+// nodesWalk has a lab of its own, because it leaves the nodes with another release.
+func nodesWalk() walk { return walk{name: "nodes", pages: []string{"cluster-nodes.md"}} }
 
 // An exemption names commands that no walk runs, by a pattern for "PAGE: COMMAND".
 type exemption struct{ pattern, reason string }
@@ -114,7 +117,7 @@ func TestManual(t *testing.T) {
 func TestEveryBlockIsRun(t *testing.T) {
 	walked := map[string]bool{}
 	tutorial, cluster, lab := soakWalks()
-	for _, w := range append(dailyWalks(), tutorial, cluster, lab) {
+	for _, w := range append(dailyWalks(), tutorial, cluster, lab, nodesWalk()) {
 		for _, part := range slices.Concat(w.before, w.pages, w.after) {
 			for _, s := range readSteps(t, part) {
 				walked[s.String()] = true

@@ -3,10 +3,13 @@
 package docs_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestSoakManual(t *testing.T) {
@@ -15,7 +18,15 @@ func TestSoakManual(t *testing.T) {
 	tutorial, cluster, lab := soakWalks()
 	t.Run(lab.name, func(t *testing.T) {
 		t.Parallel()
-		lab.run(t, withLab(t, newHome(t, hrun)))
+		lab.run(t, withLab(t, newHome(t, hrun), labtest.Prepare(t, "../examples/hapx.yaml")))
+	})
+	t.Run(nodesWalk().name, func(t *testing.T) {
+		t.Parallel()
+		l := labtest.Prepare(t, "../examples/hapx.yaml")
+		s := withLab(t, newHome(t, hrun), l)
+		s.run(t, "machines=/var/lib/hrun/lab/"+l.Name+"/machines release="+sh.Quote(nextRelease(t))+"\n"+readFile(t, "testdata/nodes.sh"))
+		s.run(t, "hrun apply vm busybox hapx -i examples/hapx.yaml")
+		nodesWalk().run(t, s)
 	})
 	t.Run(tutorial.name, func(t *testing.T) {
 		t.Parallel()
@@ -41,8 +52,7 @@ func withServers(t *testing.T, home, inventory string) *shell {
 
 // withLab returns a shell in a clone whose lab has its own name and ports, so that it
 // cannot collide with the developer's.
-func withLab(t *testing.T, home string) *shell {
-	l := labtest.Prepare(t, "../examples/hapx.yaml")
+func withLab(t *testing.T, home string, l *labtest.Lab) *shell {
 	tunnel, err := labtest.Reserve()
 	must(t, err)
 	t.Cleanup(tunnel.Release)
@@ -54,4 +64,15 @@ func withLab(t *testing.T, home string) *shell {
 	// Other tests measure outages; this one must pass on a busy machine.
 	s.merge(t, "examples/hapx.yaml", "all: {vars: {hapx: {failover: {standby: 1m, crash: 1m}, upgrade: {outage: 1m}}}}")
 	return s
+}
+
+// nextRelease downloads all that a node of Debian 13 has installed, and returns the directory.
+func nextRelease(t *testing.T) string {
+	release := image.Release{Distribution: "debian", Suite: "trixie"}
+	packages := strings.Split(release.Packages()+",?priority(required),apt,corosync,crmsh,haproxy,pacemaker", ",")
+	repository := image.Repository{Image: t.TempDir(), Status: "/dev/null", Packages: packages}
+	download, err := repository.Plan("")
+	must(t, err)
+	command(t, "sh", "-c", string(sh.Subshell(release.Sources())+" >"+sh.Word(repository.Image+"/sources.list")+" || exit\n"+download.Script()))
+	return repository.Dir()
 }

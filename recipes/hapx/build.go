@@ -57,7 +57,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	p.Stage("nodes", nodes, haproxy.RHEL{}, r.node(nodes), r.watch(), trust(trusted), r.apart(member), r.withoutArbiter(),
 		member, r.proxyRole(nodes), pacemaker.Manager{Rolling: rolling},
-		r.guard(), r.watchBackends(), link.Kept{NICs: link.Of(r.VIPs())}, pacemaker.Fencers(r.Pacemaker.Fencing))
+		r.guard(), r.alerts(), r.watchBackends(), link.Kept{NICs: link.Of(r.VIPs())}, pacemaker.Fencers(r.Pacemaker.Fencing))
 	r.resume(p, nodes)
 	r.rollback(nodes).Stage(p)
 	if err := r.resources(p, nodes); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/alert"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
@@ -55,7 +56,7 @@ func (r Recipe) WithDefaults() Recipe {
 // check reports the errors that can be found without contacting the nodes.
 func (r Recipe) check(p *recipes.Play, nodes []inventory.Host) error {
 	inv, vips := p.Inventory, r.VIPs()
-	if err := cmp.Or(instance.CheckName(r.Instance), vip.Check(vips)); err != nil {
+	if err := cmp.Or(instance.CheckName(r.Instance), vip.Check(vips), alert.Check(r.Alert)); err != nil {
 		return err
 	}
 	var faults *multierror.Error

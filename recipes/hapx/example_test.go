@@ -110,6 +110,7 @@ func Example() {
 	// file /usr/local/sbin/hrun-guard -> restart hrun-guard
 	// file /etc/systemd/system/hrun-guard.service -> restart hrun-guard
 	// unit hrun-guard.service
+	// no alerts
 	// file /usr/local/sbin/hrun-reach
 	// file /usr/local/sbin/hrun-backends -> restart hrun-backends
 	// file /etc/systemd/system/hrun-backends.service -> restart hrun-backends

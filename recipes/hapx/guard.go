@@ -11,7 +11,7 @@ func (r Recipe) guard() recipes.Role {
 	if r.NoSupervision || r.Pacemaker.Fences() {
 		return guard.Gone{}
 	}
-	return guard.Guard{Token: r.Corosync.Token}
+	return guard.Guard{Token: r.Corosync.Token, VIPs: r.VIPs()}
 }
 
 // awake adds the stage that resumes frozen daemons. It precedes even the preflight,

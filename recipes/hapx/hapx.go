@@ -89,6 +89,11 @@ type Recipe struct {
 	Arbiter string
 	Device  qdevice.Settings // quorum device settings, used if Arbiter is set
 
+	// Alert is told when the VIP moves, a node is lost or fenced, or the proxy fails; default: none.
+	// It is an http or https URL, which gets a POST request with JSON, or a shell command that
+	// starts with an absolute path, which runs on the nodes as hacluster.
+	Alert sh.Secret
+
 	// NoSupervision removes hrun's own services from the nodes, which restart a corosync that
 	// has died or hangs, move the VIPs off a node that has lost a link or its backends, and end
 	// the maintenance mode of an interrupted run; default false.

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // apart is the role of a remaining node while others are removed.
@@ -31,11 +32,12 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 	drain.MaxFail = recipes.Hosts(0)
 	drain.Unreachable = recipes.SkipUnreachable()
 
+	r.Alert = sh.Secret{}
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
 	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
 		guard.Gone{}, pacemaker.Stopped{}, link.Unwatched{NICs: link.Of(r.VIPs())}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{},
-		maintenance.Unwatched{})
+		maintenance.Unwatched{}, r.alerts())
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()
 }

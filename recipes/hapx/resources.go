@@ -23,7 +23,7 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	if !r.NoSupervision {
 		service.Locations = slices.Concat(service.Locations, r.linkScores(service.Prune), r.backendScores(service.Prune))
 	}
-	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
+	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: r.withAlert(service)})
 	r.leftovers(p, nodes, service.Prune)
 	return nil
 }

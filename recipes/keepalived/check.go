@@ -17,6 +17,7 @@ var (
 	word = lazyregexp.New(`^[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
 	// What both the kernel and keepalived.conf(5) accept.
 	interfaceName = lazyregexp.New(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}$`)
+	programPath   = lazyregexp.New(`^/[A-Za-z0-9_./-]+$`)
 	password      = lazyregexp.New(`^[A-Za-z0-9_.:+=,/-]*$`)
 )
 
@@ -75,6 +76,7 @@ func (r Router) check() error {
 	fault(r.ExtraWeight < -253 || r.ExtraWeight > 0, "interface weight %d, want -253 to 0", r.ExtraWeight)
 	fault(r.Refresh < time.Second || r.Refresh%time.Second != 0, "refresh interval %v, want whole seconds", r.Refresh)
 	fault(!word().MatchString(r.ScriptUser), "script user %q is not the name of a user", r.ScriptUser)
+	fault(r.Notify != "" && !programPath().MatchString(r.Notify), "notify: %q is not the absolute path of a program", r.Notify)
 	r.checkAddresses(fault)
 	r.checkVersion(fault)
 	seen := map[string]bool{}

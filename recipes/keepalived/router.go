@@ -71,6 +71,10 @@ type Router struct {
 	Scripts    []Script // checks that must pass for the router to be healthy; default: none
 	ScriptUser string   // user that runs the scripts; default "nobody"
 
+	// Notify is the absolute path of a program that runs as root when the router's state
+	// changes, with the new state as its third argument; default: none.
+	Notify string `yaml:"-"`
+
 	// Preferred marks the router that should hold the VIPs while it is healthy. Unless
 	// one of its interfaces is down, hrun waits for that at the end of the role and
 	// during rolling updates. Set it on the router with the highest priority, and not

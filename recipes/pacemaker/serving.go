@@ -20,7 +20,8 @@ import (
 //
 // If pacemaker has given up on a resource on this node, or is wrong about its
 // state, Serving clears its history here so that pacemaker tries again. Failures
-// that pacemaker has recovered from stay on record. A resource that an
+// that pacemaker has recovered from stay on record. The wait ends early if pacemaker
+// then gives up on every node. A resource that an
 // administrator has stopped is not started, and a copy of a VIP that pacemaker cannot
 // have added is not removed; Plan fails instead.
 type Serving struct {
@@ -79,7 +80,7 @@ func (s Serving) Plan(got string) (c tasks.Change, err error) {
 	case "refused":
 		return c, fmt.Errorf("the service is not healthy: %s", why)
 	case "waiting", "failed":
-		holds := crmmon.Snapshot + " || exit\n" + s.assess() + `echo "${verdict#* }"; [ "$verdict" = started ]`
+		holds := crmmon.Snapshot + " || exit\n" + s.assess() + s.abandoned() + `echo "${verdict#* }"; [ "$verdict" = started ]`
 		poll, err := wait.Until{Name: s.String(), Holds: holds, Within: bound(s.Within)}.Plan("not yet\n")
 		c.Found = why
 		c.Differ("state", word, "started", s.retry()+poll.Script()+explain)
@@ -101,6 +102,6 @@ done
 // explain adds pacemaker's reasons to a failed wait.
 const explain sh.Script = ` || {
 	timeout 20 crm_mon -1 --inactive --exclude=all --include=nodes,resources,failures,bans >&2
-	echo 'the service is not healthy: run hapx/verify to find the cause, fix it, and apply again' >&2
+	echo 'the service is not healthy: journalctl -u pacemaker -u corosync on this node shows the cause; fix it, and apply again' >&2
 	exit 1
 }`

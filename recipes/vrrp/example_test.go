@@ -95,6 +95,7 @@ func Example() {
 	// packages keepalived
 	// unit keepalived
 	// drop-in 10-hrun of keepalived.service
+	// no alerts
 	// file /usr/local/sbin/vrrp-health
 	// unit file vrrp-health.service
 	// unit file vrrp-health.timer

@@ -21,7 +21,7 @@ import (
 type Health struct {
 	Off     bool          // disable the check, and remove it if installed; default false
 	Every   time.Duration // interval between checks; default 1m
-	Restart bool          // restart haproxy if it does not accept connections; default false
+	Restart bool          // restart haproxy if it does not accept connections, unless it was stopped or disabled; default false
 }
 
 const (

@@ -48,6 +48,8 @@ func TestHealth(t *testing.T) {
 		{"nobody listens here", shut, here, active, false, 1, "this node holds 127.0.0.1, and nothing accepts connections there"},
 		{"nobody holds it", shut, elsewhere, active, false, 1, "which this node does not hold"},
 		{"restart", shut, here, active, true, 1, "haproxy is restarted"},
+		{"stopped by hand", shut, here, "echo inactive", true, 1, "is left alone"},
+		{"disabled", shut, here, "echo disabled", true, 1, "is left alone"},
 		{"could not look", open, "exit 1", active, false, 1, "ip does not say which addresses"},
 		{"could not look, and nobody listens", shut, "exit 1", active, false, 1, "nothing accepts connections at 127.0.0.1:" + strconv.Itoa(shut) + "\n"},
 	} {
@@ -66,7 +68,7 @@ func TestHealth(t *testing.T) {
 			t.Errorf("%s: status %d, printed %q, %q", c.name, got.Status, got.Stdout, got.Stderr)
 		}
 		asked, err := os.ReadFile(filepath.Join(h.Root, "asked"))
-		if err != nil || strings.Contains(string(asked), "restart haproxy") != c.restart {
+		if err != nil || strings.Contains(string(asked), "restart haproxy") != (c.name == "restart") {
 			t.Errorf("%s: asked %q, %v", c.name, asked, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/recipes/internal/clustertest"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -88,7 +89,8 @@ func TestLabVRRP(t *testing.T) {
 		name string
 		test func(*testing.T, pairOf)
 	}
-	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver}, part{"PutBack", putBack})
+	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver}, part{"PutBack", putBack},
+		part{"Alerts", shared(clustertest.Cluster.Alerts)}, part{"Stop", shared(clustertest.Cluster.Stop)})
 	for _, part := range append([]part{{"Refused", refused}, {"Moves", moves}}, later...) {
 		if !t.Run(part.name, func(t *testing.T) { part.test(t, l) }) {
 			break // the next one builds on it

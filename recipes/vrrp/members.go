@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -41,11 +42,11 @@ func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
 	if len(removed) == 0 {
 		return
 	}
-	r.Health.Off = true
+	r.Health.Off, r.Alert = true, sh.Secret{}
 	s := p.Stage("leave", removed, r.health(), supervise.Unsupervised{}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(systemd.Off("keepalived"), leftover.Gone{Own: h.Address.Addr(), History: leftover.Keepalived(true)}, supervise.NoScripts(), file.Absent{Path: configPath})
 		return nil
-	}))
+	}), r.alerts())
 	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.SkipUnreachable()
 }
 

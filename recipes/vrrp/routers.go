@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/alert"
 	"github.com/hrun-dev/hrun/recipes/internal/backends"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
@@ -78,6 +79,9 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 		}
 		router.Auth, router.VIPs = r.Auth, append(router.VIPs, r.VIP)
 		router.Scripts = slices.Concat(r.tracked(), r.weighted(highest-lowest), router.Scripts)
+		if !r.Alert.IsZero() {
+			router.Notify = alert.KeepalivedProgram
+		}
 		top := all[i].Priority == highest
 		router.Preferred = top && !router.NoPreempt
 		state := cmp.Or(all[i].State, map[bool]string{true: "MASTER", false: "BACKUP"}[router.Preferred])

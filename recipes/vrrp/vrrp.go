@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/alert"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
@@ -100,6 +101,11 @@ type Recipe struct {
 
 	Clock time.Duration // maximum clock offset of a node from the control node; negative disables the check; default 30s
 
+	// Alert is told when the VIP moves, keepalived stops, or the proxy fails; default: none.
+	// It is an http or https URL, which gets a POST request with JSON, or a shell command that
+	// starts with an absolute path, which runs on the nodes as root.
+	Alert sh.Secret
+
 	// NoSupervision removes hrun's own services from the nodes, which restart a keepalived
 	// or haproxy that has died or hangs, and move the VIPs off a node that reaches no
 	// backend; default false. Health has its own switch.
@@ -139,7 +145,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r = r.Settled()
-	if err := cmp.Or(r.check(nodes), instance.CheckApart(p, "vrrp", r.Instance, nodes), instance.CheckVIPs(p, r.Variable(), nodes, r.VIPs())); err != nil {
+	if err := cmp.Or(r.check(nodes), alert.Check(r.Alert), instance.CheckApart(p, "vrrp", r.Instance, nodes), instance.CheckVIPs(p, r.Variable(), nodes, r.VIPs())); err != nil {
 		return err
 	}
 	if r.Auth.IsZero() && r.VIP.Addr().Is4() {
@@ -161,7 +167,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight(), r.disarmed())
 	r.leave(p, removed)
 	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), of(routers, r.contest),
-		r.proxyRole(nodes, filter), r.routerRole(routers), r.health(), r.kubeadmOf(r.GroupName()))
+		r.proxyRole(nodes, filter), r.withAlerts(r.routerRole(routers)), r.health(), r.kubeadmOf(r.GroupName()))
 	r.rollback(nodes).Stage(p)
 	r.reconcile(p, nodes, routers)
 	r.unsupervised(p, nodes)

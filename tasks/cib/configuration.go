@@ -31,8 +31,9 @@ type Configuration struct {
 	Colocations []Colocation
 	Orders      []Order
 	Locations   []Location
+	Alerts      []Alert
 
-	// Absent lists the IDs of primitives and constraints to remove, such as
+	// Absent lists the IDs of primitives, constraints and alerts to remove, such as
 	// those left by an earlier version of a recipe or by "crm resource move"
 	// (cli-prefer-...). Anything that refers to them must be removed too, or
 	// pacemaker rejects the change.

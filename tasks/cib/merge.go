@@ -40,6 +40,11 @@ func merge(live *node, c Configuration) (*node, error) {
 			return nil, err
 		}
 	}
+	for _, a := range c.Alerts {
+		if err := m.alert(a); err != nil {
+			return nil, err
+		}
+	}
 	return m.root, nil
 }
 
@@ -109,9 +114,9 @@ func (m *merger) absent(id string) error {
 		return nil
 	}
 	switch n.name {
-	case "primitive", "rsc_colocation", "rsc_order", "rsc_location":
+	case "primitive", "rsc_colocation", "rsc_order", "rsc_location", "alert":
 	default:
-		return fmt.Errorf("the id %s belongs to a <%s>: only primitives and constraints can be declared absent", id, n.name)
+		return fmt.Errorf("the id %s belongs to a <%s>: only primitives, constraints and alerts can be declared absent", id, n.name)
 	}
 	m.detach(m.root, n)
 	return nil

@@ -31,6 +31,9 @@ func text(root *node, c Configuration) string {
 	for _, l := range c.Locations {
 		ids = append(ids, l.ID)
 	}
+	for _, a := range c.Alerts {
+		ids = append(ids, a.ID)
+	}
 	for _, id := range ids {
 		if n := m.ids[id]; n != nil {
 			w.object(n)
@@ -111,6 +114,8 @@ func (w *writer) object(n *node) {
 			return
 		}
 		w.line("location", n.value("id"), n.value("rsc"), n.value("score")+":", n.value("node"), rest(n, "id", "rsc", "score", "node"))
+	case "alert": // a recipient may be a URL with a token
+		w.line("alert", n.value("id"), n.value("path"))
 	default:
 		w.line(strings.TrimPrefix(n.name, "rsc_"), n.value("id"), rest(n, "id"))
 	}

@@ -61,6 +61,12 @@ func (c Configuration) Validate() error {
 			v.fault("location %s: score %q is neither a whole number nor INFINITY", l.ID, l.Score)
 		}
 	}
+	for _, a := range c.Alerts {
+		v.id("alert", a.ID)
+		if !strings.HasPrefix(a.Path, "/") {
+			v.fault("alert %s: the path %q is not absolute", a.ID, a.Path)
+		}
+	}
 	for _, id := range c.Absent {
 		v.id("absent", id)
 	}

@@ -27,7 +27,7 @@ func pools() []pool {
 		of(1, `tasks/git\.TestSubmodules.*`),
 		of(3, `recipes/playbook\.Test(.*Bridge.*|.*OfPlugins|PluginsOfEveryKind|AnyModuleRunsInTheBackground)`), // each starts ansible-core
 
-		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade|UndoOf.*)`),
+		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade|UndoOf.*|Alerts|StopAfterACrash)`),
 		of(2, `recipes/hapx\.TestLab(Stats.*|ForeignObjects.*|SecretsStayPrivate|RecipeFromAnotherModule|UnfitNodes.*)`),
 		// Each of these boots machines of its own.
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),

@@ -50,7 +50,7 @@ func Of(nodes []inventory.Host, address netip.Addr, s pacemaker.Service, proxy h
 // Verify returns the check for a health report. It fails unless the service is up and
 // can fail over.
 func (c Check) Verify() recipes.Deferred {
-	check := c.deferred(func(cl cluster) health.Verdict { return health.Verdict{Faults: cl.report()} })
+	check := c.deferred(func(cl cluster) health.Verdict { return health.Verdict{Faults: cl.report(), Warning: cl.mixed()} })
 	check.Source = c.reach() + check.Source
 	return check
 }
@@ -61,7 +61,12 @@ func (c Check) Verify() recipes.Deferred {
 func (c Check) Before(p *recipes.Play) {
 	check := c.deferred(func(cl cluster) health.Verdict {
 		warnings, faults := cl.beforeChange()
-		return health.Verdict{Faults: faults, Warning: warning.ClusterOverride.Label(strings.Join(warnings, ". "))}
+		name := warning.ClusterOverride
+		for _, f := range cl.rejected() {
+			name = warning.MixedVersions
+			warnings = append(warnings, f.What+"; "+f.Remedy)
+		}
+		return health.Verdict{Faults: faults, Warning: name.Label(strings.Join(warnings, ". "))}
 	})
 	check.Unless = ordinary{}
 	s := p.StageOnce("availability", c.nodes, recipes.RoleFunc(func(h *recipes.Host) error {
@@ -87,7 +92,7 @@ type ordinary struct{}
 func (ordinary) String() string { return "all nodes are in service" }
 
 const classify sh.Script = `case $status in
-*' maintenance-mode="true"'*|*' online="false"'*|*' standby="true"'*|*' maintenance="true"'*|*' managed="false"'*|*'<ban id="cli-'*) echo unusual ;;
+*' maintenance-mode="true"'*|*' online="false"'*|*' pending="true"'*|*' standby="true"'*|*' maintenance="true"'*|*' managed="false"'*|*'<ban id="cli-'*) echo unusual ;;
 *'<current_dc present="true"'*) echo ordinary ;;
 *) echo unusual ;;
 esac`

@@ -17,6 +17,7 @@ type cluster struct {
 	Check
 	views       []view   // of the nodes that have the service configured
 	best        view     // of the partition that serves, or is the most likely to
+	versions    []view   // of the nodes that have pacemaker
 	unreachable []string // nodes that could not be asked
 }
 
@@ -25,7 +26,13 @@ func (c Check) assemble(answers []recipes.Answer) cluster {
 	for _, a := range answers {
 		if a.Err != nil {
 			cl.unreachable = append(cl.unreachable, a.Host)
-		} else if v := parse(a.Host, a.Printed); v.has("vip") {
+			continue
+		}
+		v := parse(a.Host, a.Printed)
+		if v.has("features") {
+			cl.versions = append(cl.versions, v)
+		}
+		if v.has("vip") {
 			cl.views = append(cl.views, v)
 		}
 	}
@@ -157,12 +164,16 @@ func (c cluster) report() (faults health.Faults) {
 			why = "the interface of a VIP is down on " + b.Node
 		}
 		faults.Add(c.headline()+": "+why, "")
+	case len(c.rejected()) > 0:
+		if !spare {
+			faults.Add(c.headline()+": no other node is online", "")
+		}
 	case !spare:
 		faults.Add(c.headline()+": no other node is online", ifSplit+c.apply())
 	default:
 		return c.cutOff()
 	}
-	return faults
+	return append(faults, c.rejected()...)
 }
 
 // beforeChange returns what a run should know before it changes the cluster.

@@ -10,11 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// source prints a node's [view], or nothing if it has never had the VIP's resource. It
+// source prints a node's [view], or only its version if it has never had the VIP's resource. It
 // asks the network for the VIP only if a node is missing, which takes seconds.
 func source(vip maintenance.VIP) sh.Script {
 	return `command -v crm_mon >/dev/null || exit 0
-` + maintenance.Property + vip.Functions() + `locate || exit 0
+` + installed + maintenance.Property + vip.Functions() + `locate || exit 0
 echo "vip: $vip"
 status=$(timeout 20 crm_mon -1 --inactive --output-as=xml 2>/dev/null) || status=
 if held; then

@@ -67,6 +67,7 @@ type Node struct {
 	Maintenance   bool   `xml:"maintenance,attr"`
 	Pending       bool   `xml:"pending,attr"`
 	Unclean       bool   `xml:"unclean,attr"`
+	FeatureSet    string `xml:"feature_set,attr"`
 }
 
 // Container holds resources: the cluster, a group or a clone.

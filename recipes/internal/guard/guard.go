@@ -2,17 +2,20 @@
 // pacemaker does. Without fencing, its node would otherwise hold the VIPs for good, next
 // to the node that has taken over.
 //
-// The guard touches neither pacemaker's daemons, which pacemakerd repairs, nor the VIPs.
-// Once the node has rejoined, pacemaker finds the service on two nodes, and restarts it on one.
+// The guard leaves pacemaker's daemons to pacemakerd, and the service to pacemaker: once the
+// node has rejoined, that finds it on two nodes, and restarts it on one. Only if someone stops
+// the daemons after a crash does the guard stop the service, as pacemaker would have.
 package guard
 
 import (
 	_ "embed"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/helper"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -33,6 +36,7 @@ var logic string
 // install corosync and pacemaker. It restarts neither.
 type Guard struct {
 	Token time.Duration // corosync's token timeout
+	VIPs  []vip.Address
 }
 
 // patience returns how many seconds corosync may hang. After a token timeout, the other
@@ -41,7 +45,12 @@ func (g Guard) patience() int { return max(6, int((2 * g.Token).Seconds())) }
 
 func (g Guard) program() string {
 	const heading = "#!/bin/sh\n" + written + "#\n# Restarts corosync if it dies or hangs. Pacemaker does the rest.\n\n"
-	return fmt.Sprintf("%spatience=%d # seconds\n%s", heading, g.patience(), logic)
+	var vips []string
+	for _, a := range g.VIPs {
+		vips = append(vips, a.VIP.Addr().String())
+	}
+	settings := fmt.Sprintf("patience=%d # seconds\nvips=%s\n", g.patience(), sh.Quote(strings.Join(vips, " ")))
+	return heading + strings.Join([]string{settings, helper.StopRequested(name, "corosync", "pacemaker"), helper.Disabled, logic}, "\n")
 }
 
 const service = written + `[Unit]

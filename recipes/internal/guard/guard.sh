@@ -16,28 +16,45 @@ hangs() {
 	[ $quiet -ge $patience ]
 }
 
+# serves sets $proxy. It fails if haproxy does not run.
+serves() { proxy=$(cat /run/haproxy.pid 2>/dev/null) && grep -qsx haproxy "/proc/$proxy/comm"; }
+
 # start yields to a stop that is under way.
 start() {
 	systemctl reset-failed corosync
 	systemctl --job-mode=fail start corosync || return
 	# One of two nodes would wait for its peer, and stop serving meanwhile.
-	if grep -qsx haproxy "/proc/$(cat /run/haproxy.pid 2>/dev/null)/comm"; then
-		timeout 10 corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
-	fi
+	! serves || timeout 10 corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
 	! systemctl --quiet is-enabled corosync-qdevice 2>/dev/null || systemctl --job-mode=fail start corosync-qdevice
-	systemctl --job-mode=fail start pacemaker
+	if stop_requested; then stopped=yes; else systemctl --job-mode=fail start pacemaker; fi
+}
+
+# release stops the service, unless pacemaker may have been told to leave it running.
+release() {
+	! grep -Es ' name="(maintenance|maintenance-mode|is-managed)"' /var/lib/pacemaker/cib/cib.xml |
+		grep -Eqv '"maintenance(-mode)?" value="false"|"is-managed" value="true"' || return
+	echo 'the cluster was stopped after corosync had died: stopping haproxy, and releasing the VIPs'
+	for vip in $vips; do ip address flush to "$vip"; done
+	[ "$(systemctl show --value -p MainPID haproxy)" = 0 ] || systemctl stop haproxy # otherwise it only relays reloads
+	! serves || kill -s TERM "$proxy"
 }
 
 # corosync is needed while pacemaker is active, or has ended because corosync died.
-needed= before=
+needed= stopped= before=
 while sleep 2; do
+	! stop_requested || stopped=yes
 	if [ -L /run/systemd/units/invocation:pacemaker.service ]; then
 		needed=yes
+		[ -z "$stopped" ] || ! systemctl --quiet is-active pacemaker || stopped=
 	elif runs || [ ! -e $pidfile ]; then
 		needed=
+	elif [ -n "$needed" ] && [ -n "$stopped" ]; then
+		needed=
+		release
 	fi
 	[ -n "$needed" ] || continue
 	if ! runs; then
+		[ -z "$stopped" ] && ! disabled corosync pacemaker || continue
 		echo 'corosync has died: starting it'
 		start
 	elif hangs; then

@@ -1,11 +1,14 @@
 package guard
 
 import (
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/vip"
 )
 
 // fakes replaces all that acts. A process is a directory, and "is" writes it: the last
@@ -24,14 +27,20 @@ pacemaker_ends() { rm -f systemd/units/*; }
 kill() { echo "$2 $(cat proc/$3/comm)" >>calls; [ $2 != KILL ] || rm -r proc/$3; }
 systemctl() {
 	case $* in
+	is-enabled*) echo "${boot-enabled}" ;;
+	*is-active*) [ -z "${stopping-}" ] ;;
 	*is-enabled*) [ -n "${arbiter-}" ] ;;
 	*' start corosync') echo start corosync >>calls; [ $((broken -= 1)) -lt 0 ] && each='is 1 corosync S $tick' && is 1 corosync S 0 && echo 9000001 >corosync.pid ;;
 	*' start '*) echo "$2 $3" >>calls ;;
 	esac
 }
+stop() { rm systemd/transient/*; }
+systemd_run() { touch systemd/transient/hrun-guard-wanted.service; }
+ip() { echo "$2 $4" >>calls; }
+set_option() { echo "<nvpair name=\"$1\" value=\"$2\"/>" >cib.xml; }
 timeout() { case $* in *cmapctl*) echo "$4" >>calls ;; esac; }
 sleep() { [ $((tick += 1)) -le 8 ] && { eval "$each" || :; }; }
-mkdir -p proc/self/ns systemd/units && touch pids calls && ln -s "$PWD/pids" proc/self/ns/pid
+mkdir -p proc/self/ns systemd/units systemd/transient && touch pids calls && ln -s "$PWD/pids" proc/self/ns/pid
 ln -s id systemd/units/invocation:pacemaker.service
 echo 9000001 >corosync.pid
 is 1 corosync S; is 2 pacemakerd S; is 3 pacemaker-contr S
@@ -42,7 +51,7 @@ tick=0 broken=0 each=:
 func run(t *testing.T, setup, script string) (printed, calls string) {
 	t.Helper()
 	dir := t.TempDir()
-	script = strings.NewReplacer("/proc/", "proc/", "/sys/", "sys/", "/run/", "").Replace(script)
+	script = strings.NewReplacer("/proc/", "proc/", "/sys/", "sys/", "/run/", "", "/var/lib/pacemaker/cib/", "", "systemd-run", "systemd_run").Replace(script)
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", fakes+setup+"\n"+script)
 	cmd.Dir = dir
 	out, _ := cmd.CombinedOutput() // systemd ignores the status
@@ -57,8 +66,11 @@ func TestGuard(t *testing.T) {
 	const (
 		lively    = "is 1 corosync S $tick; "
 		started   = "start corosync\nstart pacemaker\n"
+		crashed   = "at 2 && dies && pacemaker_ends && broken=1 && is 4 haproxy S && echo 9000004 >haproxy.pid; "
+		released  = "flush 192.0.2.9\nTERM haproxy\n"
 		restarted = "KILL corosync\n" + started
 	)
+	guard := Guard{VIPs: []vip.Address{{VIP: netip.MustParsePrefix("192.0.2.9/24")}}}
 	for name, c := range map[string]struct{ each, want string }{
 		"healthy":                {lively, ""},
 		"waiting for a CPU":      {"is 1 corosync R 1 $((tick / 4))", ""},
@@ -76,12 +88,19 @@ func TestGuard(t *testing.T) {
 		"pacemaker ends with it": {"at 2 && dies && pacemaker_ends", started},
 		"fails to start twice":   {"at 2 && dies && pacemaker_ends && broken=2", "start corosync\nstart corosync\n" + started},
 		"with an arbiter":        {"at 2 && dies && arbiter=yes", "start corosync\nstart corosync-qdevice\nstart pacemaker\n"},
+		"disabled":               {"at 2 && dies && boot=disabled", ""},
+		"masked":                 {"at 2 && dies && boot=masked", ""},
+		"dies during a stop":     {"at 2 && stop && stopping=yes && dies", ""},
+		"dies after a new start": {"at 2 && stop; at 3 && dies", started},
+		"stopped after a crash":  {crashed + "at 3 && stop", "start corosync\n" + released},
+		"stopped in maintenance": {crashed + "at 3 && stop && set_option maintenance-mode true", "start corosync\n"},
+		"stopped after that":     {crashed + "at 3 && stop && set_option maintenance-mode false", "start corosync\n" + released},
 		"on the active node": {"at 2 && dies && is 4 haproxy S && echo 9000004 >haproxy.pid",
 			"start corosync\nquorum.cancel_wait_for_all\nstart pacemaker\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if out, got := run(t, "each='"+c.each+"'", Guard{}.program()); got != c.want {
+			if out, got := run(t, "each='"+c.each+"'", guard.program()); got != c.want {
 				t.Errorf("did\n%swant\n%s%s", got, c.want, out)
 			}
 		})

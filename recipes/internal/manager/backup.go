@@ -51,11 +51,14 @@ WantedBy=multi-user.target
 // hasBackup succeeds if the node has a complete backup.
 const hasBackup sh.Script = "[ -e " + backupDir + "/restore ]"
 
-// discardBackup is safe to interrupt, since its first command makes the rest inert.
-const discardBackup sh.Script = `rm -f ` + backupDir + `/restore &&
+// removeBackup is safe to interrupt, since its first command makes the rest inert.
+const removeBackup sh.Script = `rm -f ` + backupDir + `/restore &&
 rm -f ` + units + `multi-user.target.wants/` + restoreUnit + ` ` + units + restoreUnit + ` &&
-systemctl daemon-reload &&
 rm -rf ` + backupDir
+
+// discardBackup is not for the restore itself: once systemd has found its unit gone, the default
+// timeout applies, and a slow restore would end as failed.
+const discardBackup = removeBackup + " &&\nsystemctl daemon-reload"
 
 // restoreBackup restores a backup that is armed, and waits for that.
 const restoreBackup sh.Script = `if ` + hasBackup + ` && [ -e ` + backupDir + `/armed ]; then
@@ -121,6 +124,7 @@ const firewalldZones sh.Script = `cat /etc/firewalld/zones/*.xml 2>/dev/null | c
 func (b backup) save() sh.Script {
 	return `set +f
 rm -rf ` + backupDir + ` && mkdir -m 700 ` + backupDir + ` && cd ` + backupDir + ` && mkdir saved && : >paths && : >active && : >enabled || exit
+systemctl reset-failed ` + restoreUnit + ` 2>/dev/null
 n=0
 for path in ` + sh.Script(savedFiles()) + ` $(printf '%s/. ' ` + savedDirectories + `); do
 	case $path in /run/*) continue ;; esac
@@ -170,7 +174,7 @@ for unit in ` + sh.Script(strings.Join(startOrder(), " ")) + `; do
 done
 cat served >` + restoredNote + `
 cd /
-` + discardBackup + "\n"
+` + removeBackup + "\n"
 }
 
 func startOrder() []string {

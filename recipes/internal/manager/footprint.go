@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/alert"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 )
@@ -61,6 +62,7 @@ func (m Manager) footprint() footprint {
 			files: []string{
 				units + "keepalived.service.d/10-hrun.conf", state + "vrrp-members.1", liveness.ContestedPath + "*", liveness.CheckPath,
 				scripts + "vips-complete", scripts + "heartbeat", scripts + "backends-not", sbin + "vrrp-reaches-backend",
+				alert.KeepalivedProgram, alert.KeepalivedReceiver,
 			},
 			data: []string{pending + "reload+keepalived", pending + "gate+of+keepalived+*"},
 		}
@@ -69,7 +71,7 @@ func (m Manager) footprint() footprint {
 		services: []string{"hrun-guard", "hrun-links", "hrun-backends", maintenance.Unit},
 		files: []string{
 			units + "corosync.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
-			"/run/hrun-guard.*", sbin + "hrun-reach",
+			"/run/hrun-guard.*", sbin + "hrun-reach", alert.PacemakerProgram, alert.PacemakerReceiver,
 		},
 		daemons: []string{"corosync-qdevice", "corosync"},
 		data: []string{

@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -55,11 +56,12 @@ func installed(h *recipes.Host) (units, paths []string) {
 func TestFootprintCoversTheRecipes(t *testing.T) {
 	kept := regexp.MustCompile(`^/etc/(haproxy|kubernetes)/`)
 	main, far := netip.MustParsePrefix("192.0.2.9/24"), []vip.Address{{VIP: netip.MustParsePrefix("192.0.2.8/24"), NIC: "eth1"}}
+	alert := sh.NewSecret("/usr/local/bin/page")
 	unit := hapx.Recipe{Group: "lb", Cluster: "lb", VIP: main}
 	unit.Pacemaker.Proxy.Agent = "systemd:haproxy"
 	for m, all := range map[manager.Manager][]recipes.Recipe{
-		manager.Pacemaker:  {hapx.Recipe{Group: "lb", Cluster: "lb", VIP: main, Addresses: far, Arbiter: "c"}, unit},
-		manager.Keepalived: {vrrp.Recipe{Group: "lb", VIP: main, Addresses: far}},
+		manager.Pacemaker:  {hapx.Recipe{Group: "lb", Cluster: "lb", VIP: main, Addresses: far, Arbiter: "c", Alert: alert}, unit},
+		manager.Keepalived: {vrrp.Recipe{Group: "lb", VIP: main, Addresses: far, Alert: alert}},
 	} {
 		stopped, removed := manager.Swept(m)
 		for _, r := range all {

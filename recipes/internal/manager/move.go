@@ -56,14 +56,16 @@ func (m move) begin(p *recipes.Play) *recipes.Stage {
 	return m.stage(p, "backup", m.Backup, armed{arm})
 }
 
+// notRolledBack fails if this move's restore is running, has finished or has failed. A failure
+// without a backup is an earlier move's, and making a backup clears it.
+const notRolledBack sh.Script = `state=$(systemctl show --value -p ActiveState ` + restoreUnit + `) || exit 2
+[ "$state" != failed ] || ` + hasBackup + ` || state=inactive
+[ "$state" = inactive ] && [ ! -e ` + restoredNote + ` ] || { echo 'it has lost its connection to this run, and gone back to the old cluster'; exit 1; }`
+
 // commit adds the last two stages. They are separate, so that no node discards its backup
 // unless all can.
 func (m move) commit(p *recipes.Play) []*recipes.Stage {
-	moved := health.Look{
-		Name: "the node has not rolled back", Remedy: "repeat the move",
-		Script: `state=$(systemctl show --value -p ActiveState ` + restoreUnit + `) || exit 2
-[ "$state" = inactive ] && [ ! -e ` + restoredNote + ` ] || { echo 'it has lost its connection to this run, and gone back to the old cluster'; exit 1; }`,
-	}
+	moved := health.Look{Name: "the node has not rolled back", Script: notRolledBack, Remedy: "repeat the move"}
 	return []*recipes.Stage{
 		m.stage(p, "result of the move", moved),
 		m.stage(p, "end of the move", discarded{}, guard.Undone{Name: moveGuard, Title: "the move's guard has ended"}),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestRollbackSaysWhatServes(t *testing.T) {
@@ -29,6 +30,27 @@ func TestRollbackSaysWhatServes(t *testing.T) {
 		})
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestOnlyTheMovesOwnRestoreIsARollback(t *testing.T) {
+	script := sh.Script(strings.NewReplacer(backupDir, ".", restoredNote, "note").Replace(string(notRolledBack)))
+	for _, c := range []struct {
+		state, file string
+		status      int
+	}{
+		{"inactive", "restore", 0},
+		{"failed", "other", 0},
+		{"failed", "restore", 1},
+		{"activating", "restore", 1},
+		{"failed", "note", 1},
+		{"inactive", "note", 1},
+	} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": "echo " + c.state})
+		r := h.Run(sh.Subshell(sh.Cmd("cd", h.Root) + " && " + sh.Cmd("touch", c.file) + "\n" + script))
+		if r.Status != c.status {
+			t.Errorf("%+v: %+v", c, r)
 		}
 	}
 }

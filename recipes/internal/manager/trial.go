@@ -86,7 +86,8 @@ func ProxyTrial(p haproxy.Proxy) Trial {
 // installed yet.
 func KeepalivedTrial(text string, needs ...string) Trial {
 	for _, own := range Keepalived.footprint().files {
-		text = strings.NewReplacer(`script "`+own+`"`, `script "/bin/true"`, `script "`+own+" ", `script "/bin/true `).Replace(text)
+		text = strings.NewReplacer(`script "`+own+`"`, `script "/bin/true"`, `script "`+own+" ", `script "/bin/true `,
+			`notify "`+own+`"`, `notify "/bin/true"`).Replace(text)
 	}
 	dir, main := path.Split(Keepalived.config())
 	return Trial{

@@ -69,7 +69,7 @@ func (c Holders) judge(answers []recipes.Answer) (faults health.Faults) {
 			faults.Add(fmt.Sprintf("%d nodes hold %v, %s (split-brain)", len(names), address, strings.Join(names, " and ")),
 				"apply the recipe hapx to all nodes of this cluster; on a node that has left it, remove the address with ip address del")
 		case len(names) == 0 && complete:
-			faults.Add(health.Nobody(address, nil), "run hapx/verify to find the cause, fix it, and apply again")
+			faults.Add(health.Nobody(address, nil), "crm_mon -1 --inactive on a node shows the cause; fix it, and apply again")
 		}
 	}
 	return faults

@@ -77,6 +77,12 @@ func TestWatchdog(t *testing.T) {
 		"the last node dies":  {"held=yes heard=false; " + dies, ""},
 		"a peer returns":      {`held=yes heard="[ $n -ge 30 ]"; ` + dies, "30 flush, 30 start, "},
 		"started meanwhile":   {`held=yes heard="rm $file"; ` + dies, ""},
+
+		"stopped after a crash":    {`held=yes heard="[ $n -ge 30 ]"; [ $n != 9 ] || stop; ` + dies, "9 flush, "},
+		"stopped while it listens": {"held=yes heard=stop; " + dies, "5 flush, "},
+		"dies during a stop":       {"unit=deactivating; [ $n != 3 ] || stop; " + dies, "5 flush, "},
+		"dies after a new start":   {"[ $n != 3 ] || stop; " + dies, "5 flush, 5 start, "},
+		"disabled":                 {`unit=disabled held=yes heard="[ $n -ge 30 ]"; ` + dies, "30 flush, "},
 	} {
 		h := taskstest.NewHost(t, "dash", nil)
 		fakes := `n=0 held=
@@ -85,9 +91,16 @@ install() { : >"$file"; }
 cat() { :; }
 perl() { $heard; }
 ip() { if [ $2 = flush ]; then printf '%s flush, ' $n >&2; else printf %s "$held"; fi; }
-systemctl() { printf '%s %s, ' $n $1 >&2; if [ $1 = kill ]; then echo died >"$file"; else rm "$file"; fi; }
+systemd_run() { : >"$file.wanted"; }
+stop() { rm "$file.wanted"; }
+systemctl() {
+	case $1 in is-*) echo "${unit-}"; return ;; esac
+	printf '%s %s, ' $n $1 >&2
+	if [ $1 = kill ]; then echo died >"$file"; else rm "$file"; fi
+}
 `
-		r := h.Run(sh.Subshell(sh.Script(fakes) + sh.Cmd("set", "--", h.Root+"/heartbeats", "nobody", "eth0", "192.0.2.9") + "\n" + sh.Script(watchdog)))
+		script := strings.NewReplacer("/run/systemd/transient/vrrp-watchdog-wanted.service", `"$file.wanted"`, "systemd-run", "systemd_run").Replace(watchdog())
+		r := h.Run(sh.Subshell(sh.Script(fakes) + sh.Cmd("set", "--", h.Root+"/heartbeats", "nobody", "eth0", "192.0.2.9") + "\n" + sh.Script(script)))
 		if r.Stderr != c.want {
 			t.Errorf("%s: did %q, want %q", name, r.Stderr, c.want)
 		}
@@ -96,7 +109,7 @@ systemctl() { printf '%s %s, ' $n $1 >&2; if [ $1 = kill ]; then echo died >"$fi
 
 // The node listens to a real neighbor, which advertises one address or another.
 func TestWatchdogHearsAdvertisements(t *testing.T) {
-	_, listener, _ := strings.Cut(watchdog, "shift 3\n")
+	_, listener, _ := strings.Cut(watchdog(), "shift 3\n")
 	listener, _, _ = strings.Cut(listener, "\n}\n")
 	listener = strings.Replace(listener, `"$(cat "/sys/class/net/$nic/ifindex")"`, `"$(ip -o link show eno1 | cut -d: -f1)"`, 1) + "\n}\n"
 	const advertise = `use Socket ":all"; my ($to, $vip) = @ARGV; my $family = $vip =~ /:/ ? AF_INET6 : AF_INET;

@@ -2,8 +2,10 @@ package supervise
 
 import (
 	_ "embed"
+	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/helper"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -19,12 +21,16 @@ const (
 const Beating sh.Script = "[ -s " + heartbeatsPath + " ]"
 
 //go:embed vrrp-watchdog
-var watchdog string
+var watchdogScript string
+
+func watchdog() string {
+	return strings.Replace(watchdogScript, "@functions@", helper.StopRequested(watchdogName, "keepalived")+"\n"+helper.Disabled, 1)
+}
 
 // watch installs and starts the service that restarts a keepalived that has died or hangs.
 func (k Keepalived) watch(h *recipes.Host) {
 	restart := h.Handler("restart "+watchdogName, systemd.Restart(watchdogName))
-	h.DoThen(program(watchdogPath, watchdog), restart)
+	h.DoThen(program(watchdogPath, watchdog()), restart)
 	h.DoThen(systemd.UnitFile{Name: watchdogUnit, Body: `[Unit]
 Description=Restart keepalived if it dies or hangs
 StartLimitIntervalSec=0

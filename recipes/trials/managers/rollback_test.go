@@ -17,14 +17,20 @@ func TestSoakRollback(t *testing.T) {
 		"suite: bookworm", "suite: bookworm\n      packages: [nftables]",
 		"    vrrp:\n", "    vrrp:\n      firewall: {enabled: true}\n", "    hapx:\n", "    hapx:\n      firewall: {enabled: true}\n")}
 	c.Apply(t, "busybox", "vrrp")
-	c.rollsBack(t, "vrrp", "hapx", mistake{proxy: "max_connections: 1000000"})
+	c.rollsBack(t, "vrrp", "hapx", mistake{proxy: "max_connections: 1000000", want: "given up on haproxy-resource on every node"})
 	c.interrupted(t, "vrrp", "hapx", func(*exec.Cmd) { _, _ = c.Try(t, "node2", "systemctl reboot") }) // it may end the connection
+	c.On(t, "node1", failedRestore)
 	c.finishes(t, "vrrp", "hapx")
 
 	c.rollsBack(t, "hapx", "vrrp", mistake{parameter: "router: {scripts: [{name: mine, command: /usr/bin/test -w /etc/passwd}]}"})
 	c.interrupted(t, "hapx", "vrrp", func(run *exec.Cmd) { _ = run.Process.Kill() })
 	c.finishes(t, "hapx", "vrrp")
 }
+
+// failedRestore leaves the unit as a slow restore of an earlier version did.
+const failedRestore = `unit=/etc/systemd/system/hrun-move.service
+printf '[Service]\nType=oneshot\nExecStart=/bin/false\n' >$unit && systemctl daemon-reload &&
+! systemctl start hrun-move && rm $unit && systemctl daemon-reload && systemctl is-failed hrun-move`
 
 // rollsBack moves with a mistake that no trial finds.
 func (c cluster) rollsBack(t *testing.T, from, to string, m mistake) {
@@ -35,6 +41,9 @@ func (c cluster) rollsBack(t *testing.T, from, to string, m mistake) {
 	want := "the " + from + " cluster has been restored, and holds 192.168.4.18, 192.168.4.20 again"
 	if code != 2 || !warns(events, want) {
 		t.Fatalf("exit %d, want 2 and the warning %q:\n%s\n%+v", code, want, labtest.Failures(events), events[max(0, len(events)-4):])
+	}
+	if !slices.ContainsFunc(events, func(e labtest.Event) bool { return strings.Contains(e.Error+e.Stderr, m.want) }) {
+		t.Errorf("the failures lack %q:\n%s", m.want, labtest.Failures(events))
 	}
 	c.restored(t, from)
 }
