@@ -129,7 +129,6 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	write(t, "hosts", "h")
 	for _, c := range []struct{ section, key, harmless, harmful string }{
 		{"defaults", "su", "no", "yes"},
-		{"ssh_connection", "ssh_executable", "ssh", "tsh"},
 		{"ssh_connection", "pkcs11_provider", "", "/lib/p11.so"},
 		{"paramiko_connection", "remote_user", "", "ann"},
 		{"paramiko_connection", "remote_port", "", "2"},

@@ -33,11 +33,14 @@ type Connection struct {
 	SSHOptions []SSHOption // override that file, but not the other fields; the first value of an option wins
 	Alias      string      // the name to look up in that file, whose HostName is then ignored; empty means Address
 
+	// SSHProgram is the ssh(1) of the control node that logs in; empty means hrun's own client.
+	SSHProgram string `json:",omitempty"`
+
 	// Via is the full chain of bastions, outermost first; empty means direct. Each entry is
 	// an inventory host or, failing that, [user@]host[:port] as for ssh -J.
 	Via []string
 
-	// Container applies to the kinds Docker and Podman, where Address is the container's name
+	// Container applies to the kinds from Docker to Kubectl, where Address is the container's name
 	// and an empty User is its default user. hrun's own dialer for them ignores Via.
 	Container Container
 
@@ -75,20 +78,28 @@ type Kind string
 
 // The kinds of connection.
 const (
-	SSH    Kind = "" // also written "ssh" in an inventory
-	Local  Kind = "local"
-	Docker Kind = "docker" // a running container, through "docker exec"
-	Podman Kind = "podman" // a running container, through "podman exec"
+	SSH     Kind = "" // also written "ssh" in an inventory
+	Local   Kind = "local"
+	Docker  Kind = "docker"  // a running container, through "docker exec"
+	Podman  Kind = "podman"  // a running container, through "podman exec"
+	Chroot  Kind = "chroot"  // a directory of the control node
+	Incus   Kind = "incus"   // a running instance, through "incus exec"
+	LXD     Kind = "lxd"     // a running instance, through "lxc exec"
+	Kubectl Kind = "kubectl" // a running pod, through "kubectl exec"
 )
 
 // Container says how to run the client of a container engine on the control node. The zero
-// value runs docker or podman from the PATH.
+// value runs the usual client from the PATH.
 type Container struct {
 	Name, User string // take the place of the connection's Address and User, unless they are empty
 
-	Program  string   // empty means the name of the connection's kind
+	Program  string   // empty means the name of the connection's kind, or lxc for LXD
 	Args     []string // precede the subcommand, such as --host
 	ExecArgs []string // follow "exec", such as --workdir
+
+	Env    []string `json:",omitempty"` // NAME=VALUE, for the client itself
+	Remote string   `json:",omitempty"` // the server of Incus or LXD; empty means "local"
+	Token  Password `json:",omitempty"` // for the API server of Kubectl
 }
 
 // HostKeys is the host key policy. AcceptNew and Strict reject a key that differs from

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/hostrange"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -22,10 +23,11 @@ import (
 func connect(h *Host) []error {
 	r := &variableReader{host: h, env: h.env}
 	c := &sshConnection{Connection: &h.Connection}
+	r.kind(&c.Kind)
+	r.sshProgram(c)
 	// ssh uses the first value of a repeated option, so apply these in the reverse order of
 	// Ansible's ssh command line.
 	r.sshArguments(c, "ansible_ssh_common_args", "ansible_ssh_extra_args")
-	r.kind(&c.Kind)
 	r.text(&c.Address, hostAddress...)
 	r.port(&c.Port, loginPort...)
 	r.text(&c.User, loginUser...)
@@ -238,20 +240,17 @@ func (r *variableReader) kind(into *Kind) {
 	}
 	var name string
 	err := decode.Into(v.node, &name)
-	if err == nil {
-		switch strings.TrimPrefix(name, "ansible.builtin.") {
-		case "ssh", "smart", "paramiko", "paramiko_ssh":
-			*into = SSH
-		case "local":
-			*into = Local
-		case "docker", "community.docker.docker", "community.general.docker":
-			*into = Docker
-		case "podman", "containers.podman.podman":
-			*into = Podman
-		default:
-			*into = Kind(name)
-			err = value.Unsupported(fmt.Errorf("connection %q is not supported; use ssh, local, docker or podman", name))
-		}
+	switch known := connkind.Of(name).Name; {
+	case err != nil:
+	case name == "":
+		err = value.Unsupported(errors.New("it is empty; use " + connkind.Listed))
+	case known == "":
+		*into = Kind(name)
+		err = value.Unsupported(connkind.Unsupported(name))
+	case known == "ssh":
+		*into = SSH
+	default:
+		*into = Kind(known)
 	}
 	r.check(v, err)
 }
@@ -284,7 +283,7 @@ func (r *variableReader) acceptedWarnings() {
 func (r *variableReader) misspelt() {
 	known := []string{
 		"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", "hrun_check_commands", "hrun_refuse_foreign_links",
-		"hrun_record", warning.Variable,
+		"hrun_record", "hrun_ssh_client", warning.Variable,
 	}
 	var unknown []string
 	for name := range r.host.Vars {

@@ -4,21 +4,24 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
-// containerVariables apply to docker or podman. They are not checked for typos.
+// containerVariables apply to one kind of container. They are not checked for typos.
 var containerVariables = []string{
 	"ansible_docker_host", "ansible_docker_user", "ansible_docker_executable", "ansible_docker_extra_args",
 	"ansible_docker_working_dir", "ansible_docker_privileged",
 	"ansible_podman_host", "ansible_podman_executable", "ansible_podman_extra_args", "ansible_podman_working_directory",
+	"ansible_incus_host", "ansible_incus_remote", "ansible_incus_project",
+	"ansible_lxd_host", "ansible_lxd_remote", "ansible_lxd_project", "ansible_chroot_exe",
 }
 
-// container reads the variables of a docker or podman connection.
+// container reads the variables of a connection to a container.
 func (r *variableReader) container(c *Connection) {
-	if c.Kind != Docker && c.Kind != Podman {
+	if !connkind.Of(c.Kind).Container {
 		return
 	}
 	if r.host.environment().Confined { // the client runs on the control node
@@ -27,7 +30,34 @@ func (r *variableReader) container(c *Connection) {
 		}
 		return
 	}
-	prefix := "ansible_" + string(c.Kind) + "_"
+	switch prefix := "ansible_" + string(c.Kind) + "_"; c.Kind {
+	case Docker, Podman:
+		r.engine(c, prefix)
+	case Incus, LXD:
+		r.instance(c, prefix)
+	case Chroot:
+		r.text(&c.Container.Program, "ansible_chroot_exe")
+	case Kubectl:
+		r.pod(&c.Container)
+	}
+}
+
+// instance reads the variables of Incus or LXD.
+func (r *variableReader) instance(c *Connection, prefix string) {
+	r.text(&c.Container.Name, prefix+"host")
+	r.text(&c.Container.Remote, prefix+"remote")
+	var project string
+	if c.Kind == Incus && c.Container.Args == nil { // only for LXD does Ansible use the client's current project
+		project = "default"
+	}
+	r.text(&project, prefix+"project")
+	if project != "" {
+		c.Container.Args = append(slices.Clip(c.Container.Args), "--project="+project)
+	}
+}
+
+// engine reads the variables of docker or podman.
+func (r *variableReader) engine(c *Connection, prefix string) {
 	r.text(&c.Container.Name, prefix+"host")
 	r.text(&c.Container.Program, prefix+"executable")
 	if args := r.words(new(string), prefix+"extra_args"); args != nil {
@@ -48,12 +78,22 @@ func (r *variableReader) container(c *Connection) {
 	if privileged {
 		args = append(args, "--privileged")
 	}
-	if v, ok := r.find(prefix + "extra_env"); ok {
-		var env map[string]string
-		r.check(v, decode.Into(v.node, &env))
-		for _, name := range slices.Sorted(maps.Keys(env)) {
-			args = append(args, "--env="+name+"="+env[name])
-		}
+	for _, assignment := range r.assignments(prefix + "extra_env") {
+		args = append(args, "--env="+assignment)
 	}
 	c.Container.ExecArgs = args
+}
+
+// assignments returns a mapping of environment variables as NAME=VALUE.
+func (r *variableReader) assignments(variable string) (all []string) {
+	v, ok := r.find(variable)
+	if !ok {
+		return nil
+	}
+	var env map[string]string
+	r.check(v, decode.Into(v.node, &env))
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		all = append(all, name+"="+env[name])
+	}
+	return all
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -80,7 +81,9 @@ func (inv *Inventory) For(r Run) *Inventory {
 	}
 	view := inv.Map(func(h Host) Host {
 		h.env = &env
-		if kind := h.Connection.Kind; kind != SSH && kind != Local && slices.Contains(r.Kinds, kind) {
+		kind := h.Connection.Kind
+		serves := func(own Kind) bool { return own == kind || Kind(connkind.Of(own).Name) == kind }
+		if kind != SSH && kind != Local && slices.ContainsFunc(r.Kinds, serves) {
 			h.unsupported = slices.DeleteFunc(slices.Clone(h.unsupported), func(u unsupportedSetting) bool { return u.variable == "ansible_connection" })
 		}
 		return h

@@ -18,6 +18,9 @@ func (h Host) WithPasswords() (Host, error) {
 		r.fetch(&h.Connection.PrivateKey, privateKey...)
 		r.fetch(&h.Connection.Passphrase, passphrase...)
 	}
+	if h.Connection.Kind == Kubectl {
+		r.fetch(&h.Connection.Container.Token, kubectlToken...)
+	}
 	if h.Connection.Become.Enabled {
 		r.fetch(&h.Connection.Become.Password, h.Connection.Become.names("pass")...)
 	}

@@ -219,7 +219,7 @@ func (r *liveRoster) connected(h Host) (plain, mapped Host, err error) {
 }
 
 func (r *liveRoster) Settings() []string {
-	return slices.Concat(connectionVariables, methodVariables, containerVariables, []string{"hrun_via", "hrun_ssh_ca", "hrun_state"})
+	return slices.Concat(connectionVariables, methodVariables, containerVariables, kubectlVariables(), []string{"hrun_via", "hrun_ssh_ca", "hrun_ssh_client", "hrun_state"})
 }
 
 func (r *liveRoster) Aliases(name string) []string { return aliasesOf(name) }

@@ -11,8 +11,8 @@ import (
 // An unsupported setting fails only the hosts that have it, and only if their connection uses it.
 func TestUnsupportedSettings(t *testing.T) {
 	for vars, want := range map[string]string{
-		`ansible_connection=winrm`:                                          `ansible_connection: connection "winrm" is not supported; use ssh, local, docker or podman`,
-		`ansible_connection=community.general.lxd`:                          `ansible_connection: connection "community.general.lxd" is not supported; use ssh, local, docker or podman`,
+		`ansible_connection=winrm`:                                          `ansible_connection: connection "winrm" is not supported; use ssh, local, docker, podman, chroot, incus, lxd or kubectl`,
+		`ansible_connection=community.general.lxc`:                          `ansible_connection: connection "community.general.lxc" is not supported; use ssh, local, docker, podman, chroot, incus, lxd or kubectl`,
 		`ansible_user='{{ user }}'`:                                         `ansible_user: 'user' is undefined`,
 		`ansible_port='{{ port }}'`:                                         `ansible_port: 'port' is undefined`,
 		`ansible_host=192.0.2.1:2222`:                                       `ansible_host: "192.0.2.1:2222" has a port, which belongs in ansible_port`,

@@ -111,6 +111,14 @@ type Options struct {
 	// set, or for an inventory from [inventory.Parse].
 	SSHConfig string
 
+	// SSHPrompt answers a question of the system's ssh, such as that for a one-time code. The answer is
+	// secret unless echo is set. SSHNotice shows a request such as that to touch a security key. The texts
+	// may come from a host. Either may be nil, and they get one call at a time.
+	//
+	// See Connection.SSHProgram, which has no effect if Signers or HostKeys is set.
+	SSHPrompt func(ctx context.Context, question string, echo bool) (string, error)
+	SSHNotice func(text string)
+
 	// Bastion looks up an entry of a connection's Via. Nil means
 	// [inventory.Inventory.Bastion].
 	Bastion func(hop string) (inventory.Host, bool)
@@ -151,7 +159,12 @@ func (o Options) undoOnLockout() time.Duration {
 func (o Options) sshConfig() *sshx.Config {
 	return &sshx.Config{
 		File:       o.SSHConfig,
-		NoDefaults: o.Signers != nil || o.HostKeys != nil || o.Dialers[inventory.SSH] != nil,
+		NoDefaults: o.replacesSSHFiles(),
 		NoTimeouts: o.DialTimeout > 0,
 	}
+}
+
+// replacesSSHFiles reports whether the program decides about logins, and not the user's SSH setup.
+func (o Options) replacesSSHFiles() bool {
+	return o.Signers != nil || o.HostKeys != nil || o.Dialers[inventory.SSH] != nil
 }

@@ -1,14 +1,15 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -19,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/container"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/internal/mask"
+	"github.com/hrun-dev/hrun/runner/internal/systemssh"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -40,6 +42,7 @@ type request struct {
 	mask mask.Mask
 
 	sshConfig *sshx.Config // renewed by prepareLogins
+	user      systemssh.User
 }
 
 func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
@@ -47,7 +50,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	if source == nil && c.inv.Dir() != "" {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
-	q := &request{inv: c.inv, options: c.options}
+	q := &request{inv: c.inv, options: c.options, user: systemssh.User{Ask: c.options.SSHPrompt, Tell: c.options.SSHNotice}}
 	q.secrets = access.NewSecrets(source, dryRun, c.options.Conceal, &q.mask.Set)
 	if store, ok := source.(*secrets.Store); ok && c.options.CommandLine {
 		q.store = store
@@ -113,10 +116,19 @@ func (q *request) playSecrets(ctx context.Context) recipes.Secrets {
 // dialer reaches each host in the way that the inventory names.
 func (q *request) dialer(ctx context.Context) transport.Dialer {
 	overSSH := q.ssh(ctx)
-	kinds := transport.ByKind{inventory.SSH: overSSH, inventory.Local: local.Dialer{}, inventory.Docker: container.Dialer{}, inventory.Podman: container.Dialer{}}
-	for _, plugin := range []inventory.Kind{"community.general.docker", "community.docker.docker", "containers.podman.podman"} {
-		if d := q.options.Dialers[plugin]; d != nil { // the inventory shortens these names
-			kinds[plugin[strings.LastIndexByte(string(plugin), '.')+1:]] = d
+	kinds := transport.ByKind{inventory.SSH: overSSH, inventory.Local: local.Dialer{}}
+	if !q.options.replacesSSHFiles() {
+		kinds[inventory.SSH] = q.systemSSH(overSSH)
+	}
+	for _, k := range connkind.All() {
+		if !k.Container {
+			continue
+		}
+		kinds[inventory.Kind(k.Name)] = container.Dialer{}
+		for _, plugin := range k.Aliases {
+			if d := q.options.Dialers[inventory.Kind(plugin)]; d != nil { // the inventory shortens these names
+				kinds[inventory.Kind(k.Name)] = d
+			}
 		}
 	}
 	maps.Copy(kinds, q.options.Dialers)
@@ -142,10 +154,28 @@ func (q *request) ssh(ctx context.Context) *sshx.Dialer {
 	}
 }
 
+// systemSSH returns the dialer that chooses between the system's ssh and the built-in client.
+func (q *request) systemSSH(builtIn *sshx.Dialer) *systemssh.Dialer {
+	o := q.options
+	return &systemssh.Dialer{
+		BuiltIn: builtIn, Bastion: builtIn.Inventory, Config: o.SSHConfig, User: &q.user, AlwaysNew: o.Pool != nil,
+		Timeout: cmp.Or(max(o.DialTimeout, 0), engine.DefaultDialTimeout), FixedTimeout: o.DialTimeout > 0,
+	}
+}
+
 // prepareLogins reads what logins to the hosts need, without contacting any.
 func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
 	q.sshConfig = q.options.sshConfig()
-	if err := access.PrepareLogins(ctx, q.inventory(ctx), hosts, q.ssh(ctx)); err != nil {
+	builtIn := q.ssh(ctx)
+	system := q.systemSSH(builtIn)
+	isBuiltIn := func(h inventory.Host) bool {
+		serves, whyNot := system.Serves(h)
+		if whyNot != nil {
+			builtIn.Warn(whyNot.Error())
+		}
+		return !serves || q.options.replacesSSHFiles()
+	}
+	if err := access.PrepareLogins(ctx, q.inventory(ctx), hosts, builtIn, isBuiltIn); err != nil {
 		return q.abort(err)
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,6 +94,9 @@ func (r Reader) Read(file string) (*Config, error) {
 		}
 	}
 	r.readPlaybook(c, written)
+	if c.Defaults.Playbook.Ignores("ssh_executable") {
+		c.Defaults.Connection = slices.DeleteFunc(c.Defaults.Connection, func(e value.Entry) bool { return e.Key == "ansible_ssh_executable" })
+	}
 	r.warnOfIgnored(written, ignoredSettings())
 	return c, errors.Join(faults...)
 }
@@ -152,6 +156,9 @@ func (c *Config) options() []option {
 		{"docker_connection", "extra_cli_args", "", byDefault(c, "ansible_docker_extra_args", configText)},
 		{"defaults", "podman_executable", "PODMAN_EXECUTABLE", byDefault(c, "ansible_podman_executable", configText)},
 		{"defaults", "podman_extra_args", "PODMAN_EXTRA_ARGS", byDefault(c, "ansible_podman_extra_args", configText)},
+		{"chroot_connection:exe", "chroot_exe", "CHROOT_EXE", byDefault(c, "ansible_chroot_exe", configText)},
+		{"hrun", "ssh_client", "HRUN_SSH_CLIENT", byDefault(c, "hrun_ssh_client", configText)},
+		{ssh, "ssh_executable", "SSH_EXECUTABLE", byDefault(c, "ansible_ssh_executable", configText)},
 		{ssh, "ssh_args", "SSH_ARGS", byDefault(c, "ansible_ssh_args", configText)},
 		{ssh, "ssh_common_args", "SSH_COMMON_ARGS", byDefault(c, "ansible_ssh_common_args", configText)},
 		{ssh, "ssh_extra_args", "SSH_EXTRA_ARGS", byDefault(c, "ansible_ssh_extra_args", configText)},

@@ -72,7 +72,6 @@ func TestOnlyValuesThatDifferAreLacking(t *testing.T) {
 		{"[defaults]", "allow_embedded_templates", "yes", "no"},
 		{"[defaults]", "python_module_rlimit_nofile", "0", "100"},
 		{"[sudo_become_plugin]", "chdir", "", "/srv"},
-		{"[ssh_connection]", "ssh_executable", "/usr/bin/ssh", "tsh"},
 		{"[defaults]\ntransport = paramiko\n[paramiko_connection]", "remote_user", "", "ann"},
 	} {
 		setting := c.before + "\n" + c.key + " = "

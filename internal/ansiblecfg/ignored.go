@@ -1,7 +1,6 @@
 package ansiblecfg
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,12 +26,8 @@ func ignoredSettings() []ignoredSetting {
 		formats  = "hrun reads .yml, .yaml and .json as YAML"
 		moveIt   = "set it under [defaults]"
 	)
-	like := func(variable string) func(value.Node) bool {
-		return func(n value.Node) bool { return IgnoredVariables[variable].Matters(n.Text) }
-	}
 	return []ignoredSetting{
 		{"defaults", "su", "SU", "set become_method = su under [privilege_escalation]", is(true), none},
-		{"ssh_connection", "ssh_executable", "SSH_EXECUTABLE", onlySSH, like("ansible_ssh_executable"), OnSSH},
 		{"ssh_connection", "pkcs11_provider", "PKCS11_PROVIDER", useAgent, nil, none},
 		{"", "private_key", "PRIVATE_KEY", "set the variable ansible_private_key", nil, none},
 		{"", "private_key_passphrase", "PRIVATE_KEY_PASSPHRASE", "set the variable ansible_private_key_passphrase", nil, none},
@@ -112,8 +107,7 @@ func (r Reader) warnOfIgnored(written map[configKey]value.Node, settings []ignor
 }
 
 const (
-	onlySSH         = "only ssh is supported"
-	useAgent        = "add the key to your SSH agent"
+	useAgent        = "add the key to your SSH agent, or use -o PKCS11Provider with hrun_ssh_client=system"
 	useChdir        = "give the commands that need it the argument chdir"
 	useProxyCommand = "use -o ProxyCommand in ansible_ssh_common_args"
 )
@@ -126,17 +120,9 @@ type IgnoredVariable struct {
 
 // IgnoredVariables holds them by name.
 var IgnoredVariables = map[string]IgnoredVariable{
-	"ansible_ssh_executable":         {onlySSH, otherProgram("ssh")},
 	"ansible_ssh_pkcs11_provider":    {useAgent, notEmpty},
 	"ansible_sudo_chdir":             {useChdir, notEmpty},
 	"ansible_paramiko_proxy_command": {useProxyCommand, notEmpty},
 }
 
 func notEmpty(value string) bool { return value != "" }
-
-func otherProgram(name string) func(string) bool {
-	return func(command string) bool {
-		words := strings.Fields(command)
-		return len(words) > 0 && filepath.Base(words[0]) != name
-	}
-}

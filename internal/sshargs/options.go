@@ -22,6 +22,8 @@ type Variable struct {
 // Options are the settings that ssh arguments make. Paths are resolved last, because
 // they may contain the host and user. The zero value sets nothing.
 type Options struct {
+	ForProgram bool // ssh itself will get them, so none is unknown or irrelevant
+
 	Port           int
 	User           string
 	Via            []string // bastions, outermost first
@@ -83,7 +85,7 @@ func (c *Options) apply(v Variable, name, val string) (err error) {
 		}
 	case "proxycommand":
 		c.drop("proxyjump", "proxycommand")
-		c.Via = jumpCommand(v, val)
+		c.Via = jumpCommand(v, val, c.ForProgram)
 		if c.Via == nil {
 			c.pass(v, name, val)
 		}
@@ -140,6 +142,8 @@ func (c *Options) apply(v Variable, name, val string) (err error) {
 		err = fmt.Errorf("%q is not an ssh option", val)
 	default:
 		switch support := sshconfig.SupportOf(option); {
+		case c.ForProgram:
+			c.pass(v, name, val)
 		case support == sshconfig.Unknown && !sshconfig.MatchList(c.ignoreUnknown, option):
 			err = value.Unsupported(fmt.Errorf("unknown ssh option %q", name))
 		case support == sshconfig.Honored, support == sshconfig.Unsupported:
@@ -156,6 +160,15 @@ func (c *Options) applyFlag(v Variable, flag, val string) error {
 		if c.Config.Text == "" { // unlike for other options, the last one wins
 			c.Config = File{v, val}
 		}
+	case c.ForProgram && flag == "-K":
+		c.pass(v, "GSSAPIAuthentication", "yes")
+		c.pass(v, "GSSAPIDelegateCredentials", "yes")
+	case c.ForProgram && flag == "-k":
+		c.pass(v, "GSSAPIDelegateCredentials", "no")
+	case c.ForProgram && flag == "-C":
+		c.pass(v, "Compression", "yes")
+	case c.ForProgram && flag == "-g":
+		c.pass(v, "GatewayPorts", "yes")
 	case flag != "-E" && !strings.Contains(flagsWithoutValue, flag[1:]):
 		return value.Unsupported(fmt.Errorf("ssh option %s is not supported", flag))
 	}

@@ -29,8 +29,9 @@ func parseHops(value string) ([]string, error) {
 
 // jumpCommand returns the bastions of "ssh -W %h:%p HOST", the predecessor of ProxyJump,
 // so that the hosts behind them can share a connection. It returns nil for a command that
-// has to be run. It ignores the command's host key options, timeouts and the like.
-func jumpCommand(v Variable, command string) []string {
+// has to be run. It ignores the command's host key options, timeouts and the like. With
+// [Options.ForProgram], a command is run if it has any option that [Options] has no field for.
+func jumpCommand(v Variable, command string, forProgram bool) []string {
 	args, err := shellwords.Split(command, false)
 	if len(args) > 0 && args[0] == "exec" {
 		args = args[1:]
@@ -38,7 +39,7 @@ func jumpCommand(v Variable, command string) []string {
 	if err != nil || len(args) == 0 || path.Base(args[0]) != "ssh" || strings.ContainsAny(command, "$`") {
 		return nil
 	}
-	bastion := Options{}
+	bastion := Options{ForProgram: forProgram}
 	var destination string
 	forwards := false
 	err = parse(args[1:], func(option, value string) error {
@@ -53,7 +54,7 @@ func jumpCommand(v Variable, command string) []string {
 		return bastion.apply(v, option, value)
 	})
 	destination = bastion.destination(destination)
-	needsSSH := len(bastion.Keys) > 0 || bastion.HasConfig() || bastion.HostName != "" ||
+	needsSSH := len(bastion.Keys) > 0 || bastion.HasConfig() || bastion.HostName != "" || forProgram && len(bastion.Passed) > 0 ||
 		strings.Contains(destination, "%") || slices.ContainsFunc(bastion.Passed, Option.UsesControlNode)
 	if err != nil || !forwards || needsSSH {
 		return nil

@@ -70,3 +70,6 @@ func SupportOf(key string) Support {
 	}
 	return Unknown
 }
+
+// UseSystem ends a message about something that only ssh itself can do.
+const UseSystem = "to use the system's ssh, set hrun_ssh_client=system"

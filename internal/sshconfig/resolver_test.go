@@ -67,7 +67,7 @@ func TestWarningsAreForTheHostsConcerned(t *testing.T) {
 	s, err := resolve(t, "Host db / Tunnel yes / Host * / VerifyHostKeyDNS no / PKCS11Provider p.so / Usr ann / Match final", Query{Host: "web"})
 	must(t, err)
 	if !slices.Equal(s.Warnings, []string{
-		"config:5: PKCS11Provider: hrun does not support this option, and ignores it",
+		"config:5: PKCS11Provider: hrun does not support this option, and ignores it; to use the system's ssh, set hrun_ssh_client=system",
 		"config:6: Usr: hrun does not know this option, and ignores it",
 	}) {
 		t.Errorf("got %q", s.Warnings)

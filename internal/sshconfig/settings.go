@@ -31,7 +31,7 @@ func (s *Settings) set(o Option) error {
 			return err
 		}
 	case support == Unsupported && !o.Off():
-		s.Warnings = append(s.Warnings, o.Errorf("hrun does not support this option, and ignores it").Error())
+		s.Warnings = append(s.Warnings, o.Errorf("hrun does not support this option, and ignores it; %s", UseSystem).Error())
 	case support == Unknown && !MatchList(strings.ToLower(s.Get("ignoreunknown").Value()), o.Key):
 		s.Warnings = append(s.Warnings, o.Errorf("hrun does not know this option, and ignores it").Error())
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -83,7 +84,7 @@ func (f *preflight) faults(p *recipes.Play, startAt string) error {
 	doubts, err := lint.Report(lint.Checker{
 		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
 		Constant: f.run.Constant, Listing: build.Listing, Simulated: build.Simulation.Active,
-		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
+		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: connkind.Names(),
 		// Without any hosts, this can only be a check of the syntax.
 		Runs: func(tree *project.Play) bool { return startAt == "" && (hostless || len(f.hosts[tree]) > 0) },
 		Local: func(tree *project.Play) bool {

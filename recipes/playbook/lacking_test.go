@@ -23,7 +23,7 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 		{key: "fact_caching", value: "redis", unaffected: "setup: {gather_subset: min}\n- debug: {var: ansible_facts.eth9 is defined}", affected: `debug: {var: "'hostname' in ansible_facts"}`},
 		{key: "precedence", value: reversed, unaffected: "debug: {var: same}", affected: "debug: {var: disputed}", early: true},
 		{key: "plugin_filters_cfg", value: "rejected.yml", unaffected: "ping:", affected: "ping:", file: "rejected.yml", content: "module_rejectlist: [ping]", early: true},
-		{key: "ssh_executable", value: "tsh", unaffected: "ping:", affected: "{ping: , vars: {ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}}"},
+		{key: "proxy_command", value: "false\n[defaults]\ntransport = paramiko", unaffected: "ping:", affected: "{ping: , vars: {ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}}"},
 	} {
 		t.Run(c.key+"="+c.value, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -31,8 +31,8 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 			l.write("group_vars/ungrouped.yml", "{same: 1, disputed: group}")
 			l.write("roles/r/tasks/main.yml", "- debug: {var: same}")
 			section := "[defaults]\n"
-			if c.key == "ssh_executable" {
-				section = "[ssh_connection]\n"
+			if c.key == "proxy_command" {
+				section = "[paramiko_connection]\n"
 			}
 			config := section + c.key + " = " + c.value
 			const first = "\ntasks:\n- copy: {dest: \"{{ playbook_dir }}/made\", content: a}\n- "

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -90,7 +91,7 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 		c.Become = current.Become
 	}
 	// The default user of a container is mostly root, and then it may have no sudo.
-	mayBeRoot := isRoot(shell) || userOf(*c) == "" && (c.Kind == inventory.Docker || c.Kind == inventory.Podman)
+	mayBeRoot := isRoot(shell) || userOf(*c) == "" && connkind.Of(c.Kind).Container
 	login.MayUseSu = mayBeRoot && b.Exe == "" && onlyDefaultFlags(b.Flags)
 	b.User = l.BecomeUser
 	if setsHome {
@@ -168,6 +169,8 @@ func (c *call) connection() (vars.Login, error) {
 	l, err := c.login(name, c.scope, k, layers)
 	l.Become = l.Become && !c.asLoginUser
 	switch {
+	case err != nil && connkind.Unsupported(string(l.Host.Connection.Kind)) != nil && l.Host.Supported() != nil:
+		return l, nil // the engine reports the host as unreachable, which ignore_errors does not excuse
 	case err != nil || !l.Become: // there is no become to validate
 	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):
 		err = fmt.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
@@ -222,4 +225,9 @@ func (c *call) useLoginShell() error {
 }
 
 // userOf returns whom a connection logs in as, or "" for its default.
-func userOf(c inventory.Connection) string { return cmp.Or(c.Container.User, c.User) }
+func userOf(c inventory.Connection) string {
+	if connkind.Of(c.Kind).IgnoresUser {
+		return ""
+	}
+	return cmp.Or(c.Container.User, c.User)
+}

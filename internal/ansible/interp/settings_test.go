@@ -34,7 +34,7 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 		{key: "allow_embedded_templates", value: "no", unaffected: `{ping: , when: "same == 1"}`, affected: `{ping: , when: "'1' == '{{ same }}'"}`, early: true},
 		{key: "null_representation", value: "nil" + legacy, unaffected: `debug: {msg: "{{ 1 }}"}`, affected: `{debug: {msg: "{{ nothing }}"}, vars: {nothing: null}}`},
 		{key: "allow_unsafe_lookups", value: "yes" + legacy, unaffected: `debug: {msg: "{{ lookup('file', 'hosts') }}"}`, affected: `debug: {msg: "{{ lookup('file', 'site.yml') }}"}`},
-		{key: "ssh_executable", value: "tsh", unaffected: "ping:", affected: "{ping: , vars: {ansible_connection: ssh}}"},
+		{key: "proxy_command", value: "false\n[defaults]\ntransport = paramiko", unaffected: "ping:", affected: "{ping: , vars: {ansible_connection: ssh}}"},
 	} {
 		t.Run(c.key+"="+c.value, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -42,8 +42,8 @@ func TestALackingSettingStopsOnlyWhatItAffects(t *testing.T) {
 			l.write("group_vars/ungrouped.yml", "{same: 1, disputed: group}")
 			l.write("roles/r/tasks/main.yml", "- debug: {var: same}")
 			section := "[defaults]\n"
-			if c.key == "ssh_executable" {
-				section = "[ssh_connection]\n"
+			if c.key == "proxy_command" {
+				section = "[paramiko_connection]\n"
 			}
 			config := section + c.key + " = " + c.value
 			const first = "\ntasks:\n- copy: {dest: \"{{ playbook_dir }}/made\", content: a}\n- "

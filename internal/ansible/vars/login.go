@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -103,12 +104,10 @@ func (f fault) ofTransport() bool {
 
 // concerns reports whether a kind of connection uses the variable, which is one of a transport.
 func (f fault) concerns(kind inventory.Kind) bool {
-	switch {
-	case strings.HasPrefix(f.name, "ansible_docker_"):
-		return kind == inventory.Docker
-	case strings.HasPrefix(f.name, "ansible_podman_"):
-		return kind == inventory.Podman
-	case kind == inventory.Docker || kind == inventory.Podman:
+	switch only := connkind.OfVariable(f.name); {
+	case only != "":
+		return string(kind) == only
+	case connkind.Of(kind).Container:
 		return !strings.HasPrefix(f.name, "ansible_ssh_") || !strings.HasSuffix(f.name, "_args")
 	}
 	return kind != inventory.Local

@@ -5,17 +5,21 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
 )
 
 // PrepareLogins reads the passwords and SSH CAs that the hosts and their bastions need, and
-// lets the dialer warn about their files. Doing that before the first event keeps a
-// prompt from appearing in the middle of a report.
-func PrepareLogins(ctx context.Context, inv *inventory.Inventory, names []string, d *sshx.Dialer) error {
+// lets the dialer warn about the files of those that it serves. Doing that before the first event
+// keeps a prompt from appearing in the middle of a report.
+func PrepareLogins(ctx context.Context, inv *inventory.Inventory, names []string, d *sshx.Dialer, builtIn func(inventory.Host) bool) error {
 	hosts := withBastions(inv, names)
 	var errs []error
 	for _, h := range hosts {
+		if connkind.Unsupported(string(h.Connection.Kind)) != nil && h.Supported() != nil {
+			continue // it fails alone, if a task connects to it
+		}
 		_, err := h.WithPasswords()
 		errs = append(errs, err)
 	}
@@ -31,7 +35,7 @@ func PrepareLogins(ctx context.Context, inv *inventory.Inventory, names []string
 	}
 	var targets []inventory.Host
 	for _, name := range names {
-		if h, ok := inv.Host(name); ok {
+		if h, ok := inv.Host(name); ok && builtIn(h) {
 			targets = append(targets, h)
 		}
 	}

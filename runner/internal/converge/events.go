@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 	"github.com/hrun-dev/hrun/internal/outlet"
@@ -203,6 +204,8 @@ func (it *item) account() string {
 		return cmp.Or(c.Become.User, "root")
 	case c.Kind == inventory.Local:
 		return localUser()
+	case connkind.Of(c.Kind).IgnoresUser:
+		return ""
 	default:
 		return cmp.Or(c.Container.User, c.User)
 	}

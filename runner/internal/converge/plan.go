@@ -1,11 +1,13 @@
 package converge
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -66,6 +68,10 @@ func (it *item) planFrom(output string) (p plan) {
 	}
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
+	}
+	if p.change.Reboots > 0 && !p.change.Waits && it.host.inventory.Connection.Kind == inventory.Chroot {
+		p.err = &tasks.FinalError{Err: errors.New("rebooting a chroot would reboot the control node")}
+		return p
 	}
 	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) || it.step.Repeat && p.change.Always {
 		p.change = tasks.Change{Found: p.change.Found}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -52,7 +53,7 @@ func userOf(c inventory.Connection) string {
 
 // overNetwork reports whether the host's firewall and sshd can keep hrun out.
 func overNetwork(c inventory.Connection) bool {
-	return c.Kind != inventory.Local && c.Kind != inventory.Docker && c.Kind != inventory.Podman
+	return c.Kind != inventory.Local && !connkind.Of(c.Kind).Container
 }
 
 // maxFormer limits the logins that a host's record can make hrun try.

@@ -28,7 +28,7 @@ func (m *Mask) AddStages(stages []*recipes.Stage) {
 // AddHost masks the host's credentials from now on.
 func (m *Mask) AddHost(h inventory.Host) {
 	c := h.Connection
-	m.Set.Add(string(c.Password), string(c.PrivateKey), string(c.Passphrase), string(c.Become.Password))
+	m.Set.Add(string(c.Password), string(c.PrivateKey), string(c.Passphrase), string(c.Become.Password), string(c.Container.Token))
 }
 
 // AddTask masks the task's secrets from now on.

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/newlogin"
 	"github.com/hrun-dev/hrun/runner/internal/routekey"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -38,7 +39,7 @@ type sharedConn struct {
 // A refusal of the become method may only show in [Login.Run].
 func (m *Manager) LogIn(ctx context.Context, host inventory.Host) (*Login, error) {
 	s := &Session{manager: m, cfg: &m.cfg, account: m.account(withoutCache(host))}
-	raw, err := s.dial(ctx)
+	raw, err := s.dial(newlogin.Require(ctx))
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/newlogin"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -86,7 +87,7 @@ func (s *Session) renew(ctx context.Context) (retire func(), err error) {
 	s.shell = nil
 	s.past.trips += old.Trips
 	s.past.responded, s.past.group, s.past.boot = true, 0, old.Boot()
-	err = s.connect(ctx, 1)
+	err = s.connect(newlogin.Require(ctx), 1)
 	if refused, ok := errors.AsType[*transport.BecomeError](err); ok { // the connection is not lost
 		err = &fault.HostError{Host: s.host.Name, Err: refused}
 	}

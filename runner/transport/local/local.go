@@ -7,11 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/prefixed"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
 	"github.com/hrun-dev/hrun/runner/transport/local/internal/toolbox"
@@ -35,6 +38,7 @@ func (d Dialer) dial(ctx context.Context, h inventory.Host, prefix []string) (tr
 		return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: err}
 	}
 	c := &conn{prefix: prefix, become: h.Connection.Become, uploads: transport.NewUploads(h), stall: d.stall, shells: map[*process]struct{}{}}
+	c.options = prefixed.From(ctx)
 	if prefix == nil && toolbox.Needed() {
 		var err error
 		c.tools, err = toolbox.New()
@@ -50,10 +54,11 @@ var errClosed = errors.New("local: the connection is closed")
 
 // conn is a set of processes that end with it.
 type conn struct {
-	prefix []string // see [Prefix]
-	become inventory.Become
-	memory become.Memory
-	tools  toolbox.Box // empty on Linux
+	prefix  []string // see [Prefix]
+	options prefixed.Options
+	become  inventory.Become
+	memory  become.Memory
+	tools   toolbox.Box // empty on Linux
 
 	uploads transport.Uploads
 	sweep   sync.Once // of what earlier connections have uploaded and left
@@ -66,27 +71,56 @@ type conn struct {
 
 // Shell starts sh in a session of its own.
 func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
-	shell, err := become.Shell(ctx, c.become, &c.memory, c.startBehindPrefix)
+	shell, err := c.shellAs(ctx, c.become)
 	if err == nil && c.tools != "" {
 		_, _ = io.WriteString(shell.Stdin, c.tools.Prologue()) // the next write fails, too
 	}
 	return shell, err
 }
 
+func (c *conn) shellAs(ctx context.Context, b inventory.Become) (*transport.Shell, error) {
+	if c.options.Withheld == nil || b.Password == "" {
+		return become.Shell(ctx, b, &c.memory, c.startBehindPrefix)
+	}
+	shell, err := become.ShellWithout(ctx, b, &c.memory, c.startBehindPrefix)
+	if errors.Is(err, become.ErrAsked) {
+		return nil, c.options.Withheld
+	}
+	return shell, err
+}
+
+// command returns the process that runs the words behind the prefix. The terminal may be nil.
+func (c *conn) command(words []string, t *oneoff.Terminal) *exec.Cmd {
+	if c.options.Arguments != nil {
+		words = c.options.Arguments(words, t)
+	}
+	words = slices.Concat(c.prefix, words)
+	cmd := exec.Command(words[0], words[1:]...)
+	if c.options.Env != nil {
+		cmd.Env = append(cmd.Environ(), c.options.Env...)
+	}
+	return cmd
+}
+
 func (c *conn) startBehindPrefix(ctx context.Context, words []string) (*transport.Shell, error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
-	return c.start(slices.Concat(c.prefix, words))
+	shell, err := c.start(c.command(words, nil))
+	if err == nil && c.options.Ended != nil {
+		wait := shell.Wait
+		shell.Wait = sync.OnceValue(func() error { return c.options.Ended(wait()) })
+	}
+	return shell, err
 }
 
-func (c *conn) start(words []string) (*transport.Shell, error) {
+func (c *conn) start(cmd *exec.Cmd) (*transport.Shell, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
 		return nil, errClosed
 	}
-	p, err := start(words)
+	p, err := start(cmd)
 	if err != nil {
 		return nil, err
 	}

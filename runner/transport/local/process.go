@@ -33,10 +33,8 @@ type process struct {
 	abort sync.Once
 }
 
-// start starts the command that words make up.
-func start(words []string) (*process, error) {
+func start(cmd *exec.Cmd) (*process, error) {
 	catchIgnored()
-	cmd := exec.Command(words[0], words[1:]...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	stdin, inErr := cmd.StdinPipe()
 	stdout, outErr := cmd.StdoutPipe()

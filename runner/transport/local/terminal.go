@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -25,18 +24,20 @@ func (c *conn) Session(ctx context.Context, s oneoff.Session) (*transport.Shell,
 		b = inventory.Become{}
 	}
 	if s.Terminal == nil {
-		return become.Shell(ctx, b, &c.memory, c.startBehindPrefix)
+		return c.shellAs(ctx, b)
+	}
+	if c.options.Withheld != nil {
+		b.Password = ""
 	}
 	return become.OnTerminal(ctx, b, s.Terminal.Script, func(_ context.Context, words []string) (*transport.Shell, error) {
-		return startOnTerminal(slices.Concat(c.prefix, words), *s.Terminal)
+		return startOnTerminal(c.command(words, s.Terminal), *s.Terminal)
 	})
 }
 
 // startOnTerminal starts a command in a new session, on a pseudo-terminal of its own.
-func startOnTerminal(words []string, t oneoff.Terminal) (*transport.Shell, error) {
+func startOnTerminal(cmd *exec.Cmd, t oneoff.Terminal) (*transport.Shell, error) {
 	catchIgnored()
 	window := func(s oneoff.Size) *pty.Winsize { return &pty.Winsize{Cols: uint16(s.Columns), Rows: uint16(s.Rows)} }
-	cmd := exec.Command(words[0], words[1:]...)
 	control, err := pty.StartWithSize(cmd, window(t.Size))
 	if err != nil {
 		return nil, fmt.Errorf("local: %w", err)

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
@@ -39,7 +40,7 @@ func (l *login) methodOrder() ([]string, error) {
 		order = append(order, "publickey")
 	}
 	if len(order) == 0 {
-		return nil, cause.Errorf("no way to log in is left: hrun needs a key, or a password from the inventory or a prompt")
+		return nil, cause.Errorf("no way to log in is left: hrun needs a key, or a password from the inventory or a prompt; %s", sshconfig.UseSystem)
 	}
 	return order, nil
 }
@@ -48,6 +49,7 @@ func (l *login) methodOrder() ([]string, error) {
 // whether the host may get the password.
 func (c *contact) nextMethod(agent *identity.Agent) ssh.ClientAuthCallback {
 	return func(so *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
+		c.allowed = so.AllowedMethods
 		for _, name := range c.order {
 			switch {
 			case !slices.Contains(so.AllowedMethods, name) || slices.Contains(so.TriedMethods, name):
@@ -130,4 +132,19 @@ func (l *login) authHint(err error) string {
 		return "there is no key and no password to offer: name a key file, start an agent, or give a password"
 	}
 	return strings.Join(append(hints, fmt.Sprintf("offered to user %s: %s", l.user, strings.Join(offered, ", "))), "; ")
+}
+
+// lackingHint names the ways to log in that the host has offered, and that only ssh itself has. It may be empty.
+func (l *login) lackingHint() string {
+	names := map[string]string{"gssapi-with-mic": "Kerberos", "hostbased": "host-based logins", "keyboard-interactive": "prompts, such as for a one-time code"}
+	var lacking []string
+	for _, method := range l.allowed {
+		if names[method] != "" {
+			lacking = append(lacking, names[method])
+		}
+	}
+	if lacking == nil {
+		return ""
+	}
+	return "; the host also offers " + strings.Join(lacking, " and ") + ", which hrun's own client lacks; " + sshconfig.UseSystem
 }

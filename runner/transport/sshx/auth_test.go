@@ -114,7 +114,7 @@ func TestLockedKey(t *testing.T) {
 	keygen(t, "-p", "-N", "passphrase", "-f", w.keyFile)
 	h := w.host("node")
 	err := w.fails(t, h)
-	if !strings.Contains(err.Error(), "protected by a passphrase") || err.Hint != "load it into the agent: ssh-add "+w.keyFile {
+	if !strings.Contains(err.Error(), "protected by a passphrase") || err.Hint != "load it into the agent: ssh-add "+w.keyFile+"; or, to use the system's ssh, set hrun_ssh_client=system" {
 		t.Errorf("got %v (hint: %s)", err, err.Hint)
 	}
 	w.dialer.AgentSocket = newAgent(t, unlocked)

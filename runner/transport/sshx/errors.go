@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/algorithms"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/hostkey"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
@@ -85,9 +86,9 @@ func (l *login) hint(err error) string {
 	case errors.As(err, &weak):
 		return "update the sshd of the host, or allow them for it: ansible_ssh_common_args: -o HostKeyAlgorithms=+ssh-rsa"
 	case errors.As(err, &disjoint):
-		return algorithms.Hint(disjoint)
+		return strings.TrimPrefix(algorithms.Hint(disjoint)+"; "+sshconfig.UseSystem, "; ")
 	case errors.As(err, &unusable), refused(err):
-		return l.authHint(err)
+		return l.authHint(err) + l.lackingHint()
 	case errors.As(err, &closed) && closed.Reason == ssh.Prohibited:
 		return "the sshd of the bastion must allow it: AllowTcpForwarding and PermitOpen in sshd_config(5)"
 	case errors.As(err, &closed):

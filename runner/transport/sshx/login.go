@@ -43,6 +43,7 @@ type login struct {
 	settings     *sshconfig.Settings
 	certificates []*ssh.Certificate // from CertificateFile
 	order        []string           // of authentication methods
+	allowed      []string           // the methods that the host has last offered
 }
 
 // login reads a hop's keys and known hosts, and looks up its SSH CA.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report/human"
@@ -18,7 +19,7 @@ import (
 // addPlaybookFlags adds the flags for playbooks that apply and plan share.
 func addPlaybookFlags(cmd *cobra.Command, f *applyFlags) {
 	fs := cmd.Flags()
-	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none: ssh, local, docker or podman")
+	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none: "+connkind.Listed)
 	fs.BoolVar(&f.playbook.ForceHandlers, "force-handlers", false, "playbooks: run notified handlers even on hosts that have failed")
 	fs.BoolVar(&f.playbook.LegacyValues, "legacy-values", false, "playbooks: give templates the values of ansible-core 2.18 and earlier")
 	fs.BoolVar(&f.playbook.ListDifferences, "list-differences", false, "playbooks: warn of each expression whose value depends on --legacy-values")

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/term"
 
@@ -32,6 +33,7 @@ type Console struct {
 	secrets  secret.Set    // values to mask
 	deferred []func()      // print messages when the command ends
 	warnings warnings
+	shown    atomic.Pointer[human.Reporter]
 }
 
 // Note prints a message to stderr.

@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/paths"
 )
 
@@ -100,7 +101,7 @@ The exit code is 3 if the plans differ. The port is kept, whatever the result.
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show how the content of files differs")
 	fs.BoolVar(&f.checkCommands, "check-commands", false, `run the commands that have "changed_when: false", so that more can be compared`)
 	fs.BoolVar(&f.detailed, "detailed-exit-code", false, "exit 6 if the plans do not differ, but something could not be compared")
-	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none: ssh, local, docker or podman")
+	fs.StringVarP(&f.inventory.Connection, "connection", "c", "", "connection `type` of the hosts that set none: "+connkind.Listed)
 	f.connection.Register(cmd)
 	f.output.RegisterAs(cmd, "")
 	fs.Lookup("verbose").Usage = "also list the changes that are the same"

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
@@ -54,8 +55,8 @@ func (f *Inventory) Configure(ctx context.Context, in *invocation.Invocation) er
 	if f.config != nil {
 		return nil
 	}
-	if f.Connection != "" && (in.Config.OwnInventory(f.Files) || !slices.Contains([]string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"}, f.Connection[strings.LastIndexByte(f.Connection, '.')+1:])) {
-		return cmderr.Usagef("--connection must be ssh, local, docker or podman, and does not apply to a program's own inventory")
+	if f.Connection != "" && (in.Config.OwnInventory(f.Files) || !slices.Contains(connkind.Names(), f.Connection[strings.LastIndexByte(f.Connection, '.')+1:])) {
+		return cmderr.Usagef("--connection must be %s, and does not apply to a program's own inventory", connkind.Listed)
 	}
 	f.config = new(inventory.Config)
 	if in.Config.OwnInventory(f.Files) {

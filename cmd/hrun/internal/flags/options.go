@@ -30,6 +30,7 @@ func Options(ctx context.Context, in *invocation.Invocation, from *Inventory, f 
 	return inv, runner.Options{
 		Secrets: in.Secrets(from.Files), Conceal: in.Known(), Warn: warningPrinter(in, from.Files),
 		SSHConfig: f.sshConfig, Bastion: find, Actor: in.Actor(), Forks: int(f.forks), DialTimeout: f.dialTimeout(), CommandLine: true,
+		SSHPrompt: in.SSHPrompt(), SSHNotice: in.SSHNotice,
 	}, err
 }
 

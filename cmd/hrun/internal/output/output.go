@@ -91,7 +91,7 @@ func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human
 		in.Concluded = true
 		in.Flush()
 	}
-	r := human.New(in.Stdout, f.human(in, o))
+	r := in.Showing(human.New(in.Stdout, f.human(in, o)))
 	stop := context.AfterFunc(ctx, func() {
 		r.Interrupt()
 		if !errors.As(context.Cause(ctx), new(*callbacks.StopError)) {
@@ -154,7 +154,7 @@ func (f *Flags) adHoc(in *invocation.Invocation, o human.Options) AdHoc {
 	if f.JSON() {
 		return f.hidingAdHoc(jsonReporter{ndjson.New(in.Stdout)}, o.Diff)
 	}
-	return f.hidingAdHoc(human.New(in.Stdout, f.human(in, o)), o.Diff)
+	return f.hidingAdHoc(in.Showing(human.New(in.Stdout, f.human(in, o))), o.Diff)
 }
 
 // format is the value of --output.

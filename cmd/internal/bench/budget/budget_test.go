@@ -46,6 +46,7 @@ func TestBudgets(t *testing.T) {
 		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
+		{"both-by-system-ssh", siteOverSystemSSH},
 		{"recorded-new-files", files(100, workload.New, recorded)},
 		{"recorded-old-files", files(100, workload.Changed, recorded)},
 		{"recorded-first-run", site(0, recorded)},

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -54,7 +55,7 @@ func (s *synchronization) locate(src, dest string) error {
 		return err
 	}
 	conn, address := r.Connection, cmp.Or(r.Connection.Address, r.Name)
-	local, container := conn.Kind == inventory.Local, conn.Kind == inventory.Docker || conn.Kind == inventory.Podman
+	local, container := conn.Kind == inventory.Local, connkind.Of(conn.Kind).Container
 	loopback := slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, address)
 	itself := r.Delegate == r.Name || r.Delegate == address
 	elsewhere := r.Delegate != "" && !itself && !r.DelegateLocal

@@ -32,7 +32,7 @@ func newHostRules(s *sshconfig.Settings) (hostRules, error) {
 		return r, o.Errorf("%w", err)
 	}
 	if bytes.HasPrefix(text, []byte("SSHKRL\n")) {
-		return r, o.Errorf("hrun cannot read the binary KRL %s; list the public keys instead", files[0])
+		return r, o.Errorf("hrun cannot read the binary KRL %s; list the public keys instead or, %s", files[0], sshconfig.UseSystem)
 	}
 	for line := range bytes.Lines(text) {
 		if key, _, _, _, err := ssh.ParseAuthorizedKey(line); err == nil {

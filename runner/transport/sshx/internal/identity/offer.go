@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
@@ -94,7 +95,7 @@ func (e *UnusableError) Hint() string {
 		fixes = append(fixes, "make it private: chmod 600 "+strings.Join(exposed, " "))
 	}
 	if locked != nil {
-		fixes = append(fixes, "load it into the agent: ssh-add "+strings.Join(locked, " "))
+		fixes = append(fixes, "load it into the agent: ssh-add "+strings.Join(locked, " "), "or, "+sshconfig.UseSystem)
 	}
 	return strings.Join(fixes, "; ")
 }
