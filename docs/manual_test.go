@@ -45,7 +45,7 @@ func dailyWalks() []walk {
 			before: []string{"../README.md#install", "../README.md#a-first-run", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
 			pages: []string{
 				"running.md", "checks.md", "plans.md", "handlers.md", "ci.md", "history.md", "host-record.md", "undo.md", "leftovers.md", "lockouts.md",
-				"ansible.md", "explain.md", "ansible-playbook.md", "ansible-plugins.md", "vars-plugins.md", "callbacks.md", "ansible-projects.md",
+				"ansible.md", "ansible-needs.md", "explain.md", "ansible-playbook.md", "ansible-plugins.md", "vars-plugins.md", "callbacks.md", "ansible-projects.md",
 				"secrets.md", "porting.md", "go-roles.md",
 			},
 		},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -46,7 +47,7 @@ type Lacking struct {
 
 // Refusal returns the error for a run in which the setting matters for something, such as "the variable port".
 func (l Lacking) Refusal(what string) error {
-	return l.Value.Place.Errorf("%s is not supported: %s; it matters for %s; to run without it, set HRUN_IGNORE_SETTINGS=%[1]s", l.key, l.instead, what)
+	return unmet.Mark(l.Value.Place.Errorf("%s is not supported: %s; it matters for %s; to run without it, set HRUN_IGNORE_SETTINGS=%[1]s", l.key, l.instead, what))
 }
 
 // List returns the items of a setting that is a list.

@@ -4,7 +4,6 @@ package ansiblecore
 import (
 	"bufio"
 	"context"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,11 +11,12 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // ErrMissing says that there is no ansible-core, and how to get it. It completes a sentence
 // whose subject needs one.
-var ErrMissing = errors.New(`needs ansible-core 2.14 or later on the control node; install it, for example with "pipx install ansible-core", and put its programs on PATH`)
+var ErrMissing = unmet.Errorf(`needs ansible-core 2.14 or later on the control node; install it, for example with "pipx install ansible-core", and put its programs on PATH`)
 
 // Installation is an installed ansible-core.
 type Installation struct {

@@ -42,7 +42,7 @@ func item(v, key any) any {
 	case hasMethod(v, name):
 		return &method{v, name}
 	case strings.HasPrefix(name, "__") && strings.HasSuffix(name, "__"):
-		panic(failf("Python's special attributes are not supported"))
+		panic(lackf("Python's special attributes are not supported"))
 	}
 	return found
 }

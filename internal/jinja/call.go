@@ -20,7 +20,7 @@ func (c *call) run(what string, f func() any) any {
 	return c.env.Budget.charge(explain(what, func() any {
 		value := f()
 		if len(c.names) > 0 {
-			panic(failf("the argument %s is not supported", c.names[0]))
+			panic(lackf("the argument %s is not supported", c.names[0]))
 		}
 		if len(c.positional) > 0 {
 			panic(failf("too many arguments"))

@@ -105,7 +105,7 @@ var hashes = map[string]func() hash.Hash{
 func digest(s, algorithm string) string {
 	create := hashes[strings.ToLower(algorithm)]
 	if create == nil {
-		panic(failf("unsupported hash type; use md5, sha1, sha224 to sha512, or sha3_224 to sha3_512"))
+		panic(lackf("unsupported hash type; use md5, sha1, sha224 to sha512, or sha3_224 to sha3_512"))
 	}
 	h := create()
 	h.Write([]byte(s))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // failure carries an error up the stack to [try], as in text/template.
@@ -13,6 +14,9 @@ type failure struct{ err error }
 
 // failf returns a failure to panic with.
 func failf(format string, args ...any) failure { return failure{fmt.Errorf(format, args...)} }
+
+// lackf is like failf for what Jinja or Ansible can do, and this package cannot.
+func lackf(format string, args ...any) failure { return failure{unmet.Errorf(format, args...)} }
 
 // mismatch is the error for a value of the wrong type.
 type mismatch struct{ error }

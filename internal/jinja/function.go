@@ -122,7 +122,7 @@ func (e *evaluation) callGlobal(name global, c *call) any {
 		}
 		return Undefined{Reason: "a mandatory variable has not been set"}
 	}
-	panic(failure{errUnsupported})
+	panic(lackf("%w", errUnsupported))
 }
 
 // view returns new items as the result of range, keys, values or items.

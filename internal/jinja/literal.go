@@ -45,7 +45,7 @@ func literalOrText(text string, json bool) any {
 }
 
 func unsupportedLiteral() failure {
-	return failf(`the result looks like a Python literal that is not supported; "| string" keeps it as text`)
+	return lackf(`the result looks like a Python literal that is not supported; "| string" keeps it as text`)
 }
 
 func fromLiteral(l pyliteral.Literal) any {
@@ -75,7 +75,7 @@ func fromLiteral(l pyliteral.Literal) any {
 		}
 		return d
 	case pyliteral.Set:
-		panic(failf(`the result looks like a Python set, which is not supported; "| string" keeps it as text`))
+		panic(lackf(`the result looks like a Python set, which is not supported; "| string" keeps it as text`))
 	}
 	panic(unsupportedLiteral())
 }

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // lookup is the functions lookup and query.
@@ -53,7 +55,7 @@ func (e *evaluation) query(name string, terms []any, onError string, c *call) (f
 		return items(found), true
 	}
 	check(e.env.Budget.interrupted())
-	if onError != "ignore" && onError != "warn" || isUndefined(err) || errors.As(err, new(Unknown)) || errors.As(err, new(Fatal)) {
+	if onError != "ignore" && onError != "warn" || isUndefined(err) || errors.As(err, new(Unknown)) || errors.As(err, new(Fatal)) || unmet.Is(err) {
 		check(err)
 	}
 	if onError == "warn" {

@@ -111,7 +111,7 @@ func (e *evaluation) dispatch(m *method, c *call) any {
 		from, to := bounds(len(all), c)
 		return int64(from) + index(all[from:max(from, to)], v)
 	}
-	panic(failure{errUnsupported})
+	panic(lackf("%w", errUnsupported))
 }
 
 // bounds consumes the optional start and end of a search.

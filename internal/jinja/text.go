@@ -75,7 +75,7 @@ func textMethod(name, s string, c *call) any {
 	if strings.HasPrefix(name, "is") {
 		return classify(name, s)
 	}
-	panic(failure{errUnsupported})
+	panic(lackf("%w", errUnsupported))
 }
 
 // lower has the rules for the two letters that Go's does not know.
@@ -95,7 +95,7 @@ func lower(s string) string {
 func upper(s string) string {
 	s = strings.ReplaceAll(strings.ToUpper(s), "ß", "SS")
 	if strings.ContainsFunc(s, func(c rune) bool { return unicode.IsLower(c) || unicode.IsTitle(c) }) { // such as a ligature
-		panic(failf("letters with special case rules are not supported"))
+		panic(lackf("letters with special case rules are not supported"))
 	}
 	return s
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/pwhash/unixcrypt"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 const alphabet = unixcrypt.Alphabet
@@ -42,7 +43,7 @@ func find(name string) (scheme, error) {
 	case "bcrypt", "blowfish":
 		return scheme{bcryptSaltSize, 12, 4, 31, bcrypt}, nil
 	}
-	return scheme{}, errors.New("hrun does not support this hash type; use sha512_crypt, sha256_crypt, md5_crypt or bcrypt")
+	return scheme{}, unmet.Errorf("hrun does not support this hash type; use sha512_crypt, sha256_crypt, md5_crypt or bcrypt")
 }
 
 // NewSalt returns a random salt for a scheme.

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/lint"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
+	"github.com/hrun-dev/hrun/internal/ansible/needs"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/connkind"
@@ -81,7 +82,7 @@ func (f *preflight) hostsOf(play *interp.Play) []inventory.Host {
 func (f *preflight) faults(p *recipes.Play, startAt string) error {
 	build := program.BuildOf(p.Context())
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
-	doubts, err := lint.Report(lint.Checker{
+	checker := lint.Checker{
 		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
 		Constant: f.run.Constant, Listing: build.Listing, Simulated: build.Simulation.Active,
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: connkind.Names(),
@@ -90,7 +91,16 @@ func (f *preflight) faults(p *recipes.Play, startAt string) error {
 		Local: func(tree *project.Play) bool {
 			return slices.ContainsFunc(f.hosts[tree], func(h inventory.Host) bool { return h.Connection.Kind == inventory.Local })
 		},
-	}.Check(f.plays), build.SyntaxCheck)
+	}
+	findings := checker.Check(f.plays)
+	if table := needs.Of(p.Context()); table != nil {
+		checker.Loader, checker.Bridge = f.run.Scratch()
+		findings = checker.Survey(f.reviewer(p, startAt), f.plays, findings, table)
+	} else if f.opaque && !build.Listing && !build.Simulation.Active {
+		checker.Loader, checker.Bridge = f.run.Scratch()
+		findings = checker.Follow(f.plays, findings)
+	}
+	doubts, err := lint.Report(findings, build.SyntaxCheck)
 	for _, doubt := range doubts {
 		p.Warn("%s", doubt)
 	}
@@ -104,12 +114,7 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	}
 	err := f.faults(p, startAt)
 	if program.BuildOf(p.Context()).SyntaxCheck {
-		for _, mistake := range (lint.Reviewer{
-			Walker: f.walker, Modules: f.run.Modules(), Constant: f.run.Constant, Partial: startAt != "",
-			Roster:  roster.Unwrap(p.Inventory.Roster(localhost(p.Inventory))),
-			Hosts:   func(tree *project.Play) []inventory.Host { return f.hosts[tree] },
-			Pattern: func(tree *project.Play) string { return f.patterns[tree] },
-		}).Review(f.plays) {
+		for _, mistake := range f.reviewer(p, startAt).Review(f.plays) {
 			p.Warn("%s", mistake)
 		}
 	}
@@ -126,4 +131,13 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 		return fmt.Errorf("no task is named %q%s, so none would run", startAt, spelling.Suggestion(spelling.Nearest(startAt, f.names)))
 	}
 	return err
+}
+
+func (f *preflight) reviewer(p *recipes.Play, startAt string) lint.Reviewer {
+	return lint.Reviewer{
+		Walker: f.walker, Modules: f.run.Modules(), Constant: f.run.Constant, Partial: startAt != "",
+		Roster:  roster.Unwrap(p.Inventory.Roster(localhost(p.Inventory))),
+		Hosts:   func(tree *project.Play) []inventory.Host { return f.hosts[tree] },
+		Pattern: func(tree *project.Play) string { return f.patterns[tree] },
+	}
 }

@@ -83,12 +83,12 @@ func (b *Bridge) fork(ctx context.Context, p preparation) (*worker, error) {
 	}
 	err := b.Python.Try(ctx, part)
 	if err != nil {
-		return nil, err
+		return nil, unusable(ctx, err)
 	}
 	p.Owners, p.Playbooks = b.Owners()
 	conn, err := b.Python.Fork(ctx, p)
 	if err != nil {
-		return nil, err
+		return nil, unusable(ctx, err)
 	}
 	return &worker{codec: b.codec, conn: conn, owners: len(p.Owners)}, nil
 }

@@ -30,8 +30,6 @@ func (b *Bridge) Advise(name string, collections []string, unknown error) error 
 		return unknown
 	case !strings.HasSuffix(unknown.Error(), "?"):
 		return fmt.Errorf("%w; Ansible's own module may, but %w", unknown, err)
-	case errors.As(err, new(*plugins.MissingCollection)):
-		return fmt.Errorf("%w Ansible's own module %w", unknown, err)
 	}
-	return unknown // it is probably misspelled
+	return fmt.Errorf("%w If not, Ansible's own module %w", unknown, err)
 }

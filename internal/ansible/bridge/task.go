@@ -120,7 +120,8 @@ func (b *Bridge) Run(ctx context.Context, t Task, host module.Host, scope Scope)
 	if err != nil {
 		return module.Result{"changed": false}, err
 	}
-	return judge(got)
+	result, err := judge(got)
+	return result, cmp.Or(missingPython(t.Name, result), err)
 }
 
 func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (any, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // worker is a fork of the server. It does one request at a time.
@@ -68,6 +69,7 @@ func (w *worker) do(ctx context.Context, limit time.Duration, request fields, sc
 	dirs := scope.SearchPath()
 	request["search"], request["basedir"] = dirs, dirs[len(dirs)-1]
 	var unreadable error // the first variable that could not be evaluated
+	lacking := map[string]error{}
 	for next := request; ; {
 		m, err := w.exchange(next, limit)
 		if err != nil {
@@ -79,11 +81,14 @@ func (w *worker) do(ctx context.Context, limit time.Duration, request fields, sc
 		switch m.Op {
 		case "done":
 			w.spent = !stop()
-			return m, m.conclude(scope, unreadable)
+			return m, cmp.Or(m.unmetNeed(lacking), m.conclude(scope, unreadable))
 		case "variable", "names", "decrypt":
 			if next, err = w.answer(m, scope); errors.As(err, new(jinja.Unknown)) {
 				return m, err
 			} else if err != nil {
+				if unmet.Is(err) && len(m.Path) > 0 {
+					lacking[m.Path[len(m.Path)-1]] = err
+				}
 				unreadable, err = cmp.Or(unreadable, err), refusal{err}
 			}
 		default:

@@ -98,9 +98,9 @@ func (local) clearErrors(w *walker) {
 		w.run.with(host.(string), func(h *hostState) {
 			if h.failed {
 				b.left[host.(string)] = true
-				w.driver.ClearFailures(host.(string), true)
+				w.driver.ClearFailures(host.(string), !h.unmet)
 			}
-			h.failed = false
+			h.failed = h.unmet
 		})
 	}
 	clear(b.failed)

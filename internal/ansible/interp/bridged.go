@@ -3,6 +3,7 @@ package interp
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
@@ -26,6 +27,18 @@ func newBridge(o Options) *bridge.Bridge {
 
 // Bridge returns what runs the plugins that hrun does not implement.
 func (r *Run) Bridge() *bridge.Bridge { return r.bridge }
+
+// Scratch returns a loader and a bridge for reading what the run may never include. Those files must not
+// count for a saved plan, and their plugins must not serve the run.
+func (r *Run) Scratch() (*project.Loader, *bridge.Bridge) {
+	b := newBridge(r.options)
+	b.Core = r.bridge.Core
+	owners, playbooks := r.bridge.Owners()
+	for _, dir := range owners {
+		b.Add(dir, slices.Contains(playbooks, dir))
+	}
+	return r.newLoader(r.vars.InspectYAML, nil, b.Add), b
+}
 
 // taskTimeout returns the run's time limit for a script, or 0.
 func (r *Run) taskTimeout() time.Duration {

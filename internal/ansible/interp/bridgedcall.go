@@ -20,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value/source"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -41,7 +42,7 @@ func newBridgedCall(c *call, action string, given *jinja.Dict) *bridgedCall {
 func (b *bridgedCall) run() (module.Result, error) {
 	c := b.call
 	if err := b.available(); err != nil {
-		return nil, invalidError{err}
+		return nil, invalidError{unmet.Mark(err)}
 	}
 	m := module.Module{Names: []string{project.ShortName(b.action)}, Params: []module.Param{{Name: module.Any}}}
 	h := &host{call: c}
@@ -89,7 +90,7 @@ func (b *bridgedCall) run() (module.Result, error) {
 	if t.Diff {
 		c.bridged.Steps = bridge.Differences(result)
 	}
-	if isFatal(err) || isUnknown(err) {
+	if isFatal(err) || isUnknown(err) || unmet.Is(err) {
 		return result, err
 	}
 	isPrediction := t.Check && checking && !b.keys.Bool(c.scope.keywords.CheckMode, false)
@@ -121,6 +122,8 @@ func (b *bridgedCall) acceptPrediction(t bridge.Task, result module.Result, err 
 	switch {
 	case result["skipped"] == true && err == nil:
 		return nil, &program.Waiting{Why: errors.New("the module cannot tell in check mode what it would do")}
+	case errors.Is(err, bridge.ErrNoPython) && c.driver.Pending():
+		return nil, &program.Waiting{Why: fmt.Errorf("%w, so the task fails unless an earlier change installs that", bridge.ErrNoPython)}
 	case err != nil && (c.driver.Pending() || c.run.localPending.Load()):
 		return nil, c.waitForEarlierChange()
 	}
@@ -136,25 +139,25 @@ func (b *bridgedCall) acceptPrediction(t bridge.Task, result module.Result, err 
 	return result, err
 }
 
-// accepts reports whether Ansible's version of a module has all the arguments that hrun's lacks.
-func (b *bridgedCall) accepts(own module.Module) bool {
+// unknownArgument returns an argument that neither hrun's version of a module has, nor Ansible's.
+func (b *bridgedCall) unknownArgument(own module.Module) (_ string, found bool) {
 	for key := range b.given.All {
 		name := fmt.Sprint(key)
 		if own.Accepts(name) != nil && !b.call.run.bridge.Documents(b.action, b.call.task.Collections, name) {
-			return false
+			return name, true
 		}
 	}
-	return true
+	return "", false
 }
 
 // takeOver runs a call that hrun's own module has turned out not to support.
 func (b *bridgedCall) takeOver(why error) (module.Result, error) {
 	c := b.call
 	if c.changes { // Ansible's module would report only the rest of the change
-		return nil, invalidError{why}
+		return nil, invalidError{unmet.Mark(why)}
 	}
 	if err := c.run.bridge.TakesOver(b.action, c.task.Collections, why); err != nil {
-		return nil, invalidError{err}
+		return nil, invalidError{unmet.Mark(err)}
 	}
 	c.attemptState = attemptState{stepCount: c.stepCount, stepsReached: c.stepsReached}
 	return b.run()

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
@@ -15,7 +16,7 @@ import (
 // stand-in on a simulated host, in ansible-core, or natively.
 func (c *call) dispatch() (module.Result, error) {
 	if err := cmp.Or(c.refusal(), c.inRecipe.refusal(c.task, c.scope)); err != nil {
-		return nil, err
+		return nil, invalidError{unmet.Mark(err)}
 	}
 	result, isGo, err := c.dispatchGo()
 	if isGo {
@@ -124,13 +125,14 @@ func (n *nativeCall) evaluate() error {
 // bridgeOrRefuse deals with arguments that hrun's module does not have. Ansible's may.
 func (n *nativeCall) bridgeOrRefuse(why error) (module.Result, error) {
 	c := n.call
-	switch {
-	case n.module.Run == nil:
+	if n.module.Run == nil {
 		return nil, invalidError{why}
-	case n.bridged().accepts(n.module):
+	}
+	argument, isUnknown := n.bridged().unknownArgument(n.module)
+	if !isUnknown {
 		return n.bridged().run()
 	}
-	return nil, invalidError{c.run.bridge.Advise(n.written, c.task.Collections, why)}
+	return nil, invalidError{c.run.bridge.Advise(c.run.bridge.Recipient(n.written, argument), c.task.Collections, why)}
 }
 
 // bridgeIfUnsupported passes on what the module has returned, unless that says that hrun cannot handle the case.

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -144,7 +145,7 @@ func (f *Frame) walk(ctx context.Context, d program.Driver, around *program.Surr
 	err := f.play.walk(ctx, d, func(w *walker) error {
 		w.inRecipe = &recipePosition{frame: f, around: around, position: positionOf(around.Step), place: place, assigned: f.saved.assigned, output: program.BuildOf(ctx).Simulation.Output}
 		err := f.resume(w, work)
-		if failed, ok := err.(*failure); ok && around.Handled {
+		if failed, ok := err.(*failure); ok && around.Handled && !unmet.Is(failed.err) {
 			w.noteFailed(failed)
 			handled = failed.err
 			err = nil

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // maxIncludes is how deep dynamic includes may nest. Playbooks use recursion for loops.
@@ -45,6 +46,9 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 		return nil, args.Err()
 	}
 	included, err := c.run.Loader.Role(args.String("name"), options, c.origin())
+	if err != nil && !args.Bool("rescuable", true) {
+		return nil, unmet.Mark(err)
+	}
 	if err != nil {
 		return nil, err
 	}

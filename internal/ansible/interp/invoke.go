@@ -23,6 +23,7 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
 		err = c.waitForEarlierChange()
 	}
+	err = markUnsupported(err)
 	r := moduleResult{call: c, raw: raw, err: err}
 	r.limitToKnown()
 	result := r.complete()

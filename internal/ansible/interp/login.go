@@ -2,7 +2,6 @@ package interp
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"reflect"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -173,7 +173,7 @@ func (c *call) connection() (vars.Login, error) {
 		return l, nil // the engine reports the host as unreachable, which ignore_errors does not excuse
 	case err != nil || !l.Become: // there is no become to validate
 	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):
-		err = fmt.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
+		err = unmet.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
 	default:
 		err = as.Check(l.BecomeUser)
 	}

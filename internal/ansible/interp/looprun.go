@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // loopRun is one pass through the items of a loop. The real walk makes one from the first item; a
@@ -44,7 +45,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			return o
 		}
 		result := r.add(c, o)
-		if c.scope.carryover.endsLoop(c, o) || r.breaks(c, result) {
+		if unmet.Is(o.err) || c.scope.carryover.endsLoop(c, o) || r.breaks(c, result) {
 			break
 		}
 	}
@@ -124,7 +125,7 @@ func (r *loopRun) add(c *call, o *outcome) jinja.Mapping {
 	all := r.all
 	all.changed = all.changed || o.changed
 	all.skipped = all.skipped && o.skipped
-	all.err = cmp.Or(all.err, o.err)
+	all.err = gravest(all.err, o.err)
 	all.waits = cmp.Or(all.waits, o.waits)
 	all.varChanges = appendChanges(all.varChanges, o.varChanges)
 	all.inclusions = append(all.inclusions, o.inclusions...)

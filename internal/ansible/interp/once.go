@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
@@ -118,9 +119,13 @@ func (once *onceTask) follow(w *walker, t *project.Task, sc *scope) *outcome {
 	}
 	if led.err != nil || led.fatal != nil {
 		o.result = cmp.Or[jinja.Mapping](o.result, jinja.DictOf("failed", true, "changed", false))
+		why := fmt.Errorf("the task runs once for all hosts, and has failed on %s", once.leader)
+		if unmet.Is(cmp.Or(led.err, led.fatal)) {
+			why = unmet.Mark(why)
+		}
 		o.err = w.driver.Report(program.Verdict{
-			ID: sc.id(), Title: titleOf(t, sc, w.variables(sc, nil)), Site: w.run.siteOf(t, sc), Rescued: sc.rescuable, Place: t.Place.String(),
-			Err: fmt.Errorf("the task runs once for all hosts, and has failed on %s", once.leader),
+			ID: sc.id(), Title: titleOf(t, sc, w.variables(sc, nil)), Site: w.run.siteOf(t, sc), Rescued: sc.rescues(why), Place: t.Place.String(),
+			Err: why,
 		})
 	}
 	return o

@@ -235,6 +235,7 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 		w.others.start(w)
 	}
 	if err != nil {
+		noteUnmet(w, err)
 		w.countFailure(err)
 	}
 	if f, ok := err.(*failure); ok {

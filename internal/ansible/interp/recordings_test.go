@@ -12,7 +12,7 @@ import (
 // recordings returns the playbooks in ../testdata that are about the language, each with what the real
 // Ansible has reported for it. Package ansible runs them all with real shells.
 func recordings(t *testing.T, except string) []playbooktest.Case {
-	const needShellOrPython = "arguments async details keywords narrow_path results results_check_mode scheduling second_run " +
+	const needShellOrPython = "arguments async details keywords missing narrow_path results results_check_mode scheduling second_run " +
 		"settings_tasks until values_current vars_plugins vars_plugins_only vars_plugins_start vault vault_yaml "
 	return playbooktest.Load(t, "../testdata", func(c playbooktest.Case) bool {
 		isLanguage := c.Area == "language" || c.Area == "variables" && c.Name != "values"

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -51,7 +52,7 @@ func (p retryPolicy) try(c *call, attempt int) *outcome {
 			return c.settle(result, err, 0)
 		}
 	}
-	if isFatal(err) || isUnknown(err) {
+	if isFatal(err) || isUnknown(err) || unmet.Is(err) {
 		return c.settle(result, err, 0)
 	}
 	if !p.enabled {
@@ -82,7 +83,7 @@ func (p retryPolicy) try(c *call, attempt int) *outcome {
 
 // stopsRetrying reports whether to stop trying. The error is that of until.
 func (c *call) stopsRetrying(result *jinja.Dict, failed error) (bool, error) {
-	if c.ahead != nil || c.planned {
+	if c.ahead != nil || c.planned || unmet.Is(failed) {
 		return true, nil
 	}
 	done := failed == nil

@@ -146,6 +146,7 @@ type Run struct {
 // hostState is what a host keeps from one play to the next, besides its variables.
 type hostState struct {
 	failed bool
+	unmet  bool                 // see [noteUnmet]
 	hidden map[string]bool      // the variables that tasks with no_log have set
 	logins logins               // check mode
 	shell  inventory.Connection // of its latest task; see login.go

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -55,7 +56,8 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 func (s *settlement) triageError() *outcome {
 	c := s.call
 	switch {
-	case errors.As(s.err, new(*program.Unreachable)) && s.keys.Bool(c.scope.keywords.IgnoreUnreachable, false):
+	case unmet.Is(s.err) && !isFatal(s.err): // neither a keyword nor a planned change helps
+	case !unmet.Is(s.err) && errors.As(s.err, new(*program.Unreachable)) && s.keys.Bool(c.scope.keywords.IgnoreUnreachable, false):
 		s.result = jinja.DictOf("unreachable", true, "changed", false, "msg", s.err.Error())
 		s.verdict.Err = errors.New(s.err.Error())
 		s.verdict.Rescued = true
@@ -106,9 +108,9 @@ func (s *settlement) decideFailed() {
 	if !c.failed {
 		return
 	}
-	ignored := s.keys.Bool(c.scope.keywords.IgnoreErrors, false)
-	s.verdict.Err = withPlace(cmp.Or(s.keys.Err, s.err), c.task.Place)
-	s.verdict.Rescued = ignored || c.scope.rescuable
+	ignored := s.keys.Bool(c.scope.keywords.IgnoreErrors, false) && !unmet.Is(s.err)
+	s.verdict.Err = withPlace(gravest(s.keys.Err, s.err), c.task.Place)
+	s.verdict.Rescued = ignored || c.scope.rescues(s.verdict.Err)
 	s.verdict.Place = c.task.Place.String()
 	if _, has := s.result.Lookup("msg"); !has {
 		s.result.Set("msg", s.err.Error())

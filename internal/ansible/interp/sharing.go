@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -190,18 +191,21 @@ func (r *Run) checkCreatable() error {
 func (o *outcome) encode(m *message.Encoder) *message.Encoder {
 	waits, _ := errors.AsType[jinja.Unknown](o.waits)
 	failed := o.err != nil || o.fatal != nil
-	return m.Flags(o.skipped, failed, o.waits != nil).Text(waits.Cause).Value(o.result).Changes(o.varChanges...)
+	return m.Flags(o.skipped, failed, o.waits != nil, unmet.Is(o.err) || unmet.Is(o.fatal)).Text(waits.Cause).Value(o.result).Changes(o.varChanges...)
 }
 
 func decodeOutcome(d *message.Decoder) *outcome {
-	var failed, waits bool
+	var failed, waits, isUnmet bool
 	o := &outcome{}
-	d.Flags(&o.skipped, &failed, &waits)
+	d.Flags(&o.skipped, &failed, &waits, &isUnmet)
 	if cause := d.Text(); waits {
 		o.waits = jinja.Unknown{Cause: cause}
 	}
 	if failed {
 		o.err = errors.New("it has failed on another worker")
+	}
+	if isUnmet {
+		o.err = unmet.Mark(o.err)
 	}
 	o.result, _ = d.Value().(jinja.Mapping)
 	o.varChanges = d.Changes()

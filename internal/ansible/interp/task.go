@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -87,7 +88,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	default:
 		o = once.follow(w, t, sc)
 	}
-	if sc.rescuable && !w.free && o.fatal == nil && fatal {
+	if sc.rescues(o.err) && !w.free && o.fatal == nil && fatal {
 		w.others.failTogether(w, w.taskKey(t, sc), sc, o)
 	}
 	return w.conclude(t, sc, o)
@@ -183,8 +184,9 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	k := keyword.Evaluator{View: w.variables(sc, nil)}
 	f := &failure{err: o.err, result: o.result, task: describe(t, sc, k.View)}
-	f.final = t.Module == project.GoRole && !sc.rescuable
-	if !sc.rescuable {
+	f.final = t.Module == project.GoRole && !sc.rescuable || unmet.Is(o.err)
+	noteUnmet(w, o.err)
+	if !sc.rescues(o.err) {
 		w.countFailure(f)
 		if k.Bool(sc.keywords.AnyErrorsFatal, false) {
 			observeHalt(w, false)

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // The inventory has run the vars plugins that are configured or beside the playbook. This file adds those of
@@ -51,7 +52,7 @@ func (r *Run) refuseLate(p varsplugins.Plugin, onWorkers bool) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s comes with a role that is included during the run, so %s; use import_role, or move the plugin beside the playbook", p, why)
+	return unmet.Errorf("%s comes with a role that is included during the run, so %s; use import_role, or move the plugin beside the playbook", p, why)
 }
 
 // includeVarsPlugins runs the vars plugins that come with an include.

@@ -50,6 +50,14 @@ func (g Plugins) Callbacks(can Ability) (run callbacks.Selection, refused error)
 	return run, refused
 }
 
+// WantedCallbacks returns those that ansible-core would run for hrun apply, which has its own output.
+func (g Plugins) WantedCallbacks() []plugins.Plugin {
+	stdout, enabled := g.Settings.Plugins.Callbacks()
+	return slices.DeleteFunc(g.callbackCandidates(stdout, enabled), func(p plugins.Plugin) bool {
+		return p.Name == legacyName(stdout) || g.ignores(p)
+	})
+}
+
 func legacyName(name string) string { return strings.TrimPrefix(name, "ansible.legacy.") }
 
 // callbackCandidates returns the callbacks in Ansible's order. Those without a file are in ansible-core, or

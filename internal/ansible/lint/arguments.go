@@ -18,8 +18,9 @@ import (
 func (k *check) arguments(v walk.Visit, m module.Module, certain bool) {
 	for _, args := range v.Args {
 		for _, e := range args.Pairs {
+			k.survey.argument(v, m, e.Key)
 			if err := k.nameError(v.Task, m, e.Key); err != nil {
-				k.add(e.Place, certain && !e.Value.IsTemplate(), "%v", err) // a template may give omit
+				k.record(finding(e.Place, "", err.Error(), err), certain && !k.Listing && !e.Value.IsTemplate()) // a template may give omit
 			}
 		}
 	}
@@ -35,6 +36,9 @@ func (k *check) arguments(v walk.Visit, m module.Module, certain bool) {
 	if err != nil && (v.Hidden || v.Place.Sealed) {
 		err = hidden(err)
 	}
+	if module.IsUnsupported(err) && m.Run != nil {
+		k.survey.module(v, v.Action, "for some arguments")
+	}
 	switch {
 	case module.IsUnsupported(err) && k.lacksOriginal(v.Task):
 		err = nil
@@ -44,7 +48,8 @@ func (k *check) arguments(v walk.Visit, m module.Module, certain bool) {
 		err = nil
 	}
 	if err != nil {
-		k.add(v.Place, certain, "%s: %s", m.Names[0], call.mask(strings.ReplaceAll(err.Error(), "\n", "; ")))
+		text := m.Names[0] + ": " + call.mask(strings.ReplaceAll(err.Error(), "\n", "; "))
+		k.record(finding(v.Place, "", text, err), certain && !k.Listing)
 	}
 }
 
@@ -59,7 +64,7 @@ func (k *check) nameError(t *project.Task, m module.Module, name string) error {
 	case k.Bridge.Documents(t.Action, t.Collections, name) || k.lacksOriginal(t):
 		return nil
 	default:
-		return k.Bridge.Advise(t.Action, t.Collections, err)
+		return k.Bridge.Advise(k.Bridge.Recipient(t.Action, name), t.Collections, err)
 	}
 }
 

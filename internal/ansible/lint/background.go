@@ -14,7 +14,8 @@ func (k *check) background(v walk.Visit, m module.Module, certain bool) {
 	if v.Poll.Text != "0" || v.Async.Text == "0" || v.Async.HasTemplate() {
 		return
 	}
+	k.survey.module(v, v.Action, "for poll: 0")
 	if err := k.Bridge.TakesOver(v.Action, v.Collections, module.NoBackground(v.Action)); err != nil {
-		k.add(v.Place, certain, "%v", err)
+		k.record(finding(v.Place, "", err.Error(), err), certain && !k.Listing)
 	}
 }

@@ -141,6 +141,9 @@ func (k *review) uses(s source) *jinja.Uses {
 // commentedGroup matches an optional group in a sample inventory, as INI or YAML.
 var commentedGroup = lazyregexp.New(`(?m)^\s*[#;]\s*(?:\[([\w-]+)|([\w-]+):\s*$)`)
 
+// maxOfFleet is how many values of an inventory's variable are kept. A fleet has one for each host.
+const maxOfFleet = 8
+
 func (k *review) readInventory() {
 	files := map[string]bool{"": true}
 	for _, name := range append(k.Roster.Names(), "localhost") {
@@ -153,11 +156,22 @@ func (k *review) readInventory() {
 			}
 		}
 		for key := range h.Vars {
-			if len(k.variables[key]) < 8 { // a fleet has a value for each host
+			if len(k.variables[key]) < maxOfFleet {
 				k.define(key, definition{k.Roster.Written(h, key), fromInventory})
 			}
 		}
 	}
+}
+
+// scanAll finds what the plays define.
+func (k *review) scanAll(plays []*project.Play) {
+	for known := -1; known != len(k.variables); { // a variable may name a role that defines more
+		known = len(k.variables)
+		for _, play := range plays {
+			k.scan(play)
+		}
+	}
+	k.scanGroups(plays)
 }
 
 // scanGroups reads the group_vars of the groups that have no hosts yet.
@@ -274,12 +288,17 @@ func argument(v walk.Visit, names ...string) value.Node {
 	return value.Node{}
 }
 
+// variableFiles returns a name for the files that a call of include_vars reads.
+func variableFiles(v walk.Visit) value.Node {
+	if dir := argument(v, "dir"); dir.Text != "" {
+		return value.Node{Place: dir.Place, Text: dir.Text + "/{{ any }}"}
+	}
+	return argument(v, "file", project.FreeForm)
+}
+
 // includeVars defines the variables that a call may read, and reports whether those are all.
 func (k *review) includeVars(v walk.Visit) bool {
-	files := argument(v, "file", project.FreeForm)
-	if dir := argument(v, "dir"); dir.Text != "" {
-		files = value.Node{Place: dir.Place, Text: dir.Text + "/{{ any }}"}
-	}
+	files := variableFiles(v)
 	name := argument(v, "name").Text
 	if name == "" {
 		return k.defineFiles(v, files)

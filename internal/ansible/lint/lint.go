@@ -11,7 +11,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -30,8 +29,10 @@ type Finding struct {
 	// handler surrounds it. Working roles name other systems' modules in tasks that they skip.
 	Certain bool
 
-	Kind   warning.Name // of its warning
-	module string       // that is missing, for [warning.OtherSystem]
+	Kind warning.Name // of its warning
+
+	need   string // what has to be installed, or ""
+	plugin string // that needs it, without its collection; empty if another argument may do as well
 }
 
 func (f Finding) Error() string { return f.Place.Errorf("%s", f.Problem).Error() }
@@ -67,25 +68,36 @@ type Checker struct {
 
 // Check returns the findings of the plays in order, each once.
 func (c Checker) Check(plays []*project.Play) []Finding {
-	k := check{Checker: c, modules: map[string]module.Module{}, index: map[Finding]int{}, dirs: map[string]bool{}, texts: map[source][]problem{}}
+	k := newCheck(c)
+	k.plays(plays)
+	return k.findings
+}
+
+func newCheck(c Checker) *check {
+	k := &check{Checker: c, modules: map[string]module.Module{}, index: map[Finding]int{}, dirs: map[string]bool{}, texts: map[source][]problem{}}
 	for _, m := range c.Modules {
 		for _, name := range m.Names {
 			k.modules[name], k.names = m, append(k.names, name)
 		}
 	}
+	return k
+}
+
+func (k *check) plays(plays []*project.Play) {
 	for _, play := range plays {
 		k.Walk(play, func(walk.Visit) {}) // loads the roles, whose plugins serve all tasks
 	}
 	for _, play := range plays {
 		k.play(play)
 	}
-	return k.findings
 }
 
 type check struct {
 	Checker
 	modules map[string]module.Module
 	names   []string // of the modules
+
+	survey *survey // is told what runs in ansible-core; may be nil
 
 	written bool // an earlier task may have written files on the control node
 
@@ -118,6 +130,7 @@ func (k *check) play(p *project.Play) {
 	k.list(false, p.VarsFiles)
 	k.Walk(p, func(v walk.Visit) {
 		v.Reached = v.Reached && runs
+		k.survey.visit(v)
 		if v.Err != nil {
 			broken := Finding{Place: v.Place, Problem: strings.ReplaceAll(v.Err.Error(), "\n", "; "), Kind: warning.BrokenInclude}
 			k.record(broken, v.Certain() && !k.written && !k.Listing)
@@ -170,9 +183,7 @@ func (k *check) call(v walk.Visit) {
 	}
 	if l := v.Loop; l != nil {
 		entered := v.Reached && len(v.When) == 0
-		if problem := k.lookupProblem(l.Lookup); problem != "" {
-			k.add(l.Items.Place, entered, "%s", problem)
-		}
+		k.addProblems(l.Items.Place, entered, k.lookup(l.Lookup, true))
 		k.values(entered, &l.Items)
 		k.values(false, l.Label)
 		k.conditions(false, l.BreakWhen)
@@ -196,14 +207,7 @@ func (k *check) module(v walk.Visit, certain bool) {
 	}
 	m, ok := k.modules[t.Module]
 	if !ok || k.Bridge != nil && k.Bridge.Replaces(t.Action, t.Collections) {
-		if problem := k.moduleProblem(t, certain); problem != "" {
-			f := Finding{Place: t.Place, Problem: problem}
-			if !certain && k.isForSomeSystems(v) && k.isNotInstalled(t) {
-				f.Kind = warning.OtherSystem
-				f.module = t.Action[strings.LastIndexByte(t.Action, '.')+1:]
-			}
-			k.record(f, certain)
-		}
+		k.bridged(v, certain)
 		return
 	}
 	k.arguments(v, m, certain)
@@ -216,9 +220,4 @@ var systemFact = lazyregexp.New(`(\b|_)(os_family|distribution|system|pkg_mgr|se
 func (k *check) isForSomeSystems(v walk.Visit) bool {
 	return slices.ContainsFunc(v.Inherited.When, func(n value.Node) bool { return systemFact().MatchString(n.Text) }) ||
 		slices.ContainsFunc(v.Includes, func(at value.Place) bool { return slices.Contains(k.systemIncludes, at) })
-}
-
-// isNotInstalled reports whether a task's module needs ansible-core or a collection, as opposed to being unknown.
-func (k *check) isNotInstalled(t *project.Task) bool {
-	return k.Bridge != nil && !errors.Is(k.Bridge.Available(t.Action, t.Collections), plugins.ErrUnknown)
 }

@@ -137,8 +137,8 @@ func TestReport(t *testing.T) {
 		{Place: at(2), Problem: "y", Certain: true},
 		{Place: at(3), Problem: "x", Kind: warning.PlaybookCheck},
 		{Place: at(4), Problem: "z", Kind: warning.BrokenInclude},
-		{Place: at(5), Problem: "no pkgng", Kind: warning.OtherSystem, module: "pkgng"},
-		{Place: at(6), Problem: "no zypper", Kind: warning.OtherSystem, module: "zypper"},
+		{Place: at(5), Problem: "no pkgng", Kind: warning.OtherSystem, plugin: "pkgng"},
+		{Place: at(6), Problem: "no zypper", Kind: warning.OtherSystem, plugin: "zypper"},
 	}
 	const lead = "the run fails if it reaches one of these: "
 	for detailed, rest := range map[bool][]string{

@@ -45,13 +45,7 @@ type Reviewer struct {
 // Review returns a warning for each name, in the order of the plays.
 func (r Reviewer) Review(plays []*project.Play) (warnings []string) {
 	k := newReview(r)
-	for known := -1; known != len(k.variables); { // a variable may name a role that defines more
-		known = len(k.variables)
-		for _, play := range plays {
-			k.scan(play)
-		}
-	}
-	k.scanGroups(plays)
+	k.scanAll(plays)
 	for _, play := range plays {
 		k.examine(play)
 	}

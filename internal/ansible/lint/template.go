@@ -1,12 +1,14 @@
 package lint
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/input"
@@ -30,11 +32,27 @@ func (s source) parse() (*jinja.Template, error) {
 	return jinja.Parse(s.text, jinja.Syntax{File: s.file, IsFile: s.file != ""})
 }
 
-// problem is a fault of a source.
+// problem is a fault of a source, or a plugin in it that hrun does not implement.
 type problem struct {
-	text    string
-	line    int  // within the source; 0 if unknown
-	certain bool // to fail if the source is evaluated
+	text    string // empty for a plugin that the bridge may have
+	line    int    // within the source; 0 if unknown
+	certain bool   // to fail if the source is evaluated
+
+	kind   plugins.Kind
+	plugin string
+	cause  error // says what to install; may be nil
+}
+
+// addProblems records those of a source. A place without a line is that of a template file.
+func (k *check) addProblems(of value.Place, certain bool, all []problem) {
+	for _, p := range all {
+		at := of
+		at.Line = cmp.Or(at.Line, p.line)
+		k.survey.plugin(at, p.kind, p.plugin)
+		if p.text != "" {
+			k.record(finding(at, p.plugin, p.text, p.cause), certain && p.certain && !k.Listing)
+		}
+	}
 }
 
 // branches matches a source that may leave a part of itself unevaluated.
@@ -51,14 +69,15 @@ func (k *check) problems(s source) []problem {
 	} else {
 		straight := !branches().MatchString(s.text)
 		for _, err := range t.Unsupported() {
-			if err = k.templatePlugin(err); err != nil {
-				all = append(all, s.problem(err, straight))
+			all = append(all, k.templatePlugin(s, err, straight))
+		}
+		for _, f := range t.Tree().Filters {
+			if kind := filterOrTest(f.Test); k.survey != nil && k.Bridge.Redefines(kind, f.Name) {
+				all = append(all, problem{kind: kind, plugin: f.Name, line: f.Line})
 			}
 		}
 		for _, name := range t.Lookups() {
-			if text := k.lookupProblem(name); text != "" {
-				all = append(all, problem{text: text, certain: straight})
-			}
+			all = append(all, k.lookup(name, straight)...)
 		}
 	}
 	k.texts[s] = all
@@ -84,9 +103,7 @@ func (k *check) values(certain bool, nodes ...*value.Node) {
 			continue
 		}
 		if n.Kind == value.Text && (strings.Contains(n.Text, "{{") || strings.Contains(n.Text, "{%")) {
-			for _, p := range k.problems(source{text: n.Text}) {
-				k.add(n.Place, certain && p.certain, "%s", p.text)
-			}
+			k.addProblems(n.Place, certain, k.problems(source{text: n.Text}))
 		}
 		k.list(certain, n.Items)
 		for i := range n.Pairs {
@@ -108,9 +125,7 @@ func (k *check) conditions(certain bool, conditions []value.Node) {
 		if n.IsTemplate() { // as older releases of Ansible allow
 			k.values(false, &n)
 		} else if n.Kind == value.Text && strings.TrimSpace(n.Text) != "" && !n.Place.Sealed {
-			for _, p := range k.problems(source{text: n.Text, expression: true}) {
-				k.add(n.Place, certain && p.certain, "%s", p.text)
-			}
+			k.addProblems(n.Place, certain, k.problems(source{text: n.Text, expression: true}))
 		}
 	}
 }
@@ -138,8 +153,6 @@ func (k *check) templateFile(v walk.Visit, certain bool) {
 	data, err := input.File(context.Background(), path, project.MaxFileSize)
 	if text := string(data); err == nil && !strings.HasPrefix(text, value.VaultHeader) {
 		path = k.Loader.Shown(path)
-		for _, problem := range k.problems(source{text: text, file: path}) {
-			k.add(value.Place{File: path, Line: problem.line}, certain && problem.certain, "%s", problem.text)
-		}
+		k.addProblems(value.Place{File: path}, certain, k.problems(source{text: text, file: path}))
 	}
 }

@@ -9,10 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // ErrUnknownSetting is the error of the config lookup for what only Ansible itself can answer.
-var ErrUnknownSetting = errors.New("hrun does not know this setting")
+var ErrUnknownSetting = unmet.Errorf("hrun does not know this setting")
 
 func config(c Context, name string, o *options) ([]any, error) {
 	if !slices.Contains([]string{"error", "warn", "skip"}, o.text("on_missing", "error")) {

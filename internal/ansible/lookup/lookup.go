@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // Context is what a plugin can reach from the task that calls it.
@@ -152,7 +153,7 @@ func Varies(plugin string, terms []any) bool {
 func Run(c Context, plugin string, terms []any, options *jinja.Dict) ([]any, error) {
 	name := shortName(plugin)
 	if !Exists(name) {
-		return nil, fmt.Errorf("the lookup %q is not supported", plugin)
+		return nil, unmet.Errorf("the lookup %q is not supported", plugin)
 	}
 	found, err := run(c, name, terms, newOptions(options))
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 func fetch(c Context, address string, o *options) ([]any, error) {
@@ -96,7 +97,7 @@ func newRequest(c Context, address string, o *options) (*http.Request, error) {
 
 func newClient(c Context, o *options) (*http.Client, error) {
 	if o.given["unix_socket"] != nil || o.given["ciphers"] != nil || o.flag("use_gssapi", false) {
-		return nil, errors.New("unix_socket, ciphers and use_gssapi are not supported")
+		return nil, unmet.Errorf("unix_socket, ciphers and use_gssapi are not supported")
 	}
 	seconds, err := strconv.ParseFloat(o.text("timeout", "10"), 64)
 	if err != nil || seconds <= 0 {

@@ -5,13 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 const (
@@ -151,6 +150,9 @@ func (m *MissingCollection) Error() string {
 	return fmt.Sprintf("needs the collection %s, which is not installed; run \"%s\"", m.Name, m.Command)
 }
 
+// Is marks the error as an unmet need.
+func (*MissingCollection) Is(target error) bool { return target == unmet.Err }
+
 // Locate reports whether ansible-core may have a plugin, and returns its file if that is
 // known. Otherwise the error may say what has to be installed; it completes a sentence about
 // the plugin.
@@ -238,31 +240,4 @@ func route(routing string, k Kind, name, field string) string {
 		}
 	}
 	return ""
-}
-
-var fragmentName = lazyregexp.New(`[\w.]+`)
-
-// Documents reports whether Ansible's own version of a module seems to have a parameter.
-func (x *Index) Documents(module string, collections []string, parameter string) bool {
-	file, may, _ := x.Locate(Module, module, collections)
-	if !may || file == "" {
-		return may
-	}
-	texts := []string{x.text(file)}
-	_, fragments, _ := strings.Cut(texts[0], "extends_documentation_fragment:")
-	if end := regexp.MustCompile(`\n[^\s-]`).FindStringIndex(fragments); end != nil {
-		fragments = fragments[:end[0]]
-	}
-	for _, name := range fragmentName().FindAllString(fragments, -1) {
-		collection, rest := split(name)
-		if collection == "" {
-			collection = builtin
-		}
-		if dir, _ := x.layout("doc_fragments", collection); dir != "" {
-			rest, _, _ = strings.Cut(rest, ".")
-			texts = append(texts, x.text(filepath.Join(dir, rest+".py")))
-		}
-	}
-	word := regexp.QuoteMeta(parameter)
-	return slices.ContainsFunc(texts, regexp.MustCompile(`(?m)^ {1,8}`+word+`:\s*$|aliases(:|=).*\b`+word+`\b|^\s+- `+word+`$`).MatchString)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -77,9 +78,9 @@ func (x *Index) group(name, within string, seen map[string]bool) (members []stri
 	seen[collection+"."+rest] = true
 	_, file := x.layout(Module, collection)
 	if file == "" && collection == builtin {
-		return nil, fmt.Errorf("only ansible-core knows the action group %s; install it, or add the group's collection to its name", name)
+		return nil, unmet.Errorf("only ansible-core knows the action group %s; install it, or add the group's collection to its name", name)
 	} else if file == "" {
-		return nil, fmt.Errorf("the action group %s needs the collection %s, which is not installed", name, collection)
+		return nil, unmet.Errorf("the action group %s needs the collection %s, which is not installed", name, collection)
 	}
 	root, err := value.ParseLenientYAML([]byte(x.text(file)), value.Place{File: file}, func(string) {})
 	groups, _ := root.Get("action_groups")

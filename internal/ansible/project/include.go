@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -75,6 +76,9 @@ func (ld *load) checkArgs(t *Task, s scope) bool {
 	if !static {
 		known["apply"] = elsewhere
 	}
+	if t.Module == "include_role" {
+		known["rescuable"] = elsewhere
+	}
 	others := known.fill(ownArgs(t))
 	for _, e := range others {
 		if e.Key == FreeForm {
@@ -108,6 +112,7 @@ func (ld *load) importRole(call *Task, s scope) *Task {
 	if !ld.checkArgs(call, s) {
 		return nil
 	}
+	ld.unfoldRole(call, &call.Keywords, s)
 	t, args := &Task{Keywords: call.Keywords}, ownArgs(call)
 	evaluate := func(key string, n value.Node) string { return ld.name("the "+key+" of import_role", n, s.within(t)) }
 	u := use{name: evaluate("name", call.Target()), RoleOptions: roleOptions(args, evaluate), included: true, private: ld.o.PrivateVars}
@@ -136,14 +141,15 @@ func (ld *load) dynamic(t *Task, keywords value.Node, s scope) {
 	for i, n := range t.Args {
 		t.Args[i] = without(n, "apply")
 	}
+	if t.Module == "include_role" && t.Target().Kind == value.Mapping {
+		t.Apply = cmp.Or(t.Apply, &Keywords{Place: t.Place})
+		ld.unfoldRole(t, t.Apply, s)
+	}
 	// The collections of a task or a block are not among what the loader is told later.
 	if name := t.Target(); t.Module == "include_role" && !name.IsTemplate() {
 		if dir, collection := ld.collectionRole(name.Text, s); dir != "" && !strings.HasPrefix(name.Text, collection+".") {
 			name.Text = collection + "." + name.Text
-			for i, n := range t.Args {
-				t.Args[i] = without(n, "name", "role")
-			}
-			t.Args = append(t.Args, mapping(t.Place, value.Pair(name.Place, "name", name)))
+			t.setRole(name)
 		}
 	}
 }
@@ -175,4 +181,44 @@ func (ld *load) oldInclude(t *Task, written value.Node, s scope) *Task {
 	passed.Name, passed.When, passed.Vars = "", nil, nil
 	t.Keywords, t.Apply = Keywords{Place: t.Place, Name: t.Name, When: t.When, Tags: t.Tags, Vars: t.Vars}, &passed
 	return t
+}
+
+// setRole replaces the name in a call of include_role or import_role.
+func (t *Task) setRole(name value.Node) {
+	for i, n := range t.Args {
+		t.Args[i] = without(n, "name", "role")
+	}
+	t.Args = append(t.Args, mapping(t.Place, value.Pair(name.Place, "name", name)))
+}
+
+// unfoldRole rewrites a call that names its role like an entry of roles, as in {name: {role: web, port: 80}}.
+// The entry's keywords are added to those that the role's tasks inherit, and its parameters to the call's variables.
+func (ld *load) unfoldRole(t *Task, inherited *Keywords, s scope) {
+	entry := t.Target()
+	if entry.Kind != value.Mapping {
+		return
+	}
+	name := get(entry, "role")
+	if name.Kind == value.Null {
+		name = get(entry, "name")
+	}
+	if name.Text == "" {
+		ld.fail(entry.Place, "%s names nothing to include", t.Module)
+	}
+	t.setRole(name)
+
+	own := Keywords{Place: inherited.Place, Name: inherited.Name}
+	params := mapping(entry.Place, ld.roleFields(&own, &s).fill(without(entry, "role", "name"))...)
+	all := own.Within(inherited)
+	all.Vars = inherited.Vars
+	*inherited = all
+
+	vars := mapping(entry.Place)
+	for _, layer := range appendSet(nil, own.Vars, t.Vars, &params) {
+		for _, e := range layer.Pairs {
+			vars = without(vars, e.Key)
+			vars.Pairs = append(vars.Pairs, e)
+		}
+	}
+	t.Vars = &vars
 }

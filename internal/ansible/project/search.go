@@ -215,14 +215,14 @@ func (ld *load) findRole(name string, at value.Place, s scope) *Role {
 	if collection, rest := splitCollection(name); collection != "" {
 		home := ld.findCollection(collection, s.play.Dir)
 		if home == "" {
-			ld.notFound(at, "the role %s was not found, because the collection %s is in none of %s; run \"%s\"",
-				name, collection, ld.searched(ld.collectionRoots(s.play.Dir)), InstallCollection(collection, s.play.Dir))
+			ld.notInstalled(at, NotFoundError{Role: name, Collection: collection, Install: InstallCollection(collection, s.play.Dir)},
+				"the role %s was not found, because the collection %s is in none of %s", name, collection, ld.searched(ld.collectionRoots(s.play.Dir)))
 			return nil
 		}
 		tried = []string{filepath.Join(home, "roles", rest)}
 	}
 	if command := installListed("role", name, []string{s.play.Dir}); command != "" {
-		ld.notFound(at, "the role %s is not installed; run \"%s\"", name, command)
+		ld.notInstalled(at, NotFoundError{Role: name, Install: command}, "the role %s is not installed", name)
 		return nil
 	}
 	ld.notFound(at, "the role %s was not found%s; tried %s", name, nearestFile(tried...), ld.searched(tried))

@@ -47,6 +47,7 @@ type Visit struct {
 	*project.Task
 	Scope // with the task's own keywords, and its role if it is one
 
+	Play     *project.Play
 	In       *project.Role   // the role that it is part of; may be nil
 	AllTags  []string        // its own and inherited ones, sorted; a template is not evaluated
 	Selected bool            // the run's tags may select it, and the includes around it
@@ -61,6 +62,7 @@ type Visit struct {
 	// because of Err.
 	Opaque bool
 	Err    error
+	Unread []error // of the candidates that cannot be read
 
 	Guessed     bool // an include around it may not mean its file at all
 	Conditional bool // a block around it has a condition, or it may have ignore_errors or other tags

@@ -140,7 +140,7 @@ func (s *state) describe(t *project.Task, outer frame) Visit {
 	unconditional.When = nil // its own condition does not keep it from being reached
 	f := outer.note(&unconditional)
 	v := Visit{
-		Task: t, Scope: outer.Scope.enter(&t.Keywords), In: outer.role(), Loops: f.loops,
+		Task: t, Play: s.play, Scope: outer.Scope.enter(&t.Keywords), In: outer.role(), Loops: f.loops,
 		Hidden: f.hidden, Guessed: f.guessed, Conditional: f.conditional, Delegated: f.delegated,
 	}
 	if r := t.Role; r != nil {
@@ -256,9 +256,9 @@ func (s *state) include(v Visit, outer frame) {
 	case s.Candidates == nil:
 		v.Opaque = true
 	default:
-		var exact, complete bool
-		all, exact, complete = s.loadCandidates(v)
-		v.Opaque = !exact || !complete
+		var exact bool
+		all, exact, v.Unread = s.loadCandidates(v)
+		v.Opaque = !exact || len(v.Unread) > 0
 		inner.certain = false
 		inner.guessed = inner.guessed || !exact
 	}
@@ -277,25 +277,24 @@ func (s *state) include(v Visit, outer frame) {
 }
 
 // loadCandidates reads what an include may mean by a template. Exact says that it means just those
-// files or roles, and complete that all could be read. One that is only a guess is visited once.
-func (s *state) loadCandidates(v Visit) (all []*project.Included, exact, complete bool) {
+// files or roles. One that is only a guess is visited once.
+func (s *state) loadCandidates(v Visit) (all []*project.Included, exact bool, unread []error) {
 	names, exact := s.Candidates(v)
 	options, hasConstantOptions := v.RoleOptions()
 	if !hasConstantOptions {
 		options = project.RoleOptions{}
 		exact = false
 	}
-	complete = true
 	for _, name := range names {
 		included, err := s.load(v, name, options)
 		if err != nil {
-			complete = false
+			unread = append(unread, err)
 		} else if exact || !s.guesses[included] {
 			all = append(all, included)
 			s.guesses[included] = true
 		}
 	}
-	return all, exact, complete
+	return all, exact, unread
 }
 
 // load reads a file or a role for an include.

@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // Query answers one of the queries of the filter ipaddr.
@@ -33,7 +35,7 @@ func (v Value) Query(query string) (any, error) {
 	return nil, errQuery
 }
 
-var errQuery = errors.New("the query is unknown or not supported")
+var errQuery = unmet.Errorf("the query is unknown or not supported")
 
 func either(condition bool, yes, no any) any {
 	if condition {

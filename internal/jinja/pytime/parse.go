@@ -3,13 +3,13 @@ package pytime
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 const months = "january|february|march|april|may|june|july|august|september|october|november|december"
@@ -57,7 +57,7 @@ func translate(layout string, letters *[]string) (pattern string, err error) {
 		case shorthands[letter] != "":
 			part, _ = translate(shorthands[letter], letters)
 		case patterns[letter] == "":
-			return "", fmt.Errorf("the directive %s is not supported", part)
+			return "", unmet.Errorf("the directive %s is not supported", part)
 		default:
 			part, *letters = "("+patterns[letter]+")", append(*letters, letter)
 		}

@@ -34,7 +34,7 @@ func readHeader(source string, o *Options) (body string, line int) {
 		switch value, _, err := pyliteral.Parse(strings.TrimSpace(written), true); {
 		case strings.TrimSpace(setting) == "":
 		case texts[key] == nil && flags[key] == nil:
-			panic(refused(at, "the #jinja2: header does not support the setting %q", key))
+			panic(lacking(at, "the #jinja2: header does not support the setting %q", key))
 		case texts[key] != nil && (err != nil || value.Kind != pyliteral.String):
 			panic(refused(at, "%s in the #jinja2: header must be text in quotes", key))
 		case texts[key] != nil:

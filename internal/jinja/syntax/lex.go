@@ -309,7 +309,7 @@ func (l *lexer) text(literal bool) {
 	if !literal && strings.Contains(text, `\`) {
 		unescaped, err := pyliteral.Unescape(text)
 		if err != nil || escapedNonASCII().MatchString(text) {
-			panic(refused(l.pos(), "a string has an escape that is not supported"))
+			panic(lacking(l.pos(), "a string has an escape that is not supported"))
 		}
 		text = unescaped
 	}

@@ -102,7 +102,7 @@ func (p *parser) statement(around token) Statement {
 		return &Jump{t.Pos, t.text == "break"}
 	case "autoescape":
 		if !p.take("false") && !p.take("False") {
-			panic(refused(t.Pos, "autoescape is not supported; use the filter escape"))
+			panic(lacking(t.Pos, "autoescape is not supported; use the filter escape"))
 		}
 		return &With{Pos: t.Pos, Body: p.enclosed(t)}
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 const (
@@ -63,6 +65,11 @@ func malformed(at Pos, format string, args ...any) *Error {
 
 func refused(at Pos, format string, args ...any) *Error {
 	return &Error{at, fmt.Errorf(format, args...), false}
+}
+
+// lacking is like refused for what Jinja accepts.
+func lacking(at Pos, format string, args ...any) *Error {
+	return &Error{at, unmet.Errorf(format, args...), false}
 }
 
 // catch ends the panic with which the lexer and the parser give up.

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -310,7 +311,7 @@ func (p plan) fail(err error) error {
 
 // isRescuable reports whether a recipe may go on after a task's error.
 func isRescuable(err error) bool {
-	return !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err)
+	return !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err) && !unmet.Is(err)
 }
 
 // failWith makes err the result of an item that is reported, and returns it as a task's error.

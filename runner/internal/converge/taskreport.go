@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -112,7 +113,7 @@ func (r taskReport) applyVerdict(last *report.Event) {
 	case v.Err != nil:
 		last.Result = report.Failed
 		last.Err = v.Err
-		if v.Rescued || d.flow.handled {
+		if v.Rescued || d.flow.handled && !unmet.Is(v.Err) {
 			last.Result = report.Rescued
 		}
 		last.Source = v.Place

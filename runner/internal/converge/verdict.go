@@ -2,10 +2,12 @@ package converge
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -71,7 +73,11 @@ func (d *driver) Report(v program.Verdict) error {
 	h := d.host
 	// A bridged module that has skipped its task is not reported.
 	d.held = slices.DeleteFunc(d.held, func(s held) bool { return s.event.Bridged && s.event.ID != v.ID })
-	if v.Hidden && v.Err != nil && !fault.Is[*fault.RefusedError](v.Err) {
+	switch {
+	case !v.Hidden || v.Err == nil || fault.Is[*fault.RefusedError](v.Err):
+	case unmet.Is(v.Err):
+		v.Err = fmt.Errorf("%w; no_log hides the details, so see --syntax-check", unmet.Err)
+	default:
 		v.Err = errHidden
 	}
 	r := taskReport{driver: d, verdict: v}

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/errlist"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -133,7 +134,7 @@ func sentinels() map[string]error {
 	return map[string]error{
 		"context-canceled": context.Canceled, "context-deadline": context.DeadlineExceeded, "eof": io.EOF,
 		"not-exist": fs.ErrNotExist, "permission": fs.ErrPermission,
-		"login-refused": transport.ErrLoginRefused, "no-sftp": transport.ErrNoSFTP,
+		"login-refused": transport.ErrLoginRefused, "no-sftp": transport.ErrNoSFTP, "unmet": unmet.Err,
 	}
 }
 

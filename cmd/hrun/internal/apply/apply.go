@@ -112,7 +112,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
 	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
 	fs.BoolVar(&f.listTags, "list-tags", false, "list the tags of the recipes, without connecting")
-	fs.BoolVar(&f.syntaxCheck, "syntax-check", false, "report errors, undefined names and what is not supported, without connecting")
+	fs.BoolVar(&f.syntaxCheck, "syntax-check", false, "report errors, undefined names and what a playbook needs, without connecting")
 	fs.StringVar(&f.playbook.StartAt, "start-at-task", "", "playbooks: skip the tasks before the one with this `name`")
 	fs.BoolVar(&f.playbook.Step, "step", false, "playbooks: ask before each task")
 	addPlaybookFlags(cmd, f)
@@ -160,8 +160,8 @@ func (f *applyFlags) validate() error {
 		return cmderr.Usagef("choose one of --list-hosts and --list-tasks")
 	case f.listTags && (f.listHosts || f.listTasks || f.output.JSON()):
 		return cmderr.Usagef("--list-tags cannot be combined with another list or with --output json")
-	case f.syntaxCheck && (f.listHosts || f.listTasks || f.listTags || f.output.JSON()):
-		return cmderr.Usagef("--syntax-check cannot be combined with a list or with --output json")
+	case f.syntaxCheck && (f.listHosts || f.listTasks || f.listTags):
+		return cmderr.Usagef("--syntax-check cannot be combined with a list")
 	case f.exitCode.Given() != "" && !f.check:
 		return cmderr.Usagef("%s requires --check; use --assert-idempotent to test a run that makes changes", f.exitCode.Given())
 	case f.exitCode.Strict && !f.check:
@@ -212,6 +212,9 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 		}
 	}
 	ctx, callbacks := withPlugins(f.building(ctx), in, f, false)
+	if f.syntaxCheck {
+		return checkSyntax(ctx, in, f, names)
+	}
 	w, err := prepare(ctx, in, f, names, f.check || f.listing())
 	if err != nil {
 		return err
@@ -219,8 +222,6 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	switch {
 	case f.listHosts:
 		return in.PrintList(w.Hosts())
-	case f.syntaxCheck:
-		return printSyntaxCheck(in, w.draft, names)
 	case f.listTags:
 		return printTags(in, w.draft)
 	case f.listTasks:

@@ -138,12 +138,3 @@ func printPlay(b *strings.Builder, s *recipes.Stage, hosts []*recipes.Host, flow
 		fmt.Fprintf(b, "    %s%s\n", t.Title, tagSuffix(t.Tags))
 	}
 }
-
-// printSyntaxCheck reports on a play that has been built without errors.
-func printSyntaxCheck(in *invocation.Invocation, play *recipes.Play, names []string) error {
-	for _, warning := range play.Warnings {
-		in.Warn(warning)
-	}
-	_, err := fmt.Fprintf(in.Stdout, "%s: no errors\n", human.Clean(strings.Join(names, ", ")))
-	return err
-}

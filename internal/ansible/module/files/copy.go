@@ -22,13 +22,25 @@ func putOf(c *module.Call) put {
 		Preserve: c.String("mode") == "preserve", Checksum: c.String("checksum"), Blind: true,
 	}
 	directories := a
-	directories.Mode = filecall.ReadMode(c.Args, "directory_mode")
+	directories.Mode = directoryMode(c)
 	if !p.Preserve {
 		a.Mode = filecall.ReadMode(c.Args, "mode")
 	}
 	p.Writer = writerOf(c, a)
 	p.Writer.Directories = directories
 	return p
+}
+
+// directoryMode reads directory_mode. "preserve" is no mode, but Ansible only notices that if it has a
+// directory to give it to.
+func directoryMode(c *module.Call) fileattr.Mode {
+	if c.String("directory_mode") != "preserve" {
+		return filecall.ReadMode(c.Args, "directory_mode")
+	}
+	if !c.Bool("remote_src", false) || strings.HasSuffix(c.String("dest"), "/") {
+		c.Unsupported("directory_mode cannot be preserve if it may apply to a directory; remove it")
+	}
+	return ""
 }
 
 // named returns the task for a source of that name.

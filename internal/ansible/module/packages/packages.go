@@ -34,6 +34,9 @@ func delegate(c *module.Call, managers []module.Module, params []module.Param) (
 		}
 	}
 	inner.Args, err = managers[i].Bind(given)
+	if err != nil && slices.Contains([]string{"apk", "zypper", "pacman"}, inner.Name) { // hrun has only their main arguments
+		return nil, module.Unsupportedf("%w", err)
+	}
 	if err != nil {
 		return nil, err
 	}

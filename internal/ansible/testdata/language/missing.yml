@@ -1,9 +1,9 @@
-# What is not there is an error only when it is reached.
 # test: hosts a b c
 # test: fails
+# test: needs ansible-playbook
 - hosts: all
   gather_facts: false
-  tasks:
+  tasks: # what is not there is an error only when it is reached
     - {include_role: {name: nosuch}, when: false}
     - {name: a lookup that is skipped, debug: {msg: "{{ lookup('nosuch') }}"}, when: false}
     - {name: an unknown filter, debug: {msg: "{{ 1 | nosuch }}"}, ignore_errors: true}
