@@ -83,7 +83,7 @@ func (f *preflight) faults(p *recipes.Play, startAt string) error {
 	build := program.BuildOf(p.Context())
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	checker := lint.Checker{
-		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
+		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(), Try: f.bridgeTrial(p),
 		Constant: f.run.Constant, Listing: build.Listing, Simulated: build.Simulation.Active,
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: connkind.Names(),
 		// Without any hosts, this can only be a check of the syntax.
@@ -93,6 +93,7 @@ func (f *preflight) faults(p *recipes.Play, startAt string) error {
 		},
 	}
 	findings := checker.Check(f.plays)
+	checker.Try = nil // the other passes only look for what is not installed
 	if table := needs.Of(p.Context()); table != nil {
 		checker.Loader, checker.Bridge = f.run.Scratch()
 		findings = checker.Survey(f.reviewer(p, startAt), f.plays, findings, table)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
@@ -56,6 +57,9 @@ type Checker struct {
 	Simulated bool // no module will run, so neither ansible-core nor collections are needed
 
 	Bridge *bridge.Bridge // runs what hrun does not implement; may be nil
+
+	// Try tests a part of the bridge with the installed ansible-core. It may be nil.
+	Try func(python.Part) error
 
 	BecomeMethods, Connections []string // without their collection
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
@@ -39,6 +40,9 @@ func (k *check) bridged(v walk.Visit, certain bool) {
 	err := plugins.ErrUnknown
 	if k.Bridge != nil {
 		err = k.Bridge.Available(v.Action, v.Collections)
+	}
+	if err == nil && certain && k.Bridge.Standalone(v.Action, v.Collections) == "" {
+		k.try(v.Place, python.Tasks)
 	}
 	isUnknown := errors.Is(err, plugins.ErrUnknown)
 	if err == nil || k.Simulated && !isUnknown {

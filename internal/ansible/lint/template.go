@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
@@ -51,6 +52,8 @@ func (k *check) addProblems(of value.Place, certain bool, all []problem) {
 		k.survey.plugin(at, p.kind, p.plugin)
 		if p.text != "" {
 			k.record(finding(at, p.plugin, p.text, p.cause), certain && p.certain && !k.Listing)
+		} else if certain && p.certain {
+			k.try(at, python.Templates)
 		}
 	}
 }

@@ -136,6 +136,7 @@ func (r release) hasFiltersForSecrets(t *testing.T) {
 	p.write("listed", "{version: 1, secrets: [tangerine]}")
 	p.expect(r.path()+"_ANSIBLE_SECRETS_INPUT_FILES=listed hrun apply -i one site.yml", 0, "(secret) (secret)")
 	p.lines("out", "a - -")
+	p.lacks(p.expect("export "+r.path()+"_ANSIBLE_SECRETS_INPUT_FILES=listed && hrun plan -i one site.yml -o saved && hrun apply saved", 0), "marmalade", "tangerine")
 }
 
 // hasASuccessor imitates a later release, and then one whose modules report their secrets in another way.

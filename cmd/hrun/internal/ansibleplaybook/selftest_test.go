@@ -24,10 +24,14 @@ func (p project) withAlteredAnsible(bin, file, code string) string {
 func TestAnUnsuitableAnsibleIsRefusedBeforeAnyChange(t *testing.T) {
 	testenv.NeedPrograms(t, "ansible")
 	for name, c := range map[string]struct{ file, code, task, says string }{
+		"module":   {"playbook/task.py", "Task.squash = None", "own: {}", "hrun cannot run the plugins of tasks"},
+		"lookup":   {"template/__init__.py", "Templar.template = None", `debug: {msg: "{{ lookup('own') }}"}`, "hrun cannot run the plugins of templates"},
 		"callback": {"executor/task_result.py", "TaskResult.__init__ = lambda self: None", "debug: {}", "hrun cannot run callbacks in ansible-core"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPluginProject(t, c.task)
+			p.write("library/own.py", "from ansible.module_utils.basic import AnsibleModule\n")
+			p.write("lookup_plugins/own.py", lookupModule("1"))
 			if name == "callback" {
 				p.recorder()
 			}

@@ -43,9 +43,10 @@ type format interface {
 
 // Run follows one run. It is an [observe.Observer] and a [report.Reporter].
 type Run struct {
-	options Options
-	screen  *screen
-	feed    atomic.Pointer[feed] // nil unless plugins run
+	registry registry
+	options  Options
+	screen   *screen
+	feed     atomic.Pointer[feed] // nil unless plugins run
 
 	mu       sync.Mutex
 	format   format

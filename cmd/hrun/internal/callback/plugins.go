@@ -30,6 +30,7 @@ func (r *Run) Takes() (others, stdout bool) {
 
 // Offer implements [observe.Plugins].
 func (r *Run) Offer(p observe.Project) {
+	r.registry.addBuild(p.Register)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.loaded {
@@ -68,7 +69,7 @@ func (r *Run) LoadPlugins(ctx context.Context, o PluginOptions) error {
 		Color: r.options.Color, Columns: r.options.Columns, OneStream: sameStream(o.Stdout, o.Stderr),
 		Print:     func(text []byte, stderr bool) { r.printFor(o, text, stderr) },
 		Warn:      r.options.Warn,
-		Register:  first.Register,
+		Register:  r.registry.addSecret,
 		Variables: func(host string) map[string]any { return first.Variables(host, mask) },
 		Stop:      func(e *callbacks.StopError) { o.Stop(e) },
 	})
