@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
@@ -119,6 +120,8 @@ func warnOfChoice(w *walker, notification string, theirs *handler, ran map[strin
 			w.notice(warning.PlaybookTask.Labelf("%s: Ansible would run the handler %q with the variables of the role's last use on any host, "+
 				"but hrun takes those of the use that the host has reached; put a variable in its name", ours.task.Place, title))
 			return
+		case ours.isCopyOf(w, theirs):
+			hasRun = true
 		default:
 			w.notice(warning.PlaybookTask.Labelf("%s: Ansible would run %q (%s) in place of this handler, because it is included later; "+
 				"give them different names", ours.task.Place, title, theirs.task.Place))
@@ -134,4 +137,22 @@ func warnOfChoice(w *walker, notification string, theirs *handler, ran map[strin
 		w.notice(warning.PlaybookTask.Labelf("%s: Ansible would also run the handler %q that another host or an earlier item has included, "+
 			"but hrun does not; notify handlers by their names", theirs.task.Place, title))
 	}
+}
+
+// isCopyOf reports whether two handlers are certain to do the same, like the "reload systemd" of many roles.
+func (h *handler) isCopyOf(w *walker, other *handler) bool {
+	a, b := h.task, other.task
+	ignoresRole := []string{"service", "systemd", "systemd_service", "sysvinit", "command", "shell", "reboot", "apt"} // others may read its files
+	isPlain := func(t *project.Task) bool {
+		return t.Loop == nil && t.Vars == nil && t.Register == nil && t.Async == nil && t.Retries == nil && len(t.Until) == 0
+	}
+	if a.Module != b.Module || !slices.Contains(ignoresRole, a.Module) || !isPlain(a) || !isPlain(b) || slices.ContainsFunc(a.Args, hasTemplates) {
+		return false
+	}
+	same := func(x, y []value.Node) bool {
+		return slices.EqualFunc(x, y, func(m, n value.Node) bool { return fingerprint(m) == fingerprint(n) })
+	}
+	sameConditions := same(a.Within(&h.scope.keywords).When, b.Within(&other.scope.keywords).When) &&
+		same(a.ChangedWhen, b.ChangedWhen) && same(a.FailedWhen, b.FailedWhen)
+	return sameConditions && same(a.Args, b.Args) && same(a.Notify, b.Notify) && h.sameSettings(w, other)
 }

@@ -59,3 +59,32 @@ func TestRunWarnsIfAnsibleWouldRunHandlersDifferently(t *testing.T) {
 		})
 	}
 }
+
+func TestNamesakeThatDoesTheSameGetsNoWarning(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"copy":      {"command: echo", "0"},
+		"arguments": {"command: echo x", "1"},
+		"condition": {"command: echo, when: false", "1"},
+		"keyword":   {"command: echo, environment: {A: b}", "1"},
+	}, func(l *lab, handler string) string {
+		l.write("roles/web/tasks/main.yml", "[{command: echo, notify: reload}]")
+		l.write("roles/web/handlers/main.yml", "[{name: reload, command: echo}]")
+		l.write("roles/db/handlers/main.yml", "\n- {name: reload, "+handler+"}")
+		return fmt.Sprint(len(l.apply(l.tasks("include_role: {name: web}, include_role: {name: db}")).Warnings))
+	})
+}
+
+func TestRunWarnsIfAnotherFileReplacesANotifiedHandler(t *testing.T) {
+	forEach(t, "a", map[string]example{
+		"same use":  {"", "0"},
+		"vars_from": {"vars_from: db", "1"},
+		"keyword":   {"apply: {environment: {A: b}}", "1"},
+	}, func(l *lab, option string) string {
+		l.write("roles/unit/vars/main.yml", "unit: web")
+		l.write("roles/unit/vars/db.yml", "unit: db")
+		l.write("roles/unit/tasks/main.yml", "[{command: echo, notify: restart}]")
+		l.write("roles/unit/handlers/main.yml", "[{name: restart, debug: {var: unit}}]")
+		l.write("use.yml", "[include_role: {name: unit, "+option+"}]")
+		return fmt.Sprint(len(l.apply(l.tasks("include_role: {name: unit}, include_tasks: use.yml")).Warnings))
+	})
+}

@@ -132,6 +132,12 @@ func (h *handler) sameValuesIn(w *walker, other *scope) bool {
 	return len(h.otherValuesIn(w, other)) == 0
 }
 
+// sameSettings reports whether two handlers have the same keywords, and the same values for what this one reads.
+func (h *handler) sameSettings(w *walker, other *handler) bool {
+	differing := otherKeywords(h.task.Within(&h.scope.keywords), other.task.Within(&other.scope.keywords))
+	return len(differing) == 0 && h.sameValuesIn(w, other.scope)
+}
+
 // otherValuesIn names the items and parameters that the handler reads, and that differ in the scope of another use.
 func (h *handler) otherValuesIn(w *walker, other *scope) (names []string) {
 	valueIn := func(sc *scope, name string) string {
@@ -147,12 +153,17 @@ func (h *handler) otherValuesIn(w *walker, other *scope) (names []string) {
 	return names
 }
 
-// definitionOf identifies what the loops, includes and blocks around a scope say of a variable.
+// definitionOf identifies what the loops, includes, blocks and roles around a scope say of a variable.
 func (sc *scope) definitionOf(name string) string {
 	if item, ok := sc.locals.Lookup(name); ok {
 		return sortedText(item)
 	}
-	for _, params := range slices.Backward(slices.Concat(sc.vars, sc.params)) {
+	var defaults, ofRoles []value.Node
+	for _, r := range sc.roles {
+		defaults = extendBy(defaults, r.Defaults)
+		ofRoles = extendBy(ofRoles, r.Vars)
+	}
+	for _, params := range slices.Backward(slices.Concat(defaults, ofRoles, sc.vars, sc.params)) {
 		if n, ok := params.Get(name); ok {
 			return fingerprint(n)
 		}

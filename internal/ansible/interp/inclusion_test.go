@@ -36,3 +36,45 @@ func TestRunOnceGoesByTheItemOfAnInclude(t *testing.T) {
 		}
 	}
 }
+
+func TestHostsMergeTheirItemsOnlyForRunOnce(t *testing.T) {
+	forEach(t, "a b", map[string]example{
+		"name with a variable": {"include_tasks: '{{ file }}.yml'", "y; x 0"},
+		"run_once is false":    {"{ping: , run_once: false}", "y; x 0"},
+		"one item has it":      {`include_tasks: "{{ 'once' if item == 'y' else file }}.yml"`, "x; y 0"},
+		"one host has it":      {`include_tasks: "{{ 'once' if inventory_hostname == 'a' else file }}.yml"`, "x; y 0"},
+		"name is not known":    {"set_fact: {later: once}, include_tasks: '{{ later }}.yml'", "x; y 0"},
+		"name changes":         {"set_fact: {file: once}, include_tasks: '{{ file }}.yml'", "y; x 1"},
+	}, func(l *lab, tasks string) string {
+		l.setVariables("{file: plain, lists: {a: [x, 'y'], b: ['y', x]}}")
+		l.write("plain.yml", "[ping: ]")
+		l.write("once.yml", "[{ping: , run_once: true}]")
+		l.write("item.yml", "[debug: {msg: '{{ item }}'}, "+tasks+"]")
+		r := l.apply(l.tasks("{include_tasks: item.yml, loop: '{{ lists[inventory_hostname] }}'}"))
+		return fmt.Sprint(r.said("b"), " ", len(r.Warnings))
+	})
+}
+
+func TestMergedItemsKeepTheOrderOfEachHost(t *testing.T) {
+	forEach(t, "a b c", map[string]example{
+		"only one has both": {"{a: [app], b: [db], c: [db, app]}", "db; app"},
+		"common last item":  {"{a: [app, end], b: [db, end], c: [db, app]}", "db; app"},
+		"conflict":          {"{a: [app, db], b: [], c: [db, app, end]}", "app; db; end"},
+	}, func(l *lab, lists string) string {
+		l.setVariables("lists: " + lists)
+		l.write("item.yml", "[debug: {msg: '{{ item }}'}, {ping: , run_once: true}]")
+		return l.apply(l.tasks("{include_tasks: item.yml, loop: '{{ lists[inventory_hostname] }}'}")).said("c")
+	})
+}
+
+func TestHostsDoNotWaitForTheItemsOfOneThatHasLeft(t *testing.T) {
+	forEach(t, "a b c", map[string]example{
+		"failed": {"fail: ", "2; 3 | 4"},
+		"ended":  {"meta: end_host", "2; 3 | 4"},
+	}, func(l *lab, leave string) string {
+		l.setVariables("lists: {a: [id: 1, id: 2], b: [id: 2, {id: 3, v: 0}], c: [{v: 0, id: 3}, id: 4]}")
+		l.write("item.yml", "[{"+leave+", when: item.id == 1}, {debug: {msg: '{{ item.id }}'}, run_once: true}]")
+		r, _ := l.try(applies, l.tasks("{include_tasks: item.yml, loop: '{{ lists[inventory_hostname] }}'}"))
+		return r.said("b") + " | " + r.said("c")
+	})
+}

@@ -52,6 +52,14 @@ func (w *walker) warnOfRunOnce(sc *scope, k keyword.Evaluator) {
 	}
 }
 
+// warnOfMixedItems precedes a task that runs once, and warns if [mayRunOnce] has not foreseen it.
+func warnOfMixedItems(w *walker, t *project.Task, sc *scope) {
+	if sc.mixesItems && t.Module != "meta" {
+		w.notice(warning.PlaybookTask.Labelf("%s: this task runs once for each position in the loop around it, but in Ansible once for each item; "+
+			"include it by a name that no task in the loop changes", t.Place))
+	}
+}
+
 // arrive registers a host for a task that runs once. The first of those that arrive leads.
 func (b *batch) arrive(arrival, host string) *onceTask {
 	key, position := splitArrival(arrival)

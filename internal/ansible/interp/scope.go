@@ -20,6 +20,7 @@ type scope struct {
 
 	aligned      []int // stands for the start of the position where hosts count differently; see [scope.sharedPosition]
 	alignedDepth int   // the length of that start
+	mixesItems   bool  // other hosts may be at other items of an include around it, since no run_once was expected there
 
 	around     []*project.Task       // the blocks, roles and includes that it is in, outermost first
 	vars       []value.Node          // of the blocks and tasks around it, outermost first

@@ -47,6 +47,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	var once *onceTask
 	forAll := w.runsOnce(t, sc, &k)
 	if forAll {
+		warnOfMixedItems(w, t, sc)
 		once = w.others.arrive(w, w.arrivalKey(t, sc))
 	}
 	if err := w.wait(sc, once != nil); err != nil {

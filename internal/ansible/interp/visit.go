@@ -29,11 +29,15 @@ func (p *Play) forEachTask(loader *project.Loader, visit func(foundTask)) {
 
 // forEachWithin is like forEachTask for one task, and all that it contains or includes.
 func (p *Play) forEachWithin(t *project.Task, outer *scope, visit func(foundTask)) {
-	inherited := walk.Scope{
-		Inherited: outer.keywords, Roles: outer.roles, BlockVars: outer.vars, Params: outer.params,
-		Includes: outer.followedIncludes, Handler: outer.handler,
+	p.staticWalker(p.run.quietLoader(nil)).WalkTask(p.tree, t, outer.forWalk(), func(v walk.Visit) { visit(p.found(v, outer)) })
+}
+
+// forWalk returns the scope as package walk has it.
+func (sc *scope) forWalk() walk.Scope {
+	return walk.Scope{
+		Inherited: sc.keywords, Roles: sc.roles, BlockVars: sc.vars, Params: sc.params,
+		Includes: sc.followedIncludes, Handler: sc.handler,
 	}
-	p.staticWalker(p.run.quietLoader(nil)).WalkTask(p.tree, t, inherited, func(v walk.Visit) { visit(p.found(v, outer)) })
 }
 
 // found converts a visit. Start is the scope at which its walk has begun.
