@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/netip"
 	"net/url"
+	"path"
 	"strings"
 	"unicode"
 
@@ -91,6 +92,10 @@ func (s Sender) On(h *recipes.Host) error {
 	}
 	if !isCommand(receiver) {
 		h.Do(packages.Portable("curl"))
+	}
+	if s.programPath == KeepalivedProgram { // no package has its directory
+		dir := path.Dir(s.programPath)
+		h.Do(file.Directory{Path: path.Dir(dir), Mode: 0o755}, file.Directory{Path: dir, Mode: 0o755, Owner: "root:root"})
 	}
 	h.Do(
 		file.Secret{Path: s.receiverPath, Body: sh.NewSecret(strings.TrimSpace(receiver.Reveal())), Mode: 0o400, Owner: s.user + ":root"},

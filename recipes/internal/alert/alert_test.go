@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -97,5 +98,22 @@ case $config in 'url = "https://a.invalid/TOKEN"') printf 204 ;; *moved*) printf
 		if err != nil || got != (message{"node-lost", "b", "edge", "192.0.2.9", "a", text}) {
 			t.Errorf("%s got %s: %v", receiver, body, err)
 		}
+	}
+}
+
+func TestNewRouterGetsTheProgramsDirectory(t *testing.T) {
+	c := edge()
+	c.Receiver = sh.NewSecret("/bin/page")
+	var h recipes.Host
+	if err := c.Keepalived().On(&h); err != nil {
+		t.Fatal(err)
+	}
+	var steps string
+	for _, w := range h.Work {
+		steps += w.Task.String() + "\n"
+	}
+	before, _, found := strings.Cut(steps, "file "+KeepalivedProgram)
+	if !found || !strings.Contains(before, "directory /usr/libexec/keepalived\n") {
+		t.Errorf("the steps are\n%s", steps)
 	}
 }
