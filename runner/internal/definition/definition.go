@@ -88,10 +88,19 @@ const shortestPart = 4
 func (d *definer) withoutSecrets(text string) string {
 	for _, s := range d.secrets {
 		if plain := s.Reveal(); len(plain) >= shortestPart || plain != "" && plain == text {
-			text = strings.ReplaceAll(text, plain, sh.Masked)
+			for _, form := range quotedForms(plain) {
+				text = strings.ReplaceAll(text, form, sh.Masked)
+			}
 		}
 	}
 	return text
+}
+
+// quotedForms returns a text as a script may have it, longest first: within double quotes, single ones, both or none.
+func quotedForms(plain string) []string {
+	inDouble := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
+	inSingle := strings.NewReplacer(`'`, `'\''`).Replace
+	return slices.Compact([]string{inSingle(inDouble(plain)), inDouble(plain), inSingle(plain), plain})
 }
 
 func (d *definer) value(v reflect.Value) {

@@ -6,7 +6,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 type thing struct {
@@ -82,5 +84,17 @@ func TestArgumentsCountBesidesSecrets(t *testing.T) {
 	}
 	if of(login{"//first@db2", "first", "app"}) == reviewed || of(login{"//first@db", "first", "root"}) == reviewed {
 		t.Error("another argument does not count")
+	}
+}
+
+func TestQuotedPasswordMayRotate(t *testing.T) {
+	of := func(password string) string {
+		health := condition.HTTP{URL: "http://127.0.0.1/", User: "app", Password: sh.NewSecret(password)}
+		return BesidesSecrets(&program.Step{}, wait.For(health, 0))
+	}
+	for _, password := range []string{"a longer one", `it's`, `a"b\c`, `a'b"c%$`} {
+		if got, want := of(password), of("hunter22"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
