@@ -31,11 +31,14 @@ func tracked(dirs []string) map[string]bool {
 }
 
 // ignored returns the paths that git ignores in some directories. Each stands for all that is below it.
-func ignored(dirs []string) (paths []string) {
+func ignored(dirs []string) map[string]bool {
+	all := map[string]bool{}
 	for _, dir := range dirs {
-		paths = append(paths, listedByGit(dir, "--others", "--ignored", "--exclude-standard", "--directory")...)
+		for _, path := range listedByGit(dir, "--others", "--ignored", "--exclude-standard", "--directory") {
+			all[path] = true
+		}
 	}
-	return paths
+	return all
 }
 
 // listedByGit returns nothing if git is missing or fails, as it does in another user's repository.

@@ -41,7 +41,7 @@ type Guard struct {
 
 	asking  sync.Once
 	tracked map[string]bool // see [tracked]
-	ignored []string
+	ignored map[string]bool // see [ignored]
 
 	writes writes
 	sums   sync.Map // of type summed, by path

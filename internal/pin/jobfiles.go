@@ -32,6 +32,8 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 		return refuse
 	case g.extent.inUse(path):
 		return pass
+	case then.Hidden && how == changed:
+		return warn
 	case t.use == unknown:
 		return g.judgeUnnamed(path, then, how)
 	}
@@ -73,9 +75,10 @@ func (g *Guard) isTracked(path string) bool {
 	return g.tracked[path] || g.planned(path).Tracked
 }
 
+// isIgnored reports whether git ignores a path, or did so for the plan.
 func (g *Guard) isIgnored(path string) bool {
 	g.askGit()
-	return slices.ContainsFunc(g.ignored, func(above string) bool { return isWithin(path, above) })
+	return g.ignored[path] || g.planned(path).Ignored || path != filepath.Dir(path) && g.isIgnored(filepath.Dir(path))
 }
 
 func (g *Guard) askGit() {

@@ -17,14 +17,14 @@ type checkout struct {
 	warnings []string
 }
 
-// newCheckout has git track all but draft, src/draft and the ignored src/app.o, if it uses git.
+// newCheckout has git track all but .env, draft, src/draft and the ignored src/app.o, if it uses git.
 func newCheckout(t *testing.T, usesGit bool) *checkout {
 	c := &checkout{t: t, dir: t.TempDir()}
 	c.run(`mkdir src out; for f in Makefile .htaccess src/app src/app.o out/.gitkeep; do echo old >$f; done; echo '*.o' >.gitignore`)
 	if usesGit {
 		c.run("git init -q --template= . && git add .")
 	}
-	c.run("echo old >draft; echo old >src/draft")
+	c.run("echo old >.env; echo old >draft; echo old >src/draft")
 	in := &Inputs{Extent: Extent{Roots: []string{c.dir}, Tops: []string{c.dir}, IsClutter: func(string) bool { return false }}}
 	snapshot, err := DecodeSnapshot(in.Snapshot(true, func(_, _ string) bool { return false }).Encode())
 	if err != nil {
@@ -72,7 +72,9 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 		"echo new >Makefile":              "refused refused refused refused",
 		"echo new >src/new":               "refused refused refused refused",
 		"rm src/app":                      "refused refused refused refused",
-		"echo new >.htaccess":             "refused refused passed passed",
+		"echo new >.htaccess":             "refused refused warned warned",
+		"echo new >.env":                  "warned warned warned warned",
+		"rm -rf .git; echo >src/app.o":    "warned refused refused refused",
 		"rm -rf Makefile .git":            "refused refused passed passed",
 		"echo new >new" + add:             "refused refused warned refused",
 		"echo new >new":                   "warned warned warned refused",
@@ -131,6 +133,16 @@ func TestFileThatTheRunMayReplaceIsComparedAtTheProgram(t *testing.T) {
 	done()
 	if got := c.outcome(c.runsMake()); got != "passed" {
 		t.Errorf("the run's own work: %s", got)
+	}
+}
+
+func TestPlanWithoutKeyWarnsOfProgramOnce(t *testing.T) {
+	c := newCheckout(t, false)
+	c.Snapshot = (&Inputs{Extent: c.extent}).Snapshot(false, nil)
+	for _, want := range []string{"warned", "passed"} {
+		if got := c.outcome(c.runsMake()); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

@@ -43,9 +43,18 @@ func (g *Guard) admitPrograms(by Reader, programs []Program, early bool) error {
 				return err
 			}
 			if !early && !by.Ahead {
-				g.surveyed.Store(dir, true)
+				g.noteSurvey(dir, p)
 			}
 		}
 	}
 	return nil
+}
+
+// noteSurvey ends the comparison of a directory, and warns once if the plan has too little to compare it with.
+func (g *Guard) noteSurvey(dir string, p Program) {
+	_, done := g.surveyed.LoadOrStore(dir, true)
+	hasKey := g.Snapshot.AllEnv
+	if !done && !hasKey && !slices.Contains(g.extent.Local, dir) && g.Warn != nil {
+		g.Warn("the plan was made without a key, so hrun cannot tell whether the files that " + p.Name + " may read on the control node have changed")
+	}
 }

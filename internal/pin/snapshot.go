@@ -46,6 +46,8 @@ type entry struct {
 	InUse  bool        `json:"in_use,omitempty"` // see [Extent.inUse]
 
 	Tracked bool `json:"tracked,omitempty"` // see [tracked]
+	Ignored bool `json:"ignored,omitempty"` // see [ignored]
+	Hidden  bool `json:"hidden,omitempty"`  // see [recorder.addHidden]
 }
 
 // Extent says what a snapshot covers. The paths are absolute.
@@ -96,7 +98,12 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 		r.add(path, (encrypted || !isForeign(path, true)) && r.fits(path))
 	}
 	r.walk(in.Extent.Local, false)
+	if encrypted {
+		r.addHidden(in.Extent.workspaces())
+	}
+	isIgnored := ignored(in.Extent.workspaces())
 	for path, e := range s.Files {
+		e.Ignored = isIgnored[path]
 		e.Tracked = r.tracked[path]
 		e.InUse = in.Extent.inUse(path) && (!e.Tracked || isOwnOutput(path))
 		s.Files[path] = e
@@ -197,6 +204,18 @@ func (r *recorder) walk(roots []string, whole bool) {
 					r.add(path, true)
 				}
 			}
+		}
+	}
+}
+
+// addHidden records the content of the hidden files in some directories, where nothing else has called for it.
+// Such a file may be a setting of the project or a credential of the job.
+func (r *recorder) addHidden(dirs []string) {
+	for path, e := range r.Files {
+		if e.Mode.IsRegular() && e.Sum == "" && isForeign(path, true) && slices.Contains(dirs, filepath.Dir(path)) && r.fits(path) {
+			e = r.add(path, true)
+			e.Hidden = true
+			r.Files[path] = e
 		}
 	}
 }
