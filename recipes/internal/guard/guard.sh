@@ -19,14 +19,15 @@ hangs() {
 # serves sets $proxy. It fails if haproxy does not run.
 serves() { proxy=$(cat /run/haproxy.pid 2>/dev/null) && grep -qsx haproxy "/proc/$proxy/comm"; }
 
-# start yields to a stop that is under way.
+# start yields to a stop that is under way. $unfinished is set until pacemaker is back.
 start() {
+	unfinished=yes
 	systemctl reset-failed corosync
 	systemctl --job-mode=fail start corosync || return
 	# One of two nodes would wait for its peer, and stop serving meanwhile.
 	! serves || timeout 10 corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
 	! systemctl --quiet is-enabled corosync-qdevice 2>/dev/null || systemctl --job-mode=fail start corosync-qdevice
-	if stop_requested; then stopped=yes; else systemctl --job-mode=fail start pacemaker; fi
+	if stop_requested; then stopped=yes; else systemctl --job-mode=fail start pacemaker && unfinished=; fi
 }
 
 # release stops the service, unless pacemaker may have been told to leave it running.
@@ -40,13 +41,16 @@ release() {
 }
 
 # corosync is needed while pacemaker is active, or has ended because corosync died.
-needed= stopped= before=
+needed= stopped= unfinished= before=
 while sleep 2; do
 	! stop_requested || stopped=yes
 	if [ -L /run/systemd/units/invocation:pacemaker.service ]; then
 		needed=yes
+		[ -z "$unfinished" ] || ! runs || unfinished=
 		[ -z "$stopped" ] || ! systemctl --quiet is-active pacemaker || stopped=
 	elif runs || [ ! -e $pidfile ]; then
+		# A stop that interrupts the start ends corosync cleanly, with no pacemaker to stop the service.
+		[ "$needed,$stopped,$unfinished" != yes,yes,yes ] || release
 		needed=
 	elif [ -n "$needed" ] && [ -n "$stopped" ]; then
 		needed=

@@ -95,6 +95,9 @@ func TestGuard(t *testing.T) {
 		"stopped after a crash":  {crashed + "at 3 && stop", "start corosync\n" + released},
 		"stopped in maintenance": {crashed + "at 3 && stop && set_option maintenance-mode true", "start corosync\n"},
 		"stopped after that":     {crashed + "at 3 && stop && set_option maintenance-mode false", "start corosync\n" + released},
+		"stop cancels the start": {crashed + "at 3 && stop && rm corosync.pid", "start corosync\n" + released},
+		"stopped once repaired": {crashed + "at 3 && is 1 corosync S && ln -s id systemd/units/invocation:pacemaker.service; " +
+			"at 4 && stop && pacemaker_ends && dies && rm corosync.pid", "start corosync\n"},
 		"on the active node": {"at 2 && dies && is 4 haproxy S && echo 9000004 >haproxy.pid",
 			"start corosync\nquorum.cancel_wait_for_all\nstart pacemaker\n"},
 	} {
