@@ -77,7 +77,7 @@ var planInputs = map[string]planInput{
 	"removed":  {`{template: {src: "{{ NAME }}-default.j2", dest: OUT}}`, map[string]string{"v2-default.j2": "{{ setting | default('altered') }}"}, setsVariables("ansible_host: reviewed")},
 	"env":      {writes(`lookup('env', 'APP_' ~ NAME)`), nil, func(l *lab) { l.Setenv("APP_v2", "altered") }},
 	"token":    {writes(`lookup('env', 'APP_TOKEN_' ~ NAME)`), nil, func(l *lab) { l.Setenv("APP_TOKEN_v2", "altered") }},
-	"password": {writes(`lookup('password', 'keys/' ~ NAME)`), map[string]string{"keys/v2": "reviewed"}, rewrites("keys/v2", "altered")},
+	"password": {writes(`lookup('password', 'keys/' ~ NAME)`), map[string]string{"keys/v2": "ReViewed"}, rewrites("keys/v2", "altered")},
 	"login": {`{template: {src: "{{ NAME }}-login.j2", dest: OUT}}`, map[string]string{"v2-login.j2": "{{ ansible_host }}"},
 		setsVariables("setting: reviewed\nansible_host: altered")},
 	"printed": {`{block: [{set_fact: {job: "{{ lookup('env', 'CI_JOB') }}"}}, {template: {src: "{{ NAME }}-job.j2", dest: OUT}}]}`,
@@ -89,9 +89,9 @@ func newInputLab(t *testing.T, names ...string) *lab {
 	if !slices.ContainsFunc(names, func(name string) bool { return strings.Contains(planInputs[name].task, "'env'") }) {
 		return newLab(t, "a")
 	}
-	for _, name := range []string{"APP_v2", "CI_JOB", "APP_TOKEN_v2"} {
-		t.Setenv(name, "reviewed")
-	}
+	t.Setenv("APP_v2", "reviewed")
+	t.Setenv("CI_JOB", "reviewed")
+	t.Setenv("APP_TOKEN_v2", "REVIEWED") // a secret that only the run reads would mask the other inputs in their digests
 	return newSerialLab(t, "a")
 }
 
@@ -136,7 +136,7 @@ func (l *lab) checkout(name string) playbook.Playbook {
 func (l *lab) unreviewed() (names []string) {
 	l.must(filepath.Walk(filepath.Join(l.dir, "a/out"), func(path string, info fs.FileInfo, err error) error {
 		name := strings.TrimPrefix(path, l.dir)
-		if err == nil && !info.IsDir() && (l.read(name) != "reviewed" || info.Mode()&fs.ModeSetuid != 0) {
+		if err == nil && !info.IsDir() && (!strings.EqualFold(l.read(name), "reviewed") || info.Mode()&fs.ModeSetuid != 0) {
 			names = append(names, name)
 		}
 		return err
