@@ -63,13 +63,21 @@ func (s *Session) refuseMissing(q Question) error {
 			continue
 		}
 		if p.Name != sops {
-			return p.notInstalled(wrongValues)
+			return p.notInstalled(wrongValues + s.playDirsAdvice())
 		}
 		if file := q.sopsFile(); file != "" {
-			return p.notInstalled(Shown(file) + " cannot be read")
+			return p.notInstalled(Shown(file) + " cannot be read" + s.playDirsAdvice())
 		}
 	}
 	return nil
+}
+
+// playDirsAdvice returns the part of a message for a Go program that has named no playbook's directory, or "".
+func (s *Session) playDirsAdvice() string {
+	if len(s.Playbooks) > 0 {
+		return ""
+	}
+	return "; if the collection is beside a playbook, add its directory to collections_path, or in Go the playbook's to inventory.Sources.PlayDirs"
 }
 
 // sopsFile returns a file of the question's host or groups that SOPS has encrypted, or "".

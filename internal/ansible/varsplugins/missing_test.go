@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -29,6 +30,17 @@ func TestWhichFilesNeedSops(t *testing.T) {
 		}
 		if got := q.sopsFile(); (got == path) != c.counts {
 			t.Errorf("%s: found %q", file, got)
+		}
+	}
+}
+
+func TestARefusalNamesPlayDirsIfThereAreNone(t *testing.T) {
+	for _, playbooks := range [][]string{nil, {"/project"}} {
+		s := New(Options{Playbooks: playbooks, Warn: func(string) {}})
+		s.noteMissing([]string{"acme.ops.cmdb"})
+		err := s.refuseMissing(Question{})
+		if err == nil || strings.Contains(err.Error(), "PlayDirs") != (playbooks == nil) {
+			t.Errorf("with the playbooks %q: %v", playbooks, err)
 		}
 	}
 }
