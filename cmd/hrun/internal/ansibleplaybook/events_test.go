@@ -187,3 +187,26 @@ func stable(v any) any {
 	}
 	return v
 }
+
+// The callback imitates an ansible-runner that reads its files only while the bridge waits, or that keeps them.
+func TestAHandlersStartDoesNotReplaceAnUnreadOne(t *testing.T) {
+	testenv.NeedPrograms(t, "ansible")
+	for reader, want := range map[string]string{"os.remove(file)": "new new", "None": "new replaced"} {
+		t.Run(want, func(t *testing.T) {
+			p := withCallbacks(t)
+			p.write("twice.yml", `- hosts: a
+  gather_facts: false
+  tasks: [{debug: {}, changed_when: true, notify: Reload}, meta: flush_handlers, {debug: {}, changed_when: true, notify: Reload}]
+  handlers: [{name: Reload, debug: {}}]
+`)
+			p.callback("runner", "def v2_playbook_on_handler_task_start(self, task):",
+				"    import hrun_bridge, types",
+				"    file = 'job_events/%s-partial.json' % task._uuid",
+				"    note('replaced' if os.path.exists(file) else 'new')",
+				"    open(file, 'w').close()",
+				"    hrun_bridge.events.time = types.SimpleNamespace(sleep=lambda _: "+reader+")")
+			p.expect("mkdir job_events && AWX_ISOLATED_DATA_DIR=$PWD ansible-playbook -i one twice.yml", 0)
+			p.lines("runner.log", want)
+		})
+	}
+}

@@ -1,4 +1,7 @@
 """Makes the calls that Ansible would make for hrun's events."""
+import os
+import time
+
 from ansible.playbook.play_context import PlayContext
 
 from hrun_bridge import ara, objects, runtime
@@ -6,6 +9,8 @@ from hrun_bridge import ara, objects, runtime
 NOTIFIES_AT_FLUSH = runtime.RELEASE >= (2, 15)
 COUNTS_THE_NEXT_ATTEMPT = runtime.RELEASE >= (2, 21)
 SHOWS_INCLUDED_ROLES = runtime.RELEASE >= (2, 17)
+RUNNER_PATIENCE = 2  # seconds
+RUNNER_POLL = 0.005
 
 
 class Events:
@@ -19,6 +24,7 @@ class Events:
         self._uuids = {}  # of the play's tasks
         self._notified = []  # handlers with their hosts, until the flush
         self._in_handlers = self._flushed = False
+        self._runner_dir = os.environ.get("AWX_ISOLATED_DATA_DIR")
 
     def playbook(self, message):
         self._plugins.warn_of_late_changes()
@@ -57,9 +63,21 @@ class Events:
         self._in_handlers = is_handler
         self._flushed = self._flushed and (is_handler or message["task"]["module"] == "meta")
         if is_handler:
+            self._wait_for_runner(task)
             self._send("v2_playbook_on_handler_task_start", task, watched=watched)
         else:
             self._send("v2_playbook_on_task_start", task, is_conditional=False, watched=watched)
+
+    def _wait_for_runner(self, handler):
+        """ansible-runner passes each start of a handler in the same file, so one is lost if the last is still unread."""
+        if not self._runner_dir:
+            return
+        unread = os.path.join(self._runner_dir, "job_events", "%s-partial.json" % handler._uuid)
+        for _ in range(int(RUNNER_PATIENCE / RUNNER_POLL)):
+            if not os.path.exists(unread):
+                return
+            time.sleep(RUNNER_POLL)
+        self._runner_dir = None  # it can be told to keep these files
 
     def start(self, message):
         task, watched = self._tasks[message["key"]]
