@@ -81,7 +81,7 @@ func TestTakeoverFollowsConditionsThatDependOnChance(t *testing.T) {
   - {debug: , loop: "{{ range(40) }}", when: "now().microsecond is even"}
   - {debug: , loop: "{{ range(40) }}", when: "('x' | password_hash('md5'))[3] < 'a'"}
   - {debug: , loop: "{{ range(40) }}", when: "'%f' | strftime | int is even"}
-  - {debug: {msg: "{{ 'x' | password_hash('none') }}"}, ignore_errors: true}
+  - {debug: {msg: "{{ 'x' | password_hash('sha512', rounds=1) }}"}, ignore_errors: true}
   - set_fact: {sealed: "{{ 'x' | vault('key') }}"}
   - copy: {content: "{{ sealed }}", dest: "{{ dir }}/before"}
   - copy: {content: x, dest: "{{ dir }}/late"}
