@@ -46,7 +46,7 @@ func (a *answers) to(ctx context.Context, q question) (string, error) {
 		return user.passphrase(ctx, q.text, a.repeats(q)), nil
 	}
 	if h, ok := a.wantsPasswordOf(q.text); ok {
-		q.text = h.Name
+		q.text = h.host.Name
 		return a.password(h, a.repeats(q))
 	}
 	answer, err := user.ask(ctx, q.text, false)
@@ -64,26 +64,26 @@ func (a *answers) repeats(q question) bool {
 
 // wantsPasswordOf returns the host whose password from the inventory answers a question. The ssh of a
 // bastion asks too, and must not get that of another machine.
-func (a *answers) wantsPasswordOf(text string) (inventory.Host, bool) {
+func (a *answers) wantsPasswordOf(text string) (hop, bool) {
 	m := passwordQuestion().FindStringSubmatch(text)
 	if m == nil {
-		return inventory.Host{}, false
+		return hop{}, false
 	}
 	target := a.route.target()
 	if len(a.route) == 1 && len(target.settings) > 0 && target.settings["proxyjump"]+target.settings["proxycommand"] == "" {
-		return target.host, target.host.Connection.Password != ""
+		return target, target.host.Connection.Password != ""
 	}
-	var found []inventory.Host
+	var found []hop
 	for _, h := range a.route {
 		if cmp.Or(m[1], m[2]) == cmp.Or(h.settings["user"], h.host.Connection.User)+"@"+h.keyName() {
-			found = append(found, h.host)
+			found = append(found, h)
 		}
 	}
-	differs := func(h inventory.Host) bool { return h.Connection.Password != found[0].Connection.Password }
+	differs := func(h hop) bool { return h.host.Connection.Password != found[0].host.Connection.Password }
 	if len(found) == 0 || slices.ContainsFunc(found, differs) {
-		return inventory.Host{}, false
+		return hop{}, false
 	}
-	return found[0], found[0].Connection.Password != ""
+	return found[0], found[0].host.Connection.Password != ""
 }
 
 // keyName returns what ssh calls the host in its questions.
@@ -91,14 +91,14 @@ func (h hop) keyName() string {
 	return cmp.Or(h.settings["hostkeyalias"], h.settings["hostname"], h.destination)
 }
 
-func (a *answers) password(h inventory.Host, again bool) (string, error) {
-	if unknown, ok := a.dialer.unconfirmed.Load(h.Name); ok {
-		return "", unknown.(error)
+func (a *answers) password(h hop, again bool) (string, error) {
+	if err := a.dialer.unconfirmed.refusal(h); err != nil {
+		return "", err
 	}
-	password := string(h.Connection.Password)
+	password := string(h.host.Connection.Password)
 	switch {
 	case again: // each attempt counts towards a lockout
-		return "", refusedError{errors.New(h.Name + " refused the password")}
+		return "", refusedError{errors.New(h.host.Name + " refused the password")}
 	case strings.ContainsAny(password, "\r\n\x00"):
 		return "", refusedError{errors.New("ssh cannot take a password with a line break or a NUL")}
 	}
@@ -117,7 +117,7 @@ func (a *answers) admit(ctx context.Context, user *User, text string, key *trans
 			h = known
 		}
 	}
-	key.File, _, _ = strings.Cut(h.settings["userknownhostsfile"], " ")
+	key.File = h.entry().file
 	c := h.host.Connection
 	var refusal error
 	switch {
@@ -126,7 +126,7 @@ func (a *answers) admit(ctx context.Context, user *User, text string, key *trans
 	case c.Password != "" || c.Become.Enabled && c.Become.Password != "":
 		refusal = key
 	default:
-		a.dialer.unconfirmed.Store(h.host.Name, key)
+		a.dialer.unconfirmed.add(h, key)
 	}
 	if refusal != nil {
 		answer, _ := user.ask(ctx, text, true)

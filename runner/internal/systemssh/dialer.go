@@ -39,7 +39,7 @@ type Dialer struct {
 	resolver    sshconfig.Resolver
 	settings    sync.Map // by command line
 	queues      sync.Map // see [Dialer.queue]
-	unconfirmed sync.Map // errors by hop name, for the keys that this run has recorded without asking
+	unconfirmed unconfirmedKeys
 
 	mu     sync.Mutex
 	shared map[string]*login // by host name; nil if its next login must be new
@@ -98,11 +98,18 @@ func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 		return nil, unreachable(h.Name, err)
 	}
 	l, err := d.loginFor(ctx, r)
-	if errors.As(err, new(*transport.UnknownHostError)) && isPlain(r.target().program) {
+	key, unknown := errors.AsType[*transport.UnknownHostError](err)
+	if unknown && !d.unconfirmed.has(key) && isPlain(r.target().program) {
 		// Unlike ssh, hrun's own client can find out whether a password is needed before it records a key.
+		// It would trust one that ssh has just recorded.
 		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 		defer cancel()
 		if c, err := d.BuiltIn.Dial(ctx, h); err == nil {
+			for _, recorded := range r {
+				if recorded.entry().name == key.Host {
+					d.unconfirmed.add(recorded, key)
+				}
+			}
 			return c, nil
 		}
 	}

@@ -74,8 +74,8 @@ func (l *login) start(ctx context.Context) (*transport.Shell, error) {
 // shells returns a connection whose shells use the login.
 func (l *login) shells(h inventory.Host) prefixed.Conn {
 	o := prefixed.Options{Ended: l.ended}
-	if unknown, ok := l.dialer.unconfirmed.Load(h.Name); ok {
-		o.Withheld = unreachable(h.Name, unknown.(error))
+	if err := l.dialer.unconfirmed.refusal(l.route.target()); err != nil {
+		o.Withheld = unreachable(h.Name, err)
 	}
 	if l.shell.keyChanged.Load() { // ssh_config tolerates that
 		o.Withheld = unreachable(h.Name, hostKeyError{errors.New("a host key has changed, so the host got no password"), h.Name})
