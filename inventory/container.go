@@ -37,8 +37,16 @@ func (r *variableReader) container(c *Connection) {
 		r.instance(c, prefix)
 	case Chroot:
 		r.text(&c.Container.Program, "ansible_chroot_exe")
+		r.checkPrograms("ansible_chroot_exe")
 	case Kubectl:
 		r.pod(&c.Container)
+	}
+}
+
+// checkPrograms makes the host fail if one of the variables is set, and the inventory may not run programs.
+func (r *variableReader) checkPrograms(variables ...string) {
+	if v, ok := r.lookup(variables...); ok {
+		r.mayRun(v.variable(), v.node.Text)
 	}
 }
 

@@ -80,6 +80,8 @@ func (r *variableReader) pod(c *Container) {
 			s.set(c, text)
 		}
 	}
+	// Each can name a kubeconfig, whose credential plugin is a program.
+	r.checkPrograms(kubectlPrefix+"kubeconfig", kubectlPrefix+"config", kubectlPrefix+"extra_args", kubectlPrefix+"local_env_vars")
 	c.Env = slices.Concat(c.Env, r.assignments(kubectlPrefix+"local_env_vars"))
 	r.password(&c.Token, kubectlToken...)
 	if _, ok := r.lookup(kubectlToken...); !ok && c.Token == "" {

@@ -1,0 +1,36 @@
+package inventory
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/input"
+)
+
+func TestContainerChoosesNoForbiddenProgram(t *testing.T) {
+	t.Setenv("K8S_AUTH_KUBECONFIG", "/the/users/own")
+	forbidding := input.WithWatch(t.Context(), input.Watch{Program: func([]string) error { return errors.New("forbidden") }})
+	for vars, refused := range map[string]bool{
+		"chroot":                                                       false,
+		"chroot, ansible_chroot_exe: wrapper":                          true,
+		"kubectl, ansible_kubectl_namespace: web":                      false,
+		"kubectl, ansible_kubectl_kubeconfig: other":                   true,
+		"kubectl, ansible_kubectl_extra_args: --kubeconfig other":      true,
+		"kubectl, ansible_kubectl_local_env_vars: {KUBECONFIG: other}": true,
+	} {
+		file := filepath.Join(t.TempDir(), "hosts.yml")
+		err := os.WriteFile(file, []byte("all: {hosts: {a: {ansible_connection: "+vars+"}}}"), 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		inv, err := Sources{Context: forbidding}.Load(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := inv.Hosts()[0].Supported(); (err != nil) != refused {
+			t.Errorf("%s: got %v", vars, err)
+		}
+	}
+}
