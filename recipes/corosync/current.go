@@ -42,12 +42,19 @@ func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
 
 // Plan has a step for each difference.
 func (c current) Plan(got string) (change tasks.Change, err error) {
-	k, steps := parseDaemon(got).behind(parse(c.Body))
-	if k != c.Kind {
-		return change, nil
+	d := parseDaemon(got)
+	k, steps := d.behind(parse(c.Body))
+	switch {
+	case k == c.Kind:
+		change = tasks.Change{Steps: steps, Warning: warning.CorosyncChange.Label(c.Warning)}
+	case c.Kind == transport && d.unknownKey && !slices.Contains(d.pending, RestartEverywhere):
+		change.Warning = warning.CorosyncChange.Label(unknownKeyWarning)
 	}
-	return tasks.Change{Steps: steps, Warning: warning.CorosyncChange.Label(c.Warning)}, nil
+	return change, nil
 }
+
+const unknownKeyWarning = keyPath + " was touched or replaced after corosync started, and hrun cannot tell which key corosync uses. " +
+	"If it was replaced, restart corosync on all nodes at once, in maintenance mode"
 
 // Sample simulates a host on which corosync does not run.
 func (current) Sample() (before, after string) { return "", "" }

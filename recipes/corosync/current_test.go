@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 )
 
 func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
@@ -37,6 +38,7 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"key, reload pending": {conf, "key not loaded\n" + cmap + "pending " + Reload, transport, "the key"},
 		"restart pending":     {conf, "key not loaded\n" + cmap + "pending " + RestartEverywhere, "", ""},
 		"reload pending":      {conf, slower(cmap) + "pending " + Reload, "", ""},
+		"unknown key":         {conf, "unknown key\n" + cmap, "", ""},
 		"edited":              {slower(conf), cmap, "", ""},
 		"edited and loaded":   {slower(conf), slower(cmap), "", ""},
 	} {
@@ -50,6 +52,15 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		node := desired{Body: conf}.compare(recipes.Answer{Printed: "configuration\n" + c.file + daemonHeading + printed})
 		if node.differs != c.needsAll {
 			t.Errorf("%s: all nodes must take part for %q, want %q", name, node.differs, c.needsAll)
+		}
+	}
+}
+
+func TestUnknownKeyWarnsUnlessARestartIsPending(t *testing.T) {
+	for pending, warns := range map[string]bool{Reload: true, RestartEverywhere: false} {
+		change, err := current{Kind: transport}.Plan(cmapHeading + loaded.KeyUnknown + "\npending " + pending)
+		if err != nil || !change.Empty() || strings.Contains(change.Warning, keyPath) != warns {
+			t.Errorf("with %q pending: %+v, %v", pending, change, err)
 		}
 	}
 }

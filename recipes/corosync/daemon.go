@@ -37,6 +37,7 @@ const printDaemon sh.Script = `printf %s "$corosync_daemon"`
 type daemon struct {
 	file, running configuration
 	otherKey      bool     // than its file has
+	unknownKey    bool     // see [loaded.KeyUnknown]
 	pending       []string // handlers
 }
 
@@ -56,6 +57,8 @@ func parseDaemon(printed string) daemon {
 		switch {
 		case line == loaded.KeyNotLoaded:
 			d.otherKey = true
+		case line == loaded.KeyUnknown:
+			d.unknownKey = true
 		case key == "pending":
 			d.pending = append(d.pending, rest)
 		case !isSetting || key == "quorum.cancel_wait_for_all": // a command, not a setting

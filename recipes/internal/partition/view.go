@@ -14,7 +14,8 @@ const showAddresses sh.Script = "ip -o address show"
 
 // source prints a node's view, or only its addresses if corosync does not run there.
 // corosync-quorumtool exits 2 without quorum, and 1 without corosync. Nodes that have
-// not loaded their key may each run with another.
+// not loaded their key may each run with another. A pending restart tells that even where
+// corosync's key cannot be read.
 const source sh.Script = `command -v corosync-quorumtool >/dev/null || exit 0
 ` + showAddresses + ` || exit
 timeout 10 corosync-quorumtool -s
@@ -22,6 +23,8 @@ case $? in 0|2) ;; 1) exit 0 ;; 124) echo 'corosync hangs'; exit 0 ;; *) exit 1 
 timeout 10 corosync-cmapctl totem. nodelist.node. || exit
 key=/etc/corosync/authkey
 if [ -e $key ]; then echo "key $(sha256sum <$key)"; fi
+set -- "$hrun_state"/owed/*corosync*
+if [ -e "$1" ] && [ $key -nt /run/corosync.pid ]; then echo 'key pending'; fi
 ! command -v perl >/dev/null || LC_ALL=C perl -e '` + loaded.CorosyncKey + `' $key /run/corosync.pid
 if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi`
 
