@@ -89,7 +89,8 @@ func (c configuration) Secrets() []sh.Secret {
 // Sample delegates to the wrapped task.
 func (c configuration) Sample() (before, after string) { return c.content().Sample() }
 
-var credential = lazyregexp.New(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:|^[ \t]*user[ \t].*?[ \t-]password[ \t]+['"]?)[^'"\n]*`)
+// credential takes a double quote within a word as part of the password.
+var credential = lazyregexp.New(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:|^[ \t]*user[ \t].*?[ \t-]password[ \t]+['"]?)(?:[^'"\n]|"+[^'"\s])*`)
 
 // Plan masks all passwords in the diff, because the old one may still be in use
 // elsewhere.

@@ -110,3 +110,12 @@ func TestInvalidMetricsAndErrorFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestPasswordWithADoubleQuoteIsMaskedWhole(t *testing.T) {
+	text, err := Proxy{Stats: Stats{Password: sh.NewSecret(`a""hunter2`), Metrics: true}}.Text()
+	must(t, err)
+	masked := credential().ReplaceAllString(text, "$1")
+	if strings.Count(text, "hunter2") != 2 || strings.Contains(masked, "hunter2") {
+		t.Errorf("want two passwords, both masked:\n%s", masked)
+	}
+}
