@@ -59,17 +59,22 @@ func (s *Analysis) leaders(t *project.Task, at guardedScope) ([]string, guardedS
 		return candidates, at
 	}
 	var hosts []string
-	seen := map[string]bool{}
+	hasLeader := map[string]bool{} // by outcome
 	for _, host := range candidates {
 		calls, known := s.describeCalls(host, t, at)
 		sure = sure && known
-		if !seen[calls] {
-			seen[calls] = true
+		if hasLeader[calls] {
+			continue
+		}
+		// A host that skips the include around the task cannot stand for the others.
+		_, arrives := s.judge(s.as(host), guardedScope{sc: at.sc, guards: at.settled()}, nil)
+		hasLeader[calls] = arrives
+		if arrives {
 			hosts = append(hosts, host)
 		}
 	}
 	switch {
-	case !sure || len(hosts) > 1:
+	case !sure || len(hasLeader) > 1:
 		return hosts, at.with(doubtful("the host that runs it for all does so", t.Place, theOtherHosts))
 	case slices.Contains(candidates, s.w.host):
 		return []string{s.w.host}, at
