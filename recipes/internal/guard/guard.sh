@@ -41,7 +41,7 @@ release() {
 }
 
 # corosync is needed while pacemaker is active, or has ended because corosync died.
-needed= stopped= unfinished= before=
+needed= stopped= unfinished= before= told= pid=
 while sleep 2; do
 	! stop_requested || stopped=yes
 	if [ -L /run/systemd/units/invocation:pacemaker.service ]; then
@@ -58,7 +58,12 @@ while sleep 2; do
 	fi
 	[ -n "$needed" ] || continue
 	if ! runs; then
-		[ -z "$stopped" ] && ! disabled corosync pacemaker || continue
+		[ -z "$stopped" ] || continue
+		if disabled corosync pacemaker; then
+			[ "$told" = "$pid." ] || echo 'corosync has died, but the cluster is disabled: this node keeps its VIPs until you start or stop pacemaker'
+			told=$pid.
+			continue
+		fi
 		echo 'corosync has died: starting it'
 		start
 	elif hangs; then

@@ -110,6 +110,13 @@ func TestGuard(t *testing.T) {
 	}
 }
 
+func TestGuardSaysOnceThatItStartsNoDisabledUnit(t *testing.T) {
+	out, _ := run(t, "each='at 2 && dies && boot=disabled'", Guard{}.program())
+	if strings.Count(out, "the cluster is disabled") != 1 {
+		t.Errorf("printed %q", out)
+	}
+}
+
 func TestAwake(t *testing.T) {
 	const found = "pacemaker-based\n"
 	for setup, want := range map[string]string{
