@@ -229,7 +229,7 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	}
 	err = callbacks.around(ctx, w, names, f.check, func() error { return w.run(ctx, f) })
 	if err != nil && !f.output.JSON() {
-		w.suggestRerun(in, f, err)
+		w.suggestRerun(ctx, in, f, err)
 	}
 	return err
 }

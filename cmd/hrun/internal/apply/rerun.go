@@ -1,16 +1,20 @@
 package apply
 
 import (
+	"context"
 	"errors"
 	"os"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,19 +22,20 @@ import (
 const longestLimit = 400
 
 // suggestRerun tells how to repeat a failed run without the hosts that have finished.
-func (w *work) suggestRerun(in *invocation.Invocation, f *applyFlags, err error) {
+func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *applyFlags, err error) {
 	hosts := unfinished(w.result, err)
 	outside := slices.ContainsFunc(hosts, func(host string) bool { return !w.Includes(host) })
-	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) {
+	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || remote.WorkerOf(ctx) != nil {
 		return
 	}
 	limit := limitFor(w.inv, hosts)
 	if limit == "" {
 		return
 	}
-	const lead = "to run again on only the hosts that did not finish"
+	const lead = "to run again on only the hosts that did not finish, if they need no results of the others"
 	command := in.CommandLine()
-	if isSensitive(in, command, f.inventory.Extra) {
+	partial := len(in.Config.Args) == 0 || remote.ClientOf(ctx) != nil // without the flags of the program around it
+	if partial || slices.ContainsFunc(command, isUncopyable) || isSensitive(in, command, f.inventory.Extra) {
 		_ = in.Note("%s, add to the command: --limit %s", lead, sh.Quote(limit))
 		return
 	}
@@ -38,10 +43,10 @@ func (w *work) suggestRerun(in *invocation.Invocation, f *applyFlags, err error)
 }
 
 // unfinished returns the sorted hosts that failed, were held back or were rolled back. It returns
-// nil if some error belongs to no host, since then any host may have work left.
+// nil if some error belongs to no host, since then any host may have work left, or asks for the whole run.
 func unfinished(result runner.Result, err error) (hosts []string) {
 	all, ok := errors.AsType[*runner.RunError](err)
-	if !ok {
+	if !ok || slices.ContainsFunc(all.Errors, asksForWholeRun) {
 		return nil
 	}
 	explained := 0
@@ -59,6 +64,17 @@ func unfinished(result runner.Result, err error) (hosts []string) {
 	}
 	slices.Sort(hosts)
 	return hosts
+}
+
+// asksForWholeRun reports whether a limit would contradict an error's hint, as for a change of a cluster.
+func asksForWholeRun(err error) bool {
+	var hinted tasks.Hinter
+	return errors.As(err, &hinted) && (strings.Contains(hinted.Hint(), "--limit") || strings.Contains(hinted.Hint(), "apply again"))
+}
+
+// isUncopyable reports whether an argument stands for a pipe, as <(command) does, or would not be printed as it is.
+func isUncopyable(arg string) bool {
+	return strings.Contains(arg, "/fd/") || strings.Contains(arg, "/dev/stdin") || strings.ContainsFunc(arg, unicode.IsControl)
 }
 
 // limitFor returns a value of --limit that selects exactly the sorted hosts, or "" if their
