@@ -132,8 +132,11 @@ func (h *Host) madeBy(w Work) func(map[any]any) (identity.Content, bool) {
 	}
 }
 
-// likelyWork returns what a branch adds for the usual results.
+// likelyWork returns what a branch adds for the usual results, or nothing if its function would keep them.
 func (h *Host) likelyWork(b *branch) (all identity.Content) {
+	if b.effects.Collects {
+		return all
+	}
 	defer func() { _ = recover() }() // the function may need real output
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
@@ -161,7 +164,7 @@ func (p *Play) hides() bool {
 func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []identity.Step) {
 	name := b.of.options.name
 	parsed, err := program.ParseResult(known[h.Name][name])
-	if err != nil || parsed.Skipped || parsed.Cut {
+	if err != nil || parsed.Skipped || parsed.Cut || b.effects.Once {
 		return nil
 	}
 	r, _ := resultOf(b.of, parsed)

@@ -65,7 +65,8 @@ type Play struct {
 	aside    *aside     // while a variant of a recipe is being built
 	given    secret.Set // secrets in parameters and variables
 
-	final bool // see [Play.RefuseUndo]
+	recipe Recipe // that is being built, as the run has got it
+	final  bool   // see [Play.RefuseUndo]
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
@@ -135,6 +136,7 @@ func (p *Play) build(rs []Recipe) error {
 		p.Unreachable = Unreachable{}
 		p.final = false
 		name, r := unwrap(r)
+		p.recipe = r
 		p.give(r)
 		if err := p.buildAudited(name, r); err != nil {
 			if !strings.HasSuffix(name, ".yml") && !strings.HasSuffix(name, ".yaml") { // a playbook's errors name their own file

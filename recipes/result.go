@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
 // Result is how a task has turned out. The zero value is a task that was in sync.
@@ -99,8 +100,8 @@ type branch struct {
 	source        Work // of the step
 	caller        program.Caller
 
-	pure   bool            // its source shows that it only adds work
-	setter *program.Setter // may be nil
+	effects captured.Effects
+	setter  *program.Setter // may be nil
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

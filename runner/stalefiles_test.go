@@ -186,3 +186,19 @@ func TestLocalFileThatIsOldOnPurpose(t *testing.T) {
 	source = file.Source{Text: source.Text}
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
+
+func TestLocalTreeThatGetsAnUnrelatedFile(t *testing.T) {
+	var read, literal file.Tree
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(read, literal) })
+	})
+	a.write("dist/app", "one")
+	read = file.Tree{Path: a.dir + "/out", Entries: recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))}
+	literal = file.Tree{Path: read.Path, Entries: []file.Entry{{Name: "app", Body: "one"}}}
+	a.write("dist/report.html", "")
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	if strings.Count(fmt.Sprint(result.Warnings), "uses the earlier ones") != 1 {
+		t.Errorf("warnings: %v", result.Warnings)
+	}
+}

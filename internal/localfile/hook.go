@@ -1,53 +1,45 @@
 package localfile
 
-import "unsafe"
-
 // Hook gives hrun the origins of an exported type that embeds it, without adding to that type's API.
-//
-// All hooks are equal, for == and for reflect.DeepEqual, so a value that was read equals the same literal.
-// Only a string can hold a pointer that both ignore: this one is empty, and its address is that of a reading.
-type Hook struct{ at string }
-
-type reading struct {
-	origins []Origin
-	within  *Listing // may be nil
+// Two readings of an unchanged path have equal hooks. To compare values from anywhere, use [Equal].
+type Hook struct {
+	file   Origin  // may be zero
+	within Listing // likewise
+	name   string  // in the listing
 }
 
-// NewHook returns a hook for the origins.
-func NewHook(origins ...Origin) Hook { return hookOf(&reading{origins: origins}) }
+// NewHook returns the hook for a single file.
+func NewHook(file Origin) Hook { return Hook{file: file} }
 
-func hookOf(r *reading) Hook { return Hook{unsafe.String((*byte)(unsafe.Pointer(r)), 0)} }
-
-// hooked returns nil for the zero value.
-func (h Hook) hooked() *reading { return (*reading)(unsafe.Pointer(unsafe.StringData(h.at))) }
+func (h Hook) hook() Hook { return h }
 
 func (h *Hook) setHook(to Hook) { *h = to }
 
 // Hooked is a struct that embeds a [Hook], next to other fields.
-type Hooked interface{ hooked() *reading }
+type Hooked interface{ hook() Hook }
 
 // Set replaces the hook of a struct in another package.
 func Set(v interface{ setHook(Hook) }, to Hook) { v.setHook(to) }
 
-// OriginsOf returns the origins of the values, each once. A [Listing] is one of them only if all its entries
+// FileOf returns the file that a value was read from, or zero.
+func FileOf(v Hooked) Origin { return v.hook().file }
+
+// OriginsOf returns the origins of the values. A [Listing] is one of them only if all its entries
 // are there, since a program that has picked some may not want a new one either.
 func OriginsOf[T Hooked](values ...T) (all []Origin) {
-	seen, listed, count := map[*reading]bool{nil: true}, map[Origin]bool{}, map[*Listing]int{}
+	seen, count := map[Hook]bool{{}: true}, map[Listing]int{}
 	for _, v := range values {
-		r := v.hooked()
-		if seen[r] {
+		h := v.hook()
+		if seen[h] {
 			continue
 		}
-		seen[r] = true
-		for _, o := range r.origins {
-			if !listed[o] {
-				listed[o] = true
-				all = append(all, o)
-			}
+		seen[h] = true
+		if h.file.Path != "" && !isIncidental(h.name) {
+			all = append(all, h.file)
 		}
-		count[r.within]++
-		if r.within != nil && count[r.within] == r.within.size {
-			all = append(all, r.within.Origin)
+		count[h.within]++
+		if count[h.within] == h.within.size {
+			all = append(all, h.within.Origin)
 		}
 	}
 	return all

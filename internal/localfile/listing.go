@@ -6,10 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Listing is what a directory holds, at any depth. Its digest covers the names, the types, the targets of
-// links and which files are executable, but no file's content.
+// links and which files are executable, but no file's content, and nothing that is incidental.
 type Listing struct {
 	Origin
 	size int
@@ -26,6 +27,10 @@ func List(dir string) (*Listing, error) {
 		if err != nil || name == "." {
 			return err
 		}
+		size++
+		if isIncidental(name) {
+			return nil
+		}
 		info, err := d.Info()
 		if err != nil {
 			return err
@@ -34,14 +39,13 @@ func List(dir string) (*Listing, error) {
 		if d.Type() == fs.ModeSymlink {
 			target, err = fs.ReadLink(fsys, name)
 		}
-		size++
 		_, _ = fmt.Fprintf(sum, "%q %d %q\n", name, info.Mode()&(fs.ModeType|0o100), target) // writing to a hash never fails
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &Listing{Origin{dir, fmt.Sprintf("%x", sum.Sum(nil))}, size}, nil
+	return &Listing{Origin{dir, fmt.Sprintf("%x", sum.Sum(nil)), true}, size}, nil
 }
 
 // ListFS returns nil unless the file system is a local directory that can be read.
@@ -65,14 +69,36 @@ func (l *Listing) Hook(name, body string) Hook {
 	if l == nil {
 		return Hook{}
 	}
-	r, path := &reading{within: l}, filepath.Join(l.Path, name)
+	h, path := Hook{within: *l, name: name}, filepath.Join(l.Path, name)
 	info, err := os.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() != int64(len(body)) {
-		return hookOf(r)
+		return h
 	}
 	held, err := os.ReadFile(path)
 	if err == nil && string(held) == body {
-		r.origins = []Origin{{path, fmt.Sprintf("%x", sha256.Sum256(held))}}
+		h.file = Origin{Path: path, SHA256: fmt.Sprintf("%x", sha256.Sum256(held))}
 	}
-	return hookOf(r)
+	return h
+}
+
+// WholeHook is for an entry of a directory that several tasks send, so that none has all its entries.
+// The listing may be nil, and the file zero.
+func (l *Listing) WholeHook(name string, file Origin) Hook {
+	if l == nil {
+		return NewHook(file)
+	}
+	return Hook{file, Listing{l.Origin, 1}, name}
+}
+
+// isIncidental reports whether an entry is one that editors, git or tee write while the user waits for a run.
+func isIncidental(name string) bool {
+	for part := range strings.SplitSeq(name, "/") {
+		for _, pattern := range []string{".git", ".idea", ".DS_Store", ".*.sw?", ".#*", "#*#", "*~"} {
+			matches, _ := filepath.Match(pattern, part) // the patterns are valid
+			if matches {
+				return true
+			}
+		}
+	}
+	return strings.HasSuffix(name, ".log")
 }

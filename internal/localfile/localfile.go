@@ -9,8 +9,11 @@ import (
 	"sync"
 )
 
-// Origin is a path and what was read from it. For a directory, that is its [Listing].
-type Origin struct{ Path, SHA256 string }
+// Origin is a path and what was read from it.
+type Origin struct {
+	Path, SHA256 string
+	Directory    bool // the digest is that of a [Listing]
+}
 
 // Digests reads a file only once as long as its metadata stay the same, however many hosts ask.
 // It is safe for concurrent use.

@@ -1,14 +1,19 @@
 package localfile_test
 
 import (
+	"encoding/gob"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"reflect"
-	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -29,14 +34,56 @@ func TestWhatWasReadEqualsALiteral(t *testing.T) {
 		must(t, err)
 		entries, err := file.Entries(os.DirFS(dir))
 		must(t, err)
+		again, err := file.Local(dir + "/a")
+		must(t, err)
+		entriesAgain, err := file.Entries(os.DirFS(dir))
+		must(t, err)
+		if again != source || !slices.Equal(entries, entriesAgain) {
+			t.Error("two readings differ")
+		}
 		for read, literal := range map[localfile.Hooked]localfile.Hooked{source: file.Source{Text: text}, entries[0]: file.Entry{Name: "a", Body: text}} {
-			if read != literal || !reflect.DeepEqual(read, literal) {
+			if !localfile.Equal(read, literal) || cmp.Diff(read, literal) != "" || encoded(t, read) != encoded(t, literal) {
 				t.Errorf("%#v differs from its literal", read)
 			}
-			runtime.GC()
 			origins := localfile.OriginsOf(read)
 			if len(origins) == 0 || origins[0].Path != dir+"/a" || localfile.OriginsOf(literal) != nil {
 				t.Errorf("%#v is from %v, and its literal from %v", read, origins, localfile.OriginsOf(literal))
+			}
+		}
+	}
+}
+
+func encoded(t *testing.T, v any) string {
+	var all strings.Builder
+	must(t, json.NewEncoder(&all).Encode(v))
+	must(t, gob.NewEncoder(&all).Encode(v))
+	return all.String() + fmt.Sprintf("%v %+[1]v %#[1]v", v)
+}
+
+func TestOnlyExportedFieldsArePrinted(t *testing.T) {
+	got := fmt.Sprintf("%v %#[1]v %v", file.Entry{Name: "a", Body: "b"}, file.Source{Text: "c"})
+	want := `{a ---------- b } file.Entry{Name:"a", Mode:0x0, Body:"b", Target:""} {c ` + fmt.Sprint(file.Source{}.File) + "}"
+	if got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestEqualIgnoresOnlyHooks(t *testing.T) {
+	type node struct {
+		hooks  []localfile.Hook
+		values map[string]any
+		self   *node
+	}
+	from := func(path string, v any) *node {
+		n := &node{hooks: []localfile.Hook{localfile.NewHook(localfile.Origin{Path: path})}, values: map[string]any{"v": v}}
+		n.self = n
+		return n
+	}
+	all := []any{nil, 1, "1", new(1), new(1), new(2), []int(nil), []int{}, []int{1}, []int{1, 2}, map[int]any{1: nil}, map[int]any{2: nil}, must}
+	for _, a := range all {
+		for _, b := range all {
+			if localfile.Equal(from("a", a), from("b", b)) != reflect.DeepEqual(a, b) {
+				t.Errorf("wrong for %#v and %#v", a, b)
 			}
 		}
 	}
@@ -49,6 +96,7 @@ func TestChangesOfADirectory(t *testing.T) {
 	}{
 		"same content": {func(d string) error { return os.WriteFile(d+"/sub/a", []byte("one"), 0) }, false},
 		"private":      {func(d string) error { return os.Chmod(d+"/sub/a", 0o600) }, false},
+		"swap file":    {func(d string) error { return os.WriteFile(d+"/sub/.a.swp", nil, 0o644) }, false},
 		"gone":         {os.RemoveAll, false},
 		"emptied":      {func(d string) error { return errors.Join(os.RemoveAll(d), os.Mkdir(d, 0o755)) }, false},
 		"content":      {func(d string) error { return os.WriteFile(d+"/sub/a", []byte("two"), 0) }, true},

@@ -35,15 +35,12 @@ type entry struct {
 }
 
 // hook lets the entry's task fail if the local files have changed since.
-func (e entry) hook() localfile.Hook {
-	origins := localfile.OriginsOf(e.source)
+func (e entry) hook(name string) localfile.Hook {
+	from := localfile.FileOf(e.source)
 	if large := e.source.File; large.Path != "" {
-		origins = append(origins, localfile.Origin{Path: large.Path, SHA256: large.SHA256})
+		from = localfile.Origin{Path: large.Path, SHA256: large.SHA256}
 	}
-	if e.within != nil {
-		origins = append(origins, e.within.Origin)
-	}
-	return localfile.NewHook(origins...)
+	return e.within.WholeHook(name, from)
 }
 
 // contentsFor reads the local files once for all hosts of an architecture.
@@ -156,12 +153,12 @@ func (c contents) tasks(dir string) []tasks.Task {
 		e := c.entries[name]
 		if e.source.File.Path == "" {
 			small := file.Entry{Name: name, Mode: e.mode, Body: e.source.Text, Target: e.target}
-			localfile.Set(&small, e.hook())
+			localfile.Set(&small, e.hook(name))
 			tree.Entries = append(tree.Entries, small)
 			continue
 		}
 		task := file.Upload{Path: dir + "/" + name, Source: e.source, Mode: e.mode, Owner: root}
-		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256, Hook: e.hook()})
+		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256, Hook: e.hook(name)})
 	}
 	return append([]tasks.Task{tree}, uploads...)
 }

@@ -47,13 +47,14 @@ func TestStepsHaveTheLineOfTheRecipe(t *testing.T) {
 }
 
 func TestDirectoryThatChangesDuringTheRun(t *testing.T) {
-	for _, name := range []string{"page", "new page"} {
+	for name, stale := range map[string]bool{"page": true, "report": false, "run.log": false} {
 		s := site{t.TempDir()}
 		s.write(t, "page", 1)
+		s.write(t, "run.log", 1)
 		world := recipestest.Simulate(t, s.play(t))
 		s.write(t, name, 2)
 		got := world.Apply()
-		if !strings.Contains(got, "is out of date") {
+		if strings.Contains(got, "is out of date") != stale {
 			t.Errorf("after writing %s:\n%s", name, got)
 		}
 	}

@@ -26,7 +26,6 @@ type Entry struct {
 	Body   string `hrun:"verbatim"` // file content, at most 1 MiB
 	Target string `hrun:"verbatim"` // link target
 
-	//lint:ignore U1000 package localfile calls its unexported methods
 	readFrom `definition:"-" digest:"-"`
 }
 
@@ -36,8 +35,8 @@ type Entry struct {
 // local user and umask. It returns an error for files over 1 MiB, and for
 // anything that is not a file, directory or link.
 //
-// If the entries are from a local directory, a [Tree] fails if that has changed
-// by the time that it is reached.
+// If the entries are from a local directory, a [Tree] fails if one of its files
+// has changed by the time that it is reached, or a step has added or removed one.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
 	local := localfile.ListFS(fsys)

@@ -25,12 +25,8 @@ type Source struct {
 	Text string       `hrun:"verbatim"` // the body itself
 	File tasks.Upload `hrun:"verbatim"` // a local file that holds it
 
-	//lint:ignore U1000 package localfile calls its unexported method
 	readFrom `definition:"-" digest:"-"`
 }
-
-// readFrom has the local file that a value was read from. Comparisons ignore it.
-type readFrom = localfile.Hook
 
 // Local returns a Source for a file on the control node. Relative paths are
 // resolved against the working directory. Files up to 1 MiB are embedded in the

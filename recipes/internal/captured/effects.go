@@ -1,6 +1,8 @@
 package captured
 
 import (
+	"bytes"
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -12,37 +14,72 @@ import (
 type Effects struct {
 	None bool
 
-	// Field names something that it sets, and that other functions can reach: a field, an element, what a
+	// Collects says that it may keep its result beyond the build, so a made-up one would reach the program.
+	Collects bool
+
+	// Once says that it appends or counts, and that no new build needs it to do so again.
+	Once bool
+
+	// OnceIn names a type of recipe, or is empty. Once also holds if all builds have the same value of that type.
+	OnceIn string
+
+	// Field names something that it sets, and that the build seems to read: a field, an element, what a
 	// pointer points to, or a variable of the package. It may be empty.
 	Field string
-
-	// Repeatable says that hrun may call it again to see whether the build reads Field: either that
-	// changes nothing, unlike appending or printing, or code of the build uses that name.
-	Repeatable bool
 }
 
 // FindEffects returns the effects of the functions in a file, by the line of the call of After.
-func FindEffects(source []byte) map[int]Effects {
+// Siblings returns the other files of its package.
+func FindEffects(source []byte, siblings func() [][]byte) map[int]Effects {
 	lines := token.NewFileSet()
 	file, err := parser.ParseFile(lines, "", source, parser.SkipObjectResolution)
 	if err != nil { // it has been edited since it was compiled
 		return nil
 	}
-	found, inBuild := map[int]Effects{}, namesInBuild(file)
-	for _, declaration := range file.Decls {
-		for n := range ast.Preorder(declaration) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || nameOf(call.Fun) != "After" || len(call.Args) != 2 {
-				continue
-			}
-			if f := functionOf(call.Args[1], file); f != nil {
-				b := body{own: declaredIn(f), around: declaredIn(declaration)}
-				b.read(f)
-				found[lines.Position(call.Lparen).Line] = b.effects(inBuild)
-			}
+	bodies := map[int]*body{}
+	var targets []target
+	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || nameOf(call.Fun) != "After" || len(call.Args) != 2 {
+			return true
 		}
+		if f := functionOf(call.Args[1], file); f != nil {
+			b := readBody(f, around)
+			bodies[lines.Position(call.Lparen).Line] = b
+			targets = append(targets, b.targets...)
+		}
+		return true
+	})
+	var build, run uses
+	if len(targets) > 0 {
+		files := append(filesWith(targets, siblings()), file)
+		build = usesOf(files, builds)
+		run = usesOf(files, func(f *ast.FuncType) bool { return f == nil || builds(f) || takes(f, "Host") || returns(f, "Resolved") })
+	}
+	found := map[int]Effects{}
+	for line, b := range bodies {
+		found[line] = b.effects(build, run)
 	}
 	return found
+}
+
+func returns(f *ast.FuncType, typeName string) bool {
+	return f.Results.NumFields() > 0 && nameOf(f.Results.List[0].Type) == typeName
+}
+
+// filesWith parses the sources that have the name of a target, or a recipe.
+func filesWith(targets []target, sources [][]byte) (files []*ast.File) {
+	for _, source := range sources {
+		named := slices.ContainsFunc(targets, func(t target) bool { return bytes.Contains(source, []byte(t.name)) })
+		if !named && !bytes.Contains(source, []byte(") Build(")) {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
+		if err == nil {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // functionOf returns a literal itself, the only function or method of that name in the file, or nil.
@@ -64,87 +101,147 @@ func functionOf(e ast.Expr, file *ast.File) *ast.FuncLit {
 
 // body is what one function does with the names from outside it.
 type body struct {
-	own, around map[string]bool // declared in it, and in the declaration that it is part of
+	own, ofBuild map[string]bool // declared in it, and in the recipe or role around it
+	recipe       string          // the receiver, if it is part of a method Build on a pointer
+	recipeType   string
 
-	fields []string
-	sets   bool // anything
-	addsUp bool // a second call may do more than the first
+	targets   []target
+	setsLocal bool // a variable of the build, which [Find] judges
+	usesHost  bool
+	acts      bool // it has a statement without the host
 }
 
-func (b *body) read(f *ast.FuncLit) {
+// target is something that a function sets, and that may outlive the build.
+type target struct {
+	place
+	addsUp bool // the new value depends on the old one
+	shared bool // it is a variable from outside the build, or part of the recipe
+}
+
+func readBody(f *ast.FuncLit, around []ast.Node) *body {
+	b := &body{own: declaredIn(f), ofBuild: declaredIn(buildAround(around))}
+	b.recipe, b.recipeType = recipeOf(around[1])
+	hosts := hostsIn(f, around[1])
+	b.usesHost = usesAny(f.Body, hosts)
 	for n := range ast.Preorder(f.Body) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
-			for _, target := range n.Lhs {
-				b.set(target)
-				_, name := endsOf(target)
-				usesOld := n.Tok != token.ASSIGN || slices.ContainsFunc(n.Rhs, func(e ast.Expr) bool { return mentions(e, name) })
-				b.addsUp = b.addsUp || usesOld && b.isOuter(target)
+			for _, e := range n.Lhs {
+				b.set(e, n.Tok != token.ASSIGN || slices.ContainsFunc(n.Rhs, func(value ast.Expr) bool { return mentions(value, placeOf(e)) }))
 			}
 		case *ast.UnaryExpr: // as for json.Unmarshal
 			if n.Op == token.AND {
-				b.set(n.X)
+				b.set(n.X, false)
 			}
 		case *ast.IncDecStmt:
-			b.addsUp = b.addsUp || b.isOuter(n.X)
+			b.set(n.X, true)
 		case *ast.SendStmt:
-			b.addsUp = true
-		case *ast.ExprStmt: // without the host, it adds no work
-			b.addsUp = b.addsUp || !mentions(n, firstParameter(f))
+			b.set(n.Chan, true)
+		case *ast.ExprStmt:
+			b.acts = b.acts || !usesAny(n, hosts)
+		case *ast.CallExpr:
+			local, plain := n.Fun.(*ast.Ident)
+			b.usesHost = b.usesHost || plain && b.ofBuild[local.Name] // a closure may have it
 		}
 	}
+	return b
 }
 
-func (b *body) isOuter(e ast.Expr) bool {
-	root, _ := endsOf(e)
-	return root != "" && root != "_" && !b.own[root]
-}
-
-func (b *body) set(target ast.Expr) {
-	if !b.isOuter(target) {
-		return
-	}
-	b.sets = true
-	_, name := endsOf(target)
-	if _, plain := target.(*ast.Ident); !plain || !b.around[name] { // Find judges a local variable
-		b.fields = append(b.fields, name)
+func (b *body) set(e ast.Expr, addsUp bool) {
+	root := rootOf(e)
+	_, plain := e.(*ast.Ident)
+	switch {
+	case root == "" || root == "_" || b.own[root]:
+	case plain && b.ofBuild[root]:
+		b.setsLocal = true
+	default:
+		b.targets = append(b.targets, target{placeOf(e), addsUp, plain || root == b.recipe})
 	}
 }
 
-func (b *body) effects(inBuild map[string]bool) Effects {
-	if len(b.fields) == 0 {
-		return Effects{None: !b.sets && !b.addsUp}
+// effects takes the uses by the build, and by all of a recipe's code.
+func (b *body) effects(build, run uses) Effects {
+	if len(b.targets) == 0 {
+		return Effects{None: !b.setsLocal && !b.acts, Collects: b.acts && !b.setsLocal && !b.usesHost}
 	}
-	used := slices.IndexFunc(b.fields, func(name string) bool { return inBuild[name] })
-	return Effects{Field: b.fields[max(used, 0)], Repeatable: used >= 0 || !b.addsUp}
+	addsUp := slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp })
+	e := Effects{Collects: true, Once: addsUp && !b.setsLocal}
+
+	// Another build may reset what the program has collected, and another call may add to it.
+	harmless := len(build.assigns) == 0 && !addsUp && !b.acts
+	if e.Once {
+		e.OnceIn = b.recipeType
+	}
+	for _, t := range b.targets {
+		if build.reads[t.place] || harmless && build.mayRead(t.place) {
+			e.Field = cmp.Or(e.Field, t.name)
+		}
+		survives := t.shared && !build.assigns[t.name] && !build.assigns[t.holder]
+		if !run.mayRead(t.place) {
+			continue
+		}
+		e.Once = e.Once && survives && t.holder == ""
+		if !survives {
+			e.OnceIn = ""
+		}
+	}
+	return e
 }
 
-// endsOf returns "s" and "tokens" for an expression such as s.tokens[key].
-func endsOf(e ast.Expr) (root, last string) {
+// rootOf returns "s" for an expression such as s.tokens[key].
+func rootOf(e ast.Expr) string {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
-		return e.Name, e.Name
+		return e.Name
 	case *ast.SelectorExpr:
-		root, _ = endsOf(e.X)
-		return root, e.Sel.Name
+		return rootOf(e.X)
 	case *ast.StarExpr:
-		return endsOf(e.X)
+		return rootOf(e.X)
 	case *ast.IndexExpr:
-		return endsOf(e.X)
-	}
-	return "", ""
-}
-
-func firstParameter(f *ast.FuncLit) string {
-	if all := f.Type.Params.List; len(all) > 0 && len(all[0].Names) > 0 {
-		return all[0].Names[0].Name
+		return rootOf(e.X)
 	}
 	return ""
 }
 
-func mentions(code ast.Node, name string) bool {
+func recipeOf(declaration ast.Node) (name, typeName string) {
+	f, ok := declaration.(*ast.FuncDecl)
+	if !ok || f.Name.Name != "Build" || f.Recv.NumFields() != 1 {
+		return "", ""
+	}
+	receiver := f.Recv.List[0]
+	if _, pointer := receiver.Type.(*ast.StarExpr); !pointer || len(receiver.Names) == 0 {
+		return "", ""
+	}
+	return receiver.Names[0].Name, nameOf(receiver.Type)
+}
+
+// hostsIn returns the names of the parameters that are hosts.
+func hostsIn(code ...ast.Node) (names []string) {
+	for _, part := range code {
+		for n := range ast.Preorder(part) {
+			if f, ok := n.(*ast.Field); ok && nameOf(f.Type) == "Host" && len(f.Names) > 0 {
+				names = append(names, f.Names[0].Name)
+			}
+		}
+	}
+	return names
+}
+
+// usesAny reports whether code has one of the hosts for more than its name.
+func usesAny(code ast.Node, hosts []string) (found bool) {
+	ast.Inspect(code, func(n ast.Node) bool {
+		if id, ok := n.(*ast.Ident); ok && slices.Contains(hosts, id.Name) {
+			found = true
+		}
+		field, ok := n.(*ast.SelectorExpr)
+		return !ok || field.Sel.Name != "Name"
+	})
+	return found
+}
+
+func mentions(code ast.Node, p place) bool {
 	for n := range ast.Preorder(code) {
-		if id, ok := n.(*ast.Ident); ok && id.Name == name {
+		if e, ok := n.(ast.Expr); ok && placeOf(e) == p {
 			return true
 		}
 	}
@@ -174,17 +271,4 @@ func declares(parent ast.Node, id *ast.Ident) bool {
 		return p.Tok == token.DEFINE && p.X != id
 	}
 	return false
-}
-
-// namesInBuild returns those in the functions that take a play or a host, but no result.
-func namesInBuild(file *ast.File) map[string]bool {
-	names := map[string]bool{}
-	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok {
-			_, scope := timeOf(around)
-			names[id.Name] = names[id.Name] || builds(scope)
-		}
-		return true
-	})
-	return names
 }

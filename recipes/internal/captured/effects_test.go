@@ -7,23 +7,39 @@ import (
 )
 
 func TestFindEffects(t *testing.T) {
-	for code, want := range map[string]captured.Effects{
-		`h.Do(&T{s.v}); install(h)`:  {None: true},
-		`t := T{}; t.v = 1; _ = t`:   {None: true},
-		`local = r.Stdout`:           {},
-		`s.mark()`:                   {},
-		`s.used++`:                   {},
-		`global = r.Stdout`:          {Field: "global", Repeatable: true},
-		`*local = r.Stdout`:          {Field: "local", Repeatable: true},
-		`s.m[h.Name] = r.Stdout`:     {Field: "m", Repeatable: true},
-		`return parse(r, &s.v)`:      {Field: "v", Repeatable: true},
-		`s.used = append(s.used, r)`: {Field: "used", Repeatable: true},
-		`s.log = append(s.log, r)`:   {Field: "log"},
-		`s.v = r; fmt.Println(r)`:    {Field: "v"},
+	collects, once := captured.Effects{Collects: true}, captured.Effects{Collects: true, Once: true, OnceIn: "S"}
+	read := captured.Effects{Collects: true, Field: "v"}
+	for _, c := range []struct {
+		after, build, sibling string
+		want                  captured.Effects
+	}{
+		{after: `h.Do(&T{s.v}); install(h)`, want: captured.Effects{None: true}},
+		{after: `t := T{}; t.v = 1; _ = t`, want: captured.Effects{None: true}},
+		{after: `local = r.Stdout`, build: `var local string`},
+		{after: `log.Print(r); install(h)`},
+		{after: `s.record(h.Name, r)`, want: collects},
+		{after: `s.v++`, want: once},
+		{after: `s.v <- r`, want: once},
+		{after: `v = r.Stdout`, build: `use(v)`, want: read},
+		{after: `*v = r.Stdout`, build: `use(*v)`, want: read},
+		{after: `return parse(r, &s.v)`, build: `use(s.v)`, want: read},
+		{after: `s.v[h.Name] = r`, build: `s.v = M{}; use(s.v["a"])`, want: read},
+		{after: `s.v[h.Name] = r`, build: `s.v = M{}; fill(s.v)`, want: collects},
+		{after: `s.v[h.Name] = r`, build: `clear(s.v); h.Debug("", len(s.v))`, want: collects},
+		{after: `s.v = r`, sibling: `func main() { print(s.v) }`, want: collects},
+		{after: `s.v = r`, sibling: `func (o *O) On(h *Host) { use(o.v) }`, want: read},
+		{after: `s.v = r`, build: `use(s.text())`, sibling: `func (s *S) text() T { return s.v }`, want: read},
+		{after: `s.V = r`, build: `files.Render(text, s)`, want: captured.Effects{Collects: true, Field: "V"}},
+		{after: `s.report.v = r`, build: `s.report = &R{}; use(s.v)`, want: collects},
+		{after: `s.v = append(s.v, r)`, build: `if s.v != nil { s.v = s.v[:0] }`, want: once},
+		{after: `s.v = append(s.v, r)`, build: `s.v = nil; use(s.v)`, want: read},
+		{after: `s.v = append(s.v, r)`, build: `use(s.v)`, want: captured.Effects{Collects: true, OnceIn: "S", Field: "v"}},
 	} {
-		got, found := captured.FindEffects([]byte("package p; func (s *S) On(h *Host) { local := s.used; h.After(step, func(h *Host, r Result) {" + code + "}) }"))[1]
-		if !found || got != want {
-			t.Errorf("%s: %+v, want %+v", code, got, want)
+		source := "package p; func (s *S) Build(p *Play) { " + c.build + "; h.After(step, func(h *Host, r Result) {" + c.after + "}) }"
+		siblings := func() [][]byte { return [][]byte{[]byte("package p; " + c.sibling)} }
+		got, found := captured.FindEffects([]byte(source), siblings)[1]
+		if !found || got != c.want {
+			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }

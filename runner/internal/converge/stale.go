@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localfile"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -67,11 +68,11 @@ func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
 // staleError says that a local path of the task has changed, or is nil. A rollback may want the old
 // content, and a large file is verified while it is sent.
 func (p plan) staleError() error {
-	origins, known := originsOf(p.item.task), &p.item.host.fleet.origins
+	origins := originsOf(p.item.task)
 	if len(origins) == 0 || p.skipped || p.item.cleansUp || p.change.Upload() != nil {
 		return nil
 	}
-	i := slices.IndexFunc(origins, func(o localfile.Origin) bool { return !known.reused[o] && known.digests.Changed(o) })
+	i := slices.IndexFunc(origins, p.item.host.fleet.refuses)
 	if i < 0 {
 		return nil
 	}
@@ -81,6 +82,19 @@ func (p plan) staleError() error {
 	}
 	return &tasks.FinalError{Err: fmt.Errorf("the task is out of date: %s has changed since the recipe read it; "+
 		"run again, or read it in a later stage or in Host.After; to send the old content, %s", origins[i].Path, onPurpose)}
+}
+
+// refuses reports whether a path has changed so that its task must fail. It only warns if a directory has other
+// entries that no step can have made, since those are often unrelated, like a report or a saved plan.
+func (f *Fleet) refuses(o localfile.Origin) bool {
+	if f.origins.reused[o] || !f.origins.digests.Changed(o) {
+		return false
+	}
+	if o.Directory && (f.cfg.Check || f.local.count.Load() == 0) {
+		f.cfg.Events.Warn(warning.LocalFile.Labelf("the entries of %s have changed since the recipe read them; this run uses the earlier ones", o.Path))
+		return false
+	}
+	return true
 }
 
 // mayBeStaleAfter reports whether the task has to wait until the plans are applied.

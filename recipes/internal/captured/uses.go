@@ -1,0 +1,153 @@
+package captured
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+	"strings"
+)
+
+// place is a variable or a field, by its names. For s.tokens[key], those are "s" and "tokens".
+type place struct {
+	holder, name string
+	inside       bool // an element of it, or what it points to
+}
+
+func placeOf(e ast.Expr) (p place) {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		p.name = e.Name
+	case *ast.SelectorExpr:
+		p = place{holder: placeOf(e.X).name, name: e.Sel.Name}
+	case *ast.StarExpr:
+		p = placeOf(e.X)
+		p.inside = true
+	case *ast.IndexExpr:
+		p = placeOf(e.X)
+		p.inside = true
+	}
+	return p
+}
+
+func (p place) anyHolder() place { return place{name: p.name, inside: p.inside} }
+
+// uses is what some functions do with places, including the functions that they call.
+type uses struct {
+	reads    map[place]bool  // each also without its holder
+	rendered map[string]bool // the names that a template or an encoder gets
+	assigns  map[string]bool // the names of those that may outlive the function
+}
+
+func (u uses) mayRead(p place) bool {
+	return u.reads[p.anyHolder()] || p.holder != "" && u.rendered[p.holder] && token.IsExported(p.name)
+}
+
+// usesOf returns the uses by the functions that are selected. The argument is nil for a literal in a call of After.
+func usesOf(files []*ast.File, selected func(*ast.FuncType) bool) uses {
+	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}}
+	called := map[string]bool{}
+	for known := -1; known < len(called); {
+		known = len(called)
+		for _, file := range files {
+			ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
+				after, scope := timeOf(around)
+				if scope == nil && !after.IsValid() {
+					return true
+				}
+				f, declared := around[1].(*ast.FuncDecl)
+				isCalled := declared && f.Type == scope && called[f.Name.Name]
+				if !selected(scope) && !isCalled {
+					return true
+				}
+				if call, ok := n.(*ast.CallExpr); ok {
+					called[nameOf(call.Fun)] = true
+				}
+				return u.note(n, around)
+			})
+		}
+	}
+	return u
+}
+
+// note reports whether the parts of the node count too.
+func (u uses) note(n ast.Node, around []ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.Field:
+		return false
+	case *ast.CallExpr:
+		name := nameOf(n.Fun)
+		if len(n.Args) > 0 && (name == "clear" || name == "delete") {
+			u.assigns[placeOf(n.Args[0]).name] = true
+			return false
+		}
+		return name != "Debug" // it changes no host
+	case *ast.Ident, *ast.SelectorExpr, *ast.StarExpr, *ast.IndexExpr:
+		u.notePlace(n.(ast.Expr), around)
+	}
+	return true
+}
+
+func (u uses) notePlace(e ast.Expr, around []ast.Node) {
+	p, reads := placeOf(e), true
+	switch parent := around[len(around)-1].(type) {
+	case *ast.SelectorExpr:
+		reads = parent.Sel != e
+	case *ast.IndexExpr: // that is the place
+		reads = parent.X != e
+	case *ast.StarExpr:
+		reads = false
+	case *ast.KeyValueExpr:
+		reads = parent.Key != e
+	case *ast.UnaryExpr:
+		reads = parent.Op != token.AND
+	case *ast.BinaryExpr:
+		reads = nameOf(parent.Y) != "nil"
+	case *ast.RangeStmt:
+		p.inside = true
+	case *ast.CallExpr:
+		// Any other function may get a map in order to fill it.
+		p.inside = p.inside || slices.Contains([]string{"len", "maps", "slices", "strings", "fmt", "json"}, rootOf(parent.Fun)) || renders(parent)
+		u.rendered[p.name] = u.rendered[p.name] || renders(parent)
+	}
+	for _, n := range slices.Backward(around) {
+		if _, ok := n.(*ast.BlockStmt); ok {
+			break
+		}
+		if s, ok := n.(*ast.AssignStmt); ok {
+			if slices.Contains(s.Lhs, e) && s.Tok != token.DEFINE && !isLocal(e, around) {
+				u.assigns[p.name] = true
+			}
+			same := func(target ast.Expr) bool { return placeOf(target) == placeOf(e) } // as in list = list[:0]
+			reads = reads && e.Pos() > s.TokPos && !slices.ContainsFunc(s.Lhs, same)
+		}
+	}
+	if reads {
+		for _, read := range []place{p, {holder: p.holder, name: p.name}} {
+			u.reads[read] = true
+			u.reads[read.anyHolder()] = true
+		}
+	}
+}
+
+func renders(call *ast.CallExpr) bool {
+	return slices.ContainsFunc([]string{"Render", "Marshal", "Execute"}, func(verb string) bool { return strings.HasPrefix(nameOf(call.Fun), verb) })
+}
+
+// isLocal reports whether an expression is a variable that each build declares anew.
+func isLocal(e ast.Expr, around []ast.Node) bool {
+	id, plain := e.(*ast.Ident)
+	return plain && (id.Name == "_" || declaredIn(buildAround(around))[id.Name])
+}
+
+// buildAround returns the outermost recipe or role on a path from a file, or else the top-level declaration.
+func buildAround(around []ast.Node) ast.Node {
+	if f, ok := around[1].(*ast.FuncDecl); ok && builds(f.Type) {
+		return f
+	}
+	for _, n := range around {
+		if f, ok := n.(*ast.FuncLit); ok && builds(f.Type) {
+			return f
+		}
+	}
+	return around[1]
+}

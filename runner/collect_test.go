@@ -1,0 +1,95 @@
+package runner_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// survey keeps results for the program.
+type survey struct {
+	resets, changes, asks bool
+
+	byHost map[string]string
+	all    []string
+}
+
+func (s *survey) Build(p *recipes.Play) error {
+	if s.resets || s.byHost == nil {
+		s.byHost, s.all = map[string]string{}, nil
+	}
+	var step recipes.Step
+	p.Stage("read", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		step = h.Task(command.Read{Name: "version", Script: "printf 1.2"})
+		h.After(step, func(h *recipes.Host, r recipes.Result) error {
+			s.byHost[h.Name] = r.Stdout
+			if r.Stdout != "" { // not a result that is only expected
+				s.all = append(s.all, r.Stdout)
+			}
+			return nil
+		})
+		return nil
+	}))
+	if s.asks {
+		if _, known := p.Result(step); !known {
+			return nil
+		}
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		if s.changes {
+			h.Do(command.Run{Name: "change", Script: "true"})
+		}
+		h.Do(command.Read{Name: "last", Script: "true"})
+		return nil
+	}))
+}
+
+func TestAfterCollectsResultsForTheProgram(t *testing.T) {
+	t.Parallel()
+	for _, s := range []*survey{{}, {resets: true}, {changes: true}, {asks: true}} {
+		_, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), s)
+		if err != nil || fmt.Sprint(s.byHost, s.all) != "map[web:1.2] [1.2]" {
+			t.Errorf("%+v, error: %v", s, err)
+		}
+	}
+}
+
+// roster uses a list after the result that has filled it.
+type roster struct{ members []string }
+
+func (s *roster) Build(p *recipes.Play) error {
+	var step recipes.Step
+	p.Stage("read", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		step = h.Task(command.Read{Name: "member", Script: "echo a"})
+		h.After(step, func(_ *recipes.Host, r recipes.Result) error {
+			s.members = append(s.members, strings.Fields(r.Stdout)...)
+			return nil
+		})
+		return nil
+	}))
+	if _, known := p.Result(step); !known {
+		return nil
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(command.Read{Name: "use", Script: sh.Cmd("test", strings.Join(s.members, ","), "=", "a")})
+		return nil
+	}))
+}
+
+func TestAfterFillsAListOfTheRecipeOnce(t *testing.T) {
+	t.Parallel()
+	client := runner.New(clientHosts(t, "web"), runner.Options{})
+	_, err := client.Apply(t.Context(), &roster{})
+	if err != nil {
+		t.Error(err)
+	}
+	_, err = client.Apply(t.Context(), recipes.Bind("roster", &roster{}))
+	if !strings.Contains(fmt.Sprint(err), "a function of After has set members") {
+		t.Errorf("with a copy for each build: %v", err)
+	}
+}
