@@ -94,8 +94,10 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 		reads = parent.Sel != e
 	case *ast.IndexExpr: // that is the place
 		reads = parent.X != e
-	case *ast.StarExpr:
+	case *ast.StarExpr, *ast.IncDecStmt:
 		reads = false
+	case *ast.SendStmt:
+		reads = parent.Chan != e
 	case *ast.KeyValueExpr:
 		reads = parent.Key != e
 	case *ast.UnaryExpr:
