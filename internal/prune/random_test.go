@@ -33,7 +33,8 @@ func (p randomPlay) pick(choices ...string) string { return choices[p.IntN(len(c
 func (p randomPlay) task(n int) randomTask {
 	dir := p.pick("etc", "etc", "alias", "new", "new/deep", "etc/sub")
 	name := path.Join(dir, p.pick("a", "b", "c", "d"))
-	parent := `{file: {path: "{{ r }}/` + dir + `/", state: directory}}, `
+	// No task describes the link itself: it is the machine's own, so as a leftover it would keep all others.
+	parent := `{file: {path: "{{ r }}/` + strings.Replace(dir, "alias", "etc", 1) + `/", state: directory}}, `
 	var t randomTask
 	switch p.IntN(7) {
 	case 0:
@@ -130,7 +131,9 @@ func (p randomPlay) try(l *lab, withDoubts bool) {
 		l.expect(name, got[name], state)
 	}
 	if !withDoubts {
-		l.expect("left", missing(got, want), "")
+		if left := missing(got, want); left != "" {
+			l.Errorf("left %s: %s", left, l.listed(prunes))
+		}
 	}
 	l.expect("pruned by a second run", l.pruned(), "")
 }
