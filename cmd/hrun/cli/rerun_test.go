@@ -12,13 +12,18 @@ import (
 )
 
 // halfDone is a recipe that fails on the host b.
-type halfDone struct{ hint string }
+type halfDone struct {
+	hint     string
+	readOnly bool
+}
 
 func (r halfDone) Build(p *recipes.Play) error {
-	return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+	err := p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(failsOnB{h.Name, r.hint})
 		return nil
 	}))
+	p.Stages[0].SetReadOnly(r.readOnly)
+	return err
 }
 
 type failsOnB struct{ host, hint string }
@@ -42,11 +47,13 @@ func TestRerunOfAnImportingProgram(t *testing.T) {
 	for name, c := range map[string]struct {
 		file, hint string
 		mounted    bool
+		readOnly   bool
 		want       string
 	}{
 		"whole":       {file: "hosts", want: "\n  corp apply half -i "},
 		"mounted":     {file: "hosts", mounted: true, want: "add to the command: --limit b\n"},
 		"unprintable": {file: "ho\tsts", want: "add to the command: --limit b\n"},
+		"read-only":   {file: "hosts", readOnly: true},
 		"hint":        {file: "hosts", hint: "apply again without --limit"},
 	} {
 		hosts := t.TempDir() + "/" + c.file
@@ -55,7 +62,7 @@ func TestRerunOfAnImportingProgram(t *testing.T) {
 			t.Fatal(err)
 		}
 		var stdout, stderr strings.Builder
-		half := cli.Of("half", "fails on b", halfDone{c.hint})
+		half := cli.Of("half", "fails on b", halfDone{c.hint, c.readOnly})
 		p := cli.Program{Name: "corp", Recipes: []cli.Recipe{half}, Stdout: &stdout, Stderr: &stderr}
 		args := []string{"apply", "half", "-i", hosts}
 		if c.mounted {

@@ -4,6 +4,7 @@ package apply
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -227,8 +228,10 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	case f.listTasks:
 		return printTasks(in, w.draft, func(host string) bool { return w.Job != nil && w.Includes(host) })
 	}
+	// A health check of only some hosts could pass by mistake.
+	changes := slices.ContainsFunc(w.draft.Stages, func(s *recipes.Stage) bool { return !s.ReadOnly() })
 	err = callbacks.around(ctx, w, names, f.check, func() error { return w.run(ctx, f) })
-	if err != nil && !f.output.JSON() {
+	if err != nil && changes && !f.output.JSON() {
 		w.suggestRerun(ctx, in, f, err)
 	}
 	return err
