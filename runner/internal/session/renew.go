@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/newlogin"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
@@ -87,6 +88,10 @@ func (s *Session) renew(ctx context.Context) (retire func(), err error) {
 	s.shell = nil
 	s.past.trips += old.Trips
 	s.past.responded, s.past.group, s.past.boot = true, 0, old.Boot()
+	ctx = newlogin.WithWarning(ctx, func(cause error) {
+		s.cfg.Events.WarnOf(s.host.Name, warning.SSHSetup.Labelf(
+			"%s: tasks keep the old groups and limits of your master connection, because a new login failed: %v", s.host.Name, cause))
+	})
 	err = s.connect(newlogin.Require(ctx), 1)
 	if refused, ok := errors.AsType[*transport.BecomeError](err); ok { // the connection is not lost
 		err = &fault.HostError{Host: s.host.Name, Err: refused}

@@ -55,8 +55,11 @@ func (c *conn) current() (*login, prefixed.Conn) {
 func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
 	if l, _ := c.current(); l.borrowed && newlogin.Required(ctx) {
 		// If the host refuses, a new session on the old connection is still all that Ansible would have.
-		if own, err := l.dialer.logIn(ctx, l.route, false); err == nil {
+		own, err := l.dialer.logIn(ctx, l.route, false)
+		if err == nil {
 			c.use(own, own.close)
+		} else if ctx.Err() == nil {
+			newlogin.Warn(ctx, err)
 		}
 	}
 	return c.Session(ctx, oneoff.Session{Become: true})

@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -56,10 +57,24 @@ func (d *Dialer) Serves(h inventory.Host) (bool, error) {
 	if slices.ContainsFunc(hosts, hasKeyInMemory) {
 		return false, fmt.Errorf("%s cannot use hrun_ssh_ca or ansible_private_key, so hrun's own client logs in to the hosts that need them", program)
 	}
+	for _, h := range hosts {
+		if hasArguments(h.Connection.SSHProgram) {
+			return false, errors.New("ssh_executable takes no arguments, so hrun's own client logs in; move them to ssh_extra_args or a wrapper")
+		}
+	}
 	if _, err := exec.LookPath(program); err != nil && isPlain(program) {
 		return false, fmt.Errorf("%s is not installed, so hrun's own client logs in", program)
 	}
 	return true, nil
+}
+
+// hasArguments tells a command line from the path of a program that has a space in it.
+func hasArguments(program string) bool {
+	if !strings.ContainsAny(program, " \t") {
+		return false
+	}
+	_, err := exec.LookPath(program)
+	return err != nil
 }
 
 func hasKeyInMemory(h inventory.Host) bool {

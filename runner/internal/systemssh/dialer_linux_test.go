@@ -76,6 +76,40 @@ func TestOnlyTheFirstLoginUsesAMasterConnection(t *testing.T) {
 	expect("a pool", 1)
 }
 
+func TestRefusedNewLoginIsReported(t *testing.T) {
+	s, d := newSSHD(t), newDialer()
+	dir, err := scriptDirectory()
+	must(t, err)
+	t.Cleanup(func() { script(t, dir, `ssh -F none -S master -O exit 127.0.0.1; rm -r "$PWD"`) })
+	h := with(s.host, "ControlMaster=auto", "ControlPersist=300", "ControlPath="+dir+"/master")
+	var warning error
+	ctx := newlogin.WithWarning(t.Context(), func(cause error) { warning = cause })
+	c := dial(t, d, h)
+	script(t, s.dir, ": >key.pub")
+
+	connectionOf(newlogin.Require(ctx), t, c)
+	if !strings.Contains(fmt.Sprint(warning), "Permission denied") {
+		t.Errorf("a renewed shell warns of %v", warning)
+	}
+	must(t, c.Close())
+	for range 2 {
+		if _, err := d.Dial(t.Context(), h); !errors.Is(err, transport.ErrLoginRefused) {
+			t.Errorf("a reset connection: %v", err)
+		}
+	}
+}
+
+func TestProgramWithArgumentsIsLeftToOwnClient(t *testing.T) {
+	spaced := t.TempDir() + "/my ssh"
+	must(t, os.WriteFile(spaced, nil, 0o700))
+	for program, want := range map[string]bool{"ssh -q": false, "wrapper ssh": false, spaced: true} {
+		serves, why := newDialer().Serves(inventory.Host{Connection: inventory.Connection{SSHProgram: program}})
+		if serves != want || (why == nil) != want {
+			t.Errorf("%s: %t, %v", program, serves, why)
+		}
+	}
+}
+
 func TestEachBastionHasItsOwnKey(t *testing.T) {
 	outer, inner, s := newSSHD(t), newSSHD(t), newSSHD(t)
 	s.host.Connection.Via = []string{outer.host.Name, inner.host.Name}

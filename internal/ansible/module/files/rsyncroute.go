@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,7 +73,7 @@ func (s *synchronization) locate(src, dest string) error {
 		}
 		remote = s.onHost
 		if strings.Contains(src+dest, ":") {
-			s.shell = s.ssh(conn.Port, "")
+			s.shell = s.ssh("ssh", conn.Port, "")
 		}
 	case elsewhere || local || otherLogin || s.ownShell() || strings.Contains(s.onHost, ":"):
 		s.route, remote = overSSH, s.target(conn.User, address)
@@ -163,12 +164,32 @@ func (s *synchronization) useSSH(r module.Route, elsewhere bool) error {
 		return module.Unsupportedf("rsync has to start ssh itself here, and hrun passes it neither a password nor ssh_args")
 	}
 	key, err := textVar(s.c, "ansible_ssh_private_key_file", "ansible_private_key_file")
-	s.shell = s.ssh(r.Connection.Port, key)
+	if err != nil {
+		return err
+	}
+	program, err := sshProgram(r.Connection.SSHProgram, elsewhere)
+	s.shell = s.ssh(program, r.Connection.Port, key)
 	return err
 }
 
+// sshProgram returns the program that rsync starts. The configured one is on the control node. As for
+// a login, it is ignored if it has arguments or is an ssh that is not installed.
+func sshProgram(configured string, elsewhere bool) (string, error) {
+	if configured == "" || elsewhere {
+		return "ssh", nil
+	}
+	_, err := exec.LookPath(configured)
+	switch {
+	case err != nil && (strings.ContainsAny(configured, " \t") || filepath.Base(configured) == "ssh"):
+		return "ssh", nil
+	case strings.Contains(configured, "/"): // rsync may run in another directory
+		return filepath.Abs(configured)
+	}
+	return configured, nil
+}
+
 // ssh returns the remote shell, given the settings of the inventory.
-func (s *synchronization) ssh(port int, key string) string {
+func (s *synchronization) ssh(program string, port int, key string) string {
 	if s.ownShell() {
 		return ""
 	}
@@ -187,7 +208,7 @@ func (s *synchronization) ssh(port int, key string) string {
 	if !s.c.Bool("verify_host", false) {
 		args = append(args, "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null")
 	}
-	return string(sh.Cmd("ssh", args...))
+	return string(sh.Cmd(program, args...))
 }
 
 // textVar returns the first of the variables that is set, or "".
