@@ -102,10 +102,17 @@ var hashes = map[string]func() hash.Hash{
 	"sha3_384": func() hash.Hash { return sha3.New384() }, "sha3_512": func() hash.Hash { return sha3.New512() },
 }
 
+// pythonHash matches the names that Python's hashlib may have, in any of OpenSSL's spellings.
+var pythonHash = lazyregexp.New(`(?i)blake2|keccak|md[-_c]?\d|ripemd|sha|sm3|whirlpool`)
+
 func digest(s, algorithm string) string {
 	create := hashes[strings.ToLower(algorithm)]
 	if create == nil {
-		panic(lackf("unsupported hash type; use md5, sha1, sha224 to sha512, or sha3_224 to sha3_512"))
+		const problem = "unsupported hash type; use md5, sha1, sha224 to sha512, or sha3_224 to sha3_512"
+		if pythonHash().MatchString(algorithm) {
+			panic(lackf(problem))
+		}
+		panic(failf(problem))
 	}
 	h := create()
 	h.Write([]byte(s))

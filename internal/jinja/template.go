@@ -166,3 +166,13 @@ func (t *Template) Lookups() (names []string) {
 	}
 	return names
 }
+
+// ComputesLookup reports whether the template calls a lookup plugin whose name is not a constant.
+func (t *Template) ComputesLookup() bool {
+	for _, c := range t.tree.Calls {
+		if _, constant := constantText(c.Positional, 0); !constant && c.Lookup() {
+			return true
+		}
+	}
+	return false
+}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pwhash/unixcrypt"
 	"github.com/hrun-dev/hrun/internal/unmet"
 )
@@ -43,8 +44,15 @@ func find(name string) (scheme, error) {
 	case "bcrypt", "blowfish":
 		return scheme{bcryptSaltSize, 12, 4, 31, bcrypt}, nil
 	}
-	return scheme{}, unmet.Errorf("hrun does not support this hash type; use sha512_crypt, sha256_crypt, md5_crypt or bcrypt")
+	err := errors.New("hrun does not support this hash type; use sha512_crypt, sha256_crypt, md5_crypt or bcrypt")
+	if passlibScheme().MatchString(name) {
+		err = unmet.Mark(err)
+	}
+	return scheme{}, err
 }
+
+// passlibScheme matches the names that Ansible may find in passlib. It fails for any other, too.
+var passlibScheme = lazyregexp.New(`_|crypt|^(?:argon2|fshp|htdigest|lmhash|msdcc|mssql|mysql|nthash|oracle|phpass|plaintext|scram)\d*$`)
 
 // NewSalt returns a random salt for a scheme.
 func NewSalt(scheme string) (string, error) {

@@ -120,9 +120,19 @@ func (s *survey) visit(v walk.Visit) {
 	case "include_vars":
 		s.names.readVariables(v, variableFiles(v), func(root value.Node) { s.values(v, root) })
 	case "template":
+		if slices.ContainsFunc(v.Args, setsDelimiters) {
+			s.gap(v.Place, "a template with its own delimiters")
+		}
 		for _, pattern := range s.patterns(v, argument(v, "src")) {
 			s.templates(v, pattern, "")
 		}
+	}
+}
+
+// gap records something whose needs are not known. It ignores "".
+func (s *survey) gap(at value.Place, what string) {
+	if s != nil && what != "" {
+		s.table.AddGap(at.String(), what)
 	}
 }
 
@@ -217,6 +227,9 @@ func (s *survey) templates(v walk.Visit, pattern, dir string) {
 		s.read[file] = true
 		content, _ := input.File(context.Background(), file, project.MaxFileSize) // the run reports what is wrong with it
 		shown := s.texts.Loader.Shown(file)
+		if strings.HasPrefix(string(content), value.VaultHeader) {
+			s.gap(value.Place{File: shown}, "an encrypted template")
+		}
 		s.source(v, value.Place{File: shown}, source{text: string(content), file: shown}, filepath.Dir(file))
 	}
 }

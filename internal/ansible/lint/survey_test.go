@@ -132,6 +132,31 @@ c: "{{ lookup('x.y.inventory') }}"
 	expectRows(t, table, "x.y installed=false python=false: asserted file included inner inventory looked_up")
 }
 
+func TestSurveyNamesTheTemplatesThatMayNeedMore(t *testing.T) {
+	table, findings := surveyed(t, `
+-- site.yml --
+- hosts: all
+  tasks:
+  - template: {src: own.j2, dest: /a, variable_start_string: "[%", variable_end_string: "%]"}
+  - template: {src: sealed.j2, dest: /a}
+  - {debug: , when: "query(store, 'a')"}
+  - debug: {msg: "{{ lookup('config', 'COLOR_OK') }}"}
+  - debug: {msg: "{{ lookup('env', key) }} {{ range(n) }}"}
+-- templates/own.j2 --
+[% 1 | x.y.z %]
+-- templates/sealed.j2 --
+$ANSIBLE_VAULT;1.1;AES256
+3030
+`)
+	var gaps []string
+	for _, g := range table.Gaps {
+		gaps = append(gaps, g.Place)
+	}
+	if want := []string{"site.yml:3", "templates/sealed.j2", "site.yml:5", "site.yml:6"}; !slices.Equal(gaps, want) || len(findings) > 0 {
+		t.Errorf("the gaps are %v, and the findings %v", table.Gaps, findings)
+	}
+}
+
 func TestSurveyNamesTheProviders(t *testing.T) {
 	table, findings := surveyed(t, `
 -- site.yml --

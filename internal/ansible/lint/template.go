@@ -42,6 +42,8 @@ type problem struct {
 	kind   plugins.Kind
 	plugin string
 	cause  error // says what to install; may be nil
+
+	gap string // what keeps a survey from knowing all needs of the source, or ""
 }
 
 // addProblems records those of a source. A place without a line is that of a template file.
@@ -50,6 +52,7 @@ func (k *check) addProblems(of value.Place, certain bool, all []problem) {
 		at := of
 		at.Line = cmp.Or(at.Line, p.line)
 		k.survey.plugin(at, p.kind, p.plugin)
+		k.survey.gap(at, p.gap)
 		if p.text != "" {
 			k.record(finding(at, p.plugin, p.text, p.cause), certain && p.certain && !k.Listing)
 		} else if certain && p.certain {
@@ -81,6 +84,12 @@ func (k *check) problems(s source) []problem {
 		}
 		for _, name := range t.Lookups() {
 			all = append(all, k.lookup(name, straight)...)
+			if project.ShortName(name) == "config" {
+				all = append(all, problem{gap: "the lookup config, which needs ansible-core for some settings"})
+			}
+		}
+		if t.ComputesLookup() {
+			all = append(all, problem{gap: "a lookup whose name is not a constant"})
 		}
 	}
 	k.texts[s] = all
@@ -133,12 +142,17 @@ func (k *check) conditions(certain bool, conditions []value.Node) {
 	}
 }
 
+// setsDelimiters reports whether the arguments of the template module replace {{ or the like.
+func setsDelimiters(args value.Node) bool {
+	return slices.ContainsFunc(args.Pairs, func(e value.Entry) bool { return strings.HasSuffix(e.Key, "_string") })
+}
+
 // templateFile checks the source of the template module, if it is in one of the usual places
 // and has the usual delimiters.
 func (k *check) templateFile(v walk.Visit, certain bool) {
 	var src value.Node
 	for _, args := range v.Args {
-		if args.IsTemplate() || slices.ContainsFunc(args.Pairs, func(e value.Entry) bool { return strings.HasSuffix(e.Key, "_string") }) {
+		if args.IsTemplate() || setsDelimiters(args) {
 			return
 		}
 		if n, ok := args.Get("src"); ok {

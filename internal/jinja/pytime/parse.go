@@ -3,6 +3,7 @@ package pytime
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -21,6 +22,9 @@ var patterns = map[string]string{
 	"A": `(?:mon|tues|wednes|thurs|fri|satur|sun)day`, "a": `mon|tue|wed|thu|fri|sat|sun`,
 	"z": `[-+]\d\d:?[0-5]\d|z`, "Z": `[a-z]{3,5}`, "%": `%`,
 }
+
+// pythonDirectives are the other letters and flags that some release of Python takes after a percent sign.
+const pythonDirectives = "cCDeEFGhklnOPrRtTuUVwWxX:-_^#0123456789"
 
 var layoutPart = lazyregexp.New(`(?s)%.?|\s+|.`)
 
@@ -56,6 +60,8 @@ func translate(layout string, letters *[]string) (pattern string, err error) {
 			part = regexp.QuoteMeta(part)
 		case shorthands[letter] != "":
 			part, _ = translate(shorthands[letter], letters)
+		case patterns[letter] == "" && !strings.ContainsAny(letter, pythonDirectives):
+			return "", fmt.Errorf("the directive %s is not supported", part)
 		case patterns[letter] == "":
 			return "", unmet.Errorf("the directive %s is not supported", part)
 		default:
