@@ -96,7 +96,7 @@ func toFloat(v, fallback any) any {
 	case decimalFloat().MatchString(s):
 		return parseFloat(s)
 	case strings.ContainsFunc(s, func(c rune) bool { return c > unicode.MaxASCII && unicode.IsDigit(c) }):
-		panic(failf("only ASCII digits are supported"))
+		panic(lackf("only ASCII digits are supported"))
 	}
 	return fallback
 }
@@ -111,7 +111,7 @@ func round(v any, precision int64, method string) any {
 		f = float(v)
 	}
 	if precision < -maxPrecision || precision > maxPrecision {
-		panic(failf("only precisions from %d to %d are supported", -maxPrecision, maxPrecision))
+		panic(lackf("only precisions from %d to %d are supported", -maxPrecision, maxPrecision))
 	}
 	switch {
 	case method == "ceil":

@@ -32,7 +32,7 @@ func dataFilters() map[string]filterFunc {
 		"from_yaml": fromYAML, "from_yaml_all": fromYAMLAll,
 		"pprint": func(v any, c *call) any {
 			if !c.isCurrent() && isCollection(v) {
-				panic(failf("lists and mappings are only supported with the values of Ansible 2.19; use to_nice_json"))
+				panic(lackf("lists and mappings are only supported with the values of Ansible 2.19; use to_nice_json"))
 			}
 			return repr(v)
 		},

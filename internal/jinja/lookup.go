@@ -70,7 +70,7 @@ func readTerms(name string, terms []string, lenient bool, c *call) (found []any,
 		panic(failf("lookups are not available here"))
 	}
 	if slices.ContainsFunc(terms, IsTemplate) { // Ansible evaluates them again
-		panic(failf("{{ }} inside a term is not supported; join the parts with ~"))
+		panic(lackf("{{ }} inside a term is not supported; join the parts with ~"))
 	}
 	plugin := lookupPlugin(name, c)
 	err := try(func() { found = mapped(terms, plugin) })
@@ -118,5 +118,5 @@ func lookupPlugin(name string, c *call) func(term string) any {
 			return v
 		}
 	}
-	panic(failf("only the plugins env, file, pipe and vars are supported"))
+	panic(lackf("only the plugins env, file, pipe and vars are supported"))
 }

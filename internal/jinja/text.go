@@ -66,7 +66,7 @@ func textMethod(name, s string, c *call) any {
 		encoding := strings.ToLower(as[string](c.optional("encoding", "utf-8")))
 		c.optional("errors", nil)
 		if encoding != "utf-8" && encoding != "utf8" && (encoding != "ascii" || !classify("isascii", s)) {
-			panic(failf("only UTF-8 is supported"))
+			panic(lackf("only UTF-8 is supported"))
 		}
 		return s
 	case "hex":

@@ -10,6 +10,7 @@ func TestOnlyWhatAnsibleCanDoIsAnUnmetNeed(t *testing.T) {
 	for filter, want := range map[string]bool{
 		"hash('blake2b')":                true,
 		"hash('SHA-256')":                true,
+		"b64encode(encoding='cp037')":    true,
 		"hash('nonsense')":               false,
 		"password_hash('pbkdf2_sha256')": true,
 		"password_hash('mysql41')":       true,

@@ -71,7 +71,7 @@ func (k *check) problems(s source) []problem {
 	}
 	t, err := s.parse()
 	if err != nil {
-		all = append(all, s.problem(err, true))
+		all = append(all, s.problem(err, true), problem{gap: "a template that hrun cannot parse"})
 	} else {
 		straight := !branches().MatchString(s.text)
 		for _, err := range t.Unsupported() {
