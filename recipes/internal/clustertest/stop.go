@@ -11,7 +11,8 @@ func (c Cluster) Stop(t *testing.T) {
 	if c.Recipe == "vrrp" {
 		daemon, supervisor = "keepalived", "vrrp-watchdog"
 	}
-	crash := "systemctl kill --signal=KILL " + daemon + "\n"
+	// Unless it is frozen first, keepalived's child may notice its parent's end, and drop the VIP in good order.
+	crash := "systemctl kill --signal=STOP " + daemon + " && systemctl kill --signal=KILL " + daemon + "\n"
 	// The supervisor starts one sleep in each round.
 	rounds := `main=$(systemctl show --value -p MainPID ` + supervisor + `) last=
 for round in 1 2 3 4; do
