@@ -108,6 +108,7 @@ func Keygen(path string) (recipient string, err error) {
 	if path == "" || isIdentity(path) {
 		return "", fmt.Errorf("%s does not name a file", IdentityVariable)
 	}
+	//lint:ignore SA1019 age cannot mix post-quantum recipients with the keys that stores already have
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		return "", err

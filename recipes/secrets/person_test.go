@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
+	//lint:ignore SA1019 stores have such keys
 	p.HandleRecipient(func(data []byte) (age.Recipient, error) { return age.ParseX25519Recipient(string(data)) })
 	p.HandleIdentity(func(data []byte) (age.Identity, error) {
 		if pin, err := p.RequestValue("PIN", true); err != nil || pin != "1234" {
@@ -141,6 +142,7 @@ func TestPlugins(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	//lint:ignore SA1019 stores have such keys
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -71,12 +71,14 @@ func (s *Store) parseRecipients(written []string) ([]age.Recipient, error) {
 		var err error
 		switch {
 		case strings.HasPrefix(w, "ssh-"):
+			//lint:ignore SA1019 stores have such keys
 			all[i], err = agessh.ParseRecipient(w)
 		case strings.HasPrefix(w, "age1pq1"):
 			all[i], err = age.ParseHybridRecipient(w)
 		case strings.HasPrefix(w, "age1") && strings.Count(w, "1") > 1:
 			all[i], err = plugin.NewRecipient(w, s.Person.ui())
 		default:
+			//lint:ignore SA1019 stores have such keys
 			all[i], err = age.ParseX25519Recipient(w)
 			if err != nil {
 				return nil, fmt.Errorf("recipient %q is neither an age recipient (age1…) nor an OpenSSH public key (ssh-ed25519 …, ssh-rsa …)", w)
