@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func (a *artifact) write(name, text string) {
@@ -138,39 +137,6 @@ func TestLocalFileThatIsMadeOverSSH(t *testing.T) {
 	a.expectStale(a.client.Apply(t.Context(), a))
 }
 
-func TestLocalTreeThatIsReadOutsideBuild(t *testing.T) {
-	for name, c := range map[string]struct {
-		script          sh.Script
-		filtered, stale bool
-	}{
-		"touched":           {script: "touch dist/app"},
-		"cleaned":           {script: "rm -r dist"},
-		"edited":            {script: "echo three >dist/app", stale: true},
-		"added to":          {script: "touch dist/new", stale: true},
-		"edited, in a part": {script: "echo three >dist/app", filtered: true, stale: true},
-		"outside the part":  {script: "echo more >dist/log; touch dist/log.1", filtered: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			var entries []file.Entry
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run(c.script), file.Tree{Path: a.dir + "/out", Entries: entries}) })
-			})
-			a.write("dist/app", "one")
-			a.write("dist/log", "")
-			entries = recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))
-			if c.filtered {
-				entries = entries[:1]
-			}
-			if c.stale {
-				a.expectStale(a.client.Apply(t.Context(), a))
-			} else {
-				a.expectShipped(a.client.Apply(t.Context(), a))
-			}
-		})
-	}
-}
-
 func TestLocalFileThatIsOldOnPurpose(t *testing.T) {
 	var source file.Source
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
@@ -185,20 +151,4 @@ func TestLocalFileThatIsOldOnPurpose(t *testing.T) {
 	}
 	source = file.Source{Text: source.Text}
 	a.expectShipped(a.client.Apply(t.Context(), a))
-}
-
-func TestLocalTreeThatGetsAnUnrelatedFile(t *testing.T) {
-	var read, literal file.Tree
-	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		return a.onWeb(p, func(h *recipes.Host) { h.Do(read, literal) })
-	})
-	a.write("dist/app", "one")
-	read = file.Tree{Path: a.dir + "/out", Entries: recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))}
-	literal = file.Tree{Path: read.Path, Entries: []file.Entry{{Name: "app", Body: "one"}}}
-	a.write("dist/report.html", "")
-	result, err := a.client.Apply(t.Context(), a)
-	a.expectShipped(result, err)
-	if strings.Count(fmt.Sprint(result.Warnings), "uses the earlier ones") != 1 {
-		t.Errorf("warnings: %v", result.Warnings)
-	}
 }

@@ -9,42 +9,35 @@ import (
 	"sync"
 )
 
-// Origin is a path and what was read from it.
-type Origin struct {
-	Path, SHA256 string
-	Directory    bool // the digest is that of a [Listing]
-}
+// Origin is a path and what was read from it. The zero value is that of data from anywhere else.
+type Origin struct{ Path, SHA256 string }
 
-// Digests reads a file only once as long as its metadata stay the same, however many hosts ask.
+// Hook gives hrun the origin of an exported type that embeds it, without adding to that type's API.
+type Hook struct{ from Origin }
+
+// NewHook returns a hook for the origin.
+func NewHook(o Origin) Hook { return Hook{o} }
+
+func (h Hook) hookedOrigin() Origin { return h.from }
+
+// OriginOf returns the origin of a value that embeds a [Hook].
+func OriginOf(v interface{ hookedOrigin() Origin }) Origin { return v.hookedOrigin() }
+
+// Digests reads a path only once as long as its metadata stay the same, however many hosts ask.
 // It is safe for concurrent use.
 type Digests struct{ byStamp sync.Map }
 
 // Changed reports whether the path has other content now. One that cannot be read any more has
-// not changed, since a program may remove its temporary files. Nor has a directory that is empty now.
+// not changed, since a program may remove its temporary files.
 func (d *Digests) Changed(o Origin) bool {
 	info, err := os.Stat(o.Path)
-	if err == nil && info.IsDir() {
-		now, err := List(o.Path)
-		return err == nil && now.size > 0 && now.SHA256 != o.SHA256
-	}
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	stamp := fmt.Sprint(info.Sys()) // with the inode and its last change, since a build may keep the modification time
 	read, _ := d.byStamp.LoadOrStore(stamp, sync.OnceValues(func() (string, error) { return digest(o.Path) }))
 	now, err := read.(func() (string, error))()
-	return err == nil && now != o.SHA256 && !isOutput(info)
-}
-
-// isOutput reports whether this process prints to the file. A tree that holds the run's log could never be sent.
-func isOutput(file os.FileInfo) bool {
-	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
-		info, err := stream.Stat()
-		if err == nil && os.SameFile(info, file) {
-			return true
-		}
-	}
-	return false
+	return err == nil && now != o.SHA256
 }
 
 func digest(path string) (string, error) {

@@ -3,15 +3,11 @@ package localfile_test
 import (
 	"encoding/gob"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -32,23 +28,12 @@ func TestWhatWasReadEqualsALiteral(t *testing.T) {
 		must(t, os.WriteFile(dir+"/a", []byte(text), 0o644))
 		source, err := file.Local(dir + "/a")
 		must(t, err)
-		entries, err := file.Entries(os.DirFS(dir))
-		must(t, err)
-		again, err := file.Local(dir + "/a")
-		must(t, err)
-		entriesAgain, err := file.Entries(os.DirFS(dir))
-		must(t, err)
-		if again != source || !slices.Equal(entries, entriesAgain) {
-			t.Error("two readings differ")
+		literal := file.Source{Text: text}
+		if !localfile.Equal(source, literal) || cmp.Diff(source, literal) != "" || encoded(t, source) != encoded(t, literal) {
+			t.Errorf("%#v differs from its literal", source)
 		}
-		for read, literal := range map[localfile.Hooked]localfile.Hooked{source: file.Source{Text: text}, entries[0]: file.Entry{Name: "a", Body: text}} {
-			if !localfile.Equal(read, literal) || cmp.Diff(read, literal) != "" || encoded(t, read) != encoded(t, literal) {
-				t.Errorf("%#v differs from its literal", read)
-			}
-			origins := localfile.OriginsOf(read)
-			if len(origins) == 0 || origins[0].Path != dir+"/a" || localfile.OriginsOf(literal) != nil {
-				t.Errorf("%#v is from %v, and its literal from %v", read, origins, localfile.OriginsOf(literal))
-			}
+		if from := localfile.OriginOf(source).Path; from != dir+"/a" {
+			t.Errorf("%#v is from %q", source, from)
 		}
 	}
 }
@@ -61,8 +46,8 @@ func encoded(t *testing.T, v any) string {
 }
 
 func TestOnlyExportedFieldsArePrinted(t *testing.T) {
-	got := fmt.Sprintf("%v %#[1]v %v", file.Entry{Name: "a", Body: "b"}, file.Source{Text: "c"})
-	want := `{a ---------- b } file.Entry{Name:"a", Mode:0x0, Body:"b", Target:""} {c ` + fmt.Sprint(file.Source{}.File) + "}"
+	got := fmt.Sprint(file.Source{Text: "c"})
+	want := "{c " + fmt.Sprint(file.Source{}.File) + "}"
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -86,50 +71,5 @@ func TestEqualIgnoresOnlyHooks(t *testing.T) {
 				t.Errorf("wrong for %#v and %#v", a, b)
 			}
 		}
-	}
-}
-
-func TestChangesOfADirectory(t *testing.T) {
-	for name, c := range map[string]struct {
-		change  func(d string) error
-		changed bool
-	}{
-		"same content": {func(d string) error { return os.WriteFile(d+"/sub/a", []byte("one"), 0) }, false},
-		"private":      {func(d string) error { return os.Chmod(d+"/sub/a", 0o600) }, false},
-		"swap file":    {func(d string) error { return os.WriteFile(d+"/sub/.a.swp", nil, 0o644) }, false},
-		"gone":         {os.RemoveAll, false},
-		"emptied":      {func(d string) error { return errors.Join(os.RemoveAll(d), os.Mkdir(d, 0o755)) }, false},
-		"content":      {func(d string) error { return os.WriteFile(d+"/sub/a", []byte("two"), 0) }, true},
-		"executable":   {func(d string) error { return os.Chmod(d+"/sub/a", 0o755) }, true},
-		"new file":     {func(d string) error { return os.WriteFile(d+"/sub/b", nil, 0o644) }, true},
-		"removed file": {func(d string) error { return os.Remove(d + "/sub/a") }, true},
-		"link":         {func(d string) error { return errors.Join(os.Remove(d+"/link"), os.Symlink("other", d+"/link")) }, true},
-	} {
-		dir := t.TempDir()
-		must(t, os.CopyFS(dir, fstest.MapFS{"dist/sub/a": {Data: []byte("one")}, "dist/link": {Data: []byte("sub"), Mode: fs.ModeSymlink}}))
-		dist, err := fs.Sub(os.DirFS(dir), "dist")
-		must(t, err)
-		entries, err := file.Entries(dist)
-		must(t, err)
-		must(t, c.change(dir+"/dist"))
-		var digests localfile.Digests
-		if slices.ContainsFunc(localfile.OriginsOf(entries...), digests.Changed) != c.changed {
-			t.Errorf("%s: changed is not %t", name, c.changed)
-		}
-	}
-}
-
-func TestOwnLogMayGrow(t *testing.T) {
-	log, err := os.Create(t.TempDir() + "/log")
-	must(t, err)
-	stderr := os.Stderr
-	os.Stderr = log
-	var digests localfile.Digests
-	earlier := localfile.Origin{Path: log.Name(), SHA256: "of other content"}
-	asLog := digests.Changed(earlier)
-	os.Stderr = stderr
-	must(t, log.Close())
-	if asLog || !digests.Changed(earlier) {
-		t.Errorf("changed: %t as the log, and %t otherwise", asLog, digests.Changed(earlier))
 	}
 }

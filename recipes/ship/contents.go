@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks"
@@ -31,16 +30,6 @@ type entry struct {
 	mode   fs.FileMode
 	source file.Source
 	target string
-	within *localfile.Listing // of [Service.Directory]; nil if it is from elsewhere
-}
-
-// hook lets the entry's task fail if the local files have changed since.
-func (e entry) hook(name string) localfile.Hook {
-	from := localfile.FileOf(e.source)
-	if large := e.source.File; large.Path != "" {
-		from = localfile.Origin{Path: large.Path, SHA256: large.SHA256}
-	}
-	return e.within.WholeHook(name, from)
 }
 
 // contentsFor reads the local files once for all hosts of an architecture.
@@ -93,7 +82,6 @@ func (c *contents) add(name string, e entry) error {
 }
 
 func (c *contents) addDirectory(dir string) error {
-	listing, _ := localfile.List(dir) // the walk has the same error
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -105,7 +93,6 @@ func (c *contents) addDirectory(dir string) error {
 		if err != nil {
 			return err
 		}
-		e.within = listing
 		return c.add(name, e)
 	})
 }
@@ -152,13 +139,11 @@ func (c contents) tasks(dir string) []tasks.Task {
 	for _, name := range slices.Sorted(maps.Keys(c.entries)) {
 		e := c.entries[name]
 		if e.source.File.Path == "" {
-			small := file.Entry{Name: name, Mode: e.mode, Body: e.source.Text, Target: e.target}
-			localfile.Set(&small, e.hook(name))
-			tree.Entries = append(tree.Entries, small)
+			tree.Entries = append(tree.Entries, file.Entry{Name: name, Mode: e.mode, Body: e.source.Text, Target: e.target})
 			continue
 		}
 		task := file.Upload{Path: dir + "/" + name, Source: e.source, Mode: e.mode, Owner: root}
-		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256, Hook: e.hook(name)})
+		uploads = append(uploads, upload{fileTask: task, Digest: e.source.File.SHA256})
 	}
 	return append([]tasks.Task{tree}, uploads...)
 }
@@ -168,8 +153,6 @@ func (c contents) tasks(dir string) []tasks.Task {
 type upload struct {
 	fileTask
 	Digest string `definition:"instead"`
-
-	localfile.Hook `definition:"-" digest:"-"`
 }
 
 type fileTask interface {

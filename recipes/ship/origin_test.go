@@ -1,7 +1,6 @@
 package ship_test
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -24,13 +23,6 @@ func (s site) play(t *testing.T) *recipes.Play {
 	return recipestest.BuildKnowing(t, known, recipestest.Inventory(t, "[web]\na\n"), s)
 }
 
-func (s site) write(t *testing.T, name string, size int) {
-	err := os.WriteFile(s.dir+"/"+name, make([]byte, size), 0o644)
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestStepsHaveTheLineOfTheRecipe(t *testing.T) {
 	var places []string
 	for _, segment := range program.Unwrap(site{t.TempDir()}.play(t).Stages[0].Handle()) {
@@ -43,19 +35,5 @@ func TestStepsHaveTheLineOfTheRecipe(t *testing.T) {
 	places = slices.Compact(places)
 	if len(places) != 1 || !strings.HasPrefix(places[0], "ship/origin_test.go:") {
 		t.Errorf("the steps are from %q", places)
-	}
-}
-
-func TestDirectoryThatChangesDuringTheRun(t *testing.T) {
-	for name, stale := range map[string]bool{"page": true, "report": false, "run.log": false} {
-		s := site{t.TempDir()}
-		s.write(t, "page", 1)
-		s.write(t, "run.log", 1)
-		world := recipestest.Simulate(t, s.play(t))
-		s.write(t, name, 2)
-		got := world.Apply()
-		if strings.Contains(got, "is out of date") != stale {
-			t.Errorf("after writing %s:\n%s", name, got)
-		}
 	}
 }

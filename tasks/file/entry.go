@@ -10,8 +10,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"github.com/hrun-dev/hrun/internal/localfile"
 )
 
 // Entry is a file, directory or link of a [Tree].
@@ -25,8 +23,6 @@ type Entry struct {
 
 	Body   string `hrun:"verbatim"` // file content, at most 1 MiB
 	Target string `hrun:"verbatim"` // link target
-
-	readFrom `definition:"-" digest:"-"`
 }
 
 // Entries returns the contents of a file system, such as an [embed.FS], an
@@ -34,12 +30,8 @@ type Entry struct {
 // mode 0755. Other permission bits are ignored, because they depend on the
 // local user and umask. It returns an error for files over 1 MiB, and for
 // anything that is not a file, directory or link.
-//
-// If the entries are from a local directory, a [Tree] fails if one of its files
-// has changed by the time that it is reached, or a step has added or removed one.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
-	local := localfile.ListFS(fsys)
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -71,7 +63,6 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 		default:
 			return fmt.Errorf("%s is not a file, directory or link", name)
 		}
-		e.readFrom = local.Hook(name, e.Body)
 		entries = append(entries, e)
 		return nil
 	})

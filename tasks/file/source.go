@@ -28,6 +28,9 @@ type Source struct {
 	readFrom `definition:"-" digest:"-"`
 }
 
+// readFrom has the file that [Local] has read Text from.
+type readFrom = localfile.Hook
+
 // Local returns a Source for a file on the control node. Relative paths are
 // resolved against the working directory. Files up to 1 MiB are embedded in the
 // task, so that plans can show them. For larger files only the digest is kept.

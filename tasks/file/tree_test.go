@@ -198,7 +198,7 @@ func TestEntries(t *testing.T) {
 		{Name: "a", Mode: fs.ModeDir}, {Name: "a/b", Mode: 0o755, Body: "x"}, {Name: "c", Body: "y"},
 		{Name: "e", Mode: fs.ModeDir}, {Name: "l", Mode: fs.ModeSymlink, Target: "a/b"},
 	}
-	if err != nil || !slices.EqualFunc(got, want, file.Entry.Equal) {
+	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("%+v, %v, want %+v", got, err, want)
 	}
 	if got, err := file.Entries(embedded); err != nil || len(got) < 3 || got[2].Mode != 0 {
