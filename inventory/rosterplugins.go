@@ -26,6 +26,14 @@ func (r *liveRoster) Python() *python.Process {
 	return p.python.process
 }
 
+func (r *liveRoster) MissingPlugin() error {
+	p := r.Inventory().env.origin.plugins
+	if p == nil || p.session == nil {
+		return nil
+	}
+	return p.session.Postponed()
+}
+
 func (r *liveRoster) Fault(h *Host) error { return h.unanswered }
 
 func (r *liveRoster) Answer(h *Host, name string) *value.Node {
@@ -72,6 +80,14 @@ func (r *liveRoster) Pending(owners, playbooks []string) (_ varsplugins.Plugin, 
 }
 
 func (r *liveRoster) Activate(owners, playbooks []string) error {
+	err := r.activate(owners, playbooks)
+	if err != nil {
+		return err
+	}
+	return r.MissingPlugin()
+}
+
+func (r *liveRoster) activate(owners, playbooks []string) error {
 	_, found, err := r.Pending(owners, playbooks)
 	if !found || err != nil {
 		return err

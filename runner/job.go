@@ -14,7 +14,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -90,6 +92,12 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	j.hosts = slices.DeleteFunc(slices.Clone(all), func(host string) bool { return !q.includes(host) })
 	if len(j.hosts) == 0 {
 		return nil, q.abort(j.noHost(all))
+	}
+	if !onlyPlaybooks(j.play) && len(q.inv.Hosts()) > 0 { // a playbook looks for the plugin beside itself
+		err = roster.Unwrap(q.inv.Roster(inventory.Host{})).MissingPlugin()
+		if err != nil {
+			return nil, q.abort(err)
+		}
 	}
 	if !j.cleanups.Run() && onlyPlaybooks(j.play) && reflect.ValueOf(ctx).Comparable() {
 		j.preparedIn = ctx

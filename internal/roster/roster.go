@@ -57,6 +57,9 @@ type Roster[H any] interface {
 	// Fault returns why a host that is not listed lacks its variables, or nil.
 	Fault(h *H) error
 
+	// MissingPlugin returns an error if the variables lack those of a vars plugin that is not installed.
+	MissingPlugin() error
+
 	// Written is like Variable, but does not count as a use.
 	Written(h *H, name string) value.Node
 

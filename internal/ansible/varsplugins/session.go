@@ -54,7 +54,8 @@ type Session struct {
 	layers        map[[sha256.Size]byte]value.Layer // by content, since many hosts get the same
 	warned        map[string]bool
 	missing       []Plugin // enabled, but not installed
-	abandoned     bool     // the command goes on without the plugins
+	postponed     error
+	abandoned     bool // the command goes on without the plugins
 }
 
 // New returns a session that has started nothing.
@@ -128,7 +129,20 @@ func (s *Session) Ask(r *source.Resolver, q Question) ([]Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return answers, s.refuseMissing(q)
+	err = s.refuseMissing(q)
+	if err != nil && len(s.Playbooks) == 0 {
+		s.postponed = err
+		return answers, nil
+	}
+	return answers, err
+}
+
+// Postponed returns the error for a missing plugin, or nil. A session without playbooks does not return that
+// at once, since a playbook may yet bring the collection. No task may run with its answers.
+func (s *Session) Postponed() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.postponed
 }
 
 // reply is what the worker sends: a request to decrypt, or with the Op "done" its answers.
