@@ -17,6 +17,7 @@ import (
 //
 //	bench apply ...       hrun, with the recipes of package workload compiled in
 //	bench simulate HOSTS  a simulated fleet
+//	bench deploy ...      see [plainDeploy]
 func runAsChild() {
 	if len(os.Args) < 3 {
 		return
@@ -26,6 +27,11 @@ func runAsChild() {
 		os.Exit(cli.Main(append(builtin.Recipes(),
 			cli.Of("files", "write small files", workload.Files{}),
 			cli.Of("upload", "upload a file", workload.Upload{}))...))
+	case "deploy":
+		if err := plainDeploy(os.Args[2], os.Args[3], os.Args[4:]); err != nil {
+			log.Fatal(err)
+		}
+		os.Exit(0)
 	case "simulate":
 		hosts, err := strconv.Atoi(os.Args[2])
 		if err != nil {

@@ -55,3 +55,14 @@ func rounded(x float64) string {
 }
 
 func seconds(d time.Duration) string { return rounded(d.Seconds()) + " s" }
+
+// cpuTimes returns what follows a wall time. It leaves out a time that was not measured.
+func cpuTimes(control, hosts time.Duration) string {
+	switch {
+	case control == 0:
+		return ""
+	case hosts == 0:
+		return fmt.Sprintf(" (CPU: control node %s)", seconds(control))
+	}
+	return fmt.Sprintf(" (CPU: control node %s, hosts %s)", seconds(control), seconds(hosts))
+}

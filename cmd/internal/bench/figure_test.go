@@ -35,3 +35,11 @@ func TestTable(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
+
+func TestCPUTimesAreMedians(t *testing.T) {
+	const s = time.Second
+	c := contender{runs: []usage{{wall: 9 * s, cpu: 2 * s, hostCPU: s}, {wall: 8 * s, cpu: s, hostCPU: 7 * s}, {wall: s, cpu: 3 * s, hostCPU: 5 * s}}}
+	if got, want := c.wall().text, "8.0 s (CPU: control node 2.0 s, hosts 5.0 s)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -69,5 +69,5 @@ Host *
 		t.race(hrun, ssh)
 		return slower("`hapx` on two nodes, nothing to do"+over(roundTrip), hrun.wall(), ssh.wall(), goal)
 	}
-	return []table.Row{compare(0, 0.8), compare(farAway, 0)}
+	return []table.Row{compare(0, 1.25), compare(farAway, 0)}
 }

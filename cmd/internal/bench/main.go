@@ -4,7 +4,7 @@
 // docs/performance.md, which describes the method. It needs root and an idle machine.
 // Mage runs it in the top directory of the module:
 //
-//	go run ./cmd/internal/bench [-run PATTERN] [-limit 5m] [-small]
+//	go run ./cmd/internal/bench [-run PATTERN] [-limit 5m] [-small] [-alone] [-wrap COMMAND]
 //
 // Progress goes to standard error. A missed goal is not an error; a command that fails or
 // leaves the wrong result is.
@@ -20,6 +20,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"time"
 
@@ -34,7 +35,10 @@ func main() {
 	flag.StringVar(&s.hrun, "hrun", "bin/hrun", "the binary to measure")
 	flag.DurationVar(&s.limit, "limit", 5*time.Minute, "stop a command after this time")
 	flag.BoolVar(&s.small, "small", false, "use tiny sizes and one round, to test the benchmark itself")
+	flag.BoolVar(&s.alone, "alone", false, "leave out Ansible, where a case can do without it")
+	wrapper := flag.String("wrap", "", "start each measured command with these words, such as those of a profiler")
 	flag.Parse()
+	s.wrapper = strings.Fields(*wrapper)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx, *pattern, s); err != nil {

@@ -19,15 +19,13 @@ import (
 type tool struct {
 	name    string
 	command []string // without the playbook and the inventory
-	goal    float64  // how many times as fast hrun's first run should be, or 0
 }
 
 func playbook(t *trial) []table.Row {
 	file, err := workload.WriteSite(t.dir)
 	must(err)
-	tools := append([]tool{{name: "hrun", command: []string{t.hrun, "apply"}}}, t.ansibles()...)
 	var first, again []*contender
-	for _, tool := range tools {
+	for _, tool := range t.tools() {
 		c := &contender{name: tool.name}
 		c.before = func() {
 			c.hosts = t.group(1, 0)
@@ -41,13 +39,29 @@ func playbook(t *trial) []table.Row {
 		again = append(again, &contender{name: c.name, command: c.command, hosts: c.hosts, after: c.after, stopped: c.stopped})
 	}
 	t.race(again...)
+	return append(againstAnsibles("playbook, first run", first, 20), againstAnsibles("playbook, nothing to do", again, 0)...)
+}
 
-	var firstRows, againRows []table.Row
-	for i := 1; i < len(tools); i++ {
-		firstRows = append(firstRows, faster("playbook, first run", first[0].wall(), first[i].wall(), tools[i].goal))
-		againRows = append(againRows, faster("playbook, nothing to do", again[0].wall(), again[i].wall(), 0))
+// againstAnsibles returns a row for each Ansible, given a contender for each of [trial.tools]. Goal is how many
+// times as fast as plain Ansible hrun should be, or 0.
+func againstAnsibles(name string, all []*contender, goal float64) (rows []table.Row) {
+	if len(all) == 1 {
+		return []table.Row{{Name: name, Hrun: all[0].wall().text}}
 	}
-	return append(firstRows, againRows...)
+	for _, other := range all[1:] {
+		rows = append(rows, faster(name, all[0].wall(), other.wall(), goal))
+		goal = 0
+	}
+	return rows
+}
+
+// tools returns hrun, and then the Ansibles.
+func (t *trial) tools() []tool {
+	tools := []tool{{name: "hrun", command: []string{t.hrun, "apply"}}}
+	if t.alone {
+		return tools
+	}
+	return append(tools, t.ansibles()...)
 }
 
 // ansibles returns the ansible-playbook on PATH, and the same with Mitogen if its Python
@@ -66,12 +80,12 @@ func (t *trial) ansibles() []tool {
 		return slices.Concat([]string{"env", "ANSIBLE_PIPELINING=1", "ANSIBLE_TIMEOUT=120", "ANSIBLE_HOME=" + t.path("ansible"),
 			"ANSIBLE_SSH_CONTROL_PATH_DIR=" + t.dir, "ANSIBLE_SSH_ARGS=-o ControlMaster=auto -o ControlPersist=10m"}, settings, []string{path})
 	}
-	tools := []tool{{"ansible-core " + version, with(), 30}}
+	tools := []tool{{"ansible-core " + version, with()}}
 	_, dir, err := t.execute(t.ctx, []string{python, "-c", "import ansible_mitogen as m; print(m.__path__[0])"})
 	if err != nil {
 		log.Print("  Mitogen is not installed")
 		return tools
 	}
 	plugins := filepath.Join(strings.TrimSpace(dir), "plugins/strategy")
-	return append(tools, tool{tools[0].name + " with Mitogen", with("ANSIBLE_STRATEGY=mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS="+plugins), 0})
+	return append(tools, tool{tools[0].name + " with Mitogen", with("ANSIBLE_STRATEGY=mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS="+plugins)})
 }

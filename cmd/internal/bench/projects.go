@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
@@ -14,20 +15,21 @@ import (
 
 // compare races hrun and the Ansibles, which take the same arguments, and returns a row for each Ansible.
 // Goal is how many times as fast as plain Ansible hrun should be, or 0.
-func (t *trial) compare(name string, goal float64, g *group, arguments func() []string, verify func()) (rows []table.Row) {
-	var all []*contender
-	for _, tool := range append([]tool{{name: "hrun", command: []string{t.hrun, "apply"}}}, t.ansibles()...) {
+func (t *trial) compare(name string, goal float64, g *group, arguments func() []string, verify func()) []table.Row {
+	all := t.contenders(g, arguments, verify)
+	t.race(all...)
+	return againstAnsibles(name, all, goal)
+}
+
+func (t *trial) contenders(g *group, arguments func() []string, verify func()) (all []*contender) {
+	for _, tool := range t.tools() {
 		c := &contender{name: tool.name, after: func(string) { verify() }}
 		c.before = func() {
 			c.command = slices.Concat(tool.command, []string{"-i", g.inventory, "--forks", "20"}, arguments())
 		}
 		all = append(all, c)
 	}
-	t.race(all...)
-	for _, other := range all[1:] {
-		rows, goal = append(rows, faster(name, all[0].wall(), other.wall(), goal)), 0
-	}
-	return rows
+	return all
 }
 
 func hardening(roundTrip time.Duration) func(*trial) []table.Row {
@@ -50,17 +52,25 @@ func tiers(t *trial) []table.Row {
 	hosts, err := os.ReadFile(g.inventory)
 	must(err)
 	g.inventory = t.write("*.ini", string(hosts)+project.Groups())
-	var roots []string
+	var roots, logins []string
 	for _, h := range g.hosts {
 		roots = append(roots, h.Root())
+		logins = append(logins, h.Address+","+h.Key)
 	}
 	next := func() []string {
 		release++
 		return []string{file, "-e", fmt.Sprint("release=", release)}
 	}
 	t.setUp(append([]string{t.hrun, "apply", "-i", g.inventory}, next()...)...)
-	return t.compare(fmt.Sprintf("a rolling deploy on %d hosts%s", project.Hosts, over(farAway)), 20, g,
-		next, func() { must(project.Verify(roots, release)) })
+	all := t.contenders(g, next, func() { must(project.Verify(roots, release)) })
+	plain := &contender{name: "plain commands", after: all[0].after}
+	plain.before = func() {
+		release++
+		plain.command = append([]string{t.self, "deploy", strconv.Itoa(release), g.knownHosts}, logins...)
+	}
+	t.race(append(all, plain)...)
+	name := fmt.Sprintf("a rolling deploy on %d hosts%s", project.Hosts, over(farAway))
+	return append(againstAnsibles(name, all, 20), slower(name, all[0].wall(), plain.wall(), 2))
 }
 
 // changedFiles changes 100 files in each run, half of them in a loop.

@@ -13,10 +13,13 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/cputime"
 )
 
-// A contender runs up to maxRounds times, until it has taken its allowance.
+// A contender runs minRounds times, and then up to maxRounds, until it has taken its allowance.
 const (
+	minRounds = 3
 	maxRounds = 11
 	allowance = 8 * time.Second
 )
@@ -35,8 +38,9 @@ type contender struct {
 
 // usage is what one run of a command has taken.
 type usage struct {
-	wall, cpu time.Duration
-	peak      int64 // resident bytes
+	wall         time.Duration
+	cpu, hostCPU time.Duration // on the control node, and on all sandboxes
+	peak         int64         // resident bytes
 }
 
 // race runs the contenders in turn, round after round, so that all see the same machine.
@@ -47,7 +51,7 @@ func (t *trial) race(contenders ...*contender) {
 			for _, u := range c.runs {
 				spent += u.wall
 			}
-			if c.stopped == 0 && spent < allowance {
+			if c.stopped == 0 && (len(c.runs) < minRounds || spent < allowance) {
 				t.runOnce(c)
 			}
 		}
@@ -63,7 +67,7 @@ func (t *trial) runOnce(c *contender) {
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, t.limit)
 	defer cancel()
-	u, out, err := t.execute(ctx, c.command)
+	u, out, err := t.measure(ctx, c.command)
 	must(t.ctx.Err())
 	if err != nil && ctx.Err() != nil {
 		log.Printf("  %s: stopped", c.name)
@@ -74,7 +78,7 @@ func (t *trial) runOnce(c *contender) {
 		return
 	}
 	must(err)
-	log.Printf("  %s: %s", c.name, seconds(u.wall))
+	log.Printf("  %s: %s%s", c.name, seconds(u.wall), cpuTimes(u.cpu, u.hostCPU))
 	if c.after != nil {
 		c.after(out)
 	}
@@ -87,25 +91,48 @@ func (t *trial) setUp(command ...string) {
 	must(err)
 }
 
-// execute runs a command without the user's agent and Ansible settings, and returns its output.
+// measure is like execute, and adds the CPU times.
+func (t *trial) measure(ctx context.Context, command []string) (usage, string, error) {
+	total := func(m *cputime.Meter) time.Duration {
+		d, err := m.Total()
+		must(err)
+		return d
+	}
+	cmd := t.command(ctx, slices.Concat(t.wrapper, command))
+	t.control.Add(cmd)
+	control, hosts := total(t.control), total(t.hosts)
+	u, out, err := timed(cmd)
+	u.cpu, u.hostCPU = total(t.control)-control, total(t.hosts)-hosts
+	return u, out, err
+}
+
+// execute runs a command, and returns its output.
 func (t *trial) execute(ctx context.Context, command []string) (usage, string, error) {
+	return timed(t.command(ctx, command))
+}
+
+// command returns a command without the user's agent and Ansible settings.
+func (t *trial) command(ctx context.Context, command []string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = t.dir
 	cmd.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "ANSIBLE_") || strings.HasPrefix(v, "SSH_AUTH_SOCK=")
 	}), "ANSIBLE_CONFIG="+t.ansibleConfig, "LC_ALL=C.UTF-8", "XDG_STATE_HOME="+t.path("xdg"))
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = 5 * time.Second
+	return cmd
+}
+
+func timed(cmd *exec.Cmd) (usage, string, error) {
+	var out bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &out
 	began := time.Now()
 	if err := cmd.Run(); err != nil {
 		return usage{}, "", fmt.Errorf("%s: %w\n%s", cmd, err, out.Bytes()[max(0, out.Len()-4000):])
 	}
-	state := cmd.ProcessState
-	peak := int64(state.SysUsage().(*syscall.Rusage).Maxrss) << 10
-	return usage{time.Since(began), state.UserTime() + state.SystemTime(), peak}, out.String(), nil
+	peak := int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) << 10
+	return usage{wall: time.Since(began), peak: peak}, out.String(), nil
 }
 
 // median returns the median of one aspect of the runs, of which there must be some.
@@ -118,8 +145,15 @@ func (c *contender) median(of func(usage) float64) float64 {
 	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
 }
 
-func (c *contender) wall() figure { return c.time(func(u usage) float64 { return float64(u.wall) }) }
-func (c *contender) cpu() figure  { return c.time(func(u usage) float64 { return float64(u.cpu) }) }
+// wall returns the wall time. Its text has the CPU times too.
+func (c *contender) wall() figure {
+	f := c.time(func(u usage) float64 { return float64(u.wall) })
+	hosts := c.time(func(u usage) float64 { return float64(u.hostCPU) })
+	f.text += cpuTimes(time.Duration(c.cpu().value), time.Duration(hosts.value))
+	return f
+}
+
+func (c *contender) cpu() figure { return c.time(func(u usage) float64 { return float64(u.cpu) }) }
 
 func (c *contender) time(of func(usage) float64) figure {
 	if c.stopped > 0 {

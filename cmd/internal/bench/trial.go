@@ -12,15 +12,18 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/cmd/internal/bench/cputime"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 // settings are the flags that apply to all cases.
 type settings struct {
-	hrun  string        // absolute path
-	limit time.Duration // for one command
-	small bool
+	hrun    string        // absolute path
+	limit   time.Duration // for one command
+	small   bool
+	alone   bool     // without Ansible
+	wrapper []string // the start of each measured command
 }
 
 // size returns the first size, or the second with -small.
@@ -39,6 +42,8 @@ type trial struct {
 	self          string // this program; see runAsChild
 	ansibleConfig string // path of an empty file
 	cleanups      []func() error
+
+	control, hosts *cputime.Meter // of the measured commands, and of all sandboxes
 }
 
 type failure struct{ error }
@@ -70,7 +75,16 @@ func try(ctx context.Context, s settings, run func(*trial) []table.Row) (rows []
 	must(err)
 	t.cleanup(func() error { return os.RemoveAll(t.dir) })
 	t.ansibleConfig = t.write("*.cfg", "")
+	t.control = t.newMeter()
+	t.hosts = t.newMeter()
 	return run(t), nil
+}
+
+func (t *trial) newMeter() *cputime.Meter {
+	m, err := cputime.New()
+	must(err)
+	t.cleanup(m.Close)
+	return m
 }
 
 func (t *trial) cleanup(f func() error) { t.cleanups = append(t.cleanups, f) }
@@ -89,17 +103,19 @@ func (t *trial) write(pattern, text string) string {
 
 // A group is sandboxes, named host1, host2 and so on. Each contender has its own.
 type group struct {
-	hosts     []*sandbox.Host
-	inventory string // path
-	sshConfig string // path
+	hosts      []*sandbox.Host
+	inventory  string // path
+	sshConfig  string // path
+	knownHosts string // path
 }
 
 // group starts n hosts behind a link with that round-trip time.
 func (t *trial) group(n int, roundTrip time.Duration) *group {
-	g, config, known := &group{}, "", t.write("known_hosts", "")
+	known := t.write("known_hosts", "")
+	g, config := &group{knownHosts: known}, ""
 	t.cleanup(g.close)
 	for i := range n {
-		h, err := sandbox.Start(sandbox.Disk)
+		h, err := sandbox.StartMetered(sandbox.Disk, t.hosts)
 		must(err)
 		g.hosts = append(g.hosts, h)
 		h.Address = t.delay(h.Address, roundTrip)

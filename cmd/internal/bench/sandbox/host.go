@@ -22,6 +22,8 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/cputime"
 )
 
 // User is the login of every host. It owns /srv, and may use sudo without a password.
@@ -44,7 +46,8 @@ type Host struct {
 	Key     string // path of User's private key
 
 	dir      string
-	pid      string // of the first process, as seen from outside
+	meter    *cputime.Meter // may be nil
+	pid      string         // of the first process, as seen from outside
 	keeper   *exec.Cmd
 	keep     io.Closer // the host ends when this is closed
 	listener net.Listener
@@ -52,12 +55,15 @@ type Host struct {
 }
 
 // Start starts a host, which the caller must close.
-func Start(storage Storage) (*Host, error) {
+func Start(storage Storage) (*Host, error) { return StartMetered(storage, nil) }
+
+// StartMetered is like [Start], and adds the host's logins to a meter.
+func StartMetered(storage Storage, meter *cputime.Meter) (*Host, error) {
 	dir, err := os.MkdirTemp("", "hrun-sandbox-")
 	if err != nil {
 		return nil, err
 	}
-	h := &Host{dir: dir, Key: filepath.Join(dir, "key")}
+	h := &Host{dir: dir, meter: meter, Key: filepath.Join(dir, "key")}
 	if err := h.start(storage); err != nil {
 		return nil, errors.Join(fmt.Errorf("start a sandbox: %w", err), h.Close())
 	}
@@ -113,6 +119,7 @@ func (h *Host) serve() {
 		}
 		sshd := h.command("/usr/sbin/sshd", "-i", "-e", "-f", "/run/sshd_config")
 		sshd.Stdin, sshd.Stdout = socket, socket
+		h.meter.Add(sshd)
 		if sshd.Start() == nil {
 			h.serving.Go(func() { _ = sshd.Wait() })
 		}
