@@ -24,6 +24,8 @@ const (
 func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	g := t.guard
 	switch {
+	case t.isState(path):
+		return pass
 	case t.use == read && !g.isTop(t.tree.Path):
 		return refuse
 	case then.InUse || isJobOutput(path):

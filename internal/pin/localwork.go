@@ -109,7 +109,8 @@ type treeComparison struct {
 	use   use
 	why   string // follows a difference in a message; may be empty
 
-	built bool // it has found a file that the run has written
+	built bool            // it has found a file that the run has written
+	state map[string]bool // see [Extent.statePlaces]; nil until a file differs
 }
 
 func (t *treeComparison) admit(path string) error {
@@ -129,22 +130,28 @@ func (t *treeComparison) admit(path string) error {
 	if !then.Listed || how != "" {
 		return nil
 	}
-	names := g.Names(path)
-	children, _ := os.ReadDir(path) // the work cannot read them either
-	for _, child := range children {
-		names = append(names, child.Name())
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		child := filepath.Join(path, name)
-		if g.extent.IsClutter(name) || isForeign(child, false) {
-			continue
-		}
+	for _, child := range g.childrenOf(path) {
 		if err := t.admit(child); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// childrenOf returns the paths that a directory has, or had for the plan, without those of tools.
+func (g *Guard) childrenOf(dir string) (all []string) {
+	names := g.Names(dir)
+	children, _ := os.ReadDir(dir) // the work cannot read them either
+	for _, child := range children {
+		names = append(names, child.Name())
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if !g.extent.IsClutter(name) && !isForeign(name, false) {
+			all = append(all, filepath.Join(dir, name))
+		}
+	}
+	return all
 }
 
 func (t *treeComparison) admitDifference(path string, then entry, how string) error {

@@ -48,6 +48,7 @@ type entry struct {
 	Tracked bool `json:"tracked,omitempty"` // see [tracked]
 	Ignored bool `json:"ignored,omitempty"` // see [ignored]
 	Hidden  bool `json:"hidden,omitempty"`  // see [recorder.addHidden]
+	State   bool `json:"state,omitempty"`   // see [Extent.statePlaces]
 }
 
 // Extent says what a snapshot covers. The paths are absolute.
@@ -69,6 +70,7 @@ type Extent struct {
 	Local     []string               // what such work reads in or near the project; it has limits of its own
 	Expected  LocalWork              // what it reads as it is before the run
 	Outputs   []string               // what it creates, replaces or removes
+	State     []string               // where the settings make hrun itself write
 	Since     time.Time              // when the check began
 	IsClutter func(name string) bool // reports whether tools leave such a file in any checkout
 }
@@ -102,7 +104,9 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 		r.addHidden(in.Extent.workspaces())
 	}
 	isIgnored := ignored(in.Extent.workspaces())
+	isState := in.Extent.statePlaces()
 	for path, e := range s.Files {
+		e.State = isState[path]
 		e.Ignored = isIgnored[path]
 		e.Tracked = r.tracked[path]
 		e.InUse = in.Extent.inUse(path) && (!e.Tracked || isOwnOutput(path))

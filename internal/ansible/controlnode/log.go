@@ -17,8 +17,8 @@ import (
 type Log struct {
 	Since time.Time // when the check began
 
-	paths, secrets, dirs, trees, env sync.Map
-	mayVary                          atomic.Bool
+	paths, secrets, dirs, trees, env, state sync.Map
+	mayVary                                 atomic.Bool
 
 	// Of [Work]:
 	nearby, outputs   sync.Map
@@ -84,6 +84,13 @@ func (l *Log) NoteMissingSource(name string) {
 	l.usesBuild.Store(true)
 }
 
+// NoteState says that hrun keeps state of its own at a path, unless that is empty.
+func (l *Log) NoteState(path string) {
+	if l != nil && path != "" {
+		l.state.Store(paths.Abs(path), true)
+	}
+}
+
 // NoteOutput says that a lookup has run a program or sent a request.
 func (l *Log) NoteOutput() {
 	if l != nil {
@@ -143,6 +150,7 @@ func (l *Log) AddTo(e *pin.Extent) {
 	lists := map[*[]string]*sync.Map{
 		&e.Paths: &l.paths, &e.Sensitive: &l.secrets, &e.Dirs: &l.dirs, &e.Trees: &l.trees, &e.Env: &l.env,
 		&e.Local: &l.nearby, &e.Expected.Reads: &l.reads, &e.Expected.Mentions: &l.mentions, &e.Outputs: &l.outputs,
+		&e.State: &l.state,
 	}
 	for into, keys := range lists {
 		for key := range keys.Range {

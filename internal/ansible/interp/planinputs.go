@@ -74,7 +74,20 @@ func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
 	}
 	e.Tops = slices.Compact(slices.Sorted(slices.Values(e.Tops)))
 	e.IsClutter = checkout.IsClutter
+	r.reader.Log.NoteState(r.options.Settings.FactCache.Dir)
+	for _, h := range append(slices.Clip(r.options.Inventory.Hosts()), r.options.Localhost) {
+		r.noteState(h.Connection)
+	}
 	r.reader.Log.AddTo(e)
+}
+
+// noteState tells a plan what hrun writes on the control node for a connection.
+func (r *Run) noteState(c inventory.Connection) {
+	if c.Kind == inventory.Local {
+		r.reader.Log.NoteState(c.State)
+	} else if len(c.KnownHosts) > 0 {
+		r.reader.Log.NoteState(c.KnownHosts[0])
+	}
 }
 
 // deferInventory adds all variables and groups, to be compared when the run reads them.
