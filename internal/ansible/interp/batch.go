@@ -28,6 +28,7 @@ type batch struct {
 	loaded    []*loadedHandlers
 
 	moments moments
+	rivals  *rivals
 
 	deciding  sync.Mutex      // for decisions
 	decisions map[string]bool // the answers to --step; see [batch.decide]
@@ -43,7 +44,7 @@ func (p *Play) batchOf(d program.Driver) *batch {
 	b := p.batches[d.Batch()]
 	if b == nil {
 		b = &batch{
-			Batch: d.Batch(), play: p, selected: d.Selected,
+			Batch: d.Batch(), play: p, selected: d.Selected, rivals: newRivals(),
 			rank: map[string]int{}, failed: map[string]bool{}, onceTasks: map[string]*onceTask{}, decisions: map[string]bool{},
 			failures: map[string]error{}, items: map[string]*itemLists{}, members: members{matched: p.matchAgain(), left: map[string]bool{}},
 		}

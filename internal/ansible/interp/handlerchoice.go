@@ -27,11 +27,14 @@ type loadedHandlers struct {
 // more would make the work of a flush grow with the number of hosts.
 const maxVariants = 2
 
-func (local) loadHandlers(w *walker, in *inclusion) {
+func (local) loadHandlers(w *walker, in *inclusion, summaries []handlerSummary) {
 	if len(in.Handlers) == 0 || in.tasks.unreached() != nil || w.inRecipe != nil {
 		return
 	}
 	b := w.batch
+	if w.free {
+		b.rivals.include(w, summaries)
+	}
 	own := &loadedHandlers{inclusion: in, at: in.rank(), item: in.itemKey(w), first: b.rank[w.host]}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -86,23 +89,32 @@ func warnOfOtherChoices(w *walker, ran handlerSet) {
 	if all == nil {
 		return
 	}
-	asked := map[string]bool{}
 	byName := map[string]handlerSet{}
 	for _, h := range ran {
 		name := h.name(w)
 		byName[name] = append(byName[name], h)
-		for _, r := range h.requests {
-			if h.notified && h.use.unreached() == nil && r.maybe == nil {
-				asked[r.name] = true
-			}
-		}
 	}
-	for _, notification := range slices.Sorted(maps.Keys(asked)) {
+	for _, notification := range slices.Sorted(maps.Keys(byNotification(ran))) {
 		chosen, _ := all.find(w, notification)
 		for _, i := range chosen {
 			warnOfChoice(w, notification, &all[i], byName)
 		}
 	}
+}
+
+// byNotification groups the handlers that are certain to be notified.
+func byNotification(ran handlerSet) map[string]handlerSet {
+	asked := map[string]handlerSet{}
+	for _, h := range ran {
+		names := map[string]bool{}
+		for _, r := range h.requests {
+			if h.notified && h.use.unreached() == nil && r.maybe == nil && !names[r.name] {
+				names[r.name] = true
+				asked[r.name] = append(asked[r.name], h)
+			}
+		}
+	}
+	return asked
 }
 
 // warnOfChoice warns unless a handler that Ansible runs has run, and no other of its name.
@@ -141,18 +153,24 @@ func warnOfChoice(w *walker, notification string, theirs *handler, ran map[strin
 
 // isCopyOf reports whether two handlers are certain to do the same, like the "reload systemd" of many roles.
 func (h *handler) isCopyOf(w *walker, other *handler) bool {
-	a, b := h.task, other.task
+	action := h.plainAction()
+	return action != "" && action == other.plainAction() && h.sameSettings(w, other)
+}
+
+// plainAction identifies what a handler does, wherever it is written. It returns "" if that may depend on its role.
+func (h *handler) plainAction() string {
+	t := h.task
 	ignoresRole := []string{"service", "systemd", "systemd_service", "sysvinit", "command", "shell", "reboot", "apt"} // others may read its files
-	isPlain := func(t *project.Task) bool {
-		return t.Loop == nil && t.Vars == nil && t.Register == nil && t.Async == nil && t.Retries == nil && len(t.Until) == 0
+	isPlain := t.Loop == nil && t.Vars == nil && t.Register == nil && t.Async == nil && t.Retries == nil && len(t.Until) == 0
+	if !isPlain || !slices.Contains(ignoresRole, t.Module) || slices.ContainsFunc(t.Args, hasTemplates) {
+		return ""
 	}
-	if a.Module != b.Module || !slices.Contains(ignoresRole, a.Module) || !isPlain(a) || !isPlain(b) || slices.ContainsFunc(a.Args, hasTemplates) {
-		return false
+	action := t.Module
+	for _, nodes := range [][]value.Node{t.Within(&h.scope.keywords).When, t.ChangedWhen, t.FailedWhen, t.Args, t.Notify} {
+		action += ";"
+		for _, n := range nodes {
+			action += fingerprint(n)
+		}
 	}
-	same := func(x, y []value.Node) bool {
-		return slices.EqualFunc(x, y, func(m, n value.Node) bool { return fingerprint(m) == fingerprint(n) })
-	}
-	sameConditions := same(a.Within(&h.scope.keywords).When, b.Within(&other.scope.keywords).When) &&
-		same(a.ChangedWhen, b.ChangedWhen) && same(a.FailedWhen, b.FailedWhen)
-	return sameConditions && same(a.Args, b.Args) && same(a.Notify, b.Notify) && h.sameSettings(w, other)
+	return action
 }

@@ -88,3 +88,54 @@ func TestRunWarnsIfAnotherFileReplacesANotifiedHandler(t *testing.T) {
 		return fmt.Sprint(len(l.apply(l.tasks("include_role: {name: unit}, include_tasks: use.yml")).Warnings))
 	})
 }
+
+func TestRunWarnsOfHandlersThatAFlushCannotSee(t *testing.T) {
+	t.Parallel()
+	const (
+		web   = "{include_role: {name: web}}, "
+		onB   = ", when: inventory_hostname == 'b'}, "
+		dbOnB = "{include_role: {name: db}" + onB
+		items = "{include_role: {name: web}, vars: {v: '{{ item }}'}, loop: ['{{ inventory_hostname }}']}, "
+	)
+	notify := func(name string) string {
+		return "{debug: , changed_when: inventory_hostname == 'a', notify: '" + name + "'}, {meta: flush_handlers}, "
+	}
+	for name, c := range map[string]struct {
+		tasks        string
+		linear, free bool
+	}{
+		"other role":       {web + dbOnB + notify("restart"), true, true},
+		"other listener":   {web + dbOnB + notify("all"), true, true},
+		"other item":       {items + notify("restart"), true, true},
+		"other parameter":  {web + "{include_role: {name: web}, vars: {v: 1}" + onB + notify("restart"), true, true},
+		"imported role":    {"{import_role: {name: web}}, " + dbOnB + notify("restart"), true, true},
+		"earlier include":  {dbOnB + web + notify("restart"), false, true},
+		"after the flush":  {web + notify("restart") + dbOnB, false, true},
+		"own later role":   {web + notify("restart") + "{include_role: {name: db}, when: inventory_hostname == 'a'}", false, false},
+		"same use":         {web + notify("restart") + notify("all"), false, false},
+		"host's own value": {"{set_fact: {v: 1}" + onB + web + notify("restart"), false, false},
+		"unread item":      {items + notify("reload web"), false, false},
+		"unread parameter": {web + "{include_role: {name: web}, vars: {u: 1}" + onB + notify("restart"), false, false},
+		"qualified name":   {web + dbOnB + notify("web : restart"), false, false},
+		"copy":             {web + dbOnB + notify("copy"), false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b")
+			for _, role := range []string{"web", "db"} {
+				l.write("roles/"+role+"/defaults/main.yml", "{v: '{{ base }}', base: 0}")
+				l.write("roles/"+role+"/handlers/main.yml", "- {name: restart, debug: {var: v}}\n"+
+					"- {name: reload "+role+", listen: all, debug: }\n- {name: copy, command: echo}")
+			}
+			for strategy, want := range map[string]bool{"linear": c.linear, "free": c.free, "host_pinned": c.free} {
+				for _, l.workers = range []*workers{nil, {}} {
+					for _, l.reversed = range []bool{false, true} {
+						got := l.apply(l.plays("- hosts: all\n  strategy: " + strategy + "\n  tasks: [" + c.tasks + "]")).Warnings
+						if (len(got) > 0) != want {
+							t.Errorf("%s, on workers %t, reversed %t: the warnings are %q", strategy, l.workers != nil, l.reversed, got)
+						}
+					}
+				}
+			}
+		})
+	}
+}

@@ -57,21 +57,23 @@ func warnOfInheritance(w *walker, h *handler) {
 
 // otherKeywords names the keywords that affect a handler's work, and are not written alike.
 func otherKeywords(a, b project.Keywords) (names []string) {
-	list := func(items []value.Node) *value.Node { return &value.Node{Kind: value.List, Items: items} }
-	byName := func(k project.Keywords) map[string]*value.Node {
-		return map[string]*value.Node{
-			"become": k.Become, "become_user": k.BecomeUser, "become_method": k.BecomeMethod, "become_flags": k.BecomeFlags, "become_exe": k.BecomeExe,
-			"connection": k.Connection, "remote_user": k.RemoteUser, "port": k.Port, "delegate_to": k.DelegateTo, "delegate_facts": k.DelegateFacts,
-			"run_once": k.RunOnce, "throttle": k.Throttle, "timeout": k.Timeout, "check_mode": k.CheckMode,
-			"ignore_errors": k.IgnoreErrors, "ignore_unreachable": k.IgnoreUnreachable, "any_errors_fatal": k.AnyErrorsFatal,
-			"environment": list(k.Environment), "module_defaults": list(k.ModuleDefaults),
-		}
-	}
-	ofA, ofB := byName(a), byName(b)
+	ofA, ofB := inheritedKeywords(a), inheritedKeywords(b)
 	for _, name := range slices.Sorted(maps.Keys(ofA)) {
 		if x, y := ofA[name], ofB[name]; x != y && (x == nil || y == nil || fingerprint(*x) != fingerprint(*y)) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// inheritedKeywords returns, by name, those that decide how a handler runs.
+func inheritedKeywords(k project.Keywords) map[string]*value.Node {
+	list := func(items []value.Node) *value.Node { return &value.Node{Kind: value.List, Items: items} }
+	return map[string]*value.Node{
+		"become": k.Become, "become_user": k.BecomeUser, "become_method": k.BecomeMethod, "become_flags": k.BecomeFlags, "become_exe": k.BecomeExe,
+		"connection": k.Connection, "remote_user": k.RemoteUser, "port": k.Port, "delegate_to": k.DelegateTo, "delegate_facts": k.DelegateFacts,
+		"run_once": k.RunOnce, "throttle": k.Throttle, "timeout": k.Timeout, "check_mode": k.CheckMode,
+		"ignore_errors": k.IgnoreErrors, "ignore_unreachable": k.IgnoreUnreachable, "any_errors_fatal": k.AnyErrorsFatal,
+		"environment": list(k.Environment), "module_defaults": list(k.ModuleDefaults),
+	}
 }

@@ -207,6 +207,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 		}
 	}
 	warnOfOtherChoices(w, ran)
+	warnOfRivals(w, sc, ran)
 	if last {
 		return w.handlers.dropWithdrawn(w.driver)
 	}

@@ -145,12 +145,16 @@ func (h *handler) otherValuesIn(w *walker, other *scope) (names []string) {
 		return sortedText(v)
 	}
 	for _, name := range h.reads(w).names {
-		isOwnItem := name == "item" && h.task.Loop != nil && h.task.Loop.Var == nil
-		if !isOwnItem && h.scope.definitionOf(name) != other.definitionOf(name) && valueIn(h.scope, name) != valueIn(other, name) {
+		if !h.isOwnItem(name) && h.scope.definitionOf(name) != other.definitionOf(name) && valueIn(h.scope, name) != valueIn(other, name) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// isOwnItem reports whether the handler's own loop hides a variable.
+func (h *handler) isOwnItem(name string) bool {
+	return name == "item" && h.task.Loop != nil && h.task.Loop.Var == nil
 }
 
 // definitionOf identifies what the loops, includes, blocks and roles around a scope say of a variable.

@@ -40,12 +40,16 @@ func (in *inclusion) itemKey(w *walker) string {
 	if in.tasks.locals == nil {
 		return ""
 	}
-	text := sortedText(in.tasks.locals)
-	if r := in.tasks.role(); r != nil { // each worker has the files in another place
+	text := withoutDirectories(w, in.tasks, sortedText(in.tasks.locals))
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(text)))
+}
+
+// withoutDirectories replaces those of the role and of the playbook, which each worker has in another place.
+func withoutDirectories(w *walker, sc *scope, text string) string {
+	if r := sc.role(); r != nil {
 		text = strings.ReplaceAll(text, roleDir(r)+"/", "\x00")
 	}
-	text = strings.ReplaceAll(text, paths.Abs(w.tree.Dir)+"/", "\x01")
-	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(text)))
+	return strings.ReplaceAll(text, paths.Abs(w.tree.Dir)+"/", "\x01")
 }
 
 // sortedText returns a value as text that does not depend on the order of keys.

@@ -31,7 +31,7 @@ type others interface {
 
 	// mergeItems waits for the hosts at a looped include, and returns the items of all.
 	mergeItems(w *walker, key string, sc *scope, own []string) ([]string, error)
-	loadHandlers(w *walker, in *inclusion) // see handlerchoice.go
+	loadHandlers(w *walker, in *inclusion, summaries []handlerSummary) // see handlerchoice.go and handlerrival.go
 
 	fail(w *walker) // the host has failed, and no rescue follows
 	failTogether(w *walker, key string, sc *scope, o *outcome)
@@ -184,11 +184,12 @@ func (isolated) ask(*walker, string, bool) (string, error) { return "", fatalErr
 
 func (isolated) confirm(*walker, *project.Task, *scope) (bool, error) { return true, nil }
 
+func (isolated) loadHandlers(*walker, *inclusion, []handlerSummary) {}
+
 func (isolated) warn(*walker, string)                           {}
 func (isolated) observer(*walker) observe.Observer              { return nil }
 func (isolated) arrive(*walker, string) *onceTask               { return nil }
 func (isolated) lead(*walker, *onceTask, []varChange)           {}
-func (isolated) loadHandlers(*walker, *inclusion)               {}
 func (isolated) fail(*walker)                                   {}
 func (isolated) failTogether(*walker, string, *scope, *outcome) {}
 func (isolated) clearErrors(*walker)                            {}

@@ -81,6 +81,17 @@ func (p *published) mergeItems(w *walker, key string, sc *scope, own []string) (
 	return p.local.mergeItems(w, key, sc, own)
 }
 
+func (p *published) loadHandlers(w *walker, in *inclusion, summaries []handlerSummary) {
+	p.local.loadHandlers(w, in, summaries)
+	if w.batch.spans && len(summaries) > 0 {
+		m := w.run.message(sentHandlers)
+		for _, s := range summaries {
+			s.encode(m)
+		}
+		w.publish(m)
+	}
+}
+
 func (p *published) fail(w *walker) {
 	p.local.fail(w)
 	w.publish(w.run.message(sentFailure))

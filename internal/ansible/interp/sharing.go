@@ -45,6 +45,7 @@ const (
 	sentLeaving              // see [batch.leave]
 	sentMarks                // of variables; see [markDefined]
 	sentItems                // of a looped include; see [alignItems]
+	sentHandlers             // of an include; see [handlerSummary]
 )
 
 // message starts a message of one of those kinds.
@@ -102,6 +103,9 @@ func (w *walker) read(kind int, m *message.Decoder) func() {
 		key := m.Text()
 		items := m.Texts()
 		return func() { b.addItems(key, w.host, items) }
+	case sentHandlers:
+		summaries := decodeSummaries(m)
+		return func() { b.rivals.include(w, summaries) }
 	case sentOutcome:
 		key := m.Text()
 		o := decodeOutcome(m)

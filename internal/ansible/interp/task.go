@@ -165,7 +165,7 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	known := len(w.handlers)
 	for _, in := range o.inclusions {
 		w.handlers.announce(w, in)
-		w.others.loadHandlers(w, in)
+		w.others.loadHandlers(w, in, summarizeIncluded(w, in))
 	}
 	if err := w.handlers.notifyLate(w, known); err != nil {
 		return err
