@@ -63,7 +63,7 @@ func shellQuote(v any) string {
 func (c *call) isUTF16() bool {
 	name := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(c.text("encoding", "utf8")))
 	if !slices.Contains([]string{"utf8", "ascii", "utf16le"}, name) {
-		panic(lackf("only the encodings utf-8, ascii and utf-16-le are supported"))
+		check(EncodingError(name, "only the encodings utf-8, ascii and utf-16-le are supported"))
 	}
 	return name == "utf16le"
 }

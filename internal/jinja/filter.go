@@ -69,6 +69,7 @@ func applyFilter(name string, v any, c *call) any {
 		c.noteVolatile(name, isPureFilter)
 		given := *c
 		result := f(v, c)
+		c.rejectTypos(filterParameters, name)
 		if all, ok := result.(view); ok {
 			result = []any(all)
 		}

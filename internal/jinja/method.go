@@ -75,6 +75,7 @@ func (e *evaluation) callMethod(m *method, c *call) any {
 		v = e.dispatch(m, c)
 		given.derived(m.of, v)
 		if is[string](plain(m.of)) {
+			c.rejectAllBut(textMethodParameters)
 			v = e.env.Vaulted.unmarked(v)
 		}
 		return nil

@@ -23,6 +23,7 @@ func applyTest(name string, v any, c *call) bool {
 		}
 		c.noteVolatile(name, isPureTest)
 		result := f(plain(v), c)
+		c.rejectTypos(testParameters, name)
 		if is[Undefined](v) && !strings.HasSuffix(name, "defined") {
 			c.tolerate("the test " + name + " is given an undefined value, which Ansible no longer accepts")
 		}

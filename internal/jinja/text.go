@@ -64,9 +64,12 @@ func textMethod(name, s string, c *call) any {
 		}), "")
 	case "encode", "decode": // text stands for its own bytes
 		encoding := strings.ToLower(as[string](c.optional("encoding", "utf-8")))
-		c.optional("errors", nil)
+		strict := c.optional("errors", nil) == nil
+		if strict && encoding == "ascii" && !classify("isascii", s) { // Python fails too
+			panic(failf("only UTF-8 is supported"))
+		}
 		if encoding != "utf-8" && encoding != "utf8" && (encoding != "ascii" || !classify("isascii", s)) {
-			panic(lackf("only UTF-8 is supported"))
+			check(EncodingError(encoding, "only UTF-8 is supported"))
 		}
 		return s
 	case "hex":

@@ -57,6 +57,8 @@ func TestNothingHidesAnUnmetNeed(t *testing.T) {
 		"within a lookup":  `{debug: {msg: "{{ lookup('template', 'a.j2', errors='ignore') }}"}}`,
 		"template":         `{template: {src: a.j2, dest: "{{ dir }}/log"}` + ignored,
 		"Jinja":            `{debug: {msg: "{{ lipsum() }}"}` + ignored,
+		"YAML tag":         `{debug: {msg: "{{ '!!set {a}' | from_yaml }}"}` + ignored,
+		"encoding":         `{debug: {msg: "{{ lookup('csvfile', 'a', file='a.j2', encoding='cp1252') }}"}` + ignored,
 		"action group":     "{ping: , module_defaults: {group/no.such.group: {}}" + ignored,
 		"role":             "{include_role: {name: no.such.role}, ignore_errors: true}",
 		"rescuable":        "{include_role: {name: nosuch, rescuable: false}}",
@@ -118,6 +120,48 @@ class ActionModule(ActionBase):
 tasks: [{debug: {msg: "{{ 1 | my.old.newer }}"}, ignore_errors: true}]`))
 	l.failsUnmet(l.play(`
 tasks: [{reads: , vars: {v: "{{ 1 | no.such.filter }}"}, ignore_errors: true}]`))
+}
+
+func TestPluginCannotHideAnUnmetNeed(t *testing.T) {
+	needAnsible(t)
+	l := newLab(t, "a")
+	l.write("lookup_plugins/reads.py", `from ansible import template
+from ansible.plugins.lookup import LookupBase
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None):
+        text = getattr(template, "trust_as_template", str)("{{ v | default('fallback') }}")
+        if terms[0] == "fetches":
+            return [variables["v"] is not None]
+        if terms[0] == "copies":
+            self._templar.available_variables = {"v": variables["v"]}
+            return [self._templar.template(text)]
+        try:
+            return [self._templar.template(text)]
+        except Exception:
+            return ["fallback"]
+`)
+	l.write("filter_plugins/own.py", `def field(mapping, key):
+    try:
+        return mapping[key]
+    except Exception:
+        return "fallback"
+class FilterModule:
+    def filters(self):
+        return {"field": field}
+`)
+	for expression, want := range map[string]bool{
+		"lookup('reads', 'catches')":                      true,
+		"lookup('reads', 'copies')":                       true,
+		"m | field('bad')":                                true,
+		"[lookup('reads', 'fetches'), m | field('good')]": false,
+	} {
+		_, err := l.client().Apply(l.Context(), l.play(`
+vars: {v: "{{ 1 | no.such.filter }}", m: {good: 1, bad: "{{ v }}"}}
+tasks: [{debug: {msg: "{{ `+expression+` }}"}}]`))
+		if unmet.Is(err) != want || !want && err != nil {
+			t.Errorf("%s: got %v", expression, err)
+		}
+	}
 }
 
 func TestHostWithoutPython(t *testing.T) {

@@ -47,7 +47,7 @@ func missingPython(name string, result module.Result) error {
 var noSuchPlugin = lazyregexp.New(`^ansible-core \S+ has no module |(?:No (?:filter|test) named|Could not load) ['"]\w+\.\w+\.`)
 
 // unmetNeed returns an error if a reply is a failure for something that the control node lacks. Lacking has
-// the errors of such variables by name; the plugin has seen those as undefined.
+// the errors of such variables by name; the plugin has seen those as templates that fail.
 func (m message) unmetNeed(lacking map[string]error) error {
 	if noSuchPlugin().MatchString(m.Error) {
 		return unmet.Mark(errors.New(m.Error))
@@ -61,12 +61,22 @@ func (m message) unmetNeed(lacking map[string]error) error {
 	}
 	_ = json.Unmarshal(m.Value, &result) // only a task has such a value
 	for _, name := range slices.Sorted(maps.Keys(lacking)) {
-		said := "the variable " + name + " cannot be evaluated" // see runtime.undefined
+		said := "the variable " + name + " cannot be evaluated" // see runtime.unmet
 		if strings.Contains(m.Error, said) || result.Failed && strings.Contains(result.Msg, said) {
 			return lacking[name]
 		}
 	}
 	return nil
+}
+
+// usedNeed returns an error if a question shows that the plugin is evaluating one of those variables. Merely
+// fetching one does no harm, and many plugins fetch all.
+func (m message) usedNeed(lacking map[string]error) error {
+	name, isSignal := strings.CutPrefix(strings.Join(m.Path, "."), "hrun_unmet_")
+	if !isSignal {
+		return nil
+	}
+	return lacking[name]
 }
 
 // unusable marks the error of an ansible-core that does not start or work, which is no better than none.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // Evaluation is one call of a filter, a test or a lookup. Its values are final, but for parts
@@ -50,7 +51,7 @@ func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any
 			return nil, w.died()
 		}
 		v, err := (*codec.lazy)[m.Number]()
-		if errors.As(err, new(jinja.Unknown)) {
+		if errors.As(err, new(jinja.Unknown)) || unmet.Is(err) {
 			return nil, err
 		} else if err != nil {
 			unreadable = err

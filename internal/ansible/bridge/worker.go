@@ -83,11 +83,16 @@ func (w *worker) do(ctx context.Context, limit time.Duration, request fields, sc
 			w.spent = !stop()
 			return m, cmp.Or(m.unmetNeed(lacking), m.conclude(scope, unreadable))
 		case "variable", "names", "decrypt":
+			if err := m.usedNeed(lacking); err != nil {
+				return m, err
+			}
 			if next, err = w.answer(m, scope); errors.As(err, new(jinja.Unknown)) {
 				return m, err
 			} else if err != nil {
 				if unmet.Is(err) && len(m.Path) > 0 {
 					lacking[m.Path[len(m.Path)-1]] = err
+					next = fields{"unmet": true}
+					continue
 				}
 				unreadable, err = cmp.Or(unreadable, err), refusal{err}
 			}

@@ -2,13 +2,14 @@ package lookup
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
 // decode returns the text of a file in one of Python's encodings.
@@ -40,7 +41,7 @@ func decode(content, encoding string) (string, error) {
 	case "utf16be":
 		text, valid = fromUTF16(content, binary.BigEndian)
 	default:
-		return "", errors.New("only the encodings utf-8, utf-8-sig, utf-16, ascii and latin-1 are supported")
+		return "", jinja.EncodingError(encoding, "only the encodings utf-8, utf-8-sig, utf-16, ascii and latin-1 are supported")
 	}
 	if !valid {
 		return "", fmt.Errorf("the file is not in %s; set encoding to the one that it has", encoding)

@@ -32,10 +32,14 @@ func (v Value) Query(query string) (any, error) {
 	if network, ok := Parse(query); ok {
 		return either(network.Contains(v, false), v.text, nil), nil
 	}
+	// Ansible also has 6to4, and more ways to write a network.
+	if query == "v4" || query == "v6" || query == "cidr_lookup" || strings.ContainsAny(query[:1], "0123456789") || strings.Contains(query, ":") {
+		return nil, unmet.Mark(errQuery)
+	}
 	return nil, errQuery
 }
 
-var errQuery = unmet.Errorf("the query is unknown or not supported")
+var errQuery = errors.New("the query is unknown or not supported")
 
 func either(condition bool, yes, no any) any {
 	if condition {

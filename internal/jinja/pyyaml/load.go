@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // Map is a mapping in order. Of equal keys, the last one counts.
@@ -34,6 +35,9 @@ var (
 	float     = lazyregexp.New(`^([-+]?(\d[\d_]*(\.[\d_]*([eE][-+]\d+)?|(:[0-5]?\d)+\.[\d_]*)|\.(inf|Inf|INF))|\.\d[\d_]*([eE][-+]\d+)?|\.(nan|NaN|NAN))$`)
 	timestamp = lazyregexp.New(`^\d{4}-(\d\d-\d\d|\d\d?-\d\d?([Tt]|[ \t]+)\d\d?:\d\d:\d\d(\.\d*)?([ \t]*(Z|[-+]\d\d?(:\d\d)?))?)$`)
 )
+
+// pythonTags are those that only Ansible's from_yaml reads. It fails for any other, too.
+var pythonTags = []string{"!!binary", "!!merge", "!!omap", "!!pairs", "!!python/dict", "!!python/unicode", "!!set", "!!value"}
 
 const maxValues = 2_000_000 // aliases can multiply them without end
 
@@ -79,7 +83,11 @@ func (r *reader) read(n *yaml.Node, depth int) any {
 	}
 	tagged := n.Style&yaml.TaggedStyle != 0
 	if tagged && !slices.Contains([]string{"!", "!!str", "!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map", "!!timestamp"}, n.Tag) {
-		return r.fail(n, "the tag is not supported")
+		r.fail(n, "the tag is not supported")
+		if slices.Contains(pythonTags, n.Tag) {
+			r.err = unmet.Mark(r.err)
+		}
+		return nil
 	}
 	switch n.Kind {
 	case yaml.AliasNode:

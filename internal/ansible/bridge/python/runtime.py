@@ -78,6 +78,16 @@ def undefined(name):
     return trusted("{{ undef(hint='the variable %s cannot be evaluated') }}" % (name if name.isidentifier() else ""))
 
 
+def unmet(name):
+    """Returns what stands for a variable that needs something which the control node lacks.
+
+    Evaluating it asks hrun for a name that ends the request. On a copy of the variables, it fails in a way
+    that default does not catch.
+    """
+    name = name if name.isidentifier() else ""
+    return trusted("{{ hrun_unmet_%s | mandatory('the variable %s cannot be evaluated') }}" % (name, name))
+
+
 def search(owners, playbooks):
     """Makes the plugins of these playbooks and roles available."""
     global replaces_module_utils

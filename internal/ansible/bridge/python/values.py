@@ -84,6 +84,8 @@ class Variables(dict):
             answer = {"broken": True}
         if answer.get("defined"):
             return self._keep(name, from_wire(answer["value"]))
+        if answer.get("unmet"):
+            return runtime.unmet(name)
         if answer.get("broken") or self._names is not None and name in self._names:
             return runtime.undefined(name)  # as in Ansible, only using it is an error
         self._absent.add(name)
