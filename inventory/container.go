@@ -2,9 +2,13 @@ package inventory
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/connkind"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -36,8 +40,7 @@ func (r *variableReader) container(c *Connection) {
 	case Incus, LXD:
 		r.instance(c, prefix)
 	case Chroot:
-		r.text(&c.Container.Program, "ansible_chroot_exe")
-		r.checkPrograms("ansible_chroot_exe")
+		r.client(c, "ansible_chroot_exe")
 	case Kubectl:
 		r.pod(&c.Container)
 	}
@@ -49,6 +52,25 @@ func (r *variableReader) checkPrograms(variables ...string) {
 		r.mayRun(v.variable(), v.node.Text)
 	}
 }
+
+// client reads the program of a connection. If the inventory may not run programs, the usual one stands in
+// for another of its name.
+func (r *variableReader) client(c *Connection, variable string) {
+	var program string
+	r.text(&program, variable)
+	switch {
+	case program == "":
+	case input.MayRun(r.env.Context(), program) == nil:
+		c.Container.Program = program
+	case filepath.Base(program) != string(c.Kind):
+		r.checkPrograms(variable)
+	}
+}
+
+// serverOptions matches the arguments of docker and podman that only choose a server, each with a NUL after
+// it. Others may name a program, as --runtime and --config do.
+var serverOptions = lazyregexp.New(`^(?:(?:--tls|--tlsverify|--remote|` +
+	`(?:-H|-c|--host|--context|--connection|--url|--identity|--log-level|--tls(?:cacert|cert|key))[=\x00][^\x00]*)?\x00)*$`)
 
 // instance reads the variables of Incus or LXD.
 func (r *variableReader) instance(c *Connection, prefix string) {
@@ -67,9 +89,12 @@ func (r *variableReader) instance(c *Connection, prefix string) {
 // engine reads the variables of docker or podman.
 func (r *variableReader) engine(c *Connection, prefix string) {
 	r.text(&c.Container.Name, prefix+"host")
-	r.text(&c.Container.Program, prefix+"executable")
+	r.client(c, prefix+"executable")
 	if args := r.words(new(string), prefix+"extra_args"); args != nil {
 		c.Container.Args = args
+		if !serverOptions().MatchString(strings.Join(args, "\x00") + "\x00") {
+			r.checkPrograms(prefix + "extra_args")
+		}
 	}
 	directory, privileged := "", false
 	if c.Kind == Docker {

@@ -13,6 +13,14 @@ func TestContainerChoosesNoForbiddenProgram(t *testing.T) {
 	t.Setenv("K8S_AUTH_KUBECONFIG", "/the/users/own")
 	forbidding := input.WithWatch(t.Context(), input.Watch{Program: func([]string) error { return errors.New("forbidden") }})
 	for vars, refused := range map[string]bool{
+		"docker": false,
+		"docker, ansible_docker_executable: wrapper":            true,
+		"docker, ansible_docker_executable: /other/docker":      false,
+		"docker, ansible_docker_extra_args: --tls -H unix:///a": false,
+		"docker, ansible_docker_extra_args: --tls run image":    true,
+		"podman, ansible_podman_executable: wrapper":            true,
+		"podman, ansible_podman_extra_args: --connection=a":     false,
+		"podman, ansible_podman_extra_args: --runtime=wrapper":  true,
 		"chroot":                                                       false,
 		"chroot, ansible_chroot_exe: wrapper":                          true,
 		"kubectl, ansible_kubectl_namespace: web":                      false,
@@ -31,6 +39,9 @@ func TestContainerChoosesNoForbiddenProgram(t *testing.T) {
 		}
 		if err := inv.Hosts()[0].Supported(); (err != nil) != refused {
 			t.Errorf("%s: got %v", vars, err)
+		}
+		if program := inv.Hosts()[0].Connection.Container.Program; program != "" {
+			t.Errorf("%s: the program is %s", vars, program)
 		}
 	}
 }
