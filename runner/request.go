@@ -173,7 +173,13 @@ func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
 		if whyNot != nil {
 			builtIn.Warn(whyNot.Error())
 		}
-		return !serves || q.options.replacesSSHFiles()
+		if !serves || q.options.replacesSSHFiles() {
+			return true
+		}
+		for _, text := range system.Outdated(ctx, h) {
+			builtIn.Warn(text)
+		}
+		return false
 	}
 	if err := access.PrepareLogins(ctx, q.inventory(ctx), hosts, builtIn, isBuiltIn); err != nil {
 		return q.abort(err)

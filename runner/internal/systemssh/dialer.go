@@ -22,6 +22,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/newlogin"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/internal/routekey"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -39,6 +40,7 @@ type Dialer struct {
 
 	resolver    sshconfig.Resolver
 	settings    sync.Map // by command line
+	versioned   sync.Map // the programs that have been asked for their version
 	queues      sync.Map // see [Dialer.queue]
 	unconfirmed unconfirmedKeys
 
@@ -105,6 +107,7 @@ func (d *Dialer) Route(ctx context.Context, h inventory.Host) transport.Route {
 // Dial connects to h. The accounts of a host share a login until one of their connections is closed.
 // Only the first login may go through a master connection of the user's.
 func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
+	ctx = password.WithUnconfirmed(ctx, &d.unconfirmed.byEntry)
 	if serves, _ := d.Serves(h); !serves {
 		return d.BuiltIn.Dial(ctx, h)
 	}
@@ -116,7 +119,6 @@ func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 	key, unknown := errors.AsType[*transport.UnknownHostError](err)
 	if unknown && !d.unconfirmed.has(key) && isPlain(r.target().program) {
 		// Unlike ssh, hrun's own client can find out whether a password is needed before it records a key.
-		// It would trust one that ssh has just recorded.
 		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 		defer cancel()
 		if c, err := d.BuiltIn.Dial(ctx, h); err == nil {

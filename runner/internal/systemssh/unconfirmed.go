@@ -1,17 +1,19 @@
 package systemssh
 
 import (
+	"errors"
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // unconfirmedKeys are the host keys that this run has recorded without asking. Their machines get no
 // password, under any of their names in the inventory.
 type unconfirmedKeys struct {
-	byEntry sync.Map
-	byHost  sync.Map // a wrapper may not tell which entry a host has
+	byEntry password.Unconfirmed // shared with the built-in client
+	byHost  sync.Map             // a wrapper may not tell which entry a host has
 }
 
 // entry is where a known_hosts file has the key of a machine.
@@ -26,13 +28,13 @@ func (h hop) entry() entry {
 }
 
 func (u *unconfirmedKeys) add(h hop, key *transport.UnknownHostError) {
-	u.byEntry.Store(entry{key.File, key.Host}, key)
+	u.byEntry.Add(key.Host, key.File, key)
 	u.byHost.Store(h.host.Name, key)
 }
 
 func (u *unconfirmedKeys) has(key *transport.UnknownHostError) bool {
-	_, ok := u.byEntry.Load(entry{key.File, key.Host})
-	return ok
+	recorded, ok := errors.AsType[*transport.UnknownHostError](u.byEntry.Refusal(key.Host, key.File))
+	return ok && recorded.Got == key.Got
 }
 
 // refusal returns an error if the machine must not get a password.
@@ -40,8 +42,8 @@ func (u *unconfirmedKeys) refusal(h hop) error {
 	if policy := h.settings["stricthostkeychecking"]; policy == "accept-new" || policy == "false" {
 		return nil
 	}
-	if key, ok := u.byEntry.Load(h.entry()); ok {
-		return key.(error)
+	if err := u.byEntry.Refusal(h.entry().name, strings.Fields(h.settings["userknownhostsfile"])...); err != nil {
+		return err
 	}
 	if key, ok := u.byHost.Load(h.host.Name); ok {
 		return key.(error)

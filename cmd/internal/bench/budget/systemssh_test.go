@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 )
 
-// siteOverSystemSSH counts the round trips of both runs of [site].
+// siteOverSystemSSH counts the round trips of both runs of [site]. It then runs a Go recipe.
 func siteOverSystemSSH(t *testing.T) (c counts) {
 	testenv.NeedPrograms(t, "ssh")
 	host, dir := start(t), t.TempDir()
@@ -24,7 +24,7 @@ func siteOverSystemSSH(t *testing.T) (c counts) {
 	must(t, err)
 	ini, wrapper := filepath.Join(dir, "hosts.ini"), filepath.Join(dir, "wrapper")
 	must(t, os.WriteFile(ini, []byte(sandbox.Inventory(filepath.Join(dir, "known_hosts"), host)), 0o600))
-	must(t, os.WriteFile(wrapper, []byte("#!/bin/sh\n"+`: >"$0.used"; exec ssh "$@"`), 0o700))
+	must(t, os.WriteFile(wrapper, []byte("#!/bin/sh\n"+`[ "$1" = -V ] || : >"$0.used"; exec ssh "$@"`), 0o700))
 	inv, err := inventory.Sources{Extra: []string{"ansible_ssh_executable=" + wrapper}}.Load(ini)
 	must(t, err)
 	for range 2 {
@@ -35,5 +35,17 @@ func siteOverSystemSSH(t *testing.T) (c counts) {
 		c[trips] += result.Hosts["host1"].Trips
 	}
 	must(t, workload.VerifySite(host.Root()))
+
+	files := workload.Files{Dir: "/srv/files", Count: 3}
+	must(t, files.Prepare(host.Root(), workload.New))
+	for _, want := range []int{files.Count, 0} {
+		result, err := runner.New(inv, runner.Options{DialTimeout: time.Minute}).Apply(t.Context(), files)
+		must(t, err)
+		must(t, os.Remove(wrapper+".used"))
+		must(t, files.Verify(host.Root()))
+		if got := result.Hosts["host1"].Changed; got != want {
+			t.Errorf("the recipe has made %d changes, want %d", got, want)
+		}
+	}
 	return c
 }

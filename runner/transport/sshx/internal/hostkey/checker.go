@@ -16,6 +16,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
@@ -37,6 +38,7 @@ type Checker struct {
 	algorithms []string // in order of preference; nil means the defaults
 	now        func() time.Time
 	cache      *Cache
+	shared     *password.Unconfirmed // with the system's ssh; may be nil
 }
 
 // Options describe the host whose key is checked.
@@ -74,7 +76,7 @@ func New(ctx context.Context, o Options) (*Checker, error) {
 	c := o.Connection
 	k := &Checker{
 		rules: rules, policy: c.HostKeys, trustNew: c.TrustNew, lenient: o.Lenient,
-		hash: o.Settings.Get("hashknownhosts").On(), now: o.Now, cache: o.Cache,
+		hash: o.Settings.Get("hashknownhosts").On(), now: o.Now, cache: o.Cache, shared: password.UnconfirmedOf(ctx),
 	}
 	k.host, k.port = splitAddress(o.Address)
 	if c.HostKeyAlias != "" {

@@ -54,6 +54,7 @@ func (k *Checker) record(key ssh.PublicKey) (added bool, err error) {
 	line := recordLine(k.host, k.port, key)
 	if !k.trustNew {
 		k.cache.markNew(file, line)
+		k.shared.Add(recordName(k.host, k.port), file, k.refusal(key))
 	}
 	if k.hash {
 		line = k.cache.hashed(recordName(k.host, k.port)) + " " + string(ssh.MarshalAuthorizedKey(key))
@@ -65,9 +66,16 @@ func (k *Checker) record(key ssh.PublicKey) (added bool, err error) {
 	return true, nil
 }
 
-// isNew reports whether the key is on record only because this dialer has met
+// isNew reports whether the key is on record only because this run has met
 // the host, directly or as a bastion.
 func (k *Checker) isNew(key ssh.PublicKey) bool {
+	name := recordName(k.host, k.port)
+	if own, _ := k.find(name); len(own) == 0 { // see [Checker.compare]
+		name = recordName(k.host, "22")
+	}
+	if k.shared.Refusal(name, k.files...) != nil {
+		return true
+	}
 	return k.cache.isNew(k.files[0], recordLine(k.host, k.port, key)) || k.cache.isNew(k.files[0], recordLine(k.host, "22", key))
 }
 

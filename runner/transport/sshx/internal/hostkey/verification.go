@@ -94,8 +94,11 @@ func (v *Verification) Trusted() bool { return v.unconfirmed == nil || v.checker
 
 // Refusal is the error of a host that wants a password and gets none.
 func (v *Verification) Refusal() *transport.UnknownHostError {
-	k := v.checker
-	return &transport.UnknownHostError{Host: recordName(k.host, k.port), File: k.files[0], Type: v.unconfirmed.Type(), Got: ssh.FingerprintSHA256(v.unconfirmed)}
+	return v.checker.refusal(v.unconfirmed)
+}
+
+func (k *Checker) refusal(key ssh.PublicKey) *transport.UnknownHostError {
+	return &transport.UnknownHostError{Host: recordName(k.host, k.port), File: k.files[0], Type: key.Type(), Got: ssh.FingerprintSHA256(key)}
 }
 
 // Changed reports whether the key differs from the recorded one, which ssh_config tolerates.
