@@ -86,8 +86,8 @@ func TestLoginsWithConfig(t *testing.T) {
 		{"User no-one", "", `offered to user no-one.*User \(\S*config:1\)`},
 		{"User no-one / Port 1", "ansible_user=$ME ansible_port=22", `^in; web$`},
 		{"Host web / HostName wrong / Port 2222", "ansible_ssh_args=-oHostName=web.test", `^in; \[web.test\]:2222$`},
-		{"RemoteForward 1 a:1", "", `^\S*config:1: RemoteForward: .* ignores it; in; web$`},
-		{"", "ansible_ssh_args=-oRemoteCommand=x", `^hosts.ini:1: ansible_ssh_args: RemoteCommand: .* ignores it; in; web$`},
+		{"RemoteForward 1 a:1", "", `^\S*config:1: RemoteForward: .* ignores it; .*=system; in; web$`},
+		{"", "ansible_ssh_args=-oRemoteCommand=x", `^hosts.ini:1: ansible_ssh_args: RemoteCommand: .* ignores it; .*=system; in; web$`},
 		{`RefuseConnection "use db"`, "", `config:1: RefuseConnection: use db`},
 
 		{"IdentityFile /nonexistent / IdentityFile $OTHER / IdentityFile $KEY", "", `^in; web$`},
