@@ -27,7 +27,8 @@ type fleet struct {
 	recipe func(checkout string) recipes.Recipe
 	run    *remotetest.Run // the latest on workers
 
-	certainty bool // transcripts count the provisional results
+	warnings  []string // of all runs
+	certainty bool     // transcripts count the provisional results
 }
 
 func newFleet(t *testing.T, files map[string]string) *fleet {
@@ -86,6 +87,9 @@ func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
 	}
 	tasks := map[string][]string{}
 	result, err := f.runIn(ctx, "client", func(e report.Event) {
+		if e.Kind == report.Warning {
+			f.warnings = append(f.warnings, e.Warning)
+		}
 		if e.Kind == report.Task {
 			tasks[e.Host] = append(tasks[e.Host], e.Task+"="+string(e.Result))
 		}

@@ -209,6 +209,27 @@ func TestStartAtTaskOnWorkers(t *testing.T) {
 	f.agree(&remotetest.Engine{}, "a1: after=ok", "b1: here=ok, after=ok")
 }
 
+func TestClientIsWarnedOfAnotherWorkersHandler(t *testing.T) {
+	for _, strategy := range []string{"linear", "free"} {
+		t.Run(strategy, func(t *testing.T) {
+			f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: a1,b1
+  strategy: ` + strategy + `
+  tasks:
+  - {include_role: {name: r}, loop: [{own: "{{ inventory_hostname }}"}]}
+  - {include_role: {name: same}, loop: ["{{ playbook_dir }}/file"]}
+  - {debug: , changed_when: inventory_hostname == 'a1', notify: [restart, reload]}`),
+				"roles/r/handlers/main.yml":    "[{name: restart, debug: {var: item}}]",
+				"roles/same/handlers/main.yml": "[{name: reload, debug: {var: item}}]",
+			})
+			_, err := f.transcript(&remotetest.Engine{})
+			if err != nil || len(f.warnings) != 1 || !strings.Contains(f.warnings[0], `in place of "r : restart"`) {
+				t.Errorf("got %v, and the warnings %q", err, f.warnings)
+			}
+		})
+	}
+}
+
 func TestRoleOfARecipeOnWorkers(t *testing.T) {
 	f := newFleet(t, map[string]string{"roles/r/tasks/main.yml": site(`
 - set_fact: {own: "{{ inventory_hostname }}"}
