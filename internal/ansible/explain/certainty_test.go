@@ -2,6 +2,7 @@ package explain_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/explain"
@@ -12,6 +13,10 @@ func TestOnlyWhatIsCertainIsStated(t *testing.T) {
 	const open = ""
 	const p = "{name: P, debug: {}}"
 	const unknown = `{set_fact: {u: "{{ lookup('pipe', 'true') }}"}}, `
+	const once = "{set_fact: {x: '{{ x }}!'}, run_once: true}"
+	twice := func(role string) string {
+		return strings.Repeat("import_role: {name: "+role+", allow_duplicates: false}, ", 2)
+	}
 	for name, c := range map[string]struct{ tasks, want string }{
 		"an included task fails":     {"{block: [include_tasks: fails.yml], rescue: [debug: {}]}, " + p, open},
 		"in always":                  {"{block: [import_tasks: fails.yml], always: [" + p + "]}", open},
@@ -25,6 +30,8 @@ func TestOnlyWhatIsCertainIsStated(t *testing.T) {
 		"the first host may fail":    {"ping: {}, {set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, " + p, open},
 		"all hosts agree":            {"ping: {}, {set_fact: {x: '{{ x }}!'}, run_once: true}, " + p, "base!"},
 		"the first host is there":    {"{set_fact: {x: '{{ inventory_hostname }}'}, run_once: true}, " + p, "g"},
+		"a role that only runs once": {twice("once") + p, open},
+		"one that runs on all too":   {twice("all") + p, "base!"},
 		"a file is rewritten":        {"copy: {dest: '{{ playbook_dir }}/made.yml', content: ''}, include_vars: made.yml, " + p, open},
 		"a command may rewrite it":   {"command: ./generate, include_vars: made.yml, " + p, open},
 		"another file is written":    {"copy: {dest: '{{ playbook_dir }}/other.yml', content: ''}, include_vars: made.yml, " + p, "old"},
@@ -40,6 +47,9 @@ func TestOnlyWhatIsCertainIsStated(t *testing.T) {
 				"fails.yml":          "[fail: {}, set_fact: {x: included}]",
 				"turn.yml":           "[" + p + ", set_fact: {x: later}]",
 				"library/own":        "#!/bin/sh",
+
+				"roles/once/tasks/main.yml": "[" + once + "]",
+				"roles/all/tasks/main.yml":  "[" + once + ", debug: {}]",
 			})
 			answer, err := explain.Ask(t.Context(), explain.Question{Inventory: load(), Playbook: site, Host: "h", Subject: "x", Task: "P"})
 			if err != nil {

@@ -81,6 +81,7 @@ type analyzedPlay struct {
 	requestedAny bool                   // some of those are not known
 	notified     map[int]bool           // the handlers that may be due; false if only on other hosts
 	roleNotRun   bool                   // no task of the innermost role is known to run
+	roleTasks    roleTasks              // of that role, so far
 	hostHasLeft  bool                   // the play has ended for the host of the walker
 	hasLeftRole  bool                   // the same for the innermost role
 	stops        int                    // how many there have been in this play

@@ -53,6 +53,10 @@ func (s *Analysis) node(t *project.Task, outer guardedScope) error {
 	return s.block(t, at)
 }
 
+// roleTasks says which kinds of tasks a role has. One that runs once counts only for its leader, so
+// another host may run it again for all, unless some task runs on every host.
+type roleTasks struct{ once, everywhere bool }
+
 // role is like [walker.role]. One that only may have run is analyzed again, with a guard.
 func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	w := s.w
@@ -67,16 +71,19 @@ func (s *Analysis) role(t *project.Task, at guardedScope) error {
 	reached := s.reached
 	hasLeftRole := s.hasLeftRole
 	endings := len(s.endings)
+	outerTasks := s.roleTasks
+	s.roleTasks = roleTasks{}
 	s.roleNotRun = true
 	err := s.list(t.Block.Tasks, at)
 	s.hasLeftRole = hasLeftRole
-	if s.reached > reached {
+	if s.reached > reached || s.roleTasks.once {
 		s.mayHaveRun[t.Role.Key] = true
 	}
-	if !s.roleNotRun {
+	if !s.roleNotRun && (!s.roleTasks.once || s.roleTasks.everywhere) {
 		w.roles.finished = extend(w.roles.finished, t.Role.Key)
 	}
 	s.roleNotRun = outerNotRun
+	s.roleTasks = outerTasks
 	s.endings = append(s.endings[:endings:endings], slices.DeleteFunc(slices.Clone(s.endings[endings:]), func(g *guard) bool { return g.endsRole })...)
 	if err == errEndRole {
 		return nil
@@ -137,6 +144,12 @@ func (s *Analysis) arrive(t *project.Task, at guardedScope) {
 	w := s.w
 	if w.host == s.host && !s.repeating {
 		s.stop(t, at)
+	}
+	switch {
+	case s.peers.several && (mayBeTrue(at.sc.keywords.RunOnce) && !w.free || s.run.actions[t.Module].once):
+		s.roleTasks.once = true
+	case len(at.guards)+len(at.sc.keywords.When) == 0 && t.Loop == nil:
+		s.roleTasks.everywhere = true
 	}
 	if !s.roleNotRun {
 		return

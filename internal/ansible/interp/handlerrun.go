@@ -29,9 +29,9 @@ func (w *walker) runHandler(i int, at *scope) error {
 		return r.runScript()
 	}
 	defer warnOfInheritance(w, &r.handler)
-	before := w.executed
+	before := w.executed - w.uncounted
 	err := r.runTask()
-	if role := r.handler.scope.role(); role != nil && r.handler.notified && w.executed > before {
+	if role := r.handler.scope.role(); role != nil && r.handler.notified && w.executed-w.uncounted > before {
 		w.roles.handled = extend(w.roles.handled, role.Key)
 	}
 	return err

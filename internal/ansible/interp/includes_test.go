@@ -35,6 +35,15 @@ func TestRoleRunsOnceForTheSameParameters(t *testing.T) {
 	})
 }
 
+func TestRoleHasNotRunOnAHostThatOnlyFollowsItsTask(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.write("roles/r/tasks/main.yml", "[{name: once, debug: , run_once: true}, {name: each, debug: }]")
+	l.write("roles/user/meta/main.yml", "dependencies: [r]")
+	r := l.apply(l.play("\nroles: [{role: user, when: inventory_hostname == 'a'}, r]"))
+	l.expect(r.resultsOf("a"), "r : once=ok r : each=ok")
+	l.expect(r.resultsOf("b"), "r : once=ok r : each=ok")
+}
+
 func TestRecursionOfIncludesHasALimit(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("again.yml", "[debug: , include_tasks: again.yml]")

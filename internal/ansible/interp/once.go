@@ -108,6 +108,9 @@ func (once *onceTask) follow(w *walker, t *project.Task, sc *scope) *outcome {
 	}
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped, inRun: led.inRun}
+	if !o.skipped && !w.isGoInclude(t) { // as in Ansible, the task's role has run only on the leader
+		w.uncounted++
+	}
 	if w.isGoInclude(t) && once.role == sc.role() { // the leader's code has chosen the tasks, which inherit run_once
 		o.inclusions = led.inclusions
 		o.followUps = led.followUps
