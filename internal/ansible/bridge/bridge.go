@@ -37,7 +37,7 @@ type Bridge struct {
 
 	fleet   fleet
 	pythons sync.Map // the interpreters that Ansible has discovered, by [Target]
-	plain   sync.Map // the modules that are known to have no action plugin; see [Bridge.workerFor]
+	plain   sync.Map // whether a module has no action plugin; see [Bridge.isPlain]
 	editors sync.Map // by the path of a module; see [Bridge.editsByDefault]
 	styles  sync.Map // of modules, by path
 	own     sync.Map // see [Bridge.Overrides]
@@ -103,19 +103,27 @@ const (
 
 // borrow returns an idle worker that knows the current playbooks and roles, or a new one.
 func (b *Bridge) borrow(ctx context.Context, from pool, p preparation) (*worker, error) {
+	w := b.takeIdle(from)
+	if w == nil {
+		return b.fork(ctx, p)
+	}
+	return w, nil
+}
+
+// takeIdle is like borrow, but returns nil in place of a new worker.
+func (b *Bridge) takeIdle(from pool) *worker {
 	owners, _ := b.Owners()
 	b.mu.Lock()
+	defer b.mu.Unlock()
 	for idle := b.idle[from]; len(idle) > 0; idle = b.idle[from] {
 		w := idle[len(idle)-1]
 		b.idle[from] = idle[:len(idle)-1]
 		if w.owners == len(owners) && w.conn.Usable() {
-			b.mu.Unlock()
-			return w, nil
+			return w
 		}
 		w.close()
 	}
-	b.mu.Unlock()
-	return b.fork(ctx, p)
+	return nil
 }
 
 // maxIdle is how many workers wait in a pool. Each takes some megabytes.

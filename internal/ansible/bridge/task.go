@@ -129,7 +129,7 @@ func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (a
 	if err != nil {
 		return nil, err
 	}
-	w, release, err := b.workerFor(ctx, t)
+	w, release, err := b.workerFor(ctx, t, scope)
 	if err != nil {
 		return nil, err
 	}
@@ -163,11 +163,11 @@ func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (a
 
 // workerFor returns a worker for a task. An action plugin may leave any state behind, so it gets a
 // new one. Release takes [message.Plain] of the reply.
-func (b *Bridge) workerFor(ctx context.Context, t Task) (w *worker, release func(plain bool), err error) {
+func (b *Bridge) workerFor(ctx context.Context, t Task, scope Scope) (w *worker, release func(plain bool), err error) {
 	p := preparation{Op: "task", Name: t.Name, Collections: t.Collections}
 	owners, _ := b.Owners() // another role may bring an action plugin
 	key := fmt.Sprint(len(owners), t.Collections, t.Name)
-	if _, plain := b.plain.Load(key); plain {
+	if b.isPlain(ctx, key, t, scope) {
 		w, err = b.borrow(ctx, forModules, p)
 	} else {
 		w, err = b.fork(ctx, p)
@@ -180,6 +180,25 @@ func (b *Bridge) workerFor(ctx context.Context, t Task) (w *worker, release func
 		b.plain.Store(key, true)
 		b.giveBack(forModules, w)
 	}, err
+}
+
+// isPlain reports whether a task is known to have no action plugin. For a new module it asks an idle
+// worker, which costs far less than a fork.
+func (b *Bridge) isPlain(ctx context.Context, key string, t Task, scope Scope) bool {
+	if plain, known := b.plain.Load(key); known {
+		return plain.(bool)
+	}
+	w := b.takeIdle(forModules)
+	if w == nil {
+		return false
+	}
+	defer b.giveBack(forModules, w)
+	owners, playbooks := b.Owners()
+	request := fields{"op": "plain", "name": t.Name, "collections": t.Collections, "owners": owners, "playbooks": playbooks}
+	reply, err := w.do(ctx, b.Limit(), request, scope, nil)
+	plain := err == nil && reply.Plain // a new worker reports the error
+	b.plain.Store(key, plain)
+	return plain
 }
 
 // judge completes what a module has returned, as Ansible does.

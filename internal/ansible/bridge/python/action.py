@@ -16,7 +16,7 @@ from ansible.playbook.play import Play
 from ansible.playbook.play_context import PlayContext
 from ansible.playbook.task import Task
 
-from hrun_bridge import ara, masking, runtime
+from hrun_bridge import ara, libraries, masking, runtime
 from hrun_bridge.connection import Connection
 from hrun_bridge.runtime import loaders
 from hrun_bridge.values import from_wire, to_wire
@@ -47,9 +47,21 @@ def resolve(name, collections):
     raise AnsibleError("ansible-core %s has no module %s; check its name, or install its collection" % (runtime.version, name))
 
 
+def is_plain(_channel, request):
+    """Answers whether a task would run only the code of ansible-core on the control node. It loads no plugin."""
+    runtime.search(request["owners"] or [], request["playbooks"] or [])
+    collections = search_list(request["collections"])
+    try:
+        plugin_name, _full_name = resolve(request["name"], collections)
+        return {"plain": plugin_name == PLAIN and runtime.is_ansibles(loaders.action_loader.find_plugin(PLAIN, collection_list=collections))}
+    finally:
+        del runtime.warnings[:]  # the task has its own
+
+
 @functools.lru_cache(None)
 def warm_up():
     """Loads what Ansible loads in the course of any task."""
+    libraries.install()
     loaders.shell_loader.get("sh")
     Task(block=Block(play=Play())).squash()
     for direction in ("c2m", "m2c"):

@@ -9,6 +9,7 @@ hrun starts one server for a run, and has it fork a worker for each conversation
     masking     collects the secrets that plugins register
     ara         connects the action plugins and the lookup of ARA to its callback
     connection  a connection plugin that relays to hrun's connection
+    libraries   finds and parses each library of the modules only once
     action      runs a task: an action plugin or a module
     templating  runs a filter, a test or a lookup
     selftest    tests those two parts with the installed release
@@ -38,7 +39,7 @@ def start(setup):
         return part
 
     package.load = load
-    for name in ("channel", "lazy", "values", "runtime", "masking", "ara", "connection", "action", "templating", "selftest",
-                 "cleartext", "varsplugins", "callbacks", "server"):
+    for name in ("channel", "lazy", "values", "runtime", "masking", "ara", "connection", "libraries", "action", "templating",
+                 "selftest", "cleartext", "varsplugins", "callbacks", "server"):
         load(name)
     package.server.serve()

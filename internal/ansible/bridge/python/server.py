@@ -22,6 +22,7 @@ CONTROL = 3  # the descriptor of the socket on which hrun asks for workers
 
 HANDLERS = {
     "task": action.run,
+    "plain": action.is_plain,
     "callbacks": callbacks.run,
     "filter": templating.run,
     "test": templating.run,
