@@ -131,6 +131,8 @@ type inquiry struct {
 	pool     pool
 
 	answer    *Answer
+	results   map[*Variable]*Result
+	answered  map[answered]bool
 	titles    []string // of all tasks of the host
 	templates []string // the names of those that they render
 	selected  int
@@ -157,6 +159,7 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool, gather 
 	in := &inquiry{
 		Question: q, subject: s, rendering: rendering, analysis: run.NewAnalysis(q.Host, filter),
 		known: map[string]*Variable{}, pool: newPool(), answer: &Answer{Host: q.Host},
+		results: map[*Variable]*Result{}, answered: map[answered]bool{},
 	}
 	in.analysis.Gather = gather
 	in.watch = in.analysis.Watch()
@@ -227,12 +230,21 @@ func (in *inquiry) explain(stop interp.Stop) *Variable {
 	return v
 }
 
+// answered is a task of a result.
+type answered struct {
+	result *Result
+	task   Task
+}
+
 func (in *inquiry) add(stop interp.Stop, title string, v *Variable) {
-	a, task := in.answer, Task{title, stop.Place}
-	i := slices.IndexFunc(a.Results, func(r *Result) bool { return r.Variable == v })
-	if i < 0 {
-		a.Results = append(a.Results, &Result{[]Task{task}, v})
-	} else if r := a.Results[i]; !slices.Contains(r.Tasks, task) {
+	r, task := in.results[v], Task{title, stop.Place}
+	if r == nil {
+		r = &Result{Variable: v}
+		in.results[v] = r
+		in.answer.Results = append(in.answer.Results, r)
+	}
+	if !in.answered[answered{r, task}] {
+		in.answered[answered{r, task}] = true
 		r.Tasks = append(r.Tasks, task)
 	}
 }

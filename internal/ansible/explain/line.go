@@ -16,8 +16,8 @@ import (
 // templateLevel is the level of a template that makes a file.
 const templateLevel = "template"
 
-func fromTemplate(at value.Place, doubts []vars.Doubt) Definition {
-	d := Definition{Level: templateLevel, Place: at, Doubts: doubts, Counts: true}
+func fromTemplate(at value.Place, doubts []vars.Doubt) *Definition {
+	d := &Definition{Level: templateLevel, Place: at, Doubts: doubts, Counts: true}
 	if _, text := quote.Of(at.Quoting(errors.New("quoted"))); text != "" {
 		d.Value = &value.Node{Kind: value.Verbatim, Text: text}
 	}
@@ -27,7 +27,7 @@ func fromTemplate(at value.Place, doubts []vars.Doubt) Definition {
 // output explains the file that a template makes, or the subject's line of it.
 func (t *tracer) output(view *vars.View, s subject, template string, options map[string]any, doubts []vars.Doubt) *Variable {
 	whole := t.file(view, s.text, template, options)
-	whole.Definitions = []Definition{fromTemplate(value.Place{File: template}, doubts)}
+	whole.Definitions = []*Definition{fromTemplate(value.Place{File: template}, doubts)}
 	if s.line == 0 || whole.Status != Known {
 		return whole
 	}
@@ -47,7 +47,7 @@ func (t *tracer) output(view *vars.View, s subject, template string, options map
 	v.set(strings.TrimRight(lines[s.line-1], "\r\n"), nil)
 	for _, o := range origins {
 		at := value.Place{File: o.File, Line: o.Line}
-		if !slices.ContainsFunc(v.Definitions, func(d Definition) bool { return d.Place == at }) {
+		if !slices.ContainsFunc(v.Definitions, func(d *Definition) bool { return d.Place == at }) {
 			v.Definitions = append(v.Definitions, fromTemplate(at, doubts))
 		}
 	}

@@ -40,7 +40,7 @@ func (in *inquiry) asTemplate(stop interp.Stop) []*Variable {
 				v.hideWithUses()
 			}
 			if source.Cause != "" {
-				v.Definitions = []Definition{fromTemplate(value.Place{File: file}, []vars.Doubt{isTemplate(stop, file, source.Cause)})}
+				v.Definitions = []*Definition{fromTemplate(value.Place{File: file}, []vars.Doubt{isTemplate(stop, file, source.Cause)})}
 			}
 			if _, named := source.Options["src"]; named && source.Cause != "" { // a task rewrites it
 				v.set(nil, jinja.Unknown{Cause: source.Cause})
@@ -145,7 +145,7 @@ func (t *tracer) arguments(stop interp.Stop, s subject, doubts []vars.Doubt) *Va
 		v.Name = s.file
 		args = content
 	}
-	v.Definitions = []Definition{{Level: module, Place: cmp.Or(args.Place, stop.Place), Value: &args, Doubts: doubts, Counts: true}}
+	v.Definitions = []*Definition{{Level: module, Place: cmp.Or(args.Place, stop.Place), Value: &args, Doubts: doubts, Counts: true}}
 	for _, c := range templatesIn(args) {
 		t.follow(v, stop.View, c, nil)
 	}

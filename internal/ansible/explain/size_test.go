@@ -49,6 +49,7 @@ func lines(count int, format string) string {
 func TestTheAnswerGrowsLikeThePlaybook(t *testing.T) {
 	for name, task := range map[string]string{
 		"extended":    `  - set_fact: {l: "{{ l + [%[2]d] }}"}`,
+		"replaced":    `  - set_fact: {l: %[2]d}`,
 		"conditional": `  - {set_fact: {l: %d}, when: r.rc == %d}`,
 	} {
 		count := func(tasks int) (lineCount int, allocations float64) {
@@ -65,7 +66,11 @@ func TestTheAnswerGrowsLikeThePlaybook(t *testing.T) {
 		fewLines, few := count(12)
 		manyLines, many := count(120)
 		t.Logf("%s: %d and %d lines, %.0f and %.0f allocations", name, fewLines, manyLines, few, many)
-		if name == "conditional" && manyLines > 12*fewLines || many > 40*few {
+		limit := 10.0
+		if name == "extended" { // each result prints a longer list
+			limit = 18
+		}
+		if name == "conditional" && manyLines > 12*fewLines || many > limit*few {
 			t.Errorf("%s: ten times the tasks take too much", name)
 		}
 	}

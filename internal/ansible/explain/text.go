@@ -31,13 +31,15 @@ type printer struct {
 	names   []string
 	seen    map[*Variable]bool
 	listed  map[listing]bool
-	failing bool // the current result is undefined
+	met     map[*Definition]bool // those whose listing is in listed
+	failing bool                 // the current result is undefined
 }
 
 // WriteText writes the answer for people. Unless it is verbose, long values and lists of tasks
 // are cut short.
 func (a *Answer) WriteText(w io.Writer, mask Mask, verbose bool) error {
 	p := printer{out: bufio.NewWriter(w), mask: mask.andKeys(), verbose: verbose, names: a.names, seen: map[*Variable]bool{}, listed: map[listing]bool{}}
+	p.met = map[*Definition]bool{}
 	groups := a.byValue(verbose)
 	for i, alike := range groups {
 		if i > 0 {
@@ -63,10 +65,12 @@ func (a *Answer) WriteText(w io.Writer, mask Mask, verbose bool) error {
 // byValue groups the results that have the same value from the same place. With each set, every
 // result is a group.
 func (a *Answer) byValue(each bool) (groups [][]*Result) {
+	index := map[digest]int{}
 	for _, r := range a.Results {
-		if i := slices.IndexFunc(groups, func(g []*Result) bool { return g[0].outcome == r.outcome }); i >= 0 && !each {
+		if i, known := index[r.outcome]; known && !each {
 			groups[i] = append(groups[i], r)
 		} else {
+			index[r.outcome] = len(groups)
 			groups = append(groups, []*Result{r})
 		}
 	}
@@ -185,6 +189,10 @@ type listing struct {
 func (p *printer) toList(v *Variable) int {
 	count := 0
 	for i, d := range v.Definitions {
+		if p.met[d] {
+			continue
+		}
+		p.met[d] = true
 		if key := (listing{v.Name, d.Level, d.Place, d.Counts}); !p.listed[key] {
 			p.listed[key] = true
 			count = i + 1

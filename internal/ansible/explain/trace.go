@@ -2,6 +2,7 @@ package explain
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -33,7 +34,7 @@ type Variable struct {
 	Value  value.Node // if it is known
 	Reason string     // what an unknown one depends on, or why another has no value; may be empty
 
-	Definitions []Definition // the strongest first
+	Definitions []*Definition // the strongest first
 	Uses        []*Variable
 
 	root   string // the name of the variable that it is part of
@@ -45,17 +46,6 @@ type Variable struct {
 }
 
 type digest [sha256.Size]byte
-
-// Definition is a value that something gives to a variable.
-type Definition struct {
-	Level  string
-	Place  value.Place
-	Value  *value.Node // as it is written; nil if it is not
-	Doubts []vars.Doubt
-	Counts bool // it may be the value, or be merged into it
-
-	hidden bool // by no_log
-}
 
 // isMissing reports whether nothing defines the variable.
 func (v *Variable) isMissing() bool {
@@ -95,12 +85,18 @@ type pool struct {
 	constants map[string]*Variable // by [Variable.constantKey]
 	templates map[string]*reading  // by their text
 
+	definitions map[string]definitions // by the name of a variable
+	numbers     map[string]uint64      // see [pool.number]
+
 	earlier map[visit]*Variable // what set_fact tasks have read, which is the same for all later tasks
 	budget  *budget
 }
 
 func newPool() pool {
-	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*reading{}, map[visit]*Variable{}, &budget{}}
+	return pool{
+		variables: map[digest]*Variable{}, constants: map[string]*Variable{}, templates: map[string]*reading{},
+		definitions: map[string]definitions{}, numbers: map[string]uint64{}, earlier: map[visit]*Variable{}, budget: &budget{},
+	}
 }
 
 // constantKey identifies a variable whose value is written out in a file, which may be a large table.
@@ -143,16 +139,16 @@ func (p pool) intern(v *Variable) *Variable {
 	outcome, rest := sha256.New(), sha256.New()
 	_, _ = fmt.Fprintf(outcome, "%q%s%q%t", v.Name, v.Status, v.Reason, v.secret)
 	v.Value.Fingerprint(outcome)
+	var counting, overridden []byte
 	for _, d := range v.Definitions {
-		h := rest
 		if d.Counts {
-			h = outcome
-		}
-		_, _ = fmt.Fprintf(h, "%s %s;", d.Level, d.Place)
-		for _, doubt := range d.Doubts {
-			_, _ = fmt.Fprintf(h, "%q%s%q", doubt.Text, doubt.Place, doubt.Cause)
+			counting = binary.AppendUvarint(counting, p.number(d))
+		} else {
+			overridden = binary.AppendUvarint(overridden, p.number(d))
 		}
 	}
+	outcome.Write(append(counting, 0))
+	rest.Write(append(overridden, 0))
 	for _, used := range v.Uses {
 		_, _ = fmt.Fprintf(rest, "%p", used)
 		if v.Status == Unknown {
@@ -248,9 +244,11 @@ func (t *tracer) variable(view *vars.View, r reference) *Variable {
 		return t.pool.intern(v)
 	}
 	explained[at] = nil
-	for _, d := range view.Definitions(r.name) {
+	all, shown := view.Definitions(r.name), t.pool.definitionsOf(v.Name)
+	v.Definitions = slices.Grow(v.Definitions, len(all))
+	for _, d := range all {
 		if d.Counts || !d.AnyName {
-			t.definition(v, view, r, d)
+			t.definition(v, view, d, shown.get(r, d))
 		}
 	}
 	t.pool.budget.parts += len(v.Definitions)
@@ -281,25 +279,11 @@ func (t *tracer) evaluate(v *Variable, view *vars.View, r reference) *Variable {
 }
 
 // definition adds a definition and, if it counts, the variables that it uses.
-func (t *tracer) definition(v *Variable, view *vars.View, r reference, d vars.Definition) {
-	shown := Definition{Level: d.Level, Place: d.Place, Doubts: d.Doubts, Counts: d.Counts, hidden: d.Hidden}
-	var templates []code
-	if d.Value != nil {
-		part, at, whole := r.within(*d.Value, d.Place)
-		shown.Value = &part
-		if at.File != "" {
-			shown.Place = at
-		}
-		if whole || part.Kind < value.List {
-			templates = templatesIn(part)
-		}
-	}
-	v.Definitions, v.secret = append(v.Definitions, shown), v.secret || d.Hidden && d.Counts
-	if !d.Counts {
+func (t *tracer) definition(v *Variable, view *vars.View, d *vars.Definition, shown *Definition) {
+	v.Definitions = append(v.Definitions, shown)
+	v.secret = v.secret || d.Hidden && d.Counts
+	if len(shown.templates) == 0 {
 		return
-	}
-	if d.Loop != nil {
-		templates = append(templates, templatesIn(*d.Loop)...)
 	}
 	if d.Written != nil || d.View != nil { // it was evaluated when its task ran
 		if d.View == nil || slices.Contains(t.open, d.Place) { // an include in a loop repeats it many times
@@ -308,7 +292,7 @@ func (t *tracer) definition(v *Variable, view *vars.View, r reference, d vars.De
 		view, t.open = d.View, append(t.open, d.Place)
 		defer func() { t.open = t.open[:len(t.open)-1] }()
 	}
-	for _, c := range templates {
+	for _, c := range shown.templates {
 		t.follow(v, view, c, d.Items)
 	}
 }

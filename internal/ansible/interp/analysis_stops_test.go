@@ -73,10 +73,11 @@ pre_tasks: [` + unknown + "{" + setX + ", " + maybe + "}, include_vars: 'os-{{ o
 	var all []string
 	l.analyze(site, nil, func(stop interp.Stop) {
 		for _, d := range stop.View.Definitions("x") {
+			level := d.Level
 			for _, doubt := range d.Doubts {
-				d.Level += " if " + doubt.Text
+				level += " if " + doubt.Text
 			}
-			all = append(all, d.Level)
+			all = append(all, level)
 		}
 	})
 	l.expect(strings.Join(all, ", "), "include parameters, role parameters, set_fact if out.rc == 0, include_vars if the file is os-two.yml, "+

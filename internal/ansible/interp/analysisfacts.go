@@ -117,7 +117,7 @@ func gatheringPlay(c *call, names []string) (value.Node, error) {
 	return vars.Written(play), cmp.Or(err, k.Err)
 }
 
-func isFromTask(d vars.Definition) bool {
+func isFromTask(d *vars.Definition) bool {
 	return d.Counts && !d.AnyName && slices.Contains([]string{"set_fact", "include_vars", "add_host"}, d.Level)
 }
 

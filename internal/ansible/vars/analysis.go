@@ -32,6 +32,9 @@ type Analysis struct {
 	versions map[string]int // how often tasks have set each name, on any host
 	epoch    int            // counts the changes of facts and groups
 
+	lists  int // how often definitions have been listed
+	places map[value.Place]*atPlace
+
 	watched *Watch // nil unless a value is being explained
 	reads   *reads // see [View.Reads]
 }
@@ -78,6 +81,7 @@ type Doubt struct {
 // may publish a newer one.
 func (r *Run) Analysis(update func(host string)) *Analysis {
 	r.analysis = &Analysis{run: r, update: update, layers: map[*value.Entry]labeled{}, added: map[string]*Setter{}, versions: map[string]int{}}
+	r.analysis.places = map[value.Place]*atPlace{}
 	return r.analysis
 }
 

@@ -13,54 +13,36 @@ type Definition struct {
 	Setter             // its Doubts are those that the view's task does not settle
 	Value  *value.Node // as it is written; nil if it is not, as for a fact
 	Counts bool        // it may be the variable's value, or be merged into it
+	Shared bool        // other views may return the same pointer
 }
 
 // ExtraVars is the level of the variables from -e.
 const ExtraVars = "extra vars"
 
 // Definitions returns those of a variable, the strongest first. The view must be of an [Analysis].
-func (v *View) Definitions(name string) (all []Definition) {
+// The caller must not modify them.
+func (v *View) Definitions(name string) []*Definition {
 	v.run.analysis.noteRead(v, name)
-	counts, byPlace := true, map[value.Place][]int{}
-	add := func(d Definition, merges bool) {
-		// A role's variables are in the scope twice, and a loop assigns for each item.
-		if slices.ContainsFunc(byPlace[d.Place], func(i int) bool { return all[i].repeats(d) }) {
-			return
-		}
-		byPlace[d.Place] = append(byPlace[d.Place], len(all))
-		d.Counts = counts
-		all, counts = append(all, d), counts && (len(d.Doubts) > 0 || merges)
-	}
+	list := v.newDefinitionList(name)
 	if _, local := v.scope.Locals.Lookup(name); local {
-		add(Definition{Setter: *cmp.Or(v.state.ledger().loops[name], &Setter{Level: "loop"})}, false)
+		list.addFinal(*cmp.Or(v.state.ledger().loops[name], &Setter{Level: "loop"}))
 	} else if got, err := v.magic(name); err != nil || !isMissing(got) {
-		add(Definition{Setter: Setter{Level: "built in"}}, false)
+		list.addFinal(Setter{Level: "built in"})
 	}
 	for d := range v.declarations(name) {
-		if d.isFinal && d.setter == nil && slices.ContainsFunc(all, Definition.isCacheable) { // the same again, as a fact
-			continue
-		}
-		def, wasCounting := v.definition(name, d), counts
-		merges := v.run.config.Merge && def.Value != nil && def.Value.Kind == value.Mapping
-		if d.replaced && len(all) > 0 && len(all[len(all)-1].Doubts) == 0 {
-			counts = false
-			add(def, false)
-			counts = wasCounting
-			continue
-		}
-		add(def, merges)
+		list.addDeclared(&d)
 	}
-	if len(all) > 0 {
-		return all
+	if len(list.all) > 0 {
+		return list.all
 	}
 	if got, err := v.connectionVariable(name); err != nil || !isMissing(got) {
-		return []Definition{{Setter: Setter{Level: "connection"}, Counts: true}}
+		list.addFinal(Setter{Level: "connection"})
 	}
-	return nil
+	return list.all
 }
 
-func (v *View) definition(name string, d declaration) Definition {
-	def := Definition{Setter: *cmp.Or(v.setterOf(d), &Setter{Level: "fact"})}
+func (v *View) definition(name string, d declaration, counts bool) *Definition {
+	def := &Definition{Setter: *cmp.Or(v.setterOf(d), &Setter{Level: "fact"}), Counts: counts, Shared: d.last != nil}
 	def.Doubts = v.doubts(d)
 	switch written, ok := def.Written[name]; {
 	case ok:
@@ -83,13 +65,13 @@ func (v *View) definition(name string, d declaration) Definition {
 	return def
 }
 
-func (d Definition) isCacheable() bool {
+func (d *Definition) isCacheable() bool {
 	_, ok := d.Written["cacheable"]
 	return ok
 }
 
 // repeats reports whether another definition adds nothing to this one.
-func (d Definition) repeats(o Definition) bool {
+func (d *Definition) repeats(o *Definition) bool {
 	return d.Level == o.Level && d.Place == o.Place && (d.Value == nil) == (o.Value == nil) && (d.Value == nil || d.Value.Same(*o.Value)) &&
 		(len(d.Doubts) == 0 || len(o.Doubts) > 0)
 }

@@ -75,7 +75,7 @@ func (s State) WithGroup(variables value.Layer) State {
 func (l ledger) withSet(name string, v any) *ledger {
 	earlier, _ := l.set.get(name)
 	l.assignments++
-	l.set = l.set.with(name, &assignment{declaration{final: v, isFinal: true, setter: l.setter}, earlier, l.assignments})
+	l.set = l.set.with(name, &assignment{declaration{final: v, isFinal: true, setter: l.setter, last: &lastListed{}}, earlier, l.assignments})
 	return &l
 }
 
@@ -83,7 +83,7 @@ func (l ledger) withIncluded(mapping value.Node) *ledger {
 	l.assignments++
 	for i, e := range mapping.Pairs {
 		earlier, _ := l.included.get(e.Key)
-		l.included = l.included.with(e.Key, &assignment{declaration{node: e.Value, entry: &mapping.Pairs[i], setter: l.setter}, earlier, l.assignments})
+		l.included = l.included.with(e.Key, &assignment{declaration{node: e.Value, entry: &mapping.Pairs[i], setter: l.setter, last: &lastListed{}}, earlier, l.assignments})
 	}
 	return &l
 }
@@ -131,12 +131,22 @@ func (v *View) setterOf(d declaration) *Setter {
 }
 
 // doubts returns why a declaration may not exist where the view's task runs.
-func (v *View) doubts(d declaration) (open []Doubt) {
-	if o := v.setterOf(d); o != nil {
-		for _, doubt := range o.Doubts {
-			if !doubt.Holds && !slices.Contains(v.state.ledger().assumed, doubt.Guard) {
-				open = append(open, doubt)
-			}
+func (v *View) doubts(d declaration) []Doubt { return v.openDoubts(v.setterOf(d)) }
+
+// openDoubts returns the doubts of a setter that the view's task does not settle. The setter may be nil.
+func (v *View) openDoubts(o *Setter) []Doubt {
+	if o == nil {
+		return nil
+	}
+	l := v.state.analyzed
+	isSettled := func(d Doubt) bool { return d.Holds || l != nil && slices.Contains(l.assumed, d.Guard) }
+	if !slices.ContainsFunc(o.Doubts, isSettled) {
+		return slices.Clip(o.Doubts)
+	}
+	var open []Doubt
+	for _, d := range o.Doubts {
+		if !isSettled(d) {
+			open = append(open, d)
 		}
 	}
 	return open

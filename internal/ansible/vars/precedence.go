@@ -17,6 +17,7 @@ type declaration struct {
 	entry, layer *value.Entry // in a mapping of the scope, and the first of that mapping
 	setter       *Setter      // of the others
 	replaced     bool         // by a later task, so that it is not merged either
+	last         *lastListed  // nil unless it is an assignment
 }
 
 // declared returns the strongest value of a variable.

@@ -3,6 +3,7 @@ package vars
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -69,7 +70,7 @@ func (w *Watch) Key(v *View) string {
 			for _, t := range []*tree[*assignment]{v.state.ledger().set, v.state.ledger().included} {
 				for a, _ := t.get(name); a != nil; a = a.earlier {
 					if len(a.setter.Doubts) > 0 {
-						fmt.Fprint(&key, len(v.doubts(a.declaration)))
+						key.WriteString(strconv.Itoa(len(v.openDoubts(a.setter))))
 					}
 				}
 			}
