@@ -44,7 +44,12 @@ func (d *draft) assemble(dir string) (*Inventory, error) {
 // assemble applies the hosts' variables and returns the inventory, or the given errors
 // followed by any new ones.
 func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, env *environment) (*Inventory, error) {
-	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, env: env, hook: env.hook()}
+	inv := &Inventory{dir: dir, tree: tree, declared: declared, byName: make(map[string]int, len(declared)), env: env, hook: env.hook()}
+	inv.hosts = mapHosts(declared, func(h Host) Host {
+		h.Groups = slices.Sorted(slices.Values(h.Groups))
+		h.env = env
+		return h
+	})
 	inv.ledger = decode.NewHook(&env.used.decoded)
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
@@ -59,8 +64,6 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 			break
 		}
 		h := &inv.hosts[i]
-		h.Groups = slices.Sorted(slices.Values(h.Groups))
-		h.env = env
 		for name, v := range h.Vars {
 			env.AddSealed(name, v.node)
 		}

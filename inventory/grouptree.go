@@ -47,13 +47,13 @@ func (t groupTree) members(group string) []string {
 
 // unique removes duplicates, keeping the first occurrence.
 func unique(names []string) []string {
-	var once []string
-	seen := map[string]bool{}
+	once := slices.Grow([]string(nil), len(names))
+	seen := make(map[string]bool, len(names))
 	for _, name := range names {
 		if !seen[name] {
 			seen[name] = true
 			once = append(once, name)
 		}
 	}
-	return once
+	return slices.Clip(once)
 }

@@ -162,6 +162,10 @@ func (d *draft) readHostLine(group, line string, at value.Place) {
 	if assigned && len(names) > 0 {
 		d.settings[names[0]] = errors.Join(d.settings[names[0]], settingFault(at, group, key))
 	}
+	for _, name := range names {
+		h := d.hosts[name]
+		h.inline = slices.Grow(h.inline, len(fields)-1)
+	}
 	for _, field := range fields[1:] {
 		key, val, ok := strings.Cut(field, "=")
 		if !ok || key == "" {

@@ -147,11 +147,21 @@ func (inv *Inventory) names() []string {
 // from any goroutine, for the hosts that it adds or connects to in another way.
 func (inv *Inventory) Map(f func(Host) Host) *Inventory {
 	mapped := *inv
-	mapped.hosts, mapped.maps = slices.Clone(inv.hosts), append(slices.Clip(inv.maps), f)
-	for i, h := range mapped.hosts {
-		mapped.hosts[i] = f(h)
-	}
+	mapped.hosts, mapped.maps = mapHosts(inv.hosts, f), append(slices.Clip(inv.maps), f)
 	return &mapped
+}
+
+// mapHosts returns what f makes of each host. It copies them one by one: a copy of the whole slice
+// cannot be interrupted, and the garbage collector would spin until it ends.
+func mapHosts(hosts []Host, f func(Host) Host) []Host {
+	if len(hosts) == 0 {
+		return slices.Clone(hosts)
+	}
+	mapped := make([]Host, len(hosts))
+	for i := range hosts {
+		mapped[i] = f(hosts[i])
+	}
+	return mapped
 }
 
 // ReadFile reads a control node file for a recipe parameter, up to 16 MiB. It waits for

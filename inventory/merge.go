@@ -13,7 +13,7 @@ func (d *draft) declared() []Host {
 	depths, merge := d.depths(), d.env.from.Config.defaults.Merge
 	precedence := d.newPrecedence()
 	d.env.origin.disputed = map[string]value.Layer{}
-	direct := map[string][]string{}
+	direct := make(map[string][]string, len(d.hosts))
 	owners := map[string]*owner{"": {used: d.env.used}}
 	for _, name := range d.order {
 		owners[name] = &owner{group: name, used: d.env.used}

@@ -17,24 +17,21 @@ import (
 // Roster returns the inventory as one run of a playbook sees it, with local as its implicit
 // localhost. Only hrun itself can use the result.
 func (inv *Inventory) Roster(local Host) roster.Handle[Host] {
-	return roster.Wrap[Host](newRoster(inv, local))
+	return roster.Wrap(inv.hosts, func() roster.Roster[Host] { return newRoster(inv, local) })
 }
 
+// newRoster copies no hosts, since most rosters only serve to look up one, or a setting.
 func newRoster(inv *Inventory, local Host) *liveRoster {
 	r := &liveRoster{env: inv.env, local: local}
-	r.inv, r.hosts, r.others, r.members, r.fixed = inv, map[string]*Host{}, map[string]*Host{}, map[string][]any{}, map[string]int{}
+	r.inv, r.changed, r.others, r.members, r.fixed = inv, map[string]*Host{}, map[string]*Host{}, map[string][]any{}, map[string]int{}
 	r.settled = map[string]bool{}
 	order := inv.env.order.tree
-	r.index = Inventory{env: inv.env, hook: inv.hook, byName: maps.Clone(inv.byName)}
+	r.index = Inventory{env: inv.env, hook: inv.hook, byName: inv.byName}
 	r.layers = &draft{env: inv.env, groups: map[string]*draftGroup{}}
 	r.copyGroups(order, inv.env.origin.groups)
 	for _, name := range order.names {
 		r.fixed[name] = len(order.hosts[name])
 	}
-	for i := range inv.hosts {
-		r.hosts[inv.hosts[i].Name] = &inv.hosts[i]
-	}
-	r.names = inv.names()
 	return r
 }
 
@@ -51,14 +48,33 @@ type liveRoster struct {
 // rosterState is the part of a roster that Reload replaces.
 type rosterState struct {
 	inv     *Inventory
-	index   Inventory // only the tree, with "all" and "ungrouped", and the positions of hosts
-	layers  *draft    // only the groups' variables and parents
-	names   []string
-	hosts   map[string]*Host
+	index   Inventory        // only the tree, with "all" and "ungrouped", and the positions of hosts
+	layers  *draft           // only the groups' variables and parents
+	added   []string         // the hosts that inv lacks; until there is one, index shares its positions
+	changed map[string]*Host // those, and the ones that differ from inv
 	others  map[string]*Host // that are not listed
 	settled map[string]bool  // see settle
 	members map[string][]any // a cache
 	fixed   map[string]int   // how many hosts of a group keep their position; see Group
+}
+
+// listed returns a host that is listed or has been added, or nil.
+func (r *rosterState) listed(name string) *Host {
+	h := r.changed[name]
+	if i, ok := r.inv.byName[name]; ok && h == nil {
+		return &r.inv.hosts[i]
+	}
+	return h
+}
+
+func (r *rosterState) names() []string { return append(r.inv.names(), r.added...) }
+
+func (r *rosterState) addName(name string) {
+	if len(r.added) == 0 {
+		r.index.byName = maps.Clone(r.index.byName)
+	}
+	r.index.byName[name] = len(r.inv.hosts) + len(r.added)
+	r.added = append(r.added, name)
 }
 
 func (r *liveRoster) Snapshot() roster.Roster[Host] {
@@ -66,19 +82,22 @@ func (r *liveRoster) Snapshot() roster.Roster[Host] {
 	defer r.mu.RUnlock()
 	c := &liveRoster{env: r.env, local: r.local}
 	c.rosterState = rosterState{
-		inv: r.inv, layers: &draft{env: r.layers.env, groups: map[string]*draftGroup{}}, names: slices.Clone(r.names),
-		hosts: maps.Clone(r.hosts), others: maps.Clone(r.others), settled: maps.Clone(r.settled), members: maps.Clone(r.members), fixed: maps.Clone(r.fixed),
+		inv: r.inv, layers: &draft{env: r.layers.env, groups: map[string]*draftGroup{}}, added: slices.Clone(r.added),
+		changed: maps.Clone(r.changed), others: maps.Clone(r.others), settled: maps.Clone(r.settled), members: maps.Clone(r.members), fixed: maps.Clone(r.fixed),
 	}
 	c.index = Inventory{env: r.index.env, hook: r.index.hook, byName: maps.Clone(r.index.byName)}
 	c.copyGroups(r.index.tree, r.layers.groups)
+	for name, hosts := range c.index.tree.hosts { // Group inserts in place
+		c.index.tree.hosts[name] = slices.Clone(hosts)
+	}
 	return c
 }
 
-// copyGroups gives the roster groups that it may change.
+// copyGroups gives the roster groups that it may change. It shares their lists of hosts until they grow.
 func (r *liveRoster) copyGroups(t groupTree, groups map[string]*draftGroup) {
 	r.index.tree = groupTree{names: slices.Clone(t.names), hosts: map[string][]string{}, children: map[string][]string{}}
 	for _, name := range t.names {
-		r.index.tree.hosts[name], r.index.tree.children[name] = slices.Clone(t.hosts[name]), slices.Clone(t.children[name])
+		r.index.tree.hosts[name], r.index.tree.children[name] = slices.Clip(t.hosts[name]), slices.Clone(t.children[name])
 		g := *cmp.Or(groups[name], &draftGroup{priority: 1})
 		g.parents, g.children = slices.Clip(g.parents), slices.Clip(g.children)
 		r.layers.groups[name] = &g
@@ -112,12 +131,12 @@ func (r *liveRoster) Match(pattern string) (hosts, unmatched []string, err error
 		return nil, nil, err
 	}
 	tree := r.tree()
-	m := matcher{inv: &r.index, hosts: r.names, members: func(group string) ([]string, bool) {
+	m := matcher{inv: &r.index, hosts: r.names(), members: func(group string) ([]string, bool) {
 		_, exists := r.index.tree.hosts[group]
 		return tree.members(group), exists
 	}}
 	hosts = combine(parts, func(part string) []string {
-		if r.hosts[part] != nil {
+		if r.listed(part) != nil {
 			return []string{part}
 		}
 		names, fault := m.matchPart(part)
@@ -139,14 +158,14 @@ func (r *liveRoster) Match(pattern string) (hosts, unmatched []string, err error
 func (r *liveRoster) tree() groupTree {
 	t := r.index.tree
 	t.hosts = maps.Clone(t.hosts)
-	t.hosts[ungrouped] = slices.DeleteFunc(slices.Clone(t.hosts[ungrouped]), func(name string) bool { return len(r.hosts[name].Groups) > 0 })
+	t.hosts[ungrouped] = slices.DeleteFunc(slices.Clone(t.hosts[ungrouped]), func(name string) bool { return len(r.listed(name).Groups) > 0 })
 	return t
 }
 
 // localName returns the host that stands for the control node.
 func (r *liveRoster) localName() string {
 	for _, name := range []string{"localhost", "127.0.0.1", "::1"} {
-		if r.hosts[name] != nil {
+		if r.listed(name) != nil {
 			return name
 		}
 	}
@@ -155,20 +174,20 @@ func (r *liveRoster) localName() string {
 
 func (r *liveRoster) Host(name string) (*Host, bool) {
 	r.mu.RLock()
-	h, other, unsettled := r.hosts[name], r.others[name], r.unsettled(name)
+	h, other, unsettled := r.listed(name), r.others[name], r.unsettled(name)
 	r.mu.RUnlock()
 	if !unsettled && (h != nil || other != nil) {
 		return cmp.Or(h, other), h != nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.hosts[name] != nil {
+	if r.listed(name) != nil {
 		r.settle(name)
-		return r.hosts[name], true
+		return r.listed(name), true
 	}
-	if roster.IsLocal(name) && r.hosts[r.localName()] != nil {
+	if roster.IsLocal(name) && r.listed(r.localName()) != nil {
 		r.settle(r.localName())
-		return r.hosts[r.localName()], false
+		return r.listed(r.localName()), false
 	}
 	if r.others[name] == nil {
 		h, err := r.newHost(name, roster.IsLocal(name))
@@ -186,7 +205,7 @@ func (r *liveRoster) Host(name string) (*Host, bool) {
 func (r *liveRoster) Names() []any {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return anyOf(r.names)
+	return anyOf(r.names())
 }
 
 func (r *liveRoster) Groups() []any {
@@ -220,7 +239,8 @@ func (r *liveRoster) Add(name string, groups []string, vars value.Layer) (change
 		return err
 	})
 	r.settle(name)
-	old, known := r.hosts[name]
+	old := r.listed(name)
+	known := old != nil
 	var h Host
 	if known {
 		h = *old
@@ -251,13 +271,13 @@ func (r *liveRoster) Add(name string, groups []string, vars value.Layer) (change
 	}
 	if !known {
 		joined = append(joined, all, ungrouped)
-		r.index.byName[name], r.names = len(r.names), append(r.names, name)
+		r.addName(name)
 	}
 	for _, group := range joined {
 		r.index.tree.hosts[group] = append(r.index.tree.hosts[group], name)
 		r.fixed[group] = len(r.index.tree.hosts[group])
 	}
-	r.hosts[name] = &h
+	r.changed[name] = &h
 	clear(r.members)
 	return true, nil
 }
@@ -278,7 +298,7 @@ func (r *liveRoster) Group(host, group string, parents []string) (changed bool, 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer r.remember(&err, func(r *liveRoster) (err error) {
-		if r.hosts[host] != nil {
+		if r.listed(host) != nil {
 			_, err = r.Group(host, group, parents)
 		}
 		return err
@@ -297,24 +317,24 @@ func (r *liveRoster) Group(host, group string, parents []string) (changed bool, 
 			affected, changed = r.index.tree.members(group), true
 		}
 	}
-	if h := *r.hosts[host]; group != all && group != ungrouped && !r.holds(group, &h) {
+	if h := *r.listed(host); group != all && group != ungrouped && !r.holds(group, &h) {
 		// Hosts get here at the same time, so their order in the group is the inventory's.
 		members, fixed := r.index.tree.hosts[group], r.fixed[group]
 		at, _ := slices.BinarySearchFunc(members[fixed:], host, func(a, b string) int { return r.index.byName[a] - r.index.byName[b] })
 		r.index.tree.hosts[group] = slices.Insert(members, fixed+at, host)
 		h.Groups = append(slices.Clip(h.Groups), group)
-		r.hosts[host], affected, changed = &h, append(affected, host), true
+		r.changed[host], affected, changed = &h, append(affected, host), true
 	}
 	if changed {
 		clear(r.members)
 	}
 	for _, name := range affected {
 		r.settle(name)
-		h, err := r.rebuilt(*r.hosts[name], nil)
+		h, err := r.rebuilt(*r.listed(name), nil)
 		if err != nil {
 			return false, err
 		}
-		r.hosts[name] = &h
+		r.changed[name] = &h
 	}
 	return changed, nil
 }

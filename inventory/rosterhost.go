@@ -111,7 +111,7 @@ func (r *liveRoster) settle(name string) {
 		return
 	}
 	r.settled[name] = true
-	own, old := r.inv.env.origin.disputed[name], *r.hosts[name]
+	own, old := r.inv.env.origin.disputed[name], *r.listed(name)
 	old.Vars = maps.Clone(old.Vars)
 	for _, e := range own { // with hash_behaviour = merge, they have parts of their groups' values
 		if e.Value.Kind == value.Mapping {
@@ -122,7 +122,7 @@ func (r *liveRoster) settle(name string) {
 	if err != nil { // it fails when it is used
 		h.unsupported = append(slices.Clip(h.unsupported), unsupportedSetting{"ansible_connection", err})
 	}
-	r.hosts[name] = &h
+	r.changed[name] = &h
 }
 
 // rebuilt returns a host with more variables of its own, and with those of its groups and
@@ -174,7 +174,7 @@ func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
 	for name, v := range h.Vars {
 		env.AddSealed(name, v.node)
 	}
-	if r.hosts[h.Name] != nil && !slices.ContainsFunc(r.Settings(), func(name string) bool { return !h.Vars[name].node.Same(old.Vars[name].node) }) {
+	if r.listed(h.Name) != nil && !slices.ContainsFunc(r.Settings(), func(name string) bool { return !h.Vars[name].node.Same(old.Vars[name].node) }) {
 		return h, nil
 	}
 	_, h, err := r.connected(h)

@@ -41,7 +41,9 @@ func (r *liveRoster) Reload() error {
 	}
 	// A play may still run on a host that is gone, and must not take its name for its address.
 	maps.Copy(fresh.others, r.others)
-	maps.Copy(fresh.others, r.hosts)
+	for _, name := range r.names() {
+		fresh.others[name] = r.listed(name)
+	}
 	r.rosterState = fresh.rosterState
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -16,7 +17,7 @@ import (
 //
 // The host is [Scoped], so runs for other hosts can use it at the same time.
 func ControlNode(inv *inventory.Inventory) inventory.Host {
-	for _, h := range inv.Hosts() {
+	for _, h := range roster.Hosts(inv) {
 		if h.Connection.Kind == inventory.Local {
 			return Scoped(inv, h)
 		}
@@ -33,7 +34,7 @@ func ControlNode(inv *inventory.Inventory) inventory.Host {
 // the same hosts and runs that manage h, but not runs for other hosts.
 func Scoped(inv *inventory.Inventory, h inventory.Host) inventory.Host {
 	sum := sha256.New()
-	for _, other := range inv.Hosts() {
+	for _, other := range roster.Hosts(inv) {
 		if other.Connection.Kind != inventory.Local {
 			_, _ = fmt.Fprintf(sum, "%q %q %d\n", other.Name, other.Connection.Address, other.Connection.Port) // writing to a hash never fails
 		}

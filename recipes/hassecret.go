@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -36,7 +37,7 @@ func (p *Play) allowPlaceholders() {
 func (p *Play) hasSecret() bool {
 	return p.secretive.Load() || len(p.KnownSecrets()) > 0 || len(p.Concealed()) > 0 ||
 		slices.ContainsFunc(p.Stages, (*Stage).hasSecret) ||
-		p.Inventory != nil && slices.ContainsFunc(p.Inventory.Hosts(), masksSomething)
+		p.Inventory != nil && slices.ContainsFunc(roster.Hosts(p.Inventory), masksSomething)
 }
 
 func (s *Stage) hasSecret() bool {

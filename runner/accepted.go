@@ -1,6 +1,9 @@
 package runner
 
-import "github.com/hrun-dev/hrun/internal/warning"
+import (
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/warning"
+)
 
 // accepts reports whether the host accepts a warning. For a name that the inventory does not
 // have, such as "", all its hosts must.
@@ -8,5 +11,5 @@ func (q *request) accepts(host string, name warning.Name) bool {
 	if h, listed := q.inv.Host(host); listed {
 		return warning.Accepted(name, h)
 	}
-	return warning.Accepted(name, q.inv.Hosts()...)
+	return warning.Accepted(name, roster.Hosts(q.inv)...)
 }

@@ -114,12 +114,12 @@ func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
 		return newRunError(err)
 	}
 	inv := j.request.inventory(ctx)
-	own := slices.DeleteFunc(j.knownLogins(ctx), func(name string) bool {
+	own := slices.DeleteFunc(j.knownLogins(inv), func(name string) bool {
 		h, _ := inv.Host(name)
 		queue, _ := engine.QueueOf(h, w.Request.Queues)
 		return queue != w.Queue
 	})
-	if err := j.request.prepareLogins(ctx, own); err != nil {
+	if err := j.request.prepareLogins(ctx, inv, own); err != nil {
 		return err
 	}
 	build := jobBuild(j.build)

@@ -52,7 +52,7 @@ func (q *request) warnOfUnclearSetting() {
 
 // hostsOrLocalhost returns the hosts of an inventory or, if it has none, a playbook's implicit localhost.
 func hostsOrLocalhost(inv *inventory.Inventory) []inventory.Host {
-	if hosts := inv.Hosts(); len(hosts) > 0 {
+	if hosts := roster.Hosts(inv); len(hosts) > 0 {
 		return hosts
 	}
 	implicit := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}

@@ -93,7 +93,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if len(j.hosts) == 0 {
 		return nil, q.abort(j.noHost(all))
 	}
-	if !onlyPlaybooks(j.play) && len(q.inv.Hosts()) > 0 { // a playbook looks for the plugin beside itself
+	if !onlyPlaybooks(j.play) && len(roster.Hosts(q.inv)) > 0 { // a playbook looks for the plugin beside itself
 		err = roster.Unwrap(q.inv.Roster(inventory.Host{})).MissingPlugin()
 		if err != nil {
 			return nil, q.abort(err)
@@ -157,7 +157,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.BuildOf(ctx).CheckCommands,
 		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages, Prune: toPrune(ctx).Safe, PrunePaths: toPrune(ctx).Picks,
 	}
-	for _, h := range j.request.inv.Hosts() {
+	for _, h := range roster.Hosts(j.request.inv) {
 		made.Hosts = append(made.Hosts, h.Name)
 	}
 	var found plan.Recorder
@@ -268,7 +268,8 @@ func (j *Job) prepareLogins(ctx context.Context) error {
 	if remote.ClientOf(ctx) != nil { // only the workers log in
 		return nil
 	}
-	return j.request.prepareLogins(ctx, j.knownLogins(ctx))
+	inv := j.request.inventory(ctx)
+	return j.request.prepareLogins(ctx, inv, j.knownLogins(inv))
 }
 
 // jobBuild builds a job's play with the facts that are known.
@@ -361,14 +362,13 @@ func onlyPlaybooks(play *recipes.Play) bool {
 
 // knownLogins returns the job's hosts, without those whose connection needs a variable that
 // only their playbook may have.
-func (j *Job) knownLogins(ctx context.Context) []string {
+func (j *Job) knownLogins(inv *inventory.Inventory) []string {
 	interpreted := map[string]bool{}
 	for _, s := range j.play.Stages {
 		for _, h := range s.Hosts {
 			interpreted[h.Name] = interpreted[h.Name] || isInterpreted(h)
 		}
 	}
-	inv := j.request.inventory(ctx)
 	return slices.DeleteFunc(j.Hosts(), func(name string) bool {
 		if !interpreted[name] {
 			return false

@@ -45,7 +45,7 @@ func (q *request) matchLimitAsAnsible(ctx context.Context) ([]string, error) {
 	if unmatched != nil && config.Playbook.PatternsMustMatch {
 		return nil, fmt.Errorf("%w, and host_pattern_mismatch is error", &inventory.NoMatchError{Pattern: unmatched[0]})
 	}
-	if len(names) == 0 && len(inv.Hosts()) > 0 {
+	if len(names) == 0 && len(roster.Hosts(inv)) > 0 {
 		_, err = inv.Match(q.options.Limit)
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/connkind"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -59,7 +60,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		}
 		q.mask.Follow(q.store.Known)
 	}
-	for _, h := range c.inv.Hosts() {
+	for _, h := range roster.Hosts(c.inv) {
 		q.mask.AddHost(h)
 	}
 	q.mask.FollowSet(secret.Of(c.inv))
@@ -164,7 +165,7 @@ func (q *request) systemSSH(builtIn *sshx.Dialer) *systemssh.Dialer {
 }
 
 // prepareLogins reads what logins to the hosts need, without contacting any.
-func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
+func (q *request) prepareLogins(ctx context.Context, inv *inventory.Inventory, hosts []string) error {
 	q.sshConfig = q.options.sshConfig()
 	builtIn := q.ssh(ctx)
 	system := q.systemSSH(builtIn)
@@ -181,7 +182,7 @@ func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
 		}
 		return false
 	}
-	if err := access.PrepareLogins(ctx, q.inventory(ctx), hosts, builtIn, isBuiltIn); err != nil {
+	if err := access.PrepareLogins(ctx, inv, hosts, builtIn, isBuiltIn); err != nil {
 		return q.abort(err)
 	}
 	return nil
@@ -209,7 +210,7 @@ func (q *request) warn(warning error) {
 // abort does for an error outside the engine what the engine does for its own: it masks
 // the error, and lets the next run read the inventory's sources again.
 func (q *request) abort(err error) error {
-	inventory.EndRun(q.inv.Hosts()...)
+	inventory.EndRun(roster.Hosts(q.inv)...)
 	errs := splitError(err)
 	for i, e := range errs {
 		errs[i] = q.mask.MaskError(e)

@@ -34,7 +34,8 @@ func (c *Client) Select(ctx context.Context, pattern string) (*Selection, error)
 	if err != nil {
 		return nil, err
 	}
-	hosts, err := q.inventory(ctx).Match(pattern)
+	inv := q.inventory(ctx)
+	hosts, err := inv.Match(pattern)
 	if err != nil {
 		return nil, q.abort(err)
 	}
@@ -49,7 +50,7 @@ func (c *Client) Select(ctx context.Context, pattern string) (*Selection, error)
 	if names == nil {
 		return nil, q.abort(&NoHostError{Limit: q.options.Limit, Hosts: excluded})
 	}
-	if err := q.prepareLogins(ctx, names); err != nil {
+	if err := q.prepareLogins(ctx, inv, names); err != nil {
 		return nil, err
 	}
 	q.secrets.ReadAll(ctx)

@@ -22,6 +22,9 @@ type Setting struct {
 
 // SettingOf returns the setting of a host.
 func SettingOf(host inventory.Host) Setting {
+	if _, set := host.Vars[Variable]; !set { // each run asks this of all hosts
+		return parseSetting("")
+	}
 	var text string
 	_ = host.Decode(Variable, &text) // the inventory has validated it
 	return parseSetting(text)

@@ -3,6 +3,9 @@
 package roster
 
 import (
+	"slices"
+	"sync"
+
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -95,13 +98,27 @@ type Definition struct {
 }
 
 // Handle carries a roster through the public API, and offers nothing outside this module.
-type Handle[H any] struct{ roster Roster[H] }
+type Handle[H any] struct{ content *content[H] }
 
-// Wrap returns the handle of a roster.
-func Wrap[H any](r Roster[H]) Handle[H] { return Handle[H]{r} }
+type content[H any] struct {
+	hosts  []H
+	roster func() Roster[H]
+}
+
+// Wrap returns the handle of an inventory's hosts, and of a roster that is made when it is first needed.
+func Wrap[H any](hosts []H, newRoster func() Roster[H]) Handle[H] {
+	return Handle[H]{&content[H]{slices.Clip(hosts), sync.OnceValue(newRoster)}}
+}
 
 // Unwrap returns the roster of a handle.
-func Unwrap[H any](h Handle[H]) Roster[H] { return h.roster }
+func Unwrap[H any](h Handle[H]) Roster[H] { return h.content.roster() }
+
+// Hosts is like the method Hosts of an inventory, but makes no copy, which takes long for a large one.
+// The caller must not modify the result.
+func Hosts[H any](inv interface{ Roster(local H) Handle[H] }) []H {
+	var local H
+	return inv.Roster(local).content.hosts
+}
 
 // IsLocal reports whether a name stands for the control node if no host has it.
 func IsLocal(name string) bool { return name == "localhost" || name == "127.0.0.1" || name == "::1" }

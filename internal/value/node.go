@@ -177,6 +177,9 @@ func (n Node) fingerprint(w io.Writer, source bool) {
 	for _, item := range n.Items {
 		item.fingerprint(w, source)
 	}
+	if len(n.Pairs) == 0 {
+		return
+	}
 	for _, e := range slices.SortedFunc(slices.Values(n.Pairs), func(a, b Entry) int { return cmp.Compare(a.Key, b.Key) }) {
 		_, _ = fmt.Fprintf(w, "%q", e.Key)
 		e.Value.fingerprint(w, source)

@@ -249,7 +249,8 @@ func kindOf(n *yaml.Node) Kind {
 	if yamlBoolean().MatchString(n.Value) {
 		return Boolean
 	}
-	if yamlNumber().MatchString(n.Value) {
+	mayBeNumber := strings.IndexByte("+-.0123456789", n.Value[0]) >= 0 // the pattern is slow, and most scalars are words
+	if mayBeNumber && yamlNumber().MatchString(n.Value) {
 		return Number
 	}
 	return Text
@@ -280,6 +281,7 @@ func untemplated(n Node) Node {
 
 func (r *yamlReader) readMapping(n *yaml.Node, at Place, depth int) (Node, error) {
 	var own, merged pairs
+	own.all = slices.Grow(own.all, len(n.Content)/2)
 	for i := 0; i < len(n.Content); i += 2 {
 		value, err := r.read(n.Content[i+1], depth+1)
 		if err != nil {

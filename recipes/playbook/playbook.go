@@ -135,7 +135,7 @@ func (b Playbook) start(p *recipes.Play, guard *lacking.Guard) *interp.Run {
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
 		CheckCommands: b.CheckCommands || build.CheckCommands, FirstStage: len(p.Stages),
 		PlanAge: build.PlanAge, ForPlan: build.ForPlan,
-		Reviewed: build.SyntaxCheck && len(p.Inventory.Hosts()) > 0,
+		Reviewed: build.SyntaxCheck && len(roster.Hosts(p.Inventory)) > 0,
 		Warn:     func(warning string) { p.Warn("%s", warning) },
 		Conceal:  func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})
@@ -147,7 +147,7 @@ func localhost(inv *inventory.Inventory) inventory.Host {
 	h := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
 	withVars, _ := roster.Unwrap(inv.Roster(h)).Host(h.Name) // they may set its state directory
 	h.Connection.State = withVars.Connection.State
-	if slices.ContainsFunc(inv.Hosts(), func(other inventory.Host) bool {
+	if slices.ContainsFunc(roster.Hosts(inv), func(other inventory.Host) bool {
 		return other.Connection.Kind == inventory.Local && other.Connection.State == h.Connection.State
 	}) {
 		return h

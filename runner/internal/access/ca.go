@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/sshca"
@@ -38,7 +39,7 @@ func (s *Secrets) UnencryptedCAs(inv *inventory.Inventory) []string {
 		return nil
 	}
 	var names []string
-	hosts := inv.Hosts()
+	hosts := roster.Hosts(inv)
 	entries, _ := store.List() // if the store cannot be read, no key is created
 	for _, e := range entries {
 		if !e.Encrypted && slices.ContainsFunc(hosts, func(h inventory.Host) bool {

@@ -152,6 +152,9 @@ func (f *Inventory) withPasswordFiles(ctx context.Context, in *invocation.Invoca
 		}
 	}
 	in.Mask(got.secrets)
+	if got.login == "" && got.become == "" {
+		return inv, nil
+	}
 	return inv.Map(func(h inventory.Host) inventory.Host {
 		lacks := func(names ...string) bool {
 			return !slices.ContainsFunc(names, func(name string) bool { _, set := h.Vars[name]; return set })

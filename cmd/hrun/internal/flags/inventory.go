@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
 	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -90,7 +91,7 @@ func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inven
 			return nil, err
 		}
 	}
-	in.Accept(func(name warning.Name) bool { return warning.Accepted(name, inv.Hosts()...) })
+	in.Accept(func(name warning.Name) bool { return warning.Accepted(name, roster.Hosts(inv)...) })
 	f.loaded = inv
 	return inv, nil
 }
