@@ -76,11 +76,18 @@ func checkedEdits(t *trial, n int) []string {
 	return append(t.locally(1, tasks...), "--check")
 }
 
-func largeInventory(t *trial, n int) []string {
-	var hosts strings.Builder
-	hosts.WriteString("all:\n  hosts:\n")
-	for i := range n {
-		fmt.Fprintf(&hosts, "    host%d: {ansible_connection: local, number: %[1]d}\n", i+1)
+// largeInventory returns a case that pings one host of an inventory.
+func largeInventory(extension string, text func(hosts int) string) func(*trial, int) []string {
+	return func(t *trial, n int) []string {
+		return []string{"exec", "host1", "-m", "ping", "-i", t.write("*"+extension, text(n))}
 	}
-	return []string{"exec", "host1", "-m", "ping", "-i", t.write("*.yml", hosts.String())}
+}
+
+// explained returns a case that explains the variable x in a play that repeats a task. That is a format
+// for the task's number.
+func explained(task string) func(*trial, int) []string {
+	return func(t *trial, n int) []string {
+		play := "- hosts: all\n  gather_facts: false\n  vars: {x: []}\n  tasks:\n  - {command: id, register: id}\n" + workload.Numbered(n, "  - "+task+"\n")
+		return []string{"explain", t.write("*.yml", play), "host1", "x", "-i", t.write("*.ini", workload.INIInventory(1))}
+	}
 }

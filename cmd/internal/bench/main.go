@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
+	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
 )
 
 func main() {
@@ -69,7 +70,8 @@ func benchmarks() []benchmark {
 		{"projects/deploy", tiers},
 		{"ansible-runner/0ms", underRunner(0)},
 		{"ansible-runner/50ms", underRunner(farAway)},
-		{"bridged", bridged},
+		{"bridged/later", bridged},
+		{"bridged/first", firstCalls},
 		{"delegation", delegation},
 		{"growth/local-copy", tenfold("local hosts with a `copy`", 50, 12, localCopies)},
 		{"growth/local-fact", tenfold("local hosts with a `set_fact`", 100, 12, localFacts)},
@@ -77,7 +79,11 @@ func benchmarks() []benchmark {
 		{"growth/combine", tenfold("items added with `combine`", 300, 20, accumulate("all | default({}) | combine({item: 1})"))},
 		{"growth/append", tenfold("items appended to a list", 500, 20, accumulate("all | default([]) + [item]"))},
 		{"growth/edits", tenfold("checked edits of one file", 100, 12, checkedEdits)},
-		{"growth/inventory", tenfold("hosts in an inventory", 10_000, 12, largeInventory)},
+		{"growth/inventory/ini", tenfold("hosts in an INI inventory", 10_000, 12, largeInventory(".ini", workload.INIInventory))},
+		{"growth/inventory/yaml", tenfold("hosts in a YAML inventory", 10_000, 12, largeInventory(".yml", workload.YAMLInventory))},
+		{"growth/explain/set", tenfold("`set_fact` tasks in `explain`", 100, 12, explained("set_fact: {x: %d}"))},
+		{"growth/explain/when", tenfold("conditional `set_fact` tasks in `explain`", 100, 12, explained("{set_fact: {x: %d}, when: id.rc == %[1]d}"))},
+		{"growth/explain/append", tenfold("tasks that extend a list in `explain`", 30, 12, explained("set_fact: {x: '{{ x + [%d] }}'}"))},
 		{"simulated", simulated},
 		{"temporal/simulated", temporal("simulated")},
 		{"temporal/ssh", temporal("ssh")},

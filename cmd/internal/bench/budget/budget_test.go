@@ -58,6 +58,8 @@ func TestBudgets(t *testing.T) {
 		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
 		{"1000-vault-values", vaultValues(1000)},
+		{"1-of-5000-in-ini", oneHostOf("hosts.ini", workload.INIInventory(5000))},
+		{"1-of-5000-in-yaml", oneHostOf("hosts.yml", workload.YAMLInventory(5000))},
 	} {
 		want := budgets.find(c.name)
 		t.Run(c.name, func(t *testing.T) {
@@ -201,6 +203,24 @@ func vaultValues(n int) func(*testing.T) counts {
 			must(t, err)
 			if got := result.Hosts["host1"].OK; got != n {
 				t.Fatalf("the loop has %d items, want %d", got, n)
+			}
+		})
+	}
+}
+
+// oneHostOf counts reading a large inventory, and a play for one of its hosts.
+func oneHostOf(name, text string) func(*testing.T) counts {
+	return func(t *testing.T) counts {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "site.yml")
+		must(t, os.WriteFile(file, []byte("- {hosts: host1, gather_facts: false, tasks: [assert: {that: number == 1}]}\n"), 0o600))
+		return allocating(func() {
+			inv, err := inventory.Sources{Extra: []string{"hrun_state=" + filepath.Join(dir, "state")}}.Parse(name, []byte(text))
+			must(t, err)
+			result, err := runner.New(inv, runner.Options{}).Apply(t.Context(), playbook.Playbook{Files: []string{file}})
+			must(t, err)
+			if got := result.Hosts["host1"].OK; got != 1 {
+				t.Fatalf("%d tasks have run, want 1", got)
 			}
 		})
 	}
