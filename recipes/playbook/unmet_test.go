@@ -94,6 +94,24 @@ func TestUnmetNeedFailsOnlyItsHost(t *testing.T) {
 	l.expect(l.read("a/log")+"/"+l.read("b/log"), "/after")
 }
 
+func TestMissingClientIsAnUnmetNeed(t *testing.T) {
+	t.Parallel()
+	for name, vars := range map[string]string{
+		"chroot": "ansible_connection: chroot, ansible_chroot_exe: /nonexistent",
+		"ssh":    "ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_ssh_executable: /nonexistent",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			_, err := l.client().Apply(l.Context(), l.play(`
+tasks: [{ping: , ignore_unreachable: true, vars: {`+vars+`}}, `+logged("after")+`]`))
+			if !unmet.Is(err) {
+				t.Errorf("the run ends with %v: %s", err, l.results())
+			}
+			l.expect(l.read("a/log"), "")
+		})
+	}
+}
+
 func TestRecipeCannotHideAnUnmetNeed(t *testing.T) {
 	l := newLab(t, "a")
 	source := l.write("a.j2", "{{ 1 | no.such.filter }}")

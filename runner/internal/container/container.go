@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/prefixed"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -82,7 +83,7 @@ func (t *target) prepare(ctx context.Context) (hint string, _ error) {
 		if t.client.variable != "" {
 			hint += ", or name it in " + t.client.variable
 		}
-		return hint, fmt.Errorf("cannot run %s on the control node: %w", t.Program, fs.ErrNotExist)
+		return hint, unmet.Errorf("cannot run %s on the control node: %w", t.Program, fs.ErrNotExist)
 	}
 	return t.client.prepare(t, ctx)
 }

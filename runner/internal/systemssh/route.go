@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/prefixed"
 )
@@ -75,7 +76,7 @@ func (d *Dialer) route(ctx context.Context, target inventory.Host) (r route, _ e
 			return nil, err
 		}
 		if _, err := exec.LookPath(next.program); err != nil {
-			return nil, fmt.Errorf("cannot run %s on the control node: %w", next.program, fs.ErrNotExist)
+			return nil, unmet.Errorf("cannot run %s on the control node: %w", next.program, fs.ErrNotExist)
 		}
 		if len(r) > 0 {
 			next.args = options("ProxyCommand=" + r.proxyCommand())
