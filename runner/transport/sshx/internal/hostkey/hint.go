@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -15,6 +16,8 @@ func (k *Checker) Hint(err error) string {
 	switch {
 	case errors.As(err, new(*FileError)):
 		return FileHint
+	case errors.As(err, &hostKey) && k.hasOnlyMLDSA():
+		return "the host has only an ML-DSA key on record, which hrun's own client cannot check; " + sshconfig.UseSystem
 	case errors.As(err, &hostKey) && hostKey.File == "":
 		return "if the host was recreated, update the key that HostKeys returns for it"
 	case errors.As(err, &hostKey) && strings.HasPrefix(hostKey.File, commandRecords):

@@ -174,6 +174,9 @@ func (f *recordFile) parse(file string, text []byte) {
 func parseRecord(line []byte) (record, error) {
 	marker, hosts, key, _, _, err := ssh.ParseKnownHosts(line)
 	if err != nil {
+		if r, ok := parseMLDSA(line); ok {
+			return r, nil
+		}
 		return record{}, err
 	}
 	if marker != "" && marker != certAuthority && marker != revoked {
