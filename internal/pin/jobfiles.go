@@ -34,7 +34,7 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 		return refuse
 	case g.extent.inUse(path):
 		return pass
-	case then.Hidden && how == changed:
+	case then.Hidden && how == changed && t.use != read:
 		return warn
 	case t.use == unknown:
 		return g.judgeUnnamed(path, then, how)
@@ -47,7 +47,7 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 		return refuse
 	case t.use == mentioned || slices.Contains(g.extent.Outputs, path):
 		return pass
-	case g.isTracked(dir) || isForeign(path, true) || g.isJobDirectory(path):
+	case g.isIgnored(path) || isToolDirectory(path) || g.isJobDirectory(path):
 		return warn
 	}
 	return refuse
@@ -96,6 +96,12 @@ func (g *Guard) isJobDirectory(dir string) bool {
 	isPlan := func(child os.DirEntry) bool { return IsPlan(filepath.Join(dir, child.Name())) }
 	isOther := func(child os.DirEntry) bool { return !isJobOutput(filepath.Join(dir, child.Name())) }
 	return err == nil && !g.isTracked(dir) && (slices.ContainsFunc(children, isPlan) || !slices.ContainsFunc(children, isOther))
+}
+
+// isToolDirectory reports whether a path at the top is a directory whose content no snapshot has.
+func isToolDirectory(path string) bool {
+	e, _ := describe(path)
+	return e.Mode.IsDir() && isForeign(path, true)
 }
 
 func isJobOutput(path string) bool { return IsByproduct(path) || isReport(path) || isOwnOutput(path) }
