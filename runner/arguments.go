@@ -15,6 +15,9 @@ import (
 
 // The digest of a task with secrets covers only its diff, since anyone could test guesses against it. So a
 // plan has a second, keyed digest of its other arguments.
+//
+// That of a task with no_log covers none of them. Any may be a token that differs in each job, as in
+// "docker login -p {{ lookup('pipe', ...) }}", so a difference there is only a warning.
 
 // argumentsFormat is the first format of plans that has these digests.
 const argumentsFormat = 7
@@ -28,7 +31,10 @@ type arguments struct {
 	byChange map[changeKey][]stageText
 }
 
-type stageText struct{ stage, text string }
+type stageText struct {
+	stage, text string
+	hidden      bool
+}
 
 func (a *arguments) reset() {
 	a.mu.Lock()
@@ -36,39 +42,41 @@ func (a *arguments) reset() {
 	a.byChange = map[changeKey][]stageText{}
 }
 
-func (a *arguments) add(change report.Event, text string) {
+func (a *arguments) add(change report.Event, text string, hidden bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	key := changeKey{change.Host, change.ID, change.Digest}
-	a.byChange[key] = append(a.byChange[key], stageText{change.Stage, text})
+	a.byChange[key] = append(a.byChange[key], stageText{change.Stage, text, hidden})
 }
 
 // of returns those of a task of the check, and of any task that cannot be told from it.
-func (a *arguments) of(t plan.Task) string {
+func (a *arguments) of(t plan.Task) (text string, hidden bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var texts []string
 	for _, found := range a.byChange[changeKey{t.Host, t.ID, t.Digest}] {
 		if found.stage == t.Stage || strings.Contains(t.Stage, sh.Masked) {
 			texts = append(texts, found.text)
+			hidden = hidden || found.hidden
 		}
 	}
-	return strings.Join(slices.Compact(texts), "\n")
+	return strings.Join(slices.Compact(texts), "\n"), hidden
 }
 
 // pinArguments sets the [plan.Task.Arguments] of a plan whose check has just ended.
 func (j *Job) pinArguments(ctx context.Context, made *plan.Plan) {
 	key := sync.OnceValue(func() seal.Key { return j.planKey(ctx, !j.preview) })
 	for i, t := range made.Tasks {
-		if text := j.arguments.of(t); text != "" && key().ID() != "" {
+		if text, _ := j.arguments.of(t); text != "" && key().ID() != "" {
 			made.Tasks[i].Arguments = key().Digest("arguments", text)
 			made.Pins.Key = key().ID()
 		}
 	}
 }
 
-// changes names the tasks of the check that have the diff of a planned one, but other arguments.
-func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin.Relocation) (lines []string) {
+// changes names the tasks of the check that have the diff of a planned one, but other arguments. It
+// returns those with no_log apart.
+func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin.Relocation) (lines []string, hidden []plan.Task) {
 	left := map[changeKey][]string{}
 	for _, t := range planned {
 		if work := (changeKey{host: t.Host, digest: t.Digest}); t.Arguments != "" {
@@ -76,7 +84,8 @@ func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin
 		}
 	}
 	for _, t := range found {
-		work, text := changeKey{host: t.Host, digest: t.Digest}, a.of(t)
+		work := changeKey{host: t.Host, digest: t.Digest}
+		text, isHidden := a.of(t)
 		if text == "" || len(left[work]) == 0 {
 			continue
 		}
@@ -84,12 +93,15 @@ func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin
 		for _, was := range moved.Texts(text) {
 			at = max(at, slices.Index(left[work], key.Digest("arguments", was)))
 		}
-		if at < 0 {
-			lines = append(lines, argumentsOf+t.Task+" has changed")
-		} else {
+		switch {
+		case at >= 0:
 			left[work] = slices.Delete(left[work], at, at+1)
+		case isHidden:
+			hidden = append(hidden, t)
+		default:
+			lines = append(lines, argumentsOf+t.Task+" has changed")
 		}
 	}
 	slices.Sort(lines)
-	return slices.Compact(lines)
+	return slices.Compact(lines), hidden
 }

@@ -16,9 +16,9 @@ func TestArgumentsOfTasksWithOneDiffAreToldApart(t *testing.T) {
 	a.reset()
 	for stage, now := range map[string]string{"first": "first", "second": "edited"} {
 		planned = append(planned, plan.Task{Stage: stage, Task: stage, ID: "1", Digest: "d", Arguments: key.Digest("arguments", stage)})
-		a.add(report.Event{Stage: stage, ID: "1", Digest: "d"}, now)
+		a.add(report.Event{Stage: stage, ID: "1", Digest: "d"}, now, false)
 	}
-	if got := a.changes(planned, planned, key, nil); !slices.Equal(got, []string{"an argument of second has changed"}) {
+	if got, _ := a.changes(planned, planned, key, nil); !slices.Equal(got, []string{"an argument of second has changed"}) {
 		t.Errorf("got %q", got)
 	}
 }

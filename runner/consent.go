@@ -110,6 +110,8 @@ type checked struct {
 	// If it was compared with a plan:
 	saved []plan.Task // the plan's tasks, with the names that they have now
 	guard *pin.Guard  // for the run; may be nil
+
+	otherArguments []plan.Task // tasks with no_log whose arguments differ from the plan's
 }
 
 // precheck checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.

@@ -80,7 +80,9 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 			in = j.inputs(ctx, made.Tasks, sources, s.guard)
 			stale.Inputs = j.compareInputs(made, in, key)
 		}
-		stale.Inputs = append(stale.Inputs, j.arguments.changes(made.Tasks, s.tasks, key, j.book.Applied().Moved)...)
+		lines, hidden := j.arguments.changes(made.Tasks, s.tasks, key, j.book.Applied().Moved)
+		stale.Inputs = append(stale.Inputs, lines...)
+		s.otherArguments = hidden
 	} else {
 		j.request.warn(errNoPlanKey)
 	}

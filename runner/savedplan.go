@@ -145,7 +145,11 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out re
 				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(name)})
 			}
 		}
-		var unreviewed, beyond, missed []taskNote
+		var hidden, unreviewed, beyond, missed []taskNote
+		for _, t := range found.otherArguments {
+			hidden = append(hidden, taskNote{t, "no_log hides them, and they may be secrets that differ in each run"})
+		}
+		warn(warning.UnreviewedChange, hidden, "%s has other arguments on %s than when the plan was made; %s")
 		for _, s := range gate.Unreviewed() {
 			unreviewed = append(unreviewed, taskNote{s.Task, s.Lines})
 		}

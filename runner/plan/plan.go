@@ -98,8 +98,8 @@ type Task struct {
 	// is keyed with the secret of [Pins.Key], so that the content cannot be guessed from it.
 	KeyedDigest string `json:"keyed_digest,omitempty"`
 
-	// Arguments is a digest of the other arguments of a task that has secrets, whose Digest covers only its diff.
-	// It is keyed likewise. Only a runner.Job sets and compares it.
+	// Arguments is a digest of the other arguments of a task that has secrets, whose Digest covers only its diff,
+	// or of all those of a task with no_log. It is keyed likewise. Only a runner.Job sets and compares it.
 	Arguments string `json:"arguments,omitempty"`
 
 	ID string `json:"id,omitempty"` // see [report.Event]

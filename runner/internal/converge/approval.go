@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/definition"
@@ -78,18 +79,21 @@ func (p plan) digest() string {
 	})
 }
 
-// tellArguments gives [Config.Defined] what the digest of a change leaves out because of secrets.
+// tellArguments gives [Config.Defined] what the digest of a change leaves out because of secrets or no_log.
 func (p plan) tellArguments(change report.Event) {
 	it := p.item
 	tell := it.host.fleet.cfg.Defined
-	if tell == nil || change.Digest == "" || it.step.Hidden || it.step.Bridged {
+	if tell == nil || change.Digest == "" || it.step.Bridged {
 		return
 	}
 	text := definition.BesidesSecrets(it.step, it.task)
+	if it.step.Hidden {
+		text += strings.Join(definition.Texts(it.step, it.task), "\n")
+	}
 	for _, s := range it.step.Covers {
 		text += definition.BesidesSecrets(s, s.Task)
 	}
 	if text != "" {
-		tell(change, it.host.events.Mask.Certain().Text(text))
+		tell(change, it.host.events.Mask.Certain().Text(text), it.step.Hidden)
 	}
 }

@@ -71,8 +71,9 @@ type Config struct {
 	// hosts call it concurrently.
 	Delegated func(change report.Event, delegate string)
 
-	// Defined is told the other arguments of each change with secrets that a check finds. It may be nil.
-	Defined func(change report.Event, arguments string)
+	// Defined is told the other arguments of each change with secrets that a check finds, and all those of a
+	// hidden one. It may be nil.
+	Defined func(change report.Event, arguments string, hidden bool)
 
 	// DriftOnly says that no run is held to this check, and none gets its consent from it.
 	DriftOnly bool

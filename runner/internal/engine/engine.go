@@ -32,10 +32,10 @@ type Engine struct {
 	Known     *secret.Set        // likewise; may be nil
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
-	Planned   func(change report.Event, next bool) error  // see [converge.Config]
-	Moved     *pin.Relocation                             // likewise
-	Delegated func(change report.Event, delegate string)  // likewise
-	Defined   func(change report.Event, arguments string) // see [converge.Config]
+	Planned   func(change report.Event, next bool) error               // see [converge.Config]
+	Moved     *pin.Relocation                                          // likewise
+	Delegated func(change report.Event, delegate string)               // likewise
+	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]
