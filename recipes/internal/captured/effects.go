@@ -23,8 +23,8 @@ type Effects struct {
 	// OnceIn names a type of recipe, or is empty. Once also holds if all builds have the same value of that type.
 	OnceIn string
 
-	// Field names something that it sets, and that the build seems to read: a field, an element, what a
-	// pointer points to, or a variable of the package. It may be empty.
+	// Field names something that it sets, and that the build seems to read: a variable, a field, an
+	// element, or what a pointer points to. It may be empty.
 	Field string
 }
 
@@ -38,27 +38,31 @@ func FindEffects(source []byte, siblings func() [][]byte) map[int]Effects {
 	}
 	bodies := map[int]*body{}
 	var targets []target
+	altersLocals := false
 	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
 		if !ok || nameOf(call.Fun) != "After" || len(call.Args) != 2 {
 			return true
 		}
-		if f := functionOf(call.Args[1], file); f != nil {
+		if f := functionOf(call.Args[1], file, around[1]); f != nil {
 			b := readBody(f, around)
 			bodies[lines.Position(call.Lparen).Line] = b
 			targets = append(targets, b.targets...)
+			altersLocals = altersLocals || len(b.locals) > 0
 		}
 		return true
 	})
 	var build, run uses
-	if len(targets) > 0 {
+	if len(targets) > 0 || altersLocals {
 		files := append(filesWith(targets, siblings()), file)
 		build = usesOf(files, builds)
 		run = usesOf(files, func(f *ast.FuncType) bool { return f == nil || builds(f) || takes(f, "Host") || returns(f, "Resolved") })
 	}
 	found := map[int]Effects{}
 	for line, b := range bodies {
-		found[line] = b.effects(build, run)
+		e := b.effects(build, run)
+		e.Field = cmp.Or(e.Field, b.localThatIsRead(len(build.assigns) > 0))
+		found[line] = e
 	}
 	return found
 }
@@ -82,8 +86,9 @@ func filesWith(targets []target, sources [][]byte) (files []*ast.File) {
 	return files
 }
 
-// functionOf returns a literal itself, the only function or method of that name in the file, or nil.
-func functionOf(e ast.Expr, file *ast.File) *ast.FuncLit {
+// functionOf returns a literal itself, or the only function of that name in the file and in the
+// declaration that has the expression, or nil.
+func functionOf(e ast.Expr, file *ast.File, declaration ast.Node) *ast.FuncLit {
 	if literal, ok := e.(*ast.FuncLit); ok {
 		return literal
 	}
@@ -91,6 +96,12 @@ func functionOf(e ast.Expr, file *ast.File) *ast.FuncLit {
 	for _, d := range file.Decls {
 		if f, ok := d.(*ast.FuncDecl); ok && f.Name.Name == nameOf(e) && f.Body != nil {
 			named = append(named, &ast.FuncLit{Type: f.Type, Body: f.Body})
+		}
+	}
+	if id, plain := e.(*ast.Ident); plain {
+		for _, value := range valuesOf(id.Name, declaration) {
+			literal, _ := value.(*ast.FuncLit)
+			named = append(named, literal)
 		}
 	}
 	if len(named) != 1 {
@@ -101,12 +112,16 @@ func functionOf(e ast.Expr, file *ast.File) *ast.FuncLit {
 
 // body is what one function does with the names from outside it.
 type body struct {
-	own, ofBuild map[string]bool // declared in it, and in the recipe or role around it
+	function     *ast.FuncLit
+	build        ast.Node        // the recipe or role around it
+	aroundBuild  []ast.Node      // the path to that, from the file
+	own, ofBuild map[string]bool // declared in each of them
 	recipe       string          // the receiver, if it is part of a method Build on a pointer
 	recipeType   string
 
 	targets   []target
-	setsLocal bool // a variable of the build, which [Find] judges
+	locals    []local
+	setsLocal bool // a variable of the build
 	usesHost  bool
 	acts      bool // it has a statement without the host
 }
@@ -119,7 +134,9 @@ type target struct {
 }
 
 func readBody(f *ast.FuncLit, around []ast.Node) *body {
-	b := &body{own: declaredIn(f), ofBuild: declaredIn(buildAround(around))}
+	b := &body{function: f, build: buildAround(around), own: declaredIn(f)}
+	b.aroundBuild = slices.Clone(around[:slices.Index(around, b.build)])
+	b.ofBuild = declaredIn(b.build)
 	b.recipe, b.recipeType = recipeOf(around[1])
 	hosts := hostsIn(f, around[1])
 	b.usesHost = usesAny(f.Body, hosts)
@@ -139,6 +156,7 @@ func readBody(f *ast.FuncLit, around []ast.Node) *body {
 			b.set(n.Chan, true)
 		case *ast.ExprStmt:
 			b.acts = b.acts || !usesAny(n, hosts)
+			b.noteCall(n.X)
 		case *ast.CallExpr:
 			local, plain := n.Fun.(*ast.Ident)
 			b.usesHost = b.usesHost || plain && b.ofBuild[local.Name] // a closure may have it
@@ -150,6 +168,7 @@ func readBody(f *ast.FuncLit, around []ast.Node) *body {
 func (b *body) set(e ast.Expr, addsUp bool) {
 	root := rootOf(e)
 	_, plain := e.(*ast.Ident)
+	b.noteLocal(root, plain)
 	switch {
 	case root == "" || root == "_" || b.own[root]:
 	case plain && b.ofBuild[root]:

@@ -84,6 +84,35 @@ func TestFieldThatAfterSets(t *testing.T) {
 	}
 }
 
+type versioned struct{ version string }
+
+func (v versioned) On(h *recipes.Host) error {
+	h.Do(script("use", v.version))
+	return nil
+}
+
+func TestLocalVariableThatAfterSets(t *testing.T) {
+	for inAfter, refusal := range map[bool]string{true: "", false: setLate} {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLab(t, func(p *recipes.Play) {
+				time.Sleep(time.Second)
+				version := "none"
+				keep := func(_ *recipes.Host, r recipes.Result) error { version = r.Stdout; return nil }
+				stage(p, "first", func(h *recipes.Host) { h.After(h.Task(script("read", "")), keep) })
+				if !inAfter {
+					p.Stage("second", p.Inventory.Hosts(), versioned{version})
+					return
+				}
+				stage(p, "second", func(h *recipes.Host) {
+					h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error { return versioned{version}.On(h) })
+				})
+			})
+			l.world.Outputs("a", "command read", "abc")
+			l.expect(refusal)
+		})
+	}
+}
+
 func TestFieldThatIsReadAfterAResult(t *testing.T) {
 	for kept, refusal := range map[bool]string{true: "", false: setLate} {
 		synctest.Test(t, func(t *testing.T) {
