@@ -3,6 +3,7 @@ package runner_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -85,6 +86,49 @@ func TestLocalFileThatChoosesTheTasks(t *testing.T) {
 	})
 	a.write("dist/app", "old")
 	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalFilesThatALoopDoesNotFindAtFirst(t *testing.T) {
+	built := func(a *artifact) []string { return recipes.Must(filepath.Glob(a.dir + "/dist/*")) }
+	uploadAll := func(a *artifact, h *recipes.Host) {
+		for range built(a) {
+			h.Do(a.upload(h))
+		}
+	}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) { uploadAll(a, h) })
+	})
+	a.expectShipped(a.client.Apply(t.Context(), a))
+
+	a = newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile(""))
+		for range built(a) {
+			p.AddError(a.ship(p))
+		}
+		return nil
+	})
+	a.expectShipped(a.client.Apply(t.Context(), a))
+
+	a = newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Task(a.compile("")).On(recipes.ControlNode(p.Inventory))
+			uploadAll(a, h)
+		})
+	})
+	a.expectStale(a.client.Apply(t.Context(), a))
+}
+
+func TestLocalFileThatTheLastStageLeavesForTheNextRun(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "install", a.run("echo one >out/app"))
+		if _, err := os.Stat(a.dir + "/installed"); err == nil {
+			a.locally(p, "upgrade", a.run("false"))
+		}
+		a.locally(p, "remember", a.run("touch installed"))
+		return nil
+	})
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
 

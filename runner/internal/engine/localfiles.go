@@ -64,7 +64,7 @@ type difference struct {
 
 // compare reports whether the stages that are left have to be replaced.
 func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
-	if len(c.branches) == 0 && !c.hasGoSteps() {
+	if len(c.branches) == 0 && !c.mayHaveGoSteps() {
 		return false, nil
 	}
 	c.all, c.rest = identity.Values{}, identity.Values{}
@@ -139,17 +139,28 @@ func (c *comparison) keepValues(changed identity.Values) error {
 	return nil
 }
 
-// hasGoSteps reports whether a step of a Go recipe comes after a change. A playbook reads its files late.
-func (c *comparison) hasGoSteps() bool {
+// mayHaveGoSteps reports whether a step of a Go recipe may come after a change. A loop over files that
+// do not exist yet has added none. A playbook reads its files late.
+func (c *comparison) mayHaveGoSteps() bool {
 	inGo := func(s *recipes.Stage) bool {
 		return slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool {
-			return slices.ContainsFunc(h.Work, func(w recipes.Work) bool {
+			return len(h.Work) == 0 || slices.ContainsFunc(h.Work, func(w recipes.Work) bool {
 				flow, is := w.Task.(program.Flow)
 				return !is || flow.Call != nil
 			})
 		})
 	}
-	return slices.ContainsFunc(c.done[c.at+1:], inGo) || inGo(c.done[c.at]) && len(c.afterChanges(stepsOf(c.last, c.at))) > 0
+	switch {
+	case slices.ContainsFunc(c.done[c.at+1:], inGo):
+		return true
+	case !inGo(c.done[c.at]):
+		return false
+	case len(c.afterChanges(stepsOf(c.last, c.at))) > 0:
+		return true
+	case program.OutlineOf(c.last.Context()).Hides(): // another build may reset what After has collected
+		return false
+	}
+	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.ForOthers })
 }
 
 func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
@@ -187,10 +198,14 @@ func (c *comparison) difference() (d difference, err error) {
 		changed[[2]string{l.Host, l.Line}] = alone
 	}
 	ran, current, later := identity.Values{}, identity.Values{}, identity.Values{}
+	appended := identity.Values{} // the later stages that follow all of those that have run
 	for i, s := range play.Stages {
 		steps := stepsOf(play, i)
 		if unseen[s.Name] == 0 {
 			later.Add(steps, c.run.started)
+			if lacking == 0 {
+				appended.Add(steps, c.run.started)
+			}
 			continue
 		}
 		unseen[s.Name]--
@@ -213,8 +228,11 @@ func (c *comparison) difference() (d difference, err error) {
 	}
 	d.stale, d.earlier = current.Without(c.all), len(ran.Without(c.all)) > 0
 	all := ran.With(later)
-	if c.at+1 < len(c.done) { // other stages get a new build anyway
+	switch {
+	case c.at+1 < len(c.done):
 		d.later = later.Without(c.all).With(c.rest.Without(all))
+	case len(c.last.Needs()) == 0: // otherwise the other stages get a new build anyway
+		d.later = appended.Without(c.all)
 	}
 	// A recipe may choose its work by a local file, as in "unless the key exists, make it and hand it
 	// out". That choice stands, so only the lines that are in both builds count.
