@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"slices"
 )
 
@@ -140,6 +141,7 @@ func readBody(f *ast.FuncLit, around []ast.Node) *body {
 	b.recipe, b.recipeType = recipeOf(around[1])
 	hosts := hostsIn(f, around[1])
 	b.usesHost = usesAny(f.Body, hosts)
+	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -156,11 +158,22 @@ func readBody(f *ast.FuncLit, around []ast.Node) *body {
 			b.set(n.Chan, true)
 		case *ast.ExprStmt:
 			b.acts = b.acts || !usesAny(n, hosts)
-			b.noteCall(n.X)
+			if call, ok := n.X.(*ast.CallExpr); ok && !usesAny(n, hosts) {
+				b.noteReceiver(call)
+			}
 		case *ast.CallExpr:
 			local, plain := n.Fun.(*ast.Ident)
 			b.usesHost = b.usesHost || plain && b.ofBuild[local.Name] // a closure may have it
+			if !plain && !usesAny(n, hosts) && usesAny(n, slices.Collect(maps.Keys(b.own))) {
+				calls = append(calls, n)
+			}
 		}
+	}
+	if b.acts { // for a mere guess, it is not worth calling it again
+		return b
+	}
+	for _, call := range calls {
+		b.noteReceiver(call)
 	}
 	return b
 }
@@ -181,7 +194,7 @@ func (b *body) set(e ast.Expr, addsUp bool) {
 // effects takes the uses by the build, and by all of a recipe's code.
 func (b *body) effects(build, run uses) Effects {
 	if len(b.targets) == 0 {
-		return Effects{None: !b.setsLocal && !b.acts, Collects: b.acts && !b.setsLocal && !b.usesHost}
+		return Effects{None: len(b.locals) == 0 && !b.acts, Collects: b.acts && !b.setsLocal && !b.usesHost}
 	}
 	addsUp := slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp })
 	e := Effects{Collects: true, Once: addsUp && !b.setsLocal}

@@ -19,10 +19,11 @@ func (b *body) noteLocal(name string, whole bool) {
 	}
 }
 
-// noteCall takes a statement such as text.WriteString(s), which is only there for its effect.
-func (b *body) noteCall(e ast.Expr) {
-	if call, ok := e.(*ast.CallExpr); ok {
-		b.noteLocal(rootOf(call.Fun), false)
+// noteReceiver takes a call such as text.WriteString(s), or config.parse(r.Stdout).
+func (b *body) noteReceiver(call *ast.CallExpr) {
+	name := rootOf(call.Fun)
+	if isNew(valuesOf(name, b.build)) {
+		b.noteLocal(name, false)
 	}
 }
 

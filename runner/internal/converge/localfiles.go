@@ -24,9 +24,9 @@ type LocalChange struct {
 	Host, Task, Line string
 	Auxiliary        bool // the host is only there to work for others
 	Script           bool // it may have altered anything
-	ForOthers        bool // the control node is not just one of the managed hosts
 
-	step *program.Step
+	step      *program.Step
+	forOthers bool // the control node is not just one of the managed hosts
 }
 
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
@@ -64,7 +64,7 @@ func (it *item) noteChangeOf(machine string) {
 	}
 	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step}
 	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
-	c.ForOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
+	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
 	if it.task != nil && it.held == nil {
 		c.Task, c.Script = it.task.String(), it.runsScript()
 	}
@@ -119,10 +119,10 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 func (l *localChanges) plan(c LocalChange) {
 	name := change{title: c.step.Mention(), host: c.Host}.String()
 	l.planned = max(l.planned, name)
-	if c.ForOthers {
+	if c.forOthers {
 		l.forOthers = max(l.forOthers, name)
 	}
-	if c.ForOthers && c.Script {
+	if c.forOthers && c.Script {
 		l.scriptForOthers = max(l.scriptForOthers, name)
 	}
 }
