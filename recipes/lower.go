@@ -178,6 +178,7 @@ func (l *lowering) options(s *program.Step, o *options) {
 }
 
 func (l *lowering) delegate(s *program.Step, to inventory.Host) {
+	s.Delegated = true
 	if to.Name != l.host.Name {
 		s.On, s.Exclusive = &to, l.dynamic || l.working[to.Name]
 	}

@@ -111,13 +111,16 @@ func TestLocalFilesThatALoopDoesNotFindAtFirst(t *testing.T) {
 	})
 	a.expectShipped(a.client.Apply(t.Context(), a))
 
-	a = newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		return a.onWeb(p, func(h *recipes.Host) {
-			h.Task(a.compile("")).On(recipes.ControlNode(p.Inventory))
-			uploadAll(a, h)
+	for _, builder := range []string{"control", "web"} {
+		a = newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			return a.onWeb(p, func(h *recipes.Host) {
+				on, _ := p.Inventory.Host(builder)
+				h.Task(a.compile("")).On(on)
+				uploadAll(a, h)
+			})
 		})
-	})
-	a.expectStale(a.client.Apply(t.Context(), a))
+		a.expectStale(a.client.Apply(t.Context(), a))
+	}
 }
 
 func TestLocalFileThatTheLastStageLeavesForTheNextRun(t *testing.T) {

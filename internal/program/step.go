@@ -33,7 +33,8 @@ type Step struct {
 	Attempts       int           // 0 means the run's default
 	User           string        // that the task's scripts run as; empty means the shell's
 
-	On *inventory.Host // runs the task instead of its owner; may be nil
+	On        *inventory.Host // runs the task instead of its owner; may be nil
+	Delegated bool            // the recipe has named a host for the task, which may be its owner
 
 	Caller        Caller // that has added the step
 	IgnoreFailure bool

@@ -23,6 +23,7 @@ import (
 type LocalChange struct {
 	Host, Task, Line string
 	Auxiliary        bool // the host is only there to work for others
+	Delegated        bool // see [program.Step]
 	Script           bool // it may have altered anything
 
 	step      *program.Step
@@ -64,6 +65,7 @@ func (it *item) noteChangeOf(machine string) {
 	}
 	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step}
 	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
+	c.Delegated = it.step.Delegated
 	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
 	if it.task != nil && it.held == nil {
 		c.Task, c.Script = it.task.String(), it.runsScript()

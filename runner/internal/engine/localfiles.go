@@ -160,7 +160,7 @@ func (c *comparison) mayHaveGoSteps() bool {
 	case program.OutlineOf(c.last.Context()).Hides(): // another build may reset what After has collected
 		return false
 	}
-	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.ForOthers })
+	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
 }
 
 func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
