@@ -18,39 +18,48 @@ var ErrOutdated = errors.New("the shell's login is outdated")
 // read, and of those that they name in turn. Of the user database, only the lines of the shell's own
 // users count, since playbooks add many others. Of a directory, it only counts that it exists.
 //
-//	_fresh  succeed if none of them has changed since
+//	_fresh          succeed if none of them has changed since
+//	_login          print the state of all, including the database's files and the directories
+//	_decisive STATE print what counts of a state, and of the database
 //
-// The database is only read again if its files have changed. They come last in the state, under names
+// Mostly the state is the same, which takes one process to see. The database's files have names in it
 // that no other file has. If stat(1) or a file system has only whole seconds, a second edit may leave a file's
 // time as it was. So if such a time is recent, the state includes the content, too. The hour allows for the
-// clock of a file server.
+// clock of a file server. Without TZ, stat would look at /etc/localtime for each file.
 const watching = `_watched=$(
 ` + watchedPaths + `)
 _login() {
   IFS='
 '
-  set --
-  for _s in $_watched; do if [ -d "$_s" ]; then echo "$_s"; elif [ -e "$_s" ]; then set -- "$@" "$_s"; fi; done
-  [ -z "$_coarse" ] || { (_users); (for _s; do shift; [ ! -f "$_s" ] || set -- "$@" "$_s"; done; exec sha256sum -- "$@"); }
-  exec stat -L -c '%n %i %s %z %Z' -- "$@" /././etc/passwd /././etc/group /././var/lib/extrausers/group
+  [ -z "$_coarse" ] || {
+    (_users)
+    (_d=$(for _s in $_watched; do [ ! -f "$_s" ] || printf '%s\n' "$_s"; done); set -f; exec sha256sum -- $_d)
+  }
+  export TZ=UTC0
+  exec stat -L -c '%f %Z %z %i %s %n' -- $_watched /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _users() {
   exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" ` + userDatabase + `
 } 2>/dev/null </dev/null
+_decisive() {
+  set -f; IFS='
+'
+  for _s in $1; do case $_s in *' /././'*) ;; 4???' '*) echo "/${_s#*/}" ;; *) echo "$_s" ;; esac; done
+  _users
+}
 _fresh() {
   _is=$(_login)
-  [ "$_is" = "$_was" ] || { [ "${_is%%/././*}" = "${_was%%/././*}" ] && [ "$(_users)" = "$_were" ] &&
-    case ${_is#*/././} in *.000000000*) ;; *) _was=$_is ;; esac; }
+  [ "$_is" = "$_was" ] || { [ "$(_decisive "$_is")" = "$_were" ] && case $_is in *.000000000*) ;; *) _was=$_is ;; esac; }
 }
-_coarse=; _was=$(_login) _were=$(_users)
-_d=$_was'
+_coarse=; _was=$(_login)
+case $_was in *.000000000*)
+  (set -f; IFS='
 '
-while :; do
-  case $_d in *.000000000*) _d=${_d#*.000000000} ;; *) break ;; esac
-  _s=${_d%%'
-'*}
-  [ "${_s##* }" -lt $((_began - 3600)) ] 2>/dev/null || { _coarse=1; _was=$(_login); break; }
-done
+  for _s in $_was; do
+    case $_s in *.000000000*) _s=${_s#* }; [ "${_s%% *}" -lt $((_began - 3600)) ] 2>/dev/null || exit ;; esac
+  done) || { _coarse=1; _was=$(_login); } ;;
+esac
+_were=$(_decisive "$_was")
 `
 
 // userDatabase lists the files that give a login its groups.

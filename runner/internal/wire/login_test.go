@@ -107,6 +107,32 @@ func TestWatchAfterABatchSeesTheChangesOfTheNext(t *testing.T) {
 	})
 }
 
+func TestOnlyADirectorysExistenceOutdatesTheShell(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		home := t.TempDir()
+		const startUp = "[ -d ~/bin ] && PATH=~/bin:$PATH\n[ -d ~/tools ] && PATH=~/tools:$PATH\n"
+		if err := os.WriteFile(filepath.Join(home, ".profile"), []byte(startUp), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range []struct {
+			change   sh.Script
+			outdated bool
+		}{{"touch bin/one", false}, {"chmod 700 bin", false}, {"mkdir tools", true}, {"rmdir tools; touch tools", true}, {"rm -r bin", true}} {
+			do := logIn(t, home, "mkdir -p bin")
+			var first, b wire.Batch
+			first.Watch()
+			do(&first)
+			outdated := false
+			b.Run(0, sh.Cmd("cd", home)+" && "+c.change)
+			b.Recheck(func() { outdated = true })
+			do(&b)
+			if outdated != c.outdated {
+				t.Errorf("after %q, outdated is %t", c.change, outdated)
+			}
+		}
+	})
+}
+
 func TestOnlyTheShellsOwnGroupsOutdateIt(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
 		testenv.NeedNamespaces(t)
@@ -162,7 +188,7 @@ func TestChainEndsAfterAnEditOfTheGroupsUnderAnotherName(t *testing.T) {
 
 func TestWholeSecondsHideNoChangeOfTheLogin(t *testing.T) {
 	const stat = `#!/bin/sh
-shift 4; PATH=/usr/bin:/bin exec stat -L -c '%n %i %s 2020-01-01 00:00:00.000000000 +0000 9999999999' -- "$@"
+shift 4; PATH=/usr/bin:/bin exec stat -L -c '%f 9999999999 2020-01-01 00:00:00.000000000 +0000 %i %s %n' -- "$@"
 `
 	inEveryShell(t, func(t *testing.T) {
 		testenv.NeedNamespaces(t)
