@@ -112,7 +112,7 @@ fi`)
 const private = `home() {
 	case $1 in *[2367]?)
 		if [ -e /etc/debian_version ] && g=$(stat -L -c %g "$h") && u=$(id -un) && members=$(getent group "$g" 2>/dev/null) &&
-			[ "$({ echo "${members##*:}" | tr , '\n'; getent passwd | awk -F: -v g="$g" '$4 == g { print $1 }'; } | sort -u | grep .)" = "$u" ]; then
+			[ "$({ echo "${members#*:*:*:}" | tr , '\n'; getent passwd | awk -F: -v g="$g" '$4 == g { print $1 }'; } | sort -u | grep .)" = "$u" ]; then
 			set -- "$1 private"
 		fi ;;
 	esac

@@ -3,6 +3,7 @@ package packages
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -14,14 +15,14 @@ func (s Set) Question() tasks.Question {
 	if s.Validate() != nil || names == "" || len(s.Latest) > 0 || strings.Contains(names, ":") {
 		return tasks.Question{}
 	}
-	answer := sh.Cmd("packages_of", names)
+	answer := `packages_of "$1" ` + sh.Word(names)
 	if common := strings.Join(s.asked(), " "); common != names {
-		answer = `if [ "$manager" = dnf ]; then ` + answer + "; else " + sh.Cmd("packages_of", common) + "; fi"
+		answer = `if [ "$manager" = dnf ]; then ` + answer + `; else packages_of "$1" ` + sh.Word(common) + "; fi"
 	}
 	return tasks.Question{Probe: s.Probe(), Query: query(s.Manager), Subject: names, Answer: answer}
 }
 
-// query lists the packages of all subjects in $listed. An empty manager means the
+// query lists the packages of subject N in $listedN. An empty manager means the
 // host's.
 func query(m Manager) sh.Script {
 	script := owner()
@@ -33,7 +34,6 @@ names=' '
 for name in $*; do
 	case $names in *" $name "*) ;; *) names="$names$name " ;; esac
 done
-set -- $names
 case $manager in
 `
 	for _, m := range owners {
@@ -41,23 +41,21 @@ case $manager in
 	}
 	return script + `*) return 1 ;;
 esac
-listed=$(packages_list "$@") || return
-` + packagesOf
+listed=$(packages_list $names) || return
+` + hosttask.DivideByName("listed", `NF < 4 ? $2 : $1`) + "\n" + packagesOf
 }
 
-// packagesOf defines "packages_of NAMES", which prints the lines of $listed that
+// packagesOf defines "packages_of N NAMES", which prints the lines of $listedN that
 // are about these packages. It fails for names that the manager may list
 // differently: dpkg ignores case, and to rpm a dot may start an architecture.
 const packagesOf sh.Script = `packages_of() {
-	case $manager:$1 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
+	case $manager:$2 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
 	echo "$manager"
-	set -- $1
+	eval "listed=\$listed$1"
 	set -f; IFS='
 '
 	for line in $listed; do
 		case $line in *'|'*'|'*'|'*) entry=$line ;; *) entry=${line#automatic?} ;; esac
-		for name; do
-			case $entry in "$name|"*) printf '%s\n' "$line" ;; esac
-		done
+		case " $2 " in *" ${entry%%|*} "*) printf '%s\n' "$line" ;; esac
 	done
 }`

@@ -56,13 +56,17 @@ func (s selection) needsLists(p Spec) bool {
 
 func all(Spec) bool { return true }
 
-// complete tests whether $apt_found has all packages as installed.
+// complete tests whether $apt_found has all packages as installed. Of several architectures, the first counts.
 func (s selection) complete() sh.Script {
 	return sh.Group(`apt_complete() {
-	for name; do
-		rest=${apt_found#*"package|$name|"}
-		case ${rest#*|} in installed\|*) [ "$rest" != "$apt_found" ] || return ;; *) return 1 ;; esac
+	apt_has=' ' last=
+	for line in $apt_found; do
+		case $line in package\|*) line=${line#*|} ;; *) continue ;; esac
+		name=${line%%|*}
+		[ "$name" = "$last" ] || case ${line#*|*|} in installed\|*) apt_has="$apt_has$name " ;; esac
+		last=$name
 	done
+	for name; do case $apt_has in *" $name "*) ;; *) return 1 ;; esac; done
 }
 apt_complete` + installer.Words(s.names(all)))
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -33,17 +34,9 @@ func listedQuestion(probe sh.Script, names []string, test sh.Script) tasks.Quest
 	}
 	return tasks.Question{
 		Probe: probe, Subject: subject,
-		Query: `IFS=' '; set -- $*
-apt_listed=$(` + listed + `) || return
-apt_lines() {
-	apt_found= IFS='
-'
-	for line in $apt_listed; do
-		name=${line#*|}
-		case " $1 " in *" ${name%%|*} "*) apt_found=$apt_found$line$IFS ;; *) case $line in 'package|dpkg|'* | 'updated|'*) apt_found=$apt_found$line$IFS ;; esac ;; esac
-	done
-}`,
-		Answer: sh.Lines(sh.Cmd("apt_lines", subject), test, `printf %s "$apt_found"`),
+		Query: "apt_listed=$(IFS=' '; set -- $*\n" + listed + ") || return\n" +
+			hosttask.DivideByName("apt_listed", `$1 == "updated" || ($1 == "package" && $2 == "dpkg") ? "*" : $2`),
+		Answer: sh.Lines(`eval "apt_found=\$apt_listed$1"`, test, `printf %s "$apt_found"`),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/tasks"
@@ -100,25 +101,21 @@ func (s service) Question() tasks.Question {
 		return tasks.Question{}
 	}
 	return tasks.Question{
-		Probe: s.Probe(), Query: queryUnits, Subject: s.Unit(),
-		Answer: `eval "s=\$service$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + s.describeUnit(unitfiles.Answer),
+		Probe: s.Probe(), Query: queryUnits(), Subject: s.Unit(),
+		Answer: `eval "s=\$shown$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + s.describeUnit(unitfiles.Answer),
 	}
 }
 
-// queryUnits sets serviceN to the paragraph about unit N, if that lists it among its names,
+// queryUnits sets shownN to the paragraph about unit N, if that lists it among its names,
 // and leaves those out.
-const queryUnits sh.Script = `shown=$(systemctl show -p Names,` + shown + ` -- "$@") || return
-` + unitfiles.Query + `
-nl='
-'
-n=0 rest=$shown$nl$nl
-for name; do
-	n=$((n + 1)) s=${rest%%"$nl$nl"*}
-	rest=${rest#"$s$nl$nl"} names=${s#*"$nl"Names=}
-	case " ${names%%"$nl"*} " in *" $name "*) s=${s%%"$nl"Names=*}$nl${names#*"$nl"} ;; *) s= ;; esac
-	eval "service$n=\$s"
-done
-[ -z "$rest" ]`
+func queryUnits() sh.Script {
+	return `shown=$(systemctl show -p Names,` + shown + ` -- "$@") || return
+` + unitfiles.Query + "\n" + hosttask.Divide("shown", `BEGIN { n = 1 }
+$0 == "" { n++; next }
+/^Names=/ { named[n] = index(" " substr($0, 7) " ", " " subject[n] " "); next }
+{ text[n] = text[n] (text[n] == "" ? "" : "\n") $0 }
+END { if (n != count) exit 1; for (; n > 0; n--) if (!named[n]) text[n] = "" }`)
+}
 
 // values returns the lines of a probe's output that have the form NAME=VALUE.
 func values(got string) map[string]string {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -118,17 +119,16 @@ func (t transaction) Question() tasks.Question {
 	if patterns == nil {
 		return tasks.Question{}
 	}
-	subject := strings.Join(patterns, " ")
-	return tasks.Question{Probe: t.Probe(), Subject: subject, Query: "IFS=' '; set -- $*\n" + t.listed() + ` || return
+	return tasks.Question{
+		Probe: t.Probe(), Subject: strings.Join(patterns, " "),
+		Query: "rpm_query() {\nIFS=' '; set -- $*\n" + t.listed() + ` || return
 rpm_listed=$rpm_found
-rpm_providers=$(` + t.rpm() + ` -q --whatprovides "$@" 2>/dev/null)
-rpm_lines() {
-	rpm_found= IFS='
-'
-	for line in $rpm_listed; do
-		case " $1 " in *" ${line%%|*} "*) rpm_found=$rpm_found$line$IFS ;; esac
-	done
-}`, Answer: sh.Lines(sh.Cmd("rpm_lines", subject), sh.Lines(complete...), `printf %s "$rpm_found"`)}
+rpm_providers=$(` + t.rpm() + ` -q --whatprovides "$@" 2>/dev/null) || :
+}
+rpm_query "$@" || return
+` + hosttask.DivideByName("rpm_listed", "$1"),
+		Answer: sh.Lines(`eval "rpm_found=\$rpm_listed$1"`, sh.Lines(complete...), `printf %s "$rpm_found"`),
+	}
 }
 
 func (t transaction) Sample() (before, after string) {

@@ -63,8 +63,12 @@ _rec_escape() {
   _rec_e=$1
   case $1 in *\\* | *"$_rec_tab"* | *"$_rec_nl"*) _rec_e= _rec_x=$1 ;; *) return 0 ;; esac
   while [ -n "$_rec_x" ]; do
-    _rec_y=${_rec_x%"${_rec_x#?}"} _rec_x=${_rec_x#?}
-    case $_rec_y in \\) _rec_y='\\' ;; "$_rec_tab") _rec_y='\t' ;; "$_rec_nl") _rec_y='\n' ;; esac
+    case $_rec_x in
+      \\*) _rec_y='\\' _rec_x=${_rec_x#?} ;;
+      "$_rec_tab"*) _rec_y='\t' _rec_x=${_rec_x#?} ;;
+      "$_rec_nl"*) _rec_y='\n' _rec_x=${_rec_x#?} ;;
+      *) _rec_y=${_rec_x%%\\*}; _rec_y=${_rec_y%%"$_rec_tab"*}; _rec_y=${_rec_y%%"$_rec_nl"*}; _rec_x=${_rec_x#"$_rec_y"} ;;
+    esac
     _rec_e=$_rec_e$_rec_y
   done
 }
