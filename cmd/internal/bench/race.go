@@ -148,12 +148,15 @@ func (c *contender) median(of func(usage) float64) float64 {
 // wall returns the wall time. Its text has the CPU times too.
 func (c *contender) wall() figure {
 	f := c.time(func(u usage) float64 { return float64(u.wall) })
-	hosts := c.time(func(u usage) float64 { return float64(u.hostCPU) })
-	f.text += cpuTimes(time.Duration(c.cpu().value), time.Duration(hosts.value))
+	f.text += cpuTimes(time.Duration(c.cpu().value), time.Duration(c.hostCPU().value))
 	return f
 }
 
 func (c *contender) cpu() figure { return c.time(func(u usage) float64 { return float64(u.cpu) }) }
+
+func (c *contender) hostCPU() figure {
+	return c.time(func(u usage) float64 { return float64(u.hostCPU) })
+}
 
 func (c *contender) time(of func(usage) float64) figure {
 	if c.stopped > 0 {
