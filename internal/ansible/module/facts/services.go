@@ -23,7 +23,7 @@ if has rc-status; then
 	section openrc; rc-status -s -C
 	section runlevels; rc-update show
 elif has service && ! has chkconfig; then
-	section sysv; service --status-all 2>/dev/null
+	section sysv; ` + listInitScripts + `
 fi
 true`
 
