@@ -28,8 +28,10 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 		return pass
 	case t.use == read && !g.isTop(t.tree.Path):
 		return refuse
-	case then.InUse || isJobOutput(path):
+	case then.InUse:
 		return pass
+	case isJobOutput(path):
+		return t.judgeJobOutput(path)
 	case g.isTracked(path):
 		return refuse
 	case g.extent.inUse(path):
@@ -53,10 +55,22 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	return refuse
 }
 
+// judgeJobOutput is for a plan, a log or a report. If git tracks a log or a report, it may be a file of the project.
+func (t *treeComparison) judgeJobOutput(path string) verdict {
+	g := t.guard
+	switch {
+	case !g.isTracked(path) || IsPlan(path) || isOwnOutput(path) || g.extent.inUse(path):
+		return pass
+	case t.use == read:
+		return refuse
+	}
+	return warn
+}
+
 // judgeUnnamed is for a path that git does not track, and that only an unknown program may read.
 func (g *Guard) judgeUnnamed(path string, then entry, how string) verdict {
 	dir := filepath.Dir(path)
-	inGit := slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return isWithin(path, top) && g.isTracked(top) })
+	inGit := g.isInGit(path)
 	atTop := slices.Contains(g.extent.workspaces(), dir)
 	switch {
 	case slices.Contains(g.extent.Outputs, path), isForeign(path, atTop) && how != changed:
@@ -69,6 +83,11 @@ func (g *Guard) judgeUnnamed(path string, then entry, how string) verdict {
 		return warn
 	}
 	return refuse
+}
+
+// isInGit reports whether a path is in a project that git knows, or knew for the plan.
+func (g *Guard) isInGit(path string) bool {
+	return slices.ContainsFunc(g.extent.workspaces(), func(top string) bool { return isWithin(path, top) && g.isTracked(top) })
 }
 
 // isTracked reports whether git has a path, or had it for the plan.

@@ -121,7 +121,9 @@ func (t *treeComparison) admit(path string) error {
 	}
 	how := g.compare(path, Content)
 	switch {
+	case how == "" && (then.Listed || !then.Mode.IsDir()):
 	case how == "" || how == Unpinned:
+		t.warnOfUnpinned(path, then)
 	case g.isOwnWork(path, Content):
 		t.built = true
 	default:
@@ -159,9 +161,27 @@ func (t *treeComparison) admitDifference(path string, then entry, how string) er
 	case refuse:
 		return t.guard.admit(t.by, Difference{Input: File + t.guard.Moved.shown(path), How: how + t.why})
 	case warn:
-		t.warnOf(path, how)
+		t.warnOf(path, how+" since the plan was made")
 	}
 	return nil
+}
+
+// warnOfUnpinned is for a path whose content the snapshot lacks, so that an edit would go unnoticed. That is
+// beyond the snapshot's limits, or in a hidden directory at the top.
+func (t *treeComparison) warnOfUnpinned(path string, then entry) {
+	g := t.guard
+	isOutside := then == entry{}
+	if isOutside || then.Link != "" || t.isState(path) || isJobOutput(path) || g.isOwnWork(path, Content) {
+		return
+	}
+	isOfTool := path != t.tree.Path && g.isTop(filepath.Dir(path)) && isToolDirectory(path)
+	mayBeShipped := t.use == read || t.use == unknown && !isOfTool
+	if g.isInGit(path) {
+		mayBeShipped = g.isTracked(path) || t.use == read && !isOfTool
+	}
+	if mayBeShipped {
+		t.warnOf(path, Unpinned)
+	}
 }
 
 func (t *treeComparison) excludes(path string, then entry) bool {
@@ -191,9 +211,9 @@ func (t *treeComparison) warnOf(path, how string) {
 	}
 	set(&g.warned, path, true)
 	if len(g.warned) <= mostWarnings {
-		g.Warn(File + g.Moved.shown(path) + " " + how + " since the plan was made" + t.why)
+		g.Warn(File + g.Moved.shown(path) + " " + how + t.why)
 	} else if len(g.warned) == mostWarnings+1 {
-		g.Warn("more files that tasks may read on the control node differ from the plan")
+		g.Warn("more files that tasks may read on the control node differ from the plan, or are not pinned by it")
 	}
 }
 

@@ -2,6 +2,7 @@ package pin
 
 import (
 	"errors"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -18,9 +19,11 @@ type checkout struct {
 }
 
 // newCheckout has git track all but .env, draft, src/draft and the ignored src/app.o, if it uses git.
-func newCheckout(t *testing.T, usesGit bool) *checkout {
+// The scripts add files before it does.
+func newCheckout(t *testing.T, usesGit bool, scripts ...string) *checkout {
 	c := &checkout{t: t, dir: t.TempDir()}
-	c.run(`mkdir src out; for f in Makefile .htaccess src/app src/app.o out/.gitkeep; do echo old >$f; done; echo '*.o' >.gitignore`)
+	c.run(`mkdir src out; for f in Makefile .htaccess src/kept.log src/app src/app.o out/.gitkeep; do echo old >$f; done; echo '*.o' >.gitignore`)
+	c.run(strings.Join(scripts, "\n"))
 	if usesGit {
 		c.run("git init -q --template= . && git add .")
 	}
@@ -81,6 +84,7 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 		"mkdir new; echo new >new/app":    "warned refused warned refused",
 		"echo new >new.o":                 "warned warned warned refused",
 		"mkdir .venv; echo new >.venv/x":  "passed warned passed warned",
+		"echo new >src/kept.log":          "warned refused passed passed",
 		"echo new >draft":                 "warned refused refused refused",
 		"echo new >src/app.o":             "warned refused refused refused",
 		"rm draft src/draft":              "passed refused refused refused",
@@ -98,6 +102,23 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %v, want %s", edit, got, want)
+		}
+	}
+}
+
+func TestWorkThatReadsWhatIsNotPinnedWarns(t *testing.T) {
+	for files, want := range map[string]string{ // as above
+		"mkdir .config; echo old >.config/app":                              "passed passed passed warned",
+		"mkdir .venv; echo old >.venv/x; echo .venv >>.gitignore":           "passed passed passed warned",
+		fmt.Sprint("mkdir many; cd many; seq ", maxListed, "| xargs touch"): "warned warned warned warned",
+	} {
+		var got []string
+		for _, usesGit := range []bool{true, false} {
+			c := newCheckout(t, usesGit, files)
+			got = append(got, c.outcome(c.runsMake()), c.outcome(LocalWork{Reads: []string{c.dir}}))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %v, want %s", files, got, want)
 		}
 	}
 }
