@@ -15,7 +15,7 @@ const cmapHeading = "\n# cmap\n"
 func askDaemon() sh.Script {
 	const cmap = "corosync-cmapctl totem. logging. quorum. system. nodelist.node."
 	const ask = `print slurp("` + confPath + `"), "` + cmapHeading + `";
-` + loaded.CorosyncKey + `alarm 10;
+` + loaded.CorosyncKey + loaded.CorosyncSockets + `alarm 10;
 exec qw(` + cmap + `);`
 	script := `corosync_daemon=
 if { [ -e ` + pidPath + ` ] && read -r corosync_line <` + confPath + `; } 2>/dev/null && [ "${corosync_line#'# Written by hrun'}" != "$corosync_line" ]; then
@@ -50,6 +50,8 @@ func parseDaemon(printed string) daemon {
 		d.running.settings[key] = strings.TrimSpace(d.running.settings[key] + " " + value)
 	}
 	nodes := map[string]map[string]string{}
+	var links [][2]string // number and port
+	bound := sockets{}
 	for line := range strings.SplitSeq(cmap, "\n") {
 		key, rest, _ := strings.Cut(line, " ")
 		_, value, isSetting := strings.Cut(rest, ") = ")
@@ -61,6 +63,8 @@ func parseDaemon(printed string) daemon {
 			d.unknownKey = true
 		case key == "pending":
 			d.pending = append(d.pending, rest)
+		case key == "udp":
+			bound.add(rest)
 		case !isSetting || key == "quorum.cancel_wait_for_all": // a command, not a setting
 		case len(path) == 4 && path[1] == "node":
 			if nodes[path[2]] == nil {
@@ -70,14 +74,18 @@ func parseDaemon(printed string) daemon {
 			nodes[path[2]][path[3]] = value
 		case len(path) == 4 && path[1] == "interface":
 			if path[3] == "mcastport" {
-				add("totem.interface.linknumber", path[2])
-				add("totem.interface.mcastport", value)
+				links = append(links, [2]string{path[2], value})
 			}
 		case len(path) == 4 && path[1] == "logger_subsys":
 			add("logging.logger_subsys."+path[3], value)
 		default:
 			add(key, value)
 		}
+	}
+	for _, link := range links {
+		number, port := link[0], link[1]
+		add("totem.interface.linknumber", number)
+		add("totem.interface.mcastport", bound.port(d.running.nodes, number, port))
 	}
 	return d
 }

@@ -44,3 +44,17 @@ if ($started && $changed >= $started) {
 	}
 }
 `
+
+// CorosyncSockets is Perl that follows [CorosyncKey]. For each unconnected UDP socket of corosync,
+// it prints "udp ADDRESS PORT", with the bytes of the address in hexadecimal.
+const CorosyncSockets sh.Script = `my $process = "/proc/" . (0 + slurp $pidfile);
+if (opendir my $files, "$process/fd") {
+	my %open = map { (readlink("$process/fd/$_") // "", 1) } readdir $files;
+	for (map { split /\n/, slurp "$process/net/$_" } "udp", "udp6") {
+		my ($local, $peer, $inode) = (split)[1, 2, 9];
+		next unless $open{"socket:[$inode]"} && $peer =~ /:0000$/;
+		my ($address, $port) = split /:/, $local;
+		printf "udp %s %d\n", unpack("H*", pack "L*", map hex, $address =~ /.{8}/g), hex $port;
+	}
+}
+`
