@@ -59,10 +59,18 @@ func FindEffects(source []byte, siblings func() [][]byte) map[int]Effects {
 		build = usesOf(files, builds)
 		run = usesOf(files, func(f *ast.FuncType) bool { return f == nil || builds(f) || takes(f, "Host") || returns(f, "Resolved") })
 	}
+	// To compare a local variable takes another build, which must not reset what a function has collected.
+	resets := map[ast.Node]bool{}
+	isReset := func(t target) bool { return build.assigns[t.name] || build.assigns[t.holder] }
+	for _, b := range bodies {
+		resets[b.build] = resets[b.build] || slices.ContainsFunc(b.targets, isReset)
+	}
 	found := map[int]Effects{}
 	for line, b := range bodies {
 		e := b.effects(build, run)
-		e.Field = cmp.Or(e.Field, b.localThatIsRead(len(build.assigns) > 0))
+		if !resets[b.build] {
+			e.Field = cmp.Or(e.Field, b.localThatIsRead(len(build.assigns) > 0))
+		}
 		found[line] = e
 	}
 	return found

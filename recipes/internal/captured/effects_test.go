@@ -25,6 +25,7 @@ func TestFindEffects(t *testing.T) {
 		{after: `v.install(h, r); h.Do(v.task())`, build: `v := C{}; use(v)`, want: captured.Effects{None: true}},
 		{after: `v[h.Name] = r`, build: `v := M{}; use(role{v})`, want: read},
 		{after: `v[h.Name] = r`, build: `v := M{}; s.out = v`, want: collects},
+		{after: `err = parse(r); s.out[h.Name] = r`, build: `s.out = M{}; err := load(); use(err)`, want: collects},
 		{after: `v.add(r)`, build: `v := s.out; use(v)`, want: collects},
 		{after: `log.Print(r); install(h)`},
 		{after: `s.record(h.Name, r)`, want: collects},
