@@ -22,8 +22,8 @@ func (s Set) Question() tasks.Question {
 	return tasks.Question{Probe: s.Probe(), Query: query(s.Manager), Subject: names, Answer: answer}
 }
 
-// query lists the packages of subject N in $listedN. An empty manager means the
-// host's.
+// query lists the packages of all subjects in $listed, and those of subject N in $listedN. An empty
+// manager means the host's.
 func query(m Manager) sh.Script {
 	script := owner()
 	if m != "" {
@@ -51,10 +51,10 @@ listed=$(packages_list $names) || return
 const packagesOf sh.Script = `packages_of() {
 	case $manager:$2 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
 	echo "$manager"
-	eval "listed=\$listed$1"
+	eval "own_lines=\$listed$1"
 	set -f; IFS='
 '
-	for line in $listed; do
+	for line in $own_lines; do
 		case $line in *'|'*'|'*'|'*) entry=$line ;; *) entry=${line#automatic?} ;; esac
 		case " $2 " in *" ${entry%%|*} "*) printf '%s\n' "$line" ;; esac
 	done
