@@ -205,7 +205,7 @@ func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
 	add := func(host string, s *program.Step) {
 		unknown = unknown || s.Query != nil || s.Branch != nil
 		if s.Kind == program.Task && s.Task != nil || s.Marker != nil {
-			text, whole := definition.Lasting(s)
+			text, whole := definition.Lasting(s, s.Task)
 			title := policy.Title(Mask(s.Title, own...), false)
 			in.Add("the definition of "+title, host+"\x00"+Mask(text, own...))
 			if !whole {

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/definition"
@@ -88,7 +87,8 @@ func (p plan) tellArguments(change report.Event) {
 	}
 	text := definition.BesidesSecrets(it.step, it.task)
 	if it.step.Hidden {
-		text += strings.Join(definition.Texts(it.step, it.task), "\n")
+		all, _ := definition.Lasting(it.step, it.task)
+		text += all
 	}
 	for _, s := range it.step.Covers {
 		text += definition.BesidesSecrets(s, s.Task)

@@ -28,8 +28,8 @@ func Texts(s *program.Step, task tasks.Task) (texts []string) {
 
 // Lasting is like [Texts], without the fields that follow the clock, which have the tag `digest:"-"`.
 // The text is not whole if the task has secrets.
-func Lasting(s *program.Step) (text string, whole bool) {
-	work := workOf(s, s.Task)
+func Lasting(s *program.Step, task tasks.Task) (text string, whole bool) {
+	work := workOf(s, task)
 	whole = !hasSecrets(work)
 	if whole {
 		text = definition(work, true)

@@ -63,7 +63,7 @@ type renewal struct {
 }
 
 func TestLastingLeavesOutTheClock(t *testing.T) {
-	of := func(r renewal) string { text, _ := Lasting(&program.Step{Task: r}); return text }
+	of := func(r renewal) string { text, _ := Lasting(&program.Step{}, r); return text }
 	if first := of(renewal{Path: "a", Now: 1}); first != of(renewal{Path: "a", Now: 2}) || first == of(renewal{Path: "b", Now: 1}) {
 		t.Errorf("the text is %s", first)
 	}
