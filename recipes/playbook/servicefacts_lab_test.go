@@ -5,6 +5,7 @@ package playbook_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -36,11 +37,7 @@ until systemctl -q is-failed broken; do sleep 0.1; done`
 
 func TestSoakServiceFactsAgreeWithService(t *testing.T) {
 	c := containertest.Start(t, "all: {hosts: {a: {}}}", vm.Parameters{})
-	file := filepath.Join(t.TempDir(), "site.yml")
-	if err := os.WriteFile(file, []byte(`
-- hosts: all
-  gather_facts: false
-  tasks:
+	site := onePlay(t, `
     - service_facts:
     - copy:
         dest: /tmp/facts
@@ -48,11 +45,9 @@ func TestSoakServiceFactsAgreeWithService(t *testing.T) {
           {% for s in services.values() | selectattr('source', '==', 'sysv') | sort(attribute='name') %}
            [ {{ '+' if s.state == 'running' else '-' }} ]  {{ s.name }}
           {% endfor %}
-`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+`)
 	c.Sh("a", initScripts)
-	c.Apply(playbook.Playbook{Files: []string{file}})
+	c.Apply(site)
 	got, want := c.Sh("a", "cat /tmp/facts"), c.Sh("a", "service --status-all 2>/dev/null")
 	if got != want {
 		t.Errorf("the facts say:\n%s\nbut service says:\n%s", got, want)
@@ -62,4 +57,37 @@ func TestSoakServiceFactsAgreeWithService(t *testing.T) {
 			t.Errorf("service does not say %q:\n%s", line, want)
 		}
 	}
+}
+
+// BenchmarkServiceFacts reports the CPU time of a whole container, which includes that of systemd. The first
+// case is the cost of a run itself.
+func BenchmarkServiceFacts(b *testing.B) {
+	c := containertest.Start(b, "all: {hosts: {a: {}}}", vm.Parameters{})
+	c.Sh("a", initScripts)
+	milliseconds := func() float64 {
+		used, err := strconv.ParseFloat(strings.TrimSpace(c.Sh("a", "cd /sys/fs/cgroup; [ ! -d unified ] || cd unified; sed -n 's/^usage_usec //p' cpu.stat")), 64)
+		if err != nil {
+			b.Fatal(err)
+		}
+		return used / 1000
+	}
+	for _, task := range []string{"ping:", "service_facts:", "command: service --status-all"} {
+		site := onePlay(b, "    - "+task+"\n")
+		b.Run(task, func(b *testing.B) {
+			before := milliseconds()
+			for b.Loop() {
+				c.Apply(site)
+			}
+			b.ReportMetric((milliseconds()-before)/float64(b.N), "host-ms/op")
+		})
+	}
+}
+
+// onePlay returns a playbook with one play, whose tasks are indented by four spaces.
+func onePlay(t testing.TB, tasks string) playbook.Playbook {
+	file := filepath.Join(t.TempDir(), "site.yml")
+	if err := os.WriteFile(file, []byte("- hosts: all\n  gather_facts: false\n  tasks:\n"+tasks), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return playbook.Playbook{Files: []string{file}}
 }
