@@ -16,15 +16,22 @@ case $s in *LoadState=not-found*)
 esac
 on_disk=
 case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
-	rest=${s#*UnitFileState=} id=${s#*[[:cntrl:]]Id=}
-	cached=${rest%%[[:cntrl:]]*} id=${id#Id=}
-	case $on_disk in ''|alias) on_disk=$(systemctl is-enabled -- "${id%%[[:cntrl:]]*}" 2>&1) ;; esac
+	set -f; IFS='
+'
+	id= cached=
+	for property in $s; do case $property in Id=*) id=${property#Id=} ;; UnitFileState=*) cached=${property#*=} ;; esac; done
+	case $on_disk in ''|alias) on_disk=$(systemctl is-enabled -- "$id" 2>&1) ;; esac
 	case $on_disk in
 	enabled|enabled-runtime|disabled|masked|masked-runtime|static|indirect|linked|linked-runtime) ;;
 	not-found|*'No such file'*) case $cached in enabled*|masked*) on_disk=disabled ;; *) on_disk=$cached ;; esac ;;
 	*) on_disk=$cached ;;
 	esac
-	s=${s%%UnitFileState=*}UnitFileState=$on_disk${rest#"$cached"} ;;
+	rest=$s s=
+	for property in $rest; do
+		case $property in UnitFileState=*) property=UnitFileState=$on_disk ;; esac
+		s=${s:+$s$IFS}$property
+	done
+	set +f; unset IFS ;;
 esac
 printf '%s\n' "$s"
 case $s in *UnitFileState=generated*|*UnitFileState=indirect*) id=$(printf '%s\n' "$s" | sed -n 's/^Id=//p') ;; esac
