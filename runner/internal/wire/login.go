@@ -22,8 +22,8 @@ var ErrOutdated = errors.New("the shell's login is outdated")
 //	_login          print the state of all, including the database's files and the directories
 //	_decisive STATE print what counts of a state, and of the database
 //
-// Mostly the state is the same, which takes one process to see. The database's files have names in it
-// that no other file has. If stat(1) or a file system has only whole seconds, a second edit may leave a file's
+// Mostly the state is the same, which takes one process to see. The database's files come last, under
+// names that no other file has. If stat(1) or a file system has only whole seconds, a second edit may leave a file's
 // time as it was. So if such a time is recent, the state includes the content, too. The hour allows for the
 // clock of a file server. Without TZ, stat would look at /etc/localtime for each file.
 const watching = `_watched=$(
@@ -36,7 +36,7 @@ _login() {
     (_d=$(for _s in $_watched; do [ ! -f "$_s" ] || printf '%s\n' "$_s"; done); set -f; exec sha256sum -- $_d)
   }
   export TZ=UTC0
-  exec stat -L -c '%f %Z %z %i %s %n' -- $_watched /././etc/passwd /././etc/group /././var/lib/extrausers/group
+  exec stat -L -c '%f %Z %n|%i %s %z' -- $_watched /././etc/passwd /././etc/group /././var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _users() {
   exec grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" ` + userDatabase + `
@@ -44,12 +44,12 @@ _users() {
 _decisive() {
   set -f; IFS='
 '
-  for _s in $1; do case $_s in *' /././'*) ;; 4???' '*) echo "/${_s#*/}" ;; *) echo "$_s" ;; esac; done
+  for _s in $1; do case $_s in *' /././'*) ;; 4???' '*) _s=${_s%|*}; echo "/${_s#*/}" ;; *) echo "$_s" ;; esac; done
   _users
 }
 _fresh() {
   _is=$(_login)
-  [ "$_is" = "$_was" ] || { [ "$(_decisive "$_is")" = "$_were" ] && case $_is in *.000000000*) ;; *) _was=$_is ;; esac; }
+  [ "$_is" = "$_was" ] || { [ "$(_decisive "$_is")" = "$_were" ] && case $_is in *' /././'*.000000000*) ;; *) _was=$_is ;; esac; }
 }
 _coarse=; _was=$(_login)
 case $_was in *.000000000*)

@@ -188,7 +188,7 @@ func TestChainEndsAfterAnEditOfTheGroupsUnderAnotherName(t *testing.T) {
 
 func TestWholeSecondsHideNoChangeOfTheLogin(t *testing.T) {
 	const stat = `#!/bin/sh
-shift 4; PATH=/usr/bin:/bin exec stat -L -c '%f 9999999999 2020-01-01 00:00:00.000000000 +0000 %i %s %n' -- "$@"
+shift 4; PATH=/usr/bin:/bin exec stat -L -c '%f 9999999999 %n|%i %s 2020-01-01 00:00:00.000000000 +0000' -- "$@"
 `
 	inEveryShell(t, func(t *testing.T) {
 		testenv.NeedNamespaces(t)
