@@ -50,7 +50,10 @@ func (j *Job) expect(ctx context.Context, made plan.Plan) {
 		Earlier: made.Format != 0 && made.Format < portableFormat,
 		Moved:   pin.NewRelocation(made.Places, j.places(), planned),
 
-		HasDigest:   planned,
+		HasDigest: planned,
+		HasTitle: func(host, title string) bool {
+			return slices.ContainsFunc(made.Tasks, func(t plan.Task) bool { return t.Host == host && strings.HasPrefix(t.Task+" (", title+" (") })
+		},
 		PlainTokens: made.Pins.JobTokens,
 
 		SharesListeners: !made.NamesDelegates && !made.Made.IsZero(),

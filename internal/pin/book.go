@@ -50,8 +50,9 @@ type Applied struct {
 	Moved   *Relocation // may be nil
 	Guard   *Guard      // nil before the run, and if the plan's tasks show all that it may do
 
-	HasDigest   func(digest string) bool // reports whether one of its tasks has
-	PlainTokens []string                 // what [PlainTokens] has returned for it
+	HasDigest   func(digest string) bool      // reports whether one of its tasks has
+	HasTitle    func(host, title string) bool // likewise; the label of an item does not count
+	PlainTokens []string                      // what [PlainTokens] has returned for it
 
 	SharesListeners bool // its build gave all includes of a role the same handlers, also those without a name
 }

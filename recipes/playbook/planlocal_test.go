@@ -188,3 +188,15 @@ func TestPlanHoldsATaskToItsDelegate(t *testing.T) {
 		})
 	}
 }
+
+// Earlier builds left the notification with the first use.
+func TestPlanKeepsTheHandlerOfARoleWithTwoNames(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/unit/tasks/main.yml", "[]")
+	l.write("roles/unit/handlers/main.yml", `[{name: restart, copy: {content: x, dest: "{{ dir }}/log"}}]`)
+	const tasks = "\ntasks: [{include_role: {name: unit}}, {ping: , changed_when: true, notify: 'NAME'}, {include_role: {name: roles/unit}}]"
+	made := l.pinned(l.play(strings.Replace(tasks, "NAME", "unit : restart", 1)))
+	made.Pins.Inputs, made.Snapshot = nil, ""
+	l.must(l.applyPlan(made, l.play(strings.Replace(tasks, "NAME", "restart", 1))))
+	l.expect(l.read("a/log"), "x")
+}

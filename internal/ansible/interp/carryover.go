@@ -71,10 +71,11 @@ func (h *handler) carryovers(w *walker) (all, covered []*carryover) {
 	for _, e := range h.earlier {
 		carry := h.recall(w, e)
 		same := slices.IndexFunc(all, func(other *carryover) bool {
-			return carry.missing == nil && other.missing == nil && other.record == e.record && sameValues(carry.values, other.values)
+			return carry.missing == nil && other.missing == nil && sameInstance(other.record, e.record) && sameValues(carry.values, other.values)
 		})
+		isRenewed := slices.ContainsFunc(h.own, func(n notification) bool { return sameInstance(n.name, e.record) })
 		switch {
-		case h.notified && carry.isPlain() && (e.scope == h.scope || h.has(e.record)):
+		case h.notified && carry.isPlain() && (e.scope == h.scope || isRenewed):
 			covered = append(covered, carry)
 		case same < 0:
 			all = append(all, carry)

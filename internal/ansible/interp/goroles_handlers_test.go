@@ -181,3 +181,13 @@ func TestPendingTaskOfAGoRoleSurvivesARunThatSkipsItsTag(t *testing.T) {
 	l.apply(site)
 	l.expect(l.read("a/log")+l.records(), "migrate")
 }
+
+func TestGoRoleByNameAndByPathRunsItsHandlerOnce(t *testing.T) {
+	l := newLab(t, "a")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		s.conf(h).Notify(h.Handler("restart", s.logs("restart")))
+		return nil
+	})
+	l.apply(l.tasks("include_role: {name: app}, include_role: {name: roles/app}, {command: echo, notify: restart}"))
+	l.expect(l.read("a/log")+l.records(), "restart")
+}

@@ -183,6 +183,7 @@ func (w *walker) flush(sc *scope, last bool) error {
 			}
 		}
 	}
+	w.handlers.handOver(w)
 	defer w.pushContinuation(func(a *walker) error { return a.flush(sc, false) })()
 	var ran handlerSet
 	for pass := 1; slices.ContainsFunc(w.handlers, handler.due); pass++ {

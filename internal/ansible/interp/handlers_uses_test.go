@@ -172,3 +172,54 @@ func TestListenerIsOnlyMentionedIfAnotherTaskHasLeftTheRecord(t *testing.T) {
 	l.contains(l.apply(site).Warnings, "may have notified the topic")
 	l.expect(l.read("a/log")+l.records(), "web")
 }
+
+// The results are those of ansible-core 2.20.
+func TestRoleByNameAndByPathRunsItsHandlerOnce(t *testing.T) {
+	t.Parallel()
+	const (
+		byName = "{include_role: {name: unit}}, "
+		byPath = "{include_role: {name: roles/unit}}, "
+	)
+	for name, c := range map[string]struct{ tasks, notify, want string }{
+		"name first":    {byName + byPath, "restart", "x"},
+		"path first":    {byPath + byName, "restart", "x"},
+		"name again":    {byName + byPath + byName, "restart", "x"},
+		"absolute path": {byName + byPath + "{include_role: {name: '{{ playbook_dir }}/roles/unit/'}}, ", "restart", "x"},
+		"imported":      {"{import_role: {name: unit}}, " + byPath, "restart", "x"},
+		"topic":         {byName + byPath, "all", "x"},
+		"qualified":     {byName + byPath, "unit : restart", "x"},
+		"each by role":  {byName + byPath, "{{ role_name }} : restart", "x x"},
+	} {
+		for _, next := range []string{"no failure", "changes", "is in sync"} {
+			t.Run(name+", "+next, func(t *testing.T) {
+				l := newLab(t, "a")
+				task := `[{command: echo, notify: "` + c.notify + `", changed_when: %t}]`
+				l.write("roles/unit/tasks/main.yml", fmt.Sprintf(task, true))
+				l.write("roles/unit/handlers/main.yml", "[{name: restart, listen: all, "+echo("x")+"}]")
+				if next != "no failure" {
+					l.fails("gate", l.tasks(c.tasks+gate))
+					l.write("roles/unit/tasks/main.yml", fmt.Sprintf(task, next == "changes"))
+				}
+				l.write("a/fixed", "")
+				l.expect(fmt.Sprint(l.apply(l.tasks(c.tasks+gate)).Warnings), "[]")
+				l.expect(l.read("a/log")+l.records(), c.want)
+			})
+		}
+	}
+}
+
+func TestUseByPathTakesOverAHandlerWithOtherValues(t *testing.T) {
+	l := newLab(t, "a")
+	unitRole(l, "restart", "name: restart")
+	site := l.tasks(useWeb + ", {include_role: {name: roles/unit}, vars: {unit: db}}")
+	l.expect(l.check(site).results(), "unit : copy=planned roles/unit : copy=ok roles/unit : restart=planned")
+	l.contains(l.apply(site).Warnings, "put a variable in its name")
+	l.expect(l.read("a/log")+l.records(), "db")
+}
+
+func TestHandlerWaitsIfAUseByPathMayTakeItOver(t *testing.T) {
+	l := newLab(t, "a")
+	unitRole(l, "restart", "name: restart")
+	site := l.tasks(useWeb + ", {command: echo, register: r}, {include_role: {name: roles/unit}, vars: {unit: db}, when: r.stdout == ''}")
+	l.contains([]string{l.check(site).results()}, " unit : restart=waiting roles/unit : restart=waiting")
+}

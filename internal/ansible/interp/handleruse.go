@@ -64,11 +64,20 @@ func (hs *handlerSet) add(w *walker, tasks []*project.Task, use *scope) {
 			w.notice(warning.PlaybookTask.Labelf("%s: this handler runs once, as the plan shows; a new plan would run it for each use of the role, "+
 				"as Ansible does", t.Place))
 		}
-		if old.notified && w.ahead == nil && (!maps.Equal(old.instance(w), h.instance(w)) || old.task != t && !old.sameSettings(w, h)) {
-			w.notice(warning.PlaybookTask.Labelf("%s: the handler %q is notified, but as in Ansible it runs only with the variables of the "+
-				"role's last use; to run it for each use, put a variable in its name", t.Place, sc.qualified(t.Name)))
-		}
+		warnOfReplacement(w, &old, h)
 	})
+}
+
+// warnOfReplacement warns if a later use takes over a notified handler, and would do something else.
+func warnOfReplacement(w *walker, old, h *handler) {
+	if !old.notified || w.ahead != nil {
+		return
+	}
+	otherWork := old.task != h.task && (!old.sameSettings(w, h) || actionOf(old.task) != actionOf(h.task))
+	if otherWork || !maps.Equal(old.instance(w), h.instance(w)) {
+		w.notice(warning.PlaybookTask.Labelf("%s: the handler %q is notified, but as in Ansible it runs only with the variables of the "+
+			"role's last use; to run it for each use, put a variable in its name", h.task.Place, h.scope.qualified(h.task.Name)))
+	}
 }
 
 // forEachHandler visits the handlers in a list and in its blocks, each with its scope.
