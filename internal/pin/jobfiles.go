@@ -26,17 +26,22 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	switch {
 	case t.isState(path):
 		return pass
+	case t.isOfTool(path):
+		return t.judgeJobFile(how)
 	case t.use == read && !g.isTop(t.tree.Path):
 		return refuse
-	case then.InUse:
+	case then.Output, IsPlan(path), isOwnOutput(path):
 		return pass
-	case isJobOutput(path):
-		return t.judgeJobOutput(path)
+	case then.InUse, g.isJobFile(path, how):
+		return t.judgeJobFile(how)
+	case t.use != read && isJobOutput(path):
+		return warn
 	case g.isTracked(path):
 		return refuse
-	case g.extent.inUse(path):
-		return pass
-	case then.Hidden && how == changed && t.use != read:
+	case t.use != read && g.isHidden(path):
+		if how == removed {
+			return pass
+		}
 		return warn
 	case t.use == unknown:
 		return g.judgeUnnamed(path, then, how)
@@ -55,16 +60,40 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	return refuse
 }
 
-// judgeJobOutput is for a plan, a log or a report. If git tracks a log or a report, it may be a file of the project.
-func (t *treeComparison) judgeJobOutput(path string) verdict {
-	g := t.guard
-	switch {
-	case !g.isTracked(path) || IsPlan(path) || isOwnOutput(path) || g.extent.inUse(path):
-		return pass
-	case t.use == read:
-		return refuse
+// judgeJobFile is for a file that differs between any two jobs, so that a refusal would stop them all.
+func (t *treeComparison) judgeJobFile(how string) verdict {
+	if t.use == read && how != removed {
+		return warn
 	}
-	return warn
+	return pass
+}
+
+// isJobFile reports whether a file that differs seems to be output of this job, or of the one that made the plan.
+func (g *Guard) isJobFile(path, how string) bool {
+	if g.isTracked(path) {
+		return isJobOutput(path) && g.extent.inUse(path)
+	}
+	isEdited := how == changed && g.Snapshot.OpenLogs
+	return g.extent.inUse(path) || isReport(path) || isLog(path) && !isEdited
+}
+
+// isOfTool reports whether a path is in something that tools leave in a checkout, and that the work does not name.
+func (t *treeComparison) isOfTool(path string) bool {
+	for above := path; len(above) > len(t.tree.Path); above = filepath.Dir(above) {
+		if t.guard.isClutter(above) {
+			return !t.guard.isTracked(path)
+		}
+	}
+	return false
+}
+
+func (g *Guard) isClutter(path string) bool {
+	return g.extent.IsClutter(filepath.Base(path)) || isForeign(path, false)
+}
+
+// isHidden reports whether a path, or a directory above it, is [entry.Hidden].
+func (g *Guard) isHidden(path string) bool {
+	return g.planned(path).Hidden || path != filepath.Dir(path) && g.isHidden(filepath.Dir(path))
 }
 
 // judgeUnnamed is for a path that git does not track, and that only an unknown program may read.
@@ -117,10 +146,17 @@ func (g *Guard) isJobDirectory(dir string) bool {
 	return err == nil && !g.isTracked(dir) && (slices.ContainsFunc(children, isPlan) || !slices.ContainsFunc(children, isOther))
 }
 
-// isToolDirectory reports whether a path at the top is a directory whose content no snapshot has.
+// isToolDirectory reports whether each job fills a directory anew, with other content.
 func isToolDirectory(path string) bool {
-	e, _ := describe(path)
-	return e.Mode.IsDir() && isForeign(path, true)
+	name := filepath.Base(path)
+	isCache := name[0] == '.' && (strings.HasSuffix(name, "cache") || strings.HasPrefix(name, ".venv"))
+	isKnown := slices.Contains([]string{".ansible", ".gradle", ".m2", ".npm", ".terraform", ".tox"}, name)
+	return (isCache || isKnown || isForeign(path, false) || isBookkeeping(name)) && isDirectory(path)
+}
+
+// isBookkeeping reports whether a name belongs to version control or to hrun.
+func isBookkeeping(name string) bool {
+	return slices.Contains([]string{".git", ".hg", ".svn", ".hrun"}, name)
 }
 
 func isJobOutput(path string) bool { return IsByproduct(path) || isReport(path) || isOwnOutput(path) }
@@ -128,7 +164,16 @@ func isJobOutput(path string) bool { return IsByproduct(path) || isReport(path) 
 // inUse reports whether the job seems to be writing a file, as it does if its output goes there.
 func (e *Extent) inUse(path string) bool {
 	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || e.Since.IsZero() {
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	if isLog(path) || info.Size() == 0 {
+		isOpen, known := hasWriter(path)
+		if isOpen || !known && isLog(path) && time.Since(info.ModTime()) < time.Minute {
+			return true
+		}
+	}
+	if e.Since.IsZero() {
 		return false
 	}
 	isRecent := info.ModTime().After(e.Since) && !info.ModTime().After(time.Now())

@@ -16,6 +16,7 @@ type LocalWork struct {
 	Reads    []string
 	Partial  []Tree   // it reads them, except for some files
 	Mentions []string // it passes them to a program that is not known
+	Nearby   []string // what it reads by a path that starts in the directory of the playbook
 	Edits    []string // it changes them, and keeps some of their content
 	Writes   []string // it creates, replaces or removes them
 	Opaque   bool     // it may read and write any file
@@ -28,12 +29,16 @@ type Tree struct {
 	Excludes func(path string, isDir bool) bool // may be nil
 }
 
-// Local admits work before it starts. Only the files that the snapshot covers count.
+// Local admits work before it starts. Only the files in or near the project count.
 func (g *Guard) Local(by Reader, w LocalWork) error {
 	by.Lookup = false // the flows know only the files that lookups read by themselves
 	trees := slices.Clone(w.Partial)
 	for _, path := range slices.Concat(w.Reads, w.Mentions) {
 		trees = append(trees, Tree{Path: path})
+	}
+	isNearby := map[string]bool{}
+	for _, path := range w.Nearby {
+		isNearby[path] = true
 	}
 	for i, tree := range trees {
 		path := tree.Path
@@ -41,7 +46,7 @@ func (g *Guard) Local(by Reader, w LocalWork) error {
 			continue
 		}
 		isRead := i < len(w.Partial)+len(w.Reads)
-		t := treeComparison{guard: g, by: by, tree: tree, use: mentioned}
+		t := treeComparison{guard: g, by: by, tree: tree, use: mentioned, nearby: isNearby[path]}
 		if isRead {
 			t.use = read
 		}
@@ -103,11 +108,12 @@ const (
 
 // treeComparison compares a path, and all that is below it, with the snapshot.
 type treeComparison struct {
-	guard *Guard
-	by    Reader
-	tree  Tree
-	use   use
-	why   string // follows a difference in a message; may be empty
+	guard  *Guard
+	by     Reader
+	tree   Tree
+	use    use
+	why    string // follows a difference in a message; may be empty
+	nearby bool   // see [LocalWork.Nearby]
 
 	built bool            // it has found a file that the run has written
 	state map[string]bool // see [Extent.statePlaces]; nil until a file differs
@@ -116,12 +122,12 @@ type treeComparison struct {
 func (t *treeComparison) admit(path string) error {
 	g := t.guard
 	then := g.planned(path)
-	if t.excludes(path, then) {
+	if t.excludes(path, then) || t.use != read && path != t.tree.Path && g.isClutter(path) {
 		return nil
 	}
 	how := g.compare(path, Content)
 	switch {
-	case how == "" && (then.Listed || !then.Mode.IsDir()):
+	case how == "" && (then.Listed || !isDirectory(path)):
 	case how == "" || how == Unpinned:
 		t.warnOfUnpinned(path, then)
 	case g.isOwnWork(path, Content):
@@ -140,7 +146,7 @@ func (t *treeComparison) admit(path string) error {
 	return nil
 }
 
-// childrenOf returns the paths that a directory has, or had for the plan, without those of tools.
+// childrenOf returns the paths that a directory has, or had for the plan, without bookkeeping.
 func (g *Guard) childrenOf(dir string) (all []string) {
 	names := g.Names(dir)
 	children, _ := os.ReadDir(dir) // the work cannot read them either
@@ -149,7 +155,7 @@ func (g *Guard) childrenOf(dir string) (all []string) {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if !g.extent.IsClutter(name) && !isForeign(name, false) {
+		if !isBookkeeping(name) {
 			all = append(all, filepath.Join(dir, name))
 		}
 	}
@@ -166,22 +172,43 @@ func (t *treeComparison) admitDifference(path string, then entry, how string) er
 	return nil
 }
 
-// warnOfUnpinned is for a path whose content the snapshot lacks, so that an edit would go unnoticed. That is
-// beyond the snapshot's limits, or in a hidden directory at the top.
+// warnOfUnpinned is for a path whose content the snapshot lacks, so that an edit would go unnoticed.
 func (t *treeComparison) warnOfUnpinned(path string, then entry) {
 	g := t.guard
-	isOutside := then == entry{}
-	if isOutside || then.Link != "" || t.isState(path) || isJobOutput(path) || g.isOwnWork(path, Content) {
-		return
+	isOutside := then == entry{} && !t.nearby && !g.extent.isInProject(path)
+	var mayBeShipped bool
+	switch {
+	case isOutside, isKernelState(path):
+	case t.use == read:
+		mayBeShipped = true
+	case t.use == mentioned && path == t.tree.Path && !isDirectory(path):
+		mayBeShipped = g.Snapshot.AllEnv // without a key, [Guard.noteSurvey] warns
+	case then == entry{}, then.Link != "", isJobOutput(path):
+	case g.isInGit(path):
+		mayBeShipped = g.isTracked(path)
+	default:
+		mayBeShipped = t.use == unknown && (path == t.tree.Path || !isForeign(path, true))
 	}
-	isOfTool := path != t.tree.Path && g.isTop(filepath.Dir(path)) && isToolDirectory(path)
-	mayBeShipped := t.use == read || t.use == unknown && !isOfTool
-	if g.isInGit(path) {
-		mayBeShipped = g.isTracked(path) || t.use == read && !isOfTool
-	}
-	if mayBeShipped {
+	if mayBeShipped && t.hasUnreviewed(path) {
 		t.warnOf(path, Unpinned)
 	}
+}
+
+// hasUnreviewed reports whether the work finds a file at or below an unpinned path that hrun has not written.
+func (t *treeComparison) hasUnreviewed(path string) bool {
+	g := t.guard
+	switch {
+	case t.excludes(path, entry{}) || t.isState(path):
+		return false
+	case isDirectory(path):
+		return !isLoop(path) && slices.ContainsFunc(g.childrenOf(path), t.hasUnreviewed)
+	}
+	return !g.isOwnWork(path, Content) && !IsPlan(path) && !isOwnOutput(path)
+}
+
+func isDirectory(path string) bool {
+	e, _ := describe(path)
+	return e.Mode.IsDir()
 }
 
 func (t *treeComparison) excludes(path string, then entry) bool {

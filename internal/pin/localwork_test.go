@@ -3,6 +3,7 @@ package pin
 import (
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -28,10 +29,19 @@ func newCheckout(t *testing.T, usesGit bool, scripts ...string) *checkout {
 		c.run("git init -q --template= . && git add .")
 	}
 	c.run("echo old >.env; echo old >draft; echo old >src/draft")
-	in := &Inputs{Extent: Extent{Roots: []string{c.dir}, Tops: []string{c.dir}, IsClutter: func(string) bool { return false }}}
+	c.plan(Extent{Local: []string{c.dir}})
+	return c
+}
+
+// plan makes a new plan, whose check has found the local work of an extent.
+func (c *checkout) plan(e Extent) {
+	e.Roots = []string{c.dir}
+	e.Tops = e.Roots
+	e.IsClutter = func(name string) bool { return strings.HasSuffix(name, "~") }
+	in := &Inputs{Extent: e}
 	snapshot, err := DecodeSnapshot(in.Snapshot(true, func(_, _ string) bool { return false }).Encode())
 	if err != nil {
-		t.Fatal(err)
+		c.t.Fatal(err)
 	}
 	c.Guard = &Guard{
 		Snapshot:  snapshot,
@@ -39,7 +49,6 @@ func newCheckout(t *testing.T, usesGit bool, scripts ...string) *checkout {
 		Warn:      func(text string) { c.warnings = append(c.warnings, text) },
 	}
 	c.Compared(in, nil)
-	return c
 }
 
 func (c *checkout) run(script string) {
@@ -84,7 +93,7 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 		"mkdir new; echo new >new/app":    "warned refused warned refused",
 		"echo new >new.o":                 "warned warned warned refused",
 		"mkdir .venv; echo new >.venv/x":  "passed warned passed warned",
-		"echo new >src/kept.log":          "warned refused passed passed",
+		"date >src/kept.log" + earlier:    "warned refused warned refused",
 		"echo new >draft":                 "warned refused refused refused",
 		"echo new >src/app.o":             "warned refused refused refused",
 		"rm draft src/draft":              "passed refused refused refused",
@@ -92,7 +101,11 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 		plan + "out/p; echo new >out/txt": "warned refused warned refused",
 		"mkdir new; " + plan + "new/p":    "warned warned warned warned",
 
-		plan + "p; echo new >src/a.log; echo '<?xml?><testsuites>' >out/junit": "passed passed passed passed",
+		plan + "p":                              "passed passed passed passed",
+		"echo new >src/a.log":                   "passed warned passed warned",
+		"echo new >src/app~":                    "passed warned passed warned",
+		"echo '<?xml?><testsuites>' >out/junit": "passed warned passed warned",
+		"mkdir .config; echo new >.config/app":  "passed refused passed refused",
 	} {
 		var got []string
 		for _, usesGit := range []bool{true, false} {
@@ -106,20 +119,113 @@ func TestFilesOfTheProjectAndOfTheJob(t *testing.T) {
 	}
 }
 
-func TestWorkThatReadsWhatIsNotPinnedWarns(t *testing.T) {
-	for files, want := range map[string]string{ // as above
-		"mkdir .config; echo old >.config/app":                              "passed passed passed warned",
-		"mkdir .venv; echo old >.venv/x; echo .venv >>.gitignore":           "passed passed passed warned",
-		fmt.Sprint("mkdir many; cd many; seq ", maxListed, "| xargs touch"): "warned warned warned warned",
+// earlier dates the logs back, since on some systems only its age tells that a log is closed.
+const earlier = "; find . -name '*.log' -exec touch -t 200101010000 {} +"
+
+func TestUntrackedFileThatIsEditedAfterThePlan(t *testing.T) {
+	for file, want := range map[string]string{ // for "tar ." before the edit, and then for make and for "tar ."
+		".config/app":        "passed warned refused",
+		".config/.deep/app":  "passed warned refused",
+		".ignored.o/app":     "passed warned refused",
+		"data.log":           "passed warned refused",
+		"src/data.log":       "passed warned refused",
+		".venv/x":            "warned passed warned",
+		".pip-cache/x":       "warned passed warned",
+		"src/node_modules/x": "warned passed warned",
+		".git/x":             "passed passed passed",
 	} {
-		var got []string
 		for _, usesGit := range []bool{true, false} {
-			c := newCheckout(t, usesGit, files)
-			got = append(got, c.outcome(c.runsMake()), c.outcome(LocalWork{Reads: []string{c.dir}}))
+			c := newCheckout(t, usesGit)
+			c.run("mkdir -p " + filepath.Dir(file) + "; echo old >" + file + earlier)
+			c.plan(c.extent)
+			tar := LocalWork{Reads: []string{c.dir}}
+			got := c.outcome(tar)
+			c.run("echo new >>" + file + earlier)
+			got += " " + c.outcome(c.runsMake()) + " " + c.outcome(tar)
+			if got != want {
+				t.Errorf("%s, with git %t: got %s, want %s", file, usesGit, got, want)
+			}
 		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s: got %v, want %s", files, got, want)
+	}
+}
+
+func TestTrackedFileOfAToolCounts(t *testing.T) {
+	c := newCheckout(t, true, "mkdir node_modules; echo old >node_modules/x")
+	c.run("echo new >node_modules/x")
+	if got := c.outcome(LocalWork{Reads: []string{c.dir}}); got != "refused" {
+		t.Error(got)
+	}
+}
+
+func TestLogThatAJobHasOpenIsNotRefused(t *testing.T) {
+	for _, job := range []string{"plan", "apply"} {
+		c := newCheckout(t, true)
+		c.run("echo old >out/job.log" + earlier)
+		c.plan(c.extent)
+		log, err := os.Create(filepath.Join(c.dir, "out/job.log"))
+		if err != nil {
+			t.Fatal(err)
 		}
+		c.run("echo started >>out/job.log")
+		if job == "plan" {
+			c.plan(c.extent)
+			_ = log.Close()
+			c.run("echo ended >>out/job.log" + earlier)
+		}
+		if got := c.outcome(c.runsMake()) + " " + c.outcome(LocalWork{Reads: []string{c.dir}}); got != "passed warned" {
+			t.Errorf("the log of %s: %s", job, got)
+		}
+		_ = log.Close()
+	}
+}
+
+func TestAnyLogMayBelongToTheJobOfAnEarlierBuild(t *testing.T) {
+	c := newCheckout(t, false)
+	c.Snapshot.OpenLogs = false
+	c.run("echo new >src/kept.log" + earlier)
+	if got := c.outcome(LocalWork{Reads: []string{c.dir}}); got != "warned" {
+		t.Error(got)
+	}
+}
+
+func TestFileInALargeProject(t *testing.T) {
+	c := newCheckout(t, false, fmt.Sprint("mkdir many; cd many; seq ", maxListed, "| xargs touch"))
+	cat := LocalWork{Reads: []string{c.dir + "/many/1"}}
+	for name, tt := range map[string]struct {
+		found Extent
+		want  string // before an edit, and then for cat, "tar ." and make
+	}{
+		"its directory": {Extent{Local: []string{c.dir}}, "passed refused refused refused"},
+		"no name":       {Extent{Unnamed: true}, "passed refused refused refused"},
+		"no work":       {Extent{}, "warned warned warned warned"},
+	} {
+		c.plan(tt.found)
+		got := []string{c.outcome(cat)}
+		c.run("echo new >>many/1")
+		got = append(got, c.outcome(cat), c.outcome(LocalWork{Reads: []string{c.dir}}), c.outcome(c.runsMake()))
+		if strings.Join(got, " ") != tt.want {
+			t.Errorf("the check finds %s: got %v, want %s", name, got, tt.want)
+		}
+	}
+}
+
+func TestRunVouchesOnlyForWhatItHasWritten(t *testing.T) {
+	for file, want := range map[string]string{"old": "passed", "new": "warned"} {
+		c := newCheckout(t, false, "mkdir venv; echo old >venv/old")
+		done := c.Writing()
+		c.run("echo built >venv/" + file)
+		done()
+		if got := c.outcome(LocalWork{Reads: []string{c.dir}}); got != want {
+			t.Errorf("it writes the %s file: %s", file, got)
+		}
+	}
+}
+
+func TestFileOutsideTheProjectCountsOnlyIfItIsNearby(t *testing.T) {
+	c := newCheckout(t, false)
+	other := []string{newCheckout(t, false).dir}
+	if got := c.outcome(LocalWork{Reads: other}) + " " + c.outcome(LocalWork{Reads: other, Nearby: other}); got != "passed warned" {
+		t.Error(got)
 	}
 }
 
@@ -162,6 +268,7 @@ func TestFileThatTheRunMayReplaceIsComparedAtTheProgram(t *testing.T) {
 
 func TestPlanWithoutKeyWarnsOfProgramOnce(t *testing.T) {
 	c := newCheckout(t, false)
+	c.extent.Local = nil
 	c.Snapshot = (&Inputs{Extent: c.extent}).Snapshot(false, nil)
 	for _, want := range []string{"warned", "passed"} {
 		if got := c.outcome(c.runsMake()); got != want {

@@ -39,4 +39,6 @@ func headOf(path string) []byte {
 
 // IsByproduct reports whether a file is a log or a plan, which may be written anywhere after the review.
 // It counts only if a task names it.
-func IsByproduct(path string) bool { return filepath.Ext(path) == ".log" || IsPlan(path) }
+func IsByproduct(path string) bool { return isLog(path) || IsPlan(path) }
+
+func isLog(path string) bool { return filepath.Ext(path) == ".log" }

@@ -18,7 +18,8 @@ import (
 // A project may lie in a large directory. What does not fit is not pinned.
 const (
 	maxListed = 10_000  // files and directories that no task is known to read
-	maxHashed = 1 << 30 // bytes in those
+	maxLocal  = 100_000 // those that [LocalWork] may read
+	maxHashed = 1 << 30 // bytes in either
 )
 
 const snapshotVersion = 1
@@ -35,6 +36,9 @@ type Snapshot struct {
 	// Private means that the plan also pins the secrets of the environment, password files and
 	// connection variables. That takes a key, since such values can be guessed from a plain digest.
 	Private bool `json:"private,omitempty"`
+
+	// OpenLogs means that each log that the job had open is [entry.InUse]. Otherwise any log may be the job's own.
+	OpenLogs bool `json:"open_logs,omitempty"`
 }
 
 // entry is a file or a directory. Its mode and sum are those of what a link leads to.
@@ -44,6 +48,7 @@ type entry struct {
 	Link   string      `json:"link,omitempty"`
 	Listed bool        `json:"listed,omitempty"` // the snapshot has all that is in this directory
 	InUse  bool        `json:"in_use,omitempty"` // see [Extent.inUse]
+	Output bool        `json:"output,omitempty"` // see [isOwnOutput]
 
 	Tracked bool `json:"tracked,omitempty"` // see [tracked]
 	Ignored bool `json:"ignored,omitempty"` // see [ignored]
@@ -68,6 +73,7 @@ type Extent struct {
 	// For [LocalWork]:
 	Tops      []string               // the roots that are not those of roles
 	Local     []string               // what such work reads in or near the project; it has limits of its own
+	Unnamed   bool                   // it also reads files that only the run can name
 	Expected  LocalWork              // what it reads as it is before the run
 	Outputs   []string               // what it creates, replaces or removes
 	State     []string               // where the settings make hrun itself write
@@ -80,6 +86,7 @@ type Extent struct {
 // the values that are secret.
 func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool) *Snapshot {
 	s := &Snapshot{Version: snapshotVersion, Files: map[string]entry{}, Env: map[string]string{}, AllEnv: encrypted, Private: encrypted}
+	s.OpenLogs = true
 	r := recorder{Snapshot: s, sums: in.FileSums(), entries: maxListed, bytes: maxHashed}
 	r.tracked = tracked(in.Extent.workspaces())
 	for _, path := range in.Extent.Paths {
@@ -88,28 +95,38 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 	for _, dir := range in.Extent.Dirs {
 		r.list(dir, false)
 	}
-	r.walk(in.Extent.Trees, true)
+	r.walk(in.Extent.Trees, nil)
 	if encrypted {
 		for _, path := range in.Extent.Sensitive {
 			r.add(path, true)
 		}
-		r.walk(in.Extent.Roots, false)
+		r.walk(in.Extent.Roots, r.isRarelySource)
 	}
-	r.entries, r.bytes = maxListed, maxHashed
+	r.entries, r.bytes = maxLocal, maxHashed
 	for _, path := range in.Extent.Local {
 		r.add(path, (encrypted || !isForeign(path, true)) && r.fits(path))
 	}
-	r.walk(in.Extent.Local, false)
+	local := in.Extent.Local
+	if encrypted && in.Extent.Unnamed {
+		local = slices.Concat(local, in.Extent.Tops)
+	}
+	r.walk(local, func(path string, atTop bool) bool { return isForeign(path, atTop) && (!encrypted || !r.tracked[path]) })
+	isState := in.Extent.statePlaces()
 	if encrypted {
-		r.addHidden(in.Extent.workspaces())
+		r.addHidden(slices.Concat(in.Extent.workspaces(), local))
+		r.addHiddenTrees(local, isState)
+	}
+	if encrypted && len(in.Extent.Expected.Programs) > 0 {
+		r.entries = maxListed
+		r.addHiddenTrees(in.Extent.workspaces(), isState)
 	}
 	isIgnored := ignored(in.Extent.workspaces())
-	isState := in.Extent.statePlaces()
 	for path, e := range s.Files {
 		e.State = isState[path]
 		e.Ignored = isIgnored[path]
 		e.Tracked = r.tracked[path]
 		e.InUse = in.Extent.inUse(path) && (!e.Tracked || isOwnOutput(path))
+		e.Output = e.InUse && isOwnOutput(path)
 		s.Files[path] = e
 	}
 	for _, pair := range os.Environ() {
@@ -186,9 +203,10 @@ func (r *recorder) list(dir string, limited bool) (paths []string) {
 	return paths
 }
 
-// walk records what is below some directories, one after the other and level by level. Unless it is to
-// take the whole of them, it keeps to the limits, and leaves out what is rarely a source.
-func (r *recorder) walk(roots []string, whole bool) {
+// walk records what is below some directories, one after the other and level by level. If skips is nil, it takes
+// the whole of them. Otherwise it keeps to the limits.
+func (r *recorder) walk(roots []string, skips func(path string, atTop bool) bool) {
+	whole := skips == nil
 	walked := map[string]bool{}
 	for _, root := range roots {
 		r.add(root, whole)
@@ -199,9 +217,8 @@ func (r *recorder) walk(roots []string, whole bool) {
 			}
 			walked[dir] = true
 			for _, path := range r.list(dir, !whole) {
-				isSource := r.Private && r.tracked[path] // even if its name is hidden
 				switch {
-				case !whole && isForeign(path, dir == root && !isSource):
+				case !whole && skips(path, dir == root):
 				case r.Files[path].Mode.IsDir():
 					due = append(due, path)
 				case whole || r.fits(path):
@@ -212,6 +229,11 @@ func (r *recorder) walk(roots []string, whole bool) {
 	}
 }
 
+func (r *recorder) isRarelySource(path string, atTop bool) bool {
+	isSource := r.Private && r.tracked[path] // even if its name is hidden
+	return isForeign(path, atTop && !isSource)
+}
+
 // addHidden records the content of the hidden files in some directories, where nothing else has called for it.
 // Such a file may be a setting of the project or a credential of the job.
 func (r *recorder) addHidden(dirs []string) {
@@ -220,6 +242,22 @@ func (r *recorder) addHidden(dirs []string) {
 			e = r.add(path, true)
 			e.Hidden = true
 			r.Files[path] = e
+		}
+	}
+}
+
+// addHiddenTrees is like [recorder.addHidden], for the hidden directories that hold neither state nor a cache.
+func (r *recorder) addHiddenTrees(dirs []string, isState map[string]bool) {
+	skips := func(path string, _ bool) bool { return isState[path] || isToolDirectory(path) }
+	for _, dir := range dirs {
+		children, _ := os.ReadDir(dir) // it may be a file
+		for _, child := range children {
+			path := filepath.Join(dir, child.Name())
+			if e := r.Files[path]; e.Mode.IsDir() && !e.Listed && isForeign(path, true) && !skips(path, true) {
+				e.Hidden = true
+				r.Files[path] = e
+				r.walk([]string{path}, skips)
+			}
 		}
 	}
 }

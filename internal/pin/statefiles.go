@@ -69,7 +69,7 @@ func (t *treeComparison) isState(path string) bool {
 			return !g.isTracked(path)
 		}
 	}
-	isOther := func(child string) bool { return !t.isState(child) }
+	isOther := func(child string) bool { return !g.isClutter(child) && !t.isState(child) }
 	for place := range t.state {
 		if isWithin(place, path) && path != t.tree.Path {
 			return !g.isTracked(path) && !slices.ContainsFunc(g.childrenOf(path), isOther)

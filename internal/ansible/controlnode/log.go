@@ -26,6 +26,7 @@ type Log struct {
 	partial           sync.Map // likewise; the keys are of type *pin.Tree
 	programs          sync.Map // the keys are of type pin.Program
 	builds, usesBuild atomic.Bool
+	unnamed           atomic.Bool // see [pin.Extent.Unnamed]
 }
 
 // NoteWork says that the run may come to some work.
@@ -33,7 +34,7 @@ func (l *Log) NoteWork(w *Work) {
 	if l == nil {
 		return
 	}
-	for _, path := range w.nearby {
+	for _, path := range w.found.Nearby {
 		l.nearby.Store(path, true)
 	}
 	for into, paths := range map[*sync.Map][]string{&l.reads: w.found.Reads, &l.mentions: w.found.Mentions} {
@@ -56,8 +57,18 @@ func (l *Log) NoteWork(w *Work) {
 			l.programs.Store(p, true)
 		}
 	}
+	if w.unnamed {
+		l.unnamed.Store(true)
+	}
 	if w.found.Opaque {
 		l.builds.Store(true)
+	}
+}
+
+// NoteUnknownWork says that the run may come to tasks that the check cannot find.
+func (l *Log) NoteUnknownWork() {
+	if l != nil {
+		l.unnamed.Store(true)
 	}
 }
 
@@ -166,6 +177,7 @@ func (l *Log) AddTo(e *pin.Extent) {
 		e.Expected.Programs = append(e.Expected.Programs, p.(pin.Program))
 	}
 	slices.SortFunc(e.Expected.Programs, func(a, b pin.Program) int { return strings.Compare(a.Dir+" "+a.Name, b.Dir+" "+b.Name) })
+	e.Unnamed = l.unnamed.Load()
 	e.Since = l.Since
 	if l.usesBuild.Load() {
 		e.Expected.Mentions = append(e.Expected.Mentions, e.Tops...)

@@ -16,7 +16,6 @@ import (
 type Work struct {
 	found   pin.LocalWork
 	guessed []string // the matches of names with a wildcard
-	nearby  []string // what it reads by a path that starts in the playbook's directory
 	unnamed bool     // it reads a file whose place is not known
 	lost    bool     // it has changed to a directory that is not known
 
@@ -48,7 +47,7 @@ func (w *Work) sources(name string) []string {
 	w.unnamed = w.unnamed || strings.HasPrefix(name, effect.Wildcard) || w.lost && !filepath.IsAbs(name)
 	inputs := w.inputs(name)
 	if strings.HasPrefix(w.join(name), w.home+"/") {
-		w.nearby = append(w.nearby, inputs...)
+		w.found.Nearby = append(w.found.Nearby, inputs...)
 	}
 	return inputs
 }
@@ -75,7 +74,7 @@ func (w *Work) Runs(program string) {
 	dir := filepath.Clean(w.dir)
 	w.found.Programs = append(w.found.Programs, pin.Program{Name: program, Dir: dir})
 	if strings.HasPrefix(w.dir, w.home+"/") && !isWithin(dir, w.home) {
-		w.nearby = append(w.nearby, dir)
+		w.found.Nearby = append(w.found.Nearby, dir)
 	}
 }
 

@@ -160,6 +160,7 @@ func (c *call) mayInclude(o *outcome) {
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.others.setPending(c.walker, &c.run.localPending)
+		c.run.reader.Log.NoteUnknownWork()
 		predict(c).task(program.Declaration{Alters: effects.Anything.All()}, false, false)
 		return
 	}
