@@ -58,6 +58,9 @@ type Shells struct {
 // and its relatives pass on descriptors above 2 only if the command names them, hence
 // 9>&9.
 //
+// Shells of one run often arrive together, as at a delegate, and meet the first one before its downgrade.
+// So if no other run shows as a holder, up to five additional tries follow a much shorter pause.
+//
 // Without flock, as in Debian's BusyBox, a shell announces itself with a file and then looks
 // for others, so of two that race at least one backs off. A file counts only while its process
 // has the lock open. A shell with flock heeds these files too, since their run may have installed it.
@@ -201,6 +204,7 @@ _lock() {
       umask 077; _try; _rc=$?; umask 022
       [ $_rc = 1 ] || break
       _h=$(_holders $_at "$_in") _tries=$((_tries+1))
+      if [ -z "$_h" ] && [ $_tries -le 5 ] && sleep 0.01 2>/dev/null; then continue; fi
     fi
     _naps=$((_naps+1))
     _now

@@ -214,6 +214,30 @@ func TestLockOfNestedRunsIgnoresTheirScopes(t *testing.T) {
 	}
 }
 
+func TestLockThatNoOtherRunHoldsIsTriedAgainSoon(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		pauses := filepath.Join(t.TempDir(), "pauses")
+		alone(t, map[string]string{"flock": "exit 1", "sleep": `printf '%s ' "$1" >>` + pauses})
+		for holder, want := range map[string]string{
+			"me":      "0.01 0.01 0.01 0.01 0.01 0.2 0.2 0.2 ",
+			"another": "0.2 0.2 0.2 ",
+		} {
+			dir := t.TempDir()
+			line := fmt.Sprintf("%[1]s\t%[1]s\t%[1]s\n", holder)
+			if err := errors.Join(os.WriteFile(filepath.Join(dir, "lock"), []byte(line), 0o600), os.RemoveAll(pauses)); err != nil {
+				t.Fatal(err)
+			}
+			var locked *wire.LockedError
+			if err := take(open(t, wire.Options{State: dir, Owner: "me"})); !errors.As(err, &locked) {
+				t.Fatal(err)
+			}
+			if got, err := os.ReadFile(pauses); string(got) != want {
+				t.Errorf("held by %s: got the pauses %q, %v, want %q", holder, got, err, want)
+			}
+		}
+	})
+}
+
 // A flock without -w and a sleep without fractions are all that is needed.
 func TestLockIsWaitedForWithPoorCommands(t *testing.T) {
 	inEveryShell(t, func(t *testing.T) {
