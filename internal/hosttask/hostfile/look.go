@@ -165,12 +165,18 @@ stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/n
 	return hosttask.If(s != "", "case $s in is*)\n"+s+"esac\n")
 }
 
-// printText prints the file $p. The shell reads byte by byte, which beats starting cat(1) only for a
-// short file. It drops NUL bytes, so what it has read counts only if it has the file's size.
-const printText = `z=${s#is * }; z=${z%% *} text=
+// readShort sets $z to the size of the file $p, and $text to its content. The shell reads byte by byte, which beats
+// starting cat(1) only for a short file. It drops NUL bytes, so what it has read counts only if it has the file's size.
+const readShort = `z=${s#is * }; z=${z%% *} text=
 if [ "$z" -gt 0 ] && [ "$z" -le 1024 ]; then { while IFS= read -r x; do text="$text$x
 "; done <"$p" && text=$text$x; } 2>/dev/null; fi
-if [ -n "$text" ] && [ ${#text} = "$z" ]; then printf %s "$text"; else cat "$p"; fi || exit
+`
+
+// hasRead succeeds if [readShort] has read the whole file.
+const hasRead = `[ -n "$text" ] && [ ${#text} = "$z" ]`
+
+// printText prints the file $p.
+const printText = readShort + `if ` + hasRead + `; then printf %s "$text"; else cat "$p"; fi || exit
 `
 
 func (l Look) content() sh.Script {
@@ -181,8 +187,10 @@ func (l Look) content() sh.Script {
 	for _, sum := range l.Sums {
 		s += `h=$(` + checksum.Command(sum, sh.Script(`"$p"`), l.Size) + `) || exit; echo "sum ` + sh.Word(sum) + ` ${h%% *}"` + "\n"
 	}
-	s += hosttask.If(l.Preview, `z=${s#is * }; z=${z%% *}
-if [ "${h%% *}" != `+sh.Word(l.Unless)+` ] && [ "$z" -le `+sh.Script(strconv.Itoa(Shown))+` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$z" ]; then echo "preview $z"; cat "$p" || exit; fi
+	s += hosttask.If(l.Preview, `if [ "${h%% *}" != `+sh.Word(l.Unless)+` ]; then
+`+readShort+`if `+hasRead+`; then printf 'preview %s\n%s' "$z" "$text" || exit
+elif [ "$z" -le `+sh.Script(strconv.Itoa(Shown))+` ] && [ "$(tr -d '\000' <"$p" | wc -c)" -eq "$z" ]; then echo "preview $z"; cat "$p" || exit; fi
+fi
 `)
 	s += hosttask.If(l.Limit > 0, `z=${s#is * }; [ "${z%% *}" -le `+sh.Script(strconv.FormatInt(l.Limit, 10))+" ] || exit 0\n")
 	s += hosttask.If(l.Text, "echo text\n"+printText)

@@ -60,7 +60,7 @@ const watch sh.Script = `hrun_watch() {
 // blank is the line that a relay prints for the mark. Progress shows no such line.
 const blank = " \t \t "
 
-// Piped runs a script with the pipes.
+// Piped runs a script with the pipes. Saved plans have digests of this text for async jobs, so it must not change.
 func Piped(script sh.Script) sh.Script {
 	return relay + watch + `{ { { {
 	( exec 2>&4 3>&- 4>&- 6>&-

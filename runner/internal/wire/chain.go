@@ -282,7 +282,7 @@ func (c *chain) probeAgain(first int, probes []Probe) func(a *answers, stale int
 		return func(*answers, int) error { return nil }
 	}
 	fmt.Fprintf(&c.b, "if [ $_st -lt %d ]; then ", end)
-	take := c.observe(probes, func(i int) string { return fmt.Sprintf("[ %d -lt $_st ] || ", first+i) })
+	take := c.observe(probes, minQuestions, func(i int) string { return fmt.Sprintf("[ %d -lt $_st ] || ", first+i) })
 	c.b.WriteString("fi\n")
 	return func(a *answers, stale int) error {
 		if stale >= end {

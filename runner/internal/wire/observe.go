@@ -29,6 +29,10 @@ const (
 	// might cost more than their probes.
 	minQuestions = 4
 
+	// minWritten takes its place for the files that a series has written, whose probes
+	// take at least two processes each.
+	minWritten = 3
+
 	// maxSubjects keeps the command lines of a query short.
 	maxSubjects = 256
 
@@ -96,19 +100,20 @@ _c() { printf '%s %s ' "$_tag" "$1"; _q "$2" "$3"; printf ' %s %s\036' $? "$_tag
 // [Session.Started] is not called while the questions run. The host abandons them
 // after a few seconds, so whatever hangs does so again in the probe of its task.
 func (b *Batch) Observe(probes []Probe) {
-	take := b.observe(probes, func(int) string { return "" })
+	take := b.observe(probes, minQuestions, func(int) string { return "" })
 	b.steps = append(b.steps, func(a *answers) error { return take(a, 0) })
 }
 
 // observe writes the program of [Batch.Observe]. It puts prefix(i) before the part for each
-// probe, and returns a function that takes the results from an index on.
-func (b *Batch) observe(probes []Probe, prefix func(i int) string) func(a *answers, from int) error {
+// probe, and returns a function that takes the results from an index on. With fewer questions
+// than least, it only runs the probes.
+func (b *Batch) observe(probes []Probe, least int, prefix func(i int) string) func(a *answers, from int) error {
 	n := slices.IndexFunc(probes, func(p Probe) bool { return p.Awaits }) + 1
 	if n == 0 || n == len(probes) {
-		return b.observeTogether(probes, prefix)
+		return b.observeTogether(probes, least, prefix)
 	}
-	first := b.observeTogether(probes[:n], prefix)
-	rest := b.observe(probes[n:], func(i int) string { return prefix(n + i) })
+	first := b.observeTogether(probes[:n], least, prefix)
+	rest := b.observe(probes[n:], least, func(i int) string { return prefix(n + i) })
 	return func(a *answers, from int) error {
 		if err := first(a, min(from, n)); err != nil {
 			return err
@@ -118,14 +123,14 @@ func (b *Batch) observe(probes []Probe, prefix func(i int) string) func(a *answe
 }
 
 // observeTogether is like observe, and asks all questions before it runs any probe.
-func (b *Batch) observeTogether(probes []Probe, prefix func(i int) string) func(a *answers, from int) error {
+func (b *Batch) observeTogether(probes []Probe, least int, prefix func(i int) string) func(a *answers, from int) error {
 	scripts := make([]script, len(probes))
 	for i, p := range probes {
 		scripts[i] = script{Probed, p.Task}
 		b.runs(scripts[i])
 	}
 	questions := questionsOf(probes)
-	if len(questions) < minQuestions {
+	if len(questions) < least {
 		for i, s := range scripts {
 			b.b.WriteString(prefix(i))
 			b.probe(s)

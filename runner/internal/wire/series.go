@@ -31,7 +31,7 @@ func (c *chain) series(first int) int {
 	c.runSeries(links[0].Prologue+series.Script(files, umaskAfter(links[0].Prologue)), len(files))
 	fmt.Fprintf(&c.b, "_rc=$? _ok=1 _s=; _m \"end series $_rc\"\ncase $_rc in 0) ;; %d) %s ;; *) %s ;; esac\n", series.Declined, stop(first), stop(c.failed))
 	c.b.WriteString(string(done + program.NoteSynced(links[0].Notify)))
-	verified := c.observe(probesOf(links), func(int) string { return "_ok=$((_ok && !_rc)); " })
+	verified := c.observe(probesOf(links), minWritten, func(int) string { return "_ok=$((_ok && !_rc)); " })
 	fmt.Fprintf(&c.b, "[ $((_ok && !_rc)) = 1 ] || %s\n", stop(c.failed))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
 		if err := a.start(guarded); err != nil {

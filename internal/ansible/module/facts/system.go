@@ -14,6 +14,7 @@ import (
 )
 
 // pythonScript describes the interpreter that Ansible would choose. Its discovery prefers the latest release.
+// The program skips Python's cleanup, which takes a fifth of its time.
 const pythonScript sh.Script = `section python
 case $python in /*' '* | auto*) python= ;; esac
 set -- "$python"
@@ -26,7 +27,10 @@ try:
 except ImportError:
     _ssl = None
 kind = sys.implementation.name if hasattr(sys, "implementation") else sys.subversion[0]
-print(" ".join(map(str, list(sys.version_info) + [kind, bool(_ssl), sys.executable])))'
+print(" ".join(map(str, list(sys.version_info) + [kind, bool(_ssl), sys.executable])))
+sys.stdout.flush()
+import posix
+posix._exit(0)'
 	break
 done
 `
