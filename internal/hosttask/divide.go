@@ -29,3 +29,19 @@ func DivideByName(variable, name string) sh.Script {
 }
 { for (n = split(wants[`+name+`], list, " "); n > 0; n--) text[list[n]] = text[list[n]] $0 "\n" }`)
 }
+
+// Collect takes the place of [Divide] in a query that runs awk anyway, and starts no process. The command prints
+// lines of the form "VARIABLEN:LINE", for one of the variables and subject N. Collect leaves each LINE in
+// VARIABLEN, with its newline, and returns from the query if the command fails.
+func Collect(command sh.Script, variables ...sh.Script) sh.Script {
+	var empty sh.Script
+	for _, name := range variables {
+		empty += name + "$n= "
+	}
+	return `divided=$(` + command + `) || return
+n=0
+for subject; do n=$((n + 1)); eval "` + empty + `"; done
+set -f; IFS='
+'
+for line in $divided; do eval "${line%%:*}=\$${line%%:*}\${line#*:}\$IFS"; done`
+}

@@ -25,13 +25,29 @@ func TestDivideByName(t *testing.T) {
 	} {
 		script := "query() {\n" + hosttask.DivideByName("found", "$1") + "\n}\nfound=" + sh.Word(c.lines) + "\n" +
 			"if " + sh.Cmd("query", c.subjects...) + `; then printf '<%s>' "$found1" "$found2"; else printf failed; fi`
-		for _, shell := range []string{"dash", "bash", "busybox sh"} {
-			words := strings.Fields(shell)
-			testenv.NeedPrograms(t, words[0])
-			got, err := exec.CommandContext(t.Context(), words[0], append(words[1:], "-c", string(script))...).CombinedOutput()
-			if err != nil || string(got) != c.want {
-				t.Errorf("%s, with %s: got %q, %v; want %q", c.name, shell, got, err, c.want)
-			}
+		expectInEveryShell(t, c.name, script, c.want)
+	}
+}
+
+func TestCollect(t *testing.T) {
+	for command, want := range map[sh.Script]string{
+		sh.Cmd("printf", `%s\n`, "a1:x:$y", "b2:* \x1e", "a1:`z`"): "<x:$y\n`z`\n><><><* \x1e\n>",
+		"echo a1:x; false": "failed",
+	} {
+		script := "query() {\n" + hosttask.Collect(command, "a", "b") + "\n}\na2=earlier\n" +
+			`if query one two; then printf '<%s>' "$a1" "$b1" "$a2" "$b2"; else printf failed; fi`
+		expectInEveryShell(t, string(command), script, want)
+	}
+}
+
+func expectInEveryShell(t *testing.T, name string, script sh.Script, want string) {
+	t.Helper()
+	for _, shell := range []string{"dash", "bash", "busybox sh"} {
+		words := strings.Fields(shell)
+		testenv.NeedPrograms(t, words[0])
+		got, err := exec.CommandContext(t.Context(), words[0], append(words[1:], "-c", string(script))...).CombinedOutput()
+		if err != nil || string(got) != want {
+			t.Errorf("%s, with %s: got %q, %v; want %q", name, shell, got, err, want)
 		}
 	}
 }

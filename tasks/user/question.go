@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -43,13 +44,8 @@ func question(etc string, look func(input) sh.Script, id int64, names []string) 
 	return tasks.Question{
 		Probe:   look(whole(etc)),
 		Subject: strings.Join(names, " ") + " " + strconv.FormatInt(id, 10),
-		Query: `lines=$(` + sh.Cmd("awk", "-F:", selectLines, below(etc, "passwd"), below(etc, "group")) + ` "$@") || return
-n=0
-for subject; do n=$((n + 1)); eval "passwd$n= group$n="; done
-set -f; IFS='
-'
-for line in $lines; do eval "${line%%:*}=\$${line%%:*}\$IFS\${line#*:}"; done`,
-		Answer: `eval "passwd_lines=\${passwd$1#?} group_lines=\${group$1#?}"
+		Query:   hosttask.Collect(sh.Cmd("awk", "-F:", selectLines, below(etc, "passwd"), below(etc, "group"))+` "$@"`, "passwd", "group"),
+		Answer: `eval "passwd_lines=\${passwd$1%?} group_lines=\${group$1%?}"
 [ -n "$passwd_lines" ] && [ -n "$group_lines" ] || return
 ` + look(excerpt),
 	}

@@ -4,14 +4,19 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // query reads the account files once for all subjects, which are "USER:UID:GROUP:GROUP...".
 // For subject N, it leaves the lines to print in $accountN and the shadow(5) entry in $shadowN.
-// Other members of a group are left out, so that adding one does not change the output.
-const query sh.Script = `account_lines=$(awk 'function tell(word, line,   n, list) {
+func query() sh.Script {
+	return "unknown_groups=:\n" + hosttask.Collect(selectLines, "account", "shadow")
+}
+
+// selectLines leaves out the other members of a group, so that adding one does not change the output.
+const selectLines sh.Script = `awk 'function tell(word, line,   n, list) {
 	for (n = split(wants[word], list, " "); n > 0; n--) print list[n] ":" line
 }
 BEGIN {
@@ -34,12 +39,7 @@ BEGIN {
 	}
 	if (status < 0) exit 1
 	while ((getline line <"/etc/shadow") > 0) if (split(line, f, ":")) tell("shadow:" f[1], line)
-}' "$@") || return
-n=0 unknown_groups=:
-for subject; do n=$((n + 1)); eval "account$n= shadow$n="; done
-set -f; IFS='
-'
-for line in $account_lines; do eval "${line%%:*}=\$${line%%:*}\${line#*:}\$IFS"; done`
+}' "$@"`
 
 // lookup says which entries a task needs.
 type lookup struct {
@@ -52,7 +52,7 @@ type lookup struct {
 // question returns the question that prints the entries and then runs more, which finds the
 // user's passwd(5) entry in $entry and the shadow(5) entry in $shadow.
 func (l lookup) question(more sh.Script) tasks.Question {
-	q := tasks.Question{Query: query, Subject: strings.Join(append([]string{l.user, l.uid, l.also}, l.groups...), ":")}
+	q := tasks.Question{Query: query(), Subject: strings.Join(append([]string{l.user, l.uid, l.also}, l.groups...), ":")}
 	q.Answer = `eval "found=\$account$1 shadow=\$shadow$1"
 set -f; IFS='
 '
@@ -65,7 +65,7 @@ if command -v useradd >/dev/null; then echo tools; fi
 		q.Answer += l.elsewhere()
 	}
 	q.Answer += more + ":"
-	q.Probe = "accounts() {\n" + query + "\n}\nanswer() {\n" + q.Answer + "\n}\n" + sh.Cmd("accounts", q.Subject) + " && answer 1"
+	q.Probe = "accounts() {\n" + q.Query + "\n}\nanswer() {\n" + q.Answer + "\n}\n" + sh.Cmd("accounts", q.Subject) + " && answer 1"
 	return q
 }
 
