@@ -57,7 +57,7 @@ dnf)
 ` + s.DNF.spare() + "\n" + dnfOffered() + ` ;;
 *) exit 0 ;;
 esac
-` + a.missing() + `
+` + a.missing("listed") + `
 strike() {
 	offered=$("$@") || return
 	left=
@@ -102,8 +102,8 @@ fresh() {
 }
 
 // missing sets $missing to the packages that have to be installed, given $manager
-// and its list of packages in $listed. It starts no process.
-func (a Available) missing() sh.Script {
+// and the variable that has its list of packages. It starts no process.
+func (a Available) missing(list sh.Script) sh.Script {
 	var onAPT, onDNF sh.Script
 	for _, spec := range a.Set.Names {
 		choices := bare([]string{spec})
@@ -118,12 +118,13 @@ func (a Available) missing() sh.Script {
 	for _, n := range bare(a.Set.DNF.Extra) {
 		onDNF += sh.Cmd("packages_need", n) + "; "
 	}
-	return `missing=
+	return `missing= installed_names=' '
+for line in $` + list + `; do
+	case $line in *'|'*'|installed|'*) installed_names="$installed_names${line%%|*} " ;; esac
+done
 packages_need() {
 	for name; do
-		for line in $listed; do
-			case $line in "$name|"*'|installed|'*) return 0 ;; esac
-		done
+		case $installed_names in *" $name "*) return 0 ;; esac
 	done
 	missing="$missing $1"
 }
@@ -137,7 +138,10 @@ esac`
 func (a Available) Question() tasks.Question {
 	q := a.wanted().Question()
 	if q.Answer != "" {
-		q.Probe, q.Answer = a.Probe(), a.missing()+"\n"+`[ -z "$missing" ]`
+		q.Probe = a.Probe()
+		q.Answer = `eval "own_lines=\$listed$1"
+` + a.missing("own_lines") + `
+[ -z "$missing" ]`
 	}
 	return q
 }
