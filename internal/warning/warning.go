@@ -87,6 +87,7 @@ const (
 	StageFailed          Name = "stage-failed"
 	SysctlAtBoot         Name = "sysctl-at-boot"
 	UnboundParameters    Name = "unbound-parameters"
+	UncheckedDaemon      Name = "unchecked-daemon"
 	UnencryptedCA        Name = "unencrypted-ca"
 	UnfencedNode         Name = "unfenced-node"
 	UnitTriggered        Name = "unit-triggered"
@@ -117,7 +118,7 @@ func Names() []Name {
 		Leftover, LeftoverHandler, LeftoverKept, LinkDown, LocalFile, LockHeld, MaintenanceMode, MissingHandler, MissingValue, MixedVersions, MoveRolledBack, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OtherSystem, OutsideLimit, OverwrittenFile, PackageLists, PackagesInstalling, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UnboundParameters, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
+		SysctlAtBoot, UnboundParameters, UncheckedDaemon, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnprotectedLogin, UnprotectedReboot, UnreachableAccount, UnreachedTask,
 		UnreviewedChange, UnselectedResult, UntestedAnsible, UnusedAcceptance, UnusedCASetting, UnusedVariable, UnwritableState, VarsPlugin, VaryingTask, WorkerLost,
 	}
 }

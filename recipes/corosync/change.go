@@ -25,7 +25,7 @@ const (
 
 // The settings that corosync 3.1 does not reload; see exec/cfg.c and votequorum(5).
 var (
-	transportSettings = lazyregexp.New(`^totem\.(version|transport|cluster_name|secauth|crypto_.*|key|keyfile|ip_version|rrp_mode|interface\..*)$`)
+	transportSettings = lazyregexp.New(`^totem\.(version|transport|cluster_name|nodeid|secauth|crypto_.*|key|keyfile|ip_version|rrp_mode|interface\..*)$`)
 	startupSettings   = lazyregexp.New(`^(totem\.(netmtu|threads)|system\..*` +
 		`|quorum\.(provider|wait_for_all|auto_tie_breaker|auto_tie_breaker_node|last_man_standing|last_man_standing_window|allow_downscale|expected_votes_tracking))$`)
 )

@@ -37,7 +37,7 @@ func (c current) Question() tasks.Question {
 	return tasks.Question{Probe: c.Probe(), Query: askDaemon(), Answer: printDaemon}
 }
 
-// Effects are none, because the task only notifies.
+// Effects are none, because the task only notifies, or has the log reopened.
 func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
 
 // Plan has a step for each difference.
@@ -49,6 +49,9 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 		change = tasks.Change{Steps: steps, Warning: warning.CorosyncChange.Label(c.Warning)}
 	case c.Kind == transport && d.unknownKey && !slices.Contains(d.pending, RestartEverywhere):
 		change.Warning = warning.CorosyncChange.Label(unknownKeyWarning)
+	case c.Kind == startup && d.unchecked != "" && k != transport && !slices.Contains(d.pending, RestartEverywhere):
+		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded, and hrun cannot check " + d.unchecked +
+			". If such a setting has changed, restart corosync on all nodes at once, in maintenance mode")
 	}
 	return change, nil
 }
@@ -84,7 +87,12 @@ func differences(running, want configuration) []tasks.Step {
 	maps.Copy(all, wants)
 	var c tasks.Change
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		c.Add(loaded.Setting(name, cmp.Or(has[name], "unset"), cmp.Or(wants[name], "unset")))
+		step := loaded.Setting(name, cmp.Or(has[name], "unset"), cmp.Or(wants[name], "unset"))
+		if name == logSetting && has[name] == notOpen {
+			// The reload opens a log that corosync has failed to open, but not one that was moved away.
+			step.Want, step.Do = "open", "timeout 10 corosync-cfgtool -L || :"
+		}
+		c.Add(step)
 	}
 	return c.Steps
 }

@@ -20,6 +20,10 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 	}
 	conf, cmap := read("reference.conf"), read("reference.cmap")
 	slower := strings.NewReplacer("3000", "5000").Replace
+	reloaded := func(edits ...string) string {
+		const inUse = "actual log open\nactual node 1 2Node WaitForAll\nactual udp 1204A8C0:151D\n"
+		return cmap + reloadKey + " (u8) = 0\n" + strings.NewReplacer(edits...).Replace(inUse)
+	}
 	for name, c := range map[string]struct {
 		file, cmap string
 		want       kind
@@ -33,11 +37,16 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"wait for all":        {conf, cmap + "quorum.wait_for_all (u8) = 0\n", startup, ""},
 		"third node":          {conf, cmap + "nodelist.node.2.nodeid (u32) = 3\n", nodeList, "the node list"},
 		"second link":         {conf, cmap + "totem.interface.1.mcastport (u16) = 5406\n", transport, "the transport"},
-		"its port":            {conf, "udp c0a80412 5405\n" + cmap, "", ""},
-		"old port":            {conf, "udp c0a80412 5415\n" + cmap, transport, "the transport"},
-		"old port, pending":   {conf, "udp c0a80412 5415\n" + cmap + "pending " + RestartEverywhere, "", ""},
-		"further socket":      {conf, "udp c0a80412 40000\nudp c0a80412 5405\n" + cmap, "", ""},
-		"unrelated socket":    {conf, "udp 00000000 40000\n" + cmap, "", ""},
+		"reloaded":            {conf, reloaded(), "", ""},
+		"old port":            {conf, reloaded("151D", "1527"), transport, "the transport"},
+		"old port, pending":   {conf, reloaded("151D", "1527") + "pending " + RestartEverywhere, "", ""},
+		"unrelated socket":    {conf, reloaded() + "actual udp 00000000:9C40\n", "", ""},
+		"old id":              {conf, reloaded("node 1", "node 7"), transport, "the transport"},
+		"old flag":            {conf, reloaded("WaitForAll", ""), startup, ""},
+		"old flag, pending":   {conf, reloaded("WaitForAll", "") + "pending " + Restart, "", ""},
+		"removed flag":        {conf, reloaded("2Node", "2Node LastManStanding"), startup, ""},
+		"closed log":          {conf, reloaded("open", "closed"), tuning, ""},
+		"sctp":                {conf, cmap + "totem.interface.0.knet_transport (str) = sctp\n", transport, "the transport"},
 		"inline key":          {conf, cmap + "totem.key (str) = hunter2\n", transport, "the transport"},
 		"key":                 {conf, "key not loaded\n" + slower(cmap), transport, "the key"},
 		"key, reload pending": {conf, "key not loaded\n" + cmap + "pending " + Reload, transport, "the key"},
@@ -66,27 +75,6 @@ func TestUnknownKeyWarnsUnlessARestartIsPending(t *testing.T) {
 		change, err := current{Kind: transport}.Plan(cmapHeading + loaded.KeyUnknown + "\npending " + pending)
 		if err != nil || !change.Empty() || strings.Contains(change.Warning, keyPath) != warns {
 			t.Errorf("with %q pending: %+v, %v", pending, change, err)
-		}
-	}
-}
-
-func TestEachLinkHasThePortOfItsOwnSocket(t *testing.T) {
-	const cmap = `totem.interface.0.mcastport (u16) = 5405
-totem.interface.1.mcastport (u16) = 5406
-nodelist.node.0.ring0_addr (str) = 10.0.0.1
-nodelist.node.0.ring1_addr (str) = fd00::1
-`
-	const first, second = "udp 0a000001 ", "udp fd000000000000000000000000000001 "
-	for printed, want := range map[string]string{
-		"":                                   "5405 5406",
-		first + "5405\n":                     "5405 5406",
-		second + "5406\n":                    "5405 5406",
-		second + "5416\n":                    "5405 5416",
-		first + "5406\n" + second + "5405\n": "5406 5405",
-	} {
-		got := parseDaemon(cmapHeading + printed + cmap).running.settings["totem.interface.mcastport"]
-		if got != want {
-			t.Errorf("with %q: got %q, want %q", printed, got, want)
 		}
 	}
 }

@@ -10,20 +10,30 @@ import (
 // cmapHeading separates the file from the running settings.
 const cmapHeading = "\n# cmap\n"
 
+// reloadKey is in cmap from the first reload on.
+const reloadKey = "config.reload_in_progress"
+
 // askDaemon sets $corosync_daemon, which is empty unless corosync answers, and has a file that hrun
-// has written. Perl also stands in for cat and timeout, so that this takes a single process.
+// has written. Only a daemon that was reloaded is asked for more than cmap and its key.
 func askDaemon() sh.Script {
-	const cmap = "corosync-cmapctl totem. logging. quorum. system. nodelist.node."
-	const ask = `print slurp("` + confPath + `"), "` + cmapHeading + `";
-` + loaded.CorosyncKey + loaded.CorosyncSockets + `alarm 10;
-exec qw(` + cmap + `);`
-	script := `corosync_daemon=
-if { [ -e ` + pidPath + ` ] && read -r corosync_line <` + confPath + `; } 2>/dev/null && [ "${corosync_line#'# Written by hrun'}" != "$corosync_line" ]; then
-	if command -v perl >/dev/null; then
-		corosync_daemon=$(LC_ALL=C exec ` + sh.Cmd("perl", "-e", string(ask), keyPath, pidPath) + ` 2>/dev/null)
-	else
-		corosync_daemon=$(cat ` + confPath + ` && ` + sh.Cmd("printf", cmapHeading) + ` && timeout 10 ` + cmap + ` 2>/dev/null)
-	fi || corosync_daemon=
+	script := loaded.CorosyncKey + `corosync_actual() {
+` + printActual + `
+}
+corosync_daemon=
+if { [ -e ` + pidPath + ` ] && read -r corosync_line <` + confPath + `; } 2>/dev/null && [ "${corosync_line#'# Written by hrun'}" != "$corosync_line" ] &&
+	corosync_cmap=$(exec timeout 10 corosync-cmapctl logging. totem. quorum. system. nodelist.node. ` + reloadKey + ` 2>/dev/null); then
+	while IFS= read -r corosync_line || [ -n "$corosync_line" ]; do corosync_daemon="$corosync_daemon$corosync_line
+"; done <` + confPath + `
+	corosync_compare_key ` + keyPath + ` ` + pidPath + `
+	corosync_daemon="$corosync_daemon` + cmapHeading + `$corosync_key_state
+$corosync_cmap"
+	case $corosync_cmap in *` + reloadKey + `*)
+		corosync_log=${corosync_cmap#*'` + logSetting + ` (str) = '}
+		corosync_log=${corosync_log%%'
+'*}
+		corosync_daemon="$corosync_daemon
+$(corosync_actual 2>/dev/null)"
+	esac
 fi`
 	for _, name := range []string{RestartEverywhere, Restart, Reload} {
 		script += "\nif [ -n \"$corosync_daemon\" ] && " + loaded.Pending(pendingHandler(name)) + "; then corosync_daemon=$corosync_daemon" + sh.Word("\npending "+name) + "; fi"
@@ -38,11 +48,12 @@ type daemon struct {
 	file, running configuration
 	otherKey      bool     // than its file has
 	unknownKey    bool     // see [loaded.KeyUnknown]
+	unchecked     string   // settings that may not be in use, with the reason
 	pending       []string // handlers
 }
 
 // parseDaemon gives the keys of cmap_keys(7) the form that [parse] gives the file. Of a link, it
-// takes only the port, since corosync adds other keys by itself.
+// takes only the keys that corosync never adds by itself, and the port.
 func parseDaemon(printed string) daemon {
 	file, cmap, _ := strings.Cut(printed, cmapHeading)
 	d := daemon{file: parse(file), running: parse("")}
@@ -50,8 +61,7 @@ func parseDaemon(printed string) daemon {
 		d.running.settings[key] = strings.TrimSpace(d.running.settings[key] + " " + value)
 	}
 	nodes := map[string]map[string]string{}
-	var links [][2]string // number and port
-	bound := sockets{}
+	var inUse actual
 	for line := range strings.SplitSeq(cmap, "\n") {
 		key, rest, _ := strings.Cut(line, " ")
 		_, value, isSetting := strings.Cut(rest, ") = ")
@@ -63,9 +73,9 @@ func parseDaemon(printed string) daemon {
 			d.unknownKey = true
 		case key == "pending":
 			d.pending = append(d.pending, rest)
-		case key == "udp":
-			bound.add(rest)
-		case !isSetting || key == "quorum.cancel_wait_for_all": // a command, not a setting
+		case key == "actual":
+			inUse.add(rest)
+		case !isSetting || key == reloadKey || key == "quorum.cancel_wait_for_all": // the last is a command
 		case len(path) == 4 && path[1] == "node":
 			if nodes[path[2]] == nil {
 				nodes[path[2]] = map[string]string{}
@@ -73,8 +83,12 @@ func parseDaemon(printed string) daemon {
 			}
 			nodes[path[2]][path[3]] = value
 		case len(path) == 4 && path[1] == "interface":
-			if path[3] == "mcastport" {
-				links = append(links, [2]string{path[2], value})
+			switch path[3] {
+			case "mcastport":
+				add("totem.interface.linknumber", path[2])
+				add(portSetting, value)
+			case "knet_transport", "knet_link_priority":
+				add("totem.interface."+path[3], value)
 			}
 		case len(path) == 4 && path[1] == "logger_subsys":
 			add("logging.logger_subsys."+path[3], value)
@@ -82,10 +96,6 @@ func parseDaemon(printed string) daemon {
 			add(key, value)
 		}
 	}
-	for _, link := range links {
-		number, port := link[0], link[1]
-		add("totem.interface.linknumber", number)
-		add("totem.interface.mcastport", bound.port(d.running.nodes, number, port))
-	}
+	d.unchecked = inUse.correct(d.running)
 	return d
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/tasks"
@@ -67,8 +68,12 @@ func (current) String() string { return loaded.ProxyTask }
 
 // Probe prints the loaded and the present digests, or nothing.
 func (c current) Probe() sh.Script {
-	return loadedPaths + sh.Script(loadedFunctions) + c.Pending + " || proxy_compare"
+	return loadedPaths + sh.Script(loadedFunctions) + c.Pending + " || { " + compareFiles + "; }"
 }
+
+// compareFiles ends with the line "unrecorded" if a start or a reload has bypassed the recorder.
+const compareFiles sh.Script = `proxy_record=
+proxy_compare && if [ -n "$proxy_record" ] && [ ! -s "$proxy_record" ] && [ -d "$proxy_records" ]; then echo unrecorded; fi`
 
 // Question implements [tasks.Questioner].
 func (c current) Question() tasks.Question {
@@ -92,6 +97,10 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 		if read[path] != present[path] && (!managed || want == present[path]) {
 			change.Add(loaded.File(path))
 		}
+	}
+	if change.Empty() && strings.HasSuffix(got, "\nunrecorded\n") {
+		change.Warning = warning.UncheckedDaemon.Label("there is no record of the files that haproxy has loaded, so hrun can compare only their times, " +
+			"which do not show every change. To get one, run: systemctl reload haproxy")
 	}
 	return change, nil
 }

@@ -36,6 +36,14 @@ func (l live) staleAfter(script, want string) {
 	}
 }
 
+func (l live) warnsOfMissingRecord(want bool) {
+	l.t.Helper()
+	change, err := current{}.Plan(l.shell(string(compareFiles)))
+	if err != nil || (change.Warning != "") != want {
+		l.t.Errorf("got %+v, %v; a warning is expected: %v", change, err, want)
+	}
+}
+
 func TestLiveLoadedFiles(t *testing.T) {
 	t.Parallel()
 	l := start(t, Proxy{
@@ -44,20 +52,24 @@ func TestLiveLoadedFiles(t *testing.T) {
 		Frontends:    []Frontend{{Name: "web", Bind: []string{unused(t)}, Certificates: []string{certificateDir}, Backend: "main"}},
 	})
 	l.staleAfter("cp -p haproxy.cfg first", "")
+	l.warnsOfMissingRecord(false) // as in a takeover
 	l.staleAfter("proxy_save; touch haproxy.cfg certificates/*", "")
 	l.staleAfter("echo >>haproxy.cfg; proxy_save", "haproxy.cfg")
 	l.staleAfter("cp certificates/site.pem certificates/more.pem", "certificates/more.pem haproxy.cfg")
 	l.agent("reload")
 	l.staleAfter("proxy_save", "")
+	l.warnsOfMissingRecord(false)
 	l.staleAfter("mv first haproxy.cfg; rm certificates/more.pem", "certificates/more.pem haproxy.cfg")
 	l.agent("reload")
 
 	// This worker has no record, so the files' times decide, once they are clearly later than its start.
 	l.staleAfter(":", "")
+	l.warnsOfMissingRecord(true)
 	eventually(t, "0\n", func() string {
 		return l.shell("echo >>certificates/site.pem; proxy_worker; proxy_deduce | grep -c site.pem || :")
 	})
 	l.agent("stop")
+	l.warnsOfMissingRecord(false)
 	l.staleAfter(":", "")
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -74,4 +75,26 @@ func TestLabNewKeyThatWasPutBackIsLoaded(t *testing.T) {
 		t.Errorf("with a limit: exit %d\n%s", code, out)
 	}
 	foundAndRepaired(t, active+": corosync has loaded its key and transport", passive+": corosync has loaded its key and transport")
+}
+
+// A reload by hand shows the inventory's value in cmap, while corosync keeps the other.
+func TestLabChangedCorosyncSettingThatAReloadHides(t *testing.T) {
+	type hidden struct{ parameter, task, inUse string }
+	for _, c := range soak.Subset(t, 1,
+		hidden{"wait_for_all=false", "startup settings", "corosync-quorumtool -s | grep WaitForAll"},
+		hidden{"port=5415", "key and transport", "ss -Huln | grep ':5405 '"},
+	) {
+		t.Run(c.parameter, func(t *testing.T) {
+			defer losesNothing(t)()
+			active, passive := cluster.active(t)
+			onNodes(t, "cp -p /etc/corosync/corosync.conf /root/corosync.conf")
+			cluster.Apply(t, "hapx", "-e", "hapx.corosync."+c.parameter)
+			onNodes(t, "mv /root/corosync.conf /etc/corosync/corosync.conf")
+			cluster.On(t, active, "corosync-cfgtool -R")
+			cluster.Eventually(t, passive, "corosync-cmapctl -g config.reload_status")
+			onNodes(t, "! "+c.inUse)
+			foundAndRepaired(t, active+": corosync has loaded its "+c.task, passive+": corosync has loaded its "+c.task)
+			onNodes(t, c.inUse)
+		})
+	}
 }

@@ -22,7 +22,18 @@ echo $((last - $$ - 1)) >>/run/processes
 `
 
 func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
-	const node, limit = "hapx-node01", 55 // the node that also configures the cluster
+	const node = "hapx-node01" // which also configures the cluster
+	limit := 59
+	// Earlier tests may have left corosync in a state that takes more to check.
+	for state, more := range map[string]int{
+		"corosync-cmapctl -g config.reload_in_progress":                               5,
+		"[ $(stat -c %Z /etc/corosync/authkey) -ge $(stat -c %Z /run/corosync.pid) ]": 7,
+	} {
+		_, err := cluster.Try(t, node, state)
+		if err == nil {
+			limit += more
+		}
+	}
 	cluster.On(t, node, "printf %s "+sh.Quote(countingShell)+" >/run/sh && install /run/sh /usr/local/sbin/sh")
 	defer cluster.On(t, node, "rm /usr/local/sbin/sh /run/sh")
 	const watchers = " hrun-guard hrun-backends hrun-links"
@@ -40,7 +51,7 @@ func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
 		}
 		fewest = min(fewest, n)
 	}
-	t.Logf("%d processes", fewest)
+	t.Logf("%d of %d processes", fewest, limit)
 	if fewest > limit {
 		t.Errorf("want at most %d", limit)
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	daemon "github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -19,6 +20,19 @@ const stale = daemon.Keepalived + `keepalived_stale() {
 }
 `
 
+// unchecked defines a function that succeeds if keepalived keeps no copy, and its file has changed
+// since it started. Nothing tells when it was last reloaded.
+const unchecked sh.Script = `keepalived_unchecked() {
+	! keepalived_copy || return
+	for keepalived_pidfile in /run/keepalived.pid /run/keepalived/keepalived.pid; do
+		{ read -r keepalived_id <"$keepalived_pidfile"; } 2>/dev/null && [ -d "/proc/$keepalived_id/fd" ] || continue
+		set -- $(stat -L -c %Z ` + configPath + ` "$keepalived_pidfile" 2>/dev/null)
+		[ $# != 2 ] || [ "$1" -le "$2" ] || return 0
+	done
+	return 1
+}
+`
+
 // current is in sync if keepalived runs with its present file, or does not run; see package [daemon].
 type current struct{ Body sh.Secret }
 
@@ -29,10 +43,13 @@ var (
 
 func (current) String() string { return "keepalived has loaded its configuration" }
 
-// Probe prints the file if keepalived has not loaded it, and no reload is pending.
+// Probe prints the file if keepalived has not loaded it, or "unchecked", unless a reload is pending.
 func (current) Probe() sh.Script {
 	pending := daemon.Pending(program.Marker{Name: Reload, Action: systemd.Reload("keepalived")})
-	return stale + "if keepalived_stale && ! " + pending + `; then printf %s "$keepalived_words"; fi`
+	return stale + unchecked + "if " + pending + `; then :
+elif keepalived_stale; then printf %s "$keepalived_words"
+elif keepalived_unchecked; then echo unchecked
+fi`
 }
 
 // Question implements [tasks.Questioner].
@@ -45,6 +62,11 @@ func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
 
 // Plan leaves a file that is about to be written to its own task.
 func (c current) Plan(got string) (change tasks.Change, err error) {
+	if got == "unchecked\n" {
+		change.Warning = warning.UncheckedDaemon.Label(configPath + " was touched or replaced after keepalived started, and hrun cannot tell whether it was loaded, " +
+			"because this keepalived keeps no copy of it. If it was replaced by hand, run: systemctl reload keepalived")
+		return change, nil
+	}
 	var want strings.Builder
 	for line := range strings.Lines(c.Body.Reveal()) {
 		line = strings.TrimSpace(line)

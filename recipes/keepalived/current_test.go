@@ -1,9 +1,11 @@
 package keepalived
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 func TestOnlyAFileThatStaysIsReportedAsNotLoaded(t *testing.T) {
@@ -12,6 +14,27 @@ func TestOnlyAFileThatStaysIsReportedAsNotLoaded(t *testing.T) {
 		change, err := task.Plan(got)
 		if err != nil || len(change.Steps) != steps {
 			t.Errorf("%q: %v, %v", got, change.Steps, err)
+		}
+	}
+}
+
+func TestChangedFileWarnsIfKeepalivedKeepsNoCopy(t *testing.T) {
+	for _, kind := range taskstest.Kinds() {
+		for _, c := range []struct {
+			process, times string // the latter are those of the file and of the start
+			warns          bool
+		}{
+			{"mkdir -p 1/fd", "9 5", true},
+			{"mkdir -p 1/fd", "5 5", false},
+			{":", "9 5", false},
+			{"mkdir -p 1/fd; echo '# conf' | tee conf >1/fd/3", "9 5", false},
+		} {
+			probe := strings.NewReplacer("/run/", "./", "/proc/", "./", configPath, "conf", "stat -L", "echo "+c.times+"; :").Replace(string(current{}.Probe()))
+			r := taskstest.NewHost(t, kind, nil).Run(sh.Script(`cd "$ROOT" && echo 1 >keepalived.pid || exit; ` + c.process + "\n" + probe))
+			change, err := current{sh.NewSecret("a\n")}.Plan(r.Stdout)
+			if r.Status != 0 || err != nil || !change.Empty() || (change.Warning != "") != c.warns {
+				t.Errorf("%s, %+v: %+v, %+v, %v", kind, c, r, change, err)
+			}
 		}
 	}
 }

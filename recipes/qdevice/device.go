@@ -55,12 +55,13 @@ func (d Device) On(h *recipes.Host) error {
 	for _, dir := range []string{deviceConfig, deviceConfig + "/net"} {
 		h.Do(file.Directory{Path: dir, Mode: 0o755, Owner: "root:root"})
 	}
+	shared := d.Settings.Algorithm(d.Nodes) + " " + d.Settings.Address.String() + "\n"
+	all := "# Written by hrun: what corosync-qdevice was last started with. A change of it restarts the daemon.\n" + settings + "\n"
+	h.DoThen(current{What: "arbiter and algorithm", Settings: d.sharedSettings(), Path: algorithmPath, Body: shared, Handler: everywhere.Name}, everywhere)
+	h.DoThen(current{What: "other settings", Settings: d.ownSettings(), Path: settingsPath, Body: all, Handler: restart.Name}, restart)
 	h.DoThen(db, restart)
-	h.DoThen(file.Content{Path: algorithmPath, Mode: 0o600, Owner: "root:root", Body: d.Settings.Algorithm(d.Nodes) + " " + d.Settings.Address.String() + "\n"}, everywhere)
-	h.DoThen(file.Content{
-		Path: settingsPath, Mode: 0o600, Owner: "root:root",
-		Body: "# Written by hrun: what corosync-qdevice was last started with. A change of it restarts the daemon.\n" + settings + "\n",
-	}, restart)
+	h.DoThen(file.Content{Path: algorithmPath, Mode: 0o600, Owner: "root:root", Body: shared}, everywhere)
+	h.DoThen(file.Content{Path: settingsPath, Mode: 0o600, Owner: "root:root", Body: all}, restart)
 	h.Do(systemd.Running(deviceUnit))
 	return nil
 }

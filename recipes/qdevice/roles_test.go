@@ -45,6 +45,8 @@ unit corosync-qnetd
 		{device(t), `packages corosync-qdevice libnss3-tools
 directory /etc/corosync/qdevice
 directory /etc/corosync/qdevice/net
+corosync-qdevice has loaded its arbiter and algorithm -> restart corosync-qdevice everywhere
+corosync-qdevice has loaded its other settings -> restart corosync-qdevice
 certificates in /etc/corosync/qdevice/net/nssdb -> restart corosync-qdevice
 file /etc/corosync/qdevice/algorithm -> restart corosync-qdevice everywhere
 file /etc/corosync/qdevice/settings -> restart corosync-qdevice

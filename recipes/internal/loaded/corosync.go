@@ -2,59 +2,55 @@ package loaded
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// The lines that [CorosyncKey] may print.
+// The values of $corosync_key_state, besides the empty one.
 const (
 	KeyNotLoaded = "key not loaded" // corosync has another key
 	KeyUnknown   = "unknown key"    // the file has changed, and corosync's key cannot be found
 )
 
-// CorosyncKey is a Perl program with the arguments KEYFILE PIDFILE. It prints at most one line.
+// CorosyncKey defines the function "corosync_compare_key KEYFILE PIDFILE", which sets $corosync_key_state.
 //
 // No interface of corosync tells its key, and a reload may replace it. So if the file has changed
-// since the start, the program looks for its content in struct totem_config, which is on the stack
-// of corosync's main function: 4096 bytes, the length, and then the token timeout. The kernel may
-// forbid that, and the layout may change, so only finding another key there justifies a restart.
-const CorosyncKey sh.Script = `my ($keyfile, $pidfile) = splice @ARGV, 0, 2;
-sub slurp { open my $file, "<", $_[0] or return ""; local $/; <$file> // "" }
-sub stack {
-	my ($from, $to) = map hex, slurp("/proc/$_[0]/maps") =~ /^(\w+)-(\w+) .*\[stack\]$/m or return;
-	open my $memory, "<", "/proc/$_[0]/mem" or return;
-	my $bytes;
-	sysseek($memory, $from, 0) && sysread($memory, $bytes, $to - $from) or return;
-	$bytes;
+// since the start, or its directory was renamed, the function looks for its content in struct
+// totem_config, which is on the stack of corosync's main function: 4096 bytes, the length, and then
+// the token timeout. The kernel may forbid that, and the layout may change, so only finding another
+// key there justifies a restart.
+const CorosyncKey sh.Script = `corosync_compare_key() {
+	corosync_key_state=
+	set -- "$1" "$2" $(exec stat -L -c '%Z %Y %s' "$1" "$2" "${1%/*}" 2>/dev/null)
+	[ $# = 11 ] || return 0
+	corosync_changed=$3
+	[ "$9" = "${10}" ] || [ "$9" -le "$3" ] || corosync_changed=$9
+	[ "$corosync_changed" -ge "$6" ] || return 0
+	case $(corosync_find_key "$1" "$2" "$5" 2>/dev/null) in
+	same) ;;
+	other) corosync_key_state='` + KeyNotLoaded + `' ;;
+	*) [ "$corosync_changed" = "$6" ] || corosync_key_state='` + KeyUnknown + `' ;;
+	esac
 }
-sub has_any_key {
-	my ($stack) = @_;
-	my ($token) = qx(timeout 10 corosync-cmapctl -g runtime.config.totem.token) =~ /= (\d+)$/ or return;
-	for (my $end = 4096; $end + 8 <= length $stack; $end += 4) {
-		my ($length, $next) = unpack "I I", substr $stack, $end, 8;
-		next if $next != $token || $length < 128 || $length > 4096;
-		my ($key, $padding) = unpack "a$length a*", substr $stack, $end - 4096, 4096;
-		return 1 if $key =~ /[^\0]/ && $padding !~ /[^\0]/;
+corosync_find_key() {
+	read -r pid <"$2" && stack=$(grep -F '[stack]' "/proc/$pid/maps") || return
+	stack=${stack%% *}
+	{
+		od -An -v -tu4 -N4096 "$1" && echo stack &&
+			dd if="/proc/$pid/mem" bs=4096 skip=$((0x${stack#*-} / 4096 - 16)) count=16 | od -An -v -tu4
+	} | awk -v size=$(($3 < 4096 ? $3 : 4096)) '
+	function is_same(from,  i) {
+		for (i = 0; i < 1024; i++) if (word[from + i] != key[i] + 0) return 0
+		return 1
 	}
-	return;
-}
-my ($changed, $started) = map { (stat)[10] // 0 } $keyfile, $pidfile;
-if ($started && $changed >= $started) {
-	my $key = substr slurp($keyfile), 0, 4096;
-	my $stack = stack(0 + slurp $pidfile) // "";
-	if (index($stack, pack "a4096 I", $key, length $key) < 0) {
-		if (has_any_key($stack)) { print "` + KeyNotLoaded + `\n" }
-		elsif ($changed > $started) { print "` + KeyUnknown + `\n" }
+	function is_key(from, bytes,  i, last) {
+		for (i = 0; i < 1024; i++) if (word[from + i]) last = i + 1
+		return last && last * 4 < bytes + 4
 	}
-}
-`
-
-// CorosyncSockets is Perl that follows [CorosyncKey]. For each unconnected UDP socket of corosync,
-// it prints "udp ADDRESS PORT", with the bytes of the address in hexadecimal.
-const CorosyncSockets sh.Script = `my $process = "/proc/" . (0 + slurp $pidfile);
-if (opendir my $files, "$process/fd") {
-	my %open = map { (readlink("$process/fd/$_") // "", 1) } readdir $files;
-	for (map { split /\n/, slurp "$process/net/$_" } "udp", "udp6") {
-		my ($local, $peer, $inode) = (split)[1, 2, 9];
-		next unless $open{"socket:[$inode]"} && $peer =~ /:0000$/;
-		my ($address, $port) = split /:/, $local;
-		printf "udp %s %d\n", unpack("H*", pack "L*", map hex, $address =~ /.{8}/g), hex $port;
-	}
+	$1 == "stack" { stack = 1; next }
+	{ for (f = 1; f <= NF; f++) if (stack) word[words++] = $f + 0; else key[keys++] = $f + 0 }
+	END {
+		for (at = 1024; at < words; at++) if (size && word[at] == size && is_same(at - 1024)) { print "same"; exit }
+		if (("timeout 10 corosync-cmapctl -g runtime.config.totem.token" | getline) <= 0 || $NF !~ /^[0-9]+$/) exit
+		for (at = 1024; at < words; at++) {
+			if (word[at + 1] == $NF && word[at] >= 128 && word[at] <= 4096 && is_key(at - 1024, word[at])) { print "other"; exit }
+		}
+	}'
 }
 `

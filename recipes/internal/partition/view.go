@@ -25,7 +25,8 @@ key=/etc/corosync/authkey
 if [ -e $key ]; then echo "key $(sha256sum <$key)"; fi
 set -- "$hrun_state"/owed/*corosync*
 if [ -e "$1" ] && [ $key -nt /run/corosync.pid ]; then echo 'key pending'; fi
-! command -v perl >/dev/null || LC_ALL=C perl -e '` + loaded.CorosyncKey + `' $key /run/corosync.pid
+` + loaded.CorosyncKey + `corosync_compare_key $key /run/corosync.pid
+[ -z "$corosync_key_state" ] || echo "$corosync_key_state"
 if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi`
 
 // view is the cluster as one node sees it.
