@@ -200,3 +200,18 @@ func TestPlanKeepsTheHandlerOfARoleWithTwoNames(t *testing.T) {
 	l.must(l.applyPlan(made, l.play(strings.Replace(tasks, "NAME", "restart", 1))))
 	l.expect(l.read("a/log"), "x")
 }
+
+// Earlier builds ran the handler for each name of the role.
+func TestEarlierPlanThatShowsAHandlerTwiceApplies(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/unit/tasks/main.yml", "[{ping: , changed_when: true, notify: '{{ role_name }} : restart'}]")
+	l.write("roles/unit/handlers/main.yml", `[{name: restart, shell: "printf x >>{{ dir }}/log"}]`)
+	const tasks = "\ntasks: [{include_role: {name: unit}}, {include_role: {name: roles/unit}}]"
+	made := l.pinned(l.play(tasks))
+	made.Pins.Inputs, made.Snapshot = nil, ""
+	made.NamesDelegates = false
+	made.Made = time.Now()
+	l.write("roles/unit/tasks/main.yml", "[{ping: , changed_when: true, notify: restart}]")
+	l.must(l.applyPlan(made, l.play(tasks)))
+	l.expect(l.read("a/log"), "xx")
+}

@@ -21,7 +21,7 @@ func (hs handlerSet) handOver(w *walker) {
 	for _, i := range hs.inOrder() {
 		h := &hs[i]
 		for j := 0; j < len(hs) && h.due(); j++ {
-			if hs[j].isLaterAlias(w, h) && !h.isPlannedWithout(w, &hs[j]) {
+			if hs[j].isLaterAlias(w, h) && !h.isKeptByPlan(w, &hs[j]) {
 				h.handOverTo(w, &hs[j])
 			}
 		}
@@ -37,10 +37,11 @@ func (h *handler) isLaterAlias(w *walker, other *handler) bool {
 	return own != nil && theirs != nil && paths.Real(own.Dir) == paths.Real(theirs.Dir) && h.name(w) == other.name(w)
 }
 
-// isPlannedWithout reports whether a saved plan shows the handler and not its alias, as those of earlier builds may.
-func (h *handler) isPlannedWithout(w *walker, alias *handler) bool {
-	has := w.run.book.Applied().HasTitle
-	return has != nil && has(w.host, h.scope.qualified(h.name(w))) && !has(w.host, alias.scope.qualified(alias.name(w)))
+// isKeptByPlan reports whether a saved plan shows the handler because its build handed nothing over.
+func (h *handler) isKeptByPlan(w *walker, alias *handler) bool {
+	applied := w.run.book.Applied()
+	shows := func(h *handler) bool { return applied.HasTitle(w.host, h.scope.qualified(h.name(w))) }
+	return applied.HasTitle != nil && shows(h) && (applied.SharesListeners || !shows(alias))
 }
 
 // handOverTo passes on the notifications that also mean an alias. The handler stays due if it has any others.
