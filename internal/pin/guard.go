@@ -36,7 +36,7 @@ type Guard struct {
 
 	mayHaveBuilt atomic.Bool // see [LocalWork.Opaque]
 	accounted    sync.Map    // paths that work with known inputs has written since
-	editedBefore sync.Map    // paths that differed from the plan before the run edited them
+	editedBefore sync.Map    // see [Guard.beforeEdit]
 	surveyed     sync.Map    // directories that have been compared for a [Program]
 
 	asking  sync.Once

@@ -42,8 +42,14 @@ func (g *Guard) isOwnWork(path string, what Aspect) bool {
 	if !g.writes.include(path) {
 		return false
 	}
-	_, edited := g.editedBefore.Load(path)
-	return what != Content || !edited && !g.writes.onlyAttributes(path)
+	return what != Content || g.beforeEdit(path) != changed && !g.writes.onlyAttributes(path)
+}
+
+// beforeEdit returns how a file differed from the plan before the run edited it, or "".
+func (g *Guard) beforeEdit(path string) string {
+	stored, _ := g.editedBefore.Load(path)
+	how, _ := stored.(string)
+	return how
 }
 
 // compare returns how a path differs from the snapshot, or "".

@@ -24,9 +24,9 @@ const (
 func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	g := t.guard
 	switch {
-	case t.isState(path):
+	case t.isState(path) && !t.hasUnreviewed(path):
 		return pass
-	case t.isOfTool(path):
+	case t.isState(path), t.isOfTool(path):
 		return t.judgeJobFile(how)
 	case t.use == read && !g.isTop(t.tree.Path):
 		return refuse
@@ -38,6 +38,8 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 		return warn
 	case g.isTracked(path):
 		return refuse
+	case t.tree.Filtered && (isLog(path) || isInHiddenDirectory(path, t.tree.Path)):
+		return t.judgeJobFile(how)
 	case t.use != read && g.isHidden(path):
 		if how == removed {
 			return pass
@@ -55,6 +57,8 @@ func (t *treeComparison) judge(path string, then entry, how string) verdict {
 	case t.use == mentioned || slices.Contains(g.extent.Outputs, path):
 		return pass
 	case g.isIgnored(path) || isToolDirectory(path) || g.isJobDirectory(path):
+		return warn
+	case isDirectory(path) && !t.hasUnreviewed(path): // as with --exclude='.ci/*'
 		return warn
 	}
 	return refuse
@@ -94,6 +98,12 @@ func (g *Guard) isClutter(path string) bool {
 // isHidden reports whether a path, or a directory above it, is [entry.Hidden].
 func (g *Guard) isHidden(path string) bool {
 	return g.planned(path).Hidden || path != filepath.Dir(path) && g.isHidden(filepath.Dir(path))
+}
+
+// isInHiddenDirectory reports whether a path is at or below a hidden directory that is directly in top.
+func isInHiddenDirectory(path, top string) bool {
+	name, _, _ := strings.Cut(strings.TrimPrefix(path, top+"/"), "/")
+	return strings.HasPrefix(name, ".") && isDirectory(filepath.Join(top, name))
 }
 
 // judgeUnnamed is for a path that git does not track, and that only an unknown program may read.
@@ -167,7 +177,7 @@ func (e *Extent) inUse(path string) bool {
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	if isLog(path) || info.Size() == 0 {
+	if (isLog(path) || info.Size() == 0) && e.isInWorkspace(path) {
 		isOpen, known := hasWriter(path)
 		if isOpen || !known && isLog(path) && time.Since(info.ModTime()) < time.Minute {
 			return true

@@ -27,6 +27,7 @@ type LocalWork struct {
 type Tree struct {
 	Path     string
 	Excludes func(path string, isDir bool) bool // may be nil
+	Filtered bool                               // the work may leave out more, by rules that hrun cannot follow
 }
 
 // Local admits work before it starts. Only the files in or near the project count.
@@ -66,8 +67,8 @@ func (g *Guard) Local(by Reader, w LocalWork) error {
 		return err
 	}
 	for _, path := range w.Edits {
-		if g.compare(path, Content) == changed && !g.isOwnWork(path, Content) {
-			g.editedBefore.Store(path, true)
+		if how := g.compare(path, Content); how != "" && how != removed && !g.isOwnWork(path, Content) {
+			g.editedBefore.Store(path, how)
 		}
 	}
 	if w.Opaque {
@@ -115,8 +116,9 @@ type treeComparison struct {
 	why    string // follows a difference in a message; may be empty
 	nearby bool   // see [LocalWork.Nearby]
 
-	built bool            // it has found a file that the run has written
-	state map[string]bool // see [Extent.statePlaces]; nil until a file differs
+	built    bool            // it has found a file that the run has written
+	state    map[string]bool // see [Extent.statePlaces]; nil until a file differs
+	ownState map[string]bool // likewise, for [Extent.ownPlaces]
 }
 
 func (t *treeComparison) admit(path string) error {
@@ -132,6 +134,9 @@ func (t *treeComparison) admit(path string) error {
 		t.warnOfUnpinned(path, then)
 	case g.isOwnWork(path, Content):
 		t.built = true
+		if t.use == read && g.beforeEdit(path) == added {
+			t.warnOf(path, added+" since the plan was made")
+		}
 	default:
 		return t.admitDifference(path, then, how)
 	}
@@ -198,12 +203,13 @@ func (t *treeComparison) warnOfUnpinned(path string, then entry) {
 func (t *treeComparison) hasUnreviewed(path string) bool {
 	g := t.guard
 	switch {
-	case t.excludes(path, entry{}) || t.isState(path):
+	case t.excludes(path, entry{}), t.isState(path) && (t.use != read || t.isOwnState(path)):
 		return false
 	case isDirectory(path):
 		return !isLoop(path) && slices.ContainsFunc(g.childrenOf(path), t.hasUnreviewed)
 	}
-	return !g.isOwnWork(path, Content) && !IsPlan(path) && !isOwnOutput(path)
+	isWritten := g.isOwnWork(path, Content) && g.beforeEdit(path) == ""
+	return !isWritten && !IsPlan(path) && !isOwnOutput(path)
 }
 
 func isDirectory(path string) bool {

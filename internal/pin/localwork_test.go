@@ -241,7 +241,7 @@ func TestWorkIsHeldOnlyToWhatItMayRead(t *testing.T) {
 		"a program elsewhere":         {LocalWork{Programs: []Program{{"make", filepath.Dir(c.dir)}}}, "passed"},
 		"a program in a subdirectory": {LocalWork{Programs: []Program{{"make", src}}}, "refused"},
 		"a named, ignored file":       {LocalWork{Mentions: []string{src + "/app.o"}}, "refused"},
-		"an excluded file":            {LocalWork{Partial: []Tree{{src, isObject}}}, "passed"},
+		"an excluded file":            {LocalWork{Partial: []Tree{{Path: src, Excludes: isObject}}}, "passed"},
 	} {
 		if got := c.outcome(tt.work); got != tt.want {
 			t.Errorf("%s: %s", name, got)
@@ -290,5 +290,61 @@ func TestOnlyJobTokensMayDiffer(t *testing.T) {
 		if (other == nil) != mayDiffer || unset == nil {
 			t.Errorf("%s: with another value: %v; without one: %v", name, other, unset)
 		}
+	}
+}
+
+func TestUnknownRulesMayExcludeTheFilesOfAJob(t *testing.T) {
+	for edit, want := range map[string]string{
+		"echo new >job.log":             "warned",
+		"echo new >.ci/id":              "warned",
+		"mkdir .new; echo new >.new/id": "warned",
+		"rm .ci/id":                     "passed",
+		"echo new >.github/ci":          "refused",
+		"echo new >src/kept.log":        "refused",
+		"echo new >src/draft":           "refused",
+		"echo new >.env":                "refused",
+	} {
+		c := newCheckout(t, true, "mkdir .github; echo old >.github/ci")
+		c.run("mkdir .ci; echo old >.ci/id; echo old >job.log" + earlier)
+		c.plan(c.extent)
+		c.run(edit + earlier)
+		if got := c.outcome(LocalWork{Partial: []Tree{{Path: c.dir, Filtered: true}}}); got != want {
+			t.Errorf("%s: %s", edit, got)
+		}
+	}
+}
+
+func TestNewDirectoryWhoseFilesAreExcludedIsNotRefused(t *testing.T) {
+	c := newCheckout(t, true)
+	c.run("mkdir .ci; echo new >.ci/id")
+	isID := func(path string, _ bool) bool { return filepath.Base(path) == "id" }
+	if got := c.outcome(LocalWork{Partial: []Tree{{Path: c.dir, Excludes: isID}}}); got != "warned" {
+		t.Error(got)
+	}
+}
+
+func TestEditDoesNotHideUnreviewedContent(t *testing.T) {
+	for file, want := range map[string]string{"venv/unpinned": "warned", "src/new": "warned", "src/app": "passed", "src/absent": "passed"} {
+		c := newCheckout(t, false, "mkdir venv; echo old >venv/unpinned")
+		c.run("echo new >src/new")
+		named := []string{filepath.Join(c.dir, file)}
+		c.outcome(LocalWork{Edits: named})
+		done := c.Writing()
+		c.run("echo more >>" + file)
+		done()
+		if got := c.outcome(LocalWork{Reads: named}); got != want {
+			t.Errorf("%s: %s", file, got)
+		}
+	}
+}
+
+func TestLogOutsideTheProjectIsLeftAlone(t *testing.T) {
+	log, err := os.Create(filepath.Join(t.TempDir(), "daemon.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = log.Close() }()
+	if newCheckout(t, false).extent.inUse(log.Name()) {
+		t.Error("it was tested for a writer")
 	}
 }

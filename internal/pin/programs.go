@@ -22,6 +22,10 @@ func (e *Extent) workspaces() []string {
 	return dirs
 }
 
+func (e *Extent) isInWorkspace(path string) bool {
+	return slices.ContainsFunc(e.workspaces(), func(dir string) bool { return isWithin(path, dir) })
+}
+
 func (e *Extent) isInProject(path string) bool {
 	return slices.ContainsFunc(e.Tops, func(top string) bool { return isWithin(path, top) })
 }

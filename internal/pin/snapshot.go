@@ -125,7 +125,7 @@ func (in *Inputs) Snapshot(encrypted bool, isSecret func(name, text string) bool
 		e.State = isState[path]
 		e.Ignored = isIgnored[path]
 		e.Tracked = r.tracked[path]
-		e.InUse = in.Extent.inUse(path) && (!e.Tracked || isOwnOutput(path))
+		e.InUse = (!e.Tracked || isOwnOutput(path)) && in.Extent.inUse(path)
 		e.Output = e.InUse && isOwnOutput(path)
 		s.Files[path] = e
 	}

@@ -2,6 +2,7 @@ package pin
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,20 +13,27 @@ import (
 // Many CI jobs keep their home or their caches in the checkout. Every run of hrun writes there, the one that
 // makes the plan included, so those files count only if a task names them.
 
-// statePlaces returns the paths in the project at which hrun, and the tools that it starts, keep state and caches.
-func (e *Extent) statePlaces() map[string]bool {
+// ownPlaces returns the paths in the project at which hrun, and the tools that it starts, keep state and caches.
+func (e *Extent) ownPlaces() map[string]bool {
 	all := slices.Clone(e.State)
 	for _, name := range []string{"XDG_STATE_HOME", "XDG_CACHE_HOME", "XDG_RUNTIME_DIR", "TMPDIR", "GOCACHE", "GOMODCACHE"} {
 		all = append(all, os.Getenv(name))
 	}
 	home, _ := os.UserHomeDir() // there may be none
 	cache, _ := os.UserCacheDir()
-	all = append(all, cache, filepath.Join(home, "go/pkg"), filepath.Join(os.Getenv("GOPATH"), "pkg"))
+	all = append(all, cache, filepath.Join(home, ".local/state"), filepath.Join(home, "go/pkg"), filepath.Join(os.Getenv("GOPATH"), "pkg"))
 	// Either directory may be the project itself.
 	all = append(all, filepath.Join(os.Getenv("XDG_STATE_HOME"), "hrun/history"), filepath.Join(cache, "go-build"))
 	for _, prefix := range []string{"hrun-recipes-", "hrun-ship-"} {
 		all = append(all, filepath.Join(cache, fmt.Sprint(prefix, os.Geteuid())))
 	}
+	return e.inWorkspaces(all)
+}
+
+// statePlaces returns [Extent.ownPlaces] and the hidden directories in HOME, where any tool may keep state.
+func (e *Extent) statePlaces() map[string]bool {
+	all := slices.Collect(maps.Keys(e.ownPlaces()))
+	home, _ := os.UserHomeDir() // there may be none
 	children, _ := os.ReadDir(home)
 	for _, child := range children {
 		if child.IsDir() && child.Name()[0] == '.' {
@@ -76,4 +84,12 @@ func (t *treeComparison) isState(path string) bool {
 		}
 	}
 	return false
+}
+
+// isOwnState reports whether a path is in one of the [Extent.ownPlaces].
+func (t *treeComparison) isOwnState(path string) bool {
+	if t.ownState == nil {
+		t.ownState = t.guard.extent.ownPlaces()
+	}
+	return t.ownState[path] || path != filepath.Dir(path) && t.isOwnState(filepath.Dir(path))
 }

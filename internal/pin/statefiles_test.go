@@ -33,3 +33,16 @@ func TestStateInTheProjectDoesNotCount(t *testing.T) {
 		})
 	}
 }
+
+func TestHiddenDirectoryInHomeGetsAWarning(t *testing.T) {
+	for _, before := range []string{":", "mkdir .app; echo old >.app/conf"} {
+		c := newCheckout(t, true)
+		t.Setenv("HOME", c.dir)
+		c.run(before)
+		c.plan(c.extent)
+		c.run("mkdir -p .app; echo new >.app/conf")
+		if got := c.outcome(c.runsMake()) + " " + c.outcome(LocalWork{Reads: []string{c.dir}}); got != "passed warned" {
+			t.Errorf("%s: %s", before, got)
+		}
+	}
+}

@@ -12,14 +12,29 @@ import (
 
 // exclusion is the --exclude patterns of tar, rsync or zip. In doubt, a file is not excluded.
 type exclusion struct {
-	patterns []string
-	isRsync  bool
-	isZip    bool
+	patterns      []string
+	isRsync       bool
+	isZip         bool
+	hasOtherRules bool // the program has options that select files in other ways
+}
+
+// isIncomplete reports whether the program may leave out more than [exclusion.matches] tells.
+func (e exclusion) isIncomplete() bool {
+	return e.hasOtherRules || slices.ContainsFunc(e.patterns, func(pattern string) bool {
+		return strings.Contains(pattern, "**") || strings.Contains(pattern, "{") || strings.Contains(pattern, effect.Wildcard)
+	})
+}
+
+// hasOption reports whether an argument starts with one of the prefixes.
+func hasOption(args []string, prefixes ...string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(arg, prefix) })
+	})
 }
 
 // readsExcept is [Work.Reads] for a program that leaves out some files.
 func (w *Work) readsExcept(e exclusion, names ...string) {
-	if e.patterns == nil {
+	if e.patterns == nil && !e.hasOtherRules {
 		w.Reads(names...)
 		return
 	}
@@ -27,7 +42,7 @@ func (w *Work) readsExcept(e exclusion, names ...string) {
 		for _, path := range w.sources(name) {
 			root := e.rootName(w.dir, name, path)
 			excludes := func(file string, isDir bool) bool { return e.matches(root+strings.TrimPrefix(file, path), isDir) }
-			w.found.Partial = append(w.found.Partial, pin.Tree{Path: path, Excludes: excludes})
+			w.found.Partial = append(w.found.Partial, pin.Tree{Path: path, Excludes: excludes, Filtered: e.isIncomplete()})
 			if strings.Contains(strings.Join(e.patterns, ""), effect.Wildcard) {
 				w.guessed = append(w.guessed, path)
 			}
@@ -95,6 +110,7 @@ func (w *Work) rsyncExclusion(args []string) (e exclusion, rest []string) {
 	includes := func(pattern string) bool { return pattern == "!" || strings.HasPrefix(pattern, "+ ") }
 	if slices.ContainsFunc(rest, overrulesExclusion) || slices.ContainsFunc(e.patterns, includes) {
 		e.patterns = nil
+		e.hasOtherRules = true
 	}
 	e.isRsync = true
 	return e, rest
@@ -128,6 +144,7 @@ func zipExclusion(args []string) (e exclusion, operands []string) {
 		switch {
 		case strings.HasPrefix(arg, "-") || arg == "@":
 			inList = arg == "-x" || arg == "--exclude"
+			e.hasOtherRules = e.hasOtherRules || !inList && hasOption([]string{arg}, "-x", "--exclude", "-i", "--include")
 		case inList:
 			e.patterns = append(e.patterns, arg)
 		default:
@@ -139,6 +156,7 @@ func zipExclusion(args []string) (e exclusion, operands []string) {
 	}
 	if slices.ContainsFunc(args, limitsWildcards) {
 		e.patterns = nil
+		e.hasOtherRules = true
 	}
 	return e, operands
 }

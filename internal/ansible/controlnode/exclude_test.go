@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/pin"
 )
 
 func TestExcludedFiles(t *testing.T) {
@@ -44,6 +46,49 @@ func TestExcludedFiles(t *testing.T) {
 		w.Script(script)
 		got := !slices.Contains(w.found.Reads, dir+"/src") && w.found.Partial[0].Excludes(dir+"/src/a/tmp", false)
 		if got != want {
+			t.Errorf("%s: got %v", script, got)
+		}
+	}
+}
+
+func TestRulesThatAreNotFollowed(t *testing.T) {
+	for script, want := range map[string]bool{
+		"tar cf x --exclude-vcs-ignores .":     true,
+		"tar cf x --anchored --exclude ./a .":  true,
+		"tar cf x --exclude-vcs --exclude a .": false,
+		"rsync --filter=':- .gitignore' . out": true,
+		"rsync --exclude={a,b} . out":          true,
+		"rsync --exclude='**/a' . out":         true,
+		"rsync --exclude=a . out":              false,
+		"zip -r x . -x@list":                   true,
+		"zip -r x . -x a":                      false,
+		"grep -r --exclude-dir=a word .":       true,
+		"grep -r word .":                       false,
+	} {
+		w := NewWork(t.TempDir())
+		w.Script(script)
+		if got := slices.ContainsFunc(w.found.Partial, func(tree pin.Tree) bool { return tree.Filtered }); got != want {
+			t.Errorf("%s: got %v", script, got)
+		}
+	}
+}
+
+func TestStarLeavesOutHiddenNames(t *testing.T) {
+	dir := t.TempDir() + "/.project"
+	err := os.MkdirAll(dir+"/.ci/id", 0o755)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for script, want := range map[string]bool{
+		"cat */id":                   false,
+		"cat .*/id":                  true,
+		"cat .ci/*":                  true,
+		"cat ./$(echo .ci)/id":       true,
+		"shopt -s dotglob; cat */id": true,
+	} {
+		w := NewWork(dir)
+		w.Script(script)
+		if got := slices.Contains(w.found.Reads, dir+"/.ci/id"); got != want {
 			t.Errorf("%s: got %v", script, got)
 		}
 	}

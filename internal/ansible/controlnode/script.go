@@ -36,6 +36,7 @@ type shell struct {
 
 func (s shell) run(text string) {
 	s.depth++
+	s.dotglob = s.dotglob || strings.Contains(text, "dotglob") || strings.Contains(text, "GLOBIGNORE")
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil || s.depth > maxNesting {
 		s.Builds()
@@ -129,7 +130,7 @@ func (s shell) call(argv []string) {
 		if len(operands) > 0 && strings.HasPrefix(operands[0], effect.Wildcard) { // likewise
 			operands = operands[1:]
 		}
-		s.Reads(operands...)
+		s.readsExcept(exclusion{hasOtherRules: hasOption(args, "--exclude", "--include")}, operands...)
 	case "cp", "install", "mv", "scp":
 		s.copy(exclusion{}, args)
 	case "rsync":
@@ -217,6 +218,7 @@ func (s shell) tar(args []string) {
 	creates := false
 	var excluded exclusion // a pattern holds for the operands after it
 	matchesAsUsual := !slices.Contains(args, "--anchored") && !slices.Contains(args, "--no-wildcards")
+	excluded.hasOtherRules = !matchesAsUsual || hasOption(args, "--exclude-vcs-ignores", "--exclude-ignore", "--exclude-tag", "--exclude-caches")
 	pending := "" // the option whose value comes next
 	for i, arg := range args {
 		option := pending

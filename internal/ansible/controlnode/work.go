@@ -18,6 +18,7 @@ type Work struct {
 	guessed []string // the matches of names with a wildcard
 	unnamed bool     // it reads a file whose place is not known
 	lost    bool     // it has changed to a directory that is not known
+	dotglob bool     // its shell may let "*" match hidden names
 
 	// These are absolute, but not clean, so that "../src" can be told from any other directory.
 	home, dir string
@@ -95,7 +96,8 @@ func (w *Work) resolve(names []string) (all []string) {
 		}
 		path := filepath.Clean(w.join(name))
 		matches, _ := filepath.Glob(strings.ReplaceAll(path, effect.Wildcard, "*")) // a bad pattern is a plain name
-		if matches == nil {
+		matches = slices.DeleteFunc(matches, func(match string) bool { return !w.dotglob && isHiddenFrom(path, match) })
+		if len(matches) == 0 {
 			matches = []string{path}
 		}
 		if strings.Contains(name, effect.Wildcard) {
@@ -104,6 +106,16 @@ func (w *Work) resolve(names []string) (all []string) {
 		all = append(all, matches...)
 	}
 	return all
+}
+
+// isHiddenFrom reports whether a shell leaves out a match of [filepath.Glob], as "*" does with .git.
+func isHiddenFrom(pattern, match string) bool {
+	for ; match != filepath.Dir(match); pattern, match = filepath.Dir(pattern), filepath.Dir(match) {
+		if filepath.Base(pattern)[0] == '*' && filepath.Base(match)[0] == '.' {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *Work) join(name string) string {
