@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -61,7 +61,7 @@ func sameAction(a, b tasks.Action) bool {
 		b, ok := b.(program.Interpreted)
 		return ok && a.Text == b.Text
 	}
-	return localfile.Equal(a, b)
+	return reflect.DeepEqual(a, b)
 }
 
 // declaration is where a handler comes from. It is not part of the handler, because equal

@@ -1,9 +1,9 @@
 package recipes
 
 import (
+	"reflect"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -74,7 +74,7 @@ func merged(a, b Work) (tasks.Task, bool) {
 // unified returns one task for two of the same name, if they are equal or merge without
 // changing that name.
 func unified(a, b tasks.Task) (tasks.Task, bool) {
-	if localfile.Equal(a, b) {
+	if reflect.DeepEqual(a, b) {
 		return a, true
 	}
 	m, ok := a.(tasks.Merger)

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
@@ -139,7 +138,7 @@ func (h *Host) warnOfOverwrites() {
 		from, again := last[title]
 		last[title] = i
 		first := h.Work[from]
-		if !again || first.section != w.section || !reflect.DeepEqual(first.tags, w.tags) || localfile.Equal(first.Task, w.Task) {
+		if !again || first.section != w.section || !reflect.DeepEqual(first.tags, w.tags) || reflect.DeepEqual(first.Task, w.Task) {
 			continue
 		}
 		if !slices.ContainsFunc(h.Work[from+1:i], Work.mayUseFiles) {

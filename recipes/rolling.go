@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -70,7 +70,7 @@ func (h *Host) RollingUpdate(r *Rolling) {
 
 // equal ignores the Make of deferred tasks, because no two functions are equal.
 func (r *Rolling) equal(other *Rolling) bool {
-	return other != nil && localfile.Equal(r.comparable(), other.comparable())
+	return other != nil && reflect.DeepEqual(r.comparable(), other.comparable())
 }
 
 func (r Rolling) comparable() Rolling {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/identity"
-	"github.com/hrun-dev/hrun/internal/localfile"
 )
 
 // joined is a stage of the play, with the variant whose settings it has.
@@ -61,7 +60,7 @@ func sameSettings(a, b Stage) bool {
 // sameWork ignores the order, which a loop over a map changes with each build.
 func sameWork(a, b *Host) bool {
 	own, others := comparableCalls(a), comparableCalls(b)
-	return localfile.Equal(own, others) && localfile.Equal(a.Rolling, b.Rolling)
+	return reflect.DeepEqual(own, others) && reflect.DeepEqual(a.Rolling, b.Rolling)
 }
 
 // comparableCalls returns a host's calls by their IDs, without what follows from their positions.

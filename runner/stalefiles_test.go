@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func (a *artifact) write(name, text string) {
@@ -61,6 +62,60 @@ func TestLocalFileThatIsReadOutsideBuild(t *testing.T) {
 			a.expectShipped(apply(ship, a.compile("")))
 			a.expectShipped(apply(a.run("rm -r dist"), ship))
 		})
+	}
+}
+
+func TestLocalTreeThatIsReadOutsideBuild(t *testing.T) {
+	for _, c := range []struct {
+		script sh.Script
+		sent   int // of the two entries
+		stale  bool
+	}{
+		{"echo two >dist/app", 1, true},
+		{"chmod +x dist/app", 2, true},
+		{"touch dist/new", 2, true},
+		{"mkfifo dist/new", 2, true},
+		{"rm dist/notes", 2, true},
+		{"touch dist/new; rm dist/notes", 1, false},
+		{"touch dist/app", 2, false},
+		{"rm -r dist", 2, false},
+	} {
+		for _, ownStage := range []bool{true, false} {
+			t.Run(fmt.Sprint(c.script, ", in its own stage: ", ownStage), func(t *testing.T) {
+				var entries []file.Entry
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					work := []tasks.Task{a.run(c.script), file.Tree{Path: a.dir + "/out", Entries: entries[:c.sent]}}
+					if ownStage {
+						a.locally(p, "build", work[0])
+						work = work[1:]
+					}
+					return a.onWeb(p, func(h *recipes.Host) { h.Do(work...) })
+				})
+				a.write("dist/app", "one")
+				a.write("dist/notes", "")
+				entries = recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))
+				expect := a.expectShipped
+				if c.stale {
+					expect = a.expectStale
+				}
+				expect(a.client.Apply(t.Context(), a))
+			})
+		}
+	}
+}
+
+func TestLocalTreeThatChangesBeforeTheRun(t *testing.T) {
+	var entries []file.Entry
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) { h.Do(a.run("true"), file.Tree{Path: a.dir + "/out", Entries: entries}) })
+	})
+	a.write("dist/app", "one")
+	entries = recipes.Must(file.Entries(os.DirFS(a.dir + "/dist")))
+	a.write("dist/app", "two")
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	if !strings.Contains(fmt.Sprint(result.Warnings), "dist/app has changed") {
+		t.Errorf("warnings: %q", result.Warnings)
 	}
 }
 

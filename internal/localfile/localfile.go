@@ -1,4 +1,4 @@
-// Package localfile tells whether a file on the control node is still as it was read.
+// Package localfile tells whether a file or directory on the control node is still as it was read.
 package localfile
 
 import (
@@ -11,17 +11,6 @@ import (
 
 // Origin is a path and what was read from it. The zero value is that of data from anywhere else.
 type Origin struct{ Path, SHA256 string }
-
-// Hook gives hrun the origin of an exported type that embeds it, without adding to that type's API.
-type Hook struct{ from Origin }
-
-// NewHook returns a hook for the origin.
-func NewHook(o Origin) Hook { return Hook{o} }
-
-func (h Hook) hookedOrigin() Origin { return h.from }
-
-// OriginOf returns the origin of a value that embeds a [Hook].
-func OriginOf(v interface{ hookedOrigin() Origin }) Origin { return v.hookedOrigin() }
 
 // Digests reads a path only once as long as its metadata stay the same, however many hosts ask.
 // It is safe for concurrent use.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -28,9 +29,16 @@ func TestWhatWasReadEqualsALiteral(t *testing.T) {
 		must(t, os.WriteFile(dir+"/a", []byte(text), 0o644))
 		source, err := file.Local(dir + "/a")
 		must(t, err)
-		literal := file.Source{Text: text}
-		if !localfile.Equal(source, literal) || cmp.Diff(source, literal) != "" || encoded(t, source) != encoded(t, literal) {
-			t.Errorf("%#v differs from its literal", source)
+		entries, err := file.Entries(os.DirFS(dir))
+		must(t, err)
+		runtime.GC() // only the hooks keep the origins
+		for read, literal := range map[any]any{source: file.Source{Text: text}, entries[0]: file.Entry{Name: "a", Body: text}} {
+			if read != literal || !reflect.DeepEqual(read, literal) || !cmp.Equal(read, literal) || encoded(t, read) != encoded(t, literal) {
+				t.Errorf("%#v differs from its literal", read)
+			}
+		}
+		if from := localfile.TreeOf(entries[0]); from == nil || from.Path != dir {
+			t.Errorf("%#v is from %v", entries[0], from)
 		}
 		if from := localfile.OriginOf(source).Path; from != dir+"/a" {
 			t.Errorf("%#v is from %q", source, from)
@@ -46,30 +54,16 @@ func encoded(t *testing.T, v any) string {
 }
 
 func TestOnlyExportedFieldsArePrinted(t *testing.T) {
-	got := fmt.Sprint(file.Source{Text: "c"})
-	want := "{c " + fmt.Sprint(file.Source{}.File) + "}"
+	got := fmt.Sprint(file.Entry{Name: "a", Body: "b"}, file.Source{Text: "c"})
+	want := "{a ---------- b } {c " + fmt.Sprint(file.Source{}.File) + "}"
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
-func TestEqualIgnoresOnlyHooks(t *testing.T) {
-	type node struct {
-		hooks  []localfile.Hook
-		values map[string]any
-		self   *node
-	}
-	from := func(path string, v any) *node {
-		n := &node{hooks: []localfile.Hook{localfile.NewHook(localfile.Origin{Path: path})}, values: map[string]any{"v": v}}
-		n.self = n
-		return n
-	}
-	all := []any{nil, 1, "1", new(1), new(1), new(2), []int(nil), []int{}, []int{1}, []int{1, 2}, map[int]any{1: nil}, map[int]any{2: nil}, must}
-	for _, a := range all {
-		for _, b := range all {
-			if localfile.Equal(from("a", a), from("b", b)) != reflect.DeepEqual(a, b) {
-				t.Errorf("wrong for %#v and %#v", a, b)
-			}
-		}
+func TestLiteralHasNoOrigin(t *testing.T) {
+	source, entry := localfile.OriginOf(file.Source{Text: "a"}), localfile.TreeOf(file.Entry{Name: "a"})
+	if source.Path != "" || entry != nil {
+		t.Errorf("the origins are %v and %v", source, entry)
 	}
 }

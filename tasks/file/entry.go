@@ -23,6 +23,8 @@ type Entry struct {
 
 	Body   string `hrun:"verbatim"` // file content, at most 1 MiB
 	Target string `hrun:"verbatim"` // link target
+
+	listedIn `definition:"-" digest:"-"`
 }
 
 // Entries returns the contents of a file system, such as an [embed.FS], an
@@ -30,43 +32,49 @@ type Entry struct {
 // mode 0755. Other permission bits are ignored, because they depend on the
 // local user and umask. It returns an error for files over 1 MiB, and for
 // anything that is not a file, directory or link.
+//
+// Call it while the play is built, so that an earlier stage can make the files. With
+// entries from before the run, a [Tree] fails if the run has changed their files.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
 		}
-		info, err := d.Info()
-		if err != nil {
-			return err
+		e, err := readEntry(fsys, name, d)
+		if err == nil {
+			entries = append(entries, e)
 		}
-		e := Entry{Name: name, Mode: d.Type()}
-		switch e.Mode {
-		case 0:
-			if info.Size() > inline {
-				return e.tooLarge(info.Size())
-			}
-			body, err := fs.ReadFile(fsys, name)
-			if err != nil {
-				return err
-			}
-			e.Body = string(body)
-			if info.Mode()&0o100 != 0 {
-				e.Mode = 0o755
-			}
-		case fs.ModeSymlink:
-			e.Target, err = fs.ReadLink(fsys, name)
-			if err != nil {
-				return err
-			}
-		case fs.ModeDir:
-		default:
-			return fmt.Errorf("%s is not a file, directory or link", name)
-		}
-		entries = append(entries, e)
-		return nil
+		return err
 	})
-	return entries, withRoot(err, fsys)
+	noteTree(entries, fsys)
+	return slices.Clip(entries), withRoot(err, fsys) // a recipe may append to it for each host
+}
+
+func readEntry(fsys fs.FS, name string, d fs.DirEntry) (Entry, error) {
+	e := Entry{Name: name, Mode: d.Type()}
+	info, err := d.Info()
+	if err != nil {
+		return e, err
+	}
+	switch e.Mode {
+	case 0:
+		if info.Size() > inline {
+			return e, e.tooLarge(info.Size())
+		}
+		if info.Mode()&0o100 != 0 {
+			e.Mode = 0o755
+		}
+		body, err := fs.ReadFile(fsys, name)
+		e.Body = string(body)
+		return e, err
+	case fs.ModeSymlink:
+		e.Target, err = fs.ReadLink(fsys, name)
+		return e, err
+	case fs.ModeDir:
+		return e, nil
+	}
+	return e, fmt.Errorf("%s is not a file, directory or link", name)
 }
 
 // withRoot completes the path of an error, since a file system leaves out its own directory.

@@ -28,9 +28,6 @@ type Source struct {
 	readFrom `definition:"-" digest:"-"`
 }
 
-// readFrom has the file that [Local] has read Text from.
-type readFrom = localfile.Hook
-
 // Local returns a Source for a file on the control node. Relative paths are
 // resolved against the working directory. Files up to 1 MiB are embedded in the
 // task, so that plans can show them. For larger files only the digest is kept.
@@ -71,7 +68,7 @@ func Local(path string) (Source, error) {
 		return Source{Text: head.String()}, nil
 	case rest == 0:
 		from := localfile.Origin{Path: absolute, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
-		return Source{Text: head.String(), readFrom: localfile.NewHook(from)}, nil
+		return Source{Text: head.String(), readFrom: localfile.NewHook(&from)}, nil
 	}
 	return Source{File: tasks.Upload{Path: absolute, Size: n + rest, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}}, nil
 }

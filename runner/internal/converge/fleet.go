@@ -129,7 +129,7 @@ type Fleet struct {
 
 // NewFleet returns a fleet without hosts.
 func NewFleet(cfg Config) *Fleet {
-	f := &Fleet{cfg: cfg, hosts: map[string]*Host{}}
+	f := &Fleet{cfg: cfg, hosts: map[string]*Host{}, origins: localOrigins{started: time.Now()}}
 	if cfg.Peers != nil {
 		f.peers = newPeers(f, *cfg.Peers)
 	}

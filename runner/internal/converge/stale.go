@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localfile"
@@ -21,6 +22,10 @@ import (
 type localOrigins struct {
 	digests localfile.Digests
 	reused  map[localfile.Origin]bool // the recipe has read several versions at once, as from a temporary file
+
+	// See staletree.go.
+	started time.Time
+	trees   map[*localfile.Tree]localfile.Listing
 }
 
 func localOrigin(t tasks.Task) localfile.Origin {
@@ -44,6 +49,7 @@ func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
 	for _, s := range stages {
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
+				f.noteEarlyTrees(w.Task)
 				o := localOrigin(w.Task)
 				if _, known := f.origins.reused[o]; !known && !added[o] {
 					added[o] = true
@@ -60,9 +66,14 @@ func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
 // staleError says that the task's local path has changed, or is nil. A rollback may want the old
 // content, and a large file is verified while it is sent.
 func (p plan) staleError() error {
+	if p.skipped || p.item.cleansUp {
+		return nil
+	}
 	o, known := localOrigin(p.item.task), &p.item.host.fleet.origins
-	exempt := o.Path == "" || p.skipped || p.item.cleansUp || p.change.Upload() != nil || known.reused[o]
-	if exempt || !known.digests.Changed(o) {
+	if o.Path == "" {
+		return p.item.host.fleet.staleTreeError(p.item.task)
+	}
+	if p.change.Upload() != nil || known.reused[o] || !known.digests.Changed(o) {
 		return nil
 	}
 	onPurpose := "read it from a copy"
@@ -75,12 +86,20 @@ func (p plan) staleError() error {
 
 // mayBeStaleAfter reports whether the task has to wait until the plans are applied.
 func (p plan) mayBeStaleAfter(earlier []plan) bool {
-	path := localOrigin(p.item.task).Path
-	if path == "" {
+	var paths []string
+	if path := localOrigin(p.item.task).Path; path != "" {
+		paths = append(paths, path)
+	}
+	for _, t := range p.item.host.fleet.earlyTrees(p.item.task) {
+		paths = append(paths, t.Path)
+	}
+	if len(paths) == 0 {
 		return false
 	}
 	overlaps := func(r effect.Resource) bool {
-		return r.Kind == effect.Anything || r.Kind == effect.Path && strings.HasPrefix(path, r.Name)
+		return r.Kind == effect.Anything || r.Kind == effect.Path && slices.ContainsFunc(paths, func(path string) bool {
+			return strings.HasPrefix(path, r.Name) || strings.HasPrefix(r.Name, path+"/")
+		})
 	}
 	return p.staleError() != nil || slices.ContainsFunc(earlier, func(e plan) bool {
 		return e.changes() && (e.change.Waits || slices.ContainsFunc(e.item.effects(e.from).Alters, overlaps))
