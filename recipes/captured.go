@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,21 +10,55 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
-// afterCalls is what a source file shows of its calls of [Host.After], by line.
-type afterCalls struct {
-	reads   map[int]captured.Read
-	effects map[int]captured.Effects
+// sourceFile is what a file shows of its calls of [Host.After], by line.
+type sourceFile struct {
+	*captured.File
+	reads     map[int]captured.Read
+	functions map[int]captured.Function
 }
 
-func (p *Play) afterCallsIn(file string) afterCalls {
-	return program.PerBuild(p.Context(), file, func() afterCalls {
+func (p *Play) sourceFile(file string) sourceFile {
+	return program.PerBuild(p.Context(), file, func() sourceFile {
 		dir := program.SourceDir(p.Context(), p.Inventory, file)
 		source, _ := os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
-		siblings := func() [][]byte { return siblingsOf(dir, filepath.Base(file)) }
-		return afterCalls{captured.Find(source), captured.FindEffects(source, siblings)}
+		f := captured.Parse(source, func() [][]byte { return siblingsOf(dir, filepath.Base(file)) })
+		return sourceFile{f, f.Reads(), f.Functions()}
+	})
+}
+
+// afterFunction is a function of [Host.After], and the call that has given it what it sets.
+type afterFunction struct {
+	captured.Function
+	caller program.Caller
+}
+
+// afterFunction returns that of the call of After that is under way.
+func (p *Play) afterFunction(caller program.Caller) afterFunction {
+	file, line := caller.Position()
+	fn := afterFunction{p.sourceFile(file).functions[line], caller}
+	if !fn.ReachesCallers() {
+		return fn
+	}
+	stack := program.UserStack()
+	return program.PerBuild(p.Context(), stack, func() afterFunction {
+		running := map[string][]int{}
+		for _, c := range stack {
+			if c == 0 || !fn.ReachesCallers() {
+				break
+			}
+			file, line := c.Position()
+			through := p.sourceFile(file).Through(fn.Function, line, running[file])
+			if through.Field != fn.Field || through.Late != fn.Late {
+				fn.caller = c
+			}
+			fn.Function = through
+			running[file] = append(running[file], line)
+		}
+		return fn
 	})
 }
 
@@ -40,28 +75,54 @@ func siblingsOf(dir, file string) (sources [][]byte) {
 	return sources
 }
 
-// checkCaptured fails the build if that reads a local variable which the branch's function sets. Whether it
-// reads a field only shows during the run; see [program.Setter].
+const afterHint = "add that work inside the function, or use Play.Result in a later stage"
+
+// checkCaptured looks for a build that reads what the branch's function sets. Mostly, only a comparison
+// during the run can tell; see [program.Setter]. Where there can be none, the source decides.
 func (h *Host) checkCaptured(b *branch) {
+	fn := h.play.afterFunction(b.caller)
+	fn.Once = fn.Once || pointsTo(h.play.recipe, fn.OnceIn)
+	b.effects = fn.Effects
+	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""
+	callable := !inPlaybook && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
+	compared := fn.Field != "" && callable && !fn.Once
+
 	file, line := b.caller.Position()
-	calls := h.play.afterCallsIn(file)
-	if read, found := calls.reads[line]; found {
-		h.AddError(fmt.Errorf("%s: line %d reads %s before this function of After has set it; add that work inside the function, or use Play.Result in a later stage",
-			b.caller.Short(), read.Line, read.Name))
+	read, certain := h.play.sourceFile(file).reads[line]
+	switch {
+	case certain && (!read.HasDefault || !compared):
+		h.AddError(fmt.Errorf("%s: line %d reads %s before this function of After has set it; %s", b.caller.Short(), read.Line, read.Name, afterHint))
+	case !compared && fn.Late.Name != "", !callable && fn.Field != "":
+		h.play.Warn("%s", warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; if a task needs the new value, %s",
+			fn.caller.Short(), cmp.Or(fn.Late.Name, fn.Field), afterHint))
 	}
-	effects := calls.effects[line]
-	effects.Once = effects.Once || pointsTo(h.play.recipe, effects.OnceIn)
-	b.effects = effects
-	if effects.Field == "" {
-		return
-	}
-	b.setter = &program.Setter{
-		Key:    identity.Sum(h.within, b.caller.Short(), h.keyOf(b.source)),
-		Caller: b.caller, Field: effects.Field, Repeatable: !effects.Once,
-	}
+
 	outline := program.OutlineOf(h.play.Context())
-	outline.Setters = append(outline.Setters, b.setter)
-	h.callEarly(b)
+	outline.MayReset = outline.MayReset || !fn.Lasts
+	if fn.Field != "" {
+		b.setter = &program.Setter{Key: identity.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}
+		outline.Setters = append(outline.Setters, b.setter)
+		h.callEarly(b, b.setter.Key)
+	}
+}
+
+func (h *Host) setterKey(b *branch) string {
+	return identity.Sum(b.within, b.caller.Short(), h.keyOf(b.source))
+}
+
+// noteCall tells the setter of a branch, or of one around it, which result the run has given it.
+func (h *Host) noteCall(b *branch, r program.Result) {
+	outermost := b
+	for outermost.outer != nil {
+		outermost = outermost.outer
+	}
+	switch s := outermost.setter; {
+	case s == nil:
+	case outermost == b:
+		s.Got.Store(&r)
+	default:
+		s.Nested.Store(h.setterKey(b), r)
+	}
 }
 
 // pointsTo reports whether a recipe, or a variant of it, is a pointer to the named type. It is false for
@@ -74,14 +135,19 @@ func pointsTo(r Recipe, typeName string) bool {
 	return typeName != "" && t != nil && t.Kind() == reflect.Pointer && t.Elem().Name() == typeName
 }
 
-// callEarly calls the function of a setter if the build has been given its result.
-func (h *Host) callEarly(b *branch) {
-	fact, known := h.play.known[program.PastHost][b.setter.Key]
-	if !known || h.frame != nil { // a frame would keep the tasks in YAML that it adds
+// callEarly calls the function of a setter, and those of its nested branches, if the build has been given their results.
+func (h *Host) callEarly(b *branch, key string) {
+	fact, known := h.play.known[program.PastHost][key]
+	if !known {
 		return
 	}
 	parsed, _ := program.ParseResult(fact) // the function has had this result, so it is valid and whole
 	r, _ := resultOf(b.of, parsed)
-	defer func() { _ = recover() }() // it may need what the rest of the build sets
-	_, _, _ = h.expand(b, r, nil)    // the run has reported any error
+	defer func() { _ = recover() }()  // it may need what the rest of the build sets
+	work, _, _ := h.expand(b, r, nil) // the run has reported any error
+	for _, w := range work {
+		if w.branch != nil {
+			h.callEarly(w.branch, h.setterKey(w.branch))
+		}
+	}
 }

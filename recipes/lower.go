@@ -193,9 +193,7 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 		if err != nil {
 			return program.Expansion{}, err
 		}
-		if b.setter != nil {
-			b.setter.Got.Store(new(r))
-		}
+		l.host.noteCall(b, r)
 		work, e, err := l.host.expand(b, result, l.stage.Tags)
 		if err == nil {
 			e.Steps = l.steps(work)

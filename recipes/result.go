@@ -48,11 +48,12 @@ func resultOf(s Step, r program.Result) (Result, error) {
 // A result belongs to one run. For work that must follow a change even after a crash, use
 // [Step.IfChanged] or a handler.
 func (h *Host) After(s Step, then func(h *Host, r Result) error) {
+	if s.host == nil {
+		s = Step{h, "a task that is left out", &options{}}
+	}
 	switch {
 	case then == nil:
 		h.AddError(errors.New("After needs a step and a function"))
-	case s.host == nil:
-		h.After(Step{h, "a task that is left out", &options{}}, then)
 	case s.host.Name != h.Name:
 		h.AddError(fmt.Errorf("After: %s is a task of %s; for the result of another host, use Play.Result in a later stage", s.title, s.host.Name))
 	default:

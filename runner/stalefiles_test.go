@@ -158,7 +158,7 @@ func TestLocalFilesThatALoopDoesNotFindAtFirst(t *testing.T) {
 	a.expectShipped(a.client.Apply(t.Context(), a))
 
 	a = newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		a.locally(p, "build", a.compile(""))
+		p.AddError(p.On("control", recipes.RoleFunc(func(h *recipes.Host) error { h.Do(a.compile("")); return nil })))
 		for range built(a) {
 			p.AddError(a.ship(p))
 		}
@@ -175,6 +175,31 @@ func TestLocalFilesThatALoopDoesNotFindAtFirst(t *testing.T) {
 			})
 		})
 		a.expectStale(a.client.Apply(t.Context(), a))
+	}
+}
+
+func TestLocalFilesThatAddAStageBesideAfter(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error { h.Debug("ready"); return nil })
+		}))
+		a.locally(p, "build", a.compile(""))
+		for range recipes.Must(filepath.Glob(a.dir + "/dist/*")) {
+			p.AddError(a.ship(p))
+		}
+		return nil
+	})
+	a.expectShipped(a.client.Apply(t.Context(), a))
+
+	s := &survey{resets: true}
+	a.stages = func(a *artifact, p *recipes.Play) error {
+		p.AddError(s.Build(p))
+		a.locally(p, "build", a.compile(""))
+		return nil
+	}
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || s.byHost["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
+		t.Errorf("collected %v; warnings: %q; error: %v", s.byHost, result.Warnings, err)
 	}
 }
 

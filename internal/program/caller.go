@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"runtime"
 	"strconv"
+	"strings"
 )
 
 // Caller is the place in a Go recipe that has added a step. Every step of every host has
@@ -34,6 +35,23 @@ func UserSite() Caller {
 		}
 	}
 	return 0
+}
+
+// UserStack returns the innermost calls of the running build that are not hrun's own, followed by zeros.
+func UserStack() (calls [16]Caller) {
+	var stack [64]uintptr
+	n := 0
+	for _, pc := range stack[:runtime.Callers(2, stack[:])] {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		if n == len(calls) || strings.HasSuffix(frame.Function, "/recipes.(*Play).build") {
+			break
+		}
+		if !isOwn(frame.Function) && !isStandard(frame.Function) {
+			calls[n] = callerAt(pc)
+			n++
+		}
+	}
+	return calls
 }
 
 func callerAt(pc uintptr) Caller {

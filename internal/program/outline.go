@@ -17,6 +17,8 @@ type Outline struct {
 
 	Repeats bool // it has a step with [Step.Repeat]
 
+	MayReset bool // another build may reset what a function of After has collected
+
 	Setters []*Setter
 	Answers sync.Map // of the deferred tasks that a run has reached, for [identity.Step.Made]
 }

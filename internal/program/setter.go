@@ -1,6 +1,9 @@
 package program
 
-import "sync/atomic"
+import (
+	"sync"
+	"sync/atomic"
+)
 
 // Setter is a function of Host.After that sets a field, or anything else that the build may read.
 //
@@ -12,5 +15,6 @@ type Setter struct {
 	Field      string
 	Repeatable bool // it may be called in that way
 
-	Got atomic.Pointer[Result] // in its last call by a run; may be nil
+	Got    atomic.Pointer[Result] // in its last call by a run; may be nil
+	Nested sync.Map               // the same for the functions of After that it has added, by their keys
 }

@@ -20,6 +20,7 @@ type Name string
 
 // The names; docs/warnings.md explains each.
 const (
+	AfterVariable        Name = "after-variable"
 	AnsibleDifference    Name = "ansible-difference"
 	AnsibleVersion       Name = "ansible-version"
 	BastionKey           Name = "bastion-key"
@@ -111,7 +112,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
+		AfterVariable, AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, BrokenInclude, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultMode, DefaultStatsPassword, DroppedScript, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, FormerLogin, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, HostRecord, IgnoredGoRole, IgnoredInventory,
 		IgnoredPlugin, IgnoredSetting, InventoryProgram, IrreversibleChange,

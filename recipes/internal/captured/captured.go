@@ -7,7 +7,6 @@ package captured
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"slices"
 )
@@ -16,17 +15,14 @@ import (
 type Read struct {
 	Name string
 	Line int
+
+	HasDefault bool // the variable starts with a value that may be the right one
 }
 
-// Find returns the reads in a file, by the line of the call of After.
-func Find(source []byte) map[int]Read {
-	lines := token.NewFileSet()
-	file, err := parser.ParseFile(lines, "", source, parser.SkipObjectResolution)
-	if err != nil { // it has been edited since it was compiled
-		return nil
-	}
+// Reads returns those of the file, by the line of the call of After.
+func (f *File) Reads() map[int]Read {
 	found := map[int]Read{}
-	for _, declaration := range file.Decls {
+	for _, declaration := range f.syntax.Decls {
 		all := map[string]*variable{}
 		ast.PreorderStack(declaration, nil, func(n ast.Node, around []ast.Node) bool {
 			if id, ok := n.(*ast.Ident); ok && id.Name != "_" {
@@ -38,8 +34,11 @@ func Find(source []byte) map[int]Read {
 			return true
 		})
 		for name, v := range all {
-			if v.declarations == 1 && !v.unclear && v.read.IsValid() {
-				found[lines.Position(v.set).Line] = Read{name, lines.Position(v.read).Line}
+			if v.declarations != 1 || v.unclear || !v.read.IsValid() || v.hasDefault && v.usedLater {
+				continue
+			}
+			if other, taken := found[f.lineOf(v.set)]; !taken || other.HasDefault {
+				found[f.lineOf(v.set)] = Read{name, f.lineOf(v.read), v.hasDefault}
 			}
 		}
 	}
@@ -52,6 +51,8 @@ type variable struct {
 	scope        *ast.FuncType // of the declaration; see timeOf
 	set, read    token.Pos     // the call of After, and the first read that follows it
 	indexed      bool          // it is a map or a slice, which the build may pass on for later
+	hasDefault   bool
+	usedLater    bool // outside the build, so the function may set it just for that
 	unclear      bool
 }
 
@@ -80,11 +81,13 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 		case after.IsValid():
 			v.set = after
 			v.indexed = target != id
+			return
 		default:
 			v.unclear = true
 		}
 	case *ast.SelectorExpr: // a field of that name, or a method that may set it
 		v.unclear = v.unclear || p.Sel != id && !after.IsValid()
+		v.usedLater = v.usedLater || p.Sel != id
 		return
 	case *ast.KeyValueExpr:
 		if p.Key == id {
@@ -101,6 +104,7 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 	case *ast.Field, *ast.IncDecStmt:
 		v.unclear = true
 	}
+	v.usedLater = v.usedLater || scope != v.scope
 	_, ranges := parent.(*ast.RangeStmt)
 	reads := !v.indexed || target != id || ranges
 	if reads && scope == v.scope && v.set.IsValid() && !v.read.IsValid() {
@@ -111,7 +115,8 @@ func (v *variable) note(id *ast.Ident, around []ast.Node) {
 func (v *variable) declare(scope *ast.FuncType, values []ast.Expr) {
 	v.scope = scope
 	v.declarations++
-	v.unclear = v.unclear || !builds(scope) || slices.ContainsFunc(values, hasValue)
+	v.unclear = v.unclear || !builds(scope)
+	v.hasDefault = slices.ContainsFunc(values, hasValue)
 }
 
 // builds reports whether a function, which may be nil, is a recipe or a role.

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
-func TestFind(t *testing.T) {
+func TestReads(t *testing.T) {
 	for code, want := range map[string]bool{
 		`var v string; <v = r.Stdout>; h.Do(F{Body: v})`:                      true,
 		`v := false; <v = true>; if !v { h.Do(x) }`:                           true,
@@ -34,8 +34,8 @@ func TestFind(t *testing.T) {
 		`var v V; <v = r>; return func(h *Host) { f(v) }`:                                  false,
 	} {
 		body := strings.NewReplacer("<", "h.After(s, func(h *Host, r Result) error {", ">", "})").Replace(code)
-		got := captured.Find([]byte("package p\nfunc On(h *recipes.Host) error {" + body + "}"))
-		if got == nil || (len(got) > 0) != want {
+		got := captured.Parse([]byte("package p\nfunc On(h *recipes.Host) error {"+body+"}"), nil).Reads()
+		if (len(got) > 0) != want {
 			t.Errorf("%s: %#v", code, got)
 		}
 	}

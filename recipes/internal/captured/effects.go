@@ -1,16 +1,14 @@
 package captured
 
 import (
-	"bytes"
 	"cmp"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"slices"
 )
 
-// Effects is what a function of Host.After does besides adding work, as far as its own body shows.
+// Effects is what a function of Host.After does besides adding work, as far as the source shows.
 // The zero value is that of a function whose source is not known.
 type Effects struct {
 	None bool
@@ -29,103 +27,95 @@ type Effects struct {
 	Field string
 }
 
-// FindEffects returns the effects of the functions in a file, by the line of the call of After.
-// Siblings returns the other files of its package.
-func FindEffects(source []byte, siblings func() [][]byte) map[int]Effects {
-	lines := token.NewFileSet()
-	file, err := parser.ParseFile(lines, "", source, parser.SkipObjectResolution)
-	if err != nil { // it has been edited since it was compiled
-		return nil
-	}
-	bodies := map[int]*body{}
+// Function is a function of Host.After. The zero value is one whose source is not known.
+type Function struct {
+	Effects
+
+	// Late is where the build goes on to read a local variable that the function may alter. It may be zero.
+	Late Read
+
+	Idle bool // it adds no work
+
+	// Lasts says that another build leaves whatever it has collected.
+	Lasts bool
+
+	body  *body
+	reset bool // its build resets what some function collects
+}
+
+// Functions returns those of the file, by the line of the call of After.
+func (f *File) Functions() map[int]Function {
 	var targets []target
-	altersLocals := false
-	ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || nameOf(call.Fun) != "After" || len(call.Args) != 2 {
-			return true
-		}
-		if f := functionOf(call.Args[1], file, around[1]); f != nil {
-			b := readBody(f, around)
-			bodies[lines.Position(call.Lparen).Line] = b
-			targets = append(targets, b.targets...)
-			altersLocals = altersLocals || len(b.locals) > 0
-		}
-		return true
-	})
+	hasEffects := false
+	for _, b := range f.bodies() {
+		targets = append(targets, b.targets...)
+		hasEffects = hasEffects || len(b.targets)+len(b.locals) > 0 || b.acts || b.callsBack
+	}
 	var build, run uses
-	if len(targets) > 0 || altersLocals {
-		files := append(filesWith(targets, siblings()), file)
-		build = usesOf(files, builds)
-		run = usesOf(files, func(f *ast.FuncType) bool { return f == nil || builds(f) || takes(f, "Host") || returns(f, "Resolved") })
+	if hasEffects {
+		build, run = f.usesFor(targets)
 	}
-	// To compare a local variable takes another build, which must not reset what a function has collected.
-	resets := map[ast.Node]bool{}
-	isReset := func(t target) bool { return build.assigns[t.name] || build.assigns[t.holder] }
-	for _, b := range bodies {
-		resets[b.build] = resets[b.build] || slices.ContainsFunc(b.targets, isReset)
-	}
-	found := map[int]Effects{}
-	for line, b := range bodies {
-		e := b.effects(build, run)
-		if !resets[b.build] {
-			e.Field = cmp.Or(e.Field, b.localThatIsRead(len(build.assigns) > 0))
-		}
-		found[line] = e
+	found := map[int]Function{}
+	for line, b := range f.bodies() {
+		found[line] = b.function(build, run, f.resets(b.build, build))
 	}
 	return found
 }
 
-func returns(f *ast.FuncType, typeName string) bool {
-	return f.Results.NumFields() > 0 && nameOf(f.Results.List[0].Type) == typeName
+// readBodies implements [File.bodies].
+func (f *File) readBodies() map[int]*body {
+	bodies := map[int]*body{}
+	ast.PreorderStack(f.syntax, nil, func(n ast.Node, around []ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || nameOf(call.Fun) != "After" || len(call.Args) != 2 {
+			return true
+		}
+		if function := f.functionOf(call.Args[1], around[1]); function != nil {
+			b := f.newBody(call, around)
+			b.read(function)
+			if _, isMethod := call.Args[1].(*ast.SelectorExpr); isMethod { // for what it does with its receiver
+				b.readCallee(&ast.CallExpr{Fun: call.Args[1]})
+			}
+			bodies[f.lineOf(call.Lparen)] = b
+		}
+		return true
+	})
+	return bodies
 }
 
-// filesWith parses the sources that have the name of a target, or a recipe.
-func filesWith(targets []target, sources [][]byte) (files []*ast.File) {
-	for _, source := range sources {
-		named := slices.ContainsFunc(targets, func(t target) bool { return bytes.Contains(source, []byte(t.name)) })
-		if !named && !bytes.Contains(source, []byte(") Build(")) {
-			continue
-		}
-		file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
-		if err == nil {
-			files = append(files, file)
+// resets reports whether a build resets what a function of that recipe or role collects.
+func (f *File) resets(recipe ast.Node, build uses) bool {
+	for _, b := range f.bodies() {
+		if b.build == recipe && slices.ContainsFunc(b.targets, build.resets) {
+			return true
 		}
 	}
-	return files
+	return false
 }
 
-// functionOf returns a literal itself, or the only function of that name in the file and in the
-// declaration that has the expression, or nil.
-func functionOf(e ast.Expr, file *ast.File, declaration ast.Node) *ast.FuncLit {
-	if literal, ok := e.(*ast.FuncLit); ok {
-		return literal
+func (u uses) resets(t target) bool { return u.assigns[t.name] || u.assigns[t.holder] }
+
+func (b *body) function(build, run uses, resets bool) Function {
+	fn := Function{Effects: b.effects(build, run), Late: b.lateRead(), Idle: !b.usesHost, body: b, reset: resets}
+	fn.Lasts = fn.None && !b.callsBack || len(build.assigns) == 0
+	if !resets { // to compare a local variable takes another build
+		fn.Field = cmp.Or(fn.Field, b.localThatIsRead(len(build.assigns) > 0))
 	}
-	var named []*ast.FuncLit
-	for _, d := range file.Decls {
-		if f, ok := d.(*ast.FuncDecl); ok && f.Name.Name == nameOf(e) && f.Body != nil {
-			named = append(named, &ast.FuncLit{Type: f.Type, Body: f.Body})
-		}
-	}
-	if id, plain := e.(*ast.Ident); plain {
-		for _, value := range valuesOf(id.Name, declaration) {
-			literal, _ := value.(*ast.FuncLit)
-			named = append(named, literal)
-		}
-	}
-	if len(named) != 1 {
-		return nil
-	}
-	return named[0]
+	return fn
 }
 
-// body is what one function does with the names from outside it.
+// body is what one function, and those that it calls, do with the names from outside it.
 type body struct {
-	function     *ast.FuncLit
-	build        ast.Node        // the recipe or role around it
-	aroundBuild  []ast.Node      // the path to that, from the file
-	own, ofBuild map[string]bool // declared in each of them
-	recipe       string          // the receiver, if it is part of a method Build on a pointer
+	file         *File
+	call         *ast.CallExpr     // that gets the function
+	parts        map[ast.Node]bool // the functions that have been read
+	declaration  ast.Node          // at the top level, around the call
+	build        ast.Node          // the recipe or role around the call
+	aroundBuild  []ast.Node        // the path to that, from the file
+	own, ofBuild map[string]bool   // declared in the part that is being read, and in the build
+	declared     map[string]bool   // anywhere in the declaration
+	hosts        []string
+	recipe       string // the receiver, if it is part of a method Build on a pointer
 	recipeType   string
 
 	targets   []target
@@ -133,6 +123,8 @@ type body struct {
 	setsLocal bool // a variable of the build
 	usesHost  bool
 	acts      bool // it has a statement without the host
+	callsBack bool // it calls unknown code through a variable from outside it
+	passesOn  bool // it gives unknown code such a variable, and a value of its own
 }
 
 // target is something that a function sets, and that may outlive the build.
@@ -142,49 +134,57 @@ type target struct {
 	shared bool // it is a variable from outside the build, or part of the recipe
 }
 
-func readBody(f *ast.FuncLit, around []ast.Node) *body {
-	b := &body{function: f, build: buildAround(around), own: declaredIn(f)}
+func (f *File) newBody(call *ast.CallExpr, around []ast.Node) *body {
+	b := &body{file: f, call: call, parts: map[ast.Node]bool{}, declaration: around[1], build: buildAround(around), own: map[string]bool{}}
 	b.aroundBuild = slices.Clone(around[:slices.Index(around, b.build)])
 	b.ofBuild = declaredIn(b.build)
-	b.recipe, b.recipeType = recipeOf(around[1])
-	hosts := hostsIn(f, around[1])
-	b.usesHost = usesAny(f.Body, hosts)
+	b.declared = declaredIn(b.declaration)
+	b.hosts = hostsIn(b.declaration)
+	b.recipe, b.recipeType = recipeOf(b.declaration)
+	return b
+}
+
+func (b *body) read(f *ast.FuncLit) {
+	if b.parts[f] {
+		return
+	}
+	b.parts[f] = true
+	outer := b.own
+	defer func() { b.own = outer }()
+	b.own = declaredIn(f)
+	b.hosts = append(b.hosts, hostsIn(f)...)
+	b.usesHost = b.usesHost || usesAny(f.Body, b.hosts)
 	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {
+		for _, w := range writesOf(n) {
+			b.set(w.to, w.addsUp)
+		}
 		switch n := n.(type) {
-		case *ast.AssignStmt:
-			for _, e := range n.Lhs {
-				b.set(e, n.Tok != token.ASSIGN || slices.ContainsFunc(n.Rhs, func(value ast.Expr) bool { return mentions(value, placeOf(e)) }))
-			}
-		case *ast.UnaryExpr: // as for json.Unmarshal
-			if n.Op == token.AND {
-				b.set(n.X, false)
-			}
-		case *ast.IncDecStmt:
-			b.set(n.X, true)
-		case *ast.SendStmt:
-			b.set(n.Chan, true)
 		case *ast.ExprStmt:
-			b.acts = b.acts || !usesAny(n, hosts)
-			if call, ok := n.X.(*ast.CallExpr); ok && !usesAny(n, hosts) {
+			b.acts = b.acts || !usesAny(n, b.hosts)
+			if call, ok := n.X.(*ast.CallExpr); ok && !usesAny(n, b.hosts) {
 				b.noteReceiver(call)
 			}
 		case *ast.CallExpr:
 			local, plain := n.Fun.(*ast.Ident)
 			b.usesHost = b.usesHost || plain && b.ofBuild[local.Name] // a closure may have it
-			if !plain && !usesAny(n, hosts) && usesAny(n, slices.Collect(maps.Keys(b.own))) {
+			if !plain && !usesAny(n, b.hosts) && b.usesOwn(n) {
 				calls = append(calls, n)
+			}
+			if _, literal := n.Fun.(*ast.FuncLit); !literal && !b.own[rootOf(n.Fun)] { // this loop reads its own closures
+				b.readCallee(n)
 			}
 		}
 	}
 	if b.acts { // for a mere guess, it is not worth calling it again
-		return b
+		return
 	}
 	for _, call := range calls {
 		b.noteReceiver(call)
 	}
-	return b
 }
+
+func (b *body) usesOwn(code ast.Node) bool { return usesAny(code, slices.Collect(maps.Keys(b.own))) }
 
 func (b *body) set(e ast.Expr, addsUp bool) {
 	root := rootOf(e)
@@ -216,7 +216,7 @@ func (b *body) effects(build, run uses) Effects {
 		if build.reads[t.place] || harmless && build.mayRead(t.place) {
 			e.Field = cmp.Or(e.Field, t.name)
 		}
-		survives := t.shared && !build.assigns[t.name] && !build.assigns[t.holder]
+		survives := t.shared && !build.resets(t)
 		if !run.mayRead(t.place) {
 			continue
 		}
@@ -256,12 +256,10 @@ func recipeOf(declaration ast.Node) (name, typeName string) {
 }
 
 // hostsIn returns the names of the parameters that are hosts.
-func hostsIn(code ...ast.Node) (names []string) {
-	for _, part := range code {
-		for n := range ast.Preorder(part) {
-			if f, ok := n.(*ast.Field); ok && nameOf(f.Type) == "Host" && len(f.Names) > 0 {
-				names = append(names, f.Names[0].Name)
-			}
+func hostsIn(code ast.Node) (names []string) {
+	for n := range ast.Preorder(code) {
+		if f, ok := n.(*ast.Field); ok && nameOf(f.Type) == "Host" && len(f.Names) > 0 {
+			names = append(names, f.Names[0].Name)
 		}
 	}
 	return names

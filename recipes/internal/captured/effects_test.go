@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
-func TestFindEffects(t *testing.T) {
+func TestEffects(t *testing.T) {
 	collects, once := captured.Effects{Collects: true}, captured.Effects{Collects: true, Once: true, OnceIn: "S"}
 	read := captured.Effects{Collects: true, Field: "v"}
 	for _, c := range []struct {
@@ -48,8 +48,8 @@ func TestFindEffects(t *testing.T) {
 	} {
 		source := "package p; func (s *S) Build(p *Play) { " + c.build + "; h.After(step, func(h *Host, r Result) {" + c.after + "}) }"
 		siblings := func() [][]byte { return [][]byte{[]byte("package p; " + c.sibling)} }
-		got, found := captured.FindEffects([]byte(source), siblings)[1]
-		if !found || got != c.want {
+		got, found := captured.Parse([]byte(source), siblings).Functions()[1]
+		if !found || got.Effects != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}

@@ -35,28 +35,54 @@ func (b *body) localThatIsRead(buildKeeps bool) string {
 	}
 	for _, l := range b.locals {
 		isOwn := l.whole || !buildKeeps && isNew(valuesOf(l.name, b.build))
-		if isOwn && b.buildReads(l.name) {
+		if isOwn && len(b.readsOf(l.name)) > 0 {
 			return l.name
 		}
 	}
 	return ""
 }
 
-// buildReads reports whether the build uses a name outside the functions of After, other than to set it.
-func (b *body) buildReads(name string) (found bool) {
+// lateRead returns a read that follows the call, or zero. Errors are often kept in one variable for all purposes.
+func (b *body) lateRead() Read {
+	for _, l := range b.locals {
+		if l.name == "err" || !l.whole && !isNew(valuesOf(l.name, b.build)) {
+			continue
+		}
+		for _, r := range b.readsOf(l.name) {
+			if r.inBuild && r.at > b.call.End() {
+				return Read{Name: l.name, Line: b.file.lineOf(r.at)}
+			}
+		}
+	}
+	return Read{}
+}
+
+type reading struct {
+	at      token.Pos
+	inBuild bool // not in a function that may run later, nor just to keep the value for the program
+}
+
+// readsOf returns where the build uses a name outside the functions of After, other than to set it.
+func (b *body) readsOf(name string) (all []reading) {
 	ast.PreorderStack(b.build, b.aroundBuild, func(n ast.Node, around []ast.Node) bool {
-		if n == b.function {
+		if b.parts[n] {
 			return false
 		}
 		id, ok := n.(*ast.Ident)
 		if !ok || id.Name != name {
 			return true
 		}
-		after, _ := timeOf(around)
-		found = found || !after.IsValid() && isRead(id, around[len(around)-1])
+		after, scope := timeOf(around)
+		parent := around[len(around)-1]
+		_, returned := around[len(around)-2].(*ast.ReturnStmt)
+		_, address := parent.(*ast.UnaryExpr)
+		_, kept := parent.(*ast.AssignStmt)
+		if !after.IsValid() && (isRead(id, parent) || returned && address) {
+			all = append(all, reading{id.Pos(), builds(scope) && !kept && !address})
+		}
 		return true
 	})
-	return found
+	return all
 }
 
 func isRead(id *ast.Ident, parent ast.Node) bool {

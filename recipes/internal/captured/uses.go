@@ -46,27 +46,55 @@ func (u uses) mayRead(p place) bool {
 func usesOf(files []*ast.File, selected func(*ast.FuncType) bool) uses {
 	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}}
 	called := map[string]bool{}
-	for known := -1; known < len(called); {
-		known = len(called)
-		for _, file := range files {
-			ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
-				after, scope := timeOf(around)
-				if scope == nil && !after.IsValid() {
-					return true
-				}
-				f, declared := around[1].(*ast.FuncDecl)
-				isCalled := declared && f.Type == scope && called[f.Name.Name]
-				if !selected(scope) && !isCalled {
-					return true
-				}
-				if call, ok := n.(*ast.CallExpr); ok {
-					called[nameOf(call.Fun)] = true
-				}
-				return u.note(n, around)
-			})
+	var pending []declaration // that count once they are called
+	for _, file := range files {
+		for _, d := range file.Decls {
+			if slices.ContainsFunc(functionsIn(d), selected) {
+				u.noteAll(file, d, selected, called)
+			}
+			f, ok := d.(*ast.FuncDecl)
+			if ok && !selected(f.Type) {
+				pending = append(pending, declaration{file, f})
+			}
 		}
 	}
-	return u
+	for {
+		i := slices.IndexFunc(pending, func(d declaration) bool { return called[d.Name.Name] })
+		if i < 0 {
+			return u
+		}
+		d := pending[i]
+		pending = slices.Delete(pending, i, i+1)
+		u.noteAll(d.file, d.FuncDecl, func(scope *ast.FuncType) bool { return scope == d.Type }, called)
+	}
+}
+
+type declaration struct {
+	file *ast.File
+	*ast.FuncDecl
+}
+
+func functionsIn(code ast.Node) (all []*ast.FuncType) {
+	for n := range ast.Preorder(code) {
+		if f, ok := n.(*ast.FuncType); ok {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// noteAll reads the selected functions of a declaration, and adds the names that they call.
+func (u uses) noteAll(file *ast.File, d ast.Decl, selected func(*ast.FuncType) bool, called map[string]bool) {
+	ast.PreorderStack(d, []ast.Node{file}, func(n ast.Node, around []ast.Node) bool {
+		after, scope := timeOf(around)
+		if scope == nil && !after.IsValid() || !selected(scope) {
+			return true
+		}
+		if call, ok := n.(*ast.CallExpr); ok {
+			called[nameOf(call.Fun)] = true
+		}
+		return u.note(n, around)
+	})
 }
 
 // note reports whether the parts of the node count too.

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -46,6 +47,7 @@ type comparison struct {
 	at       int
 	changes  []converge.LocalChange
 	branches []converge.LocalBranch
+	newOnly  bool // no step can be outdated, so no function of After needs a made-up result
 
 	// Of the running play:
 	rest   identity.Values // the stages that are left
@@ -64,7 +66,12 @@ type difference struct {
 
 // compare reports whether the stages that are left have to be replaced.
 func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
-	if len(c.branches) == 0 && !c.mayHaveGoSteps() {
+	c.newOnly = len(c.branches) == 0 && !c.hasGoSteps()
+	if c.newOnly && !c.mayGetGoSteps() {
+		return false, nil
+	}
+	if c.newOnly && program.OutlineOf(c.last.Context()).MayReset {
+		c.warnOfUnseenFiles()
 		return false, nil
 	}
 	c.all, c.rest = identity.Values{}, identity.Values{}
@@ -114,7 +121,7 @@ func (c *comparison) addBaseline(play *recipes.Play, hidden bool) {
 			to = c.all
 		}
 		unseen[s.Name]--
-		to.Add(slices.DeleteFunc(stepsOf(play, i), func(s identity.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
+		to.Add(slices.DeleteFunc(c.stepsOf(play, i), func(s identity.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
 	}
 }
 
@@ -139,28 +146,38 @@ func (c *comparison) keepValues(changed identity.Values) error {
 	return nil
 }
 
-// mayHaveGoSteps reports whether a step of a Go recipe may come after a change. A loop over files that
-// do not exist yet has added none. A playbook reads its files late.
-func (c *comparison) mayHaveGoSteps() bool {
-	inGo := func(s *recipes.Stage) bool {
-		return slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool {
-			return len(h.Work) == 0 || slices.ContainsFunc(h.Work, func(w recipes.Work) bool {
-				flow, is := w.Task.(program.Flow)
-				return !is || flow.Call != nil
-			})
+// inGo reports whether a stage may be that of a Go recipe. A playbook reads its files late.
+func inGo(s *recipes.Stage) bool {
+	return slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool {
+		return len(h.Work) == 0 || slices.ContainsFunc(h.Work, func(w recipes.Work) bool {
+			flow, is := w.Task.(program.Flow)
+			return !is || flow.Call != nil
 		})
+	})
+}
+
+// hasGoSteps reports whether a stage or a step of a Go recipe comes after a change.
+func (c *comparison) hasGoSteps() bool {
+	return slices.ContainsFunc(c.done[c.at+1:], inGo) || inGo(c.done[c.at]) && len(c.afterChanges(stepsOf(c.last, c.at))) > 0
+}
+
+// mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
+func (c *comparison) mayGetGoSteps() bool {
+	s := c.done[c.at]
+	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
+	return inGo(s) && slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated || l.Script && local })
+}
+
+// warnOfUnseenFiles says that there is no new build, unless one follows anyway.
+func (c *comparison) warnOfUnseenFiles() {
+	if len(c.last.Needs()) == 0 && slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Script }) {
+		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
+			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}
-	switch {
-	case slices.ContainsFunc(c.done[c.at+1:], inGo):
-		return true
-	case !inGo(c.done[c.at]):
-		return false
-	case len(c.afterChanges(stepsOf(c.last, c.at))) > 0:
-		return true
-	case program.OutlineOf(c.last.Context()).Hides(): // another build may reset what After has collected
-		return false
-	}
-	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
+}
+
+func (c *comparison) stepsOf(play *recipes.Play, stage int) []identity.Step {
+	return slices.DeleteFunc(stepsOf(play, stage), func(s identity.Step) bool { return c.newOnly && s.Hidden != nil })
 }
 
 func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
@@ -200,7 +217,7 @@ func (c *comparison) difference() (d difference, err error) {
 	ran, current, later := identity.Values{}, identity.Values{}, identity.Values{}
 	appended := identity.Values{} // the later stages that follow all of those that have run
 	for i, s := range play.Stages {
-		steps := stepsOf(play, i)
+		steps := c.stepsOf(play, i)
 		if unseen[s.Name] == 0 {
 			later.Add(steps, c.run.started)
 			if lacking == 0 {

@@ -2,13 +2,16 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -24,18 +27,22 @@ type setters struct {
 
 	accepted identity.Values // that the play has had without such calls
 	expected identity.Values // of its stages that have run, or are about to
+
+	unbuildable bool // since a change of the control node
 }
 
 func settersOf(play *recipes.Play) []*program.Setter {
 	return program.OutlineOf(play.Context()).Setters
 }
 
-// take notes the calls since the last time, and reports whether there were any.
-func (s *setters) take(all []*program.Setter) (called bool) {
+// take notes the calls since the last time, and reports whether there were any. It returns the setters that
+// cannot be called again, since they share a key and might get each other's results.
+func (s *setters) take(all []*program.Setter) (called bool, ambiguous []*program.Setter) {
 	if s.called == nil {
 		s.called, s.results = map[string]*program.Setter{}, map[string]string{}
 	}
-	count := countByKey(all)
+	count, equal := countByKey(all), map[[2]string]int{}
+	var repeatable []*program.Setter
 	for _, setter := range all {
 		r := setter.Got.Swap(nil)
 		if r == nil {
@@ -43,11 +50,23 @@ func (s *setters) take(all []*program.Setter) (called bool) {
 		}
 		called = true
 		s.called[setter.Key] = setter
-		if setter.Repeatable && count[setter.Key] == 1 { // otherwise it might get the result of another
-			s.results[setter.Key] = r.Fact()
+		if !setter.Repeatable {
+			continue
+		}
+		repeatable = append(repeatable, setter)
+		s.results[setter.Key] = r.Fact()
+		equal[[2]string{setter.Key, r.Fact()}]++
+		for key, nested := range setter.Nested.Range {
+			s.results[key.(string)] = nested.(program.Result).Fact()
 		}
 	}
-	return called
+	for _, setter := range repeatable {
+		if equal[[2]string{setter.Key, s.results[setter.Key]}] < count[setter.Key] {
+			delete(s.results, setter.Key)
+			ambiguous = append(ambiguous, setter)
+		}
+	}
+	return called, ambiguous
 }
 
 func countByKey(all []*program.Setter) map[string]int {
@@ -94,7 +113,11 @@ func (b *builder) settersBeforeStages(ctx context.Context) error {
 
 // settersAfterStage checks the running build.
 func (b *builder) settersAfterStage(ctx context.Context, changedLocally bool) error {
-	called := b.setters.take(settersOf(b.last))
+	called, ambiguous := b.setters.take(settersOf(b.last))
+	for _, s := range ambiguous {
+		b.run.events.Warn(warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; "+
+			"give its tasks different names, so that hrun can test whether that matters", s.Caller.Short(), s.Field))
+	}
 	if len(settersOf(b.last)) == 0 || b.outdated || !called && !changedLocally {
 		return nil
 	}
@@ -108,6 +131,7 @@ func (b *builder) settersAfterStage(ctx context.Context, changedLocally bool) er
 // acceptLocalFiles leaves what has changed with the control node, and any error, to [comparison].
 func (b *builder) acceptLocalFiles() {
 	play, err := b.build(b.facts)
+	b.setters.unbuildable = err != nil
 	if err != nil {
 		return
 	}
@@ -119,50 +143,62 @@ func (b *builder) checkSetters(ctx context.Context) error {
 	if len(b.setters.called) == 0 {
 		return nil
 	}
-	other := b.lastingSetterDifference(ctx, nil) // a field may outlive its build, and a list would grow with each call
-	if len(other) == 0 && len(b.setters.results) > 0 {
-		other = b.lastingSetterDifference(ctx, b.setters.results)
+	other, failure := b.lastingSetterDifference(ctx, nil) // a field may outlive its build, and a list would grow with each call
+	if len(other) == 0 && failure == nil && len(b.setters.results) > 0 {
+		other, failure = b.lastingSetterDifference(ctx, b.setters.results)
 	}
 	_, _ = b.build(b.facts) // a job keeps its last build and the facts of that
-	if len(other) == 0 || ctx.Err() != nil {
-		return nil
+	const hint = "unless a local file was edited meanwhile, add that work inside the function, or use Play.Result in a later stage"
+	switch {
+	case ctx.Err() != nil:
+	case failure != nil:
+		return fmt.Errorf("the recipe fails now that a function of After has set %s; %s: %w", b.setters.describe(), hint, failure)
+	case len(other) > 0:
+		return fmt.Errorf("%s is out of date: it is built differently now that a function of After has set %s; %s", other.Step(), b.setters.describe(), hint)
 	}
-	return fmt.Errorf("%s is out of date: it is built differently now that a function of After has set %s; "+
-		"unless a local file was edited meanwhile, add that work inside the function, or use Play.Result in a later stage",
-		other.Step(), b.setters.describe())
+	return nil
 }
 
-func (b *builder) lastingSetterDifference(ctx context.Context, results map[string]string) identity.Values {
-	other := b.setterDifference(results)
-	if len(other) == 0 {
-		return nil
+// lastingSetterDifference returns a difference or an error only if every build has it.
+func (b *builder) lastingSetterDifference(ctx context.Context, results map[string]string) (identity.Values, error) {
+	other, failure := b.setterDifference(results)
+	if len(other) == 0 && failure == nil {
+		return nil, nil
 	}
 	for range identity.Confirmations(ctx) {
-		other = other.Within(b.setterDifference(results))
-		if len(other) == 0 {
-			break
+		again, err := b.setterDifference(results)
+		other = other.Within(again)
+		if len(other) == 0 && (failure == nil || err == nil) {
+			return nil, nil
 		}
 	}
-	return other
+	return other, failure
 }
 
 // setterDifference returns what is new or gone in a build that calls the setters with the results.
-func (b *builder) setterDifference(results map[string]string) identity.Values {
+func (b *builder) setterDifference(results map[string]string) (identity.Values, error) {
 	s := &b.setters
 	known := maps.Clone(b.facts)
 	known[program.PastHost] = map[string]string{}
 	maps.Copy(known[program.PastHost], results)
 	maps.Copy(known[program.PastHost], b.facts[program.PastHost])
 	play, err := b.build(known)
-	if err != nil { // a stage may have removed a file
-		return nil
+	if errors.Is(err, fs.ErrNotExist) || err != nil && s.unbuildable { // a stage may have removed a file
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
 	}
 	count := countByKey(settersOf(play))
 	for key := range s.called {
 		if count[key] == 0 { // the recipe asks only as long as the field is empty
-			return nil
+			return nil, nil
 		}
 	}
 	gone := s.expected.Without(s.expected.FromLinesOf(b.valuesOf(play, len(play.Stages))))
-	return b.valuesOf(play, len(b.done)).Without(s.accepted).With(gone)
+	end := len(b.done)
+	if len(b.last.Needs()) == 0 { // no later build will add the stages that are new
+		end = len(play.Stages)
+	}
+	return b.valuesOf(play, end).Without(s.accepted).With(gone), nil
 }
