@@ -23,11 +23,15 @@ type sourceFile struct {
 
 func (p *Play) sourceFile(file string) sourceFile {
 	return program.PerBuild(p.Context(), file, func() sourceFile {
-		dir := program.SourceDir(p.Context(), p.Inventory, file)
-		source, _ := os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
-		f := captured.Parse(source, func() [][]byte { return siblingsOf(dir, filepath.Base(file)) })
+		f := captured.Parse(p.readSource(file))
 		return sourceFile{f, f.Reads(), f.Functions()}
 	})
+}
+
+func (p *Play) readSource(file string) (source []byte, siblings func() [][]byte) {
+	dir := program.SourceDir(p.Context(), p.Inventory, file)
+	source, _ = os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
+	return source, func() [][]byte { return siblingsOf(dir, filepath.Base(file)) }
 }
 
 // afterFunction is a function of [Host.After], and the call that has given it what it sets.
@@ -92,9 +96,9 @@ func (h *Host) checkCaptured(b *branch) {
 	switch {
 	case certain && (!read.HasDefault || !compared):
 		h.AddError(fmt.Errorf("%s: line %d reads %s before this function of After has set it; %s", b.caller.Short(), read.Line, read.Name, afterHint))
-	case !compared && fn.Late.Name != "", !callable && fn.Field != "":
+	case !compared && fn.Late != "", !callable && fn.LateField != "":
 		h.play.Warn("%s", warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; if a task needs the new value, %s",
-			fn.caller.Short(), cmp.Or(fn.Late.Name, fn.Field), afterHint))
+			fn.caller.Short(), cmp.Or(fn.Late, fn.LateField), afterHint))
 	}
 
 	outline := program.OutlineOf(h.play.Context())

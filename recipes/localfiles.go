@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -80,4 +81,29 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	return w.branch != nil || len(w.Notify) > 0 || slices.ContainsFunc(e.Alters, func(r effect.Resource) bool {
 		return r.Kind != effect.Path || r.Name == "" || path.Base(r.Name) == path.Base(file)
 	})
+}
+
+var listing = lazyregexp.New(`\.(Glob|ReadDir|Walk|WalkDir|Entries)\(`)
+
+// listsFiles implements [program.Outline.ListsFiles].
+func (p *Play) listsFiles() bool {
+	files := map[string]bool{}
+	for _, s := range p.Stages {
+		for _, h := range s.Hosts[:min(len(s.Hosts), 1)] {
+			for _, w := range h.Work {
+				file, _ := w.caller.Position()
+				files[file] = w.caller != 0
+			}
+		}
+	}
+	for file, known := range files {
+		if !known {
+			continue
+		}
+		source, siblings := p.readSource(file)
+		if slices.ContainsFunc(append(siblings(), source), listing().Match) {
+			return true
+		}
+	}
+	return false
 }

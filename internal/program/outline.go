@@ -15,6 +15,8 @@ type Outline struct {
 
 	Hides func() bool // reports whether a step has [identity.Step.Hidden]
 
+	ListsFiles func() bool // reports whether the source of its steps seems to list a local directory
+
 	Repeats bool // it has a step with [Step.Repeat]
 
 	MayReset bool // another build may reset what a function of After has collected
@@ -26,7 +28,8 @@ type Outline struct {
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
-		return &Outline{Steps: func(int) []identity.Step { return nil }, Hides: func() bool { return false }}
+		no := func() bool { return false }
+		return &Outline{Steps: func(int) []identity.Step { return nil }, Hides: no, ListsFiles: no}
 	})
 }
 

@@ -20,6 +20,9 @@ func (b *body) readCallee(call *ast.CallExpr) {
 	}
 	followed := b.follow(call, outer)
 	if followed {
+		for _, e := range call.Args {
+			b.lent[withoutAddress(e)] = true
+		}
 		return
 	}
 	b.callsBack = b.callsBack || outer[rootOf(call.Fun)] != ""
@@ -52,7 +55,7 @@ func (b *body) follow(call *ast.CallExpr, outer map[string]string) bool {
 			case !own[root] && root != "" && root != "_":
 				b.targets = append(b.targets, target{p, w.addsUp, true})
 			case inner[root] != "" && (p.inside || p.holder != "" && pointers[root]):
-				b.noteLocal(inner[root], false)
+				b.noteLocal(local{name: inner[root]})
 				b.targets = append(b.targets, target{p.renamed(root, inner[root]), w.addsUp, inner[root] == b.recipe})
 			}
 		}
@@ -70,12 +73,19 @@ func parametersOf(callee *ast.FuncDecl, call *ast.CallExpr, outer map[string]str
 	inner, pointers = map[string]string{}, map[string]bool{}
 	for _, field := range fields {
 		for i, name := range field.Names[:min(len(field.Names), len(values))] {
-			inner[name.Name] = outer[rootOf(values[i])]
+			inner[name.Name] = outer[rootOf(withoutAddress(values[i]))]
 			_, pointers[name.Name] = field.Type.(*ast.StarExpr)
 		}
 		values = values[min(max(len(field.Names), 1), len(values)):]
 	}
 	return inner, pointers
+}
+
+func withoutAddress(e ast.Expr) ast.Expr {
+	if address, ok := e.(*ast.UnaryExpr); ok && address.Op == token.AND {
+		return address.X
+	}
+	return e
 }
 
 func (p place) renamed(from, to string) place {

@@ -30,36 +30,42 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 	if helper.callsBack {
 		b.readCallbacks(given, helper)
 	}
-	callsProgram := fn.body != nil && helper.callsBack && len(b.parts) == 0
-	if helper.passesOn || helper.callsBack || slices.ContainsFunc(helper.targets, func(t target) bool { return t.inside }) {
+	if helper.passesOn || slices.ContainsFunc(helper.targets, func(t target) bool { return t.inside }) {
 		for _, e := range given.addresses {
 			b.set(e, false)
 		}
 	}
 	build, run := f.usesFor(slices.Concat(b.targets, helper.targets))
-	fn.Lasts = fn.Lasts && len(build.assigns) == 0
 	b.fill(given.values, helper.targets, build)
-	if len(b.targets)+len(b.locals) == 0 {
-		return fn
-	}
-	resets := fn.reset || f.resets(b.build, build) || slices.ContainsFunc(slices.Concat(b.targets, helper.targets), build.resets)
-	outer := b.function(build, run, resets)
-	if resets { // a guess must not cost the program its results
-		outer.Late.Name = cmp.Or(outer.Late.Name, outer.Field)
-		outer.Field = ""
-	}
-	if outer.Field == "" && outer.Late.Name == "" {
-		return fn
-	}
-	fresh := len(b.targets) <= len(b.locals) && b.localThatIsRead(false) != "" // each build gives the helper new values
-	fn.Effects = Effects{
-		Collects: fn.Collects || outer.Collects, Field: outer.Field,
-		Once: outer.Once || fn.Once && !fresh || callsProgram, OnceIn: outer.OnceIn,
-	}
-	fn.Late = outer.Late
-	fn.reset = resets
+	outer := b.function(build, run, false)
+	fn.Lasts = fn.Lasts && !build.altersAny()
+	fn.Collects = fn.Collects || len(b.parts) > 0 && outer.Collects
 	fn.Idle = fn.Idle && outer.Idle
+	fn.None = fn.None && outer.None
+	fn.reset = fn.reset || len(build.calls) > 0 || f.resets(b.build, build) || slices.ContainsFunc(slices.Concat(b.targets, helper.targets), build.resets)
+	late := cmp.Or(outer.Late, outer.LateField)
+	switch {
+	case late == "":
+	case fn.reset || outer.Field == "" || b.repeats(fn): // a guess must not cost the program its results
+		fn.Late = late
+	default:
+		fn.Effects = Effects{Collects: fn.Collects || outer.Collects, Field: outer.Field, Once: outer.Once, OnceIn: outer.OnceIn}
+		fn.Late, fn.LateField = outer.Late, outer.LateField
+	}
 	return fn
+}
+
+// repeats reports whether another call of the helper may reach the program, or add to something that it keeps.
+func (b *body) repeats(helper Function) bool {
+	if b.callsBack || helper.body == nil {
+		return b.callsBack
+	}
+	fresh := len(b.targets) <= len(b.locals) // each build gives it new values
+	addsToKept := func(t target) bool {
+		given := t.holder == "" && t.inside || slices.ContainsFunc(b.targets, func(own target) bool { return own.name == t.name })
+		return t.addsUp && !(fresh && given)
+	}
+	return helper.body.callsBack && len(b.parts) == 0 || slices.ContainsFunc(helper.body.targets, addsToKept)
 }
 
 // callAt returns the outermost call whose arguments begin on a line, or nil, and the path to it.
@@ -142,9 +148,12 @@ func (b *body) readCallbacks(given arguments, helper *body) {
 		}
 	}
 	for _, e := range given.values {
-		if closureOf(e, b.declaration) == nil {
+		if !b.declared[nameOf(e)] && b.file.declarationOf(e) != nil {
 			b.readCallee(&ast.CallExpr{Fun: e})
 		}
+	}
+	if len(b.parts) == 0 && len(b.call.Args) > 0 && helper.file != nil { // a callback usually comes last
+		b.noteMethod(b.call.Args[len(b.call.Args)-1])
 	}
 }
 
@@ -179,9 +188,6 @@ func (b *body) isContainer(value ast.Expr) bool {
 
 // isStruct reports whether a value is a literal of a named type, or the address of one.
 func isStruct(e ast.Expr) bool {
-	if address, ok := e.(*ast.UnaryExpr); ok {
-		e = address.X
-	}
-	literal, ok := e.(*ast.CompositeLit)
+	literal, ok := withoutAddress(e).(*ast.CompositeLit)
 	return ok && nameOf(literal.Type) != ""
 }

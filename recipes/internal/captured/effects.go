@@ -31,8 +31,9 @@ type Effects struct {
 type Function struct {
 	Effects
 
-	// Late is where the build goes on to read a local variable that the function may alter. It may be zero.
-	Late Read
+	// These name a local variable and a field that it alters, and whose values the build goes on to use. They
+	// may be empty. Unlike a local variable, a field may have its value in a later build.
+	Late, LateField string
 
 	Idle bool // it adds no work
 
@@ -96,8 +97,10 @@ func (f *File) resets(recipe ast.Node, build uses) bool {
 func (u uses) resets(t target) bool { return u.assigns[t.name] || u.assigns[t.holder] }
 
 func (b *body) function(build, run uses, resets bool) Function {
-	fn := Function{Effects: b.effects(build, run), Late: b.lateRead(), Idle: !b.usesHost, body: b, reset: resets}
-	fn.Lasts = fn.None && !b.callsBack || len(build.assigns) == 0
+	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost, body: b, reset: resets}
+	fn.Late = cmp.Or(b.lateLocal(), b.lateReceiver())
+	fn.LateField = b.lateField()
+	fn.Lasts = fn.None && !b.callsBack || !build.altersAny()
 	if !resets { // to compare a local variable takes another build
 		fn.Field = cmp.Or(fn.Field, b.localThatIsRead(len(build.assigns) > 0))
 	}
@@ -120,7 +123,9 @@ type body struct {
 
 	targets   []target
 	locals    []local
-	setsLocal bool // a variable of the build
+	receivers []place           // of unknown methods
+	lent      map[ast.Expr]bool // a known function gets their addresses
+	setsLocal bool              // a variable of the build
 	usesHost  bool
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
@@ -138,8 +143,9 @@ func (f *File) newBody(call *ast.CallExpr, around []ast.Node) *body {
 	b := &body{file: f, call: call, parts: map[ast.Node]bool{}, declaration: around[1], build: buildAround(around), own: map[string]bool{}}
 	b.aroundBuild = slices.Clone(around[:slices.Index(around, b.build)])
 	b.ofBuild = declaredIn(b.build)
+	b.lent = map[ast.Expr]bool{}
 	b.declared = declaredIn(b.declaration)
-	b.hosts = hostsIn(b.declaration)
+	b.hosts = parametersIn(b.declaration, "Host")
 	b.recipe, b.recipeType = recipeOf(b.declaration)
 	return b
 }
@@ -152,7 +158,7 @@ func (b *body) read(f *ast.FuncLit) {
 	outer := b.own
 	defer func() { b.own = outer }()
 	b.own = declaredIn(f)
-	b.hosts = append(b.hosts, hostsIn(f)...)
+	b.hosts = append(b.hosts, parametersIn(f, "Host")...)
 	b.usesHost = b.usesHost || usesAny(f.Body, b.hosts)
 	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {
@@ -163,7 +169,7 @@ func (b *body) read(f *ast.FuncLit) {
 		case *ast.ExprStmt:
 			b.acts = b.acts || !usesAny(n, b.hosts)
 			if call, ok := n.X.(*ast.CallExpr); ok && !usesAny(n, b.hosts) {
-				b.noteReceiver(call)
+				b.noteStatement(call)
 			}
 		case *ast.CallExpr:
 			local, plain := n.Fun.(*ast.Ident)
@@ -189,7 +195,7 @@ func (b *body) usesOwn(code ast.Node) bool { return usesAny(code, slices.Collect
 func (b *body) set(e ast.Expr, addsUp bool) {
 	root := rootOf(e)
 	_, plain := e.(*ast.Ident)
-	b.noteLocal(root, plain)
+	b.noteLocal(local{root, plain, b.lent[e]})
 	switch {
 	case root == "" || root == "_" || b.own[root]:
 	case plain && b.ofBuild[root]:
@@ -255,10 +261,10 @@ func recipeOf(declaration ast.Node) (name, typeName string) {
 	return receiver.Names[0].Name, nameOf(receiver.Type)
 }
 
-// hostsIn returns the names of the parameters that are hosts.
-func hostsIn(code ast.Node) (names []string) {
+// parametersIn returns the names of the parameters that have one of the types.
+func parametersIn(code ast.Node, types ...string) (names []string) {
 	for n := range ast.Preorder(code) {
-		if f, ok := n.(*ast.Field); ok && nameOf(f.Type) == "Host" && len(f.Names) > 0 {
+		if f, ok := n.(*ast.Field); ok && slices.Contains(types, nameOf(f.Type)) && len(f.Names) > 0 {
 			names = append(names, f.Names[0].Name)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"slices"
+	"strings"
 )
 
 // local is a variable of the build that a function of After may alter. Each build has its own, so the
@@ -11,11 +12,12 @@ import (
 type local struct {
 	name  string
 	whole bool // the function assigns it; otherwise it alters a part, or calls a method
+	guess bool // it only calls a method, or gives the address to a known function
 }
 
-func (b *body) noteLocal(name string, whole bool) {
-	if b.ofBuild[name] && !b.own[name] && name != "_" {
-		b.locals = append(b.locals, local{name, whole})
+func (b *body) noteLocal(l local) {
+	if b.ofBuild[l.name] && !b.own[l.name] && l.name != "_" {
+		b.locals = append(b.locals, l)
 	}
 }
 
@@ -23,7 +25,28 @@ func (b *body) noteLocal(name string, whole bool) {
 func (b *body) noteReceiver(call *ast.CallExpr) {
 	name := rootOf(call.Fun)
 	if isNew(valuesOf(name, b.build)) {
-		b.noteLocal(name, false)
+		b.noteLocal(local{name: name, guess: true})
+	}
+}
+
+// noteStatement takes a call that is only made for its effect.
+func (b *body) noteStatement(call *ast.CallExpr) {
+	b.noteReceiver(call)
+	b.noteMethod(call.Fun)
+	if strings.HasPrefix(nameOf(call.Fun), "Fprint") && len(call.Args) > 0 {
+		b.noteLocal(local{name: rootOf(call.Args[0])})
+	}
+}
+
+// noteMethod adds the receiver of a method, if it is from outside the function and the method's source is not known.
+func (b *body) noteMethod(e ast.Expr) {
+	method, ok := e.(*ast.SelectorExpr)
+	if !ok || !b.declared[rootOf(e)] || b.own[rootOf(e)] || b.file.declarationOf(e) != nil {
+		return
+	}
+	p := placeOf(method.X)
+	if p.holder != "" || p.name != receiverOf(b.declaration) && !slices.Contains(buildersIn(b.declaration), p.name) {
+		b.receivers = append(b.receivers, p)
 	}
 }
 
@@ -35,35 +58,15 @@ func (b *body) localThatIsRead(buildKeeps bool) string {
 	}
 	for _, l := range b.locals {
 		isOwn := l.whole || !buildKeeps && isNew(valuesOf(l.name, b.build))
-		if isOwn && len(b.readsOf(l.name)) > 0 {
+		if isOwn && b.buildReads(l.name) {
 			return l.name
 		}
 	}
 	return ""
 }
 
-// lateRead returns a read that follows the call, or zero. Errors are often kept in one variable for all purposes.
-func (b *body) lateRead() Read {
-	for _, l := range b.locals {
-		if l.name == "err" || !l.whole && !isNew(valuesOf(l.name, b.build)) {
-			continue
-		}
-		for _, r := range b.readsOf(l.name) {
-			if r.inBuild && r.at > b.call.End() {
-				return Read{Name: l.name, Line: b.file.lineOf(r.at)}
-			}
-		}
-	}
-	return Read{}
-}
-
-type reading struct {
-	at      token.Pos
-	inBuild bool // not in a function that may run later, nor just to keep the value for the program
-}
-
-// readsOf returns where the build uses a name outside the functions of After, other than to set it.
-func (b *body) readsOf(name string) (all []reading) {
+// buildReads reports whether the build uses a name outside the functions of After, other than to set it.
+func (b *body) buildReads(name string) (found bool) {
 	ast.PreorderStack(b.build, b.aroundBuild, func(n ast.Node, around []ast.Node) bool {
 		if b.parts[n] {
 			return false
@@ -72,17 +75,14 @@ func (b *body) readsOf(name string) (all []reading) {
 		if !ok || id.Name != name {
 			return true
 		}
-		after, scope := timeOf(around)
+		after, _ := timeOf(around)
 		parent := around[len(around)-1]
 		_, returned := around[len(around)-2].(*ast.ReturnStmt)
 		_, address := parent.(*ast.UnaryExpr)
-		_, kept := parent.(*ast.AssignStmt)
-		if !after.IsValid() && (isRead(id, parent) || returned && address) {
-			all = append(all, reading{id.Pos(), builds(scope) && !kept && !address})
-		}
+		found = found || !after.IsValid() && (isRead(id, parent) || returned && address)
 		return true
 	})
-	return all
+	return found
 }
 
 func isRead(id *ast.Ident, parent ast.Node) bool {

@@ -3,6 +3,7 @@ package captured
 import (
 	"go/ast"
 	"go/token"
+	"path"
 	"slices"
 	"strings"
 )
@@ -36,7 +37,11 @@ type uses struct {
 	reads    map[place]bool  // each also without its holder
 	rendered map[string]bool // the names that a template or an encoder gets
 	assigns  map[string]bool // the names of those that may outlive the function
+	calls    map[string]bool // the same, for those whose methods are called without a host or the play
 }
+
+// altersAny reports whether another build may change something that the program keeps.
+func (u uses) altersAny() bool { return len(u.assigns)+len(u.calls) > 0 }
 
 func (u uses) mayRead(p place) bool {
 	return u.reads[p.anyHolder()] || p.holder != "" && u.rendered[p.holder] && token.IsExported(p.name)
@@ -44,7 +49,7 @@ func (u uses) mayRead(p place) bool {
 
 // usesOf returns the uses by the functions that are selected. The argument is nil for a literal in a call of After.
 func usesOf(files []*ast.File, selected func(*ast.FuncType) bool) uses {
-	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}}
+	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	called := map[string]bool{}
 	var pending []declaration // that count once they are called
 	for _, file := range files {
@@ -108,11 +113,35 @@ func (u uses) note(n ast.Node, around []ast.Node) bool {
 			u.assigns[placeOf(n.Args[0]).name] = true
 			return false
 		}
+		u.noteMethod(n, around)
 		return name != "Debug" // it changes no host
 	case *ast.Ident, *ast.SelectorExpr, *ast.StarExpr, *ast.IndexExpr:
 		u.notePlace(n.(ast.Expr), around)
 	}
 	return true
+}
+
+// noteMethod takes a call such as r.report.Reset(), or reset(r.report) as a statement.
+func (u uses) noteMethod(call *ast.CallExpr, around []ast.Node) {
+	var operands []ast.Expr
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && placeOf(method.X) != (place{name: receiverOf(around[1])}) { // its own methods are read
+		operands = append(operands, method.X)
+	}
+	if _, isStatement := around[len(around)-1].(*ast.ExprStmt); isStatement {
+		operands = append(operands, call.Args...)
+	}
+	for _, e := range operands {
+		e = withoutAddress(e)
+		if outlives(e, around) && !imports(around[0], rootOf(e)) && !usesAny(call, buildersIn(around[1])) {
+			u.calls[placeOf(e).name] = true
+		}
+	}
+}
+
+func imports(file ast.Node, name string) bool {
+	return slices.ContainsFunc(file.(*ast.File).Imports, func(i *ast.ImportSpec) bool {
+		return i.Name != nil && i.Name.Name == name || path.Base(strings.Trim(i.Path.Value, `"`)) == name
+	})
 }
 
 func (u uses) notePlace(e ast.Expr, around []ast.Node) {

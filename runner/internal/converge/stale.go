@@ -25,7 +25,8 @@ type localOrigins struct {
 
 	// See staletree.go.
 	started time.Time
-	trees   map[*localfile.Tree]localfile.Listing
+	trees   map[*localfile.Tree]localfile.Listing // as the run has found them
+	latest  listings
 }
 
 func localOrigin(t tasks.Task) localfile.Origin {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/localfile"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -81,7 +82,7 @@ func (f *Fleet) staleTreeError(task tasks.Task) error {
 	}
 	for _, t := range f.earlyTrees(task) {
 		found, known := f.origins.trees[t.Tree]
-		now := t.List()
+		now := f.origins.latest.of(t.Tree, f.local.count.Load())
 		for _, name := range t.outdated(now) {
 			if !known || !found.Agrees(now, name) {
 				return &tasks.FinalError{Err: fmt.Errorf("the task is out of date: %s has changed since the program read it; "+
@@ -90,4 +91,24 @@ func (f *Fleet) staleTreeError(task tasks.Task) error {
 		}
 	}
 	return nil
+}
+
+// listings reads a directory only once after each change of the control node, however many hosts ask.
+type listings struct {
+	mu      sync.Mutex
+	changes int64
+	byTree  map[*localfile.Tree]localfile.Listing
+}
+
+func (l *listings) of(t *localfile.Tree, changes int64) localfile.Listing {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if changes > l.changes {
+		l.changes = changes
+		clear(l.byTree)
+	}
+	if l.byTree[t] == nil {
+		set(&l.byTree, t, t.List())
+	}
+	return l.byTree[t]
 }

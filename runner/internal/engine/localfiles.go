@@ -164,13 +164,15 @@ func (c *comparison) hasGoSteps() bool {
 // mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
 func (c *comparison) mayGetGoSteps() bool {
 	s := c.done[c.at]
+	outline := program.OutlineOf(c.last.Context())
+	forOthers := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
 	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
-	return inGo(s) && slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated || l.Script && local })
+	return inGo(s) && (forOthers && !outline.MayReset || (forOthers || local) && outline.ListsFiles())
 }
 
 // warnOfUnseenFiles says that there is no new build, unless one follows anyway.
 func (c *comparison) warnOfUnseenFiles() {
-	if len(c.last.Needs()) == 0 && slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Script }) {
+	if len(c.last.Needs()) == 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
 			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}

@@ -1,33 +1,12 @@
-package engine_test
+package captured_test
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 )
-
-func use(p *recipes.Play, value any) {
-	stage(p, "second", func(h *recipes.Host) { h.Do(script("use", fmt.Sprint(value))) })
-}
-
-// simulate applies a recipe whose script "read" prints "abc".
-func simulate(t *testing.T, r recipe, refusal string) (warnings string) {
-	synctest.Test(t, func(t *testing.T) {
-		l := newLab(t, func(p *recipes.Play) {
-			time.Sleep(time.Second) // fewer builds then confirm a difference
-			r(p)
-			warnings = strings.Join(p.Warnings, "\n")
-		})
-		l.world.Outputs("a", "command read", "abc")
-		l.expect(refusal)
-	})
-	return warnings
-}
 
 type release struct{ name string }
 
@@ -143,28 +122,11 @@ func TestValueThatAfterSetsIndirectly(t *testing.T) {
 			use(p, "")
 		},
 	} {
-		t.Run(name, func(t *testing.T) { simulate(t, r, setLate) })
-	}
-}
-
-func TestHelpersCollectOnceForTheProgram(t *testing.T) {
-	var kept struct{ calls, list, fresh []string }
-	report := func(output string) { kept.calls = append(kept.calls, output) }
-	warnings := simulate(t, func(p *recipes.Play) {
-		kept.fresh = nil
-		var later string
-		stage(p, "first", func(h *recipes.Host) {
-			withOutput(h, report)
-			appendTo(h, &kept.list)
-			appendTo(h, &kept.fresh)
-			readInto(h, &later)
-			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
-				h.Do(script("use", later))
-				return nil
-			})
+		t.Run(name, func(t *testing.T) {
+			refusal, warnings := simulate(t, r)
+			if !strings.Contains(refusal, "a function of After has set") {
+				t.Errorf("refusal: %q; warnings: %q", refusal, warnings)
+			}
 		})
-	}, "")
-	if fmt.Sprint(kept) != "{[abc] [abc] [abc]}" || warnings != "" {
-		t.Errorf("collected %q, with the warnings %q", kept, warnings)
 	}
 }
