@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/definition"
+	"github.com/hrun-dev/hrun/runner/internal/oldplan"
 	"github.com/hrun-dev/hrun/runner/internal/rename"
 	"github.com/hrun-dev/hrun/runner/internal/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -68,6 +69,8 @@ func (j *Job) replay(ctx context.Context, made plan.Plan) (err error) {
 func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sources []pin.Source) checked {
 	var stale plan.StaleError
 	var in *pin.Inputs
+	var added []plan.Task
+	s.tasks, added = oldplan.SplitAdded(made.Tasks, s.tasks)
 	made.Tasks = rename.Positions(made.Tasks, s.tasks)
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, s.tasks, key)
@@ -77,7 +80,7 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 			return s
 		}
 		if made.Pins.Inputs != nil {
-			in = j.inputs(ctx, made.Tasks, sources, s.guard)
+			in = j.inputs(ctx, slices.Concat(made.Tasks, added), sources, s.guard)
 			stale.Inputs = j.compareInputs(made, in, key)
 		}
 		lines, hidden := j.arguments.changes(made.Tasks, s.tasks, key, j.book.Applied().Moved)
