@@ -10,19 +10,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// printActual prints the lines for [actual.add], given $corosync_log. It leaves out whatever
-// changes by itself, such as whether there is quorum.
-const printActual sh.Script = `read -r pid <` + pidPath + `
+// findLog sets $pid, and $log to "open", "closed" or nothing, given $corosync_log.
+const findLog sh.Script = `read -r pid <` + pidPath + `
 set +f
 log=
 for file in "/proc/$pid"/fd/*; do
 	if [ "$file" -ef "$corosync_log" ]; then log=open; elif [ -e "$file" ]; then log=${log:-closed}; fi
 done
-echo "actual log $log"
-{ QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"; exec timeout 10 corosync-quorumtool -s -i; } | awk -v net="/proc/$pid/net/" '
+`
+
+// reopenLog fails unless corosync then has its log open. The first command opens one that was moved
+// away. Any change of a logging key opens one that corosync has failed to open, without a reload on
+// all nodes. Turning to_logfile off and on would leave it closed.
+const reopenLog = `timeout 10 corosync-cfgtool -L || :
+for value in on off; do timeout 10 corosync-cmapctl -s logging.fileline str $value || exit; done
+` + findLog + `if [ "$log" = closed ]; then
+	printf 'corosync cannot open its log %s, and may not start again: make it writable, or set another corosync.log_file\n' "$corosync_log" >&2
+	exit 1
+fi`
+
+// printActual prints the lines for [actual.add], given $corosync_log and $corosync_cmap. It leaves
+// out whatever changes by itself, such as whether there is quorum.
+const printActual = findLog + `echo "actual log $log"
+{ printf '%s\n' "$corosync_cmap"; QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"; exec timeout 10 corosync-quorumtool -s -i; } | awk -v net="/proc/$pid/net/" '
 function sockets(table) {
-	while ((getline <table) > 0) if (("socket:[" $10 "]") in own && $3 ~ /:0000$/) print "actual udp", $2
+	while ((getline <table) > 0) {
+		if (("socket:[" $10 "]") in own) { if ($3 ~ /:0000$/) print "actual udp", $2 }
+		else if (substr($2, length($2) - 3) in ports) print "actual foreign", $2
+	}
 }
+$1 ~ /mcastport$/ { ports[sprintf("%04X", $NF)] = 1 }
 $NF ~ /^socket:/ { own[$NF] = 1 }
 /^Node ID:/ { id = $3 }
 $1 == "Flags:" { gsub(/Flags:|Quorate|Qdevice/, ""); $1 = $1; print "actual node", id, $0 }
@@ -37,6 +54,7 @@ type actual struct {
 	id        string   // of this node; empty if votequorum does not answer
 	flags     []string // of votequorum
 	sockets   []string // unconnected ones, as in /proc/net/udp
+	foreign   []string // those of other programs that have the port of a link
 	logClosed bool
 }
 
@@ -48,6 +66,8 @@ func (a *actual) add(line string) {
 		a.logClosed = f[1] == "closed"
 	case f[0] == "node":
 		a.id, a.flags = f[1], f[2:]
+	case f[0] == "foreign":
+		a.foreign = append(a.foreign, f[1])
 	case f[0] == "udp":
 		a.sockets = append(a.sockets, f[1])
 	}
@@ -56,7 +76,6 @@ func (a *actual) add(line string) {
 const (
 	logSetting  = "logging.logfile"
 	portSetting = "totem.interface.mcastport"
-	notOpen     = "not open"
 )
 
 // correct replaces the values of cmap that are not in use, and names those that it cannot check.
@@ -64,9 +83,6 @@ const (
 func (a actual) correct(shown configuration) (unknown string) {
 	if !a.reloaded {
 		return ""
-	}
-	if a.logClosed && shown.settings["logging.to_logfile"] == "yes" {
-		shown.settings[logSetting] = notOpen
 	}
 	if a.id == "" {
 		return "its ports and wait_for_all, because corosync-quorumtool does not answer"
@@ -107,7 +123,7 @@ func (a actual) correctPorts(shown configuration) (unknown string) {
 	used := slices.Clone(ports)
 	for i, port := range ports {
 		address, err := netip.ParseAddr(shown.node(a.id)["ring"+links[i]+"_addr"])
-		bound := a.ports(address)
+		bound := portsOf(address, a.sockets)
 		switch {
 		case err != nil || len(a.sockets) == 0:
 			unknown = "its ports, because no UDP socket of a link was found"
@@ -123,14 +139,31 @@ func (a actual) correctPorts(shown configuration) (unknown string) {
 	return unknown
 }
 
-// ports returns those of an address. The kernel prints each of its words in the host's byte order.
-func (a actual) ports(address netip.Addr) (ports []string) {
+// takenPort returns the address and port of a link if another program holds them in place of corosync.
+func (a actual) takenPort(want configuration) string {
+	ports := strings.Fields(want.settings[portSetting])
+	for link, port := range ports {
+		address, err := netip.ParseAddr(want.node(a.id)["ring"+strconv.Itoa(link)+"_addr"])
+		if err != nil || slices.Contains(portsOf(address, a.sockets), port) {
+			continue
+		}
+		for _, bound := range []netip.Addr{address, netip.IPv4Unspecified(), netip.IPv6Unspecified()} {
+			if slices.Contains(portsOf(bound, a.foreign), port) {
+				return "UDP port " + port + " of " + address.String()
+			}
+		}
+	}
+	return ""
+}
+
+// portsOf returns those of an address. The kernel prints each of its words in the host's byte order.
+func portsOf(address netip.Addr, sockets []string) (ports []string) {
 	big, little := address.AsSlice(), address.AsSlice()
 	for word := range slices.Chunk(little, 4) {
 		slices.Reverse(word)
 	}
 	for _, raw := range [][]byte{little, big} {
-		for _, socket := range a.sockets {
+		for _, socket := range sockets {
 			digits, found := strings.CutPrefix(strings.ToLower(socket), hex.EncodeToString(raw)+":")
 			port, err := strconv.ParseUint(digits, 16, 16)
 			if found && err == nil {

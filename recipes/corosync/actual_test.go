@@ -12,15 +12,15 @@ func TestOnlyWhatCorosyncItselfUsesIsPrinted(t *testing.T) {
 	const process = `cd "$ROOT" && mkdir -p 1/fd 1/net && echo 1 >pid && : >log && : >old && ln -s ../../log 1/fd/3 || exit
 for n in 71 72 73; do ln -s "socket:[$n]" 1/fd/$n; done
 rows() { printf '  12: %s 00000000:%s 07 0:0 0:0 0 0 0 %s 2 0 0\n' "$@"; }
-rows 0100000A:151D 0000 71 0100000A:9C40 0035 72 0100000A:007B 0000 7 >1/net/udp
+rows 0100000A:151D 0000 71 0100000A:9C40 0035 72 0100000A:007B 0000 7 00000000:151E 0000 8 >1/net/udp
 rows 000000FD000000000000000001000000:151E 0000 73 >1/net/udp6`
-	const rest = "\nactual node 2 2Node WaitForAll\nactual udp 0100000A:151D\nactual udp 000000FD000000000000000001000000:151E\n"
+	const rest = "\nactual node 2 2Node WaitForAll\nactual udp 0100000A:151D\nactual foreign 00000000:151E\nactual udp 000000FD000000000000000001000000:151E\n"
 	script := sh.Script(strings.NewReplacer("/proc/", "./", pidPath, "pid").Replace(string(printActual)))
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, map[string]string{"corosync-quorumtool": `printf 'Node ID:   2\nFlags:   2Node Quorate WaitForAll \n'`})
 		h.Run(process)
 		for log, state := range map[string]string{"log": "open", "old": "closed", "missing": "closed"} {
-			r := h.Run(`cd "$ROOT"; corosync_log=` + sh.Word(log) + "\n" + script)
+			r := h.Run(`cd "$ROOT"; corosync_cmap='totem.interface.1.mcastport (u16) = 5406' corosync_log=` + sh.Word(log) + "\n" + script)
 			if r.Stdout != "actual log "+state+rest {
 				t.Errorf("%s, %s: %+v", kind, log, r)
 			}
@@ -75,6 +75,33 @@ func TestWaitForAllIsTakenFromTheFlags(t *testing.T) {
 		actual{flags: strings.Fields(c.flags)}.correctQuorum(settings)
 		if len(settings) != 1 || settings["quorum.wait_for_all"] != c.want {
 			t.Errorf("%+v: got %v", c, settings)
+		}
+	}
+}
+
+func TestLogThatStaysClosedIsAFailure(t *testing.T) {
+	script := sh.Script(strings.NewReplacer("/proc/", "./", pidPath, "pid").Replace(string(reopenLog)))
+	for _, kind := range taskstest.Kinds() {
+		for cmapctl, status := range map[string]int{":": 1, "ln -sf ../../log 1/fd/4": 0} {
+			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cfgtool": "exit 1", "corosync-cmapctl": cmapctl})
+			r := h.Run(`cd "$ROOT" && mkdir -p 1/fd && echo 1 >pid && touch log 1/fd/3 || exit 9; corosync_log=log; ` + script)
+			if r.Status != status {
+				t.Errorf("%s, %s: %+v", kind, cmapctl, r)
+			}
+		}
+	}
+}
+
+func TestFileThatHrunHasNotWrittenWarns(t *testing.T) {
+	probe := sh.Script(strings.NewReplacer(confPath, "conf", pidPath, "pid").Replace(string(current{}.Probe())))
+	for _, kind := range taskstest.Kinds() {
+		for files, warns := range map[sh.Script]bool{"echo 1 | tee pid >conf": true, "echo 1 >conf": false, "echo '# Written by hrun' | tee pid >conf": false} {
+			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cmapctl": "exit 1"})
+			r := h.Run(`cd "$ROOT" || exit; ` + files + "\n" + probe)
+			change, err := current{Kind: startup}.Plan(r.Stdout)
+			if r.Status != 0 || err != nil || !change.Empty() || (change.Warning != "") != warns {
+				t.Errorf("%s, %s: %+v, %+v, %v", kind, files, r, change, err)
+			}
 		}
 	}
 }

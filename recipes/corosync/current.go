@@ -43,7 +43,8 @@ func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
 // Plan has a step for each difference.
 func (c current) Plan(got string) (change tasks.Change, err error) {
 	d := parseDaemon(got)
-	k, steps := d.behind(parse(c.Body))
+	want := parse(c.Body)
+	k, steps := d.behind(want)
 	switch {
 	case k == c.Kind:
 		change = tasks.Change{Steps: steps, Warning: warning.CorosyncChange.Label(c.Warning)}
@@ -52,8 +53,27 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 	case c.Kind == startup && d.unchecked != "" && k != transport && !slices.Contains(d.pending, RestartEverywhere):
 		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded, and hrun cannot check " + d.unchecked +
 			". If such a setting has changed, restart corosync on all nodes at once, in maintenance mode")
+	case c.Kind == startup && d.foreignFile:
+		change.Warning = warning.UncheckedDaemon.Label("hrun has not written " + confPath + ", and cannot tell what corosync has loaded. Once it has replaced the file, apply again")
+	}
+	log := d.closedLog(want)
+	if c.Kind == tuning && log != "" {
+		step := loaded.Setting(logSetting, "not open", "open")
+		step.Do = sh.Subshell("corosync_log=" + sh.Word(log) + "\n" + reopenLog)
+		change.Add(step)
 	}
 	return change, nil
+}
+
+// closedLog returns the path of the log if corosync does not have it open, and is to keep it.
+// A pending reload does not count, since that succeeds without the log.
+func (d daemon) closedLog(want configuration) string {
+	has, wants := d.running.settings[logSetting], want.settings[logSetting]
+	stays := has == wants || has == rpmLog && wants == debianLog
+	if d.inUse.logClosed && stays && d.running.settings["logging.to_logfile"] == "yes" {
+		return has
+	}
+	return ""
 }
 
 const unknownKeyWarning = keyPath + " was touched or replaced after corosync started, and hrun cannot tell which key corosync uses. " +
@@ -87,12 +107,7 @@ func differences(running, want configuration) []tasks.Step {
 	maps.Copy(all, wants)
 	var c tasks.Change
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		step := loaded.Setting(name, cmp.Or(has[name], "unset"), cmp.Or(wants[name], "unset"))
-		if name == logSetting && has[name] == notOpen {
-			// The reload opens a log that corosync has failed to open, but not one that was moved away.
-			step.Want, step.Do = "open", "timeout 10 corosync-cfgtool -L || :"
-		}
-		c.Add(step)
+		c.Add(loaded.Setting(name, cmp.Or(has[name], "unset"), cmp.Or(wants[name], "unset")))
 	}
 	return c.Steps
 }

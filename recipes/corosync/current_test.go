@@ -46,6 +46,7 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"old flag, pending":   {conf, reloaded("WaitForAll", "") + "pending " + Restart, "", ""},
 		"removed flag":        {conf, reloaded("2Node", "2Node LastManStanding"), startup, ""},
 		"closed log":          {conf, reloaded("open", "closed"), tuning, ""},
+		"closed log, pending": {conf, reloaded("open", "closed") + "pending " + Reload, tuning, ""},
 		"sctp":                {conf, cmap + "totem.interface.0.knet_transport (str) = sctp\n", transport, "the transport"},
 		"inline key":          {conf, cmap + "totem.key (str) = hunter2\n", transport, "the transport"},
 		"key":                 {conf, "key not loaded\n" + slower(cmap), transport, "the key"},

@@ -10,11 +10,14 @@ import (
 // cmapHeading separates the file from the running settings.
 const cmapHeading = "\n# cmap\n"
 
+// foreignFile stands for the running settings if hrun has not written the file.
+const foreignFile = "foreign file"
+
 // reloadKey is in cmap from the first reload on.
 const reloadKey = "config.reload_in_progress"
 
-// askDaemon sets $corosync_daemon, which is empty unless corosync answers, and has a file that hrun
-// has written. Only a daemon that was reloaded is asked for more than cmap and its key.
+// askDaemon sets $corosync_daemon, which is empty unless corosync answers. It is asked only about a file
+// that hrun has written. Only a daemon that was reloaded is asked for more than cmap and its key.
 func askDaemon() sh.Script {
 	script := loaded.CorosyncKey + `corosync_actual() {
 ` + printActual + `
@@ -34,6 +37,8 @@ $corosync_cmap"
 		corosync_daemon="$corosync_daemon
 $(corosync_actual 2>/dev/null)"
 	esac
+elif [ -e ` + pidPath + ` ] && [ -s ` + confPath + ` ] && [ "${corosync_line#'# Written by hrun'}" = "$corosync_line" ]; then
+	corosync_daemon='` + cmapHeading + foreignFile + `'
 fi`
 	for _, name := range []string{RestartEverywhere, Restart, Reload} {
 		script += "\nif [ -n \"$corosync_daemon\" ] && " + loaded.Pending(pendingHandler(name)) + "; then corosync_daemon=$corosync_daemon" + sh.Word("\npending "+name) + "; fi"
@@ -46,6 +51,8 @@ const printDaemon sh.Script = `printf %s "$corosync_daemon"`
 // daemon is what a running corosync has loaded.
 type daemon struct {
 	file, running configuration
+	inUse         actual
+	foreignFile   bool
 	otherKey      bool     // than its file has
 	unknownKey    bool     // see [loaded.KeyUnknown]
 	unchecked     string   // settings that may not be in use, with the reason
@@ -61,7 +68,6 @@ func parseDaemon(printed string) daemon {
 		d.running.settings[key] = strings.TrimSpace(d.running.settings[key] + " " + value)
 	}
 	nodes := map[string]map[string]string{}
-	var inUse actual
 	for line := range strings.SplitSeq(cmap, "\n") {
 		key, rest, _ := strings.Cut(line, " ")
 		_, value, isSetting := strings.Cut(rest, ") = ")
@@ -71,10 +77,12 @@ func parseDaemon(printed string) daemon {
 			d.otherKey = true
 		case line == loaded.KeyUnknown:
 			d.unknownKey = true
+		case line == foreignFile:
+			d.foreignFile = true
 		case key == "pending":
 			d.pending = append(d.pending, rest)
 		case key == "actual":
-			inUse.add(rest)
+			d.inUse.add(rest)
 		case !isSetting || key == reloadKey || key == "quorum.cancel_wait_for_all": // the last is a command
 		case len(path) == 4 && path[1] == "node":
 			if nodes[path[2]] == nil {
@@ -96,6 +104,6 @@ func parseDaemon(printed string) daemon {
 			add(key, value)
 		}
 	}
-	d.unchecked = inUse.correct(d.running)
+	d.unchecked = d.inUse.correct(d.running)
 	return d
 }

@@ -107,6 +107,9 @@ func (p Participants) judge(want desired, answers []recipes.Answer) (faults heal
 		case n.Err != nil && change != "":
 			faults.Add(fmt.Sprintf("%s needs all nodes, but %s is unreachable", what, n.Host),
 				"bring "+n.Host+" back and apply again; until then, apply only the previous settings. If it is gone for good, list it in removed, and add a replacement if fewer than two nodes would remain")
+		case what != "" && n.takenPort != "":
+			faults.Add(fmt.Sprintf("corosync could not restart on %s, because another program holds %s", n.Host, n.takenPort),
+				"stop that program, or set another corosync.port; to find it, run on "+n.Host+": ss -ulnp")
 		case what != "" && n.differs != "" && !n.passive && listed[p.id(n.Host)] && n.stopped() != "":
 			faults.Add(fmt.Sprintf("%s needs all nodes, but %s is stopped on %s", what, n.stopped(), n.Host),
 				"let it rejoin with its old settings, and then apply again; on "+n.Host+", run: systemctl start corosync pacemaker")

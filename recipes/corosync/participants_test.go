@@ -46,6 +46,9 @@ func TestParticipants(t *testing.T) {
 		oldKey     = of("old", 2, nil)
 		oldHash    = of("new", 2, func(m *Member) { m.CryptoHash = "sha1" })
 		oldToken   = of("new", 2, func(m *Member) { m.TokenRetransmits = 5 })
+		voter      = of("new", 2, arbiter) + daemonHeading + "Algorithm:\tFifty-Fifty split\nQNetd host:\t192.0.2.9:5403\n"
+		oldVoter   = strings.Replace(voter, "9:5403", "8:5403", 1)
+		foreign    = oldHash + daemonHeading + cmapHeading + "actual node 1\nactual foreign "
 		blank      = stopped("")
 		dead       = state{Err: errors.New("no route")}
 	)
@@ -88,6 +91,11 @@ func TestParticipants(t *testing.T) {
 		{"new arbiter, one stopped", 2, arbiter, []state{runs(2, two), stopped(two), blank}, "a change of the quorum device needs all nodes"},
 		{"new arbiter, outside the limit", 2, arbiter, []state{runs(2, two), runs(2, two), out(blank)}, "the limit leaves out c"},
 		{"new key, arbiter outside the limit", 2, arbiter, []state{runs(2, of("old", 2, arbiter)), runs(2, of("old", 2, arbiter)), out(blank)}, ""},
+		{"old arbiter in use", 2, arbiter, []state{runs(2, oldVoter), runs(2, oldVoter), out(blank)}, ""},
+		{"old arbiter in use, limited", 2, arbiter, []state{runs(2, oldVoter), out(runs(2, oldVoter)), blank}, "the limit leaves out b"},
+		{"old arbiter on one node, limited", 2, arbiter, []state{runs(2, oldVoter), out(runs(2, voter)), blank}, ""},
+		{"port taken", 2, nil, []state{runs(2, foreign+"00000000:151D"), runs(2, oldHash)}, "holds UDP port 5405 of 192.0.2.1"},
+		{"port taken on another address", 2, nil, []state{runs(2, foreign+"0100007F:151D"), runs(2, oldHash)}, ""},
 		{"a node cannot be read", 2, nil, []state{runs(2, two), {Printed: "running\n", Err: errors.New("cannot read")}}, "cannot read"},
 	} {
 		m, text := onDisk(t, "new", tc.nodes, tc.edit)

@@ -3,11 +3,13 @@ package corosync
 import (
 	"errors"
 	"maps"
+	"regexp"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -21,8 +23,8 @@ func marked(handler string) sh.Script {
 	return `[ -e "$hrun_state"/owed/` + sh.Word(pendingHandler(handler).File()) + ` ]`
 }
 
-// describe prints whether corosync runs, the digest of its key, its configuration, and what
-// [askDaemon] has found.
+// describe prints whether corosync runs, the digest of its key, its configuration, what
+// [askDaemon] has found, and the settings of corosync-qdevice that all nodes must share.
 const describe sh.Script = `if { read -r pid <` + pidPath + ` && read -r name <"/proc/$pid/comm"; } 2>/dev/null && [ "$name" = corosync ]; then echo running; fi
 if [ -e ` + keyPath + ` ]; then printf 'key '; sha256sum <` + keyPath + `; fi
 if [ -e ` + confPath + ` ]; then
@@ -30,7 +32,15 @@ if [ -e ` + confPath + ` ]; then
 	while IFS= read -r line || [ -n "$line" ]; do printf '%s\n' "$line"; done <` + confPath + `
 fi
 printf '` + daemonHeading + `'
-` + printDaemon
+` + printDaemon + `
+case $corosync_daemon in *quorum.device.model*)
+	echo
+	while read -r line; do
+		case ${line%%:*} in 'QNetd host' | Algorithm | Tie-breaker) printf '%s\n' "$line" ;; esac
+	done <<STATUS
+$(exec timeout 10 corosync-qdevice-tool -s 2>/dev/null)
+STATUS
+esac`
 
 const daemonHeading = "\n# daemon\n"
 
@@ -47,6 +57,7 @@ type standing struct {
 	pending    bool            // it has new files, but runs with the old ones
 	configured bool            // it has a configuration other than that of Debian's package
 	votes      bool            // its quorum settings differ
+	takenPort  string          // see [actual.takenPort]
 	differs    string          // the most disruptive difference of its files or its daemon, if that needs agreement
 }
 
@@ -82,6 +93,7 @@ func (d desired) compare(a recipes.Answer) standing {
 	}
 	s.votes = !maps.Equal(has.matching(voteSettings()), want.matching(voteSettings()))
 	daemon := parseDaemon(asked)
+	s.takenPort = daemon.inUse.takenPort(want)
 	behind, _ := daemon.behind(want)
 	switch kind := classify(has, want); {
 	case sum != d.KeySum, behind == transport && daemon.otherKey:
@@ -90,10 +102,25 @@ func (d desired) compare(a recipes.Answer) standing {
 		s.differs = "the transport"
 	case !has.sameNodes(want), behind == nodeList:
 		s.differs = "the node list"
-	case s.votes:
+	case s.votes, deviceDiffers(asked, want):
 		s.differs = "the quorum device"
 	}
 	return s
+}
+
+// deviceDiffers reports whether corosync-qdevice has to restart on all nodes together.
+func deviceDiffers(status string, want configuration) bool {
+	for pattern, value := range map[string]string{
+		loaded.ArbiterHost:       want.settings["quorum.device.net.host"],
+		loaded.ArbiterAlgorithm:  loaded.AlgorithmTitle(want.settings["quorum.device.net.algorithm"]),
+		loaded.ArbiterTieBreaker: "lowest",
+	} {
+		found := regexp.MustCompile("(?m)^" + pattern + "$").FindStringSubmatch(status)
+		if found != nil && found[1] != value {
+			return true
+		}
+	}
+	return false
 }
 
 // unchanged is in sync if the run changes nothing on the host that needs the others.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/recipes/internal/loaded"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -23,11 +24,13 @@ echo $((last - $$ - 1)) >>/run/processes
 
 func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
 	const node = "hapx-node01" // which also configures the cluster
-	limit := 59
+	limit := 62                // 59, and room for processes that are not hrun's
+	const searchesForKey = loaded.CorosyncKey + `corosync_find_key() { echo other; }
+corosync_compare_key /etc/corosync/authkey /run/corosync.pid; [ -n "$corosync_key_state" ]`
 	// Earlier tests may have left corosync in a state that takes more to check.
 	for state, more := range map[string]int{
-		"corosync-cmapctl -g config.reload_in_progress":                               5,
-		"[ $(stat -c %Z /etc/corosync/authkey) -ge $(stat -c %Z /run/corosync.pid) ]": 7,
+		"corosync-cmapctl -g config.reload_in_progress": 5,
+		string(searchesForKey):                          7,
 	} {
 		_, err := cluster.Try(t, node, state)
 		if err == nil {

@@ -22,12 +22,14 @@ const stale = daemon.Keepalived + `keepalived_stale() {
 
 // unchecked defines a function that succeeds if keepalived keeps no copy, and its file has changed
 // since it started. Nothing tells when it was last reloaded.
-const unchecked sh.Script = `keepalived_unchecked() {
+const unchecked sh.Script = daemon.Started + `keepalived_unchecked() {
 	! keepalived_copy || return
 	for keepalived_pidfile in /run/keepalived.pid /run/keepalived/keepalived.pid; do
 		{ read -r keepalived_id <"$keepalived_pidfile"; } 2>/dev/null && [ -d "/proc/$keepalived_id/fd" ] || continue
 		set -- $(stat -L -c %Z ` + configPath + ` "$keepalived_pidfile" 2>/dev/null)
-		[ $# != 2 ] || [ "$1" -le "$2" ] || return 0
+		[ $# = 2 ] || continue
+		loaded_started "$keepalived_pidfile" "$2"
+		[ "$1" -le "$loaded_started" ] || return 0
 	done
 	return 1
 }

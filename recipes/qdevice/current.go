@@ -35,11 +35,10 @@ var (
 
 // sharedSettings are those that all nodes must change together.
 func (d Device) sharedSettings() []setting {
-	algorithms := map[string]string{"ffsplit": "Fifty-Fifty split", "lms": "LMS"}
 	return []setting{
-		{"host", `QNetd host:\s+([\w.:%-]+):\d+`, d.Settings.Address.String()},
-		{"algorithm", `Algorithm:\s+(Fifty-Fifty split|LMS|2 Node LMS|Test)`, algorithms[d.Settings.Algorithm(d.Nodes)]},
-		{"tie_breaker", `Tie-breaker:\s+Node with (?:node ID )?(lowest|highest|\d+).*`, "lowest"},
+		{"host", loaded.ArbiterHost, d.Settings.Address.String()},
+		{"algorithm", loaded.ArbiterAlgorithm, loaded.AlgorithmTitle(d.Settings.Algorithm(d.Nodes))},
+		{"tie_breaker", loaded.ArbiterTieBreaker, "lowest"},
 	}
 }
 

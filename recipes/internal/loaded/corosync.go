@@ -15,13 +15,14 @@ const (
 // totem_config, which is on the stack of corosync's main function: 4096 bytes, the length, and then
 // the token timeout. The kernel may forbid that, and the layout may change, so only finding another
 // key there justifies a restart.
-const CorosyncKey sh.Script = `corosync_compare_key() {
+const CorosyncKey sh.Script = Started + `corosync_compare_key() {
 	corosync_key_state=
 	set -- "$1" "$2" $(exec stat -L -c '%Z %Y %s' "$1" "$2" "${1%/*}" 2>/dev/null)
 	[ $# = 11 ] || return 0
 	corosync_changed=$3
 	[ "$9" = "${10}" ] || [ "$9" -le "$3" ] || corosync_changed=$9
-	[ "$corosync_changed" -ge "$6" ] || return 0
+	loaded_started "$2" "$6"
+	[ "$corosync_changed" -ge "$loaded_started" ] || return 0
 	case $(corosync_find_key "$1" "$2" "$5" 2>/dev/null) in
 	same) ;;
 	other) corosync_key_state='` + KeyNotLoaded + `' ;;
@@ -54,3 +55,15 @@ corosync_find_key() {
 	}'
 }
 `
+
+// Patterns for lines of "corosync-qdevice-tool -s", whose group is the value. They match only known wording.
+const (
+	ArbiterHost       = `QNetd host:\s+([\w.:%-]+):\d+`
+	ArbiterAlgorithm  = `Algorithm:\s+(Fifty-Fifty split|LMS|2 Node LMS|Test)`
+	ArbiterTieBreaker = `Tie-breaker:\s+Node with (?:node ID )?(lowest|highest|\d+).*`
+)
+
+// AlgorithmTitle returns what that tool calls an algorithm that hrun writes.
+func AlgorithmTitle(name string) string {
+	return map[string]string{"ffsplit": "Fifty-Fifty split", "lms": "LMS"}[name]
+}

@@ -36,14 +36,18 @@ func TestOnlyAnotherKeyCountsAsNotLoaded(t *testing.T) {
 		"smaller buffer":       {stack(key, 2048), changed, KeyUnknown},
 		"older than the start": {other, old, ""},
 		"directory put back":   {other, renamed, KeyNotLoaded},
+		"clock set back":       {other, "7 7 255 99 99 2 1 1 0", KeyNotLoaded},
+		"set back, same key":   {stack(key, 4096), "7 7 255 99 99 2 1 1 0", ""},
+		"slow start":           {other, "7 7 255 9 9 2 1 1 0", ""},
 		"written at the start": {nil, atStart, ""},
 	}
 	// Files stand in for the process.
-	functions := sh.Script(strings.ReplaceAll(string(CorosyncKey), "/proc/$pid/", ""))
+	functions := sh.Script(strings.NewReplacer("/proc/$pid/", "", "/proc/stat", "system").Replace(string(CorosyncKey)))
+	stat := strings.Repeat("0 ", 21) + "300\n"
 	for _, kind := range taskstest.Kinds() {
 		for name, c := range cases {
 			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cmapctl": "echo token = 3000"})
-			for file, text := range map[string]string{"mem": string(c.stack), "maps": "0-11000 rw-p [stack]\n", "pid": "1\n", "key": key} {
+			for file, text := range map[string]string{"mem": string(c.stack), "maps": "0-11000 rw-p [stack]\n", "pid": "1\n", "key": key, "stat": stat, "system": "cpu 1 2\nbtime 2\n"} {
 				if err := os.WriteFile(filepath.Join(h.Root, file), []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}

@@ -28,3 +28,21 @@ func Setting(name, running, want string) tasks.Step {
 
 // File returns the step for a file that has changed since the daemon read it.
 func File(path string) tasks.Step { return Setting(path, "not loaded", "loaded") }
+
+// Started defines the function "loaded_started PIDFILE TIME", where TIME is that of the file. It sets
+// $loaded_started to the earliest time that a file can have which was changed since. That is before TIME if
+// the clock was set back, which also moves the time of the boot. It starts no process.
+const Started sh.Script = `loaded_started() {
+	loaded_started=$2
+	{ read -r pid <"$1" && read -r loaded_line <"/proc/$pid/stat"; } 2>/dev/null || return 0
+	set -- $loaded_line # proc_pid_stat(5)
+	case ${22} in '' | *[!0-9]*) return 0 ;; esac
+	while read -r loaded_line loaded_time; do
+		[ "$loaded_line" = btime ] || continue
+		loaded_time=$((loaded_time + ${22} / 100))
+		# A daemon takes a moment to write the file.
+		[ $((loaded_time + 10)) -ge "$loaded_started" ] || loaded_started=$loaded_time
+		break
+	done </proc/stat
+}
+`
