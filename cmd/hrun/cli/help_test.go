@@ -70,3 +70,17 @@ func TestHelpLayout(t *testing.T) {
 	}
 	check((&cli.Program{Compile: true}).Command())
 }
+
+func TestShortHelpFitsTwoScreens(t *testing.T) {
+	t.Parallel()
+	for args, short := range map[string]bool{"apply -h": true, "plan site.yml -vh": true, "apply --help": false, "help plan": false} {
+		var out strings.Builder
+		p := cli.Program{Args: strings.Fields(args), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
+		status := p.Run(t.Context())
+		text := out.String()
+		fits := strings.Count(text, "\n") <= 2*24 && strings.Contains(text, `--help" for all flags`)
+		if status != 0 || fits != short || !strings.Contains(text, "--inventory") || strings.Contains(text, "--forks") == short {
+			t.Errorf("%s: exit status %d:\n%s", args, status, text)
+		}
+	}
+}

@@ -14,6 +14,9 @@ import (
 
 // helpText returns the help of a command: what most readers need comes first.
 func helpText(cmd *cobra.Command) string {
+	if cmd.Flags().Changed(shortHelpFlag) {
+		return shortHelpText(cmd)
+	}
 	description, _, hasCodes := strings.Cut(cmp.Or(cmd.Long, cmd.Short+"."), cmderr.ExitCodes)
 	parts := []string{section("Usage", usageLines(cmd)), section("Examples", examples(cmd)), description}
 	parts = append(parts, commandSections(cmd)...)
@@ -24,6 +27,11 @@ func helpText(cmd *cobra.Command) string {
 	if cmd.HasAvailableSubCommands() {
 		parts = append(parts, fmt.Sprintf("Run \"%s COMMAND --help\" for the usage of a command.", cmd.CommandPath()))
 	}
+	return paragraphs(parts...)
+}
+
+// paragraphs joins the parts that are not empty.
+func paragraphs(parts ...string) string {
 	var text []string
 	for _, part := range parts {
 		part = strings.TrimSpace(part)
@@ -96,17 +104,9 @@ func commandLines(commands []*cobra.Command) (lines string) {
 // flagSections returns the flags by group. Those in no group are the command's own, and come
 // first unless it has common ones.
 func flagSections(cmd *cobra.Command) (sections []string) {
-	var rest, common []*pflag.Flag
-	for _, set := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
-		set.VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden {
-				rest = append(rest, f)
-			}
-		})
-	}
 	name := func(f *pflag.Flag) string { return f.Name }
 	first := commonFlags(cmd.Name())
-	common, rest = split(rest, first, name)
+	common, rest := split(visibleFlags(cmd), first, name)
 	for _, g := range flagGroups() {
 		var members []*pflag.Flag
 		members, rest = split(rest, g, name)
@@ -117,6 +117,17 @@ func flagSections(cmd *cobra.Command) (sections []string) {
 	}
 	sections = slices.Insert(sections, 0, section(first.title+" flags", flagLines(common)))
 	return append(sections, section("Other flags", flagLines(rest)))
+}
+
+func visibleFlags(cmd *cobra.Command) (all []*pflag.Flag) {
+	for _, set := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
+		set.VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				all = append(all, f)
+			}
+		})
+	}
+	return all
 }
 
 func flagLines(flags []*pflag.Flag) string {

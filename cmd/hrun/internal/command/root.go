@@ -76,6 +76,7 @@ POSIX shell.
   hrun init --example hapx lab                 # start from an example`
 	}
 	Walk(root, func(cmd *cobra.Command) { adaptHelp(cmd, settings) })
+	Walk(root, addShortHelp)
 	Walk(root, complete.register)
 	return root
 }

@@ -89,7 +89,7 @@ func subcommands(parent *cobra.Command, prefix string) (rows string) {
 // flags returns a row for each flag of the command and its subcommands.
 func flags(cmd *cobra.Command) (rows []string) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden {
+		if f.Hidden || f.Name == "help" {
 			return
 		}
 		value, usage := pflag.UnquoteUsage(f)
