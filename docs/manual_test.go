@@ -41,8 +41,11 @@ func (w walk) run(t *testing.T, s *shell) {
 func dailyWalks() []walk {
 	return []walk{
 		{
-			name:   "site",
-			before: []string{"../README.md#install", "../README.md#a-first-run", "../README.md#your-first-recipe", "../README.md#your-playbooks"},
+			name: "site",
+			before: []string{
+				"../README.md#install", "../README.md#a-recipe", "../README.md#import-it", "../README.md#a-playbook",
+				"../README.md#your-servers", "../README.md#your-playbooks",
+			},
 			pages: []string{
 				"running.md", "checks.md", "plans.md", "handlers.md", "ci.md", "history.md", "host-record.md", "undo.md", "leftovers.md", "lockouts.md",
 				"ansible.md", "ansible-needs.md", "explain.md", "ansible-playbook.md", "ansible-plugins.md", "vars-plugins.md", "callbacks.md", "ansible-projects.md",
@@ -61,7 +64,7 @@ func soakWalks() (tutorial, cluster, lab walk) {
 		walk{name: "cluster", pages: []string{"cluster.md"}},
 		walk{
 			name:   "lab",
-			before: []string{"../README.md#two-commands", "lab.md#start-the-lab"},
+			before: []string{"../README.md#start-a-cluster-and-run-the-tests", "lab.md#start-the-lab"},
 			pages:  []string{"lab.md#look-around", "operations.md", "cluster-troubleshooting.md", "troubleshooting.md", "stolen.md"},
 			after:  []string{"lab.md#remove-the-lab"},
 		}
