@@ -54,7 +54,9 @@ type Applied struct {
 	HasTitle    func(host, title string) bool // likewise; the label of an item does not count
 	PlainTokens []string                      // what [PlainTokens] has returned for it
 
-	SharesListeners bool // its build gave all includes of a role the same handlers, also those without a name
+	// SharesListeners says that its build gave all includes of a role the same handlers, also those without
+	// a name. Such a build also ran a handler for each of a role's names.
+	SharesListeners bool
 }
 
 // Apply sets what [Book.Applied] returns.

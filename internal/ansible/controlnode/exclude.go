@@ -109,19 +109,29 @@ func (w *Work) rsyncExclusion(args []string) (e exclusion, rest []string) {
 	}
 	includes := func(pattern string) bool { return pattern == "!" || strings.HasPrefix(pattern, "+ ") }
 	if slices.ContainsFunc(rest, overrulesExclusion) || slices.ContainsFunc(e.patterns, includes) {
+		e.hasOtherRules = e.patterns != nil || slices.ContainsFunc(rest, selectsFiles)
 		e.patterns = nil
-		e.hasOtherRules = true
 	}
 	e.isRsync = true
 	return e, rest
 }
 
 func overrulesExclusion(arg string) bool {
+	return selectsFiles(arg) || isOneOf(arg, "R", "--include", "--relative")
+}
+
+// selectsFiles reports whether an option of rsync may leave out files by itself.
+func selectsFiles(arg string) bool {
+	return isOneOf(arg, "fF", "--files-from", "--filter", "--include-from")
+}
+
+// isOneOf reports whether an argument has one of the short options, or is one of the long ones.
+func isOneOf(arg, short string, long ...string) bool {
 	if !strings.HasPrefix(arg, "--") {
-		return strings.HasPrefix(arg, "-") && strings.ContainsAny(arg, "fFR")
+		return strings.HasPrefix(arg, "-") && strings.ContainsAny(arg, short)
 	}
 	option, _, _ := strings.Cut(arg, "=")
-	return slices.Contains([]string{"--files-from", "--filter", "--include", "--include-from", "--relative"}, option)
+	return slices.Contains(long, option)
 }
 
 // patternsIn returns the lines of a file that are not empty. The work reads that file too.
@@ -155,8 +165,8 @@ func zipExclusion(args []string) (e exclusion, operands []string) {
 		return slices.Contains([]string{"-nw", "-ws", "--no-wild", "--wild-stop-dirs"}, arg)
 	}
 	if slices.ContainsFunc(args, limitsWildcards) {
+		e.hasOtherRules = e.hasOtherRules || e.patterns != nil
 		e.patterns = nil
-		e.hasOtherRules = true
 	}
 	return e, operands
 }

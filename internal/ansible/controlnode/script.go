@@ -218,7 +218,8 @@ func (s shell) tar(args []string) {
 	creates := false
 	var excluded exclusion // a pattern holds for the operands after it
 	matchesAsUsual := !slices.Contains(args, "--anchored") && !slices.Contains(args, "--no-wildcards")
-	excluded.hasOtherRules = !matchesAsUsual || hasOption(args, "--exclude-vcs-ignores", "--exclude-ignore", "--exclude-tag", "--exclude-caches")
+	excluded.hasOtherRules = !matchesAsUsual && hasOption(args, "--exclude", "-X") ||
+		hasOption(args, "--exclude-vcs-ignores", "--exclude-ignore", "--exclude-tag", "--exclude-caches")
 	pending := "" // the option whose value comes next
 	for i, arg := range args {
 		option := pending
