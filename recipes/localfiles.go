@@ -83,7 +83,7 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	})
 }
 
-var listing = lazyregexp.New(`\.(Glob|ReadDir|Walk|WalkDir|Entries)\(`)
+var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
 
 // listsFiles implements [program.Outline.ListsFiles].
 func (p *Play) listsFiles() bool {

@@ -15,7 +15,7 @@ type Outline struct {
 
 	Hides func() bool // reports whether a step has [identity.Step.Hidden]
 
-	ListsFiles func() bool // reports whether the source of its steps seems to list a local directory
+	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
 	Repeats bool // it has a step with [Step.Repeat]
 

@@ -106,6 +106,19 @@ func TestValueThatAfterSetsIndirectly(t *testing.T) {
 			})
 			use(p, q)
 		},
+		"through a buffer": func(p *recipes.Play) {
+			var w string
+			var text strings.Builder
+			stage(p, "first", func(h *recipes.Host) { readInto(h, &w) })
+			text.WriteString(w)
+			use(p, text.String())
+		},
+		"through a closure": func(p *recipes.Play) {
+			var x string
+			ship := func(version string) { use(p, version) }
+			stage(p, "first", func(h *recipes.Host) { readInto(h, &x) })
+			ship(x)
+		},
 		"last stage": func(p *recipes.Play) {
 			var u string
 			stage(p, "first", func(h *recipes.Host) { readInto(h, &u) })

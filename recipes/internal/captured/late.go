@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"slices"
+	"strings"
 )
 
 // lateLocal returns the name of a local variable that the function alters, and whose value the build uses
@@ -35,7 +36,7 @@ func (b *body) lateField() string {
 		usedBy := func(d ast.Decl) bool {
 			f, ok := d.(*ast.FuncDecl)
 			return ok && d != b.declaration && p.holder != "" && (f.Name.Name == "Build" || f.Name.Name == "On") &&
-				b.usesValue(f, []ast.Node{b.file.syntax}, p, token.NoPos)
+				b.usesValue(f, []ast.Node{b.file.syntax}, p, token.NoPos, false)
 		}
 		if b.usesLater(p, false) || slices.ContainsFunc(b.file.syntax.Decls, usedBy) {
 			return t.name
@@ -50,19 +51,19 @@ func (b *body) usesLater(p place, whole bool) bool {
 	if whole {
 		from = b.call.Pos()
 	}
-	return b.usesValue(b.build, b.aroundBuild, p, from)
+	return b.usesValue(b.build, b.aroundBuild, p, from, whole)
 }
 
 // usesValue reports whether a recipe or role takes the value of a place while it is built, after a position.
-func (b *body) usesValue(code ast.Node, path []ast.Node, p place, from token.Pos) (found bool) {
+func (b *body) usesValue(code ast.Node, path []ast.Node, p place, from token.Pos, whole bool) (found bool) {
 	ast.PreorderStack(code, path, func(n ast.Node, around []ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncLit: // any other than a role may be a callback
 			return n == code || !b.parts[n] && builds(n.Type) && n.Type.Params.NumFields() == 1
-		case *ast.ExprStmt: // without a host or the play, it only prints or keeps the value
-			return usesAny(n, buildersIn(around[1])) && !isDebug(n.X)
-		case *ast.AssignStmt:
-			return !slices.ContainsFunc(n.Lhs, func(e ast.Expr) bool { return outlives(e, around) || placeOf(e) == p })
+		case *ast.ExprStmt:
+			return mayShapeWork(n, p, around)
+		case *ast.AssignStmt: // the program sees a later change only through a map or a pointer
+			return !slices.ContainsFunc(n.Lhs, func(e ast.Expr) bool { return !whole && outlives(e, around) || placeOf(e) == p })
 		case *ast.UnaryExpr:
 			return n.Op != token.AND || rootOf(n.X) == ""
 		case *ast.Ident:
@@ -81,9 +82,17 @@ func outlives(e ast.Expr, around []ast.Node) bool {
 	return root != "" && root != "_" && (root == receiverOf(around[1]) || !declaredIn(buildAround(around))[root])
 }
 
-func isDebug(e ast.Expr) bool {
-	call, ok := e.(*ast.CallExpr)
-	return ok && nameOf(call.Fun) == "Debug"
+// mayShapeWork reports whether a statement does more with a place than to print, reset or keep it.
+func mayShapeWork(s *ast.ExprStmt, p place, around []ast.Node) bool {
+	call, ok := s.X.(*ast.CallExpr)
+	if !ok || nameOf(call.Fun) == "Debug" {
+		return false
+	}
+	altered := call.Fun // the receiver, or a closure
+	if len(call.Args) > 0 && (strings.HasPrefix(nameOf(call.Fun), "Fprint") || withoutAddress(call.Args[0]) != call.Args[0]) {
+		altered = withoutAddress(call.Args[0])
+	}
+	return usesAny(s, buildersIn(around[1])) || !outlives(altered, around) && rootOf(altered) != p.name
 }
 
 // buildersIn returns the names of the parameters that are hosts or plays.

@@ -3,7 +3,6 @@ package captured
 import (
 	"go/ast"
 	"go/token"
-	"path"
 	"slices"
 	"strings"
 )
@@ -132,7 +131,8 @@ func (u uses) noteMethod(call *ast.CallExpr, around []ast.Node) {
 	}
 	for _, e := range operands {
 		e = withoutAddress(e)
-		if outlives(e, around) && !imports(around[0], rootOf(e)) && !usesAny(call, buildersIn(around[1])) {
+		isConstant := slices.Contains([]string{"nil", "true", "false"}, rootOf(e)) || imports(around[0], rootOf(e))
+		if !isConstant && outlives(e, around) && !usesAny(call, buildersIn(around[1])) {
 			u.calls[placeOf(e).name] = true
 		}
 	}
@@ -140,7 +140,8 @@ func (u uses) noteMethod(call *ast.CallExpr, around []ast.Node) {
 
 func imports(file ast.Node, name string) bool {
 	return slices.ContainsFunc(file.(*ast.File).Imports, func(i *ast.ImportSpec) bool {
-		return i.Name != nil && i.Name.Name == name || path.Base(strings.Trim(i.Path.Value, `"`)) == name
+		words := strings.FieldsFunc(i.Path.Value, func(r rune) bool { return strings.ContainsRune(`"/.-`, r) }) // as in yaml.v3
+		return i.Name != nil && i.Name.Name == name || slices.Contains(words[max(len(words)-2, 0):], name)
 	})
 }
 
