@@ -37,7 +37,8 @@ func prepare(t *testing.T) (hrun string) {
 	command(t, "go", "-C", clone, "mod", "download", "github.com/magefile/mage")
 	command(t, "go", "-C", clone, "list", "-m", "all") // as go doc does
 	for _, name := range pageNames(t) {
-		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module page\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
+		// The README imports its recipe under this name.
+		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module example.com/hello\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
 		for _, s := range readPage(t, name).steps {
 			if strings.HasSuffix(s.file, ".go") {
 				module[s.file] = &fstest.MapFile{Data: []byte(s.text)}

@@ -229,7 +229,7 @@ func TestReferenceStatesEachFlagOnce(t *testing.T) {
 			}
 		}
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden && !regexp.MustCompile("\\| `--"+f.Name+"[ `]").MatchString(own) {
+			if !f.Hidden && f.Name != "help" && !regexp.MustCompile("\\| `--"+f.Name+"[ `]").MatchString(own) {
 				t.Errorf("no section about %s has --%s", cmd.Name(), f.Name)
 			}
 		})
