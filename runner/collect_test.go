@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -91,5 +92,30 @@ func TestAfterFillsAListOfTheRecipeOnce(t *testing.T) {
 	_, err = client.Apply(t.Context(), recipes.Bind("roster", &roster{}))
 	if !strings.Contains(fmt.Sprint(err), "a function of After has set members") {
 		t.Errorf("with a copy for each build: %v", err)
+	}
+}
+
+// inspection refuses to be built with the results of an earlier run.
+type inspection struct{ found map[string]string }
+
+func (i *inspection) Build(p *recipes.Play) error {
+	if len(i.found) > 0 {
+		return errors.New("the results must start empty")
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.After(h.Task(command.Read{Name: "version", Script: "printf 1.2"}), func(h *recipes.Host, r recipes.Result) error {
+			i.found[h.Name] = r.Stdout
+			return nil
+		})
+		return nil
+	}))
+}
+
+func TestAfterFillsResultsThatMustStartEmpty(t *testing.T) {
+	t.Parallel()
+	i := &inspection{map[string]string{}}
+	result, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), i)
+	if err != nil || i.found["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "would fail") {
+		t.Errorf("collected %v; warnings: %q; error: %v", i.found, result.Warnings, err)
 	}
 }

@@ -144,7 +144,12 @@ func (b *builder) checkSetters(ctx context.Context) error {
 		return nil
 	}
 	other, failure := b.lastingSetterDifference(ctx, nil) // a field may outlive its build, and a list would grow with each call
-	if len(other) == 0 && failure == nil && len(b.setters.results) > 0 {
+	if failure != nil {                                   // a recipe may demand that its results start empty
+		b.run.events.Warn(warning.AfterVariable.Labelf("the recipe would fail with the value that a function of After has given %s; "+
+			"to make the run fail, return the error from that function", b.setters.describe()))
+		return nil
+	}
+	if len(other) == 0 && len(b.setters.results) > 0 {
 		other, failure = b.lastingSetterDifference(ctx, b.setters.results)
 	}
 	_, _ = b.build(b.facts) // a job keeps its last build and the facts of that
