@@ -19,7 +19,7 @@ import (
 	"github.com/magefile/mage/mg"
 	"github.com/magefile/mage/sh"
 
-	"github.com/hrun-dev/hrun/internal/quickstart"
+	"github.com/hrun-dev/hrun/internal/dev/quickstart"
 )
 
 // binary is the output of Build, which the cluster targets run.

@@ -7,7 +7,7 @@
 #   hrun apply hapx -i examples/arbiter.yaml
 #   hrun apply hapx/verify -i examples/arbiter.yaml
 #
-# See https://github.com/hrun-dev/hrun/blob/main/docs/cluster.md
+# See https://github.com/hrun-dev/hrun/blob/main/docs/cluster/setup.md
 all:
   children:
     hapx:

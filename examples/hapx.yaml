@@ -12,7 +12,7 @@
 #
 # The machines are containers. For virtual machines, add -e vm.provider=qemu. For
 # existing machines, start from the example "three" or "arbiter" instead.
-# See https://github.com/hrun-dev/hrun/blob/main/docs/lab.md
+# See https://github.com/hrun-dev/hrun/blob/main/docs/start/lab.md
 all:
   children:
     # The host that runs the machines. Containers and QEMU need root.

@@ -20,7 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// These functions do what docs/library.md describes, and include its code.
+// These functions do what docs/go/library.md describes, and include its code.
 
 func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) error {
 	c := runner.New(inv, runner.Options{Reporter: report.Log(slog.Default())})
@@ -71,7 +71,7 @@ func (n note) Build(p *recipes.Play) error {
 }
 
 func TestLibraryManual(t *testing.T) {
-	for _, block := range regexp.MustCompile("(?s)```go .*?\n(func .*?)```").FindAllSubmatch(read(t, "../docs/library.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```go .*?\n(func .*?)```").FindAllSubmatch(read(t, "../docs/go/library.md"), -1) {
 		if !bytes.Contains(read(t, "library_test.go"), block[1]) {
 			t.Errorf("this file lacks\n%s", block[1])
 		}

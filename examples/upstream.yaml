@@ -9,7 +9,7 @@
 #   hrun apply hapx/verify -i examples/upstream.yaml             # check health
 #   hrun apply busybox/down vm/down -i examples/upstream.yaml    # remove everything
 #
-# See https://github.com/hrun-dev/hrun/blob/main/docs/layouts.md
+# See https://github.com/hrun-dev/hrun/blob/main/docs/cluster/layouts.md
 all:
   children:
     hypervisors:

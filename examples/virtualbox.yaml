@@ -6,7 +6,7 @@
 #   hrun apply vm busybox hapx -i examples/hapx.yaml -i examples/virtualbox.yaml \
 #     -e vm.provider=virtualbox -e vm.state=$HOME/.local/share/hrun/lab
 #
-# See https://github.com/hrun-dev/hrun/blob/main/docs/machines.md
+# See https://github.com/hrun-dev/hrun/blob/main/docs/cluster/machines.md
 all:
   children:
     hypervisors:

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 )
 
 // Exit statuses of the Open Cluster Framework's resource agent API 1.1.

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 )
 
 func TestAgentLifecycle(t *testing.T) {

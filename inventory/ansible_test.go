@@ -11,8 +11,8 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/hrun-dev/hrun/internal/ansibletest"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/ansibletest"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -110,7 +110,7 @@ func compare(t *testing.T, h Host, theirs hostRead) {
 	}
 }
 
-// hrun reads inventories as Ansible does. docs/ansible-projects.md lists the deliberate differences.
+// hrun reads inventories as Ansible does. docs/ansible/projects.md lists the deliberate differences.
 func TestSameAsAnsible(t *testing.T) {
 	base := t.TempDir()
 	imagined := soak.Sample(t, 40, imagine(soak.Cases(208, 2000))...)

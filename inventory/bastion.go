@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
-	"github.com/hrun-dev/hrun/internal/sshargs"
+	"github.com/hrun-dev/hrun/internal/config/sshargs"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

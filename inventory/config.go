@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
 )
 
 // Config holds the settings from ansible.cfg and the ANSIBLE_* environment variables. As

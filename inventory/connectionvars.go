@@ -8,14 +8,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/connkind"
-	"github.com/hrun-dev/hrun/internal/hostrange"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/spelling"
-	"github.com/hrun-dev/hrun/internal/sshargs"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
+	"github.com/hrun-dev/hrun/internal/config/hostrange"
+	"github.com/hrun-dev/hrun/internal/config/sshargs"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // connect sets a host's connection from its variables and returns any errors.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // all is the group that holds every host.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/connkind"
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )

@@ -3,7 +3,7 @@ package inventory
 import (
 	"fmt"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 )

@@ -8,12 +8,12 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/hrun-dev/hrun/internal/hostrange"
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/config/hostrange"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/internal/shellwords"
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Decode strictly decodes a host variable into the value that into points to. If the

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/hostglob"
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/config/hostglob"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // Match returns the hosts whose inventory names (never addresses) match a pattern. Parts

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/fileowner"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 )
 
 // Who can change an inventory can have it run commands.

@@ -3,8 +3,8 @@ package inventory
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // precedence finds variables that Ansible and playbooks resolve differently from Go recipes: they

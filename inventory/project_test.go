@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/hrun-dev/hrun/internal/ansibletest"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/ansibletest"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 )
 
 type project struct{ Dir, Inventory, Config string }

@@ -6,8 +6,8 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/hostrange"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/config/hostrange"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -5,7 +5,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 func (r *liveRoster) Sources() []string {

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/hostrange"
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/config/hostrange"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // isScript reports whether a file is an inventory script. The executable bit is not

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Sources configures how to read values that an inventory references but does not

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/sshargs"
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshargs"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/internal/value/source"

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
-	"github.com/hrun-dev/hrun/internal/sshargs"
+	"github.com/hrun-dev/hrun/internal/config/sshargs"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/sshargs"
+	"github.com/hrun-dev/hrun/internal/config/sshargs"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

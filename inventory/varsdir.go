@@ -10,9 +10,9 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // readVarsDirs reads group_vars and host_vars next to an inventory or, with play, next to

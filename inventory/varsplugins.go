@@ -9,15 +9,15 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
-	"github.com/hrun-dev/hrun/internal/fileowner"
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // varsPlugins are those of an inventory. Most have none, and then start no Python.

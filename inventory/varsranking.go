@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
-	"github.com/hrun-dev/hrun/internal/fileowner"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // What a check finds depends on the order of the work: a step may wait for an earlier one, or edit the
-// same file. So each build for a saved plan is put in the order of the first; see [identity.Order].
+// same file. So each build for a saved plan is put in the order of the first; see [stepid.Order].
 
 // arrange does that for the stages that have not run, and for their work.
 func (p *Play) arrange() {
@@ -18,7 +18,7 @@ func (p *Play) arrange() {
 		return
 	}
 	// With other facts or results, a recipe may have a reason for another order.
-	scope := identity.Of(build.OrderScope, p.asked.answers).Sum()
+	scope := stepid.Of(build.OrderScope, p.asked.answers).Sum()
 	ids := stageIDs(p.Stages)
 	count := counted(ids)
 	for i, s := range p.Stages {
@@ -28,10 +28,10 @@ func (p *Play) arrange() {
 		var names []string
 		for _, h := range s.Hosts {
 			names = append(names, h.Name)
-			h.arrange(identity.Sum(scope, ids[i], h.Name))
+			h.arrange(stepid.Sum(scope, ids[i], h.Name))
 		}
 		if s.Once {
-			identity.Arrange(build.Order, scope+ids[i], names, s.Hosts)
+			stepid.Arrange(build.Order, scope+ids[i], names, s.Hosts)
 		}
 	}
 	from, to := p.past.Stages, p.independentStages()
@@ -39,7 +39,7 @@ func (p *Play) arrange() {
 		from = 0
 	}
 	if from < to && len(count) == len(ids) {
-		identity.Arrange(build.Order, scope, ids[from:to], p.Stages[from:to])
+		stepid.Arrange(build.Order, scope, ids[from:to], p.Stages[from:to])
 	}
 }
 
@@ -51,7 +51,7 @@ func (p *Play) noteAnswer(host, name, printed string) {
 	if p.asked.answers == nil {
 		p.asked.answers = map[string]bool{}
 	}
-	p.asked.answers[identity.Sum(host, name, printed)] = true
+	p.asked.answers[stepid.Sum(host, name, printed)] = true
 }
 
 // noteResult does so for a result, whose name is only a position.
@@ -92,7 +92,7 @@ func stageIDs(stages []*Stage) []string {
 				work = append(work, h.Name+step.Sum())
 			}
 		}
-		ids[i] += identity.SumOfSet(work)
+		ids[i] += stepid.SumOfSet(work)
 	}
 	return ids
 }
@@ -125,7 +125,7 @@ func (h *Host) arrange(scope string) {
 	for i, c := range calls {
 		// Only their functions differ. This play will run, so made-up results must not set anything.
 		if c.branch != nil && count[ids[i]] > 1 && canExpand && c.branch.effects.None {
-			ids[i] += identity.SumOfSet(h.likelyWork(c.branch).Texts)
+			ids[i] += stepid.SumOfSet(h.likelyWork(c.branch).Texts)
 		}
 	}
 	if ambiguous(calls, ids) {
@@ -137,7 +137,7 @@ func (h *Host) arrange(scope string) {
 		}
 	}
 	built := slices.Clone(calls)
-	moved := identity.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
+	moved := stepid.Arrange(program.BuildOf(h.play.Context()).Order, scope, ids, calls)
 	if moved {
 		h.redo(calls, built)
 	}
@@ -225,11 +225,11 @@ func callIDs(calls []call) []string {
 	}
 	sums := map[*block]string{}
 	for b, members := range blocks {
-		sums[b] = identity.SumOfSet(members)
+		sums[b] = stepid.SumOfSet(members)
 	}
 	for i, c := range calls {
 		for s := c.section; s.block != nil; s = s.block.outer {
-			ids[i] = identity.Of(ids[i], sums[s.block], s.part).Sum()
+			ids[i] = stepid.Of(ids[i], sums[s.block], s.part).Sum()
 		}
 	}
 	return ids
@@ -253,7 +253,7 @@ func (w Work) namesakeID(of map[*options]string) string {
 	if w.debug {
 		content = content.Timeless()
 	}
-	return content.Sum() + identity.SumOfSet(related)
+	return content.Sum() + stepid.SumOfSet(related)
 }
 
 // sources returns the steps whose results the work follows.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
@@ -13,7 +13,7 @@ import (
 )
 
 func TestBuildsForAPlanKeepTheirFirstOrder(t *testing.T) {
-	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Order = &identity.Order{} })
+	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Order = &stepid.Order{} })
 	built := func(primary string, names ...string) (text string) {
 		play := recipes.Must(recipes.BuildContext(ctx, recipes.Facts{"a": {"primary": primary}}, nil, nil, recipeFunc(func(p *recipes.Play) error {
 			p.Fact(inventory.Host{Name: "a"}, "primary", "true")
@@ -69,7 +69,7 @@ func TestVariantsInAnotherOrderShareTheirStages(t *testing.T) {
 }
 
 func TestBuildForAPlanSetsNoVariable(t *testing.T) {
-	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Order = &identity.Order{} })
+	ctx := program.WithBuild(t.Context(), func(b *program.Build) { b.Order = &stepid.Order{} })
 	changed := map[string]bool{}
 	recipes.Must(recipes.BuildContext(ctx, nil, nil, nil, recipeFunc(func(p *recipes.Play) error {
 		p.Stage("s", []inventory.Host{{Name: "a"}}, recipes.RoleFunc(func(h *recipes.Host) error {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/binding"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/inventory"
 )
 

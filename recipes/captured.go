@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
@@ -104,14 +104,14 @@ func (h *Host) checkCaptured(b *branch) {
 	outline := program.OutlineOf(h.play.Context())
 	outline.MayReset = outline.MayReset || !fn.Lasts
 	if fn.Field != "" {
-		b.setter = &program.Setter{Key: identity.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}
+		b.setter = &program.Setter{Key: stepid.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}
 		outline.Setters = append(outline.Setters, b.setter)
 		h.callEarly(b, b.setter.Key)
 	}
 }
 
 func (h *Host) setterKey(b *branch) string {
-	return identity.Sum(b.within, b.caller.Short(), h.keyOf(b.source))
+	return stepid.Sum(b.within, b.caller.Short(), h.keyOf(b.source))
 }
 
 // noteCall tells the setter of a branch, or of one around it, which result the run has given it.

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// nameConditions gives each task with [Step.IfChanged] its marker; see [identity.Family]. In is the
+// nameConditions gives each task with [Step.IfChanged] its marker; see [stepid.Family]. In is the
 // branch that has added the work, or nil.
 func (h *Host) nameConditions(in *branch) {
 	h.noteNamesakes(in)
@@ -20,15 +20,15 @@ func (h *Host) nameConditions(in *branch) {
 		return
 	}
 	key, keys := h.keysOf(in)
-	families := map[string]*identity.Family{}
-	members := map[*options]*identity.Member{}
+	families := map[string]*stepid.Family{}
+	members := map[*options]*stepid.Member{}
 	for _, w := range h.Work {
 		if w.options == nil || w.options.condition == "" {
 			continue
 		}
 		name := h.within + w.Task.String()
 		if families[name] == nil {
-			families[name] = &identity.Family{Name: name, Branch: key, Branches: keys, All: families}
+			families[name] = &stepid.Family{Name: name, Branch: key, Branches: keys, All: families}
 		}
 		members[w.options] = h.memberOf(w, w.caller, w.options.causes)
 		families[name].Members = append(families[name].Members, members[w.options])
@@ -68,17 +68,17 @@ func (h *Host) keysOf(b *branch) (own string, all []string) {
 	}
 	first := b.namesakes[0]
 	if first.keys == nil {
-		var members []*identity.Member
+		var members []*stepid.Member
 		for _, other := range b.namesakes {
 			members = append(members, h.memberOf(other.source, other.caller, nil))
 		}
-		first.keys = identity.Distinguish(members)
+		first.keys = stepid.Distinguish(members)
 	}
 	return first.keys[slices.Index(b.namesakes, b)], first.keys
 }
 
-func (h *Host) memberOf(w Work, caller program.Caller, causes []Step) *identity.Member {
-	m := &identity.Member{Line: caller.Short(), Content: w.content()}
+func (h *Host) memberOf(w Work, caller program.Caller, causes []Step) *stepid.Member {
+	m := &stepid.Member{Line: caller.Short(), Content: w.content()}
 	for _, cause := range causes {
 		if earlier, ok := cause.work(); ok { // they may be all that differs
 			more := earlier.content()

@@ -23,5 +23,5 @@
 //
 // The rest is for rolling updates ([Rolling]), values from other hosts ([Deferred], and
 // package recipes/facts), and programs that build plays themselves ([Build]).
-// docs/recipes.md is the guide.
+// docs/go/recipes.md is the guide.
 package recipes

@@ -3,7 +3,7 @@ package recipes
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Roles are built for every host of a stage that runs once, since any may get to run it. A step
@@ -34,7 +34,7 @@ func (s Step) counterpart(on *Host) (Step, bool) {
 		other := func(w Work) bool { return w.options == nil || !same(w) }
 		here, there := slices.DeleteFunc(slices.Clone(s.host.Work), other), slices.DeleteFunc(slices.Clone(on.Work), other)
 		if len(here) == len(there) {
-			var contents []identity.Content
+			var contents []stepid.Content
 			for _, w := range there {
 				contents = append(contents, w.content())
 			}

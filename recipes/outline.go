@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -18,7 +18,7 @@ func (w Work) title() string {
 }
 
 // content returns what the work does, wherever it is in its list.
-func (w Work) content() identity.Content {
+func (w Work) content() stepid.Content {
 	values := []any{w.title(), dataOf(w.Task)}
 	if o := w.options; o != nil {
 		values = append(values, o.user)
@@ -32,7 +32,7 @@ func (w Work) content() identity.Content {
 		slices.Sort(causes)
 		values = append(values, causes)
 	}
-	return identity.Of(values...)
+	return stepid.Of(values...)
 }
 
 // dataOf leaves out what a task refers to, such as the inventory or an interpreter.
@@ -63,7 +63,7 @@ func (s Step) work() (Work, bool) {
 }
 
 // outline implements [program.Outline].
-func (p *Play) outline(stage int) (all []identity.Step) {
+func (p *Play) outline(stage int) (all []stepid.Step) {
 	for _, h := range p.Stages[stage].Hosts {
 		steps, _ := h.outline(p.Stages[stage].Tags)
 		all = append(all, steps...)
@@ -73,12 +73,12 @@ func (p *Play) outline(stage int) (all []identity.Step) {
 
 // outline returns the host's tasks and handlers, and the options of those that have a result. It leaves
 // out what only follows from their order, and what only prints.
-func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*options) {
+func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*options) {
 	for _, w := range unmerged(h.Work) {
 		if !isTask(w) || w.debug || w.repeat {
 			continue
 		}
-		s := identity.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
+		s := stepid.Step{Host: h.Name, Stage: h.within, Title: w.title(), Line: w.caller.Short(), Content: w.content()}
 		s.StageNumber = h.stage
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
@@ -93,18 +93,18 @@ func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*opti
 			named = append(named, o)
 		}
 		if w.branch != nil {
-			s.Added = func(facts map[string]map[string]string) []identity.Step {
+			s.Added = func(facts map[string]map[string]string) []stepid.Step {
 				return h.addedWork(w.branch, facts, stageTags)
 			}
 		}
 		if w.branch != nil && h.frame == nil {
-			s.Hidden = func() identity.Content { return h.likelyWork(w.branch) }
+			s.Hidden = func() stepid.Content { return h.likelyWork(w.branch) }
 		}
 		steps = append(steps, s)
 	}
 	for _, hd := range h.Handlers {
-		s := identity.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
-		s.Content = identity.Of(hd.Name, hd.Action)
+		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
+		s.Content = stepid.Of(hd.Name, hd.Action)
 		steps = append(steps, s)
 	}
 	return steps, named
@@ -112,28 +112,28 @@ func (h *Host) outline(stageTags []string) (steps []identity.Step, named []*opti
 
 // keyOf finds the same work in another build.
 func (h *Host) keyOf(w Work) string {
-	return identity.Sum(h.Name, w.caller.Short(), w.content().Timeless().Sum())
+	return stepid.Sum(h.Name, w.caller.Short(), w.content().Timeless().Sum())
 }
 
-// madeBy implements [identity.Step.Made].
-func (h *Host) madeBy(w Work) func(map[any]any) (identity.Content, bool) {
+// madeBy implements [stepid.Step.Made].
+func (h *Host) madeBy(w Work) func(map[any]any) (stepid.Content, bool) {
 	d, deferred := w.Task.(Deferred)
 	if !deferred {
 		return nil
 	}
-	return func(all map[any]any) (identity.Content, bool) {
+	return func(all map[any]any) (stepid.Content, bool) {
 		answers, asked := all[h.keyOf(w)].([]program.Answer)
 		if !asked {
-			return identity.Content{}, false
+			return stepid.Content{}, false
 		}
 		defer func() { _ = recover() }() // the run has reported it
 		t, _, err := d.resolve(answers)
-		return identity.Of(t), err == nil
+		return stepid.Of(t), err == nil
 	}
 }
 
 // likelyWork returns what a branch adds for the usual results, or nothing if its function would keep them.
-func (h *Host) likelyWork(b *branch) (all identity.Content) {
+func (h *Host) likelyWork(b *branch) (all stepid.Content) {
 	if b.effects.Collects {
 		return all
 	}
@@ -159,9 +159,9 @@ func (p *Play) hides() bool {
 	return false
 }
 
-// addedWork implements [identity.Step.Added]. It also gives a new build the variables that the function sets
+// addedWork implements [stepid.Step.Added]. It also gives a new build the variables that the function sets
 // for those of later stages.
-func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []identity.Step) {
+func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []stepid.Step) {
 	name := b.of.options.name
 	parsed, err := program.ParseResult(known[h.Name][name])
 	if err != nil || parsed.Skipped || parsed.Cut || b.effects.Once {
@@ -172,7 +172,7 @@ func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []iden
 	work, _, _ := h.expand(b, r, stageTags) // the run has reported any error
 	for _, w := range unmerged(work) {
 		if isTask(w) && !w.debug && !w.repeat {
-			all = append(all, identity.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}, Made: h.madeBy(w)})
+			all = append(all, stepid.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}, Made: h.madeBy(w)})
 		}
 	}
 	return all

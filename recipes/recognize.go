@@ -3,7 +3,7 @@ package recipes
 import (
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // A result is named after the position that its step had when it ran. A later build may have the
@@ -42,7 +42,7 @@ func (p *Play) recognizeAll() {
 // hostOutline is the result of [Host.outline].
 type hostOutline struct {
 	host  *Host
-	steps []identity.Step
+	steps []stepid.Step
 	named []*options
 	size  int // of the host's work
 }
@@ -70,9 +70,9 @@ func (p *Play) outlinesOf(name string) map[string][]hostOutline {
 
 // recognize names the steps that one host has in the stages so far.
 func (p *Play) recognize(stages []hostOutline) {
-	var steps [][]identity.Step
+	var steps [][]stepid.Step
 	var named []*options
-	var ran []identity.Print
+	var ran []stepid.Print
 	foreign := false // it is built with the parameters of other hosts, so its tasks may differ from those that ran
 	for _, o := range stages {
 		steps = append(steps, o.steps)
@@ -87,7 +87,7 @@ func (p *Play) recognize(stages []hostOutline) {
 	for _, r := range ran {
 		taken[r.Name] = !foreign
 	}
-	for i, name := range identity.Match(ran, identity.Prints(steps...)) {
+	for i, name := range stepid.Match(ran, stepid.Prints(steps...)) {
 		o := named[i]
 		o.compared = true
 		o.matched = name != ""

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes/internal/captured"
 )
 
@@ -203,7 +203,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	h.nameConditions(b)
 	h.warnOfOverwrites()
 	if b.scope != "" {
-		h.arrange(identity.Of(b.scope, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr).Sum())
+		h.arrange(stepid.Of(b.scope, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr).Sum())
 	}
 	keeps := p.filter.selector(h.Work, stageTags)
 	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !keeps(w) })

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -123,7 +123,7 @@ func (s Step) On(other inventory.Host) Step {
 func (s Step) As(user string) Step {
 	return s.edit(func(*Work) error {
 		s.options.user = user
-		return as.Check(user)
+		return runas.Check(user)
 	})
 }
 

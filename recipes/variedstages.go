@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // joined is a stage of the play, with the variant whose settings it has.
@@ -97,9 +97,9 @@ func (all builds) align(b, model *built) {
 	}
 	for range tries {
 		if !slices.Equal(own, stageNames(all.build(b.variant).stages)) {
-			var order identity.Order
-			identity.Arrange(&order, "", wanted, model.stages)
-			identity.Arrange(&order, "", own, b.stages)
+			var order stepid.Order
+			stepid.Arrange(&order, "", wanted, model.stages)
+			stepid.Arrange(&order, "", own, b.stages)
 			return
 		}
 	}

@@ -1,8 +1,8 @@
 package runner
 
 import (
-	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
 // accepts reports whether the host accepts a warning. For a name that the inventory does not

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -76,7 +76,7 @@ func (j *Job) pinArguments(ctx context.Context, made *plan.Plan) {
 
 // changes names the tasks of the check that have the diff of a planned one, but other arguments. It
 // returns those with no_log apart.
-func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *pin.Relocation) (lines []string, hidden []plan.Task) {
+func (a *arguments) changes(planned, found []plan.Task, key seal.Key, moved *planinput.Relocation) (lines []string, hidden []plan.Task) {
 	left := map[changeKey][]string{}
 	for _, t := range planned {
 		if work := (changeKey{host: t.Host, digest: t.Digest}); t.Arguments != "" {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
@@ -37,10 +37,10 @@ func New(inv *inventory.Inventory, options Options) *Client {
 // the inventory's parameters. Like every method that takes recipes, Apply refuses one that lacks a
 // required parameter, and warns of defaults and parameters that it has not got.
 func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error) {
-	if client := remote.ClientOf(ctx); client != nil && client.Attached != nil {
+	if client := durable.ClientOf(ctx); client != nil && client.Attached != nil {
 		return follow(ctx, client.Attached, client.Request, nil, c.options.Reporter)
 	}
-	if w := remote.WorkerOf(ctx); w != nil && w.Unfit != "" {
+	if w := durable.WorkerOf(ctx); w != nil && w.Unfit != "" {
 		return Result{}, engine.Withdraw(ctx, w)
 	}
 	job, err := c.Prepare(ctx, rs...)

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -108,8 +108,8 @@ type checked struct {
 	err     error
 
 	// If it was compared with a plan:
-	saved []plan.Task // the plan's tasks, with the names that they have now
-	guard *pin.Guard  // for the run; may be nil
+	saved []plan.Task      // the plan's tasks, with the names that they have now
+	guard *planinput.Guard // for the run; may be nil
 
 	otherArguments []plan.Task // tasks with no_log whose arguments differ from the plan's
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -36,7 +36,7 @@ func (d *delegates) addedTo(tasks []plan.Task) []plan.Task {
 
 // sameTarget compares the delegates of two changes, and their paths, which the digest of a task with secrets
 // leaves out. Moved may be nil.
-func sameTarget(then, now plan.Task, moved *pin.Relocation) bool {
+func sameTarget(then, now plan.Task, moved *planinput.Relocation) bool {
 	isKnown := func(path string) bool {
 		return strings.HasPrefix(path, "/") && !strings.Contains(redact.Name(path), sh.Masked)
 	}
@@ -45,7 +45,7 @@ func sameTarget(then, now plan.Task, moved *pin.Relocation) bool {
 }
 
 // targetDifferences returns the planned changes that would now be made on another host or at another path.
-func targetDifferences(planned, found []plan.Task, moved *pin.Relocation) (ds []plan.Difference) {
+func targetDifferences(planned, found []plan.Task, moved *planinput.Relocation) (ds []plan.Difference) {
 	type work struct{ host, stage, digest string }
 	workOf := func(t plan.Task) work { return work{t.Host, t.Stage, t.Digest} }
 	left := map[work][]*plan.Task{}

@@ -5,14 +5,14 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/runner/internal/distributed"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
-	"github.com/hrun-dev/hrun/runner/internal/spread"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// A context from package remote makes a job the client or a worker of a distributed run.
+// A context from package durable makes a job the client or a worker of a distributed run.
 
 // distribute hands a run to workers, and follows it. Consented has the losses that the user
 // has agreed to; a worker refuses any other.
@@ -20,9 +20,9 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, 
 	defer j.cleanups.Run()
 	req, err := j.describe(ctx, pass.check, consented)
 	req.Preview = pass.beforeConsent
-	var run remote.Run
+	var run durable.Run
 	if err == nil {
-		run, err = remote.ClientOf(ctx).Start(ctx, req)
+		run, err = durable.ClientOf(ctx).Start(ctx, req)
 	}
 	j.warnOfNewCAs()
 	if err != nil {
@@ -32,22 +32,22 @@ func (j *Job) distribute(ctx context.Context, pass jobPass, consented []string, 
 }
 
 // describe returns the request for the job's play, or why that cannot be distributed.
-func (j *Job) describe(ctx context.Context, check bool, consented []string) (req remote.Request, err error) {
+func (j *Job) describe(ctx context.Context, check bool, consented []string) (req durable.Request, err error) {
 	if j.request.options.UndoOnLockout > 0 {
 		return req, errDistributedLockout
 	}
-	req.Queues, err = spread.Queues(j.play, j.Includes)
+	req.Queues, err = distributed.Queues(j.play, j.Includes)
 	if err != nil {
 		return req, err
 	}
-	if err := spread.Check(j.play, j.Includes, req.Queues); err != nil {
+	if err := distributed.Check(j.play, j.Includes, req.Queues); err != nil {
 		return req, err
 	}
-	digest, err := spread.Digest(j.play, j.Includes)
+	digest, err := distributed.Digest(j.play, j.Includes)
 	if err != nil {
 		return req, err
 	}
-	req.Manifests, err = spread.Manifests(j.play)
+	req.Manifests, err = distributed.Manifests(j.play)
 	if err != nil {
 		return req, err
 	}
@@ -65,7 +65,7 @@ func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result
 	losses := j.losses(j.hasHosts)
 	if losses != nil {
 		preview := jobPass{check: true, beforeConsent: true, build: j.build}
-		if result, err := j.review(ctx, out, func() checked { return j.precheckAs(ctx, preview, out) }); errors.Is(err, remote.ErrDetached) {
+		if result, err := j.review(ctx, out, func() checked { return j.precheckAs(ctx, preview, out) }); errors.Is(err, durable.ErrDetached) {
 			return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
 		} else if err != nil {
 			return result, err
@@ -80,7 +80,7 @@ var errDistributedLockout = errors.New("a distributed run cannot undo itself aft
 var errDistributedPlan = errors.New("a saved plan cannot be applied by workers: apply it with hrun, or apply its recipes instead")
 
 // follow reports a run that has been started, and returns its outcome.
-func follow(ctx context.Context, run remote.Run, req remote.Request, warnings []string, out report.Reporter) (Result, error) {
+func follow(ctx context.Context, run durable.Run, req durable.Request, warnings []string, out report.Reporter) (Result, error) {
 	asked, err := journal.ParseRequest(req.Data)
 	if err != nil {
 		return Result{}, newRunError(err)
@@ -96,7 +96,7 @@ func follow(ctx context.Context, run remote.Run, req remote.Request, warnings []
 }
 
 // joinAsWorker prepares the request for building the client's play.
-func (q *request) joinAsWorker(w *remote.Worker) error {
+func (q *request) joinAsWorker(w *durable.Worker) error {
 	asked, err := journal.ParseRequest(w.Request.Data)
 	if err != nil {
 		return q.abort(err)
@@ -107,7 +107,7 @@ func (q *request) joinAsWorker(w *remote.Worker) error {
 
 // serve does a worker's share of the run that the client has asked for, whether that is a
 // check or not. Its outcome goes to the client.
-func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
+func (j *Job) serve(ctx context.Context, w *durable.Worker) error {
 	defer j.cleanups.Run()
 	asked, err := journal.ParseRequest(w.Request.Data)
 	if err != nil {

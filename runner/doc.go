@@ -5,5 +5,5 @@
 //	c := runner.New(inv, runner.Options{})
 //	result, err := c.Apply(ctx, recipe)
 //
-// docs/library.md is the guide, and docs/design.md describes the packages behind this one.
+// docs/go/library.md is the guide, and docs/internals/design.md describes the packages behind this one.
 package runner

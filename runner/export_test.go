@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 )
 
 // Hurry limits the pause between two attempts.

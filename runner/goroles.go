@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -20,7 +20,7 @@ func compiledRoles(byDir map[string]func() recipes.Role) (all []program.Compiled
 			return nil, fmt.Errorf("the option GoRoles has no role for %s", dir)
 		}
 		// Without its Go files, a playbook would take the directory for a role that has no tasks.
-		if len(pin.CodeFiles(paths.Real(dir))) == 0 {
+		if len(planinput.CodeFiles(paths.Real(dir))) == 0 {
 			return nil, fmt.Errorf("the option GoRoles names %s, which has no Go files: it must be the role's directory, with its source", paths.Abs(dir))
 		}
 		t := reflect.TypeOf(create())

@@ -18,7 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/vm"
-	"github.com/hrun-dev/hrun/runner/internal/spread"
+	"github.com/hrun-dev/hrun/runner/internal/distributed"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -65,7 +65,7 @@ func (c checkout) digest(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum, err := spread.Digest(play, nil)
+	sum, err := distributed.Digest(play, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +193,7 @@ func TestLoginPasswordsAreNotHandedOver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := spread.Digest(j.play, nil); err != nil || len(j.request.usedSecrets()) > 0 {
+	if _, err := distributed.Digest(j.play, nil); err != nil || len(j.request.usedSecrets()) > 0 {
 		t.Errorf("got %q, %v", j.request.usedSecrets(), err)
 	}
 }

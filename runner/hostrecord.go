@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/recording"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 )
 
 // hostRecord returns how a run writes the records of its hosts, or nil if the inventory asks for none.
@@ -29,7 +29,7 @@ func (q *request) hostRecord(ctx context.Context) *hostrecord.Options {
 	if !needed && (q.inv == nil || !slices.ContainsFunc(hostsOrLocalhost(q.inv), keepsRecord)) {
 		return nil
 	}
-	return new(recording.Complete(ctx, o))
+	return new(recordscript.Complete(ctx, o))
 }
 
 // warnOfUnclearSetting warns of a value that may be meant either as a name or as "no".

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
-	"github.com/hrun-dev/hrun/runner/internal/surprise"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/deviation"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -29,9 +29,9 @@ const snapshotName = "snapshot"
 // places returns the job's [plan.Plan.Places].
 func (j *Job) places() map[string]string {
 	if dir := j.book.Dir(); dir != "" {
-		return pin.Places(dir)
+		return planinput.Places(dir)
 	}
-	return pin.Places(paths.Abs("."))
+	return planinput.Places(paths.Abs("."))
 }
 
 // expect tells the job's sources about the plan that they are about to be compared with.
@@ -44,11 +44,11 @@ func (j *Job) expect(ctx context.Context, made plan.Plan) {
 	}
 	planned := func(digest string) bool { return digests[digest] || digests[key.Task(digest)] }
 	if made.Made.IsZero() { // it has only the tasks of a recorder
-		made.Pins.JobTokens = pin.PlainTokens()
+		made.Pins.JobTokens = planinput.PlainTokens()
 	}
-	j.book.Apply(pin.Applied{
+	j.book.Apply(planinput.Applied{
 		Earlier: made.Format != 0 && made.Format < portableFormat,
-		Moved:   pin.NewRelocation(made.Places, j.places(), planned),
+		Moved:   planinput.NewRelocation(made.Places, j.places(), planned),
 
 		HasDigest: planned,
 		HasTitle: func(host, title string) bool {
@@ -61,7 +61,7 @@ func (j *Job) expect(ctx context.Context, made plan.Plan) {
 }
 
 // snapshot returns the job's [plan.Plan.Snapshot].
-func (j *Job) snapshot(in *pin.Inputs, key seal.Key) string {
+func (j *Job) snapshot(in *planinput.Inputs, key seal.Key) string {
 	known := j.Secrets()
 	isSecret := func(name, text string) bool {
 		return secret.IsCoreName(name) || slices.ContainsFunc(known, func(s sh.Secret) bool { return !s.IsZero() && s.Reveal() == text })
@@ -70,23 +70,23 @@ func (j *Job) snapshot(in *pin.Inputs, key seal.Key) string {
 }
 
 // newGuard returns the guard for the snapshot of a plan, or nil if that has none.
-func (j *Job) newGuard(made plan.Plan, key seal.Key) (*pin.Guard, error) {
+func (j *Job) newGuard(made plan.Plan, key seal.Key) (*planinput.Guard, error) {
 	if made.Snapshot == "" {
 		return nil, nil
 	}
 	stored, err := key.Decrypt(made.Snapshot)
-	var snapshot *pin.Snapshot
+	var snapshot *planinput.Snapshot
 	if err == nil {
-		snapshot, err = pin.DecodeSnapshot(stored[snapshotName])
+		snapshot, err = planinput.DecodeSnapshot(stored[snapshotName])
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the plan's list of files: %w", err)
 	}
-	return &pin.Guard{Snapshot: snapshot, Moved: j.book.Applied().Moved}, nil
+	return &planinput.Guard{Snapshot: snapshot, Moved: j.book.Applied().Moved}, nil
 }
 
 // deferredDigests returns the job's [plan.Pins.Deferred].
-func (j *Job) deferredDigests(in *pin.Inputs, key seal.Key) map[string]string {
+func (j *Job) deferredDigests(in *planinput.Inputs, key seal.Key) map[string]string {
 	digests := j.digestsOf(in.Deferred(), key)
 	maps.DeleteFunc(digests, func(name, _ string) bool { return in.Has(name) })
 	if key.ID() != "" {
@@ -96,7 +96,7 @@ func (j *Job) deferredDigests(in *pin.Inputs, key seal.Key) map[string]string {
 		return digests
 	}
 	for name := range digests {
-		if strings.HasPrefix(name, pin.Variable) && !in.Has(strings.TrimSuffix(name, pin.OfOthers)) {
+		if strings.HasPrefix(name, planinput.Variable) && !in.Has(strings.TrimSuffix(name, planinput.OfOthers)) {
 			digests[name] = unpinnedDigest(name)
 		}
 	}
@@ -109,21 +109,21 @@ func unpinnedDigest(name string) string { return seal.Key{}.Digest("unpinned", n
 
 // deferredDifferences returns the deferred inputs that the run may not read without consent, each with why.
 func deferredDifferences(then, now map[string]string) map[string]string {
-	differences := pin.Differences(then, now)
+	differences := planinput.Differences(then, now)
 	for name, digest := range then {
 		if differences[name] == "" && digest == unpinnedDigest(name) {
-			differences[name] = pin.Unpinned
+			differences[name] = planinput.Unpinned
 		}
 	}
 	return differences
 }
 
 // digestsOf returns the digests of inputs, by names that reveal no secret.
-func (j *Job) digestsOf(in *pin.Inputs, key seal.Key) map[string]string {
+func (j *Job) digestsOf(in *planinput.Inputs, key seal.Key) map[string]string {
 	digests, known := map[string]string{}, j.Secrets()
 	for name, sum := range in.All {
-		isVariable := strings.HasPrefix(name, pin.Variable)
-		isSecret := isVariable && secret.IsCoreName(strings.TrimSuffix(name, pin.OfOthers))
+		isVariable := strings.HasPrefix(name, planinput.Variable)
+		isSecret := isVariable && secret.IsCoreName(strings.TrimSuffix(name, planinput.OfOthers))
 		if key.ID() == "" && (isSecret || strings.HasPrefix(name, argumentsOf)) {
 			continue
 		}
@@ -137,7 +137,7 @@ func (j *Job) digestsOf(in *pin.Inputs, key seal.Key) map[string]string {
 }
 
 // enforce makes the guard, which may be nil, see what the next builds read. It returns [jobPass.planned].
-func (j *Job) enforce(guard *pin.Guard, gate *surprise.Gate) func(report.Event, bool) error {
+func (j *Job) enforce(guard *planinput.Guard, gate *deviation.Gate) func(report.Event, bool) error {
 	if guard == nil {
 		return gate.Approve
 	}

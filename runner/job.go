@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/prune"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
@@ -41,12 +41,12 @@ type Job struct {
 
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
-	book     pin.Book          // of what they read, for a plan
+	book     planinput.Book    // of what they read, for a plan
 
 	delegates delegates // of its last check
 	arguments arguments
 
-	order *identity.Order // nil unless it is making or applying a plan
+	order *stepid.Order // nil unless it is making or applying a plan
 
 	pruning *engine.Review // nil unless its runs remove leftovers
 
@@ -73,7 +73,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if err != nil {
 		return nil, err
 	}
-	if w := remote.WorkerOf(ctx); w != nil {
+	if w := durable.WorkerOf(ctx); w != nil {
 		if err := q.joinAsWorker(w); err != nil {
 			return nil, err
 		}
@@ -162,7 +162,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 	}
 	var found plan.Recorder
 	ctx = program.WithPlan(ctx)
-	defer j.keepOrder(ctx, &identity.Order{})()
+	defer j.keepOrder(ctx, &stepid.Order{})()
 	j.book.Open(j.preparedIn == ctx)
 	result, err := j.Check(ctx, append([]report.Reporter{&found}, also...)...)
 	sources := j.book.Close()
@@ -193,7 +193,7 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 // Apply brings the hosts to the state that the recipes describe. A play that destroys
 // data needs consent: see Options.Confirm.
 func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error) {
-	if w := remote.WorkerOf(ctx); w != nil {
+	if w := durable.WorkerOf(ctx); w != nil {
 		return Result{}, j.serve(ctx, w)
 	}
 	if err := j.readyToApply(ctx, toPrune(ctx)); err != nil {
@@ -203,7 +203,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if j.pruning != nil {
 		return j.applyAndPrune(ctx, out)
 	}
-	if remote.ClientOf(ctx) != nil {
+	if durable.ClientOf(ctx) != nil {
 		return j.applyDistributed(ctx, out)
 	}
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
@@ -221,7 +221,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 // see Options.BeyondPlan. If the run misses planned tasks, and the plan has no reason for
 // that, the error is a [*plan.UnreachedError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
-	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+	if durable.ClientOf(ctx) != nil || durable.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
 	}
 	if err := j.readyToApply(ctx, prune.Selection{Safe: made.Prune, Picks: made.PrunePaths}); err != nil {
@@ -241,7 +241,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	defer j.book.Values().Rest()
 	defer j.followOrder(ctx, made)()
 	j.expect(ctx, made)
-	defer j.book.Apply(pin.Applied{})
+	defer j.book.Apply(planinput.Applied{})
 	var found checked
 	result, err := j.review(ctx, out, func() checked {
 		ctx, found = j.verify(ctx, made, out)
@@ -265,7 +265,7 @@ func (j *Job) readyToApply(ctx context.Context, selection prune.Selection) error
 }
 
 func (j *Job) prepareLogins(ctx context.Context) error {
-	if remote.ClientOf(ctx) != nil { // only the workers log in
+	if durable.ClientOf(ctx) != nil { // only the workers log in
 		return nil
 	}
 	inv := j.request.inventory(ctx)
@@ -287,7 +287,7 @@ type jobPass struct {
 
 // run hands the job to the engine.
 func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Result, error) {
-	if remote.ClientOf(ctx) != nil { // for a check; see [Job.applyDistributed]
+	if durable.ClientOf(ctx) != nil { // for a check; see [Job.applyDistributed]
 		return j.distribute(ctx, pass, nil, out)
 	}
 	defer j.cleanups.Run()
@@ -331,7 +331,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Limit = j.request.includes
 		b.Answers = &j.answers
 		b.Cleanups = j.cleanups
-		b.AwaitsLocalFiles = remote.ClientOf(ctx) == nil && remote.WorkerOf(ctx) == nil
+		b.AwaitsLocalFiles = durable.ClientOf(ctx) == nil && durable.WorkerOf(ctx) == nil
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]
 		b.AuditsParameters = b.AuditsParameters || !j.request.options.CommandLine
 		b.Order = j.order

@@ -1,7 +1,7 @@
 package runner
 
 import (
-	"github.com/hrun-dev/hrun/runner/internal/mask"
+	"github.com/hrun-dev/hrun/runner/internal/event/mask"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -30,10 +30,10 @@ func (j *Job) followOrder(ctx context.Context, made plan.Plan) (stop func()) {
 	if made.Order != nil {
 		key = j.planKey(ctx, false)
 	}
-	return j.keepOrder(ctx, identity.LoadOrder(made.Order, orderSeal(key)))
+	return j.keepOrder(ctx, stepid.LoadOrder(made.Order, orderSeal(key)))
 }
 
-func (j *Job) keepOrder(ctx context.Context, order *identity.Order) (stop func()) {
+func (j *Job) keepOrder(ctx context.Context, order *stepid.Order) (stop func()) {
 	j.order = order
 	if len(program.BuildOf(ctx).Roles)+len(j.request.options.GoRoles) > 0 { // the prepared play would build them without it
 		j.preparedIn = nil
@@ -42,7 +42,7 @@ func (j *Job) keepOrder(ctx context.Context, order *identity.Order) (stop func()
 }
 
 // steps returns those of the last build.
-func (j *Job) steps() []identity.Step {
+func (j *Job) steps() []stepid.Step {
 	return program.OutlineOf(j.play.Context()).Between(0, len(j.play.Stages))
 }
 
@@ -58,13 +58,13 @@ func (j *Job) buildsMayVary(ctx context.Context, tasks []plan.Task) bool {
 		return false
 	}
 	play, then := j.play, j.steps()
-	if slices.ContainsFunc(then, func(s identity.Step) bool { return planned[s.Title] && s.HasTime() }) {
+	if slices.ContainsFunc(then, func(s stepid.Step) bool { return planned[s.Title] && s.HasTime() }) {
 		return true
 	}
 	defer func() { j.play = play }()
 	defer j.cleanups.Run()
 	_, err := j.build(ctx, j.facts)
-	return err == nil && !identity.Same(then, j.steps())
+	return err == nil && !stepid.Same(then, j.steps())
 }
 
 // linesOf returns where the last build has the Go tasks that differ.

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/outlet"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/definition"
-	"github.com/hrun-dev/hrun/runner/internal/oldplan"
-	"github.com/hrun-dev/hrun/runner/internal/rename"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/definition"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/oldformat"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/rename"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -26,7 +26,7 @@ import (
 const planKeySize = 32
 
 // pinned completes a plan, given the sources of the check that has found its tasks.
-func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) plan.Plan {
+func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []planinput.Source) plan.Plan {
 	key := j.planKey(ctx, !j.preview)
 	made.Pins.Values = key.Encrypt(j.book.Values().Recorded(key.ID() == ""))
 	if slices.ContainsFunc(made.Tasks, isInexact) {
@@ -37,7 +37,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 			made.Snapshot = j.snapshot(in, key)
 		}
 	}
-	made.Pins.JobTokens = pin.PlainTokens()
+	made.Pins.JobTokens = planinput.PlainTokens()
 	made.Order = j.savedOrder(key)
 	made.Rollbacks = j.savedRollbacks(key)
 	made.Places = j.places()
@@ -66,11 +66,11 @@ func (j *Job) replay(ctx context.Context, made plan.Plan) (err error) {
 
 // comparePinned compares a plan with the check that has just ended, given the sources of that. It replaces
 // the check's tasks with those that the run is to be held to, or sets its error to a [*plan.StaleError].
-func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sources []pin.Source) checked {
+func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sources []planinput.Source) checked {
 	var stale plan.StaleError
-	var in *pin.Inputs
+	var in *planinput.Inputs
 	var added []plan.Task
-	s.tasks, added = oldplan.SplitAdded(made.Tasks, s.tasks)
+	s.tasks, added = oldformat.SplitAdded(made.Tasks, s.tasks)
 	made.Tasks = rename.Positions(made.Tasks, s.tasks)
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, s.tasks, key)
@@ -114,20 +114,20 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, s checked, sour
 
 // compareInputs returns the differences that make a plan out of date, and tells the guard, if there is
 // one, about those that count only if the run reads them.
-func (j *Job) compareInputs(made plan.Plan, in *pin.Inputs, key seal.Key) []string {
+func (j *Job) compareInputs(made plan.Plan, in *planinput.Inputs, key seal.Key) []string {
 	if g := in.Planned; g != nil {
-		now := pin.Without(j.deferredDigests(in, key), made.Withheld)
-		g.Compared(in, deferredDifferences(pin.Without(made.Pins.Deferred, made.Withheld), now))
+		now := planinput.Without(j.deferredDigests(in, key), made.Withheld)
+		g.Compared(in, deferredDifferences(planinput.Without(made.Pins.Deferred, made.Withheld), now))
 	}
-	then := pin.Without(made.Pins.Inputs, made.Withheld)
+	then := planinput.Without(made.Pins.Inputs, made.Withheld)
 	for _, name := range in.Idle() { // earlier versions pinned those too
 		delete(then, name)
 	}
-	now := pin.Without(j.digestsOf(in, key), made.Withheld)
+	now := planinput.Without(j.digestsOf(in, key), made.Withheld)
 	if made.Format != 0 && made.Format < argumentsFormat {
 		maps.DeleteFunc(now, func(name, _ string) bool { return strings.HasPrefix(name, argumentsOf) })
 	}
-	return pin.Changes(then, now)
+	return planinput.Changes(then, now)
 }
 
 // withDigests replaces keyed digests with the plain ones that a check has found. One that it has not
@@ -176,14 +176,14 @@ func isInexact(t plan.Task) bool {
 }
 
 // inputs returns those of a plan, given its tasks and the sources of a check. The guard may be nil.
-func (j *Job) inputs(ctx context.Context, planned []plan.Task, sources []pin.Source, guard *pin.Guard) *pin.Inputs {
-	in := &pin.Inputs{Planned: guard}
+func (j *Job) inputs(ctx context.Context, planned []plan.Task, sources []planinput.Source, guard *planinput.Guard) *planinput.Inputs {
+	in := &planinput.Inputs{Planned: guard}
 	for _, s := range sources {
 		s.Pin(in)
 	}
 	if j.pinTasks(in, planned) {
 		inv := j.request.inventory(ctx)
-		variables := pin.VariablesOf(roster.Unwrap(inv.Roster(inventory.Host{})), inv.Hosts())
+		variables := planinput.VariablesOf(roster.Unwrap(inv.Roster(inventory.Host{})), inv.Hosts())
 		for name, byHost := range variables {
 			if !variables.Generated(name) {
 				in.AddVariable(name, byHost)
@@ -197,7 +197,7 @@ func (j *Job) inputs(ctx context.Context, planned []plan.Task, sources []pin.Sou
 // pinTasks adds the definitions of the Go tasks that a run may come to, although the plan does not say what
 // they do: those that wait, and the handlers and rescues that follow a task which leaves room. It reports
 // whether that is not enough, as when a recipe builds tasks during the run.
-func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
+func (j *Job) pinTasks(in *planinput.Inputs, planned []plan.Task) (unknown bool) {
 	shown, room := map[[3]string]bool{}, map[string]bool{}
 	for _, t := range planned {
 		shown[[3]string{t.Host, t.Stage, t.ID}] = t.Result != report.Waiting

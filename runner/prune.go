@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/prune"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -41,7 +41,7 @@ func (j *Job) setPruning(ctx context.Context, selection prune.Selection) error {
 	}
 	var why string
 	switch record := j.request.hostRecord(ctx); {
-	case remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil:
+	case durable.ClientOf(ctx) != nil || durable.WorkerOf(ctx) != nil:
 		why = "a run on workers cannot prune"
 	case record == nil:
 		why = "pruning needs the host record: set " + hostrecord.Variable + " in the inventory; it then covers what later runs create"

@@ -9,19 +9,19 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/connkind"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
-	"github.com/hrun-dev/hrun/runner/internal/access"
-	"github.com/hrun-dev/hrun/runner/internal/container"
+	"github.com/hrun-dev/hrun/runner/internal/connect/container"
+	"github.com/hrun-dev/hrun/runner/internal/connect/credentials"
+	"github.com/hrun-dev/hrun/runner/internal/connect/systemssh"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
-	"github.com/hrun-dev/hrun/runner/internal/mask"
-	"github.com/hrun-dev/hrun/runner/internal/systemssh"
+	"github.com/hrun-dev/hrun/runner/internal/event/mask"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -32,7 +32,7 @@ import (
 type request struct {
 	inv      *inventory.Inventory
 	options  Options
-	secrets  *access.Secrets
+	secrets  *credentials.Secrets
 	store    *secrets.Store         // that recipes get as it is; see Options.CommandLine
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
@@ -52,7 +52,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
 	q := &request{inv: c.inv, options: c.options, user: systemssh.User{Ask: c.options.SSHPrompt, Tell: c.options.SSHNotice}}
-	q.secrets = access.NewSecrets(source, dryRun, c.options.Conceal, &q.mask.Set)
+	q.secrets = credentials.NewSecrets(source, dryRun, c.options.Conceal, &q.mask.Set)
 	if store, ok := source.(*secrets.Store); ok && c.options.CommandLine {
 		q.store = store
 		if dryRun {
@@ -182,7 +182,7 @@ func (q *request) prepareLogins(ctx context.Context, inv *inventory.Inventory, h
 		}
 		return false
 	}
-	if err := access.PrepareLogins(ctx, inv, hosts, builtIn, isBuiltIn); err != nil {
+	if err := credentials.PrepareLogins(ctx, inv, hosts, builtIn, isBuiltIn); err != nil {
 		return q.abort(err)
 	}
 	return nil

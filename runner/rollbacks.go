@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/seal"
-	"github.com/hrun-dev/hrun/runner/internal/surprise"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/deviation"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
 
@@ -30,7 +30,7 @@ func (j *Job) savedRollbacks(key seal.Key) []string {
 }
 
 // notingRollbacks returns a build that tells the gate which steps are those of the plan's rollbacks.
-func (j *Job) notingRollbacks(ctx context.Context, build jobBuild, made plan.Plan, gate *surprise.Gate) jobBuild {
+func (j *Job) notingRollbacks(ctx context.Context, build jobBuild, made plan.Plan, gate *deviation.Gate) jobBuild {
 	if !j.request.options.StrictPlan || len(made.Rollbacks) == 0 {
 		return build
 	}
@@ -50,8 +50,8 @@ func (j *Job) notingRollbacks(ctx context.Context, build jobBuild, made plan.Pla
 
 // rollbackDigests has a digest for each step of the last build, and several if stages share a name. It is
 // empty unless the step is a task or a handler in a rollback, and is known before the run.
-func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
-	all := map[surprise.Step][]string{}
+func (j *Job) rollbackDigests(key seal.Key) map[deviation.Step][]string {
+	all := map[deviation.Step][]string{}
 	for _, stage := range j.play.Stages {
 		for _, segment := range program.Unwrap(stage.Handle()) {
 			for host, part := range segment.Parts {
@@ -62,7 +62,7 @@ func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
 							rollsBack[inner] = inner.Task != nil
 						}
 					}
-					at := surprise.Step{Host: host, Stage: stage.Name, ID: s.ID, Title: s.Title}
+					at := deviation.Step{Host: host, Stage: stage.Name, ID: s.ID, Title: s.Title}
 					var digest string
 					if rollsBack[s] {
 						digest = digestOfStep(key, at, s)
@@ -76,7 +76,7 @@ func (j *Job) rollbackDigests(key seal.Key) map[surprise.Step][]string {
 }
 
 // digestOfStep returns "" if a part of the step's definition cannot be read.
-func digestOfStep(key seal.Key, at surprise.Step, s *program.Step) string {
+func digestOfStep(key seal.Key, at deviation.Step, s *program.Step) string {
 	var work any = s.Task
 	if s.Marker != nil {
 		work = s.Marker.Action
@@ -92,7 +92,7 @@ func digestOfStep(key seal.Key, at surprise.Step, s *program.Step) string {
 		c := s.On.Connection
 		options["on"] = []any{c.Kind, c.Address, c.Port, c.User, c.Via, c.Container}
 	}
-	content := identity.Of(at, fmt.Sprintf("%T", work), work, options)
+	content := stepid.Of(at, fmt.Sprintf("%T", work), work, options)
 	if content.Partial {
 		return ""
 	}

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/oldplan"
-	"github.com/hrun-dev/hrun/runner/internal/reach"
-	"github.com/hrun-dev/hrun/runner/internal/surprise"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/deviation"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/oldformat"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/unreached"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -68,15 +68,15 @@ func hasFlows(s *recipes.Stage) bool { return sourcesOf(s) != nil }
 
 // compare returns how a check differs from a plan, and the tasks that the run is to be held to.
 func (j *Job) compare(made plan.Plan, found []plan.Task) ([]plan.Task, []plan.Difference) {
-	if !oldplan.Is(made) {
+	if !oldformat.Is(made) {
 		return found, made.Compare(found)
 	}
-	sources, secrets := oldplan.Sources{}, j.Secrets()
+	sources, secrets := oldformat.Sources{}, j.Secrets()
 	for _, s := range j.play.Stages {
 		name := Mask(s.Name, secrets...)
 		sources[name] = append(sources[name], sourcesOf(s)...)
 	}
-	return oldplan.Compare(made, found, sources)
+	return oldformat.Compare(made, found, sources)
 }
 
 // sourcesOf returns the digests of the playbooks and roles of a stage.
@@ -105,9 +105,9 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 // what went beyond the plan or its review and, if the run has succeeded, the planned tasks that got no
 // result. Found is the outcome of that comparison.
 func (j *Job) runPlan(ctx context.Context, made plan.Plan, found checked, out report.Reporter) (Result, error) {
-	tracker := reach.New(made.Tasks)
-	gate := surprise.NewGate(ctx, made, surprise.Options{
-		Reviewed: surprise.Reviewed(made.Tasks, found.saved),
+	tracker := unreached.New(made.Tasks)
+	gate := deviation.NewGate(ctx, made, deviation.Options{
+		Reviewed: deviation.Reviewed(made.Tasks, found.saved),
 		Strict:   j.request.options.StrictPlan,
 		Ask:      j.request.options.BeyondPlan,
 		Audience: j.request.options.audience(),
@@ -244,7 +244,7 @@ func (j *Job) frozen() jobBuild {
 
 // notingWaitingStages returns a build that tells the gate when all stages of the last one have run, if that
 // has ended at a result which the check could not get.
-func (j *Job) notingWaitingStages(build jobBuild, gate *surprise.Gate) jobBuild {
+func (j *Job) notingWaitingStages(build jobBuild, gate *deviation.Gate) jobBuild {
 	shown := len(j.play.Stages)
 	waits := slices.ContainsFunc(j.play.Needs(), func(n recipes.Need) bool { return program.IsResult(n.Name) })
 	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {

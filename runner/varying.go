@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/redact"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -20,8 +20,8 @@ import (
 // which tasks vary, and its run needs consent for those.
 
 // mayVary reports whether a planned change may rest on a value that differs in each check.
-func mayVary(tasks []plan.Task, sources []pin.Source) bool {
-	read := slices.ContainsFunc(sources, pin.Source.MayVary) || slices.ContainsFunc(tasks, func(t plan.Task) bool { return t.Ran })
+func mayVary(tasks []plan.Task, sources []planinput.Source) bool {
+	read := slices.ContainsFunc(sources, planinput.Source.MayVary) || slices.ContainsFunc(tasks, func(t plan.Task) bool { return t.Ran })
 	return read && slices.ContainsFunc(tasks, func(t plan.Task) bool { return t.Result == report.Planned })
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// Feature is the example of docs/writing-tasks.md.
+// Feature is the example of docs/go/writing-tasks.md.
 type Feature struct {
 	tasks.Task
 	Name string

@@ -1,6 +1,6 @@
 # Builds the files of a tag and creates a draft release. No signing key is stored here:
 # the build is reproducible, so the signature from the maintainer's own build fits these
-# files. See docs/contributing.md.
+# files. See docs/internals/contributing.md.
 name: Release
 
 on:

@@ -81,7 +81,7 @@ func targets(t *testing.T) []string {
 // and files that exist.
 func TestDocumentedCommands(t *testing.T) {
 	root := filepath.Join("..", "..")
-	documents, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	documents, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

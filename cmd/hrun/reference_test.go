@@ -246,13 +246,13 @@ func TestTasksForPortsNameAnAlternative(t *testing.T) {
 	for _, task := range all {
 		if task.Group != doccmd.ForPorts {
 			if task.Listed && strings.Contains(task.Summary, "Ansible") {
-				t.Errorf("%s is missing from the tasks for ports in docs/tasks.md", task.Name)
+				t.Errorf("%s is missing from the tasks for ports in docs/go/tasks.md", task.Name)
 			}
 			continue
 		}
 		group, exists := groups[task.Prefer]
 		if !exists || group == doccmd.ForPorts {
-			t.Errorf("docs/tasks.md prefers %q to %s, want a task that is not for ports", task.Prefer, task.Name)
+			t.Errorf("docs/go/tasks.md prefers %q to %s, want a task that is not for ports", task.Prefer, task.Name)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 )
 
 // isQuick reports whether a case runs on the hardened host in the lab tests, and not only in the soak tests.

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
+	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
@@ -109,7 +109,7 @@ func randomPlaybook(random *rand.Rand) string {
 		text, _ := json.Marshal(args) // they are plain values
 		tasks = append(tasks, fmt.Sprintf("  - {name: %q, %s: %s%s}\n", name, action, text, more))
 	}
-	all := catalog.Modules()
+	all := registry.Modules()
 	for range *rounds {
 		for _, f := range families() {
 			add("reset", "raw", f.reset, ", failed_when: false")

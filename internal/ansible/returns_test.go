@@ -7,7 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/moduledoc"
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func TestReturnValues(t *testing.T) {

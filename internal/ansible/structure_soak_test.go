@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 )
 
 func TestSoakStructureRecordings(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
-	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 )
 
 // beyond returns the cases whose own commands or modules need what a system lacks.

@@ -4,6 +4,8 @@
 // Package tasks exports the declarations. The rest is for built-in tasks: further kinds of
 // resource, a task's [Trait] and [Reach], and the [Model] with which it is planned from a state that
 // is only forecast.
+//
+// The subpackages derive effects from scripts and paths. Neither they nor this package import a task.
 package effect
 
 import "slices"

@@ -3,7 +3,7 @@ package effect
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // MadeUpDevice starts the [File.Inode] of a file that a planned change creates.

@@ -1,5 +1,8 @@
 // Package hostrecord defines the record that a host keeps of the changes that runs have made to it:
-// its types, its format, and the scripts that read it. Package recording, in the runner, writes it.
+// its types, its format, and the scripts that read it. Package recordscript, in the runner, writes it.
+//
+// The subpackage prune finds leftovers in a record, and internal/undo takes runs back. This package and
+// prune may import tasks and the inventory, but not program.
 //
 // # Files
 //

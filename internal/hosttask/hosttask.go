@@ -2,6 +2,8 @@
 // built-in tasks are made of, so that a role does the same after it is converted to Go.
 //
 // The digests of saved plans include the name of a task's type. Where that is not exported, an alias is.
+//
+// These packages may import tasks, script and effect, but neither the inventory nor playbooks.
 package hosttask
 
 import "github.com/hrun-dev/hrun/tasks/sh"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"github.com/hrun-dev/hrun/internal/jinja/pyyaml"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyyaml"
 )
 
 // dataFilters read and write JSON and YAML.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/jinja/pytime"
+	"github.com/hrun-dev/hrun/internal/pycompat/pytime"
 )
 
 // datetime is Python's datetime or date. Like a timedelta, it leaves a template as text.

@@ -19,8 +19,8 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pwhash"
+	"github.com/hrun-dev/hrun/internal/secret/pwhash"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 func encodingFilters() map[string]filterFunc {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // failure carries an error up the stack to [try], as in text/template.

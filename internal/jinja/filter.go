@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // filterFunc computes "v | name(arguments)".

@@ -7,13 +7,16 @@
 // a [Mapping], [Omit], [Undefined] or [Unknown]. An item of a list may also be [Deferred]. Values
 // are never modified: a template that calls append or update changes a copy, which lasts until
 // the template ends.
+//
+// The subpackages are the parser and the larger filters. They may import secret and pycompat, but not
+// value.
 package jinja
 
 import (
 	"errors"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Environment is everything that a template can reach.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansibletest"
+	"github.com/hrun-dev/hrun/internal/dev/ansibletest"
 )
 
 const variables = `{"name": "web01.example.org", "port": 8080, "nothing": null, "names": ["b", "a", "C"], "db": {"port": 5432, "host": "db1"},

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pyliteral"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyliteral"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
-	"github.com/hrun-dev/hrun/internal/jinja/pypath"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pypath"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 func pathFilters() map[string]filterFunc {

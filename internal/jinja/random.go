@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/jinja/pyrandom"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyrandom"
 )
 
 // draw returns what f makes of a generator. Without a seed, that differs each time.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
 )
 
 func regexFilters() map[string]filterFunc {

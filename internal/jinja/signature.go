@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // An argument that only this package refuses is an unmet need. One that Python refuses too is an ordinary

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/diag/errpos"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
-	"github.com/hrun-dev/hrun/internal/quote/mark"
 )
 
 // Syntax says where a template comes from and how it is written. The zero value describes
@@ -98,9 +98,9 @@ func (t *Template) errorAt(line int, err error) error {
 	switch {
 	case t.file != "":
 		line = t.line + max(line, 1) - 1
-		return mark.At(t.file, line, fmt.Errorf("%s:%d: %w", t.file, line, err))
+		return errpos.At(t.file, line, fmt.Errorf("%s:%d: %w", t.file, line, err))
 	case line > 1:
-		return mark.Within(line, fmt.Errorf("line %d of the template: %w", line, err))
+		return errpos.Within(line, fmt.Errorf("line %d of the template: %w", line, err))
 	}
 	return err
 }

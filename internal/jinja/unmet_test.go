@@ -3,7 +3,7 @@ package jinja
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 )
 
 func TestOnlyWhatAnsibleCanDoIsAnUnmetNeed(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"crypto/rand"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 // Vault is a [Mapping] that knows which of its values are encrypted with ansible-vault.

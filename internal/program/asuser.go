@@ -3,7 +3,7 @@ package program
 import (
 	"errors"
 
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -33,7 +33,7 @@ type actionAs struct {
 	Action tasks.Action
 }
 
-func (a actionAs) Do() sh.Script { return as.Task(a.User, a.Action.Do()) }
+func (a actionAs) Do() sh.Script { return runas.Task(a.User, a.Action.Do()) }
 
 // Paid is empty, because sudo would drop the variables that the inner action's script reads.
 func (actionAs) Paid() sh.Script { return "" }
@@ -45,9 +45,9 @@ func (a actionAs) Validate() error {
 	case tasks.Rebooter:
 		return errors.New("a reboot cannot run as another user; use Host.Become")
 	case interface{ Validate() error }:
-		return errors.Join(as.Check(a.User), inner.Validate())
+		return errors.Join(runas.Check(a.User), inner.Validate())
 	}
-	return as.Check(a.User)
+	return runas.Check(a.User)
 }
 
 func (a actionAs) Secrets() []sh.Secret {
@@ -59,4 +59,4 @@ func (a actionAs) Secrets() []sh.Secret {
 
 type refuserAs struct{ actionAs }
 
-func (a refuserAs) Fits() sh.Script { return as.Task(a.User, a.Action.(tasks.Refuser).Fits()) }
+func (a refuserAs) Fits() sh.Script { return runas.Task(a.User, a.Action.(tasks.Refuser).Fits()) }

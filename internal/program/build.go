@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Build is all that building and running a play depend on, besides the inventory, the facts and
@@ -29,7 +29,7 @@ type Build struct {
 	LocalChanges string
 
 	// Order is nil unless the build is for a saved plan. OrderScope sets apart the uses of a Go role in a playbook.
-	Order      *identity.Order
+	Order      *stepid.Order
 	OrderScope string
 
 	// NoRepeats makes Host.Do add a task only once, for the plans of releases that did so.

@@ -3,7 +3,7 @@ package program
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 const conditionPrefix = "condition of "
@@ -11,8 +11,8 @@ const conditionPrefix = "condition of "
 // condition is the action of the marker of a task that runs if another one has changed.
 type condition struct {
 	noAction
-	member    *identity.Member `definition:"-" digest:"-"` // may be nil
-	inherited string           `definition:"-" digest:"-"` // see [Inherited]; separated by spaces
+	member    *stepid.Member `definition:"-" digest:"-"` // may be nil
+	inherited string         `definition:"-" digest:"-"` // see [Inherited]; separated by spaces
 }
 
 // ConditionMarker returns the marker of a task that runs if another one has changed.
@@ -21,7 +21,7 @@ func ConditionMarker(task string) Marker {
 }
 
 // MarkerOfMember is like [ConditionMarker], for a marker that can [Inherit] others.
-func MarkerOfMember(m *identity.Member) Marker {
+func MarkerOfMember(m *stepid.Member) Marker {
 	return WithNotes(Marker{Name: conditionPrefix + m.Name(), Action: condition{member: m}}, m.Notes())
 }
 

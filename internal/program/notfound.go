@@ -1,6 +1,6 @@
 package program
 
-import "github.com/hrun-dev/hrun/internal/lazyregexp"
+import "github.com/hrun-dev/hrun/internal/text/lazyregexp"
 
 // notFound matches what dash, bash, busybox and xargs say about a program that the host lacks.
 var notFound = lazyregexp.New(

@@ -6,14 +6,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Outline gives the runner the work of a play as data, so that it can compare two builds.
 type Outline struct {
-	Steps func(stage int) []identity.Step
+	Steps func(stage int) []stepid.Step
 
-	Hides func() bool // reports whether a step has [identity.Step.Hidden]
+	Hides func() bool // reports whether a step has [stepid.Step.Hidden]
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
@@ -22,19 +22,19 @@ type Outline struct {
 	MayReset bool // another build may reset what a function of After has collected
 
 	Setters []*Setter
-	Answers sync.Map // of the deferred tasks that a run has reached, for [identity.Step.Made]
+	Answers sync.Map // of the deferred tasks that a run has reached, for [stepid.Step.Made]
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
 		no := func() bool { return false }
-		return &Outline{Steps: func(int) []identity.Step { return nil }, Hides: no, ListsFiles: no}
+		return &Outline{Steps: func(int) []stepid.Step { return nil }, Hides: no, ListsFiles: no}
 	})
 }
 
 // Between returns the steps of the stages from one index up to another.
-func (o *Outline) Between(from, to int) (all []identity.Step) {
+func (o *Outline) Between(from, to int) (all []stepid.Step) {
 	for i := from; i < to; i++ {
 		all = append(all, o.Steps(i)...)
 	}
@@ -44,11 +44,11 @@ func (o *Outline) Between(from, to int) (all []identity.Step) {
 // Past is what has run before a build. Only facts get from the engine to a build, so it travels as one.
 type Past struct {
 	Stages int
-	Prints map[string][]identity.Print // by host
+	Prints map[string][]stepid.Print // by host
 
 	ByPosition bool // the steps keep their positions as names, and the engine checks that none has moved
 
-	// The build is to wait after the stage with that [identity.Step.StageNumber], for the next tick of the clock.
+	// The build is to wait after the stage with that [stepid.Step.StageNumber], for the next tick of the clock.
 	PauseAfter int
 	Tick       time.Duration
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -54,7 +54,7 @@ done; [ -n "$hrun_written" ]`)
 		untimed = `printf '%s -\n' "$hrun_boot"`
 	)
 	var optional, before, after sh.Script
-	sync := stage.Sync + ` "$hrun_state"/owed`
+	sync := atomicwrite.Sync + ` "$hrun_state"/owed`
 	if !onlyRecords(markers) {
 		before, after = each(noteNew, untimed), sh.Lines(`hrun_at=$(`+now+`)`, each("", `printf '%s %s\n' "$hrun_boot" "$hrun_at"`))
 	} else {
@@ -64,7 +64,7 @@ done; [ -n "$hrun_written" ]`)
 		for _, name := range names {
 			files += ` "$hrun_state"/owed/` + sh.Script(name)
 		}
-		sync = sh.Group(`[ "${hrun_synced-}" = ` + sh.Word(string(list)) + ` ] || ` + stage.Sync + files + ` "$hrun_state"/owed`)
+		sync = sh.Group(`[ "${hrun_synced-}" = ` + sh.Word(string(list)) + ` ] || ` + atomicwrite.Sync + files + ` "$hrun_state"/owed`)
 		// A run that the change has started may remove a record.
 		restore := each(`[ ! -e "$hrun_state"/owed/"$hrun_debt" ] || continue`+"\n  hrun_synced=\n  ", untimed)
 		after = sh.Lines("hrun_synced="+sh.Word(string(list)), restore, sync)

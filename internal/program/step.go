@@ -1,6 +1,10 @@
 // Package program is the engine's model of a stage. Package recipes lowers a stage into
 // it once; from then on, the engine goes by a step's ID and kind, and never by the Go
 // type or the name of a task.
+//
+// The subpackages have what else recipes, playbooks, the engine and the commands must agree on, such
+// as the identity of a step and the inputs of a plan. They may import tasks and the inventory, but
+// none of those four.
 package program
 
 import (

@@ -3,8 +3,8 @@ package redact
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Name is like [Text] for a name that someone has chosen, such as "Password policy". It does not

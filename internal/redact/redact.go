@@ -1,6 +1,9 @@
 // Package redact hides what looks like a secret in text that hrun stores or passes on. It is
 // the second line of defense: a run masks the secrets that it knows, and this package guesses
 // at the rest.
+//
+// The subpackages decide what an output or a quoted source line may show. They may import value and
+// secret, but not the inventory.
 package redact
 
 import (
@@ -8,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

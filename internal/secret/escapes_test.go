@@ -14,7 +14,7 @@ import (
 	"testing"
 	"text/template"
 
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

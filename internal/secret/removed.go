@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/samelines"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/samelines"
 )
 
 // settingPatterns returns how files set a password, given patterns for its name: password = x, "token": "x",

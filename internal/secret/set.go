@@ -1,4 +1,7 @@
 // Package secret recognizes secrets by name or type, collects them, and masks them in text.
+//
+// The subpackages encrypt, hash and pass on secrets. They import only the packages of diag and text.
+// The store of secrets is recipes/secrets.
 package secret
 
 import (

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 )
 
 // completeEarlierLog adds what the log of an earlier build lacks. That has no logins, and does not say which

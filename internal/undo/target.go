@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 )
 
 // target is what becomes of one path.

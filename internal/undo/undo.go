@@ -3,6 +3,8 @@
 // Each host decides what it restores before its first change; see package restore. This package turns that into
 // tasks, warnings and refusals. A path is restored once however often it was written, so an undo that was
 // interrupted only has to be repeated.
+//
+// Both packages may import recipes and tasks, but not the runner.
 package undo
 
 import (
@@ -10,8 +12,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/restore"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"

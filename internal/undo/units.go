@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/service"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pyliteral"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyliteral"
 )
 
 // ParseBool accepts the same spellings as Ansible

@@ -7,6 +7,8 @@
 //   - source reads files, and values such as {env: NAME} and !vault
 //   - template evaluates the templates in a node
 //   - decode fills Go values
+//
+// These packages may import jinja and secret, but neither config nor the inventory.
 package value
 
 import (

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/quote/mark"
+	"github.com/hrun-dev/hrun/internal/diag/errpos"
 )
 
 // Place is a source position.
@@ -47,7 +47,7 @@ func (p Place) Quoting(err error) error {
 	if p.File == "" || p.Line == 0 || p.Sealed || p.Generated {
 		return err
 	}
-	return mark.At(p.File, p.Line, err)
+	return errpos.At(p.File, p.Line, err)
 }
 
 // Resolve expands "~" and resolves a relative path against the inventory's directory.

@@ -1,6 +1,6 @@
 package value
 
-import "github.com/hrun-dev/hrun/internal/ansiblevault"
+import "github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 
 // VaultHeader is the prefix of ansible-vault data.
 const VaultHeader = ansiblevault.Header

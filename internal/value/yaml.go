@@ -12,10 +12,10 @@ import (
 	"go.yaml.in/yaml/v4"
 	"go.yaml.in/yaml/v4/plugin/loaderlimits"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pyliteral"
+	"github.com/hrun-dev/hrun/internal/diag/yamlerror"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyliteral"
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/internal/yamlfault"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // MaxDepth is how deep lists and mappings may be nested.
@@ -100,8 +100,8 @@ func checkDepth(depth int, _ *yaml.DepthContext) error {
 // yamlFault adds a position to a parser error. It never quotes decrypted content.
 func yamlFault(err error, data []byte, at Place) error {
 	var message string
-	at.Line, message = yamlfault.Explain(err, data)
-	if name, alias := yamlfault.Anchor(err); alias && (at.Sealed || isSecretAlias(data, at.Line, name)) { // the rest of a secret that begins with a star
+	at.Line, message = yamlerror.Explain(err, data)
+	if name, alias := yamlerror.Anchor(err); alias && (at.Sealed || isSecretAlias(data, at.Line, name)) { // the rest of a secret that begins with a star
 		message = "undefined anchor; text that begins with * needs quotes"
 	} else if at.Sealed {
 		message = "the decrypted content is not YAML"

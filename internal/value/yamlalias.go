@@ -3,7 +3,7 @@ package value
 import (
 	"go.yaml.in/yaml/v4"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
 // maxAliased limits the values that aliases may add to a file, because nested aliases

@@ -7,8 +7,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/yamlfault"
+	"github.com/hrun-dev/hrun/internal/diag/yamlerror"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // forms matches the valid headers of user-data, ignoring case: cloud-init's
@@ -77,7 +77,7 @@ func isConfig(text string) bool {
 func checkMapping(text string) (line int, err error) {
 	var keys map[string]any
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil {
-		line, message := yamlfault.Explain(err, []byte(text))
+		line, message := yamlerror.Explain(err, []byte(text))
 		return line, errors.New(message)
 	}
 	return 0, nil

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/loaded"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 )
 
 func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {

@@ -3,7 +3,7 @@ package corosync
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes/internal/loaded"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

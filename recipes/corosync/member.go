@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/maintenance"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 )
 
 // namespace is a network of its own, which ends with the test.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/relay"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/relay"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 	"github.com/hrun-dev/hrun/tasks/taskstest"

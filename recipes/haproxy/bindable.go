@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"

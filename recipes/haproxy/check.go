@@ -10,8 +10,8 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 )
 
 // word is what haproxy takes as a name, and as an argument without quotes.

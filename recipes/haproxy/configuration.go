@@ -5,11 +5,11 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/warning"
-	"github.com/hrun-dev/hrun/recipes/internal/mask"
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/diffmask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -100,5 +100,5 @@ func (c configuration) Plan(got string) (tasks.Change, error) {
 	if found {
 		change.Warning = warning.HAProxyFragments.Label("hrun does not manage or check the files in " + c.fragments() + ", and haproxy ignores them unless a systemd unit like RHEL's starts it; move their content to proxy.extra.sections")
 	}
-	return mask.Content(change, credential()), err
+	return diffmask.Content(change, credential()), err
 }

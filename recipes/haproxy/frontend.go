@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 )
 
 // Frontend accepts connections, and passes them to backends.

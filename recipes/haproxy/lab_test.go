@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/certtest"
+	"github.com/hrun-dev/hrun/internal/dev/certtest"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 )
 
 // Listener is a TCP port on which haproxy accepts connections.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/certtest"
+	"github.com/hrun-dev/hrun/internal/dev/certtest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -3,7 +3,7 @@ package haproxy
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/proxyconf"
 )
 
 func (p Proxy) sections() []proxyconf.Section {

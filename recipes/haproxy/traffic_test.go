@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/recipes/internal/certtest"
+	"github.com/hrun-dev/hrun/internal/dev/certtest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // answers returns the sorted answers to n requests.

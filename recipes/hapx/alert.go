@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/alert"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/alert"
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 

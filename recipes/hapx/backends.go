@@ -2,8 +2,8 @@ package hapx
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/backends"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/backends"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 

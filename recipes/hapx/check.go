@@ -11,12 +11,12 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/alert"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/alert"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 )
 
 var _ recipes.Instance = Recipe{}

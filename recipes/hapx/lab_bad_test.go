@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 )
 
 // run runs a program on this machine.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 

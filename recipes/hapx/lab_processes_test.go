@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/loaded"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

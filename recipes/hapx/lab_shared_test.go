@@ -5,7 +5,7 @@ package hapx_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/clustertest"
+	"github.com/hrun-dev/hrun/internal/dev/clustertest"
 )
 
 func (l lab) shared() clustertest.Cluster {

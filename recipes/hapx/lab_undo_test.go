@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/restore"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 

@@ -4,9 +4,9 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/internal/guard"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/respawn"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -36,7 +36,7 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
 	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
-		guard.Gone{}, pacemaker.Stopped{}, link.Unwatched{NICs: link.Of(r.VIPs())}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{},
+		respawn.Gone{}, pacemaker.Stopped{}, link.Unwatched{NICs: link.Of(r.VIPs())}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{},
 		maintenance.Unwatched{}, r.alerts())
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()

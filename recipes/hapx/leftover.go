@@ -3,7 +3,7 @@ package hapx
 import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/leftover"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/leftover"
 )
 
 // leftovers adds the stage that removes former VIPs: once pacemaker has restarted, it

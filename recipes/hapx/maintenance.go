@@ -4,7 +4,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

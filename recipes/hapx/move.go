@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/manager"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/partition"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 

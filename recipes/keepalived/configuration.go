@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/files"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/recipes/internal/mask"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/diffmask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
@@ -68,7 +68,7 @@ var credential = lazyregexp.New(`(?m)(\bauth_pass[ \t]+)[^\n]*`)
 // elsewhere.
 func (c configuration) Plan(got string) (tasks.Change, error) {
 	change, err := c.content().Plan(got)
-	return mask.Content(change, credential()), err
+	return diffmask.Content(change, credential()), err
 }
 
 // values is the template's data.

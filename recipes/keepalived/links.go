@@ -3,7 +3,7 @@ package keepalived
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -3,7 +3,7 @@ package pacemaker
 import (
 	"net/netip"
 
-	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/maintenance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

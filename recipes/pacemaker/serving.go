@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/crmmon"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"

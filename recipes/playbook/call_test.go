@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -241,6 +241,6 @@ func TestCallsSurviveTakeovers(t *testing.T) {
 			return nil
 		})
 	}
-	f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n < 40 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
+	f.agree(&durabletest.Engine{Dies: func(queue string, n int) bool { return n < 40 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
 		"module ping=ok, module fail=ok, handler restart=changed")
 }

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
@@ -37,7 +37,7 @@ func TestCheckCommandsReachWorkers(t *testing.T) {
 	f.recipe = func(checkout string) recipes.Recipe {
 		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, CheckCommands: true}
 	}
-	f.agree(&remotetest.Engine{}, "a1: command=ok, saw b2=ok")
+	f.agree(&durabletest.Engine{}, "a1: command=ok, saw b2=ok")
 }
 
 func TestSavedPlanApprovesWhatItsCheckHasRun(t *testing.T) {

@@ -3,7 +3,7 @@ package playbook_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 )
 
 // The implicit localhost inherits hrun_queue from the group all, but is each host's own worker.
@@ -14,5 +14,5 @@ func TestDelegationToLocalhostNeedsNoOtherQueue(t *testing.T) {
   - {name: local, command: "true", delegate_to: localhost}`)})
 	f.write("client/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
 	f.write("b/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
-	f.agree(&remotetest.Engine{}, "b1: local=changed")
+	f.agree(&durabletest.Engine{}, "b1: local=changed")
 }

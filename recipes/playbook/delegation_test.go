@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/procgroup"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -212,7 +212,7 @@ func TestDelegatedCommandsOverlapOnAWorker(t *testing.T) {
   - {name: next, shell: 'echo next >>{{ dir }}/log', delegate_to: localhost}`)})
 	f.write("client/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
 	f.write("b/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
-	f.agree(&remotetest.Engine{}, "b1: meet=changed, next=changed", "b2: meet=changed, next=changed")
+	f.agree(&durabletest.Engine{}, "b1: meet=changed, next=changed", "b2: meet=changed, next=changed")
 
 	got, _ := f.takeOver("log") // a command whose result was lost fails its host
 	for _, host := range []string{"b1", "b2"} {

@@ -3,7 +3,7 @@ package playbook_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func TestCheckWaitsOnlyForWhatIsDownloadedOrAwaited(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -25,7 +25,7 @@ type fleet struct {
 	*lab
 	check  bool
 	recipe func(checkout string) recipes.Recipe
-	run    *remotetest.Run // the latest on workers
+	run    *durabletest.Run // the latest on workers
 
 	warnings  []string // of all runs
 	certainty bool     // transcripts count the provisional results
@@ -66,7 +66,7 @@ func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report
 
 // transcript runs the project on fresh hosts, and returns each host's tasks and counts. Without
 // an engine, it does so in one process.
-func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
+func (f *fleet) transcript(engine *durabletest.Engine) (string, error) {
 	if err := os.RemoveAll(filepath.Join(f.dir, "hosts.d")); err != nil {
 		f.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
 			_, err := f.runIn(ctx, queue, func(report.Event) {})
 			return err
 		}
-		ctx = remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, req remote.Request) (remote.Run, error) {
+		ctx = durable.WithClient(ctx, &durable.Client{Start: func(_ context.Context, req durable.Request) (durable.Run, error) {
 			f.run = engine.Start(req)
 			return f.run.Reader(), nil
 		}})
@@ -110,7 +110,7 @@ func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
 }
 
 // agree requires the same run in one process and on workers, with these parts in its transcript.
-func (f *fleet) agree(engine *remotetest.Engine, parts ...string) {
+func (f *fleet) agree(engine *durabletest.Engine, parts ...string) {
 	f.Helper()
 	want, wantErr := f.transcript(nil)
 	for _, part := range parts {

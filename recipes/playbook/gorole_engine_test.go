@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
@@ -123,14 +123,14 @@ func TestGoRoleOnWorkers(t *testing.T) {
 			return nil
 		})
 	}
-	f.agree(&remotetest.Engine{}, "app : command migrate=changed, app : restart=changed")
+	f.agree(&durabletest.Engine{}, "app : command migrate=changed, app : restart=changed")
 	f.expect(f.read("hosts.d/log"), "once")
 	if got, err := f.takeOver("one"); err != nil || f.read("hosts.d/b1/log") != "migrate restart" {
 		t.Errorf("the log is %q\n%s\n%v", f.read("hosts.d/b1/log"), got, err)
 	}
 
 	f.roles = slices.Delete(f.roles, 2, 3)
-	if _, err := f.transcript(&remotetest.Engine{}); err == nil || !strings.Contains(err.Error(), "the role app is written in Go") || f.read("hosts.d/a1/log") != "" {
+	if _, err := f.transcript(&durabletest.Engine{}); err == nil || !strings.Contains(err.Error(), "the role app is written in Go") || f.read("hosts.d/a1/log") != "" {
 		t.Errorf("the error is %v, and the log %q", err, f.read("hosts.d/a1/log"))
 	}
 }

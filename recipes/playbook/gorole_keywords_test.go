@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -26,7 +26,7 @@ func TestGoRoleThatRunsOnceIsRefusedAcrossQueues(t *testing.T) {
 					return nil
 				})
 			}
-			got, err := f.transcript(&remotetest.Engine{})
+			got, err := f.transcript(&durabletest.Engine{})
 			if err == nil || !strings.Contains(err.Error(), c.failure) || c.log == "" && !strings.Contains(err.Error(), "several queues") {
 				t.Errorf("the error is %v\n%s", err, got)
 			}

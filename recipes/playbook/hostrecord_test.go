@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 )
 
 func TestWorkersRecordOneRun(t *testing.T) {
@@ -14,7 +14,7 @@ func TestWorkersRecordOneRun(t *testing.T) {
 		"group_vars/all.yml": "hrun_record: true",
 		"site.yml":           `[{hosts: all, gather_facts: false, tasks: [{copy: {content: x, dest: "{{ dir }}/file"}}]}]`,
 	})
-	if _, err := f.transcript(&remotetest.Engine{}); err != nil {
+	if _, err := f.transcript(&durabletest.Engine{}); err != nil {
 		t.Fatal(err)
 	}
 	var heads []string

@@ -3,7 +3,7 @@ package playbook_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // needAnsible is for the tests that use the bridge. Their hosts run modules with the system's Python.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -143,7 +143,7 @@ func TestWorkersShareWhatReachesOtherMachines(t *testing.T) {
   tasks: [{name: look, file: {path: /, state: directory}}]`)})
 	f.check = true
 	f.certainty = true
-	f.agree(&remotetest.Engine{}, "a1: look=ok", "Provisional:1")
+	f.agree(&durabletest.Engine{}, "a1: look=ok", "Provisional:1")
 }
 
 func TestOnlyChangesToFilesLeaveResultsCertain(t *testing.T) {

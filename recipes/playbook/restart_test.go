@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -29,7 +29,7 @@ func (g graceful) Done() <-chan struct{} {
 // gated command. That ends within the grace period, or else only after it. AtStop is the log of
 // b1 and b2 when the first worker has gone.
 func (f *fleet) restart(inTime bool, hosts ...string) (got, atStop string, err error) {
-	engine, open := &remotetest.Engine{}, sync.OnceFunc(func() { f.write("hosts.d/gate", "") })
+	engine, open := &durabletest.Engine{}, sync.OnceFunc(func() { f.write("hosts.d/gate", "") })
 	grace, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
 	var restarting sync.WaitGroup

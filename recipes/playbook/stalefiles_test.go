@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 )
 
 // Only the run shows the names of these files.
@@ -37,7 +37,7 @@ func TestWorkersVerifyTheFilesThatTheyRead(t *testing.T) {
 			} else if err := os.Remove(filepath.Join(f.dir, "b/conf", c.removed)); err != nil {
 				t.Fatal(err)
 			}
-			got, err := f.transcript(&remotetest.Engine{})
+			got, err := f.transcript(&durabletest.Engine{})
 			if (err == nil) != (c.want == "") || err != nil && (!strings.Contains(err.Error(), c.want) || strings.Contains(got, "=changed")) {
 				t.Errorf("want %q:\n%s\n%v", c.want, got, err)
 			}
@@ -54,7 +54,7 @@ func TestWorkersReadWhatRunsHaveWritten(t *testing.T) {
     delegate_to: localhost
   - {copy: {src: "{{ item }}", dest: "{{ dir }}/"}, with_fileglob: "{{ out }}/*"}`)})
 	f.write("b/out/earlier", "output")
-	if got, err := f.transcript(&remotetest.Engine{}); err != nil || f.read("hosts.d/b1/edited")+" "+f.read("hosts.d/b1/earlier") != "new output" {
+	if got, err := f.transcript(&durabletest.Engine{}); err != nil || f.read("hosts.d/b1/edited")+" "+f.read("hosts.d/b1/earlier") != "new output" {
 		t.Errorf("%s\n%v", got, err)
 	}
 }

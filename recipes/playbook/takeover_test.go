@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -17,7 +17,7 @@ import (
 func (f *fleet) takeOver(file string, meanwhile ...func()) (string, error) {
 	f.Helper()
 	died := false
-	got, err := f.transcript(&remotetest.Engine{Dies: func(queue string, _ int) bool {
+	got, err := f.transcript(&durabletest.Engine{Dies: func(queue string, _ int) bool {
 		if queue != "b" || died || f.read("hosts.d/b1/"+file) == "" {
 			return false
 		}

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
@@ -215,6 +215,6 @@ func TestTasksSurviveTakeovers(t *testing.T) {
 			return nil
 		})
 	}
-	f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n < 60 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
+	f.agree(&durabletest.Engine{Dies: func(queue string, n int) bool { return n < 60 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
 		"last=changed, handler restart=changed, show=ok")
 }

@@ -3,9 +3,9 @@ package playbook
 import (
 	"cmp"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/recipes"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -28,10 +28,10 @@ func TestWorkersGetTheValuesOfVarsPlugins(t *testing.T) {
   tasks:
   - group_by: {key: joined}
   - say: saw {{ hostvars.b1.of_b1 }} {{ of_joined }}`)})
-	f.agree(&remotetest.Engine{}, "saw first b1 first joined=ok")
+	f.agree(&durabletest.Engine{}, "saw first b1 first joined=ok")
 
 	f.write("b/roles/r/vars_plugins/own.py", strings.Replace(ownValue, "first", "other", 1))
-	got, err := f.transcript(&remotetest.Engine{})
+	got, err := f.transcript(&durabletest.Engine{})
 	if err == nil || strings.Contains(got, "saw other") {
 		t.Errorf("with other values on a worker, the error is %v:\n%s", err, got)
 	}
@@ -44,7 +44,7 @@ func TestWorkersRefuseTheVarsPluginOfAnIncludedRole(t *testing.T) {
   tasks:
   - shell: echo ran >{{ dir }}/log
   - include_role: {name: r}`)})
-	_, err := f.transcript(&remotetest.Engine{})
+	_, err := f.transcript(&durabletest.Engine{})
 	if err == nil || !strings.Contains(err.Error(), "the vars plugin own comes with a role") || f.read("hosts.d/a1/log") != "" {
 		t.Errorf("the error is %v, and the log %q", err, f.read("hosts.d/a1/log"))
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -158,9 +158,9 @@ func TestPlaybooksMeanTheSameOnWorkers(t *testing.T) {
 			}
 			f := newFleet(t, files)
 			f.check = c.check
-			f.agree(&remotetest.Engine{}, c.want...)
+			f.agree(&durabletest.Engine{}, c.want...)
 			if !c.commands && !t.Failed() {
-				f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n%4 == map[string]int{"a": 1, "b": 3}[queue] }})
+				f.agree(&durabletest.Engine{Dies: func(queue string, n int) bool { return n%4 == map[string]int{"a": 1, "b": 3}[queue] }})
 			}
 		})
 	}
@@ -176,7 +176,7 @@ func TestWorkersAgreeOnTheOrderOfNewGroups(t *testing.T) {
   serial: 2
   tasks:
   - say: batch {{ ansible_play_batch }}`)})
-	got, err := f.transcript(&remotetest.Engine{})
+	got, err := f.transcript(&durabletest.Engine{})
 	if err != nil || strings.Count(got, "batch ['b1', 'a1']") != 2 || strings.Count(got, "batch ['b2', 'a2']") != 2 {
 		t.Errorf("%s\n%v", got, err)
 	}
@@ -188,12 +188,12 @@ func TestLookupsInHostvarsSeeTheRunOnWorkers(t *testing.T) {
 		"group_vars/all.yml": `rendered: "{{ lookup('template', 't.j2') }}"`,
 		"site.yml":           site("- hosts: b1\n  tasks:\n  - debug: {var: hostvars.b2.rendered}\n  - say: saw {{ hostvars.b2.rendered }}"),
 	})
-	f.agree(&remotetest.Engine{}, "saw b2 False True=ok")
+	f.agree(&durabletest.Engine{}, "saw b2 False True=ok")
 }
 
 func TestEachWorkerLocksLocalhostInItsCheckout(t *testing.T) {
 	f := newFleet(t, map[string]string{"site.yml": site("- hosts: a1\n  tasks:\n  - fetch: {src: '{{ dir }}/log', dest: fetched}")})
-	if got, err := f.transcript(&remotetest.Engine{}); err != nil {
+	if got, err := f.transcript(&durabletest.Engine{}); err != nil {
 		t.Fatalf("%s\n%v", got, err)
 	}
 	if _, err := os.Stat(filepath.Join(f.dir, "a/state/lock")); err != nil {
@@ -206,7 +206,7 @@ func TestStartAtTaskOnWorkers(t *testing.T) {
 	f.recipe = func(checkout string) recipes.Recipe {
 		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, StartAt: "here"}
 	}
-	f.agree(&remotetest.Engine{}, "a1: after=ok", "b1: here=ok, after=ok")
+	f.agree(&durabletest.Engine{}, "a1: after=ok", "b1: here=ok, after=ok")
 }
 
 func TestClientIsWarnedOfAnotherWorkersHandler(t *testing.T) {
@@ -222,7 +222,7 @@ func TestClientIsWarnedOfAnotherWorkersHandler(t *testing.T) {
 				"roles/r/handlers/main.yml":    "[{name: restart, debug: {var: item}}]",
 				"roles/same/handlers/main.yml": "[{name: reload, debug: {var: item}}]",
 			})
-			_, err := f.transcript(&remotetest.Engine{})
+			_, err := f.transcript(&durabletest.Engine{})
 			if err != nil || len(f.warnings) != 1 || !strings.Contains(f.warnings[0], `in place of "r : restart"`) {
 				t.Errorf("got %v, and the warnings %q", err, f.warnings)
 			}
@@ -238,7 +238,7 @@ func TestRoleOfARecipeOnWorkers(t *testing.T) {
 	f.recipe = func(checkout string) recipes.Recipe {
 		return recipe(func(p *recipes.Play) error { return p.On("all", playbook.Role{Name: "r", Dir: checkout}.In(p)) })
 	}
-	f.agree(&remotetest.Engine{}, "r : saw a1 b2=ok")
+	f.agree(&durabletest.Engine{}, "r : saw a1 b2=ok")
 }
 
 func TestWorkersRefuseBeforeAnyChange(t *testing.T) {
@@ -247,7 +247,7 @@ func TestWorkersRefuseBeforeAnyChange(t *testing.T) {
   tasks:
   - shell: echo ran >{{ dir }}/log
   - {ping: , delegate_to: b1}`)})
-	_, err := f.transcript(&remotetest.Engine{})
+	_, err := f.transcript(&durabletest.Engine{})
 	if err == nil || !strings.Contains(err.Error(), "site.yml:6: a1 cannot delegate to b1") || f.read("hosts.d/a1/log") != "" {
 		t.Errorf("the error is %v, and the log %q", err, f.read("hosts.d/a1/log"))
 	}
@@ -261,7 +261,7 @@ func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			f := newFleet(t, map[string]string{"site.yml": site("- hosts: all\n  tasks: [include_tasks: \"{{ 'late' }}.yml\"]"), "late.yml": "- " + task})
-			if got, err := f.transcript(&remotetest.Engine{}); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "late.yml:1") {
+			if got, err := f.transcript(&durabletest.Engine{}); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "late.yml:1") {
 				t.Errorf("%s\n%v", got, err)
 			}
 		})
@@ -321,7 +321,7 @@ func TestSecretsOfOneWorkerAreMaskedOnTheOthers(t *testing.T) {
   tasks:
   - {set_fact: {token: "{{ lookup('password', '/dev/null') }}"}, run_once: true}
   - say: saw {{ token }} and {{ token | b64encode if inventory_hostname == 'b1' else token }}`)})
-	f.agree(&remotetest.Engine{}, "b1: saw "+secret.Placeholder+" and "+secret.Placeholder+"=ok")
+	f.agree(&durabletest.Engine{}, "b1: saw "+secret.Placeholder+" and "+secret.Placeholder+"=ok")
 }
 
 func TestVarsPluginCannotStartDuringARunOnWorkers(t *testing.T) {
@@ -331,7 +331,7 @@ func TestVarsPluginCannotStartDuringARunOnWorkers(t *testing.T) {
 		"roles/r/tasks/main.yml":      "[ping: ]",
 		"roles/r/vars_plugins/own.py": "class VarsModule: pass",
 	})
-	_, err := f.transcript(&remotetest.Engine{})
+	_, err := f.transcript(&durabletest.Engine{})
 	if err == nil || !strings.Contains(err.Error(), "workers could not agree") {
 		t.Errorf("got the error %v", err)
 	}

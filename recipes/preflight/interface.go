@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/recipes/internal/leftover"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/leftover"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

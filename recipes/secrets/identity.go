@@ -11,7 +11,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
 // IdentityVariable names the environment variable for [DefaultIdentity].

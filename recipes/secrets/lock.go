@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hrun-dev/hrun/internal/handover"
+	"github.com/hrun-dev/hrun/internal/secret/handover"
 )
 
 // lock takes a shared lock on the directory, or an exclusive one for writing.

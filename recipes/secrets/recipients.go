@@ -11,7 +11,7 @@ import (
 	"filippo.io/age/agessh"
 	"filippo.io/age/plugin"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hrun-dev/hrun/internal/handover"
+	"github.com/hrun-dev/hrun/internal/secret/handover"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/shipfact"
+	"github.com/hrun-dev/hrun/internal/program/shipfact"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/tasks/sh"

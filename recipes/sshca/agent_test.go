@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

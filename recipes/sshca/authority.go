@@ -36,7 +36,7 @@ func signer(secret sh.Secret) (ssh.Signer, error) {
 	var locked *ssh.PassphraseMissingError
 	switch {
 	case errors.As(err, &locked):
-		return nil, errors.New("the key is protected by a passphrase; load it into ssh-agent (https://github.com/hrun-dev/hrun/blob/main/docs/ssh-ca.md), or remove the passphrase from a copy with: ssh-keygen -p -N '' -f COPY")
+		return nil, errors.New("the key is protected by a passphrase; load it into ssh-agent (https://github.com/hrun-dev/hrun/blob/main/docs/operate/ssh-ca.md), or remove the passphrase from a copy with: ssh-keygen -p -N '' -f COPY")
 	case err != nil: // it is not shown: it may quote the secret
 		return nil, fmt.Errorf("the key (%d bytes) is not a %d-byte seed, an OpenSSH private key or \"ssh-agent PUBLIC-KEY\"", secret.Len(), ed25519.SeedSize)
 	}

@@ -3,7 +3,7 @@ package sshca
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func TestMain(m *testing.M) { testenv.Main(m) }

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"

@@ -2,7 +2,7 @@ package vrrp
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/alert"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/alert"
 )
 
 // alerts is the role that installs or removes the program that reports events.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/recipes/vip"
 )

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -188,8 +188,8 @@ func prefixed(prefix, text string) (all []string) {
 func list(entries []string) sh.Script {
 	const staged = liveness.ContestedPath + ".new"
 	return sh.Cmd("printf", append([]string{`%s\n`}, entries...)...) + " >" + staged + " && " +
-		sh.Cmd("chmod", "644", staged) + " && " + stage.Sync + " " + sh.Word(staged) + " && " +
-		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + stage.Sync + " " + sh.Word(path.Dir(staged))
+		sh.Cmd("chmod", "644", staged) + " && " + atomicwrite.Sync + " " + sh.Word(staged) + " && " +
+		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + atomicwrite.Sync + " " + sh.Word(path.Dir(staged))
 }
 
 // Sample simulates a new node.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )

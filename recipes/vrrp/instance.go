@@ -5,7 +5,7 @@ import (
 	"net/netip"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 )
 
 var _ recipes.Instance = Recipe{}

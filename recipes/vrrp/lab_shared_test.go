@@ -5,7 +5,7 @@ package vrrp_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/clustertest"
+	"github.com/hrun-dev/hrun/internal/dev/clustertest"
 )
 
 // shared turns a test of both recipes into a part. Its clients need the stats page.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/recipes/internal/clustertest"
+	"github.com/hrun-dev/hrun/internal/dev/clustertest"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/manager"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 )
 

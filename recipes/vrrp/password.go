@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -3,9 +3,9 @@ package vrrp
 import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
-	"github.com/hrun-dev/hrun/recipes/internal/rollback"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/rollback"
 	"github.com/hrun-dev/hrun/recipes/vip"
 )
 

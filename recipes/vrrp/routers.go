@@ -12,11 +12,11 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/alert"
-	"github.com/hrun-dev/hrun/recipes/internal/backends"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/liveness"
-	"github.com/hrun-dev/hrun/recipes/internal/supervise"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/alert"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/backends"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vip"
 )

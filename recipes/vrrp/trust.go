@@ -3,7 +3,7 @@ package vrrp
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 )

@@ -3,10 +3,10 @@ package vrrp
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/instance"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 )

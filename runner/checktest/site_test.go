@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
 )

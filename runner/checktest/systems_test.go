@@ -7,7 +7,7 @@ import (
 
 	udiff "github.com/aymanbagabas/go-udiff"
 
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/transport"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/terse"
+	"github.com/hrun-dev/hrun/internal/text/printable"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/text/printable"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -41,7 +41,7 @@ type file struct {
 
 // Is reports whether the path is a regular file that starts like a plan. It does not
 // validate the content.
-func Is(path string) bool { return pin.IsPlan(path) }
+func Is(path string) bool { return planinput.IsPlan(path) }
 
 // Read reads a plan without checking its signature. Unknown fields are errors.
 // Digests of an incompatible version are dropped, so only the diffs of such a plan are

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // The title of a loop's item ends in a label, which may show more than the task uses, such as the access

@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/seal"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

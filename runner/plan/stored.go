@@ -3,8 +3,8 @@ package plan
 import (
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/outlet"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 )
 
 // stored returns the task as a file has it, without private content and what looks like a secret. Its
@@ -44,8 +44,8 @@ func (p Plan) stored() Plan {
 		p.Format = Format
 	}
 	p.Tasks = slices.Clone(p.Tasks)
-	p.Pins.Inputs = pin.Without(p.Pins.Inputs, p.Withheld)
-	p.Pins.Deferred = pin.Without(p.Pins.Deferred, p.Withheld)
+	p.Pins.Inputs = planinput.Without(p.Pins.Inputs, p.Withheld)
+	p.Pins.Deferred = planinput.Without(p.Pins.Deferred, p.Withheld)
 	for i, t := range p.Tasks {
 		p.Tasks[i] = t.stored()
 	}

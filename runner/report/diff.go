@@ -5,7 +5,7 @@ import (
 
 	"github.com/aymanbagabas/go-udiff"
 
-	"github.com/hrun-dev/hrun/internal/samelines"
+	"github.com/hrun-dev/hrun/internal/text/samelines"
 )
 
 // absent is the value that tasks use for something that does not exist.

@@ -142,7 +142,7 @@ func TestLinksOfOtherUsersAreNotFollowed(t *testing.T) {
 			}
 
 			if kind != "dash" {
-				return // the tests of the package link try its links on all kinds of hosts
+				return // the tests of package safelink try its links on all kinds of hosts
 			}
 			must(t, os.Lchown(home+"/conf", 0, 0))
 			for i := len(all) - 1; i >= 0; i-- {

@@ -3,7 +3,7 @@ package archive
 import (
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,7 +16,7 @@ const stamp = ".hrun-archive"
 // access.
 func (x Extracted) extract(digest string) sh.Script {
 	f, _ := formatOf(x.Source)
-	return stage.Directory(x.Into, x.keep(),
+	return atomicwrite.Directory(x.Into, x.keep(),
 		sh.Subshell(x.movable()),
 		`case $(sha256sum <`+sh.Word(x.Source)+`) in `+sh.Script(digest)+`*) ;; *) echo 'the archive has just changed' >&2; exit 1 ;; esac`,
 		sh.Subshell(x.inspect()),
@@ -48,11 +48,11 @@ l=$(printf '%s\n' "$all" | ` + names + ` | grep -E '^/|(^|/)\.\.(/|$)|emoving le
 
 // movable fails if the directory cannot be replaced.
 func (x Extracted) movable() sh.Script {
-	return "if " + stage.MountedAt(x.Into) + `; then
+	return "if " + atomicwrite.MountedAt(x.Into) + `; then
 	` + sh.Cmd("echo", x.Into+" is a mount point, which cannot be replaced: set Into to a subdirectory") + ` >&2
 	exit 1
 fi
-` + stage.Unmounted(x.Into)
+` + atomicwrite.Unmounted(x.Into)
 }
 
 // listed extracts the name from a line of an unzip(1) listing. Archives from

@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/owner"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -31,14 +31,14 @@ const manifest = `{ rc=$({ {
 func (x Extracted) Probe() sh.Script {
 	f, _ := formatOf(x.Source)
 	return sh.Lines(
-		sh.Subshell(link.Check(path.Dir(x.Source))+file.Look(x.Source)),
-		sh.Subshell(link.Through(x.Into, file.Look(x.Into))),
+		sh.Subshell(safelink.Check(path.Dir(x.Source))+file.Look(x.Source)),
+		sh.Subshell(safelink.Through(x.Into, file.Look(x.Into))),
 		owner.Look(x.Owner),
 		sh.Group(f.lacking()),
 		`( if [ ! -f `+sh.Word(x.Source)+` ]; then exit; fi
 s=$(sha256sum <`+sh.Word(x.Source)+`) && echo "source ${s%% *}" )`,
 		`( i=`+sh.Word(x.Into)+`
-if `+link.Followed(`"$i"`)+`; then i=$at; fi
+if `+safelink.Followed(`"$i"`)+`; then i=$at; fi
 if [ ! -d "$i" ] || [ -L "$i" ]; then exit; fi
 cd -P "$i" || exit
 s=/dev/null
@@ -97,7 +97,7 @@ var sums = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 func (x Extracted) parse(got string) (s state, err error) {
 	source, rest, _ := strings.Cut(got, "\n")
-	s.into, rest = link.Cut(x.Into, rest)
+	s.into, rest = safelink.Cut(x.Into, rest)
 	into, rest, _ := strings.Cut(rest, "\n")
 	switch is, err := file.Seen(x.Source, source+"\n"); {
 	case err != nil:

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/taskstest"

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -71,7 +71,7 @@ func (c Command) Secrets() []sh.Secret {
 func (c Command) Validate() error { return errors.Join(c.checkScript(), c.checkProbe()) }
 
 func (c Command) checkScript() error {
-	errs := []error{as.Check(c.User), c.checkEnvironment()}
+	errs := []error{runas.Check(c.User), c.checkEnvironment()}
 	if c.Name == "" || strings.ContainsAny(c.Name, "\n\r") {
 		errs = append(errs, fmt.Errorf("name %q must be a single non-empty line", c.Name))
 	}

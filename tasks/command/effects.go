@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/footprint"
+	"github.com/hrun-dev/hrun/internal/effect/footprint"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

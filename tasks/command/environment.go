@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -53,12 +53,12 @@ const (
 // look reports a missing user or directory.
 func (c Command) look() sh.Script {
 	var s sh.Script
-	if c.User != "" && as.Check(c.User) == nil {
+	if c.User != "" && runas.Check(c.User) == nil {
 		s += "h=~" + sh.Script(c.User) + "\ncase $h in \"~\"*) echo 'no user'; exit ;; esac\n"
 	}
 	if c.Directory != "" {
 		if c.User == "" {
-			s += link.Check(c.Directory)
+			s += safelink.Check(c.Directory)
 		}
 		s += "if [ ! -d " + sh.Word(c.Directory) + " ]; then echo 'no directory'; exit; fi\n"
 	}
@@ -83,7 +83,7 @@ func (c Command) surround(script sh.Script) sh.Script {
 	case c.User != "": // links can only lead where that user already has access
 		before += "cd " + sh.Word(c.Directory) + " || exit 2\n"
 	default: // keep $PWD unresolved, because some programs derive a name from it
-		before += link.Enter(c.Directory) + ` && w=$(pwd -P) && cd ` + sh.Word(c.Directory) + ` && [ "$(pwd -P)" = "$w" ] || exit 2
+		before += safelink.Enter(c.Directory) + ` && w=$(pwd -P) && cd ` + sh.Word(c.Directory) + ` && [ "$(pwd -P)" = "$w" ] || exit 2
 `
 	}
 	all := c.environment()
@@ -94,5 +94,5 @@ func (c Command) surround(script sh.Script) sh.Script {
 		return before + script
 	}
 	missing := sh.Cmd("echo", "there is no user "+c.User) + " >&2; exit 2"
-	return as.User(c.User, missing, before+script)
+	return runas.User(c.User, missing, before+script)
 }

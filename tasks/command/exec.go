@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -5,8 +5,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -85,7 +85,7 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("path", "empty directory", "absent", a.remove("rmdir"))
 	case a.Recursive:
 		c.Add(tasks.Step{
-			Op: tasks.Remove, Field: "path", Was: "directory with content", Want: "absent", Do: stage.Clear(a.Path),
+			Op: tasks.Remove, Field: "path", Was: "directory with content", Want: "absent", Do: atomicwrite.Clear(a.Path),
 			Summary: tasks.Summary{Planned: "would remove recursively", Done: "removed recursively"},
 		})
 	default:
@@ -99,5 +99,5 @@ func (Absent) Sample() (before, after string) { return "absent\n", "absent\n" }
 
 // remove returns a script that runs command on the path.
 func (a Absent) remove(command string, options ...string) sh.Script {
-	return link.In(path.Dir(a.Path), sh.Cmd(command, append(options, "./"+path.Base(a.Path))...))
+	return safelink.In(path.Dir(a.Path), sh.Cmd(command, append(options, "./"+path.Base(a.Path))...))
 }

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/internal/text"
@@ -145,7 +145,7 @@ func (a Attributes) takeFrom(ids []string) sh.Script {
 	for _, id := range ids {
 		each += " " + sh.Word(id)
 	}
-	return link.In(path.Dir(a.Path), sh.Group(stage.Unmounted(a.Path)), each+`; do
+	return safelink.In(path.Dir(a.Path), sh.Group(atomicwrite.Unmounted(a.Path)), each+`; do
 	if chown --version >/dev/null 2>&1; then
 		chown -hR --from="$from" `+owner+` `+top+`
 	else

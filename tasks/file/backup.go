@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -15,7 +15,7 @@ import (
 // secret's backup is readable only by the user who writes it.
 func (r replacement) keep() sh.Script {
 	if r.datedBackup {
-		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then ` + stage.BackUp(`"../$n"`) + `; fi`
+		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then ` + atomicwrite.BackUp(`"../$n"`) + `; fi`
 	}
 	if !r.backup {
 		return ""
@@ -30,14 +30,14 @@ func (r replacement) keep() sh.Script {
 	if r.secret {
 		copied = `cp "../$n" "./$n~" && chmod 600 "./$n~"`
 	}
-	copied = `{ ! ` + stage.GetsDefaultACL(`"./$n~"`) + ` || ` + stage.DropACL(`"./$n~"`) + `; } && ` + copied
+	copied = `{ ! ` + atomicwrite.GetsDefaultACL(`"./$n~"`) + ` || ` + atomicwrite.DropACL(`"./$n~"`) + `; } && ` + copied
 	return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then
 	i=1
 	while [ -e "../$n.~$i~" ] || [ -L "../$n.~$i~" ]; do
 		if [ -f "../$n.~$i~" ] && [ ! -L "../$n.~$i~" ] && cmp -s "../$n" "../$n.~$i~"; then i=; break; fi
 		i=$((i + 1))
 	done
-	[ -z "$i" ] || { ` + copied + ` && ` + stage.Sync + ` "./$n~" && ln "./$n~" "../$n.~$i~" && rm -f "./$n~"; }
+	[ -z "$i" ] || { ` + copied + ` && ` + atomicwrite.Sync + ` "./$n~" && ln "./$n~" "../$n.~$i~" && rm -f "./$n~"; }
 fi`
 }
 

@@ -7,8 +7,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -60,7 +60,7 @@ func (d Directory) makesParents() bool { return d.Parents || d.ParentsAlike }
 func nearest() sh.Script {
 	return `until [ -e "$d" ] || [ -L "$d" ]; do d=${d%/*} d=${d:-/}; done
 [ -d "$d" ] || { printf 'blocked by %s\n' "$d"; exit; }
-` + link.CheckFound(`"$d"`)
+` + safelink.CheckFound(`"$d"`)
 }
 
 // blocked returns an error if [nearest] has found no directory.
@@ -116,11 +116,11 @@ func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error
 		create := func(p string) sh.Script {
 			name := "./" + path.Base(p)
 			if b.keepsMode { // the kernel knows what it inherits from its parent
-				mkdir := link.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Cmd("mkdir", name))
-				return sh.Lines(mkdir, inPlace(p, stage.LabelDirectory(opened), chown))
+				mkdir := safelink.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Cmd("mkdir", name))
+				return sh.Lines(mkdir, inPlace(p, atomicwrite.LabelDirectory(opened), chown))
 			}
 			// Keep the directory private until its owner and mode are set.
-			return sh.Lines(link.In(path.Dir(p), sh.Cmd("mkdir", "-m", "700", name)), inPlace(p, stage.LabelDirectory(opened), chown, chmod))
+			return sh.Lines(safelink.In(path.Dir(p), sh.Cmd("mkdir", "-m", "700", name)), inPlace(p, atomicwrite.LabelDirectory(opened), chown, chmod))
 		}
 		first := create(d.Path)
 		for p := path.Dir(d.Path); d.ParentsAlike && p != "/"; p = path.Dir(p) {
@@ -148,8 +148,8 @@ func (d Directory) make(was state, umask fs.FileMode) (c tasks.Change, err error
 func makeParents(of string, umask fs.FileMode) (s sh.Script) {
 	for p := path.Dir(of); p != "/"; p = path.Dir(p) {
 		name := sh.Word("./" + path.Base(p))
-		create := sh.Lines("mkdir -p "+name, stage.LabelDirectory(name))
-		s = sh.Lines(link.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Group("[ -d "+name+" ] || "+sh.Group(create))), s)
+		create := sh.Lines("mkdir -p "+name, atomicwrite.LabelDirectory(name))
+		s = sh.Lines(safelink.In(path.Dir(p), sh.Cmd("umask", fmt.Sprintf("%03o", uint32(umask))), sh.Group("[ -d "+name+" ] || "+sh.Group(create))), s)
 	}
 	return s
 }

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/edit"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/hosttask/edit"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -48,7 +48,7 @@ func (e editing) masks() body {
 }
 
 func (e editing) probe() sh.Script {
-	first := link.Check(path.Dir(e.path))
+	first := safelink.Check(path.Dir(e.path))
 	if e.create {
 		first = nearest()
 	}
@@ -86,7 +86,7 @@ func (e editing) plan(got string) (c tasks.Change, err error) {
 	ofLink, got := cutLinkOwner(got)
 	_, umask, got := cutUmask(got)
 	was, err := parse(e.path, got)
-	followed := strings.HasPrefix(got, link.Told(was.at))
+	followed := strings.HasPrefix(got, safelink.Told(was.at))
 	if e.optional && (was.kind == "missing" || blocked(got) != nil) {
 		was.kind = "absent"
 	} else if err := cmp.Or(blocked(got), err); err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -48,7 +48,7 @@ func (e editing) ownLink(was state) (c tasks.Change, err error) {
 	if user, _, _ := strings.Cut(owner, ":"); user != "root" && user != "0" && !was.owned(user) {
 		return c, &KindError{Path: e.path, Is: fmt.Sprintf("a link, which would not be followed once it belongs to %s: name the file itself", user)}
 	}
-	c.Differ("owner of the link", was.owner, owner, link.In(path.Dir(e.path), sh.Cmd("chown", "-h", owner, "./"+path.Base(e.path))))
+	c.Differ("owner of the link", was.owner, owner, safelink.In(path.Dir(e.path), sh.Cmd("chown", "-h", owner, "./"+path.Base(e.path))))
 	return c, nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/edit"
+	"github.com/hrun-dev/hrun/internal/hosttask/edit"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -3,7 +3,7 @@ package file
 import (
 	"path"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -13,7 +13,7 @@ import (
 // verifies that the descriptor refers to p itself.
 func inPlace(p string, commands ...sh.Script) sh.Script {
 	name := sh.Word(path.Base(p))
-	return link.In(path.Dir(p), `d=$(pwd -P)`, `{
+	return safelink.In(path.Dir(p), `d=$(pwd -P)`, `{
 [ "$(readlink `+opened+`)" = "${d%/}"/`+name+` ] || {
 	`+sh.Cmd("echo", p+" was replaced with a link by another process")+` >&2
 	exit 1

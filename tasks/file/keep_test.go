@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -91,7 +91,7 @@ func TestEditsConform(t *testing.T) {
 
 func TestEditThroughALinkSparesItsTarget(t *testing.T) {
 	const got = "link-owner 0:0 root:root\n"
-	rest := link.Told("/real") + "file 644 2:2 bin:bin\ntext\na\n"
+	rest := safelink.Told("/real") + "file 644 2:2 bin:bin\ntext\na\n"
 	for owner, want := range map[string]string{"": "", "root:root": "", "-:daemon": "owner of the link", "0:1": "owner of the link", "daemon:root": "refused"} {
 		c, err := file.EditLine{Path: "/f", Line: "a", Mode: 0o600, Owner: owner}.Plan(got + rest)
 		var fields []string

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -76,5 +76,5 @@ func (l Link) Sample() (before, after string) { return "absent\n", "link " + l.T
 // place makes the link under another name and renames it: ln -f would leave a
 // moment with no link at all.
 func (l Link) place() sh.Script {
-	return stage.Beside(l.Path, "", sh.Cmd("ln", "-s", "--", l.Target)+` "./$n"`, stage.Label("link"), stage.Rename)
+	return atomicwrite.Beside(l.Path, "", sh.Cmd("ln", "-s", "--", l.Target)+` "./$n"`, atomicwrite.Label("link"), atomicwrite.Rename)
 }

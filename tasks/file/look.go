@@ -8,7 +8,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/owner"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -47,20 +47,20 @@ func Seen(p, got string) (string, error) {
 // group that does not exist on the host.
 //
 // The probe fails if the path leads through an untrusted link; see
-// [link.Check].
+// [safelink.Check].
 func look(p, wanted string, inFile, inDirectory sh.Script) sh.Script {
-	return lookFrom(link.Check(path.Dir(p)), p, wanted, inFile, inDirectory)
+	return lookFrom(safelink.Check(path.Dir(p)), p, wanted, inFile, inDirectory)
 }
 
 // lookThrough is like look, but treats a trusted link to a directory as that
 // directory, and prints its real path first.
 func lookThrough(p, wanted string, inDirectory sh.Script) sh.Script {
-	return lookFrom(link.Check(path.Dir(p))+follow(), p, wanted, "", inDirectory)
+	return lookFrom(safelink.Check(path.Dir(p))+follow(), p, wanted, "", inDirectory)
 }
 
 // follow resolves $p if it is a trusted link to a directory.
 func follow() sh.Script {
-	return "if " + link.Followed(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
+	return "if " + safelink.Followed(`"$p"`) + "; then p=$at; " + safelink.Tell + "; fi\n"
 }
 
 // lookFrom is look after a script that may change $p.
@@ -128,7 +128,7 @@ type state struct {
 
 // parse parses the output of look.
 func parse(p, got string) (state, error) {
-	at, got := link.Cut(p, got)
+	at, got := safelink.Cut(p, got)
 	head, rest, _ := strings.Cut(got, "\n")
 	kind, detail, _ := strings.Cut(head, " ")
 	s := state{at: at, kind: kind, detail: detail}

@@ -1,7 +1,7 @@
 package file
 
 import (
-	"github.com/hrun-dev/hrun/internal/checksum"
+	"github.com/hrun-dev/hrun/internal/script/checksum"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // CheckPath returns an error if p is relative, is not clean, is the root

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/internal/owner"
 )
 
@@ -108,12 +108,12 @@ func (v view) find(got string, s effect.State) (f effect.File, at string, err er
 	case f.UID != 0 && strings.HasPrefix(got, "link "+f.Target+"\n"): // only the host knows whether it trusts the link
 		return f, "", effect.ErrUnpredictable
 	}
-	return target, link.Told(target.Path), nil
+	return target, safelink.Told(target.Path), nil
 }
 
 // nobody returns the lines about the parts of the wanted owner that will still not exist.
 func (v view) nobody(got string, s effect.State) (lines string, err error) {
-	_, got = link.Cut(v.path, got)
+	_, got = safelink.Cut(v.path, got)
 	head, rest, _ := strings.Cut(got, "\n")
 	user, group, _ := owner.Unknown(rest)
 	for _, r := range owner.Accounts(v.owner) {

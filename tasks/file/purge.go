@@ -4,8 +4,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,7 +18,7 @@ func (t Tree) purge(others []other) (steps []tasks.Step) {
 			s.Was = "directory"
 		}
 		if len(steps) == 0 {
-			s.Preview = stage.Unmounted(t.Path)
+			s.Preview = atomicwrite.Unmounted(t.Path)
 		}
 		steps = append(steps, s)
 	}
@@ -37,8 +37,8 @@ func (t Tree) remove(o other) sh.Script {
 		real += "/" + sh.Word(below)
 	}
 	return `(
-` + stage.Unmounted(t.Path) + ` || exit
-` + link.Enter(t.Path) + ` && r=$(pwd -P) && cd -P ` + sh.Word("./"+below) + ` && [ "$(pwd -P)" = ` + real + ` ] || {
+` + atomicwrite.Unmounted(t.Path) + ` || exit
+` + safelink.Enter(t.Path) + ` && r=$(pwd -P) && cd -P ` + sh.Word("./"+below) + ` && [ "$(pwd -P)" = ` + real + ` ] || {
 	` + sh.Cmd("echo", "another process is modifying "+t.Path) + ` >&2
 	exit 1
 }

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/localfile"
+	"github.com/hrun-dev/hrun/internal/localos/localfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/localfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/localos/localfile"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -112,9 +112,9 @@ func (s Source) upload() *tasks.Upload {
 
 func (s Source) fill() sh.Script {
 	if s.File.Path != "" {
-		return stage.Uploaded
+		return atomicwrite.Uploaded
 	}
-	return stage.Text(s.Text)
+	return atomicwrite.Text(s.Text)
 }
 
-func (s Source) compare() sh.Script { return stage.Complete(s.digest(), s.File.Size) }
+func (s Source) compare() sh.Script { return atomicwrite.Complete(s.digest(), s.File.Size) }

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -35,12 +35,12 @@ func (x Text) Validate() error { return CheckPath(x.Path) }
 
 // Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (x Text) Probe() sh.Script {
-	return lookFrom(link.Check(path.Dir(x.Path))+followFile(), x.Path, "", wholeText(), "")
+	return lookFrom(safelink.Check(path.Dir(x.Path))+followFile(), x.Path, "", wholeText(), "")
 }
 
 // followFile resolves $p if it is a trusted link to a regular file.
 func followFile() sh.Script {
-	return "if " + link.FollowedFile(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
+	return "if " + safelink.FollowedFile(`"$p"`) + "; then p=$at; " + safelink.Tell + "; fi\n"
 }
 
 // wholeText prints the content of a file that can be edited.

@@ -6,8 +6,8 @@ import (
 	"io/fs"
 	"path"
 
-	"github.com/hrun-dev/hrun/internal/newfile"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/script/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 

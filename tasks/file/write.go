@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,15 +28,15 @@ type replacement struct {
 }
 
 // file returns the replacement for the writer that modules use too.
-func (r replacement) file() stage.File {
-	f := stage.File{
+func (r replacement) file() atomicwrite.File {
+	f := atomicwrite.File{
 		Path: r.path, Fill: r.source.fill(), Check: r.source.compare(), Mode: r.mode, Verify: r.verifier(), Last: r.keep(), OverLink: r.link,
 	}
 	if r.chowns() {
 		f.Owner = r.owner
 	}
 	if r.secret {
-		f.Inherit = stage.OwnerAndLabel
+		f.Inherit = atomicwrite.OwnerAndLabel
 	}
 	return f
 }

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -122,7 +122,7 @@ var (
 
 // Validate checks the URL, path, version, user, depth and timeout.
 func (c Checkout) Validate() error {
-	errs := []error{file.CheckPath(c.Path), checkURL(c.URL), as.Check(c.User)}
+	errs := []error{file.CheckPath(c.Path), checkURL(c.URL), runas.Check(c.User)}
 	if !versionForm().MatchString(c.Version) || strings.Contains(c.Version, "..") || strings.Contains(c.Version, "//") || strings.HasSuffix(c.Version, "/") || strings.HasSuffix(c.Version, ".lock") {
 		errs = append(errs, fmt.Errorf("%q is not a valid branch, tag or commit", c.Version))
 	}

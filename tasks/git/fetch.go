@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hosttask"
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,16 +18,16 @@ func (c Checkout) clone(ref, commit string) sh.Script {
 	if c.User != "" {
 		chown := "chown " + hosttask.LoginOwner(c.User)
 		owner = chown + ` "./$n" && chmod 711 .`
-		own = link.In(c.Path, chown+" .")
+		own = safelink.In(c.Path, chown+" .")
 	}
 	return "fill() " + c.as(`umask 022
 cd "$work" && g init -q . || exit
 `+c.setOrigin()+` || exit
 `+c.fetch(ref, commit)) + `
-if ` + stage.MountedAt(c.Path) + `; then
+if ` + atomicwrite.MountedAt(c.Path) + `; then
 ` + sh.Lines(own, "work="+sh.Word(c.Path), `export work`, `fill`) + `
 else
-` + stage.Directory(c.Path, `{ [ ! -d "./$n~" ] || rmdir "./$n~"; }`,
+` + atomicwrite.Directory(c.Path, `{ [ ! -d "./$n~" ] || rmdir "./$n~"; }`,
 		`mkdir "./$n"`,
 		owner,
 		`work=$PWD/$n`,

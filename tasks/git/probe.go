@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -29,12 +29,12 @@ g() { git $safe "$@"; }
 
 // as wraps an apply script to run as the user.
 func (c Checkout) as(script sh.Script) sh.Script {
-	return as.User(c.User, "echo 'the user no longer exists' >&2; exit 1", safely+script)
+	return runas.User(c.User, "echo 'the user no longer exists' >&2; exit 1", safely+script)
 }
 
 // inRepository enters a repository and stops git from searching its parents.
 func inRepository(p string) sh.Script {
-	return link.Enter(p) + ` && GIT_CEILING_DIRECTORIES=$(cd -P .. && pwd -P) && export GIT_CEILING_DIRECTORIES || exit
+	return safelink.Enter(p) + ` && GIT_CEILING_DIRECTORIES=$(cd -P .. && pwd -P) && export GIT_CEILING_DIRECTORIES || exit
 `
 }
 
@@ -75,10 +75,10 @@ l=$(g submodule -q foreach --recursive ` + sh.Word(string(c.inSubmodule())) + `)
 [ -z "$l" ] || printf '%s\n' "$l" | awk 'told[$1]++ < 10'`
 	}
 	return sh.Lines(
-		sh.Subshell(link.Through(c.Path, file.Look(c.Path))),
-		as.User(c.User, "echo 'no user'", safely+`command -v git >/dev/null || { echo 'no git'; exit; }
+		sh.Subshell(safelink.Through(c.Path, file.Look(c.Path))),
+		runas.User(c.User, "echo 'no user'", safely+`command -v git >/dev/null || { echo 'no git'; exit; }
 `+remote+`if [ ! -d `+sh.Word(c.Path)+` ]; then exit; fi
-if [ -L `+sh.Word(c.Path)+` ]; then `+link.Followed(sh.Word(c.Path))+` || exit 0; fi
+if [ -L `+sh.Word(c.Path)+` ]; then `+safelink.Followed(sh.Word(c.Path))+` || exit 0; fi
 `+inRepository(c.Path)+`if [ ! -d .git ] || [ -L .git ]; then
 	l=$(ls -A) || exit
 	if [ -n "$l" ]; then echo occupied; else echo empty; fi
@@ -148,7 +148,7 @@ type state struct {
 
 func (c Checkout) parse(got string) (state, error) {
 	s := state{refs: map[string]string{}}
-	s.path, got = link.Cut(c.Path, got)
+	s.path, got = safelink.Cut(c.Path, got)
 	head, rest, _ := strings.Cut(got, "\n")
 	is, err := file.Seen(c.Path, head+"\n")
 	switch {

@@ -19,8 +19,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/detached"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/script/detached"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -3,8 +3,8 @@ package guard
 import (
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/detached"
-	"github.com/hrun-dev/hrun/internal/procgroup"
+	"github.com/hrun-dev/hrun/internal/script/detached"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/pwhash/unixcrypt"
+	"github.com/hrun-dev/hrun/internal/secret/pwhash/unixcrypt"
 )
 
 // The plugins whose hashes can be verified.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/sshconnection"
+	"github.com/hrun-dev/hrun/internal/script/sshconnection"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -27,7 +27,7 @@ func (d dotFile) validate() error {
 	if d.user == "" {
 		return errors.New(`"" is not a valid user name`)
 	}
-	return as.Check(d.user)
+	return runas.Check(d.user)
 }
 
 // editable is the largest file, in bytes, that is read.
@@ -248,8 +248,8 @@ func (d dotFile) planFile(now seen, text string) (c tasks.Change) {
 
 // write returns a script that replaces the file atomically.
 func write(text string) sh.Script {
-	complete := stage.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
-	return stage.File{Word: `"$p"`, Fill: stage.Text(text), Check: complete, Mode: "600", Inherit: stage.WhatIsAllowed}.Script()
+	complete := atomicwrite.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
+	return atomicwrite.File{Word: `"$p"`, Fill: atomicwrite.Text(text), Check: complete, Mode: "600", Inherit: atomicwrite.WhatIsAllowed}.Script()
 }
 
 // sample simulates an empty home directory, and then a file with this text.

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/ask"
@@ -102,7 +102,7 @@ func (o output) read(got string) (sections map[string]string, c tasks.Change, er
 // write returns the script that replaces the file atomically. The steps create "./$n".
 func (o output) write(steps ...sh.Script) sh.Script {
 	a := o.attributes
-	return stage.File{Path: a.Path, Fill: sh.Lines(steps...), Mode: mode.Octal(a.Mode), Owner: a.Owner}.Script()
+	return atomicwrite.File{Path: a.Path, Fill: sh.Lines(steps...), Mode: mode.Octal(a.Mode), Owner: a.Owner}.Script()
 }
 
 // sample returns the attributes of the file, before and after it is written.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/guard"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -38,7 +38,7 @@ func (h Holding) guarded() guard.Guarded {
 		Guard: guard.Guard{
 			Name: h.Name, While: h.log() + h.watch(), Undo: h.log() + `rm -f "$log"`, Within: h.Within, Dir: h.Dir,
 		},
-		Do:  h.log() + h.look("begin") + ` && ` + stage.Sync + ` "$log"`,
+		Do:  h.log() + h.look("begin") + ` && ` + atomicwrite.Sync + ` "$log"`,
 		Was: "nobody", Want: "all the time",
 	}
 }

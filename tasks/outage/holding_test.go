@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/guard/guardtest"
 	"github.com/hrun-dev/hrun/tasks/outage"

@@ -3,7 +3,7 @@ package packages
 import (
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // DNFOptions adapts a [Set] to hosts with dnf, so that one task serves both Debian

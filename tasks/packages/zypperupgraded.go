@@ -1,7 +1,7 @@
 package packages
 
 import (
-	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

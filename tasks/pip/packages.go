@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pyreq"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyreq"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

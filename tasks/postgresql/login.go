@@ -15,8 +15,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/internal/ask"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -85,13 +85,13 @@ func (l Login) server() string {
 // fails. It prints the rows of queries without headings, with "|" between columns. Use it
 // with the tasks of package command, and list the password among their secrets.
 func (l Login) Script(sql string) sh.Script {
-	return as.Task(l.systemUser(), sh.Feed([]byte(sql+"\n"), l.command("psql", "-XqAt", "-v", "ON_ERROR_STOP=1")))
+	return runas.Task(l.systemUser(), sh.Feed([]byte(sql+"\n"), l.command("psql", "-XqAt", "-v", "ON_ERROR_STOP=1")))
 }
 
 // Command returns a script that runs a client program, such as pg_dump, with the login and
 // further arguments. If User is set, it is a simple command that passes its standard input on.
 func (l Login) Command(program string, args ...string) sh.Script {
-	return as.Task(l.systemUser(), l.command(program, args...))
+	return runas.Task(l.systemUser(), l.command(program, args...))
 }
 
 func (l Login) systemUser() string {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask/ported"
 	"github.com/hrun-dev/hrun/internal/hosttask/rpmconf"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

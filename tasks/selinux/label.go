@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -63,7 +63,7 @@ func (l Label) String() string { return "SELinux label " + l.Path }
 // The policy may map one directory to another, such as /var/run to /run; the
 // rule must use the latter.
 func (l Label) Probe() sh.Script {
-	return start + link.Check(l.Path) + `cd "/etc/selinux/$type/contexts/files" || exit
+	return start + safelink.Check(l.Path) + `cd "/etc/selinux/$type/contexts/files" || exit
 at=$(readlink -f ` + sh.Word(l.Path) + `) || at=` + sh.Word(l.Path) + `
 rule=$at
 for f in file_contexts.subs file_contexts.subs_dist; do

@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -91,7 +91,7 @@ trap 'rm -rf "$dir"' EXIT
 semodule -i "$dir/$name.cil" -e "$name" || exit
 `
 	for _, p := range m.Relabel {
-		script += link.Check(p) + "[ ! -e " + sh.Word(p) + " ] || " + sh.Cmd("restorecon", "-R", p) + " || exit\n"
+		script += safelink.Check(p) + "[ ! -e " + sh.Word(p) + " ] || " + sh.Cmd("restorecon", "-R", p) + " || exit\n"
 	}
 	return script + store + `sum=$(sha256sum <"$stored") && mkdir -p "${record%/*}" && echo "` + sh.Script(m.digest()) + ` $sum" >"$record"`
 }

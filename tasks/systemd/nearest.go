@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // UnknownError reports that a unit is not installed. An earlier task may still

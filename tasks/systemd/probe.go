@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/unitfiles"
+	"github.com/hrun-dev/hrun/internal/script/unitfiles"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -3,7 +3,7 @@ package systemd
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/unitfiles"
+	"github.com/hrun-dev/hrun/internal/script/unitfiles"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/aymanbagabas/go-udiff"
 
-	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/writable"
@@ -106,7 +106,7 @@ func (z Zone) Plan(got string) (tasks.Change, error) {
 	}
 	writable.Need(&c, z.link().Path)
 	if !linked {
-		c.Steps[0].Preview = "if " + stage.MountedAt(z.link().Path) + `; then
+		c.Steps[0].Preview = "if " + atomicwrite.MountedAt(z.link().Path) + `; then
 	echo "/etc/localtime is mounted from elsewhere, as in some containers: set the zone there" >&2
 	exit 1
 fi

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,7 +28,7 @@ func (u User) validateAbsent() error {
 func (u User) probeAbsent(in input) sh.Script {
 	var home sh.Script
 	if u.RemoveHome {
-		home = link.CheckFound(`"${home%/*}"`)
+		home = safelink.CheckFound(`"${home%/*}"`)
 	}
 	return sh.Lines(sh.Group(lookUser(in, u.Name)), tools, `if [ -n "$found" ]; then
 `+home+lookBusy(u.etc)+`

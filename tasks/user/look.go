@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -128,7 +128,7 @@ elif [ -e "$p" ] || [ -L "$p" ]; then
 else
 	while [ ! -e "$p" ]; do p=${p%/*} p=${p:-/}; done
 	[ ! -d "$p" ] || [ -x "$p" ] || { printf 'cannot look into %s\n' "$p" >&2; exit 1; }
-	` + link.CheckFound(`"$p"`) + `	echo home absent
+	` + safelink.CheckFound(`"$p"`) + `	echo home absent
 fi`)
 }
 

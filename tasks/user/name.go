@@ -3,7 +3,7 @@ package user
 import (
 	"fmt"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // nameForm matches names that useradd(8) accepts on both Debian and RHEL, and

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -122,14 +122,14 @@ func date(day string) string {
 func (u User) makeHome(now account) sh.Script {
 	home := path.Clean(or(u.Home, now.home))
 	skel := sh.Word(below(u.etc, "skel"))
-	return stage.Beside(home, "",
+	return atomicwrite.Beside(home, "",
 		`mkdir "./$n"`,
 		"if [ -d "+skel+" ]; then ( umask 022; cp -R "+skel+`/. "./$n/" ); fi`,
 		"owner=$("+sh.Cmd("id", "-u", u.Name)+"):$("+sh.Cmd("id", "-g", u.Name)+")",
 		`chown -hR "$owner" "./$n"`,
 		sh.Group(u.homeMode()),
 		`mv -T "./$n" "../$n"`,
-		stage.Relabel(`"../$n"`),
+		atomicwrite.Relabel(`"../$n"`),
 	)
 }
 

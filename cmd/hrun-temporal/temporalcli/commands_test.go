@@ -10,7 +10,7 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
 )
 
 func TestWithoutAServer(t *testing.T) {

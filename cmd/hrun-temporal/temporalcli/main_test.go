@@ -15,7 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/temporalcli"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
 )

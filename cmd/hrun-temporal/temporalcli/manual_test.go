@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // TestManual runs the blocks of the manual's page, which have the markup that contributing.md
@@ -21,7 +21,7 @@ func TestManual(t *testing.T) {
 	testenv.NeedPrograms(t, "ip")
 	m := newMachine(t)
 	m.must(os.Symlink(servertest.Program(t), filepath.Join(filepath.Dir(m.program), "temporal")))
-	page, err := os.ReadFile("../../../docs/distributed.md")
+	page, err := os.ReadFile("../../../docs/operate/distributed.md")
 	m.must(err)
 	script, pattern, commands := "ip link set lo up\n", "(?s)", 0
 	for _, block := range regexp.MustCompile("(?ms)^```(.*?)\n(.*?)^```$").FindAllStringSubmatch(string(page), -1) {

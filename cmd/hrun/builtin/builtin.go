@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/binding"
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/recipes/busybox"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	hapxfailover "github.com/hrun-dev/hrun/recipes/hapx/failover"

@@ -16,9 +16,9 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/ansibleplaybook"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/command"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmdtree"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/cmd/internal/identity"
+	"github.com/hrun-dev/hrun/cmd/internal/ageidentity"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
@@ -107,7 +107,7 @@ func (p *Program) Run(ctx context.Context) (status int) {
 func (p *Program) Command() *cobra.Command {
 	root := p.root()
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return p.invoke(cmd, func() error { return command.SuggestFlag(cmd, err) })
+		return p.invoke(cmd, func() error { return cmdtree.SuggestFlag(cmd, err) })
 	})
 	wrap := func(step func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
 		if step == nil {
@@ -117,7 +117,7 @@ func (p *Program) Command() *cobra.Command {
 			return p.invoke(cmd, func() error { return step(cmd, args) })
 		}
 	}
-	command.Walk(root, func(cmd *cobra.Command) {
+	cmdtree.Walk(root, func(cmd *cobra.Command) {
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.Args, cmd.RunE = wrap(cmd.Args), wrap(cmd.RunE)
 	})
@@ -126,7 +126,7 @@ func (p *Program) Command() *cobra.Command {
 }
 
 func (p *Program) root() *cobra.Command {
-	root := command.Root(p.config)
+	root := cmdtree.Root(p.config)
 	root.SetIn(p.Stdin)
 	root.SetOut(p.Stdout)
 	root.SetErr(p.Stderr)
@@ -166,7 +166,7 @@ func (p *Program) invokeWith(status func(error) int, cmd *cobra.Command, step fu
 		ctx = context.Background() // as in cobra
 	}
 	config := p.config()
-	config.Identity = cmp.Or(config.Identity, identity.Of(ctx))
+	config.Identity = cmp.Or(config.Identity, ageidentity.Of(ctx))
 	in := invocation.New(ctx, config, cmd)
 	exit := func(err error) error {
 		if err != nil && in.MayHaveChanged() {

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -25,7 +25,7 @@ import (
 // fleet is a client and a worker for one local host. Each has its own copy of the project.
 type fleet struct {
 	*testing.T
-	remotetest.Engine
+	durabletest.Engine
 	client, worker, host string // directories
 
 	args    []string
@@ -89,8 +89,8 @@ func (f *fleet) written() string {
 }
 
 // starting returns the context of a client that calls start instead of the engine.
-func (f *fleet) starting(ctx context.Context, start func(remote.Request) (remote.Run, error)) context.Context {
-	return remote.WithClient(ctx, &remote.Client{ID: "rollout", Start: func(_ context.Context, r remote.Request) (remote.Run, error) { return start(r) }})
+func (f *fleet) starting(ctx context.Context, start func(durable.Request) (durable.Run, error)) context.Context {
+	return durable.WithClient(ctx, &durable.Client{ID: "rollout", Start: func(_ context.Context, r durable.Request) (durable.Run, error) { return start(r) }})
 }
 
 var errFault = errors.New("injected fault")
@@ -98,12 +98,14 @@ var errFault = errors.New("injected fault")
 // unreadable is a run that can be neither read nor canceled. It calls next instead.
 type unreadable struct{ next func(context.Context) error }
 
-func (u unreadable) Next(ctx context.Context) (remote.Page, error) { return remote.Page{}, u.next(ctx) }
-func (unreadable) Cancel(context.Context) error                    { return errFault }
+func (u unreadable) Next(ctx context.Context) (durable.Page, error) {
+	return durable.Page{}, u.next(ctx)
+}
+func (unreadable) Cancel(context.Context) error { return errFault }
 
 // losing returns the context of a client that loses track of its run.
 func (f *fleet) losing(ctx context.Context, next func(context.Context) error) context.Context {
-	return f.starting(ctx, func(r remote.Request) (remote.Run, error) {
+	return f.starting(ctx, func(r durable.Request) (durable.Run, error) {
 		f.Start(r)
 		return unreadable{next}, nil
 	})
@@ -129,7 +131,7 @@ func failAfterTheChange(p *recipes.Play, written recipes.Step) error {
 
 func TestHistoryOfAnUnknownOutcome(t *testing.T) {
 	detach := func(f *fleet) context.Context {
-		return f.starting(f.Context(), func(remote.Request) (remote.Run, error) { return nil, remote.ErrDetached })
+		return f.starting(f.Context(), func(durable.Request) (durable.Run, error) { return nil, durable.ErrDetached })
 	}
 	const detached = `"result":"detached"`
 	for name, c := range map[string]struct {
@@ -137,14 +139,14 @@ func TestHistoryOfAnUnknownOutcome(t *testing.T) {
 		result  string
 	}{
 		"--detach":                   {detach, detached},
-		"the terminal closes":        {func(f *fleet) context.Context { return f.stopping(remote.ErrDetached) }, detached},
+		"the terminal closes":        {func(f *fleet) context.Context { return f.stopping(durable.ErrDetached) }, detached},
 		"the run cannot be canceled": {func(f *fleet) context.Context { return f.stopping(nil) }, detached},
 		"the journal cannot be read": {func(f *fleet) context.Context {
 			return f.losing(f.Context(), func(context.Context) error { return errFault })
 		}, detached},
 		"the client detaches before the second pass": {func(f *fleet) context.Context {
 			f.args = []string{"--assert-idempotent"}
-			return f.stopping(remote.ErrDetached)
+			return f.stopping(durable.ErrDetached)
 		}, detached},
 		"a change is not reported": {func(f *fleet) context.Context {
 			f.dieAfterTheChange()
@@ -176,9 +178,9 @@ func TestHistoryOfAnUnknownOutcome(t *testing.T) {
 
 func TestHistoryNamesTheRunThatWasLeft(t *testing.T) {
 	f := newFleet(t, "")
-	f.apply(remote.WithClient(f.Context(), &remote.Client{
+	f.apply(durable.WithClient(f.Context(), &durable.Client{
 		ID:     "rollout",
-		Start:  func(context.Context, remote.Request) (remote.Run, error) { return nil, remote.ErrDetached },
+		Start:  func(context.Context, durable.Request) (durable.Run, error) { return nil, durable.ErrDetached },
 		Latest: func() string { return "rollout.check" },
 	}), f.client)
 	if _, shown := f.command(f.Context(), "log", "last"); !strings.Contains(shown, "attach rollout.check") {
@@ -225,7 +227,7 @@ func TestExitCodeOfARunThatEndsEarly(t *testing.T) {
 		"the run cannot be canceled": {2, func(f *fleet) context.Context { return f.stopping(nil) }},
 		"the second pass cannot start": {2, func(f *fleet) context.Context {
 			f.args = []string{"--assert-idempotent"}
-			return f.starting(f.Context(), func(r remote.Request) (remote.Run, error) {
+			return f.starting(f.Context(), func(r durable.Request) (durable.Run, error) {
 				if f.workers.Load() > 0 {
 					return nil, errFault
 				}
@@ -239,11 +241,11 @@ func TestExitCodeOfARunThatEndsEarly(t *testing.T) {
 		}},
 		"the client detaches before the second pass": {2, func(f *fleet) context.Context {
 			f.args = []string{"--assert-idempotent"}
-			return f.stopping(remote.ErrDetached)
+			return f.stopping(durable.ErrDetached)
 		}},
 
 		"the run cannot start": {1, func(f *fleet) context.Context {
-			return f.starting(f.Context(), func(remote.Request) (remote.Run, error) { return nil, errFault })
+			return f.starting(f.Context(), func(durable.Request) (durable.Run, error) { return nil, errFault })
 		}},
 		"the first worker exits": {1, func(f *fleet) context.Context {
 			f.build = func(*recipes.Play, recipes.Step) error { return map[int32]error{1: errFault}[f.workers.Load()] }
@@ -296,7 +298,7 @@ func TestSecretsOfTheInventoryAreHandedOver(t *testing.T) {
 		return err
 	}
 	var sent []string
-	ctx := f.starting(t.Context(), func(r remote.Request) (remote.Run, error) {
+	ctx := f.starting(t.Context(), func(r durable.Request) (durable.Run, error) {
 		sent = slices.Sorted(maps.Keys(r.Secrets))
 		return f.Start(r).Reader(), nil
 	})

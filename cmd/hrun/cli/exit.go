@@ -7,7 +7,7 @@ import (
 	"syscall"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -34,7 +34,7 @@ func (e *afterChanges) Unwrap() []error { return []error{e.error} }
 // [cmderr.ExitCodes] documents the result.
 func exitStatus(err error) int {
 	status := statusOfCause(err)
-	deniesChanges := status == 1 || status == 5 || status == 64 // as docs/ci.md promises
+	deniesChanges := status == 1 || status == 5 || status == 64 // as docs/operate/ci.md promises
 	if deniesChanges && cmderr.Is[*afterChanges](err) {
 		return 2
 	}
@@ -53,9 +53,9 @@ func statusOfCause(err error) int {
 		return 0
 	case errors.As(err, &interrupted):
 		return 128 + int(interrupted.Signal) // shell convention
-	case errors.Is(err, remote.ErrCanceled):
+	case errors.Is(err, durable.ErrCanceled):
 		return 128 + int(syscall.SIGINT)
-	case errors.Is(err, remote.ErrIncomplete), errors.Is(err, remote.ErrUnobserved):
+	case errors.Is(err, durable.ErrIncomplete), errors.Is(err, durable.ErrUnobserved):
 		return 2
 	case errors.As(err, &given):
 		return given.Status

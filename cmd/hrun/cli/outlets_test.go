@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 const outletPlaybook = `- hosts: all
@@ -141,7 +141,7 @@ func TestOutlets(t *testing.T) {
 			t.Parallel()
 			p, ctx, text := newProject(t), t.Context(), ""
 			if c.workers {
-				engine := &remotetest.Engine{Work: func(ctx context.Context, _ string) error {
+				engine := &durabletest.Engine{Work: func(ctx context.Context, _ string) error {
 					if status, out := p.run(ctx, c.command); status != 0 {
 						return errors.New(out)
 					}

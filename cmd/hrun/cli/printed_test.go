@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 // In this playbook, all values have a secret's name. Those with NEVER also come from a vault or from no_log, or

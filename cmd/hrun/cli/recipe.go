@@ -4,9 +4,9 @@ import (
 	"reflect"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
-	"github.com/hrun-dev/hrun/internal/binding"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/binding"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )

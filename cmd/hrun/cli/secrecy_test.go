@@ -15,9 +15,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
-	"github.com/hrun-dev/hrun/internal/remote/remotetest"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 // A journey takes a value from a source along some routes to the tasks that show it. Sources and routes
@@ -219,7 +219,7 @@ func (p project) writeSite(playbook string) {
 func (p project) outputs(commands string, workers bool) (text string) {
 	ctx := p.Context()
 	if workers {
-		engine := &remotetest.Engine{Work: func(ctx context.Context, _ string) error {
+		engine := &durabletest.Engine{Work: func(ctx context.Context, _ string) error {
 			if status, out := p.run(ctx, commands); status != 0 {
 				return errors.New(out)
 			}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/mactest"
+	"github.com/hrun-dev/hrun/internal/dev/mactest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/fetch"

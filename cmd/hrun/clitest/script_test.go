@@ -19,9 +19,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/testenv"
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 )
 
 func TestMain(m *testing.M) {

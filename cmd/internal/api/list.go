@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-const header = `# The exported API; docs/contributing.md explains it. Update it with: go tool mage docs
+const header = `# The exported API; docs/internals/contributing.md explains it. Update it with: go tool mage docs
 `
 
 // marks follow "#" on a line of the list.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/mactest"
+	"github.com/hrun-dev/hrun/internal/dev/mactest"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -1,7 +1,7 @@
 //go:build linux
 
 // Command bench compares hrun with OpenSSH, rsync and Ansible, and prints the table of
-// docs/performance.md, which describes the method. It needs root and an idle machine.
+// docs/reference/performance.md, which describes the method. It needs root and an idle machine.
 // Mage runs it in the top directory of the module:
 //
 //	go run ./cmd/internal/bench [-run PATTERN] [-limit 5m] [-small] [-alone] [-wrap COMMAND]

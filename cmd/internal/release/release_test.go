@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func shell(t *testing.T, script string) string {
@@ -47,7 +47,7 @@ git add .; git commit -qm Start`)
 }
 
 func TestReleaseVerifiesAsDocumented(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/install.md")
+	manual, err := os.ReadFile("../../../docs/start/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}

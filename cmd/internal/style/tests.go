@@ -18,7 +18,7 @@ type violation struct {
 // unreliableTests returns the places where a test hides that it has not run, or depends on luck.
 func unreliableTests(name string, file *ast.File) (found []violation) {
 	isTest := slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == `"testing"` })
-	if !isTest || path.Dir(name) == "internal/testenv" {
+	if !isTest || path.Dir(name) == "internal/dev/testenv" {
 		return nil
 	}
 	skip := regexp.MustCompile(`^(\w+\.)*(t|T|tb|TB|b)\.Skip(f|Now)?$`)

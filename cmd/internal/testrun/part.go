@@ -5,8 +5,14 @@ import (
 	"strings"
 )
 
+// docTests is the package that tests the manual.
+const docTests = "internal/dev/doctest"
+
+// archTests is the package whose tests read the source of all others.
+const archTests = "internal/dev/archtest"
+
 // manualTest runs the commands of the manual.
-const manualTest = "docs.TestManual"
+const manualTest = docTests + ".TestManual"
 
 // part is what a run of "test" includes.
 type part struct {
@@ -52,9 +58,9 @@ func (s *source) includes(p part, d declaration) bool {
 // too long, and are left to "soak".
 func (s *source) alwaysRacing(pkg string) bool {
 	switch pkg {
-	case "runner/internal/racetest", "runner/simulation", "runner/internal/converge", "runner/internal/schedule":
+	case "runner/internal/engine/racetest", "runner/simulation", "runner/internal/converge", "runner/internal/schedule":
 		return true
-	case "runner/internal/journal", "runner/internal/spread", "internal/jinja":
+	case "runner/internal/distributed/journal", "runner/internal/distributed", "internal/jinja", docTests:
 		return false
 	}
 	engine := strings.HasPrefix(pkg, "runner/") || strings.HasPrefix(pkg, "internal/")

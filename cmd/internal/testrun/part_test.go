@@ -10,7 +10,7 @@ import (
 func TestPartsRunTheirTests(t *testing.T) {
 	s := &source{starts: map[string]bool{"runner/a": true}, tests: []declaration{
 		{"a", "TestPlain", plain}, {"a", "TestLabUp", lab}, {"a", "TestSoakAll", soak}, {"runner/a", "TestBusy", plain},
-		{"docs", "TestLinks", plain}, {"docs", "TestManual", plain}, {nested, "TestServer", plain},
+		{docTests, "TestLinks", plain}, {docTests, "TestManual", plain}, {nested, "TestServer", plain},
 	}}
 	for name, want := range map[string]string{
 		"":         "TestPlain TestBusy TestLinks",

@@ -75,10 +75,10 @@ func (s *source) touched(files []string) (packages []string) {
 		}
 		packages = append(packages, pkg)
 		if !onlyTests {
-			packages = slices.Concat(packages, s.importers(pkg), s.enclosing(pkg))
+			packages = slices.Concat(packages, s.importers(pkg), s.enclosing(pkg), []string{archTests})
 		}
 		if !onlyTests && path.Ext(file) == ".md" {
-			packages = append(packages, "docs") // its tests read all pages
+			packages = append(packages, docTests) // its tests read all pages
 		}
 	}
 	packages = slices.DeleteFunc(packages, func(pkg string) bool { return s.imports[pkg] == nil })

@@ -12,7 +12,7 @@ func TestTouchedPackages(t *testing.T) {
 	uses := func(pkg string) string { return `package p; import _ "` + module + "/" + pkg + `"` }
 	const test = `; import "testing"; func TestIt(t *testing.T) {}`
 	inModule(t, map[string]string{
-		"top.go": "package p", "docs/docs_test.go": "package p", "e/e.go": uses("gone"),
+		"top.go": "package p", docTests + "/docs_test.go": "package p", "e/e.go": uses("gone"),
 		"a/a.go": "package p", "b/b.go": uses("a"), "b/b_test.go": "package p" + test, "c/c.go": uses("b"), "d/d_test.go": uses("a"),
 		"low/low.go": "package p", "untested/untested.go": uses("low"), "high/high_test.go": uses("untested") + test,
 		"x/x.go": uses("x/in/mid"), "x/in/mid/mid_test.go": uses("x/in/deep") + test, "x/in/deep/deep.go": "package p",
@@ -24,7 +24,7 @@ func TestTouchedPackages(t *testing.T) {
 	}
 	for file, want := range map[string]string{
 		"a/a.go": ". a b d", "a/templates/x.tmpl": ". a b d", "a/a_test.go": "a", "a/testdata/x/x.go": "a", "gone/gone.go": ". e",
-		"README.md": ". docs", "low/low.go": ". high low untested", "x/in/deep/deep.go": ". x x/clitest x/in/deep x/in/mid",
+		"README.md": ". " + docTests, "low/low.go": ". high low untested", "x/in/deep/deep.go": ". x x/clitest x/in/deep x/in/mid",
 	} {
 		if got := strings.Join(s.touched([]string{file}), " "); got != want {
 			t.Errorf("%s touches %q, want %q", file, got, want)
@@ -49,6 +49,7 @@ git init -q && commit first && git mv moved there && commit second && echo >>edi
 func (s *source) quickCoversTheEngine(t *testing.T) {
 	for file, want := range map[string]string{
 		"runner/internal/schedule/failures.go": "runner",
+		"tasks/task.go":                        archTests,
 		"internal/ansible/interp/walk.go":      "recipes/playbook",
 		"internal/ansible/module/keys/keys.go": "internal/ansible",
 		"cmd/hrun/internal/undocmd/undo.go":    "cmd/hrun/clitest",

@@ -31,9 +31,9 @@ func pools() []pool {
 		of(2, `recipes/hapx\.TestLab(Stats.*|ForeignObjects.*|SecretsStayPrivate|RecipeFromAnotherModule|UnfitNodes.*)`),
 		// Each of these boots machines of its own.
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
-		of(1, `(recipes/(busybox|recipestest/containertest|trials/logins)|runner/(checktest|internal/wire))\.TestLab[A-Z].*`),
+		of(1, `(recipes/(busybox|recipestest/containertest)|internal/e2e/logins|runner/(checktest|internal/session/wire))\.TestLab[A-Z].*`),
 		// Each of these takes about three minutes of a processor.
-		of(1, `recipes/trials/cluster\.TestLab.*`, `recipes/trials\.TestLab.*`, `recipes/trials/shipping\.TestLabShop`, nested+`/.*`),
+		of(1, `internal/e2e/cluster\.TestLab.*`, `internal/e2e\.TestLab.*`, `internal/e2e/shipping\.TestLabShop`, nested+`/.*`),
 	}
 }
 

@@ -178,9 +178,9 @@ func (s *source) declared(kinds ...kind) []declaration {
 // are not left for the end, when nothing else runs beside them.
 func packagesOf(tests []declaration) (packages []string) {
 	longest := []string{
-		"runner", "recipes/playbook", "runner/internal/wire", "docs", "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
+		"runner", "recipes/playbook", "runner/internal/session/wire", docTests, "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
 		"recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
-		"recipes/hapx", "recipes/trials/cluster", "recipes/vrrp", "recipes/trials", "recipes/vm",
+		"recipes/hapx", "internal/e2e/cluster", "recipes/vrrp", "internal/e2e", "recipes/vm",
 	}
 	place := func(pkg string) int {
 		if i := slices.Index(longest, pkg); i >= 0 {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	sampling "github.com/hrun-dev/hrun/internal/soak"
+	sampling "github.com/hrun-dev/hrun/internal/dev/soak"
 )
 
 // labTests selects the tests that have build tags.

@@ -14,9 +14,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
 )
 
 // Bridge is the bridge of one run. It starts ansible-core when that is first needed, and again

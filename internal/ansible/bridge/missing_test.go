@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 )
 
 func TestMissingPython(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -21,7 +21,7 @@ import (
 // Python of a shell's first module leaves a resident behind, which forks for the later ones. It
 // hands over to a new Python whenever that might differ from a fork.
 
-//go:embed python/host/resident.py
+//go:embed resident.py
 var residentSource string
 
 const (

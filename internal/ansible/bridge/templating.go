@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // Evaluation is one call of a filter, a test or a lookup. Its values are final, but for parts

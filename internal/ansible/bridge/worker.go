@@ -9,10 +9,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // worker is a fork of the server. It does one request at a time.

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // A project may lie in a large directory, and its manifest travels with the request for a run.

@@ -27,7 +27,7 @@ var notInRuns = []string{"controlnode", "checkout", "explain", "lacking", "lint"
 // exception with its reason.
 func TestNothingReadsAroundTheReader(t *testing.T) {
 	found := map[string]bool{}
-	for _, root := range []string{"..", "../../jinja", "../../hosttask"} {
+	for _, root := range []string{"..", "../../jinja", "../../pycompat", "../../hosttask", "../../config/varsplugins", "../../config/ansiblecore/python"} {
 		err := filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
 			switch {
 			case err != nil:

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // exclusion is the --exclude patterns of tar, rsync or zip. In doubt, a file is not excluded.
@@ -42,7 +42,7 @@ func (w *Work) readsExcept(e exclusion, names ...string) {
 		for _, path := range w.sources(name) {
 			root := e.rootName(w.dir, name, path)
 			excludes := func(file string, isDir bool) bool { return e.matches(root+strings.TrimPrefix(file, path), isDir) }
-			w.found.Partial = append(w.found.Partial, pin.Tree{Path: path, Excludes: excludes, Filtered: e.isIncomplete()})
+			w.found.Partial = append(w.found.Partial, planinput.Tree{Path: path, Excludes: excludes, Filtered: e.isIncomplete()})
 			if strings.Contains(strings.Join(e.patterns, ""), effect.Wildcard) {
 				w.guessed = append(w.guessed, path)
 			}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 func TestExcludedFiles(t *testing.T) {
@@ -70,7 +70,7 @@ func TestRulesThatAreNotFollowed(t *testing.T) {
 	} {
 		w := NewWork(t.TempDir())
 		w.Script(script)
-		if got := slices.ContainsFunc(w.found.Partial, func(tree pin.Tree) bool { return tree.Filtered }); got != want {
+		if got := slices.ContainsFunc(w.found.Partial, func(tree planinput.Tree) bool { return tree.Filtered }); got != want {
 			t.Errorf("%s: got %v", script, got)
 		}
 	}

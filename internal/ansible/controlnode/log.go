@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // Log is what the readers of a check have read. The zero value is empty, and nil stays so. It is safe
@@ -23,10 +23,10 @@ type Log struct {
 	// Of [Work]:
 	nearby, outputs   sync.Map
 	reads, mentions   sync.Map // as far as no earlier work may write them
-	partial           sync.Map // likewise; the keys are of type *pin.Tree
-	programs          sync.Map // the keys are of type pin.Program
+	partial           sync.Map // likewise; the keys are of type *planinput.Tree
+	programs          sync.Map // the keys are of type planinput.Program
 	builds, usesBuild atomic.Bool
-	unnamed           atomic.Bool // see [pin.Extent.Unnamed]
+	unnamed           atomic.Bool // see [planinput.Extent.Unnamed]
 }
 
 // NoteWork says that the run may come to some work.
@@ -154,7 +154,7 @@ func (l *Log) addEnv(name string) {
 }
 
 // AddTo makes a snapshot cover all that was read.
-func (l *Log) AddTo(e *pin.Extent) {
+func (l *Log) AddTo(e *planinput.Extent) {
 	if l == nil {
 		return
 	}
@@ -170,13 +170,13 @@ func (l *Log) AddTo(e *pin.Extent) {
 		slices.Sort(*into)
 	}
 	for tree := range l.partial.Range {
-		e.Expected.Partial = append(e.Expected.Partial, *tree.(*pin.Tree))
+		e.Expected.Partial = append(e.Expected.Partial, *tree.(*planinput.Tree))
 	}
-	slices.SortFunc(e.Expected.Partial, func(a, b pin.Tree) int { return strings.Compare(a.Path, b.Path) })
+	slices.SortFunc(e.Expected.Partial, func(a, b planinput.Tree) int { return strings.Compare(a.Path, b.Path) })
 	for p := range l.programs.Range {
-		e.Expected.Programs = append(e.Expected.Programs, p.(pin.Program))
+		e.Expected.Programs = append(e.Expected.Programs, p.(planinput.Program))
 	}
-	slices.SortFunc(e.Expected.Programs, func(a, b pin.Program) int { return strings.Compare(a.Dir+" "+a.Name, b.Dir+" "+b.Name) })
+	slices.SortFunc(e.Expected.Programs, func(a, b planinput.Program) int { return strings.Compare(a.Dir+" "+a.Name, b.Dir+" "+b.Name) })
 	e.Unnamed = l.unnamed.Load()
 	e.Since = l.Since
 	if l.usesBuild.Load() {

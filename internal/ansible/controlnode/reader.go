@@ -1,7 +1,7 @@
 // Package controlnode is the one place through which a playbook's run reads the control node: its files,
 // its environment, and the variables of the inventory.
 //
-// While a plan is made, it notes what is read. While a plan is applied, it has a [pin.Guard] admit each
+// While a plan is made, it notes what is read. While a plan is applied, it has a [planinput.Guard] admit each
 // read. A test fails if other code of the interpreter reads by itself.
 package controlnode
 
@@ -14,11 +14,11 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
-	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/jinja/pypath"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/pycompat/pypath"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -29,11 +29,11 @@ import (
 // If the guard refuses a read, the error is a [jinja.Fatal], or a [jinja.Unknown] for a reader that looks
 // ahead.
 type Reader struct {
-	Guard *pin.Guard // nil unless a plan is applied
-	Log   *Log       // nil unless one may be made
-	By    pin.Reader
+	Guard *planinput.Guard // nil unless a plan is applied
+	Log   *Log             // nil unless one may be made
+	By    planinput.Reader
 
-	JobTokens []string // see [pin.Applied.JobTokens]; nil unless a plan is made or applied
+	JobTokens []string // see [planinput.Applied.JobTokens]; nil unless a plan is made or applied
 }
 
 // IsGuarded reports whether a read can be refused. Only then is it worth admitting files that
@@ -41,12 +41,12 @@ type Reader struct {
 func (r Reader) IsGuarded() bool { return r.Guard != nil }
 
 // Admit must precede learning an aspect of a path by other means than the reader's.
-func (r Reader) Admit(path string, what pin.Aspect) error {
+func (r Reader) Admit(path string, what planinput.Aspect) error {
 	if !r.IsForPlan() {
 		return nil
 	}
 	path = paths.Abs(path)
-	if what != pin.Search {
+	if what != planinput.Search {
 		r.Log.addPath(path)
 	}
 	if r.Guard == nil {
@@ -58,7 +58,7 @@ func (r Reader) Admit(path string, what pin.Aspect) error {
 // AdmitText is like [Reader.Admit], for the content of a template or of a YAML file that is evaluated.
 func (r Reader) AdmitText(path string, isTemplate bool) error {
 	if r.Guard == nil {
-		return r.Admit(path, pin.Content)
+		return r.Admit(path, planinput.Content)
 	}
 	return wrapped(r.Guard.Evaluate(r.By, paths.Abs(path), isTemplate))
 }
@@ -69,14 +69,14 @@ func (r Reader) AdmitSecret(path string) error {
 	if r.Guard == nil || !r.Guard.Snapshot.Private {
 		return nil
 	}
-	return wrapped(r.Guard.File(r.By, paths.Abs(path), pin.Content))
+	return wrapped(r.Guard.File(r.By, paths.Abs(path), planinput.Content))
 }
 
 // Expect makes a plan pin all that is below a path, of which its run may read any part.
 func (r Reader) Expect(path string) { r.Log.addTree(path) }
 
 // AdmitTree is like [Reader.Admit], for all that is below a path, except for what tools leave in a checkout.
-func (r Reader) AdmitTree(path string, aspects ...pin.Aspect) error {
+func (r Reader) AdmitTree(path string, aspects ...planinput.Aspect) error {
 	r.Expect(path)
 	if r.Guard == nil {
 		return nil
@@ -98,9 +98,9 @@ func (r Reader) AdmitTree(path string, aspects ...pin.Aspect) error {
 	return err
 }
 
-// Stat is [os.Stat], for a caller that goes on to read the file. It must not use the mode; see [pin.Mode].
+// Stat is [os.Stat], for a caller that goes on to read the file. It must not use the mode; see [planinput.Mode].
 func (r Reader) Stat(path string) (fs.FileInfo, error) {
-	if err := r.Admit(path, pin.Search); err != nil {
+	if err := r.Admit(path, planinput.Search); err != nil {
 		return nil, err
 	}
 	return os.Stat(path)
@@ -108,7 +108,7 @@ func (r Reader) Stat(path string) (fs.FileInfo, error) {
 
 // Open is [os.Open].
 func (r Reader) Open(path string) (*os.File, error) {
-	if err := r.Admit(path, pin.Content); err != nil {
+	if err := r.Admit(path, planinput.Content); err != nil {
 		return nil, err
 	}
 	return os.Open(path)
@@ -116,7 +116,7 @@ func (r Reader) Open(path string) (*os.File, error) {
 
 // ReadFile is [input.File].
 func (r Reader) ReadFile(ctx context.Context, path string, limit int) ([]byte, error) {
-	if err := r.Admit(path, pin.Content); err != nil {
+	if err := r.Admit(path, planinput.Content); err != nil {
 		return nil, err
 	}
 	return input.File(ctx, path, limit)
@@ -124,7 +124,7 @@ func (r Reader) ReadFile(ctx context.Context, path string, limit int) ([]byte, e
 
 // Readlink is [os.Readlink].
 func (r Reader) Readlink(path string) (string, error) {
-	if err := r.Admit(path, pin.Target); err != nil {
+	if err := r.Admit(path, planinput.Target); err != nil {
 		return "", err
 	}
 	return os.Readlink(path)
@@ -146,7 +146,7 @@ func (r Reader) Glob(dir, pattern string) ([]string, error) {
 		return nil, err
 	}
 	for _, path := range found {
-		if err := r.Admit(path, pin.Existence); err != nil {
+		if err := r.Admit(path, planinput.Existence); err != nil {
 			return nil, err
 		}
 	}
@@ -163,7 +163,7 @@ func (r Reader) admitListing(dir string, matches func(name string) bool) error {
 		if !matches(name) {
 			continue
 		}
-		if err := r.Admit(filepath.Join(dir, name), pin.Search); err != nil {
+		if err := r.Admit(filepath.Join(dir, name), planinput.Search); err != nil {
 			return err
 		}
 	}
@@ -197,12 +197,12 @@ func (r Reader) AdmitVariable(name string, selected bool) error {
 	case name == "groups" || name == "group_names":
 		return r.AdmitGroups()
 	case selected:
-		return wrapped(r.Guard.Deferred(r.By, pin.Variable+name))
+		return wrapped(r.Guard.Deferred(r.By, planinput.Variable+name))
 	}
-	return wrapped(r.Guard.Deferred(r.By, pin.Variable+name+pin.OfOthers))
+	return wrapped(r.Guard.Deferred(r.By, planinput.Variable+name+planinput.OfOthers))
 }
 
-// AdmitAnswer must also precede reading a variable; see [pin.Guard.Answer].
+// AdmitAnswer must also precede reading a variable; see [planinput.Guard.Answer].
 func (r Reader) AdmitAnswer(name, host string, n *value.Node) error {
 	if r.Guard == nil {
 		return nil
@@ -215,7 +215,7 @@ func (r Reader) AdmitGroups() error {
 	if r.Guard == nil {
 		return nil
 	}
-	return wrapped(r.Guard.Deferred(r.By, pin.Groups))
+	return wrapped(r.Guard.Deferred(r.By, planinput.Groups))
 }
 
 // Writing must precede work that may write on the control node. Call the result when that has ended.
@@ -230,7 +230,7 @@ func wrapped(err error) error {
 	switch err {
 	case nil:
 		return nil
-	case pin.ErrUndecided:
+	case planinput.ErrUndecided:
 		return jinja.Unknown{Cause: err.Error()}
 	}
 	return jinja.Fatal{Err: err}

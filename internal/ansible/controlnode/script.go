@@ -11,8 +11,8 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // The limits for following the scripts that a command runs.
@@ -312,7 +312,7 @@ func (s shell) isInProject(program string) bool {
 // follow takes a program of the project. If that is not a shell script, its strings may name files.
 func (s shell) follow(program string) {
 	s.Reads(program)
-	unread := pin.Program{Name: strings.ReplaceAll(filepath.Base(program), effect.Wildcard, "*"), Dir: s.home} // it can find the project from anywhere
+	unread := planinput.Program{Name: strings.ReplaceAll(filepath.Base(program), effect.Wildcard, "*"), Dir: s.home} // it can find the project from anywhere
 	runs := func() { s.found.Programs = append(s.found.Programs, unread) }
 	info, err := os.Stat(s.join(program))
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxScriptSize {

@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // Work collects the files that a task or a lookup names on the control node. A name may be a pattern, or
 // have an [effect.Wildcard].
 type Work struct {
-	found   pin.LocalWork
+	found   planinput.LocalWork
 	guessed []string // the matches of names with a wildcard
 	unnamed bool     // it reads a file whose place is not known
 	lost    bool     // it has changed to a directory that is not known
@@ -73,7 +73,7 @@ func (w *Work) Runs(program string) {
 		program = aCommand
 	}
 	dir := filepath.Clean(w.dir)
-	w.found.Programs = append(w.found.Programs, pin.Program{Name: program, Dir: dir})
+	w.found.Programs = append(w.found.Programs, planinput.Program{Name: program, Dir: dir})
 	if strings.HasPrefix(w.dir, w.home+"/") && !isWithin(dir, w.home) {
 		w.found.Nearby = append(w.found.Nearby, dir)
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

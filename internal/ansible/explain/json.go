@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"io"
 
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 )
 
 // The keys of these types are permanent.

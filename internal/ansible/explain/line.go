@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
-	"github.com/hrun-dev/hrun/internal/quote"
+	"github.com/hrun-dev/hrun/internal/redact/sourceline"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -18,7 +18,7 @@ const templateLevel = "template"
 
 func fromTemplate(at value.Place, doubts []vars.Doubt) *Definition {
 	d := &Definition{Level: templateLevel, Place: at, Doubts: doubts, Counts: true}
-	if _, text := quote.Of(at.Quoting(errors.New("quoted"))); text != "" {
+	if _, text := sourceline.Of(at.Quoting(errors.New("quoted"))); text != "" {
 		d.Value = &value.Node{Kind: value.Verbatim, Text: text}
 	}
 	return d

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/lint"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // strayNotes names the files that set a variable of the answer, but belong to no group or host. Those of other

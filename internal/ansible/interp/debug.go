@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/jinja/pyyaml"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyyaml"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/unmet"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // dispatch runs the call's module once, by whichever means it needs: as a step of a Go role, as a

@@ -9,10 +9,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -277,7 +277,7 @@ func (p *Play) delegationRefusal(t *project.Task, sc *scope, s distribution, hos
 	switch {
 	case apart && !local && p.connects(t):
 		return sc.keywords.DelegateTo.Place.Errorf("%s cannot delegate to %s, which is in another queue; give both the same %s, or move the task to a play for %[2]s",
-			host, delegate, remote.QueueVariable)
+			host, delegate, durable.QueueVariable)
 	case s.spans && (apart || local) && p.delegatesFacts(sc):
 		return sc.keywords.DelegateFacts.Place.Errorf("with delegate_facts, hosts of several queues would set the facts of %s at once; add run_once: true, under the linear strategy", delegate)
 	}
@@ -287,7 +287,7 @@ func (p *Play) delegationRefusal(t *project.Task, sc *scope, s distribution, hos
 // isControlNode reports whether a host stands for whichever worker uses it.
 func (r *Run) isControlNode(name string) bool {
 	h := r.vars.Host(name)
-	_, placed := h.Vars[remote.QueueVariable]
+	_, placed := h.Vars[durable.QueueVariable]
 	return h.Connection.Kind == inventory.Local && (!placed || roster.IsLocal(name))
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/quote"
+	"github.com/hrun-dev/hrun/internal/redact/sourceline"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -148,7 +148,7 @@ func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed 
 		return
 	}
 	v.Condition = c.decision.shown(c.driver.Shown, c.itemMarks)
-	if source, line := quote.Of(failed); line != "" && !c.run.vars.HoldsSecret(line) {
+	if source, line := sourceline.Of(failed); line != "" && !c.run.vars.HoldsSecret(line) {
 		v.Quote = &program.Quote{Source: source, Text: line}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
 )
 
 // disk is the files of the fake hosts: those of the lab's directory, and no others.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -50,7 +50,7 @@ type host struct {
 
 // workers divides the hosts among several builds of the play, by the first letter of their names.
 type workers struct {
-	request remote.Request
+	request durable.Request
 	journal map[string][][]byte // the recorded values
 	replays bool                // the run takes over from the one that has written the journal
 }
@@ -111,7 +111,7 @@ func (l *lab) Context() context.Context {
 		ctx = l.book.Building(ctx)
 	}
 	if l.workers != nil {
-		ctx = remote.WithWorker(ctx, &remote.Worker{Request: l.workers.request})
+		ctx = durable.WithWorker(ctx, &durable.Worker{Request: l.workers.request})
 	}
 	return ctx
 }

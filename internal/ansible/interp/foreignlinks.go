@@ -5,8 +5,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // refusesForeignLinks reports whether the call must not follow the symbolic links of other users.

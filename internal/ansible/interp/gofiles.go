@@ -9,8 +9,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // A Go role reads local files when a host reaches it, and one of its own steps may then change them. So
@@ -24,7 +24,7 @@ type builtSteps struct {
 
 	counted  int64 // see [walker.countLocalChanges]; as of the build
 	compared int   // [walker.localChanges] as of stale
-	stale    identity.Values
+	stale    stepid.Values
 }
 
 // watchFiles takes a function that builds the steps again. That sees the variables as they are now, and
@@ -83,7 +83,7 @@ func checkLocalFiles(c *call) error {
 
 func (b *builtSteps) compare(ctx context.Context) {
 	old := b.values(b.steps)
-	difference := func() identity.Values {
+	difference := func() stepid.Values {
 		steps, err := b.again()
 		if err != nil { // the role may have removed a file
 			return nil
@@ -94,7 +94,7 @@ func (b *builtSteps) compare(ctx context.Context) {
 	if len(b.stale) == 0 {
 		return
 	}
-	for range identity.Confirmations(ctx) {
+	for range stepid.Confirmations(ctx) {
 		b.stale = b.stale.Within(difference())
 		if len(b.stale) == 0 {
 			return
@@ -102,14 +102,14 @@ func (b *builtSteps) compare(ctx context.Context) {
 	}
 }
 
-func (b *builtSteps) values(steps []*program.Step) identity.Values {
-	var typed []identity.Step
+func (b *builtSteps) values(steps []*program.Step) stepid.Values {
+	var typed []stepid.Step
 	for s := range program.Walk(steps...) {
 		if s.Kind == program.Task {
-			typed = append(typed, identity.Step{Line: s.Caller.Short(), Content: identity.Of(s.Task)})
+			typed = append(typed, stepid.Step{Line: s.Caller.Short(), Content: stepid.Of(s.Task)})
 		}
 	}
-	v := identity.Values{}
+	v := stepid.Values{}
 	v.Add(typed, b.at)
 	return v
 }

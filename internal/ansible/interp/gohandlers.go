@@ -10,11 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -63,7 +63,7 @@ func (h handler) inherits(w *walker, r program.Record) bool {
 	if !isCondition {
 		return false
 	}
-	stored, key := identity.CutKey(r.Name)
+	stored, key := stepid.CutKey(r.Name)
 	for _, name := range program.NumberedNames(*m) {
 		if stored == w.markerOf(&project.Task{Keywords: project.Keywords{Name: plain(name)}}, h.scope) {
 			r.Name = name + key

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -57,7 +57,7 @@ type notifications struct {
 
 // markerOf names a handler in a way that later runs repeat, and that fits a file name.
 func (p *Play) markerOf(t *project.Task, sc *scope) string {
-	name, key := identity.CutKey(handlerName(t))
+	name, key := stepid.CutKey(handlerName(t))
 	if n := p.namesakes[name]; n > 0 && sc.role() == nil {
 		name += fmt.Sprintf(" (%d)", n+1)
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // If an imported or included role imports another, Ansible passes nothing to the handlers of the inner one

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/dataflow"
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// inputFlow tells which inputs of a plan end only in messages. It implements [pin.Flow].
+// inputFlow tells which inputs of a plan end only in messages. It implements [planinput.Flow].
 type inputFlow struct {
 	*dataflow.Graph
 	run   *Run
@@ -19,13 +19,13 @@ type inputFlow struct {
 }
 
 func (f *inputFlow) Idle(input string) bool {
-	if name, ok := strings.CutPrefix(input, pin.Env); ok {
+	if name, ok := strings.CutPrefix(input, planinput.Env); ok {
 		return f.IdleEnv(name)
 	}
-	if name, ok := strings.CutPrefix(input, pin.Variable); ok {
-		return f.IdleVariable(strings.TrimSuffix(name, pin.OfOthers))
+	if name, ok := strings.CutPrefix(input, planinput.Variable); ok {
+		return f.IdleVariable(strings.TrimSuffix(name, planinput.OfOthers))
 	}
-	if name, ok := strings.CutPrefix(input, pin.File); ok {
+	if name, ok := strings.CutPrefix(input, planinput.File); ok {
 		return f.IdleFile(filepath.Base(name))
 	}
 	return !readsGroups(f.Graph)

@@ -14,7 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -35,7 +35,7 @@ type lab struct {
 	roles    []program.CompiledRole
 	modules  map[string]implementation // besides the fakeModules
 	observer observe.Observer
-	book     *pin.Book
+	book     *planinput.Book
 	claims   *prune.Book
 	reversed bool // of the hosts at one task, the last is the fastest
 	sleeps   bool // pauses take their time

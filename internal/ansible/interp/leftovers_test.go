@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/prune"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 )
 
 // claimsAfter applies playbooks in turn, and returns the names of the files that host a then claims. One that is

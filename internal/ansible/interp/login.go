@@ -9,10 +9,10 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/connkind"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -176,7 +176,7 @@ func (c *call) connection() (vars.Login, error) {
 	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):
 		err = unmet.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
 	default:
-		err = as.Check(l.BecomeUser)
+		err = runas.Check(l.BecomeUser)
 	}
 	if err != nil {
 		return l, invalidError{err}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/unmet"
 )
 
 // loopRun is one pass through the items of a loop. The real walk makes one from the first item; a

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // The digest of a run refuses a worker before anything changes, but covers only the files whose
@@ -48,7 +48,7 @@ func (p *Play) Differences(manifest []byte) []string {
 // newVerifier returns nil unless the client has sent a manifest.
 func (r *Run) newVerifier(started time.Time) (*checkout.Verifier, error) {
 	files, err := r.files()
-	listed := remote.WorkerOf(r.options.Context).Request.Manifests[files.digest]
+	listed := durable.WorkerOf(r.options.Context).Request.Manifests[files.digest]
 	if err != nil || listed == nil {
 		return nil, err
 	}

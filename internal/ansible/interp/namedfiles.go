@@ -10,10 +10,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -92,7 +92,7 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 func (s *scan) role(name, dir string) {
 	s.below("role "+name, dir, contentDirs()...)
 	if project.IsGoRole(dir) {
-		s.below("role "+name, dir, pin.CodeFiles(dir)...)
+		s.below("role "+name, dir, planinput.CodeFiles(dir)...)
 	}
 }
 

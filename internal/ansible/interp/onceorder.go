@@ -5,9 +5,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Hosts meet at the nth use of a line of Go code. If that is in a loop over a map, each has another item there.
@@ -51,9 +51,9 @@ func (sc *scope) turn() turn {
 	return turn{}
 }
 
-func (t *turns) contents() (all []identity.Content) {
+func (t *turns) contents() (all []stepid.Content) {
 	for _, data := range t.data {
-		all = append(all, identity.Of(data))
+		all = append(all, stepid.Of(data))
 	}
 	return all
 }
@@ -64,7 +64,7 @@ func (t turn) hasOtherItem(leader turn) bool {
 		return false
 	}
 	if _, known := t.of.swapped[leader.of]; !known {
-		t.of.swapped[leader.of] = identity.Swapped(leader.of.contents(), t.of.contents())
+		t.of.swapped[leader.of] = stepid.Swapped(leader.of.contents(), t.of.contents())
 	}
 	return slices.Contains(t.of.swapped[leader.of], t.index)
 }

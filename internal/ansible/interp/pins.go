@@ -13,11 +13,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/dataflow"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -32,7 +32,7 @@ type reads struct {
 	lookedUp     sync.Map // paths that lookups have found
 	varsFiles    sync.Map // paths
 	env, answers sync.Map // pairs of a name and a text
-	delegated    sync.Map // see [pin.Inputs.Delegated]
+	delegated    sync.Map // see [planinput.Inputs.Delegated]
 }
 
 func (r *reads) File(path string)      { r.files.Store(path, true) }
@@ -68,21 +68,21 @@ func (c *call) traceReads() {
 	view.Trace(nodes, templates...)
 }
 
-// Pin implements [pin.Source].
-func (r *Run) Pin(in *pin.Inputs) {
+// Pin implements [planinput.Source].
+func (r *Run) Pin(in *planinput.Inputs) {
 	if len(r.plays) == 0 {
 		return
 	}
 	s := r.scan(in.FileSums())
 	found := map[string]bool{}
 	for path := range s.files {
-		found[path] = s.read[path] != "password" && !pin.IsByproduct(path) && !isInventoryFile(path)
+		found[path] = s.read[path] != "password" && !planinput.IsByproduct(path) && !isInventoryFile(path)
 	}
 	for path := range r.reads.trees.Range {
 		tree := r.newScan(in.FileSums())
 		tree.add("", path.(string))
 		for path := range tree.files {
-			found[path] = found[path] || !pin.IsByproduct(path)
+			found[path] = found[path] || !planinput.IsByproduct(path)
 			s.direct[path] = true
 		}
 	}
@@ -146,7 +146,7 @@ func (r *Run) Pin(in *pin.Inputs) {
 		name := pair.([2]string)[0]
 		text := pair.([2]string)[1]
 		if !r.reader.IsSecretEnv(name) {
-			in.Unless(flow.IdleEnv(name)).Add(pin.Env+name, in.Planned.PlannedEnv(name, text))
+			in.Unless(flow.IdleEnv(name)).Add(planinput.Env+name, in.Planned.PlannedEnv(name, text))
 		} else if !flow.IdleEnv(name) {
 			in.SecretEnv = append(in.SecretEnv, name)
 		}
@@ -215,12 +215,12 @@ func (m *mentions) nodes(nodes ...value.Node) {
 }
 
 // pinInventory adds the variables and groups that the run may read. A value may mention more of them.
-func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
+func (r *Run) pinInventory(in *planinput.Inputs, m *mentions, flow *dataflow.Graph) {
 	o := r.options
 	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
 	local, _ := all.Host(o.Localhost.Name)
 	hosts := append(slices.Clip(o.Inventory.Hosts()), *local)
-	variables := pin.VariablesOf(all, hosts)
+	variables := planinput.VariablesOf(all, hosts)
 	read := map[string]bool{}
 	for more := true; more; {
 		more = false
@@ -254,7 +254,7 @@ func (r *Run) pinInventory(in *pin.Inputs, m *mentions, flow *dataflow.Graph) {
 }
 
 // pinSettings adds those of ansible.cfg that change what a task does, and that no flag of apply overrides.
-func (r *Run) pinSettings(in *pin.Inputs) {
+func (r *Run) pinSettings(in *planinput.Inputs) {
 	o := r.options
 	_, config := roster.Unwrap(o.Inventory.Roster(o.Localhost)).Config()
 	private := o.Settings.PrivateRoleVars != nil && *o.Settings.PrivateRoleVars

@@ -12,11 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -25,8 +25,8 @@ import (
 // or Ansible's plugins read is admitted here.
 
 // newReader returns what a run reads the control node through. The book may be nil.
-func newReader(o Options, book *pin.Book) controlnode.Reader {
-	r := controlnode.Reader{Guard: book.Applied().Guard, By: pin.Reader{Source: o.FirstStage}}
+func newReader(o Options, book *planinput.Book) controlnode.Reader {
+	r := controlnode.Reader{Guard: book.Applied().Guard, By: planinput.Reader{Source: o.FirstStage}}
 	if o.ForPlan && r.Guard == nil {
 		r.Log = &controlnode.Log{Since: time.Now()}
 	}
@@ -36,7 +36,7 @@ func newReader(o Options, book *pin.Book) controlnode.Reader {
 	return r
 }
 
-// Dir implements [pin.Source].
+// Dir implements [planinput.Source].
 func (r *Run) Dir() string {
 	if len(r.plays) == 0 {
 		return ""
@@ -44,14 +44,14 @@ func (r *Run) Dir() string {
 	return paths.Abs(r.plays[0].tree.Dir)
 }
 
-// MayVary implements [pin.Source].
+// MayVary implements [planinput.Source].
 func (r *Run) MayVary() bool { return r.reader.Log.MayVary() }
 
 // isPortable reports whether the run is for a plan that does not depend on where it was made.
 func (r *Run) isPortable() bool { return r.options.ForPlan && !r.book.Applied().Earlier }
 
 // extend makes the snapshot of a plan cover the run's project, and all that its check has come across.
-func (r *Run) extend(e *pin.Extent, s *scan, found []string) {
+func (r *Run) extend(e *planinput.Extent, s *scan, found []string) {
 	e.Paths = append(e.Paths, found...)
 	for path := range s.files {
 		if s.read[path] == "password" || isInventoryFile(path) {
@@ -91,7 +91,7 @@ func (r *Run) noteState(c inventory.Connection) {
 }
 
 // deferInventory adds all variables and groups, to be compared when the run reads them.
-func (r *Run) deferInventory(in *pin.Inputs) {
+func (r *Run) deferInventory(in *planinput.Inputs) {
 	o := r.options
 	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
 	local, _ := all.Host(o.Localhost.Name)
@@ -101,20 +101,20 @@ func (r *Run) deferInventory(in *pin.Inputs) {
 		if selected(h.Name) {
 			hosts[""] = append(hosts[""], h)
 		} else {
-			hosts[pin.OfOthers] = append(hosts[pin.OfOthers], h)
+			hosts[planinput.OfOthers] = append(hosts[planinput.OfOthers], h)
 		}
 	}
 	for suffix, some := range hosts {
-		for name, byHost := range pin.VariablesOf(all, some) {
+		for name, byHost := range planinput.VariablesOf(all, some) {
 			in.Deferred().AddVariable(name+suffix, byHost)
 		}
-		for name, byHost := range pin.LoginsOf(all, some) {
+		for name, byHost := range planinput.LoginsOf(all, some) {
 			in.Logins().AddVariable(name+suffix, byHost)
 		}
 	}
 	for _, group := range all.Groups() {
 		members, _ := all.Members(fmt.Sprint(group))
-		in.Deferred().Add(pin.Groups, fmt.Sprintf("%q %q", group, members))
+		in.Deferred().Add(planinput.Groups, fmt.Sprintf("%q %q", group, members))
 	}
 	r.pinAnswers(in)
 }
@@ -125,7 +125,7 @@ func admitIncluded(from controlnode.Reader, included *project.Included) error {
 		return nil
 	}
 	for _, path := range included.Tried {
-		if err := from.Admit(path, pin.Search); err != nil {
+		if err := from.Admit(path, planinput.Search); err != nil {
 			return err
 		}
 	}
@@ -139,7 +139,7 @@ func admitIncluded(from controlnode.Reader, included *project.Included) error {
 			continue
 		}
 		for _, name := range pluginDirs() {
-			if err := from.AdmitTree(filepath.Join(t.Role.Dir, name), pin.Content); err != nil {
+			if err := from.AdmitTree(filepath.Join(t.Role.Dir, name), planinput.Content); err != nil {
 				return err
 			}
 		}
@@ -184,7 +184,7 @@ func admitBridgedSource(view *vars.View, given *jinja.Dict) error {
 	for _, kind := range []string{"files", "templates"} {
 		path, err := view.Find(kind, name)
 		if err == nil {
-			err = from.AdmitTree(path, pin.Content)
+			err = from.AdmitTree(path, planinput.Content)
 		}
 		if controlnode.IsRefusal(err) {
 			return err

@@ -1,8 +1,8 @@
 package interp
 
 import (
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // warnOfRecordSetting warns if the playbook tries to turn the host record on or off. That is decided

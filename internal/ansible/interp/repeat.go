@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // The run of a saved plan must do what was reviewed, even if that depends on the time or on chance:
@@ -43,7 +43,7 @@ func (c *call) repeatDateTime(facts *jinja.Dict) (present varChange) {
 		if !has {
 			continue
 		}
-		then, err := repeat(pin.Clock+" of the host", c.task.Place, func() (any, error) { return now, nil })
+		then, err := repeat(planinput.Clock+" of the host", c.task.Place, func() (any, error) { return now, nil })
 		if err == nil && jinja.Equal(zoneOf(then), zoneOf(now)) {
 			facts.Set(name, then)
 		}

@@ -19,7 +19,7 @@
 //     (lookahead.go). It cannot act: its driver is [idleDriver], and all that other hosts can notice
 //     goes through [others].
 //
-// A check predicts, a lookahead speculates, and a task declares its effects. docs/terms.md has the other terms.
+// A check predicts, a lookahead speculates, and a task declares its effects. docs/start/terms.md has the other terms.
 //
 // Handlers survive a failed run (handler.go). Go roles run within playbooks (gorole.go), and tasks in YAML
 // within Go recipes (frame.go). On the workers of a distributed run, hosts publish what others can observe
@@ -45,17 +45,17 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
+	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -107,7 +107,7 @@ type Run struct {
 	source   func() string  // see [program.Verdict.Source]
 
 	// For a saved plan; see pins.go.
-	book   *pin.Book // may be nil
+	book   *planinput.Book // may be nil
 	reads  reads
 	reader controlnode.Reader
 
@@ -161,9 +161,9 @@ func New(o Options) *Run {
 	r.observeLoad()
 	r.source = sync.OnceValue(r.digestSources)
 	r.files = sync.OnceValues(r.scanFiles)
-	r.worker = o.Context != nil && remote.WorkerOf(o.Context) != nil
+	r.worker = o.Context != nil && durable.WorkerOf(o.Context) != nil
 	if o.Context != nil {
-		r.book = pin.Enlist(o.Context, r)
+		r.book = planinput.Enlist(o.Context, r)
 	}
 	r.reader = newReader(o, r.book)
 	started := time.Now()
@@ -222,7 +222,7 @@ func (r *Run) newLoader(read func(string) (value.Node, error), warn func(string)
 
 // Modules returns all modules, including those that only direct a play, which have no Run.
 func Modules() []module.Module {
-	all := catalog.Modules()
+	all := registry.Modules()
 	for _, a := range actions() {
 		all = append(all, a.Module)
 	}

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // The inventory has run the vars plugins that are configured or beside the playbook. This file adds those of
@@ -81,7 +81,7 @@ func includeVarsPlugins(c *call, included *project.Included) error {
 }
 
 // pinAnswers adds what plugins have given to the hosts that the run has added or regrouped.
-func (r *Run) pinAnswers(in *pin.Inputs) {
+func (r *Run) pinAnswers(in *planinput.Inputs) {
 	for _, host := range append(r.vars.HostNames(), r.options.Localhost.Name) {
 		h := r.vars.Host(fmt.Sprint(host))
 		for name := range h.Vars {

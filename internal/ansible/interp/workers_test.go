@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/playbook"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // The first letter of a host is its queue. recordings_test.go has more playbooks for workers.
@@ -149,7 +149,7 @@ func TestWorkersVerifyTheFilesThatTheyRead(t *testing.T) {
 			l.must(err)
 			manifest, err := client.Manifest()
 			l.must(err)
-			l.workers = &workers{request: remote.Request{Manifests: map[string][]byte{digest: manifest}}}
+			l.workers = &workers{request: durable.Request{Manifests: map[string][]byte{digest: manifest}}}
 			if c.want == "" {
 				l.apply(site)
 				return

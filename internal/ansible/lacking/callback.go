@@ -3,7 +3,7 @@ package lacking
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Some runs cannot run callbacks, such as those without ansible-core. Most callbacks only report, but others

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge/callbacks"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
 )
 
 // Ability says which callbacks the program that has started a run could run, given ansible-core.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Guard judges the parts of one run. Nil refuses nothing, and so does a method that returns nil. Once

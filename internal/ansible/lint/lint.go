@@ -10,15 +10,15 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/diag/errpos"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/quote/mark"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Finding is something that fails when it is reached.
@@ -39,7 +39,7 @@ type Finding struct {
 func (f Finding) Error() string { return f.Place.Errorf("%s", f.Problem).Error() }
 
 // Unwrap lets the finding be shown with its line.
-func (f Finding) Unwrap() error { return f.Place.Quoting(mark.Within(0, errors.New(f.Problem))) }
+func (f Finding) Unwrap() error { return f.Place.Quoting(errpos.Within(0, errors.New(f.Problem))) }
 
 // Checker finds what hrun does not support.
 type Checker struct {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
 // Report returns the certain findings as an error, and a labeled warning for each problem among the others.

@@ -11,9 +11,9 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
+	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -37,7 +37,7 @@ func expectWarnings(t *testing.T, archive string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	modules := catalog.Modules()
+	modules := registry.Modules()
 	for name := range strings.FieldsSeq("debug assert set_fact include_vars include_tasks include_role meta add_host group_by") {
 		modules = append(modules, module.Module{Names: []string{name}})
 	}

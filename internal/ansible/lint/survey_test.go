@@ -10,13 +10,13 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
+	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/needs"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -33,7 +33,7 @@ func surveyed(t *testing.T, archive string) (*needs.Table, []Finding) {
 		return &ansiblecore.Installation{Package: paths.Abs("core")}, nil
 	}
 	index.Add(".", true)
-	modules := append(catalog.Modules(), module.Module{Names: []string{"debug", "assert", "include_vars"}, Params: []module.Param{{Name: module.Any}}})
+	modules := append(registry.Modules(), module.Module{Names: []string{"debug", "assert", "include_vars"}, Params: []module.Param{{Name: module.Any}}})
 	c := Checker{Walker: w, Modules: modules, Lookup: lookup.Exists, Bridge: bridge.New(index, "", nil), Connections: []string{"ssh"}}
 	r := Reviewer{
 		Modules: modules, Roster: roster.Unwrap(inv.Roster(inventory.Host{Name: "localhost"})),

@@ -1,7 +1,7 @@
 package lint
 
 import (
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // minSetting is the length from which two names are unlikely to be similar by chance.

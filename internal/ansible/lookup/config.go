@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // ErrUnknownSetting is the error of the config lookup for what only Ansible itself can answer.
@@ -29,7 +29,7 @@ func config(c Context, name string, o *options) ([]any, error) {
 	path, _ := file.(string)
 	var refused error
 	if path != "" {
-		refused = c.ControlNode().Admit(path, pin.Content)
+		refused = c.ControlNode().Admit(path, planinput.Content)
 	}
 	getenv := func(name string) string {
 		text, _, err := c.ControlNode().LookupEnv(name)

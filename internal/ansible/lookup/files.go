@@ -16,9 +16,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/jinja/pypath"
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/pycompat/pypath"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
 )
 
 // read returns a file in the task's search path.
@@ -279,7 +279,7 @@ func (t tree) walk(dir string) ([]any, error) {
 func (t tree) describe(path string, kind fs.FileMode) (*jinja.Dict, error) {
 	var stat unix.Stat_t
 	full, pairs := filepath.Join(t.root, path), []any{"root", t.root, "path", path, "state"}
-	if err := t.from.Admit(full, pin.Mode); err != nil {
+	if err := t.from.Admit(full, planinput.Mode); err != nil {
 		return nil, err
 	}
 	if err := unix.Lstat(full, &stat); err != nil {

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Context is what a plugin can reach from the task that calls it.

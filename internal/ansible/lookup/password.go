@@ -14,9 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/jinja/pypath"
-	"github.com/hrun-dev/hrun/internal/jinja/pyrandom"
-	"github.com/hrun-dev/hrun/internal/pwhash"
+	"github.com/hrun-dev/hrun/internal/pycompat/pypath"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyrandom"
+	"github.com/hrun-dev/hrun/internal/secret/pwhash"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // readTable returns the file that the options name, and a function to pass the values that

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
 func fetch(c Context, address string, o *options) ([]any, error) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 func env(c Context, term string, o *options) ([]any, error) {

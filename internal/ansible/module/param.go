@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 // Param declares a parameter of a module.

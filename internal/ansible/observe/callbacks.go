@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge/callbacks"
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
 )
 
 // Plugins is an [Observer] that can run callback plugins.

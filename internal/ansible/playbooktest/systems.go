@@ -6,7 +6,7 @@ import (
 
 	udiff "github.com/aymanbagabas/go-udiff"
 
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 )
 
 // Compare is like [Replay], with the tools of another system. The cases must also leave the same

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
 )
 
 func TestNamesOfModules(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // fields maps the keywords of a mapping to where their values go. A **value.Node takes the

@@ -3,7 +3,7 @@ package project
 import (
 	"fmt"
 
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

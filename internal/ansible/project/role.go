@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // use is a request for a role.

@@ -4,7 +4,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/filestamp"
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
 )
 
 // sources is all that a load has learned from the file system. The paths that it has only

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // taskFile returns the tasks of a file. The path is "" if it was not found.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // factCache keeps facts between runs, in JSON files for each host. A fault of it is only a

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
 // The keys that ansible-core 2.19 has added to the cache, and one that it does not read.

@@ -12,14 +12,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/filestamp"
-	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/filestamp"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // The limits of the files that are read into memory, in bytes.

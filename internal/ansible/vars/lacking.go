@@ -5,9 +5,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Playbooks guard what they read with "is defined" or a default. So where Ansible has a value and

@@ -11,10 +11,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // plugin returns the filter or the test in Python that a name stands for, or nil.

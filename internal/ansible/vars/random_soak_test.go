@@ -14,7 +14,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 )
 
 // grammar has the forms of each type of expression.

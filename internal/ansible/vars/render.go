@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -202,7 +202,7 @@ func (t templateVariables) modified(name string, form func(time.Time) any) (any,
 // asPlanned gives the run of a saved plan a value that differs between checkouts, as the plan has it.
 func (t templateVariables) asPlanned(name string, compute func() (any, error)) (any, error) {
 	if repeat := t.outer.root.scope.Repeat; repeat != nil {
-		return repeat(pin.Clock+" or origin, "+name, value.Place{File: t.path}, compute)
+		return repeat(planinput.Clock+" or origin, "+name, value.Place{File: t.path}, compute)
 	}
 	return compute()
 }

@@ -1,7 +1,7 @@
 package vars
 
 import (
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/inventory"
 )
 

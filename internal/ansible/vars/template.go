@@ -4,11 +4,11 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // isTemplate is stricter than an inventory: a delimiter that is not closed is an error, and
@@ -74,7 +74,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 			}
 			return v.Unaltered(effect.Path, path)
 		},
-		Admit:    func(path string) error { return v.ControlNode().Admit(path, pin.Existence) },
+		Admit:    func(path string) error { return v.ControlNode().Admit(path, planinput.Existence) },
 		Glob:     func(dir, pattern string) ([]string, error) { return v.ControlNode().Glob(dir, pattern) },
 		Load:     v.loader(""),
 		Warn:     func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },

@@ -1,8 +1,8 @@
 package vars
 
 import (
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )

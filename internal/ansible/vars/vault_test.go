@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 func TestVaultValuesAsWritten(t *testing.T) {

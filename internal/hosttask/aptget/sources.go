@@ -12,8 +12,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -195,7 +195,7 @@ func Write(file string, content []byte, mode string) sh.Script {
 	if len(content) == 0 {
 		return sh.Cmd("rm", "-f", "--", file)
 	}
-	replace := stage.File{Word: `"$file"`, Fill: stage.Text(string(content)), Inherit: stage.WhatIsAllowed}
+	replace := atomicwrite.File{Word: `"$file"`, Fill: atomicwrite.Text(string(content)), Inherit: atomicwrite.WhatIsAllowed}
 	if mode != "" {
 		replace.Adjust = `(umask "$mask" && ` + sh.Cmd("chmod", "--", mode) + ` "./$n")`
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 var fileName = lazyregexp.New(`^[A-Za-z0-9_-]+$`)

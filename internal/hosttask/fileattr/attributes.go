@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -169,7 +169,7 @@ func (a Attributes) Label(path string) sh.Script {
 		}
 	}
 	if chcon != "" {
-		chcon = "if " + stage.SELinux + "; then chcon -h" + chcon + " " + sh.Word(path) + "; fi"
+		chcon = "if " + atomicwrite.SELinux + "; then chcon -h" + chcon + " " + sh.Word(path) + "; fi"
 	}
 	if a.Flags != "" {
 		chattr = sh.Cmd("chattr", a.Flags, path)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -49,12 +49,12 @@ func (d Below) List(l hostfile.Look) sh.Script {
 	}
 	return `command -v find >/dev/null || { printf %s ` + sh.Word(NoFind) + `; exit; }
 case $s in 'is 4'*) ;; *) exit 0 ;; esac
-` + hosttask.If(d.Follow, hostfile.VetBelow) + `export format=` + sh.Word(format) + "\n" + hosttask.If(l.Context, `if `+stage.SELinux+`; then format="$format
+` + hosttask.If(d.Follow, hostfile.VetBelow) + `export format=` + sh.Word(format) + "\n" + hosttask.If(l.Context, `if `+atomicwrite.SELinux+`; then format="$format
 context %C"; fi
 `) + "echo\nlisted=$({ " + d.walk(func(followed bool) sh.Script {
 		return "-exec stat " + hosttask.If(followed, "-L ") + `-c "$format" {} +`
 	}) + ` || echo failed; } | sort -u) || exit
-if [ -n "$listed" ]; then printf '%s\n' "$listed"; elif ` + stage.HasEntries(`"$p"`) + `; then echo failed; fi`
+if [ -n "$listed" ]; then printf '%s\n' "$listed"; elif ` + atomicwrite.HasEntries(`"$p"`) + `; then echo failed; fi`
 }
 
 // Plan plans the changes inside the directory from the output of List.

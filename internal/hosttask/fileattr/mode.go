@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Mode is octal digits, or symbolic as for chmod(1). The zero Mode changes nothing.

@@ -3,7 +3,7 @@ package hostfile
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -17,7 +17,7 @@ way() {
 [ -n "$1" ] || return 0
 way "${1%/*}"
 [ -L "$1" ] && [ $((hops += 1)) -le 40 ] || return 0
-case $(stat -c %u "$1") in ` + link.Trusted + `) ;; *) foreign "$1" ;; esac
+case $(stat -c %u "$1") in ` + safelink.Trusted + `) ;; *) foreign "$1" ;; esac
 q=$(readlink "$1")
 case $q in /*) way "$q" ;; *) way "${1%/*}/$q" ;; esac
 }

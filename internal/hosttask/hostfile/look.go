@@ -4,10 +4,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/checksum"
 	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/checksum"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -160,7 +160,7 @@ func (l Look) details() sh.Script {
 	s := hosttask.If(l.Modified, `stat -c 'modified %y' "$p" || exit`+"\n") +
 		hosttask.If(l.Accessed, `stat -c 'accessed %x' "$p" || exit`+"\n") +
 		hosttask.If(l.Flags, `x=$(lsattr -d "$p" 2>/dev/null); echo "flags ${x%% *}"`+"\n") +
-		hosttask.If(l.Context, `if `+stage.SELinux+`; then
+		hosttask.If(l.Context, `if `+atomicwrite.SELinux+`; then
 stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/null)"; fi`+"\n")
 	return hosttask.If(s != "", "case $s in is*)\n"+s+"esac\n")
 }

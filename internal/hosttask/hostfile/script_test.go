@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
-	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -15,11 +15,11 @@ func TestBackUpKeepsEarlierBackups(t *testing.T) {
 	for _, shell := range []string{"dash", "busybox"} {
 		t.Run(shell, func(t *testing.T) {
 			h := scratchtest.New(t, shell, nil, map[string]string{"date": "echo now"})
-			r := h.Run(`f="$ROOT/a b"; echo 1 >"$f"; ` + stage.BackUp(`"$f"`) + `; first=$backup; echo 2 >"$f"; ` + stage.BackUp(`"$f"`) + `; cat "$first" "$backup"`)
+			r := h.Run(`f="$ROOT/a b"; echo 1 >"$f"; ` + atomicwrite.BackUp(`"$f"`) + `; first=$backup; echo 2 >"$f"; ` + atomicwrite.BackUp(`"$f"`) + `; cat "$first" "$backup"`)
 			if r.Stdout != "1\n2\n" {
 				t.Errorf("%s: got %+v, want both versions", shell, r)
 			}
-			if h.Run(stage.BackUp(`"$ROOT/missing"`)).Status == 0 {
+			if h.Run(atomicwrite.BackUp(`"$ROOT/missing"`)).Status == 0 {
 				t.Errorf("%s: a failed copy succeeds", shell)
 			}
 		})

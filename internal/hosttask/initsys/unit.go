@@ -9,7 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/unitfiles"
+	"github.com/hrun-dev/hrun/internal/script/unitfiles"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

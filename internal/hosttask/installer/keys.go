@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hosttask/pgpkey"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pgpkey"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 var keyID = lazyregexp.New(`^(?:0X)?([0-9A-F]{8}|[0-9A-F]{16,})$`)

@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -171,7 +171,7 @@ cd -P "$d" || exit
 
 const (
 	give    sh.Script = `chown -h "$owner" "$n" 2>/dev/null || [ "$(id -u)" != 0 ] || [ "$(stat -c %U: "$n")" = "${owner%:*}:" ] || { echo "cannot give $d/$n to $owner" >&2; exit 1; }` + "\n"
-	relabel sh.Script = `if ` + stage.SELinux + `; then restorecon . "$n"; fi`
+	relabel sh.Script = `if ` + atomicwrite.SELinux + `; then restorecon . "$n"; fi`
 )
 
 // prepare makes the directory, and gives the file its owner before it gets the keys, so that

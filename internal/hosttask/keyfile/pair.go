@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -67,6 +67,6 @@ trap 'rm -f key key.pub; [ -e "$public" ] && [ ! -e "$key" ] || rmdir "$stage"' 
 trap 'exit 143' HUP TERM
 ` + keygen + ` >/dev/null || exit
 [ -z "$owner" ] || chown "$owner" key key.pub || exit
-` + sh.Lines(g.Prepare, stage.Sync+` key key.pub`, `mv -fT key.pub "$public"`, `mv -fT key "$key"`) + ` || exit
-if ` + stage.SELinux + `; then restorecon "${key%/*}" "$key" "$public"; fi`)
+` + sh.Lines(g.Prepare, atomicwrite.Sync+` key key.pub`, `mv -fT key.pub "$public"`, `mv -fT key "$key"`) + ` || exit
+if ` + atomicwrite.SELinux + `; then restorecon "${key%/*}" "$key" "$public"; fi`)
 }

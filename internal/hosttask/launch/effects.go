@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/footprint"
+	"github.com/hrun-dev/hrun/internal/effect/footprint"
 )
 
 // Declared is what a process is known to touch. Saved plans do not include it.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -27,7 +27,7 @@ const withoutTools sh.Script = `PATH=${PATH#"${hrun_tools-}"}; unset hrun_tools
 `
 
 // PythonLocale follows [Environment] for a program that Ansible starts from Python.
-const PythonLocale sh.Script = as.PythonLocale
+const PythonLocale sh.Script = runas.PythonLocale
 
 // A module's script has the login's PATH, but its locale is C. These go in front of a command whose
 // program Ansible's module starts too. Outside a playbook's shell they have no effect.
@@ -44,14 +44,14 @@ const (
 const (
 	// KeepTools follows a task's own setting of PATH. It appends the directories of the tools
 	// that scripts need, which [Environment] removes again.
-	KeepTools sh.Script = `hrun_path=$PATH PATH=$PATH:` + as.SystemPath + "\n"
+	KeepTools sh.Script = `hrun_path=$PATH PATH=$PATH:` + runas.SystemPath + "\n"
 
 	// StoredEnvironment stands for [Environment].
 	StoredEnvironment sh.Script = `if [ "${LC_ALL-}" != C ]; then :
 elif [ -n "${hrun_locale-}" ]; then LC_ALL=$hrun_locale
 else unset LC_ALL
 fi
-case $PATH in "` + as.SystemPath + `:${hrun_path-}" | "${hrun_path-}:` + as.SystemPath + `") PATH=$hrun_path ;; esac
+case $PATH in "` + runas.SystemPath + `:${hrun_path-}" | "${hrun_path-}:` + runas.SystemPath + `") PATH=$hrun_path ;; esac
 unset hrun_login hrun_locale hrun_path OLDPWD
 `
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hosttask"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -70,5 +70,5 @@ if [ -d "$skeleton" ]; then cp -a "$skeleton/." "$stage/home"; else mkdir "$stag
 chown -hR ` + hosttask.LoginOwner(user) + ` "$stage/home" &&
 chmod "$(printf %o $((0${mode:-777 & ~0$mask})))" "$stage/home" &&
 mv -T "$stage/home" "$home" || exit
-` + stage.Relabel(`"$home"`)
+` + atomicwrite.Relabel(`"$home"`)
 }

@@ -2,7 +2,7 @@ package passwd
 
 import (
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -22,7 +22,7 @@ func (a account) startMove(from, to string) sh.Script {
 case $new/ in "${old%/}"/*) printf 'cannot move %s into itself\n' "$old" >&2; exit 12 ;; esac
 if [ ! -d "$old" ]; then printf '%s is not a directory\n' "$old" >&2; exit 12; fi
 if [ -e "$new" ]; then printf 'directory %s exists: remove it, or leave out move_home\n' "$new" >&2; exit 12; fi
-mkdir -p "${record%/*}" && printf '1\n%s\n%s\n' "$old" "$new" >"$record~" && ` + stage.Sync + ` "$record~" && mv "$record~" "$record" || exit
+mkdir -p "${record%/*}" && printf '1\n%s\n%s\n' "$old" "$new" >"$record~" && ` + atomicwrite.Sync + ` "$record~" && mv "$record~" "$record" || exit
 ` + a.usermod("-d", to) + ` || { status=$?; rm "$record"; exit $status; }
 ` + a.finishMove()
 }
@@ -45,6 +45,6 @@ if [ -n "$copied" ]; then
 	[ -d "$new" ] || { printf 'the copy of %s has gone; remove %s to keep the original\n' "$old" "$record" >&2; exit 1; }
 	rm -rf -- "$old" || [ -z "$(ls -A -- "$old")" ] || exit # a mount point stays
 fi
-` + stage.Relabel(`"$new"`) + `
+` + atomicwrite.Relabel(`"$new"`) + `
 rm "$record"`
 }

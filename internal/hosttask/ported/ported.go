@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -32,7 +32,7 @@ func (t Task) preamble() sh.Script {
 	if !path.IsAbs(t.Path) {
 		return login.Umask
 	}
-	return login.Umask + sh.Subshell(link.Check(path.Dir(t.Path))) + " || exit\n"
+	return login.Umask + sh.Subshell(safelink.Check(path.Dir(t.Path))) + " || exit\n"
 }
 
 // Probe is empty for an invalid task.

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pgpkey"
+	"github.com/hrun-dev/hrun/internal/hosttask/pgpkey"
 )
 
 const (

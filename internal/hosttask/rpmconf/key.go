@@ -7,8 +7,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
+	"github.com/hrun-dev/hrun/internal/hosttask/pgpkey"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/pgpkey"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -10,8 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/newfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -90,7 +90,7 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 			prepare = sh.Cmd("mkdir", "-p", path.Dir(at))
 		}
 	case e.Backup:
-		prepare = stage.BackUp(`"$p"`)
+		prepare = atomicwrite.BackUp(`"$p"`)
 	}
 	if e.Prune && text == "" {
 		step.Op, step.Want, step.Do = tasks.Remove, "absent", `rm "$p"`
@@ -126,8 +126,8 @@ func (e Edit) Sample() (before, after string) {
 // Replace returns the script that atomically writes a file and keeps its attributes, but for the
 // octal mode, if there is one. There must be no link above the path.
 func Replace(at, text, mode string) sh.Script {
-	complete := stage.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
-	return stage.File{Path: at, Fill: stage.Text(text), Check: complete, Mode: mode}.Script()
+	complete := atomicwrite.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
+	return atomicwrite.File{Path: at, Fill: atomicwrite.Text(text), Check: complete, Mode: mode}.Script()
 }
 
 // Lines splits a text into lines without their ends.

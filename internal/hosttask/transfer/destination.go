@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/hosttask/web"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -41,8 +41,8 @@ digest() {
 // Save replaces $dest with $t/body unless they are the same, and reports that. The file has
 // its owner and mode before it appears.
 func (d Destination) Save() sh.Script {
-	file := stage.File{
-		Word: `"$dest"`, Owner: d.Owners(), Inherit: stage.WhatIsAllowed, ThroughLink: true, NoDefaultACL: true,
+	file := atomicwrite.File{
+		Word: `"$dest"`, Owner: d.Owners(), Inherit: atomicwrite.WhatIsAllowed, ThroughLink: true, NoDefaultACL: true,
 		// A body from elsewhere would not get the directory's group.
 		Fill: `if [ "${body%/*}/.." -ef .. ]; then mv "$body" "./$n"; else cat "$body" >"./$n"; fi`,
 	}
@@ -59,7 +59,7 @@ if [ "$new" != "$old" ]; then
 	[ -d "${dest%/*}/" ] && [ -w "${dest%/*}/" ] ||
 		{ printf 'Could not replace %s: its directory is missing or not writable\n' "$dest" >&2; exit 1; }
 	case $t in /*) body=$t/body ;; *) body=$PWD/$t/body ;; esac
-` + hosttask.If(d.Backup, `	if [ -f "$dest" ]; then `+stage.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit; fi
+` + hosttask.If(d.Backup, `	if [ -f "$dest" ]; then `+atomicwrite.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit; fi
 `) + file.Script() + ` || exit
 fi
 `

@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 var userinfo = lazyregexp.New(`^(\w[\w+]*)://([^/:]*)(?::([^/]*))?@`)

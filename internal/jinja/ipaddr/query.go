@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 )
 
 // Query answers one of the queries of the filter ipaddr.

@@ -3,7 +3,7 @@ package syntax
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pyliteral"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyliteral"
 )
 
 const byteOrderMark = "\ufeff"

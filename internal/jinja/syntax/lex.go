@@ -7,8 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pyliteral"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyliteral"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 type tokenKind uint8

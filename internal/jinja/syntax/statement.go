@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 )
 
 const keywords = `if elif else endif for endfor set endset with endwith filter endfilter macro endmacro call endcall

@@ -7,7 +7,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/secret"
 )
 

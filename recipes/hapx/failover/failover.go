@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
-	"github.com/hrun-dev/hrun/recipes/internal/failover"
-	"github.com/hrun-dev/hrun/recipes/internal/partition"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/failover"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 

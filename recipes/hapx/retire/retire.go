@@ -5,7 +5,7 @@ package retire
 import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/manager"
 )
 
 // Recipe stops pacemaker, corosync and haproxy, releases the VIPs, and deletes the cluster's

@@ -3,7 +3,7 @@ package verify
 import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/availability"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/availability"
 )
 
 // availability says whether the service is up and can fail over. It comes first,

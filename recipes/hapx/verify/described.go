@@ -6,9 +6,9 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/internal/availability"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/partition"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/availability"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/partition"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/crmmon"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/partition"
 )
 
 // oneCluster detects a network partition, in which each side elects its own

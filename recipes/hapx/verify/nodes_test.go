@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 )
 
 const three = `nodelist.local_node_pos (u32) = 0

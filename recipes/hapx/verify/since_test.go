@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 

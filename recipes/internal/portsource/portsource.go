@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Source is a package that the converter has written. Its user may have edited it since.

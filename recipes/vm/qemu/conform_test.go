@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"

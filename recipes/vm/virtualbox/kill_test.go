@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"

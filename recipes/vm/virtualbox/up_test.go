@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 )

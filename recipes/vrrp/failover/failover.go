@@ -4,7 +4,7 @@ package failover
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/failover"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/failover"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	"github.com/hrun-dev/hrun/recipes/vrrp/verify"

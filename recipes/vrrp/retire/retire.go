@@ -4,7 +4,7 @@ package retire
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/manager"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 )
 

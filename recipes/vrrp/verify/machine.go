@@ -2,9 +2,9 @@ package verify
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/supervise"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/link"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	"github.com/hrun-dev/hrun/tasks/sh"

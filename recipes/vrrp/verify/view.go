@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/supervise"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/supervise"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/definition"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/terse"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/definition"
+	"github.com/hrun-dev/hrun/runner/internal/savedplan/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 

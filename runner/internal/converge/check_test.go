@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/prune"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 

@@ -3,8 +3,8 @@ package converge
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/prune"
 )
 
 // description is a host's part of the search for leftovers. Flows add to it as they run. The tasks of a

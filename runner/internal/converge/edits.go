@@ -3,7 +3,7 @@ package converge
 import (
 	"errors"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -36,7 +36,7 @@ func (p plan) refusalOfEdits() error {
 	if edits == nil {
 		return nil
 	}
-	text := describe.Edits(edits)
+	text := reporttext.Edits(edits)
 	if p.item.step.Hidden {
 		text = "a path of this task was edited on the host since run " + edits[0].Run
 	}

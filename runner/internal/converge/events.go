@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/connkind"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
-	"github.com/hrun-dev/hrun/internal/outlet"
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -56,10 +56,10 @@ func (p plan) event(r report.Result) report.Event {
 			e.Steps[i].Private = true
 		}
 		if s.Field == "packages" && s.Summary.Done == "" {
-			e.Steps[i].Summary = describe.Packages(s.Was, s.Want)
+			e.Steps[i].Summary = reporttext.Packages(s.Was, s.Want)
 		}
-		if own := &e.Steps[i].Summary; strings.Contains(own.Done, as.DefaultOwner) && it.account() != "" {
-			named := strings.NewReplacer(as.DefaultOwner, "owner "+it.account())
+		if own := &e.Steps[i].Summary; strings.Contains(own.Done, runas.DefaultOwner) && it.account() != "" {
+			named := strings.NewReplacer(runas.DefaultOwner, "owner "+it.account())
 			own.Planned, own.Done = named.Replace(own.Planned), named.Replace(own.Done)
 		}
 		if it.step.Terse && outlet.IsContent(s.Field, s.Was, s.Want) {
@@ -137,7 +137,7 @@ func (p plan) report(r report.Result) {
 	if e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++
 	}
-	if describe.IsProvisional(e) {
+	if reporttext.IsProvisional(e) {
 		it.owner.Outcome.counts.Provisional++
 	}
 	it.owner.Outcome.count(e.Result)

@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
-	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -20,7 +20,7 @@ func TestEventExplainsAResult(t *testing.T) {
 	run := func(options ...option) *program.Step {
 		return newStep("a", program.Step{Task: command.Run{Name: "a", Script: "make"}}, options)
 	}
-	owned := withStep(func(s *tasks.Step) { s.Summary = tasks.Summary{Planned: as.DefaultOwner, Done: as.DefaultOwner} })
+	owned := withStep(func(s *tasks.Step) { s.Summary = tasks.Summary{Planned: runas.DefaultOwner, Done: runas.DefaultOwner} })
 	warns := func(text string) option { return plans(func(c *tasks.Change) { c.Warning = text }) }
 	denied := func(a *action) { a.Err = &fault.ScriptError{Status: 1, Stderr: "mkdir: /etc/a: Permission denied"} }
 	play(t, []scenario{{
@@ -95,7 +95,7 @@ func TestEventExplainsAResult(t *testing.T) {
 			w.expect("user of the change", w.links["b"].User, "app")
 		},
 		results: "a changed, b changed, c changed",
-		shows:   fields{"a.Steps.0.Summary.Done": as.DefaultOwner, "b.Steps.0.Summary.Done": "owner app", "c.Steps.0.Summary.Done": "owner root"},
+		shows:   fields{"a.Steps.0.Summary.Done": runas.DefaultOwner, "b.Steps.0.Summary.Done": "owner app", "c.Steps.0.Summary.Done": "owner root"},
 	}, {
 		rule:    "only the login user is advised to become root",
 		work:    steps{playbook(differs("a", ignored), differs("b", ignored, asRoot))},

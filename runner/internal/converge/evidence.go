@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -114,7 +114,7 @@ func addEvidence(e *report.Event, v program.Verdict) {
 		return
 	}
 	e.Command = &report.Command{Line: c.Line, Status: c.Status}
-	if !describe.IsFailure(*e) {
+	if !reporttext.IsFailure(*e) {
 		e.Command.Stdout, e.Command.Stderr = ending(c.Stdout), ending(c.Stderr)
 	} else if e.Stdout+e.Stderr == "" { // the script has succeeded, and a condition has failed the task
 		e.Stdout, e.Stderr = fault.Tail(ending(c.Stdout)), fault.Tail(ending(c.Stderr))

@@ -13,15 +13,15 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/pin"
-	"github.com/hrun-dev/hrun/internal/prune"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/hostrecord/prune"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
-	"github.com/hrun-dev/hrun/runner/internal/lockout"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/internal/session/lockout"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -65,7 +65,7 @@ type Config struct {
 	Planned func(change report.Event, next bool) error
 
 	// Moved gives changes the digests that a saved plan has for them in another checkout. It may be nil.
-	Moved *pin.Relocation
+	Moved *planinput.Relocation
 
 	// Delegated is told where a check plans a change that is not on the task's own host. It may be nil, and
 	// hosts call it concurrently.

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -41,7 +41,7 @@ type accountRecord struct {
 	account inventory.Host
 	record  *hostrecord.Record // nil unless it has been read
 	login   hostrecord.Login   // zero until its first change
-	writer  *recording.Writer
+	writer  *recordscript.Writer
 	read    bool
 	folded  bool // a chain has been sent to enforce its limits
 }
@@ -63,7 +63,7 @@ func (r *hostRecord) accountOf(in inventory.Host) *accountRecord {
 	i := slices.IndexFunc(r.accounts, func(a *accountRecord) bool { return sameAccount(a.account, in) })
 	if i < 0 {
 		i = len(r.accounts)
-		writer := recording.NewWriter(r.run, r.host.fleet.cfg.HostRecord.Required)
+		writer := recordscript.NewWriter(r.run, r.host.fleet.cfg.HostRecord.Required)
 		r.accounts = append(r.accounts, &accountRecord{account: in, writer: writer})
 	}
 	return r.accounts[i]
@@ -90,7 +90,7 @@ func (r *hostRecord) forget() {
 // first script drops the expired copies instead.
 func (r *hostRecord) readWith(b *session.Batch, each func(session.Result)) func(session.Result) {
 	if !r.on && r.host.Lock.Required() {
-		b.Scripts[0].Body = recording.ExpireUnused() + b.Scripts[0].Body
+		b.Scripts[0].Body = recordscript.ExpireUnused() + b.Scripts[0].Body
 	}
 	if !r.on || r.account().read {
 		return each
@@ -98,7 +98,7 @@ func (r *hostRecord) readWith(b *session.Batch, each func(session.Result)) func(
 	a := r.account()
 	script := hostrecord.ReadPresent
 	if r.host.Lock.Required() {
-		script = hostrecord.Enter + recording.Expire(r.run) + hostrecord.PrintPresent
+		script = hostrecord.Enter + recordscript.Expire(r.run) + hostrecord.PrintPresent
 	}
 	id := len(b.Scripts)
 	b.Scripts = append(b.Scripts, session.Script{Purpose: session.Query, Body: script, Timeout: r.host.fleet.cfg.TaskTimeout})
@@ -158,7 +158,7 @@ func (r *hostRecord) writeWith(b *session.Batch, plans []plan) {
 }
 
 // entry returns what the record gets of a plan's change, or nil.
-func (r *hostRecord) entry(p plan, causes []string) *recording.Entry {
+func (r *hostRecord) entry(p plan, causes []string) *recordscript.Entry {
 	work := p.work()
 	change := r.identify(p)
 	change.Causes = causes
@@ -174,17 +174,17 @@ func (r *hostRecord) entry(p plan, causes []string) *recording.Entry {
 }
 
 // chain returns what a round trip needs to write to the record of an account.
-func (r *hostRecord) chain(a *accountRecord) *recording.Chain {
+func (r *hostRecord) chain(a *accountRecord) *recordscript.Chain {
 	if loginOf := r.host.fleet.cfg.LoginOf; loginOf != nil && a.login.Port == 0 {
 		a.login = loginOf(a.account)
 	}
 	if writes := r.host.fleet.cfg.HostRecord.Writes; writes != nil {
 		writes(r.host.Name, a.account.Connection.Become.Enabled || a.login.User == "root")
 	}
-	c := &recording.Chain{Run: r.run, Login: a.login, Failed: r.warnIncomplete}
+	c := &recordscript.Chain{Run: r.run, Login: a.login, Failed: r.warnIncomplete}
 	if a.read && a.record != nil && !a.folded {
 		a.folded = true
-		c.Fold = recording.Fold(a.record, r.run)
+		c.Fold = recordscript.Fold(a.record, r.run)
 	}
 	return c
 }
@@ -200,7 +200,7 @@ func (r *hostRecord) noteDelegated(it *item, remote plan) sh.Script {
 		return ""
 	}
 	a := r.account()
-	work := recording.Work{Intent: hostrecord.Intent{Notifies: it.notifiedMarkers()}}
+	work := recordscript.Work{Intent: hostrecord.Intent{Notifies: it.notifiedMarkers()}}
 	return r.chain(a).Note(a.writer.Entry(it.taskKey(), r.identify(remote), work, nil))
 }
 
@@ -284,12 +284,12 @@ func (it *item) otherAccount() string {
 }
 
 // work returns what the plan's change means for the record.
-func (p plan) work() recording.Work {
+func (p plan) work() recordscript.Work {
 	it := p.item
 	if it.housekeeping() || p.onlyRestored() {
-		return recording.Work{Minor: true}
+		return recordscript.Work{Minor: true}
 	}
-	return recording.Describe(recording.Plan{
+	return recordscript.Describe(recordscript.Plan{
 		Step: it.step, Task: it.task, Got: p.from, Change: p.change, Effects: it.effects(p.from), Counts: p.mayCount(),
 		Caused: it.host.fleet.readings.mayHaveCause(it),
 	})
@@ -300,7 +300,7 @@ func (p plan) work() recording.Work {
 func (p plan) intent() (in hostrecord.Intent, recorded bool) {
 	w := p.work()
 	if user := p.item.otherAccount(); user != "" && !w.Minor {
-		w.Irreversible = recording.AsOther(user)
+		w.Irreversible = recordscript.AsOther(user)
 	}
 	return w.Intent, !w.Minor
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/redact"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 )
 
 // A job runs many hosts with few forks, although hosts may have to wait for each other. For example, with

@@ -5,10 +5,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/hrun-dev/hrun/internal/boot"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/localos/bootid"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -32,8 +32,8 @@ type LocalChange struct {
 
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
-	Ran   []identity.Step
-	Again func() []identity.Step // as it would be built now
+	Ran   []stepid.Step
+	Again func() []stepid.Step // as it would be built now
 }
 
 type localChanges struct {
@@ -54,7 +54,7 @@ type localChanges struct {
 // have its files.
 func (h *Host) sharesKernel() bool {
 	l := &h.fleet.local
-	l.readBoot.Do(func() { l.boot = boot.ID() })
+	l.readBoot.Do(func() { l.boot = bootid.ID() })
 	return h.machine() == controlNode || l.boot != "" && l.boot == h.handlers.leftover.dir.boot
 }
 
@@ -108,7 +108,7 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 			from = 0
 		}
 		if from > 0 || it.expansion.early {
-			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []identity.Step {
+			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []stepid.Step {
 				again := it.outline(it.expandAgain())
 				return again[min(from, len(again)):]
 			}})
@@ -163,11 +163,11 @@ func (it *item) expandAgain() []*program.Step {
 	return made.Steps
 }
 
-func (it *item) outline(steps []*program.Step) (all []identity.Step) {
+func (it *item) outline(steps []*program.Step) (all []stepid.Step) {
 	for s := range program.Walk(steps...) {
-		step := identity.Step{Host: it.owner.Name, Title: s.Title, Line: s.Caller.Short()}
+		step := stepid.Step{Host: it.owner.Name, Title: s.Title, Line: s.Caller.Short()}
 		if s.Kind == program.Task {
-			step.Content = identity.Of(s.Task)
+			step.Content = stepid.Of(s.Task)
 		}
 		all = append(all, step)
 	}
@@ -186,7 +186,7 @@ func (it *item) expandedTooEarly() bool {
 		return false
 	}
 	hidesWork := slices.ContainsFunc(items, func(it *item) bool { return it.step.Branch != nil || it.step.Query != nil })
-	return e.err != nil || hidesWork || !identity.Same(it.outline(e.steps), it.outline(it.expandAgain()))
+	return e.err != nil || hidesWork || !stepid.Same(it.outline(e.steps), it.outline(it.expandAgain()))
 }
 
 // followLocalChanges ends the chain before a branch if the chain may change the control node. Many

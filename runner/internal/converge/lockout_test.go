@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
-	"github.com/hrun-dev/hrun/runner/internal/lockout"
+	"github.com/hrun-dev/hrun/runner/internal/session/lockout"
 )
 
 // The hosts of these scenarios keep no record, so each change that needs the undo is refused. Package

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/connkind"
+	"github.com/hrun-dev/hrun/internal/config/connkind"
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
@@ -79,7 +79,7 @@ func machineOf(in inventory.Host) string {
 		if c.Kind != inventory.Kubectl { // only there do they choose the container
 			box.ExecArgs = nil
 		}
-		server := identity.Sum(slices.Concat([]string{box.Remote}, box.Args, box.ExecArgs, box.Env)...)
+		server := stepid.Sum(slices.Concat([]string{box.Remote}, box.Args, box.ExecArgs, box.Env)...)
 		return fmt.Sprintf("%v %q %s", c.Kind, cmp.Or(box.Name, c.Address, in.Name), server)
 	}
 	return fmt.Sprintf("%v %q %d %q %q %q %q", c.Kind, cmp.Or(c.Address, in.Name), cmp.Or(c.Port, 22), c.Via, c.Alias, c.HostKeyAlias, c.SSHOptions)

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -181,7 +181,7 @@ func (p *pendingHandlers) toWrite(markers []program.Marker) []program.Marker {
 		m.Origin = program.Origin{
 			Time:   time.Now().UTC().Truncate(time.Second),
 			Task:   p.events.Mask.Text(m.Origin.Task),
-			Source: describe.Source(m.Origin.Source),
+			Source: reporttext.Source(m.Origin.Source),
 		}
 		markers[i] = program.WithNotes(m, p.unclaimed[m.File()].Notes)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/recording"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 )
 
 // A play may detect a change by itself:
@@ -158,8 +158,8 @@ func (r *readings) noteSequel(p plan) (places []string) {
 func (s site) recordSequels(ctx context.Context, sequels []sequel) {
 	r := &s.host.record
 	a := r.accountOf(s.account)
-	work := recording.Work{Intent: hostrecord.Intent{Irreversible: "command"}}
-	var entries []*recording.Entry
+	work := recordscript.Work{Intent: hostrecord.Intent{Irreversible: "command"}}
+	var entries []*recordscript.Entry
 	for _, command := range sequels {
 		change := hostrecord.Change{Host: s.host.Name, Task: command.title, Causes: []string{command.place}}
 		entries = append(entries, a.writer.Entry(command.title, change, work, nil))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 

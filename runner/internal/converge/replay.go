@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -99,9 +99,9 @@ func reportKeys(it *item) []string {
 		for i, text := range texts {
 			texts[i] = it.host.events.Mask.Certain().Text(text)
 		}
-		return identity.Sum(append(texts, it.owner.Name)...)[:8]
+		return stepid.Sum(append(texts, it.owner.Name)...)[:8]
 	}
-	return []string{key(identity.Of(it.task).Texts...), key(it.taskKey(), path.Base(it.place()))}
+	return []string{key(stepid.Of(it.task).Texts...), key(it.taskKey(), path.Base(it.place()))}
 }
 
 // managedPaths returns nothing for a task that only alters paths as a side effect.

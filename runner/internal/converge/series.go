@@ -9,7 +9,7 @@ import (
 )
 
 // The shell writes consecutive files of one directory as a series, which takes far fewer processes; see
-// package series. A series may decline, for example if the third of its ten files is no longer what its
+// package filebatch. A series may decline, for example if the third of its ten files is no longer what its
 // change was planned from. Then a new plan helps. If it declines because something about the host is
 // unusual, the tasks run their own scripts instead.
 //

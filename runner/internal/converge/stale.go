@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/localfile"
+	"github.com/hrun-dev/hrun/internal/localos/localfile"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/hosttask/uncounted"
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/unmet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -193,7 +193,7 @@ func (r taskReport) emit(events []report.Event) {
 		if !repeated && !overruled {
 			h.Outcome.count(e.Result)
 		}
-		if describe.IsProvisional(e) && !e.Continued && !overruled {
+		if reporttext.IsProvisional(e) && !e.Continued && !overruled {
 			h.Outcome.counts.Provisional++
 		}
 		h.events.Emit(e)

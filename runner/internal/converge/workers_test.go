@@ -7,17 +7,17 @@ import (
 	"sync"
 	"testing/synctest"
 
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
 )
 
 // pages is the journal of a distributed run.
 type pages struct {
 	mu    sync.Mutex
-	all   []remote.Page
+	all   []durable.Page
 	added chan struct{} // closed, and replaced, with each page
 }
 
@@ -40,13 +40,13 @@ func (k *worker) Append(_ context.Context, data []byte) error {
 	if k.lost {
 		return io.ErrClosedPipe
 	}
-	p.all = append(p.all, remote.Page{Queue: k.queue, Data: data})
+	p.all = append(p.all, durable.Page{Queue: k.queue, Data: data})
 	close(p.added)
 	p.added = make(chan struct{})
 	return nil
 }
 
-func (k *worker) Next(ctx context.Context) (remote.Page, error) {
+func (k *worker) Next(ctx context.Context) (durable.Page, error) {
 	for {
 		k.pages.mu.Lock()
 		all, added := k.pages.all, k.pages.added
@@ -58,7 +58,7 @@ func (k *worker) Next(ctx context.Context) (remote.Page, error) {
 		select {
 		case <-added:
 		case <-ctx.Done():
-			return remote.Page{}, ctx.Err()
+			return durable.Page{}, ctx.Err()
 		}
 	}
 }
@@ -67,8 +67,8 @@ func (k *worker) Next(ctx context.Context) (remote.Page, error) {
 // journal; see [world.collect].
 func (w *world) newWorker(p *pages, queue string, queues ...string) *worker {
 	k := &worker{world: new(*w), pages: p, queue: queue}
-	log, err := journal.Open(w.t.Context(), &remote.Worker{
-		Queue: queue, Journal: k, Request: remote.Request{Queues: queues},
+	log, err := journal.Open(w.t.Context(), &durable.Worker{
+		Queue: queue, Journal: k, Request: durable.Request{Queues: queues},
 		OnStop: func(drain func(context.Context)) { k.drain = drain },
 	}, fault.Command)
 	if err != nil {
@@ -96,11 +96,11 @@ func (k *worker) finish() {
 
 // client reads the journal of a run that has ended.
 type client struct {
-	remote.Run
+	durable.Run
 	reader *worker
 }
 
-func (c client) Next(ctx context.Context) (remote.Page, error) { return c.reader.Next(ctx) }
+func (c client) Next(ctx context.Context) (durable.Page, error) { return c.reader.Next(ctx) }
 
 // collect takes the events from the journal, as a client does, and the state of the hosts from a worker.
 func (w *world) collect(last *worker, queues ...string) {

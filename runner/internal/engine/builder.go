@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -47,8 +47,8 @@ type builder struct {
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
 	stale, staleAtEnd error
-	spare             *recipes.Play   // see [builder.needsSpare]; may be nil
-	rewritten         identity.Values // see [comparison.keepValues]
+	spare             *recipes.Play // see [builder.needsSpare]; may be nil
+	rewritten         stepid.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/identity"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -39,22 +39,22 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 		b.spare = cmp.Or(fresh, first.play)
 		first, err = s.find(ctx)
 	}
-	if err != nil || len(first.rest) == 0 || identity.Same(first.then, first.now) {
+	if err != nil || len(first.rest) == 0 || stepid.Same(first.then, first.now) {
 		return first.play, err
 	}
-	mayRepeat := !identity.SameShape(first.now, first.then)
+	mayRepeat := !stepid.SameShape(first.now, first.then)
 	end := time.Now().Add(cmp.Or(b.run.engine.Timing.Rebuilds, maxTrialTime))
-	var trials []identity.Trial   // they call the functions of After with made-up results, so their plays never run
+	var trials []stepid.Trial     // they call the functions of After with made-up results, so their plays never run
 	steady := true                // the remaining stages are the same in all of them
 	variants := map[string]bool{} // of those that have run; a small map often repeats its order, which shows nothing
 	for len(trials) < minTrials || mayRepeat && len(trials) < maxTrials && time.Now().Before(end) {
 		next, err := s.find(ctx)
-		if err != nil || identity.Same(next.then, next.now) {
+		if err != nil || stepid.Same(next.then, next.now) {
 			return next.play, err
 		}
 		trials = append(trials, next.trial())
-		steady = steady && identity.Same(first.rest.steps(), next.rest.steps()) && trials[0].SameRest(trials[len(trials)-1])
-		variants[identity.SumOfSteps(next.now)] = true
+		steady = steady && stepid.Same(first.rest.steps(), next.rest.steps()) && trials[0].SameRest(trials[len(trials)-1])
+		variants[stepid.SumOfSteps(next.now)] = true
 		if steady && len(variants) >= minTrials {
 			break
 		}
@@ -62,12 +62,12 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	return first.play, s.judge(ctx, first, trials)
 }
 
-func (r rebuilt) trial() identity.Trial { return identity.NewTrial(r.then, r.now, r.rest.steps()) }
+func (r rebuilt) trial() stepid.Trial { return stepid.NewTrial(r.then, r.now, r.rest.steps()) }
 
 // judge returns an error if the remaining stages take a new value from those that have run.
-func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Trial) error {
-	suspects := append(identity.Varying(trials), trials[0].Opaque()...)
-	var link *identity.Link
+func (s *search) judge(ctx context.Context, first rebuilt, trials []stepid.Trial) error {
+	suspects := append(stepid.Varying(trials), trials[0].Opaque()...)
+	var link *stepid.Link
 	if tick := trials[0].Tick(); tick > 0 {
 		if !s.run.started.Before(time.Now().Truncate(tick)) { // every build has had the same minute
 			tick = time.Second
@@ -83,7 +83,7 @@ func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Tri
 		link = trials[0].SharedRandom(trials[1])
 	}
 	if link == nil {
-		link = identity.SharedAlways(trials)
+		link = stepid.SharedAlways(trials)
 	}
 	if link != nil {
 		return fmt.Errorf("%s: %s has run with other values than the recipe gives it now, and %s (%s) would use the new ones; %s",
@@ -99,7 +99,7 @@ func (s *search) judge(ctx context.Context, first rebuilt, trials []identity.Tri
 // aroundTick returns three builds: before a tick of the clock, across it, and after it. The second one waits for
 // the tick after the stages that have run, so that two readings of the clock differ, unlike two uses of one.
 // If builds are so slow that it begins in a later tick than the first, two uses may only get a warning.
-func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Duration) (trials []identity.Trial, err error) {
+func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Duration) (trials []stepid.Trial, err error) {
 	if left := time.Until(time.Now().Truncate(tick).Add(tick)); left < time.Second/2 {
 		time.Sleep(left)
 	}

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -33,7 +33,7 @@ type Engine struct {
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error               // see [converge.Config]
-	Moved     *pin.Relocation                                          // likewise
+	Moved     *planinput.Relocation                                    // likewise
 	Delegated func(change report.Event, delegate string)               // likewise
 	Defined   func(change report.Event, arguments string, hidden bool) // see [converge.Config]
 	Limit     func(host string) bool

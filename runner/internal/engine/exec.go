@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/oneoff"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"

@@ -10,9 +10,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -50,18 +50,18 @@ type comparison struct {
 	newOnly  bool // no step can be outdated, so no function of After needs a made-up result
 
 	// Of the running play:
-	rest   identity.Values // the stages that are left
-	listed identity.Values // all stages
-	all    identity.Values // those, and the branches
+	rest   stepid.Values // the stages that are left
+	listed stepid.Values // all stages
+	all    stepid.Values // those, and the branches
 }
 
 // difference is how a new build differs.
 type difference struct {
-	stale   identity.Values // new in the stage that has just run
-	later   identity.Values // new in later stages, or gone from them
-	dropped identity.Values // of later stages, from lines that add nothing now
-	own     identity.Values // new in the very steps that have changed the control node
-	earlier bool            // anything that has run is built differently
+	stale   stepid.Values // new in the stage that has just run
+	later   stepid.Values // new in later stages, or gone from them
+	dropped stepid.Values // of later stages, from lines that add nothing now
+	own     stepid.Values // new in the very steps that have changed the control node
+	earlier bool          // anything that has run is built differently
 }
 
 // compare reports whether the stages that are left have to be replaced.
@@ -74,7 +74,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.warnOfUnseenFiles()
 		return false, nil
 	}
-	c.all, c.rest = identity.Values{}, identity.Values{}
+	c.all, c.rest = stepid.Values{}, stepid.Values{}
 	c.addBaseline(c.last, false)
 	if c.spare != nil {
 		c.addBaseline(c.spare, true)
@@ -121,7 +121,7 @@ func (c *comparison) addBaseline(play *recipes.Play, hidden bool) {
 			to = c.all
 		}
 		unseen[s.Name]--
-		to.Add(slices.DeleteFunc(c.stepsOf(play, i), func(s identity.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
+		to.Add(slices.DeleteFunc(c.stepsOf(play, i), func(s stepid.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
 	}
 }
 
@@ -136,7 +136,7 @@ func (c *comparison) stagesRun() map[string]int {
 
 // keepValues is for a recipe that rewrites a file which it has read, as to count its releases. A new build
 // would count twice, so the running one stands, unless more than that count has changed.
-func (c *comparison) keepValues(changed identity.Values) error {
+func (c *comparison) keepValues(changed stepid.Values) error {
 	counted := c.rewritten.NewWords(c.all)
 	for word := range changed.NewWords(c.all) {
 		if !counted[word] {
@@ -178,8 +178,8 @@ func (c *comparison) warnOfUnseenFiles() {
 	}
 }
 
-func (c *comparison) stepsOf(play *recipes.Play, stage int) []identity.Step {
-	return slices.DeleteFunc(stepsOf(play, stage), func(s identity.Step) bool { return c.newOnly && s.Hidden != nil })
+func (c *comparison) stepsOf(play *recipes.Play, stage int) []stepid.Step {
+	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return c.newOnly && s.Hidden != nil })
 }
 
 func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
@@ -190,7 +190,7 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 	if len(d.stale)+len(d.later) == 0 {
 		return d, nil
 	}
-	for range identity.Confirmations(ctx) {
+	for range stepid.Confirmations(ctx) {
 		again, err := c.difference()
 		if err != nil || ctx.Err() != nil {
 			return difference{}, err
@@ -216,8 +216,8 @@ func (c *comparison) difference() (d difference, err error) {
 	for _, l := range c.changes {
 		changed[[2]string{l.Host, l.Line}] = alone
 	}
-	ran, current, later := identity.Values{}, identity.Values{}, identity.Values{}
-	appended := identity.Values{} // the later stages that follow all of those that have run
+	ran, current, later := stepid.Values{}, stepid.Values{}, stepid.Values{}
+	appended := stepid.Values{} // the later stages that follow all of those that have run
 	for i, s := range play.Stages {
 		steps := c.stepsOf(play, i)
 		if unseen[s.Name] == 0 {
@@ -232,8 +232,8 @@ func (c *comparison) difference() (d difference, err error) {
 		ran.Add(steps, c.run.started)
 		if s.Name == c.done[c.at].Name && unseen[s.Name] == 0 {
 			current.Add(c.afterChanges(steps), c.run.started)
-			changers := identity.Values{}
-			changers.Add(slices.DeleteFunc(slices.Clone(steps), func(s identity.Step) bool { return !changed[[2]string{s.Host, s.Line}] }), c.run.started)
+			changers := stepid.Values{}
+			changers.Add(slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !changed[[2]string{s.Host, s.Line}] }), c.run.started)
 			d.own = changers.Without(current).Without(c.all)
 		}
 	}
@@ -268,8 +268,8 @@ func (c *comparison) difference() (d difference, err error) {
 
 // afterChanges returns the steps of the stage that a change may have outdated. The control node's own
 // steps count only from its first script on, since one of them may write the very file that it has read.
-func (c *comparison) afterChanges(steps []identity.Step) (after []identity.Step) {
-	byHost := map[string][]identity.Step{}
+func (c *comparison) afterChanges(steps []stepid.Step) (after []stepid.Step) {
+	byHost := map[string][]stepid.Step{}
 	for _, s := range steps {
 		byHost[s.Host] = append(byHost[s.Host], s)
 	}
@@ -280,9 +280,9 @@ func (c *comparison) afterChanges(steps []identity.Step) (after []identity.Step)
 		own := byHost[h.Name]
 		switch {
 		case first >= 0 && (auxiliary || !byControlNode):
-			at := slices.IndexFunc(own, func(s identity.Step) bool { return s.Title == c.changes[first].Task })
+			at := slices.IndexFunc(own, func(s stepid.Step) bool { return s.Title == c.changes[first].Task })
 			if at < 0 { // its name has changed
-				at = slices.IndexFunc(own, func(s identity.Step) bool { return s.Line == c.changes[first].Line })
+				at = slices.IndexFunc(own, func(s stepid.Step) bool { return s.Line == c.changes[first].Line })
 			}
 			after = append(after, own[at+1:]...)
 		case !auxiliary && c.run.fleet.Selected(h.Name):
@@ -308,7 +308,7 @@ func (c *comparison) unbuildable(err error) error {
 }
 
 // stepsOf returns the steps of a stage, including those around its rolling updates.
-func stepsOf(play *recipes.Play, stage int) []identity.Step {
+func stepsOf(play *recipes.Play, stage int) []stepid.Step {
 	steps := program.OutlineOf(play.Context()).Steps(stage)
 	if !play.Stages[stage].Rolls() {
 		return steps
@@ -316,7 +316,7 @@ func stepsOf(play *recipes.Play, stage int) []identity.Step {
 	for _, segment := range program.Unwrap(play.Stages[stage].Handle()) {
 		for host, part := range segment.Parts {
 			for s := range program.Walk(slices.Concat(part.Before, part.After, part.Gate)...) {
-				steps = append(steps, identity.Step{Host: host, Title: s.Title, Content: identity.Of(s.Task)})
+				steps = append(steps, stepid.Step{Host: host, Title: s.Title, Content: stepid.Of(s.Task)})
 			}
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/restore"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/undo/restore"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/lockout"
+	"github.com/hrun-dev/hrun/runner/internal/session/lockout"
 )
 
 // protection returns nil unless hosts are to take back changes that lock hrun out.

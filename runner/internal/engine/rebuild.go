@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/identity"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -29,7 +29,7 @@ type past []pastStage
 
 type pastStage struct {
 	name  string
-	steps []identity.Step
+	steps []stepid.Step
 }
 
 func stagesOf(play *recipes.Play, from, to int) (all past) {
@@ -39,7 +39,7 @@ func stagesOf(play *recipes.Play, from, to int) (all past) {
 	return all
 }
 
-func (p past) steps() (all []identity.Step) {
+func (p past) steps() (all []stepid.Step) {
 	for _, s := range p {
 		all = append(all, s.steps...)
 	}
@@ -47,7 +47,7 @@ func (p past) steps() (all []identity.Step) {
 }
 
 // expanded also returns the steps that the functions of After have added, and that deferred tasks have made.
-func (p past) expanded(known recipes.Facts, answers map[any]any) []identity.Step {
+func (p past) expanded(known recipes.Facts, answers map[any]any) []stepid.Step {
 	all := p.steps()
 	for _, s := range all {
 		if s.Added != nil {
@@ -60,7 +60,7 @@ func (p past) expanded(known recipes.Facts, answers map[any]any) []identity.Step
 		}
 		content, made := s.Made(answers)
 		if made {
-			all = append(all, identity.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content})
+			all = append(all, stepid.Step{Host: s.Host, Title: s.Title, Line: s.Line, Content: content})
 		}
 	}
 	return all
@@ -71,7 +71,7 @@ func (s pastStage) sum() string {
 	for _, step := range s.steps {
 		sums = append(sums, step.Host+step.Timeless().Sum())
 	}
-	return identity.SumOfSet(sums)
+	return stepid.SumOfSet(sums)
 }
 
 // notePast tells the next builds which steps have run.
@@ -81,18 +81,18 @@ func (b *builder) notePast() {
 	}
 	b.past = append(b.past, stagesOf(b.last, len(b.past), len(b.done))...)
 	maps.Insert(b.answers, program.OutlineOf(b.last.Context()).Answers.Range)
-	b.told = program.Past{Stages: len(b.past), Prints: map[string][]identity.Print{}}
-	listed := slices.DeleteFunc(b.past.steps(), func(s identity.Step) bool { return s.Stage == "" }) // not those around a rolling update
-	for host, steps := range identity.ByHost(listed) {
-		b.told.Prints[host] = identity.Prints(steps)
+	b.told = program.Past{Stages: len(b.past), Prints: map[string][]stepid.Print{}}
+	listed := slices.DeleteFunc(b.past.steps(), func(s stepid.Step) bool { return s.Stage == "" }) // not those around a rolling update
+	for host, steps := range stepid.ByHost(listed) {
+		b.told.Prints[host] = stepid.Prints(steps)
 	}
 }
 
 // rebuilt is a build after some stages have run.
 type rebuilt struct {
 	play        *recipes.Play
-	start, rest past            // as many stages as have run, and the others
-	then, now   []identity.Step // that have run, and those of start; nil if there is no rest
+	start, rest past          // as many stages as have run, and the others
+	then, now   []stepid.Step // that have run, and those of start; nil if there is no rest
 }
 
 func (b *builder) rebuild() (r rebuilt, err error) {
@@ -114,7 +114,7 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 // search looks for builds in which each step that has run gets its own result.
 type search struct {
 	*builder
-	loop   identity.Loop
+	loop   stepid.Loop
 	misses int // the builds that loop has seen
 }
 
@@ -155,11 +155,11 @@ func (s *search) check(r rebuilt) error {
 	if err != nil {
 		return err
 	}
-	if step, found := identity.Mistaken(r.then, r.now); found {
+	if step, found := stepid.Mistaken(r.then, r.now); found {
 		return unmatched(step)
 	}
 	err = s.past.checkContent(r.start, r.rest)
-	if err == nil || !s.told.ByPosition || !identity.InPlace(s.past.steps(), r.start.steps()) {
+	if err == nil || !s.told.ByPosition || !stepid.InPlace(s.past.steps(), r.start.steps()) {
 		return err
 	}
 	switch lost, seen := s.loop.Lost(s.past.steps(), r.start.steps(), r.rest.steps()); {
@@ -185,7 +185,7 @@ func (p past) checkNames(start past) error {
 	return nil
 }
 
-func unmatched(s identity.Step) error {
+func unmatched(s stepid.Step) error {
 	return fmt.Errorf("%s: the recipe uses the result of %s, but has built that task differently since its stage ran; %s", s.Line, s.Title, steadyHint)
 }
 

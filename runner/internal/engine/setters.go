@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/identity"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -25,8 +25,8 @@ type setters struct {
 	called  map[string]*program.Setter // by key
 	results map[string]string          // by key: the facts for those that can be called again
 
-	accepted identity.Values // that the play has had without such calls
-	expected identity.Values // of its stages that have run, or are about to
+	accepted stepid.Values // that the play has had without such calls
+	expected stepid.Values // of its stages that have run, or are about to
 
 	unbuildable bool // since a change of the control node
 }
@@ -87,12 +87,12 @@ func (s *setters) describe() string {
 }
 
 // valuesOf returns the values of a play's first stages. It calls no function of After.
-func (b *builder) valuesOf(play *recipes.Play, stages int) identity.Values {
+func (b *builder) valuesOf(play *recipes.Play, stages int) stepid.Values {
 	steps := stagesOf(play, 0, min(stages, len(play.Stages))).steps()
 	for i := range steps {
 		steps[i].Hidden = nil
 	}
-	values := identity.Values{}
+	values := stepid.Values{}
 	values.Add(steps, b.run.started)
 	return values
 }
@@ -165,12 +165,12 @@ func (b *builder) checkSetters(ctx context.Context) error {
 }
 
 // lastingSetterDifference returns a difference or an error only if every build has it.
-func (b *builder) lastingSetterDifference(ctx context.Context, results map[string]string) (identity.Values, error) {
+func (b *builder) lastingSetterDifference(ctx context.Context, results map[string]string) (stepid.Values, error) {
 	other, failure := b.setterDifference(results)
 	if len(other) == 0 && failure == nil {
 		return nil, nil
 	}
-	for range identity.Confirmations(ctx) {
+	for range stepid.Confirmations(ctx) {
 		again, err := b.setterDifference(results)
 		other = other.Within(again)
 		if len(other) == 0 && (failure == nil || err == nil) {
@@ -181,7 +181,7 @@ func (b *builder) lastingSetterDifference(ctx context.Context, results map[strin
 }
 
 // setterDifference returns what is new or gone in a build that calls the setters with the results.
-func (b *builder) setterDifference(results map[string]string) (identity.Values, error) {
+func (b *builder) setterDifference(results map[string]string) (stepid.Values, error) {
 	s := &b.setters
 	known := maps.Clone(b.facts)
 	known[program.PastHost] = map[string]string{}

@@ -7,16 +7,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/distributed"
+	"github.com/hrun-dev/hrun/runner/internal/distributed/journal"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/journal"
-	"github.com/hrun-dev/hrun/runner/internal/spread"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -31,7 +31,7 @@ type share struct {
 // Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
 // play with that digest. Events and the outcome go to the journal; the error says that they
 // could not, or that scripts of an earlier worker may still be running.
-func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv *inventory.Inventory, build func(context.Context, recipes.Facts) (*recipes.Play, error)) error {
+func (e Engine) Serve(ctx context.Context, w *durable.Worker, digest string, inv *inventory.Inventory, build func(context.Context, recipes.Facts) (*recipes.Play, error)) error {
 	w.Joined = true
 	log, err := journal.Open(ctx, w, e.Audience)
 	if err != nil {
@@ -79,7 +79,7 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 
 // Withdraw leaves a run that has begun to another worker, because this one cannot load the project. A
 // run that has not begun is better ended at once.
-func Withdraw(ctx context.Context, w *remote.Worker) error {
+func Withdraw(ctx context.Context, w *durable.Worker) error {
 	log, err := journal.Open(ctx, w, fault.Command)
 	if err != nil {
 		return err
@@ -105,15 +105,15 @@ func (r *run) agree(play *recipes.Play) error {
 	if s == nil {
 		return nil
 	}
-	if err := spread.Check(play, r.fleet.Selected, s.queues); err != nil {
+	if err := distributed.Check(play, r.fleet.Selected, s.queues); err != nil {
 		return err
 	}
-	digest, err := spread.Digest(play, r.fleet.Selected)
+	digest, err := distributed.Digest(play, r.fleet.Selected)
 	switch {
 	case err != nil:
 		return err
 	case s.digest != "" && s.digest != digest:
-		return &otherPlayError{s.peers.Queue, s.peers.Log.Past.Begun, spread.Differences(play, s.manifests)}
+		return &otherPlayError{s.peers.Queue, s.peers.Log.Past.Begun, distributed.Differences(play, s.manifests)}
 	case len(s.peers.Log.Past.Workers) > 0:
 		r.events.Warn(warning.WorkerLost.Labelf("the worker of queue %s was lost, and another has taken over", s.peers.Queue))
 	}
@@ -158,7 +158,7 @@ type withinQueues struct {
 }
 
 func (d withinQueues) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
-	switch queue, err := spread.Queue(h); {
+	switch queue, err := distributed.Queue(h); {
 	case err != nil:
 		return nil, err
 	case queue != "" && !slices.Contains(d.queues, queue) && !isLocalhost(h):
@@ -174,7 +174,7 @@ func (d withinQueues) Route(ctx context.Context, h inventory.Host) transport.Rou
 // QueueOf returns the one of a run's queues that does a host's work, and whether the host is a
 // control node. The first queue has those, and the hosts that it will fail for lack of their queue.
 func QueueOf(h inventory.Host, queues []string) (queue string, controlNode bool) {
-	queue, err := spread.Queue(h)
+	queue, err := distributed.Queue(h)
 	localhost := isLocalhost(h)
 	if !slices.Contains(queues, queue) {
 		return queues[0], (queue == "" || localhost) && err == nil

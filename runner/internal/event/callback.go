@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/runner/internal/event/mask"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/mask"
 )
 
 // patience is how long calls may take in all once the run is canceled.

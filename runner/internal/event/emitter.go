@@ -1,5 +1,7 @@
 // Package event delivers the events of a run to the program that started it: masked,
 // one at a time, and without letting that program's code crash or hang the run.
+//
+// The subpackage mask does the masking. Both may import runner/report and fault, but not session.
 package event
 
 import (
@@ -8,10 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/runner/internal/event/mask"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/mask"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 

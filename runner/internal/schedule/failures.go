@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/recording"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/wait"
@@ -31,7 +31,7 @@ type Batch struct {
 	Scripts []Script
 
 	// Record is nil unless a link has a Record.
-	Record *recording.Chain
+	Record *recordscript.Chain
 
 	// Watch means that this or a later batch has steps with a [program.Login].
 	Watch bool
@@ -87,7 +87,7 @@ type Link struct {
 	Speculative bool
 	Absence     *Absence
 	FollowUp    *FollowUp
-	Record      *recording.Entry // may be nil
+	Record      *recordscript.Entry // may be nil
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task
@@ -215,7 +215,7 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 // asUser returns a script of a step as the shell runs it. With a login, that is a shell of the user.
 func asUser(user string, login *program.Login, script sh.Script) sh.Script {
 	if login == nil {
-		return as.Task(user, script)
+		return runas.Task(user, script)
 	}
 	if script == "" {
 		return ""

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/procgroup"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

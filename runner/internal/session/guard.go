@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/connect/password"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

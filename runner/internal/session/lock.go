@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/warning"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // Lock says how a shell takes the host's lock. The zero value takes none.

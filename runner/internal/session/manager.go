@@ -2,6 +2,10 @@
 // sends batches of scripts and returns their results. It enforces timeouts, stops
 // scripts when the run is canceled, uploads files and waits for reboots. It does not
 // know what the results mean, or that there are stages and other hosts.
+//
+// The subpackages are the protocol (wire), the scripts that go along with changes (filebatch,
+// recordscript), and the undo after a lockout. They may import event and the transports, but not
+// converge.
 package session
 
 import (
@@ -16,8 +20,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/connect/password"
 	"github.com/hrun-dev/hrun/runner/internal/event"
-	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // enclosingRuns returns the runs from whose tasks this process was started: those whose shells

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // exposeMissing fails the probe of a module that has lacked a program. Its output would pass for an answer.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hrun-dev/hrun/internal/boot"
+	"github.com/hrun-dev/hrun/internal/localos/bootid"
 )
 
 // presence lets other runs on this machine detect that a run has ended, even if it
@@ -49,7 +49,7 @@ func (p presence) String() string {
 // here names this machine since its last start, and the numbers of processes that
 // this process sees: a container has others.
 func here() string {
-	id := boot.ID()
+	id := bootid.ID()
 	numbers, err := os.Readlink("/proc/self/ns/pid")
 	if runtime.GOOS == "darwin" { // it has no containers
 		numbers, err = unnamed, nil

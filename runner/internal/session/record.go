@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/hrun-dev/hrun/runner/internal/recording"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // startRecording adds what the host needs to record the batch's chain, if it keeps a record.
@@ -31,13 +31,13 @@ func withoutRecord(b Batch) (chain Batch, note *Batch) {
 	}
 	chain = b
 	chain.Record = nil
-	var entries []*recording.Entry
+	var entries []*recordscript.Entry
 	for _, l := range b.Chain {
 		if l.Record != nil {
 			entries = append(entries, l.Record)
 		}
 	}
-	script := recording.Elsewhere(entries)
+	script := recordscript.Elsewhere(entries)
 	if script == "" {
 		return chain, nil
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

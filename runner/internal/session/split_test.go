@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/runner/internal/recording"
+	"github.com/hrun-dev/hrun/runner/internal/session/recordscript"
 )
 
 func TestBatchIsSplitByUser(t *testing.T) {
@@ -81,14 +81,14 @@ func TestChainOfAnotherUserLeavesItsStateWithTheSession(t *testing.T) {
 func TestChangesAreRecordedInTheSessionsOwnAccount(t *testing.T) {
 	recorded := func(p Probe) Batch {
 		b := chain(p, probe(9, "").as(p.login().Become.User))
-		b.Record = &recording.Chain{Run: hostrecord.Run{ID: "run"}}
-		b.Chain[0].Record = recording.NewWriter(b.Record.Run, false).Entry("1", hostrecord.Change{Task: "title-of-task"}, recording.Work{}, nil)
+		b.Record = &recordscript.Chain{Run: hostrecord.Run{ID: "run"}}
+		b.Chain[0].Record = recordscript.NewWriter(b.Record.Run, false).Entry("1", hostrecord.Change{Task: "title-of-task"}, recordscript.Work{}, nil)
 		return b
 	}
 	rule(t, "its shell gets the functions once", func(r *trial) {
 		r.given(recorded(probe(1, "a").as("")))
 		r.given(recorded(probe(1, "a").as("")))
-		r.wantSent(1, recording.Functions(), 1)
+		r.wantSent(1, recordscript.Functions(), 1)
 		r.wantSent(1, "title-of-task", 2)
 		r.wantSent(1, "_m 'start record'", 2)
 	})

@@ -6,8 +6,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/procgroup"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // standbyAfter is how long a batch runs before it gets a standby. Most end sooner, and cost nothing.

@@ -8,9 +8,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/procgroup"
-	"github.com/hrun-dev/hrun/internal/warning"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // grace is how long a script has to exit after SIGTERM, and how long the connection

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 // A run that waits for its turn at a delegate holds the locks of its own hosts, so runs can wait for each

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 )
 
 func TestRunsTakeTurns(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/series"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/internal/session/filebatch"
+	"github.com/hrun-dev/hrun/runner/internal/session/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -31,7 +31,7 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Change.Empty() {
 		return nil
 	}
-	if l.Writer != nil && l.User == "" && series.Accepts(l.Writer, l.Change) {
+	if l.Writer != nil && l.User == "" && filebatch.Accepts(l.Writer, l.Change) {
 		l.wire.Write, l.wire.Notify = l.Change.Write, l.Notify
 		return nil
 	}

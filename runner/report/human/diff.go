@@ -5,20 +5,20 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // diff returns a difference in full, unless the task's line already has all of it.
 func (r *Reporter) diff(e report.Event, s report.Step) string {
-	lines := describe.Diff(e, s)
+	lines := reporttext.Diff(e, s)
 	if len(lines) == 0 {
 		return ""
 	} else if len(lines) == 1 {
 		return r.quoted(indent, r.styles.plain, lines[0])
 	}
 	if host := r.shownFor(e, lines...); host != "" {
-		return r.remark(describe.Line(s.Field) + ": same diff as for " + host)
+		return r.remark(reporttext.Line(s.Field) + ": same diff as for " + host)
 	}
 	var b strings.Builder
 	for i, line := range lines {
@@ -29,7 +29,7 @@ func (r *Reporter) diff(e report.Event, s report.Step) string {
 
 func (r *Reporter) diffStyle(i int, line string) lipgloss.Style {
 	switch {
-	case i < describe.DiffHeader:
+	case i < reporttext.DiffHeader:
 		return r.styles.strong
 	case strings.HasPrefix(line, "+"):
 		return r.styles.added

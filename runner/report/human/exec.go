@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // answer is the result of a command that one or more hosts share.
 type answer struct {
-	key   describe.Digest
+	key   reporttext.Digest
 	first report.Exec
 	hosts []string
 }
@@ -19,7 +19,7 @@ type answer struct {
 // answers are the results of a command that wait for other hosts to share them.
 type answers struct {
 	held  []*answer
-	byKey map[describe.Digest]*answer
+	byKey map[reporttext.Digest]*answer
 	count int         // of all hosts that have answered
 	bytes int         // of the held output
 	timer *time.Timer // releases them
@@ -36,9 +36,9 @@ func (r *Reporter) Exec(_ time.Time, e report.Exec) {
 	defer r.mu.Unlock()
 	all := &r.answers
 	if all.byKey == nil {
-		all.byKey = map[describe.Digest]*answer{}
+		all.byKey = map[reporttext.Digest]*answer{}
 	}
-	key := describe.DigestOf(fmt.Sprint(e.Status, e.Err), e.Stdout, e.Stderr)
+	key := reporttext.DigestOf(fmt.Sprint(e.Status, e.Err), e.Stdout, e.Stderr)
 	a := all.byKey[key]
 	if a == nil {
 		a = &answer{key: key, first: e}
@@ -72,19 +72,19 @@ func (r *Reporter) answered() string {
 
 func (r *Reporter) answer(a *answer) string {
 	var b strings.Builder
-	e, hosts := a.first, strings.Join(describe.Ranges(a.hosts), ", ")
+	e, hosts := a.first, strings.Join(reporttext.Ranges(a.hosts), ", ")
 	if e.Err != nil {
-		why := describe.Cause(report.Event{Host: e.Host, Err: e.Err})
-		b.WriteString(r.paragraph(r.label(report.Failed), hanging, r.styles.strong, hosts+": "+describe.Line(why)))
+		why := reporttext.Cause(report.Event{Host: e.Host, Err: e.Err})
+		b.WriteString(r.paragraph(r.label(report.Failed), hanging, r.styles.strong, hosts+": "+reporttext.Line(why)))
 		if e.Hint != "" {
 			b.WriteString(r.labeled("hint: ", r.styles.wait, e.Hint))
 		}
 	} else {
 		b.WriteString(r.status(e, hosts))
 	}
-	out, errs := describe.Lines(e.Stdout), describe.Lines(e.Stderr)
+	out, errs := reporttext.Lines(e.Stdout), reporttext.Lines(e.Stderr)
 	if earlier, ok := r.blocks[a.key]; ok && len(out)+len(errs) > 1 && !r.options.Verbose {
-		return b.String() + r.paragraph("  ", hanging, r.styles.quiet, "(same output as for "+describe.Line(earlier)+")")
+		return b.String() + r.paragraph("  ", hanging, r.styles.quiet, "(same output as for "+reporttext.Line(earlier)+")")
 	}
 	r.blocks[a.key] = e.Host
 	for _, line := range out {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -14,16 +14,16 @@ func (r *Reporter) Facts(_ time.Time, f report.Facts) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var b strings.Builder
-	b.WriteString(r.styles.strong.Render(describe.Line(f.Host)) + "\n")
+	b.WriteString(r.styles.strong.Render(reporttext.Line(f.Host)) + "\n")
 	column := 0
 	for _, fact := range f.Facts {
 		column = max(column, width(fact.Name))
 	}
 	margin := func(name, bar string) string { return "  " + r.styles.quiet.Render(pad(name, column)+" "+bar) + " " }
 	for _, fact := range f.Facts {
-		name := describe.Line(fact.Name)
+		name := reporttext.Line(fact.Name)
 		for _, item := range itemsOf(fact.Value) {
-			b.WriteString(r.paragraph(margin(name, "|"), margin("", ":"), r.styles.plain, describe.Line(item)))
+			b.WriteString(r.paragraph(margin(name, "|"), margin("", ":"), r.styles.plain, reporttext.Line(item)))
 			name = ""
 		}
 	}

@@ -5,18 +5,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // hostRow returns the event of a host that has dropped out, as its line shows it.
 func hostRow(e report.Event) report.Event {
-	return report.Event{Host: e.Host, Result: describe.HostResult(e)}
+	return report.Event{Host: e.Host, Result: reporttext.HostResult(e)}
 }
 
 // unannounced is a problem whose cause has not been printed yet.
 type unannounced struct {
-	*describe.Problem
+	*reporttext.Problem
 	since time.Time
 }
 
@@ -27,10 +27,10 @@ func (r *Reporter) record(e report.Event) {
 	}
 }
 
-func (r *Reporter) output(margin string, x describe.Excerpt) string {
+func (r *Reporter) output(margin string, x reporttext.Excerpt) string {
 	var b strings.Builder
 	if x.Hidden > 0 {
-		b.WriteString(r.paragraph(margin, hanging, r.styles.quiet, "("+describe.Plural(x.Hidden, "line")+" hidden; -v shows more)"))
+		b.WriteString(r.paragraph(margin, hanging, r.styles.quiet, "("+reporttext.Plural(x.Hidden, "line")+" hidden; -v shows more)"))
 	}
 	for _, line := range x.Lines {
 		b.WriteString(r.quoted(margin, r.styles.plain, line))
@@ -49,7 +49,7 @@ func (r *Reporter) announce(by time.Time) (text string) {
 		}
 		hosts, _ := hostLabel(p.Hosts)
 		why := strings.TrimSuffix(p.Cause+": "+p.Output.Reason, ": ")
-		text += r.paragraph("  "+r.styles.bad.Render("error")+"    ", hanging, r.styles.plain, pad(hosts, r.width)+"  "+describe.Line(why))
+		text += r.paragraph("  "+r.styles.bad.Render("error")+"    ", hanging, r.styles.plain, pad(hosts, r.width)+"  "+reporttext.Line(why))
 	}
 	return text
 }
@@ -58,8 +58,8 @@ func (r *Reporter) announce(by time.Time) (text string) {
 // up come first, so that the causes stay on the screen.
 func (r *Reporter) explanations() string {
 	all := r.problems.All
-	r.problems, r.unannounced = describe.Problems{Verbose: r.options.Verbose, Diff: r.options.Diff}, nil
-	slices.SortStableFunc(all, func(a, b *describe.Problem) int {
+	r.problems, r.unannounced = reporttext.Problems{Verbose: r.options.Verbose, Diff: r.options.Diff}, nil
+	slices.SortStableFunc(all, func(a, b *reporttext.Problem) int {
 		return number(b.Result == report.Skipped) - number(a.Result == report.Skipped)
 	})
 	var blocks []string
@@ -77,7 +77,7 @@ func (r *Reporter) explanations() string {
 	return strings.Join(blocks, "\n")
 }
 
-func (r *Reporter) explanation(p *describe.Problem, hint string) string {
+func (r *Reporter) explanation(p *reporttext.Problem, hint string) string {
 	var b strings.Builder
 	field := func(name string, texts ...string) {
 		style := r.styles.plain
@@ -90,14 +90,14 @@ func (r *Reporter) explanation(p *describe.Problem, hint string) string {
 		head := pad("  "+name+":", len(hanging))
 		for _, text := range texts {
 			if text != "" {
-				b.WriteString(r.paragraph(head, hanging, style, describe.Line(text)))
+				b.WriteString(r.paragraph(head, hanging, style, reporttext.Line(text)))
 				head = hanging
 			}
 		}
 	}
 	head := r.styles.of(p.Result).Render(string(p.Result)) + pad("", len(hanging)-len(p.Result))
-	b.WriteString(r.paragraph(head, hanging, r.styles.strong, describe.Hosts(p.Hosts)))
-	field("cause", describe.Lines(p.Cause)...)
+	b.WriteString(r.paragraph(head, hanging, r.styles.strong, reporttext.Hosts(p.Hosts)))
+	field("cause", reporttext.Lines(p.Cause)...)
 	b.WriteString(r.output(hanging, p.Output))
 	field("found", p.Found)
 	for _, s := range p.Sites {
@@ -108,6 +108,6 @@ func (r *Reporter) explanation(p *describe.Problem, hint string) string {
 			b.WriteString("  diff:\n" + details)
 		}
 	}
-	field("hint", describe.Lines(hint)...)
+	field("hint", reporttext.Lines(hint)...)
 	return b.String()
 }

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -17,7 +17,7 @@ const (
 
 // row is a result that one or more hosts share.
 type row struct {
-	key     describe.Digest
+	key     reporttext.Digest
 	event   report.Event // of the first host
 	summary string
 	names   []string // of the tasks, if it stands for several
@@ -40,22 +40,22 @@ func (r *row) follows(other *row, seen map[*row]bool) bool {
 // folder merges equal results into rows, keeping each host's results in order.
 type folder struct {
 	rows  []*row // oldest first
-	byKey map[describe.Digest]*row
-	last  map[string]*row         // by host
-	seen  map[describe.Digest]int // how often a host has had a result since takeAll
+	byKey map[reporttext.Digest]*row
+	last  map[string]*row           // by host
+	seen  map[reporttext.Digest]int // how often a host has had a result since takeAll
 }
 
 // add holds one host's result, and returns the row that now includes it.
 func (f *folder) add(result row, now time.Time) *row {
 	if f.byKey == nil {
-		f.byKey, f.last, f.seen = map[describe.Digest]*row{}, map[string]*row{}, map[describe.Digest]int{}
+		f.byKey, f.last, f.seen = map[reporttext.Digest]*row{}, map[string]*row{}, map[reporttext.Digest]int{}
 	}
 	host := result.event.Host
 	// If a result repeats, the hosts' second ones share a row. IDs cannot pair them: they
 	// are positions, which differ between hosts with different tasks.
-	own := describe.DigestOf(host, string(result.key[:]))
+	own := reporttext.DigestOf(host, string(result.key[:]))
 	f.seen[own]++
-	result.key = describe.DigestOf(string(result.key[:]), strconv.Itoa(f.seen[own]))
+	result.key = reporttext.DigestOf(string(result.key[:]), strconv.Itoa(f.seen[own]))
 	r, previous := f.byKey[result.key], f.last[host]
 	if r == nil || !slices.Contains(r.after, previous) && previous.follows(r, map[*row]bool{}) {
 		r = &result

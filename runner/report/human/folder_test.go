@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -30,7 +30,7 @@ func withLog(t *testing.T, test func(r *Reporter, expect func(...string))) {
 			synctest.Wait()
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			check(t, describe.Lines(out.String()), want...)
+			check(t, reporttext.Lines(out.String()), want...)
 			out.Reset()
 		})
 	})
@@ -73,7 +73,7 @@ func TestLongHostListIsComplete(t *testing.T) {
 		r.Report(changed(host, "a"))
 	}
 	r.Close()
-	check(t, describe.Lines(out.String()), "  changed  3 hosts     a", indent+"hosts: amsterdam, barcelona, copenhagen")
+	check(t, reporttext.Lines(out.String()), "  changed  3 hosts     a", indent+"hosts: amsterdam, barcelona, copenhagen")
 }
 
 func TestOnlyEqualDiffsAreShownOnce(t *testing.T) {
@@ -175,7 +175,7 @@ func TestFoldingKeepsEveryResultInOrder(t *testing.T) {
 		for range 60 {
 			e := changed(fmt.Sprint(rapid.IntRange(0, 3).Draw(t, "host")), fmt.Sprint(rapid.IntRange(0, 4).Draw(t, "task")))
 			want[e.Host] += e.Task
-			f.add(row{key: describe.DigestOf(e.Task), event: e}, now)
+			f.add(row{key: reporttext.DigestOf(e.Task), event: e}, now)
 			now = now.Add(time.Duration(rapid.IntRange(0, 3).Draw(t, "pause")) * refresh)
 			rows = append(rows, f.takeDue(now)...)
 		}

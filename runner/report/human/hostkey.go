@@ -3,7 +3,7 @@ package human
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -18,9 +18,9 @@ func (r *Reporter) introduce() string {
 	for _, e := range r.met {
 		if k := e.HostKey; k.File != file {
 			file = k.File
-			b.WriteString(r.paragraph("", "    ", r.styles.wait, "first contact, host key recorded in "+describe.Line(file)+":"))
+			b.WriteString(r.paragraph("", "    ", r.styles.wait, "first contact, host key recorded in "+reporttext.Line(file)+":"))
 		}
-		b.WriteString(r.paragraph("  ", "    ", r.styles.plain, describe.Line(pad(e.Host, column)+"  "+e.HostKey.Type+" "+e.HostKey.Fingerprint)))
+		b.WriteString(r.paragraph("  ", "    ", r.styles.plain, reporttext.Line(pad(e.Host, column)+"  "+e.HostKey.Type+" "+e.HostKey.Fingerprint)))
 	}
 	r.met = nil
 	return b.String()

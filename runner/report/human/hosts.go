@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 )
 
 const widestHosts = 28 // columns that a list of hosts may take within a line
@@ -13,7 +13,7 @@ const widestHosts = 28 // columns that a list of hosts may take within a line
 func hostColumn(o Options) (n int) {
 	names := o.Hosts
 	if !o.Verbose && !o.Whole {
-		names = describe.Ranges(names)
+		names = reporttext.Ranges(names)
 	}
 	for _, name := range names {
 		n = max(n, width(name))
@@ -24,7 +24,7 @@ func hostColumn(o Options) (n int) {
 // hostLabel names the hosts within a line. If that takes too much room, label counts
 // them, and list has the names.
 func hostLabel(hosts []string) (label, list string) {
-	all := describe.Ranges(hosts)
+	all := reporttext.Ranges(hosts)
 	list = strings.Join(all, ", ")
 	if len(all) == 1 || width(list) <= widestHosts {
 		return list, ""

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -56,21 +56,21 @@ type Reporter struct {
 	ended   bool
 
 	// Not printed yet.
-	parts       describe.Parts
+	parts       reporttext.Parts
 	waiting     []waiting
 	folder      folder
 	met         []report.Event // new host keys
 	answers     answers
-	problems    describe.Problems
+	problems    reporttext.Problems
 	unannounced []unannounced
-	notes       describe.Notes
+	notes       reporttext.Notes
 	unlisted    unlisted
 
 	// Already printed.
-	warnings   describe.Warnings
-	repeats    int                        // of warnings, for other places; those are left out
-	blocks     map[describe.Digest]string // diffs and script output, with the first host of each
-	acceptable bool                       // a warning had a name
+	warnings   reporttext.Warnings
+	repeats    int                          // of warnings, for other places; those are left out
+	blocks     map[reporttext.Digest]string // diffs and script output, with the first host of each
+	acceptable bool                         // a warning had a name
 }
 
 const (
@@ -84,8 +84,8 @@ func New(w io.Writer, o Options) *Reporter {
 	stopped := make(chan struct{})
 	r := &Reporter{
 		options: o, styles: newStyles(o.Color), width: hostColumn(o), screen: screen{w: w},
-		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[describe.Digest]string{},
-		problems: describe.Problems{Verbose: o.Verbose, Diff: o.Diff},
+		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[reporttext.Digest]string{},
+		problems: reporttext.Problems{Verbose: o.Verbose, Diff: o.Diff},
 	}
 	r.live = newLive(r.styles, r.width, o.Tasks)
 	if !o.Whole && (o.Size != nil || len(o.Hosts) > 0) {
@@ -144,7 +144,7 @@ func (r *Reporter) Report(e report.Event) {
 func (r *Reporter) Note(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.print(r.flush() + r.paragraph("", "  ", r.styles.wait, describe.Line(text)))
+	r.print(r.flush() + r.paragraph("", "  ", r.styles.wait, reporttext.Line(text)))
 }
 
 // Interrupt prints the results that are waiting to share a line, and makes later ones
@@ -254,5 +254,5 @@ func (r *Reporter) heading(stage string) string {
 		return ""
 	}
 	r.stage = stage
-	return r.paragraph("", "", r.styles.strong, describe.Line(stage))
+	return r.paragraph("", "", r.styles.strong, reporttext.Line(stage))
 }

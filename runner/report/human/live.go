@@ -10,7 +10,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -123,12 +123,12 @@ func (l *live) frame(now time.Time, columns, rows int) (out []string) {
 	for _, w := range all {
 		line := "  " + l.styles.wait.Render(pad(clock(now.Sub(w.since)), 7)) + "  " + l.subject(w)
 		if w.line != "" {
-			line += "  " + l.styles.quiet.Render("| "+describe.Line(w.line))
+			line += "  " + l.styles.quiet.Render("| "+reporttext.Line(w.line))
 		}
 		out = append(out, line)
 	}
 	if more > 0 {
-		out = append(out, indent+"and "+describe.Plural(more, "more host"))
+		out = append(out, indent+"and "+reporttext.Plural(more, "more host"))
 	}
 	return clip(append(out, l.progress(now, columns)), columns)
 }
@@ -141,7 +141,7 @@ func (l *live) stillRunning(now time.Time) string {
 		fmt.Fprintf(&b, "  running  %s  %s so far\n", l.subject(w), now.Sub(w.since).Round(time.Second))
 	}
 	if more > 0 {
-		b.WriteString(indent + "and " + describe.Plural(more, "more host") + "\n")
+		b.WriteString(indent + "and " + reporttext.Plural(more, "more host") + "\n")
 	}
 	return b.String()
 }
@@ -149,9 +149,9 @@ func (l *live) stillRunning(now time.Time) string {
 func (l *live) subject(w work) string {
 	hosts, list := hostLabel(w.hosts)
 	if list != "" { // name the slowest
-		hosts = fmt.Sprintf("%s +%d", describe.Line(w.hosts[0]), len(w.hosts)-1)
+		hosts = fmt.Sprintf("%s +%d", reporttext.Line(w.hosts[0]), len(w.hosts)-1)
 	}
-	return pad(hosts, l.width) + "  " + describe.Line(w.task)
+	return pad(hosts, l.width) + "  " + reporttext.Line(w.task)
 }
 
 // clip truncates lines before the last column, in which some terminals wrap.
@@ -175,7 +175,7 @@ func (l *live) progress(now time.Time, columns int) string {
 			fmt.Sprintf("  %d of %d tasks", l.done, total)
 	}
 	if l.stage != "" {
-		s += "  " + l.styles.strong.Render(describe.Line(l.stage))
+		s += "  " + l.styles.strong.Render(reporttext.Line(l.stage))
 	}
 	return s
 }

@@ -9,7 +9,7 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -49,7 +49,7 @@ func (r *Reporter) totals(s *report.Summary) (all []total) {
 	same := map[report.Counts][]string{}
 	for host, c := range s.Hosts {
 		if r.options.Verbose {
-			all = append(all, total{describe.Line(host), c})
+			all = append(all, total{reporttext.Line(host), c})
 			continue
 		}
 		c.Trips = 0
@@ -57,7 +57,7 @@ func (r *Reporter) totals(s *report.Summary) (all []total) {
 		same[c] = append(same[c], host)
 	}
 	for c, hosts := range same {
-		for _, name := range describe.Ranges(hosts) {
+		for _, name := range reporttext.Ranges(hosts) {
 			all = append(all, total{name, c})
 		}
 	}
@@ -83,7 +83,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(report.Planned, c.Planned, inSync && check)
 	add(report.Waiting, c.Waiting, false)
 	add(report.Unreachable, number(c.Unreachable && !c.Locked && !c.BecomeFailed), false)
-	add(describe.Locked, number(c.Locked), false)
+	add(reporttext.Locked, number(c.Locked), false)
 	add(report.Rescued, c.Rescued, false)
 	add(report.Failed, max(c.Failed, number(c.BecomeFailed)), false)
 	add(report.Skipped, c.Skipped+c.Inapplicable, false)

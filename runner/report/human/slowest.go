@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -14,7 +14,7 @@ func (r *Reporter) slowest(s *report.Summary) string {
 		return ""
 	}
 	var blocks []string
-	for _, ranking := range describe.Rankings(s.Slowest) {
+	for _, ranking := range reporttext.Rankings(s.Slowest) {
 		text := r.paragraph("", "", r.styles.strong, ranking.Title)
 		for _, row := range ranking.Rows {
 			head := fmt.Sprintf("%*s  ", len(hanging)-2, row.Time)

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // listsFiles reports whether a task changes too many files for one line, so that they are listed below it.
-func listsFiles(e report.Event) bool { return !describe.IsFailure(e) && describe.Files(e) > 2 }
+func listsFiles(e report.Event) bool { return !reporttext.IsFailure(e) && reporttext.Files(e) > 2 }
 
 // summary says in a few words what the task changed, would change or found.
 func (r *Reporter) summary(e report.Event) string {
@@ -18,24 +18,24 @@ func (r *Reporter) summary(e report.Event) string {
 		return ""
 	}
 	if e.Kind == report.Skip {
-		reason, _ := describe.WhySkipped(e)
+		reason, _ := reporttext.WhySkipped(e)
 		return reason
 	}
-	words := describe.Changes(e)
+	words := reporttext.Changes(e)
 	if listsFiles(e) {
-		words = []string{describe.Plural(describe.Files(e), "file")}
+		words = []string{reporttext.Plural(reporttext.Files(e), "file")}
 	}
 	if e.Found != "" && e.YAML == "" {
 		words = append(words, e.Found)
 	}
 	if e.Err != nil {
-		words = append(words, describe.Cause(e))
+		words = append(words, reporttext.Cause(e))
 	}
-	if left := describe.Leftover(e); left != "" {
+	if left := reporttext.Leftover(e); left != "" {
 		words = append(words, left)
 	}
 	if e.Edits != nil {
-		words = append(words, describe.Edits(e.Edits))
+		words = append(words, reporttext.Edits(e.Edits))
 	}
 	text := strings.Join(words, ", ")
 	if e.Bridged {
@@ -44,7 +44,7 @@ func (r *Reporter) summary(e report.Event) string {
 	if e.Ran {
 		text += " (ran)"
 	}
-	if describe.IsProvisional(e) {
+	if reporttext.IsProvisional(e) {
 		text += " (provisional)"
 	}
 	if e.Accepted != "" {
@@ -56,5 +56,5 @@ func (r *Reporter) summary(e report.Event) string {
 	if took := e.Took.Round(time.Millisecond); r.options.Verbose && took > 0 {
 		text += fmt.Sprintf(" (%s)", took)
 	}
-	return strings.TrimSpace(describe.Line(text))
+	return strings.TrimSpace(reporttext.Line(text))
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -16,17 +16,17 @@ func (r *Reporter) task(e report.Event) string { return r.tasks(e, nil) }
 // tasks is like task for a result that stands for the named tasks.
 func (r *Reporter) tasks(e report.Event, names []string) string {
 	if routine(e) && !r.options.Verbose {
-		if describe.IsProvisional(e) {
+		if reporttext.IsProvisional(e) {
 			r.unlisted.add(e.Title())
 		}
-		if describe.EndsUpdate(e) && len(e.Steps) > 0 { // see rolled
+		if reporttext.EndsUpdate(e) && len(e.Steps) > 0 { // see rolled
 			return r.rows(r.folder.takeHost(e.Host))
 		}
 		return ""
 	}
 	summary := r.summary(e)
 	if listsFiles(e) {
-		names = describe.Changes(e)
+		names = reporttext.Changes(e)
 	}
 	visible := append([]string{e.Stage, e.Title(), string(e.Result), summary, e.YAML}, names...)
 	if e.Result == report.Rescued {
@@ -38,9 +38,9 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 			visible = append(visible, s.Path, s.Field, s.Was, s.Want)
 		}
 	}
-	shared := r.folder.add(row{key: describe.DigestOf(visible...), event: e, summary: summary, names: names}, time.Now())
+	shared := r.folder.add(row{key: reporttext.DigestOf(visible...), event: e, summary: summary, names: names}, time.Now())
 	// Folding a rolling update would suggest that its hosts were drained together.
-	rolled := describe.EndsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
+	rolled := reporttext.EndsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
 	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
 		return r.rows(r.folder.takeHost(e.Host))
 	}
@@ -83,22 +83,22 @@ func (r *Reporter) rows(rows []*row) string {
 // explained returns what a task has printed, and in verbose output why it has its result.
 func (r *Reporter) explained(e report.Event) string {
 	var b strings.Builder
-	var fields []describe.Field
+	var fields []reporttext.Field
 	switch {
 	case e.Kind == report.Skip:
-		_, values := describe.WhySkipped(e)
+		_, values := reporttext.WhySkipped(e)
 		for _, line := range values {
 			b.WriteString(r.paragraph(indent, hanging, r.styles.quiet, line))
 		}
 	case e.Result == report.Rescued:
-		b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose)))
+		b.WriteString(r.output(indent, reporttext.ExcerptOf(e, r.options.Verbose)))
 		if r.options.Verbose {
-			fields = describe.Evidence(e.Failure(), true)
+			fields = reporttext.Evidence(e.Failure(), true)
 		}
 	case r.options.Printed:
-		fields = describe.Printed(e)
+		fields = reporttext.Printed(e)
 	}
-	for _, line := range describe.Lines(e.YAML) {
+	for _, line := range reporttext.Lines(e.YAML) {
 		b.WriteString(r.quoted(indent, r.styles.plain, line))
 	}
 	for _, f := range fields {
@@ -115,7 +115,7 @@ func (r *Reporter) preview(n int) (all []string) {
 		return nil
 	}
 	if stage := rows[0].event.Stage; stage != r.stage {
-		all = append(all, r.styles.strong.Render(describe.Line(stage)))
+		all = append(all, r.styles.strong.Render(reporttext.Line(stage)))
 	}
 	for _, row := range rows[max(0, len(rows)-n+len(all)):] {
 		hosts, _ := hostLabel(row.hosts)
@@ -150,14 +150,14 @@ func (r *Reporter) subject(e report.Event, hosts string) string {
 	if e.Task == "" {
 		return hosts
 	}
-	return pad(hosts, r.width) + "  " + describe.Line(e.Title())
+	return pad(hosts, r.width) + "  " + reporttext.Line(e.Title())
 }
 
 // details returns the diffs and expected side effects of a task.
 func (r *Reporter) details(e report.Event) string {
 	var b strings.Builder
 	if r.options.Diff {
-		for _, path := range describe.Paths(e) {
+		for _, path := range reporttext.Paths(e) {
 			b.WriteString(r.labeled("path: ", r.styles.plain, path))
 		}
 	}
@@ -165,7 +165,7 @@ func (r *Reporter) details(e report.Event) string {
 		if r.options.Diff {
 			b.WriteString(r.diff(e, s))
 		}
-		for _, line := range describe.Lines(s.Expect) {
+		for _, line := range reporttext.Lines(s.Expect) {
 			b.WriteString(r.labeled("note: ", r.styles.wait, line))
 		}
 	}
@@ -175,7 +175,7 @@ func (r *Reporter) details(e report.Event) string {
 // shownFor returns the host for which the same text was already printed under this
 // task. If there is none, it records the event's host and returns "".
 func (r *Reporter) shownFor(e report.Event, texts ...string) string {
-	key := describe.DigestOf(append(texts, e.Stage, e.Task)...)
+	key := reporttext.DigestOf(append(texts, e.Stage, e.Task)...)
 	if host, ok := r.blocks[key]; ok && host != e.Host {
 		return host
 	}

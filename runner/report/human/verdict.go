@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // remarks returns what a reader must know about a run, besides its results.
 func (r *Reporter) remarks(s *report.Summary) (text string) {
-	for _, line := range describe.Rollbacks(s) {
+	for _, line := range reporttext.Rollbacks(s) {
 		text += r.paragraph("", "  ", r.styles.plain, line)
 	}
 	for _, note := range r.notes.Remarks(s) {
@@ -41,7 +41,7 @@ func (u *unlisted) add(title string) {
 // String names the first of the tasks, and counts the others.
 func (u *unlisted) String() string {
 	const most = 8
-	text := describe.Line(strings.Join(u.titles[:min(most, len(u.titles))], "; "))
+	text := reporttext.Line(strings.Join(u.titles[:min(most, len(u.titles))], "; "))
 	if more := len(u.titles) - most; more > 0 {
 		text += fmt.Sprintf("; and %d more, which -v shows", more)
 	}
@@ -50,7 +50,7 @@ func (u *unlisted) String() string {
 
 // conclusion returns the last line of a run: its verdict, and its size.
 func (r *Reporter) conclusion(s *report.Summary) string {
-	v := describe.VerdictOf(s)
+	v := reporttext.VerdictOf(s)
 	if v.Size == "" {
 		return ""
 	}

@@ -1,8 +1,8 @@
 package human
 
 import (
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -21,7 +21,7 @@ func (r *Reporter) warn(e report.Event) string {
 		text, r.acceptable = warning.Name(e.WarningName).Label(text), true
 	}
 	const label = "warning: "
-	return r.paragraph(r.styles.change.Render(label), pad("", len(label)), r.styles.plain, describe.Line(text))
+	return r.paragraph(r.styles.change.Render(label), pad("", len(label)), r.styles.plain, reporttext.Line(text))
 }
 
 // repeatedWarnings says how many places were left out.
@@ -29,7 +29,7 @@ func (r *Reporter) repeatedWarnings() string {
 	if r.repeats == 0 {
 		return ""
 	}
-	text := "The warnings also apply to " + describe.Plural(r.repeats, "more place") + "; -v shows all."
+	text := "The warnings also apply to " + reporttext.Plural(r.repeats, "more place") + "; -v shows all."
 	r.repeats = 0
 	return r.paragraph("", "", r.styles.quiet, text)
 }

@@ -8,7 +8,7 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 )
 
 // The details of a task start at indent. Text that continues a line may come from a
@@ -23,7 +23,7 @@ const (
 // host cannot pass for a new message.
 func Wrap(message string, columns int) string {
 	var all []string
-	for i, line := range describe.Lines(message) {
+	for i, line := range reporttext.Lines(message) {
 		text := strings.TrimLeft(line, " \t")
 		margin := line[:len(line)-len(text)]
 		if i > 0 && margin == "" {
@@ -67,18 +67,18 @@ func (r *Reporter) paragraph(head, margin string, style lipgloss.Style, text str
 
 // labeled returns a detail of a task, such as a hint.
 func (r *Reporter) labeled(label string, style lipgloss.Style, text string) string {
-	return r.paragraph(indent+style.Render(label), indent+pad("", len(label)), style, describe.Line(text))
+	return r.paragraph(indent+style.Render(label), indent+pad("", len(label)), style, reporttext.Line(text))
 }
 
 // field returns the lines of a field one below the other, the first after head.
-func (r *Reporter) field(head string, style lipgloss.Style, f describe.Field) string {
+func (r *Reporter) field(head string, style lipgloss.Style, f reporttext.Field) string {
 	var b strings.Builder
 	margin := pad("", len(head))
 	for _, line := range f.Lines {
 		if f.Quoted {
 			b.WriteString(head + strings.TrimPrefix(r.quoted(margin, style, line), margin))
 		} else {
-			b.WriteString(r.paragraph(head, margin, style, describe.Line(line)))
+			b.WriteString(r.paragraph(head, margin, style, reporttext.Line(line)))
 		}
 		head = margin
 	}
@@ -87,7 +87,7 @@ func (r *Reporter) field(head string, style lipgloss.Style, f describe.Field) st
 
 // remark returns a detail that says what was left out.
 func (r *Reporter) remark(text string) string {
-	return r.paragraph(indent, hanging, r.styles.quiet, "("+describe.Line(text)+")")
+	return r.paragraph(indent, hanging, r.styles.quiet, "("+reporttext.Line(text)+")")
 }
 
 // quoted returns a line from a host behind a bar, with its spacing intact. If the

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -19,7 +19,7 @@ const Version = report.JSONVersion
 type Reporter struct {
 	mu      sync.Mutex
 	encoder *json.Encoder
-	parts   *describe.Parts
+	parts   *reporttext.Parts
 	err     error
 }
 
@@ -27,7 +27,7 @@ type Reporter struct {
 func New(w io.Writer) *Reporter {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false) // diffs of configuration are full of < and &
-	return &Reporter{encoder: e, parts: &describe.Parts{}}
+	return &Reporter{encoder: e, parts: &reporttext.Parts{}}
 }
 
 // Report writes the event. Progress events are for live displays and are

@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program/oneoff"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/prefixed"
+	"github.com/hrun-dev/hrun/runner/internal/connect/prefixed"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
 	"github.com/hrun-dev/hrun/runner/transport/local/internal/toolbox"

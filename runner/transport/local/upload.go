@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/hrun-dev/hrun/runner/internal/stall"
+	"github.com/hrun-dev/hrun/runner/internal/connect/stall"
 )
 
 // tidying is how long an upload that was called off is waited for: no signal

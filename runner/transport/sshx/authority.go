@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/principal"
+	"github.com/hrun-dev/hrun/internal/config/principal"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
 )

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
 )
 
 // expiring is a context whose deadline passes when the test says so.

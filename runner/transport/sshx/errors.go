@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/algorithms"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/hostkey"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"

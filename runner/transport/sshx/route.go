@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/routekey"
+	"github.com/hrun-dev/hrun/runner/internal/connect/routekey"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

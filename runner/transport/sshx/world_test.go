@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/testenv/waittest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/waittest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx"

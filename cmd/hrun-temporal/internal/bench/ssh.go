@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // overhead compares the engines on the same SSH hosts, in turn. The worker is already running.
@@ -28,7 +28,7 @@ func (t *trial) overhead(out *[]table.Row) {
 		hosts = append(hosts, h)
 	}
 	t.write("hosts.ini", sandbox.Inventory(filepath.Join(t.dir, "known_hosts"), hosts...))
-	t.worker(temporal, remote.DefaultQueue)
+	t.worker(temporal, durable.DefaultQueue)
 	files := workload.Files{Dir: "/srv/files", Count: 11}
 	apply := func(engine string, before workload.State) float64 {
 		for _, h := range hosts {

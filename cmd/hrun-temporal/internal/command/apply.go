@@ -17,7 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/runs"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
 	"github.com/hrun-dev/hrun/cmd/internal/helptext"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // distribute makes hrun's apply command a client.
@@ -66,7 +66,7 @@ only detaches. The run also goes on if this process is killed.
 		name := index(p.Args, flags, cmd.Name()) // flags may precede it
 		args := without(slices.Concat(p.Args[:name], p.Args[min(name+1, len(p.Args)):]), flags, "address", "key-file", "detach", "id", "failover")
 		s.args = without(args, flags, "report") // that file belongs on this machine
-		return p.apply(remote.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &remote.Client{ID: s.id, Start: s.start, Latest: s.latest}), args)
+		return p.apply(durable.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &durable.Client{ID: s.id, Start: s.start, Latest: s.latest}), args)
 	}
 }
 
@@ -83,7 +83,7 @@ type starter struct {
 	started int // runs other than a preview
 }
 
-func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.Run, err error) {
+func (s *starter) start(ctx context.Context, request durable.Request) (_ durable.Run, err error) {
 	if s.conn == nil {
 		s.conn, err = s.dial(ctx)
 		if err != nil {
@@ -109,7 +109,7 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 	s.runs = append(s.runs, run)
 	s.conn.Notify("Run ID: %s", id)
 	if s.detach && !request.Preview && run.AwaitWorkers(ctx) == nil {
-		return nil, remote.ErrDetached
+		return nil, durable.ErrDetached
 	}
 	return run, nil // despite --detach, the command cancels it, or shows why a queue has no worker
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/runs"
-	"github.com/hrun-dev/hrun/internal/printable"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/text/printable"
 )
 
 func (p program) attachCommand(apply *cobra.Command) *cobra.Command {
@@ -41,7 +41,7 @@ nothing about the hosts.`,
 			}
 		})
 		ctx := detachingOn(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
-		return p.apply(remote.WithClient(ctx, &remote.Client{ID: run.ID, Attached: run, Request: run.Request}), args)
+		return p.apply(durable.WithClient(ctx, &durable.Client{ID: run.ID, Attached: run, Request: run.Request}), args)
 	})
 	return cmd
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/cmd/internal/identity"
-	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/cmd/internal/ageidentity"
+	"github.com/hrun-dev/hrun/internal/text/printable"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
 
@@ -83,7 +83,7 @@ TEMPORAL_API_KEY, or a profile in temporal.toml.`
 // apply runs hrun's apply command, which prints its own errors.
 func (p program) apply(ctx context.Context, args []string) error {
 	p.Args = append([]string{"apply"}, args...)
-	if status := p.Run(identity.With(ctx, p.identity)); status != 0 {
+	if status := p.Run(ageidentity.With(ctx, p.identity)); status != 0 {
 		return &cli.ExitError{Status: status}
 	}
 	return nil

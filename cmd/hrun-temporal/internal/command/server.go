@@ -13,7 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
-	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/text/printable"
 )
 
 const keyVariable = "HRUN_TEMPORAL_KEY_FILE"

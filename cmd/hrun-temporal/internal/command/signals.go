@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // withSignals returns a context that the first SIGINT, SIGTERM or SIGHUP cancels with a
@@ -37,14 +37,14 @@ func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 	}
 }
 
-// detachingOn returns a context like parent, but with the cause [remote.ErrDetached] if one
+// detachingOn returns a context like parent, but with the cause [durable.ErrDetached] if one
 // of these signals has canceled it.
 func detachingOn(parent context.Context, signals ...syscall.Signal) context.Context {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(parent))
 	context.AfterFunc(parent, func() {
 		cause := context.Cause(parent)
 		if got, ok := cause.(*cli.SignalError); ok && slices.Contains(signals, got.Signal) {
-			cause = remote.ErrDetached
+			cause = durable.ErrDetached
 		}
 		cancel(cause)
 	})

@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/worker"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 func (p program) workerCommand() *cobra.Command {
@@ -36,7 +36,7 @@ restart. Scripts that outlast --grace are killed.`,
 		Args: takes(""),
 	}
 	server := addServer(cmd)
-	queue := cmd.Flags().String("queue", remote.DefaultQueue, "serve the hosts whose "+remote.QueueVariable+" is this `name`")
+	queue := cmd.Flags().String("queue", durable.DefaultQueue, "serve the hosts whose "+durable.QueueVariable+" is this `name`")
 	grace := cmd.Flags().Duration("grace", time.Minute, "how long running scripts may go on after SIGINT or SIGTERM")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {

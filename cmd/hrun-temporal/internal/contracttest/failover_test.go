@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // A worker is cut off in the middle of a page. What it sends after it has been replaced does
@@ -38,7 +38,7 @@ func takeover(f *fixture) {
 		}
 		return invoke(ctx, method, request, reply, conn, o...)
 	}
-	old := f.serve("a", func(ctx context.Context, w *remote.Worker) error {
+	old := f.serve("a", func(ctx context.Context, w *durable.Worker) error {
 		stopped <- writes("one", strings.Repeat("x", 300<<10))(ctx, w)
 		<-ctx.Done()
 		stopped <- context.Cause(ctx)
@@ -49,7 +49,7 @@ func takeover(f *fixture) {
 	receive(f, cut)
 	old.plug(false)
 	begun, proceed := make(chan struct{}), make(chan struct{})
-	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
+	f.serve("a", func(ctx context.Context, w *durable.Worker) error {
 		page, err := w.Journal.Next(ctx)
 		close(begun)
 		select {
@@ -77,7 +77,7 @@ func takeover(f *fixture) {
 // resumes returns a command that must run only once. It appends a page before and after a wait.
 func resumes(f *fixture, proceed <-chan struct{}) command {
 	var ran atomic.Bool
-	return func(ctx context.Context, w *remote.Worker) error {
+	return func(ctx context.Context, w *durable.Worker) error {
 		if ran.Swap(true) {
 			f.Error("the worker has lost its session")
 		}

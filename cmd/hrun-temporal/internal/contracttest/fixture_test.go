@@ -1,4 +1,4 @@
-// Package contracttest_test checks the contract of package remote against a real server, with
+// Package contracttest_test checks the contract of package durable against a real server, with
 // functions in the place of the apply command.
 package contracttest_test
 
@@ -24,7 +24,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/worker"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // A fixture is one test's view of a server. Tests that kill workers have a namespace of their
@@ -129,7 +129,7 @@ func (n *node) said() string {
 }
 
 // A command stands in for apply.
-type command func(ctx context.Context, w *remote.Worker) error
+type command func(ctx context.Context, w *durable.Worker) error
 
 func (f *fixture) serve(queue string, c command) *node { return f.serveWith(f.key, queue, c) }
 
@@ -142,7 +142,7 @@ func (f *fixture) serveWith(key *seal.Key, queue string, c command) *node {
 			if strings.Join(args, " ") != "site.yml -e "+secret {
 				f.Errorf("the command has the arguments %q", args)
 			}
-			return c(ctx, remote.WorkerOf(ctx))
+			return c(ctx, durable.WorkerOf(ctx))
 		})
 		if err != nil {
 			f.Error(err)
@@ -165,7 +165,7 @@ const patient, hasty = time.Minute, 6 * time.Second
 func spec(failover time.Duration, queues ...string) journal.Spec {
 	return journal.Spec{
 		ID: rand.Text(), Args: []string{"site.yml", "-e", secret},
-		Request:  remote.Request{Queues: queues, Data: []byte(secret), Secrets: map[string][]byte{"name": []byte(secret)}},
+		Request:  durable.Request{Queues: queues, Data: []byte(secret), Secrets: map[string][]byte{"name": []byte(secret)}},
 		Failover: failover, Limits: supervisor.DefaultLimits(),
 	}
 }
@@ -196,14 +196,14 @@ func receive[T any](f *fixture, c <-chan T) (v T) {
 	return v
 }
 
-func (f *fixture) next(r remote.Reader) remote.Page {
+func (f *fixture) next(r durable.Reader) durable.Page {
 	f.Helper()
 	page, err := r.Next(f.ctx)
 	f.must(err)
 	return page
 }
 
-func (f *fixture) rest(r remote.Reader) (pages []remote.Page) {
+func (f *fixture) rest(r durable.Reader) (pages []durable.Page) {
 	f.Helper()
 	for {
 		page, err := r.Next(f.ctx)
@@ -215,14 +215,14 @@ func (f *fixture) rest(r remote.Reader) (pages []remote.Page) {
 	}
 }
 
-func (f *fixture) expect(pages []remote.Page, want string) {
+func (f *fixture) expect(pages []durable.Page, want string) {
 	f.Helper()
 	if got := describe(pages...); got != want {
 		f.Errorf("the journal has\n%s\nwant\n%s", got, want)
 	}
 }
 
-func describe(pages ...remote.Page) string {
+func describe(pages ...durable.Page) string {
 	var words []string
 	for _, p := range pages {
 		if p.Last {
@@ -263,7 +263,7 @@ func (f *fixture) status(run *runs.Run) string {
 
 // writes returns a command that appends pages and succeeds.
 func writes(pages ...string) command {
-	return func(ctx context.Context, w *remote.Worker) error {
+	return func(ctx context.Context, w *durable.Worker) error {
 		for _, page := range pages {
 			if err := w.Journal.Append(context.WithoutCancel(ctx), []byte(page)); err != nil {
 				return err
@@ -276,7 +276,7 @@ func writes(pages ...string) command {
 // waits returns a command that appends a page, waits to be stopped, and sends the result of
 // one more Append.
 func waits(page string, late chan<- error) command {
-	return func(ctx context.Context, w *remote.Worker) error {
+	return func(ctx context.Context, w *durable.Worker) error {
 		_ = writes(page)(ctx, w) // the test reads it
 		<-ctx.Done()
 		late <- writes("late")(ctx, w)

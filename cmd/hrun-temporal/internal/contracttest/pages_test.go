@@ -18,15 +18,15 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/runs"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // Everyone reads each page once and in one order, over many runs of the workflow.
 func order(f *fixture) {
 	const pages = 12
-	queues, seen := []string{"a", "b", "c"}, make(chan []remote.Page, 3)
+	queues, seen := []string{"a", "b", "c"}, make(chan []durable.Page, 3)
 	for _, queue := range queues {
-		f.serve(queue, func(ctx context.Context, w *remote.Worker) error {
+		f.serve(queue, func(ctx context.Context, w *durable.Worker) error {
 			if string(w.Request.Data) != secret || string(w.Request.Secrets["name"]) != secret || !slices.Equal(w.Request.Queues, queues) || w.Queue != queue {
 				f.Errorf("queue %s got %+v", queue, w)
 			}
@@ -39,7 +39,7 @@ func order(f *fixture) {
 					}
 				}
 			})
-			var read []remote.Page
+			var read []durable.Page
 			for len(read) < pages*len(queues) {
 				page, err := w.Journal.Next(ctx)
 				if err != nil {
@@ -57,9 +57,9 @@ func order(f *fixture) {
 	run := f.start(s)
 	all := f.rest(run)
 	for _, queue := range queues {
-		own := slices.DeleteFunc(slices.Clone(all), func(p remote.Page) bool { return p.Queue != queue })
+		own := slices.DeleteFunc(slices.Clone(all), func(p durable.Page) bool { return p.Queue != queue })
 		f.expect(own, strings.ReplaceAll("q:0 q:1 q:2 q:3 q:4 q:5 q:6 q:7 q:8 q:9 q:10 q:11 q:end()", "q", queue))
-		f.expect(receive(f, seen), describe(slices.DeleteFunc(slices.Clone(all), func(p remote.Page) bool { return p.Last })...))
+		f.expect(receive(f, seen), describe(slices.DeleteFunc(slices.Clone(all), func(p durable.Page) bool { return p.Last })...))
 	}
 	if n := len(f.histories(run)); n < 3 {
 		f.Errorf("the workflow has had %d runs", n)
@@ -82,7 +82,7 @@ func large(f *fixture) {
 	huge := make([]byte, 5<<19)
 	rand.Read(huge)
 	want := []string{"", string(huge[:256<<10]), string(huge), secret}
-	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
+	f.serve("a", func(ctx context.Context, w *durable.Worker) error {
 		return errors.Join(writes(want...)(ctx, w), errors.New(secret+strings.Repeat("!", 3<<20)))
 	})
 	s := spec(patient, "a")
@@ -111,7 +111,7 @@ func large(f *fixture) {
 func several(f *fixture) {
 	var begun atomic.Int32
 	both := make(chan struct{})
-	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
+	f.serve("a", func(ctx context.Context, w *durable.Worker) error {
 		if begun.Add(1) == 2 {
 			close(both)
 		}
@@ -130,7 +130,7 @@ func several(f *fixture) {
 
 func idle(f *fixture) {
 	const failover = 36 * time.Second // a heartbeat may be late under load
-	f.serve("a", func(context.Context, *remote.Worker) error {
+	f.serve("a", func(context.Context, *durable.Worker) error {
 		time.Sleep(failover/3 + 2*time.Second)
 		return nil
 	})
@@ -146,7 +146,7 @@ func BenchmarkBarrier(b *testing.B) {
 	f := newFixture(b, servertest.Start(b, servertest.Options{}).Address, "default")
 	start, done := map[string]chan bool{"a": make(chan bool), "b": make(chan bool)}, make(chan error, 2)
 	for queue, rounds := range start {
-		f.serve(queue, func(ctx context.Context, w *remote.Worker) error {
+		f.serve(queue, func(ctx context.Context, w *durable.Worker) error {
 			for range rounds {
 				err := w.Journal.Append(ctx, make([]byte, 1000))
 				_, first := w.Journal.Next(ctx)

@@ -12,11 +12,11 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/runs"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 func wrongKey(f *fixture) {
-	stranger := f.serveWith(f.newKey(), "a", func(context.Context, *remote.Worker) error {
+	stranger := f.serveWith(f.newKey(), "a", func(context.Context, *durable.Worker) error {
 		f.Error("the worker has run the command")
 		return nil
 	})
@@ -70,7 +70,7 @@ func unconfirmed(f *fixture) {
 		return err
 	}
 	s := spec(patient, "a")
-	if _, err := runs.Start(f.ctx, f.connect(f.key).Conn, s); !errors.Is(err, remote.ErrUnobserved) {
+	if _, err := runs.Start(f.ctx, f.connect(f.key).Conn, s); !errors.Is(err, durable.ErrUnobserved) {
 		f.Errorf("got %v", err)
 	}
 	run, err := runs.Attach(f.ctx, f.client.Conn, s.ID)

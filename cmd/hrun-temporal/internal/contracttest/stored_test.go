@@ -24,7 +24,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 var record = flag.Bool("record", false, "record a run for the current version; never replace that of a release")
@@ -71,13 +71,13 @@ func recordRun(t *testing.T, key *seal.Key) {
 	f.key, f.client = key, f.connect(key)
 	late, second, last := make(chan error, 2), make(chan struct{}), make(chan struct{})
 	a := f.serve("a", waits("one", late))
-	b := f.serve("b", func(ctx context.Context, w *remote.Worker) error { <-second; return waits("three", late)(ctx, w) })
+	b := f.serve("b", func(ctx context.Context, w *durable.Worker) error { <-second; return waits("three", late)(ctx, w) })
 	s := spec(3*hasty, "a", "b")
 	s.ID = "sample"
 	run := f.start(s)
 	f.next(run)
 	a.stop()
-	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
+	f.serve("a", func(ctx context.Context, w *durable.Worker) error {
 		err := writes("two")(ctx, w)
 		<-last
 		return errors.Join(err, writes("last")(ctx, w), errors.New("stopped"))

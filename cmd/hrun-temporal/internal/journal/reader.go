@@ -12,7 +12,7 @@ import (
 	"go.temporal.io/api/history/v1"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // piece is the header of a part of a page. A signal holds the header's length as a varint,
@@ -39,7 +39,7 @@ func split(signal []byte) (p piece, sealed []byte, err error) {
 	return p, sealed, json.Unmarshal(header, &p)
 }
 
-// Reader implements [remote.Reader].
+// Reader implements [durable.Reader].
 type Reader struct {
 	// OnWorker, if set, is called when a queue gets a worker, and with "" when it loses one.
 	OnWorker func(queue, worker string)
@@ -50,7 +50,7 @@ type Reader struct {
 
 	run    *Run
 	events events
-	pages  []remote.Page // complete, and not yet returned
+	pages  []durable.Page // complete, and not yet returned
 	queues map[string]*queue
 
 	canceled bool
@@ -80,19 +80,19 @@ func (r *Run) Reader() *Reader {
 	return &Reader{run: r, events: events{run: r, runID: r.First}, queues: queues}
 }
 
-// Next implements [remote.Reader].
-func (r *Reader) Next(ctx context.Context) (remote.Page, error) {
+// Next implements [durable.Reader].
+func (r *Reader) Next(ctx context.Context) (durable.Page, error) {
 	for len(r.pages) == 0 {
 		if err := r.step(ctx); err != nil {
-			return remote.Page{}, err
+			return durable.Page{}, err
 		}
 	}
 	return r.take(), nil
 }
 
-func (r *Reader) take() remote.Page {
+func (r *Reader) take() durable.Page {
 	page := r.pages[0]
-	r.pages[0], r.pages = remote.Page{}, r.pages[1:]
+	r.pages[0], r.pages = durable.Page{}, r.pages[1:]
 	return page
 }
 
@@ -159,7 +159,7 @@ func (r *Reader) apply(e *history.HistoryEvent) (err error) {
 	}
 	if e == nil {
 		for _, name := range r.run.Request.Queues {
-			r.end(remote.Page{Queue: name, GaveUp: true, Failure: fmt.Sprintf("the workflow of run %s was terminated", r.run.ID)})
+			r.end(durable.Page{Queue: name, GaveUp: true, Failure: fmt.Sprintf("the workflow of run %s was terminated", r.run.ID)})
 		}
 	}
 	return nil
@@ -174,7 +174,7 @@ func (r *Reader) started(e *history.WorkflowExecutionStartedEventAttributes) err
 			if q.Session != (supervisor.Session{}) {
 				r.Abandoned = append(r.Abandoned, errors.New(q.GaveUp))
 			}
-			r.end(remote.Page{Queue: q.Name, GaveUp: true, Failure: q.GaveUp})
+			r.end(durable.Page{Queue: q.Name, GaveUp: true, Failure: q.GaveUp})
 		}
 	}
 	return err
@@ -212,7 +212,7 @@ func (r *Reader) signaled(id int64, e *history.WorkflowExecutionSignaledEventAtt
 	}
 	q.last, q.data = p, data
 	if !p.More {
-		r.pages, q.data = append(r.pages, remote.Page{Queue: p.Queue, Data: data}), nil
+		r.pages, q.data = append(r.pages, durable.Page{Queue: p.Queue, Data: data}), nil
 	}
 	return nil
 }
@@ -252,7 +252,7 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 		if end.Failed && r.queues[a.queue].resumed {
 			r.Abandoned = append(r.Abandoned, fmt.Errorf("scripts may still be running in queue %s, because the worker that took it over has failed: %s", a.queue, failure))
 		}
-		r.end(remote.Page{Queue: a.queue, Failure: string(failure)})
+		r.end(durable.Page{Queue: a.queue, Failure: string(failure)})
 	}
 	return nil
 }
@@ -269,7 +269,7 @@ func (r *Reader) notifyWorker(queue, worker string) {
 	}
 }
 
-func (r *Reader) end(last remote.Page) {
+func (r *Reader) end(last durable.Page) {
 	if q := r.queues[last.Queue]; q != nil && !q.ended {
 		q.ended, q.data = true, nil
 		last.Last, last.Canceled = true, r.canceled

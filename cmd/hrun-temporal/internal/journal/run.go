@@ -25,7 +25,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // maxRequest keeps the workflow's input, which has it in base64, below Temporal's warning.
@@ -36,7 +36,7 @@ type Run struct {
 	ID      string
 	First   string   // the ID of the workflow's first run
 	Args    []string // of the apply command
-	Request remote.Request
+	Request durable.Request
 
 	Started  time.Time // by the client's clock
 	Failover time.Duration
@@ -62,7 +62,7 @@ type request struct {
 type Spec struct {
 	ID       string
 	Args     []string
-	Request  remote.Request
+	Request  durable.Request
 	Failover time.Duration
 	Limits   supervisor.Limits
 	Replaces bool // an earlier run with the ID, if that has ended
@@ -99,7 +99,7 @@ func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
 	if is[*serviceerror.WorkflowExecutionAlreadyStarted](err) {
 		return nil, fmt.Errorf("run %s already exists; attach to it, or choose another --id", spec.ID)
 	} else if is[*serviceerror.Unavailable](err) || is[*serviceerror.DeadlineExceeded](err) || errors.Is(err, context.DeadlineExceeded) {
-		return nil, fmt.Errorf("the server has not confirmed the start of run %s: %w; %w", spec.ID, err, remote.ErrUnobserved)
+		return nil, fmt.Errorf("the server has not confirmed the start of run %s: %w; %w", spec.ID, err, durable.ErrUnobserved)
 	} else if err != nil {
 		return nil, fmt.Errorf("cannot start run %s: %w", spec.ID, err)
 	}
@@ -135,7 +135,7 @@ func Open(ctx context.Context, conn *connect.Conn, id, runID string) (*Run, erro
 
 func newRun(conn *connect.Conn, id, first string, s supervisor.State, r request) *Run {
 	return &Run{
-		ID: id, First: first, Args: r.Args, Request: remote.Request{Queues: r.Queues, Data: r.Data, Secrets: r.Secrets, Manifests: r.Manifests},
+		ID: id, First: first, Args: r.Args, Request: durable.Request{Queues: r.Queues, Data: r.Data, Secrets: r.Secrets, Manifests: r.Manifests},
 		Started: r.Time, Failover: s.Failover,
 		conn: conn, limits: s.Limits, salt: r.Salt,
 	}

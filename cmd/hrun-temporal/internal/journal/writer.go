@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // maxPiece is half the size at which Temporal warns of a payload.
@@ -19,7 +19,7 @@ var (
 	ErrEnded    = errors.New("the run has ended for this queue")
 )
 
-// Writer implements [remote.Journal] for one session. It reads ahead of Next, because only
+// Writer implements [durable.Journal] for one session. It reads ahead of Next, because only
 // the history tells whether a piece has counted.
 type Writer struct {
 	run     *Run
@@ -100,8 +100,8 @@ func (w *Writer) AwaitCancel() error {
 	return w.await(w.ctx, func() bool { return w.reader.canceled })
 }
 
-// Next implements [remote.Reader].
-func (w *Writer) Next(ctx context.Context) (page remote.Page, err error) {
+// Next implements [durable.Reader].
+func (w *Writer) Next(ctx context.Context) (page durable.Page, err error) {
 	err = w.await(ctx, func() bool {
 		if len(w.reader.pages) == 0 {
 			return false
@@ -112,7 +112,7 @@ func (w *Writer) Next(ctx context.Context) (page remote.Page, err error) {
 	return page, err
 }
 
-// Append implements [remote.Journal].
+// Append implements [durable.Journal].
 func (w *Writer) Append(ctx context.Context, data []byte) error {
 	w.appending.Lock()
 	defer w.appending.Unlock()

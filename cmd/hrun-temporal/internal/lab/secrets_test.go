@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 )
 
 func (l *lab) testSecrets(t *testing.T) {

@@ -16,10 +16,10 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
-// Run implements [remote.Run].
+// Run implements [durable.Run].
 type Run struct {
 	*journal.Run
 	conn    *connect.Conn
@@ -117,13 +117,13 @@ func (r *Run) assist() {
 	}
 }
 
-// Next implements [remote.Reader].
-func (r *Run) Next(ctx context.Context) (remote.Page, error) { return r.reader.Next(ctx) }
+// Next implements [durable.Reader].
+func (r *Run) Next(ctx context.Context) (durable.Page, error) { return r.reader.Next(ctx) }
 
 // AwaitWorkers waits until every queue has a worker, so that the run needs no client.
 func (r *Run) AwaitWorkers(ctx context.Context) error { return r.reader.AwaitWorkers(ctx) }
 
-// Cancel implements [remote.Run]. A run that has ended is left as it is.
+// Cancel implements [durable.Run]. A run that has ended is left as it is.
 func (r *Run) Cancel(ctx context.Context) error {
 	err := r.conn.CancelWorkflow(ctx, r.ID, "")
 	if _, ended := errors.AsType[*serviceerror.NotFound](err); err != nil && !ended {

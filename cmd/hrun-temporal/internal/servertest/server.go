@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/hrun-dev/hrun/internal/testenv/porttest"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/porttest"
 )
 
 const loopback = "127.0.0.1"

@@ -6,14 +6,14 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 )
 
 // maxFailure is how many bytes of an error are stored.
 const maxFailure = 128 << 10
 
 // Apply runs the apply command with the arguments that follow its name. Its context has a
-// [remote.Worker].
+// [durable.Worker].
 type Apply func(ctx context.Context, args []string) error
 
 // session is a queue's share of a run. It outlives activities, and with it the hosts' locks.
@@ -25,7 +25,7 @@ type session struct {
 
 	drain atomic.Pointer[func(context.Context)] // nil until the command has joined the run
 
-	declined atomic.Bool // see [remote.Worker.Decline]
+	declined atomic.Bool // see [durable.Worker.Decline]
 
 	done chan struct{}
 	end  *supervisor.End // once done; nil if the work is left to another worker
@@ -41,8 +41,8 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 		ctx, cancel := context.WithCancelCause(context.Background())
 		go func() { cancel(s.journal.AwaitCancel()) }()
 		onStop := func(drain func(context.Context)) { s.drain.Store(&drain) }
-		w := &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal, OnStop: onStop, Decline: func() { s.declined.Store(true) }}
-		err = apply(remote.WithWorker(ctx, w), s.run.Args)
+		w := &durable.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal, OnStop: onStop, Decline: func() { s.declined.Store(true) }}
+		err = apply(durable.WithWorker(ctx, w), s.run.Args)
 	}
 	if s.declined.Load() {
 		notify("run %s: left to another worker, because this one builds a different play, or none; the attach command shows why", s.run.ID)

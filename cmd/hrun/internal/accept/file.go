@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/roster"
-	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/input"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )

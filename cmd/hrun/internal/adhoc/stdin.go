@@ -15,7 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

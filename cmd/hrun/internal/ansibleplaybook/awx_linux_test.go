@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/systemtest"
+	"github.com/hrun-dev/hrun/internal/dev/systemtest"
 	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
@@ -115,7 +115,7 @@ func TestSoakRunnerInAnExecutionEnvironment(t *testing.T) {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	options := "--root=@/store --runroot=@/run --tmpdir=@/tmp --storage-driver=vfs --runtime=runc --cgroup-manager=cgroupfs --events-backend=none"
 	p.script("bin/podman", "exec /usr/bin/podman "+strings.ReplaceAll(options, "@", dir)+` "$@"`)
-	manual, err := os.ReadFile("../../../../docs/controllers.md")
+	manual, err := os.ReadFile("../../../../docs/ansible/controllers.md")
 	p.must(err)
 	_, containerfile, _ := strings.Cut(string(manual), "FROM registry.example.com/our-ee:latest")
 	containerfile, _, _ = strings.Cut(containerfile, "```")

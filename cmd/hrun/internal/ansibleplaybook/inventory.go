@@ -7,8 +7,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 const defaultInventory = "/etc/ansible/hosts"

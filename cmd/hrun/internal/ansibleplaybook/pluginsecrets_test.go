@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // lookupModule returns a plugin, given an expression for its value.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // echoingCallback prints messages and statistics after its type.

@@ -13,7 +13,7 @@ import (
 	"github.com/aymanbagabas/go-udiff"
 
 	"github.com/hrun-dev/hrun/cmd/internal/install/unpack"
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
 )
 
 // installNewest returns the bin directory of Debian unstable's ansible-core. It runs in the Python of the

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/ansiblecore"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 // withAlteredAnsible returns the start of a command line that finds a copy of the ansible-core in bin, with

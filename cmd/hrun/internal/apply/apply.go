@@ -14,7 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/internal/helptext"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 )
@@ -90,7 +90,7 @@ not exist, pass -i and repeat each -e.
 		Args: flags.AtLeastOne("missing recipe name; \"hrun recipes\" lists them"),
 	}
 	cmd.RunE = invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
-		if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+		if durable.ClientOf(ctx) != nil || durable.WorkerOf(ctx) != nil {
 			return applyDistributed(ctx, in, f, args, cmd.Flags())
 		}
 		file, err := planAmong(args)
@@ -245,7 +245,7 @@ func (w *work) run(ctx context.Context, f *applyFlags) (err error) {
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	w.draft = nil // the job builds its play again, and both may be large
 	switch {
-	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
+	case durable.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
 		_, err = w.Apply(ctx)
 	case f.check:
 		w.result, err = w.Check(ctx, w.accepted.Before(w.out))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/sh"

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/callback"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/outlet"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -32,7 +32,7 @@ type plugins struct {
 // withPlugins returns the context in which to prepare and to run the command. A distributed run has no plugins,
 // because no process sees all of it. With a plan, all tasks report their differences, whatever the user has asked for.
 func withPlugins(ctx context.Context, in *invocation.Invocation, f *applyFlags, hasPlan bool) (context.Context, *plugins) {
-	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+	if durable.ClientOf(ctx) != nil || durable.WorkerOf(ctx) != nil {
 		return ctx, nil
 	}
 	p := &plugins{in: in, flags: f}

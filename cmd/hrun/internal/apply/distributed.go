@@ -10,14 +10,14 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // applyDistributed is the command for the client or a worker of a distributed run.
 func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFlags, args []string, given *pflag.FlagSet) error {
-	if c := remote.ClientOf(ctx); c != nil && c.Attached != nil {
+	if c := durable.ClientOf(ctx); c != nil && c.Attached != nil {
 		return clientError(in, attach(ctx, in, f))
 	}
 	if file, err := planAmong(args); err != nil {
@@ -31,13 +31,13 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 		}
 	}
 	err := applyRecipes(f.inventory.ShareSecrets(ctx), in, f, args)
-	if w := remote.WorkerOf(ctx); w != nil && err != nil && !w.Joined && w.Decline != nil && ctx.Err() == nil {
+	if w := durable.WorkerOf(ctx); w != nil && err != nil && !w.Joined && w.Decline != nil && ctx.Err() == nil {
 		w.Unfit = in.Masked(err.Error())
 		_, failed := runner.New(nil, runner.Options{}).Apply(ctx)
 		err = errors.Join(err, failed)
 	}
-	if f.assertIdempotent && errors.Is(err, remote.ErrDetached) {
-		return errors.Join(errors.New("detached from the run, so --assert-idempotent has not checked it"), remote.ErrUnobserved)
+	if f.assertIdempotent && errors.Is(err, durable.ErrDetached) {
+		return errors.Join(errors.New("detached from the run, so --assert-idempotent has not checked it"), durable.ErrUnobserved)
 	}
 	return clientError(in, err)
 }
@@ -45,7 +45,7 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 // clientError returns nil after detaching. It adds the hints that the report has not shown,
 // because their errors belong to no host.
 func clientError(in *invocation.Invocation, err error) error {
-	in.Detached = errors.Is(err, remote.ErrDetached)
+	in.Detached = errors.Is(err, durable.ErrDetached)
 	if in.Detached {
 		return nil
 	}

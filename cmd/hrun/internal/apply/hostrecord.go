@@ -7,7 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // nameProject tells the records of the hosts which recipes and playbooks a run has. The project is in the

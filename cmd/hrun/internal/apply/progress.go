@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -113,7 +113,7 @@ func (p *progress) atRisk(result runner.Result, interrupted bool) string {
 			if !t.UsesResults {
 				continue
 			}
-			title := describe.Line(report.Event{Task: t.Task}.Title())
+			title := reporttext.Line(report.Event{Task: t.Task}.Title())
 			if hosts[title] == nil {
 				titles = append(titles, title)
 			}
@@ -126,7 +126,7 @@ func (p *progress) atRisk(result runner.Result, interrupted bool) string {
 	text := "No command is sure to finish this. A new run starts over and gets other results, so it may\n" +
 		"skip these tasks, which can depend on the results of this one:\n"
 	for _, title := range titles {
-		text += "  " + title + ", on " + describe.Hosts(hosts[title]) + "\n"
+		text += "  " + title + ", on " + reporttext.Hosts(hosts[title]) + "\n"
 	}
 	return text + "To finish, make a new plan and apply it. Commands may run again. Then see which of these\n" +
 		"tasks it has skipped, and do their work by hand.\n"

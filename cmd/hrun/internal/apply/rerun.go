@@ -10,8 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/redact"
-	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
@@ -25,7 +25,7 @@ const longestLimit = 400
 func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *applyFlags, err error) {
 	hosts := unfinished(w.result, err)
 	outside := slices.ContainsFunc(hosts, func(host string) bool { return !w.Includes(host) })
-	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || remote.WorkerOf(ctx) != nil {
+	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || durable.WorkerOf(ctx) != nil {
 		return
 	}
 	limit := limitFor(w.inv, hosts)
@@ -34,7 +34,7 @@ func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *a
 	}
 	const lead = "to run again on only the hosts that did not finish, if they need no results of the others"
 	command := in.CommandLine()
-	partial := len(in.Config.Args) == 0 || remote.ClientOf(ctx) != nil // without the flags of the program around it
+	partial := len(in.Config.Args) == 0 || durable.ClientOf(ctx) != nil // without the flags of the program around it
 	if partial || slices.ContainsFunc(command, isUncopyable) || isSensitive(in, command, f.inventory.Extra) {
 		_ = in.Note("%s, add to the command: --limit %s", lead, sh.Quote(limit))
 		return

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/ansible/needs"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
@@ -52,7 +52,7 @@ func (c syntaxCheck) text(title string) string {
 		parts = append(parts, title+": no errors\n")
 	}
 	if c.Needs != nil && (c.Passed || len(c.Needs.Install) > 0) {
-		parts = append(parts, c.Needs.Text(describe.Hosts))
+		parts = append(parts, c.Needs.Text(reporttext.Hosts))
 	}
 	lines := strings.Split(strings.Join(parts, "\n"), "\n")
 	for i, line := range lines {

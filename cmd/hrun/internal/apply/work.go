@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -48,11 +48,11 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	if err != nil {
 		return nil, err
 	}
-	if remote.ClientOf(ctx) != nil && !f.listing() && f.inventory.MayPrompt() {
+	if durable.ClientOf(ctx) != nil && !f.listing() && f.inventory.MayPrompt() {
 		return nil, cmderr.Usagef("workers cannot prompt for a vault password; use --vault-password-file, with a file that each worker has")
 	}
 	w := &work{inv: inv, names: compiled, out: newDisplay(in, f.check)}
-	if f.accept != "" && remote.WorkerOf(ctx) == nil { // the client decides the exit code
+	if f.accept != "" && durable.WorkerOf(ctx) == nil { // the client decides the exit code
 		w.accepted, err = accept.Read(ctx, f.accept, inv)
 		if err != nil {
 			return nil, err
@@ -92,7 +92,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	w.draft = w.Play()
 	in.Mask(w.Secrets)
 	// Roles may read more once they have their facts, which a list and a client never see.
-	if !f.listing() && remote.ClientOf(ctx) == nil || len(w.Play().Needs()) == 0 && len(f.inventory.Playbooks) == 0 {
+	if !f.listing() && durable.ClientOf(ctx) == nil || len(w.Play().Needs()) == 0 && len(f.inventory.Playbooks) == 0 {
 		in.Defer(func() {
 			for _, warning := range in.Config.Catalog.Unused(inv, compiled) {
 				in.Warn(warning)
@@ -109,7 +109,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	nameProject(&in.HostRecord, names, &f.inventory)
 	in.HostRecord.Prune = f.prune
 	in.HostRecord.PrunePaths = f.prunePaths
-	if f.listing() || remote.WorkerOf(ctx) != nil { // the client keeps the record
+	if f.listing() || durable.WorkerOf(ctx) != nil { // the client keeps the record
 		return w, nil
 	}
 	return w, w.record(ctx, in, f)

@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )

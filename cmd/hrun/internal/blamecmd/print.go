@@ -9,8 +9,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -63,10 +63,10 @@ func (a answer) text() string {
 	var b strings.Builder
 	add := func(label, text string) {
 		if text != "" {
-			fmt.Fprintf(&b, "  %-8s %s\n", label, describe.Line(text))
+			fmt.Fprintf(&b, "  %-8s %s\n", label, reporttext.Line(text))
 		}
 	}
-	b.WriteString(describe.Line(a.host) + "\n")
+	b.WriteString(reporttext.Line(a.host) + "\n")
 	if a.found {
 		add("path", a.Path)
 		add("changed", a.Time.Local().Format("2006-01-02 15:04 MST"))
@@ -101,7 +101,7 @@ func (a answer) state() string {
 }
 
 func (a answer) whyUnknown() string {
-	why := "No recorded run has changed " + describe.Line(a.path)
+	why := "No recorded run has changed " + reporttext.Line(a.path)
 	if !a.hasRecord {
 		why = "This account keeps no record; set " + hostrecord.Variable + " to start one"
 	}

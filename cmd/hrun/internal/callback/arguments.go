@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Arguments are the command line in Ansible's terms, which plugins read from context.CLIARGS. Zero values

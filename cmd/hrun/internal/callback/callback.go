@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -56,7 +56,7 @@ type Run struct {
 	working  map[string]int  // how many hosts are at each task, by [key]
 	begun    map[string]bool // the IDs of the batch's tasks
 	stats    stats
-	warnings describe.Warnings
+	warnings reporttext.Warnings
 
 	reading, started, loaded bool
 }
@@ -212,7 +212,7 @@ func (r *Run) Report(e report.Event) {
 		r.at(e.Host, func(h *host) { r.conclude(lost(r.lastTask(h), e)) })
 	case report.Task:
 		if e.Edits != nil && !r.options.OnlyPlugins { // Ansible's lines have no place for them
-			r.options.Warn(e.Host + ": " + describe.Edits(e.Edits))
+			r.options.Warn(e.Host + ": " + reporttext.Edits(e.Edits))
 		}
 		r.at(e.Host, func(h *host) { r.taskEvent(h, e) })
 	}
@@ -260,7 +260,7 @@ func (r *Run) Finish() {
 		repeats += len(w.Also)
 	}
 	if repeats > 0 && r.options.Verbosity == 0 {
-		r.screen.warn("the warnings also apply to " + describe.Plural(repeats, "more place") + "; -v shows all")
+		r.screen.warn("the warnings also apply to " + reporttext.Plural(repeats, "more place") + "; -v shows all")
 	}
 	if r.stats.waiting && !r.options.OnlyPlugins {
 		r.screen.warn("the tasks that are waiting could not be checked, and may change something; the recap counts them as skipped")

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // Log is the file of the setting log_path. It is opened for each entry, so it may be rotated,

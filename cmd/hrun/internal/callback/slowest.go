@@ -3,7 +3,7 @@ package callback
 import (
 	"fmt"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -14,7 +14,7 @@ func (r *Run) Slowest(s *report.Slowest) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, ranking := range describe.Rankings(s) {
+	for _, ranking := range reporttext.Rankings(s) {
 		text := ranking.Title
 		for _, row := range ranking.Rows {
 			text += fmt.Sprintf("\n%11s  %s (%s)", row.Time, row.Name, row.Where)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // IsPath tells a directory from a recipe's name, as "go run" does.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
-	"github.com/hrun-dev/hrun/internal/spelling"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/text/spelling"
 	"github.com/hrun-dev/hrun/inventory"
 )
 

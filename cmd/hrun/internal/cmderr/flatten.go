@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
-	"github.com/hrun-dev/hrun/internal/errlist"
+	"github.com/hrun-dev/hrun/internal/diag/errlist"
 	"github.com/hrun-dev/hrun/runner"
 )
 

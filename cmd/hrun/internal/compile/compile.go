@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
-	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 )
 
 // Packages are the absolute directories that a program is built from. Those of the recipes belong to

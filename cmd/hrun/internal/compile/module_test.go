@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // newProject writes files beside a stand-in for hrun, which is quick to compile, and returns their directory.

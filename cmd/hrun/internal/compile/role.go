@@ -16,7 +16,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 )
 
 // ErrNoRole means that a role's directory has a package that is not a role.

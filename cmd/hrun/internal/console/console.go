@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/quote"
+	"github.com/hrun-dev/hrun/internal/redact/sourceline"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -35,8 +35,8 @@ func (c *Console) PrintErrors(err error) {
 
 // printQuote prints the line of YAML or of a template that an error is about, unless it holds a secret.
 func (c *Console) printQuote(err error) {
-	if _, line := quote.Of(err); line != "" && c.Masked(line) == line {
-		_, _ = fmt.Fprintln(c.Stderr, "    | "+describe.Clean(line))
+	if _, line := sourceline.Of(err); line != "" && c.Masked(line) == line {
+		_, _ = fmt.Fprintln(c.Stderr, "    | "+reporttext.Clean(line))
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"sync"
 
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 

@@ -18,9 +18,9 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/typed"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
+	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -66,7 +66,7 @@ func newPackage(dir string, o Options) *pkg {
 		taskLines: map[string]map[int][]value.Node{},
 	}
 	p.assetOf, p.types.Names = p.isRoleAsset, &p.names
-	for _, m := range catalog.Modules() {
+	for _, m := range registry.Modules() {
 		for _, name := range m.Names {
 			p.modules[name] = m
 		}

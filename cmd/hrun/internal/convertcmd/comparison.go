@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convertcmd/plans"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -139,7 +139,7 @@ func (c comparison) findings(all []plans.Finding) []findingObject {
 			if s.Task == "" {
 				return nil
 			}
-			return &sideObject{c.maskedCode(s.Value), redact.Message(c.masked(s.Task)), describe.Source(s.Place), s.Why}
+			return &sideObject{c.maskedCode(s.Value), redact.Message(c.masked(s.Task)), reporttext.Source(s.Place), s.Why}
 		}
 		o := findingObject{Type: f.Kind, Name: c.maskedCode(f.Name), Attribute: c.masked(f.Attribute), Original: side(f.Sides[0]), Port: side(f.Sides[1])}
 		if a, b := f.Sides[0].Text, f.Sides[1].Text; c.flags.diff && a != nil && b != nil {
@@ -166,9 +166,9 @@ func (c comparison) text(objects []comparisonObject, count map[string]int) strin
 	}
 	var b strings.Builder
 	for _, text := range sections {
-		b.WriteString(describe.Line(describe.Hosts(hosts[text])) + ": " + text + "\n")
+		b.WriteString(reporttext.Line(reporttext.Hosts(hosts[text])) + ": " + text + "\n")
 	}
-	switch on := func(n int) string { return fmt.Sprintf("%d of %s", n, describe.Plural(len(objects), "host")) }; {
+	switch on := func(n int) string { return fmt.Sprintf("%d of %s", n, reporttext.Plural(len(objects), "host")) }; {
 	case count[different] > 0:
 		b.WriteString("The plans differ on " + on(count[different]) + ".\n")
 	case count[failed] > 0:
@@ -194,7 +194,7 @@ func (c comparison) section(o comparisonObject) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d the same, %d different, %d not compared\n", len(o.Same), len(o.Differences), len(o.Unknown))
-	line := func(format string, args ...any) { b.WriteString(describe.Line(fmt.Sprintf(format, args...)) + "\n") }
+	line := func(format string, args ...any) { b.WriteString(reporttext.Line(fmt.Sprintf(format, args...)) + "\n") }
 	for _, f := range o.Same {
 		if c.flags.output.Verbosity() > 0 {
 			line("  same          %s: %s", f.title(), f.Original.Value)
@@ -205,7 +205,7 @@ func (c comparison) section(o comparisonObject) string {
 		for i, s := range []*sideObject{f.Original, f.Port} {
 			line("    %-*s  %s", len(c.sides[0].name)+1, c.sides[i].name+":", s.says())
 		}
-		for _, text := range describe.Lines(f.Diff) {
+		for _, text := range reporttext.Lines(f.Diff) {
 			b.WriteString("    | " + text + "\n")
 		}
 	}

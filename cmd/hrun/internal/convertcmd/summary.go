@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -114,9 +114,9 @@ func (s summary) print(in *invocation.Invocation, asJSON bool) error {
 
 func (s summary) text(program string) string {
 	var b strings.Builder
-	line := func(format string, args ...any) { b.WriteString(describe.Line(fmt.Sprintf(format, args...)) + "\n") }
+	line := func(format string, args ...any) { b.WriteString(reporttext.Line(fmt.Sprintf(format, args...)) + "\n") }
 	line("Converted %s to the package %s in %s. Typed Go: %d of %s.",
-		s.source.shown(), s.port.Name, s.dir, s.port.Typed, describe.Plural(s.port.Tasks, "task"))
+		s.source.shown(), s.port.Name, s.dir, s.port.Typed, reporttext.Plural(s.port.Tasks, "task"))
 	for _, k := range noteKinds() {
 		notes := s.notes(k)
 		if k.kind == convert.Differs {
@@ -132,7 +132,7 @@ func (s summary) text(program string) string {
 	if 2*s.port.YAML > s.port.Tasks {
 		b.WriteString("\n")
 		line("This %s is better left as it is: %d of its %s would be YAML in Go strings, which no linter or editor checks.",
-			s.source.kind(), s.port.YAML, describe.Plural(s.port.Tasks, "task"))
+			s.source.kind(), s.port.YAML, reporttext.Plural(s.port.Tasks, "task"))
 		b.WriteString("\nTo use the port all the same:\n")
 	} else {
 		b.WriteString("\nNext:\n")

@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/ansible/explain"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/runner"

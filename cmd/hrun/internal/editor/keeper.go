@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
+	"github.com/hrun-dev/hrun/internal/secret/ansiblevault"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
 )
 
 // workspace is the private directory of one edit. The watcher gets it as JSON.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/handover"
-	"github.com/hrun-dev/hrun/internal/remote"
-	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/secret/handover"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
@@ -14,13 +14,13 @@ import (
 // ShareSecrets makes the client of a distributed run send what it reads for {secret: NAME},
 // and a worker use that. Call it before Load, and run with the context that it returns.
 func (f *Inventory) ShareSecrets(ctx context.Context) context.Context {
-	if w := remote.WorkerOf(ctx); w != nil {
+	if w := durable.WorkerOf(ctx); w != nil {
 		f.shared = handover.Adopt(w.Request.Secrets, false)
 		return ctx
 	}
 	f.shared = &handover.Ledger{}
-	client := remote.ClientOf(ctx)
-	return remote.WithClient(ctx, &remote.Client{ID: client.ID, Latest: client.Latest, Start: func(ctx context.Context, r remote.Request) (remote.Run, error) {
+	client := durable.ClientOf(ctx)
+	return durable.WithClient(ctx, &durable.Client{ID: client.ID, Latest: client.Latest, Start: func(ctx context.Context, r durable.Request) (durable.Run, error) {
 		r.Secrets = f.shared.All()
 		if len(r.Secrets) > 0 {
 			deleteCredentials(r.Secrets, f.loaded)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // playbookDirs returns the directories of the playbooks and of those that they import.

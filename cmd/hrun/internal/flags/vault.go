@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/inventory"
 )
 

@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/fileowner"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // CloneVariable names a clone of hrun, for new modules and for the Go roles of a project without a go.mod.

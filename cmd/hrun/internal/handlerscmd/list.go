@@ -11,8 +11,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -62,10 +62,10 @@ func table(all []pending) string {
 	var b strings.Builder
 	for i, p := range all {
 		if i == 0 || p.host != all[i-1].host {
-			b.WriteString(describe.Line(p.host) + "\n")
+			b.WriteString(reporttext.Line(p.host) + "\n")
 		}
-		b.WriteString("  " + describe.Line(p.name) + "\n")
-		if notified := describe.Notified(p.origin); notified != "" {
+		b.WriteString("  " + reporttext.Line(p.name) + "\n")
+		if notified := reporttext.Notified(p.origin); notified != "" {
 			b.WriteString("    " + notified + "\n")
 		}
 	}

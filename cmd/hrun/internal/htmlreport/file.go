@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Check returns an error if [Save] could not write to path. It changes nothing.

@@ -12,7 +12,7 @@ import (
 	"io"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
@@ -29,7 +29,7 @@ var (
 func Write(w io.Writer, run *record.Run) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"text":   human.Clean,
-		"plural": describe.Plural,
+		"plural": reporttext.Plural,
 		"style":  func() template.CSS { return template.CSS(style) },
 		"script": func() template.JS { return template.JS(script) },
 		"policy": policy,

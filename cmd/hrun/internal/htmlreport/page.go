@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -18,8 +18,8 @@ type page struct {
 	Notes         []string
 	Shares        []share
 	Problems      []problem
-	Warnings      describe.Warnings
-	Rankings      []describe.Ranking
+	Warnings      reporttext.Warnings
+	Rankings      []reporttext.Ranking
 	Sections      []section
 	Timeline      timeline
 	LastSections  []section
@@ -47,7 +47,7 @@ func tones() []tone {
 func toneOf(e record.Entry) tone {
 	switch {
 	case e.Result == report.Unreachable:
-		return tone(describe.HostResult(e.Event))
+		return tone(reporttext.HostResult(e.Event))
 	case e.Failed():
 		return failed
 	case e.Kind == report.Progress:
@@ -70,43 +70,43 @@ type share struct {
 }
 
 type problem struct {
-	*describe.Problem
+	*reporttext.Problem
 	Tone tone
 }
 
 // Names abbreviates the hosts.
-func (p problem) Names() string { return describe.Hosts(p.Hosts) }
+func (p problem) Names() string { return reporttext.Hosts(p.Hosts) }
 
 // Fields returns the parts that are not empty, in the terminal's order.
-func (p problem) Fields() (all []describe.Field) {
+func (p problem) Fields() (all []reporttext.Field) {
 	add := func(name string, lines ...string) {
 		if strings.Join(lines, "") != "" {
-			all = append(all, describe.Field{Name: name, Lines: lines, Quoted: name == ""})
+			all = append(all, reporttext.Field{Name: name, Lines: lines, Quoted: name == ""})
 		}
 	}
-	add("cause", describe.Lines(p.Cause)...)
+	add("cause", reporttext.Lines(p.Cause)...)
 	if p.Output.Hidden > 0 {
 		add("", append([]string{"…"}, p.Output.Lines...)...)
 	} else {
 		add("", p.Output.Lines...)
 	}
-	add("found", describe.Line(p.Found))
+	add("found", reporttext.Line(p.Found))
 	for _, site := range p.Sites {
 		all = append(all, p.Problem.Fields(site, true)...)
-		for _, path := range describe.Paths(site.Event) {
-			add("path", describe.Line(path))
+		for _, path := range reporttext.Paths(site.Event) {
+			add("path", reporttext.Line(path))
 		}
 		for _, s := range site.Event.Steps {
-			add("diff", describe.Diff(site.Event, s)...)
-			add("note", describe.Lines(s.Expect)...)
+			add("diff", reporttext.Diff(site.Event, s)...)
+			add("note", reporttext.Lines(s.Expect)...)
 		}
 	}
-	add("hint", describe.Lines(p.Hint)...)
+	add("hint", reporttext.Lines(p.Hint)...)
 	return all
 }
 
 func newPage(run *record.Run) page {
-	p := page{Run: run, Notes: run.Caveats(), Timeline: newTimeline(run), Rankings: describe.Rankings(run.Slowest)}
+	p := page{Run: run, Notes: run.Caveats(), Timeline: newTimeline(run), Rankings: reporttext.Rankings(run.Slowest)}
 	p.Sections, p.LastSections = sections(run)
 	p.Verdict, p.Size = run.Verdict()
 	switch run.Result() {
@@ -121,8 +121,8 @@ func newPage(run *record.Run) page {
 	default:
 		p.Tone = failed
 	}
-	var notes describe.Notes
-	problems := describe.Problems{Diff: true}
+	var notes reporttext.Notes
+	problems := reporttext.Problems{Diff: true}
 	for _, e := range run.Entries {
 		notes.Add(e.Event)
 		switch {
@@ -133,7 +133,7 @@ func newPage(run *record.Run) page {
 			problems.Add(e.Event)
 		}
 	}
-	p.Notes = append(p.Notes, describe.Rollbacks(run.Summary)...)
+	p.Notes = append(p.Notes, reporttext.Rollbacks(run.Summary)...)
 	if run.Summary != nil && run.Check {
 		p.Notes = append(p.Notes, notes.Remarks(run.Summary)...)
 	}
@@ -143,7 +143,7 @@ func newPage(run *record.Run) page {
 	for _, found := range problems.All {
 		if found.Result == report.Skipped {
 			heldUp = append(heldUp, problem{found, skipped})
-		} else if found.Result == report.Unreachable || found.Result == describe.Locked {
+		} else if found.Result == report.Unreachable || found.Result == reporttext.Locked {
 			p.Problems = append(p.Problems, problem{found, tone(found.Result)})
 		} else {
 			p.Problems = append(p.Problems, problem{found, failed})
@@ -194,7 +194,7 @@ func diffLines(lines []string) (all []diffLine) {
 		all = append(all, diffLine{class, line})
 	}
 	if more := len(lines) - most; more > 0 {
-		all = append(all, diffLine{"hunk", "and " + describe.Plural(more, "more line")})
+		all = append(all, diffLine{"hunk", "and " + reporttext.Plural(more, "more line")})
 	}
 	return all
 }

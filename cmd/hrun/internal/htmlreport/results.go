@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -35,14 +35,14 @@ type variant struct {
 	Words          string
 	Notes          []string
 	Diffs          [][]diffLine
-	Fields         []describe.Field
+	Fields         []reporttext.Field
 	Stdout, Stderr string
 
 	hosts []string
 }
 
 // Hosts abbreviates the names of the hosts.
-func (v *variant) Hosts() string { return describe.Hosts(v.hosts) }
+func (v *variant) Hosts() string { return reporttext.Hosts(v.hosts) }
 
 // sections returns the cards that a reader needs first, and those that follow the timelines.
 func sections(run *record.Run) (first, last []section) {
@@ -67,7 +67,7 @@ func sections(run *record.Run) (first, last []section) {
 			in = &changes
 		case t == unchanged && (e.Found != "" || e.Leftover != nil || e.Command != nil):
 			in = &findings
-		case describe.IsProvisional(e.Event):
+		case reporttext.IsProvisional(e.Event):
 			in = &provisional
 		case e.Kind == report.Skip:
 			in = &skips
@@ -80,7 +80,7 @@ func sections(run *record.Run) (first, last []section) {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, e.Accepted, describe.Cause(e.Event), describe.Leftover(e.Event), describe.Edits(e.Edits), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
+			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, e.Accepted, reporttext.Cause(e.Event), reporttext.Leftover(e.Event), reporttext.Edits(e.Edits), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
@@ -110,33 +110,33 @@ func (c *card) add(e record.Entry, key string) {
 func newVariant(e record.Entry) *variant {
 	v := &variant{Stdout: strings.TrimRight(e.Stdout, "\n"), Stderr: strings.TrimRight(e.Stderr, "\n")}
 	if e.Kind == report.Skip {
-		v.Words, v.Notes = describe.WhySkipped(e.Event)
+		v.Words, v.Notes = reporttext.WhySkipped(e.Event)
 		return v
 	}
-	v.Fields = describe.Printed(e.Event)
-	if describe.IsFailure(e.Event) {
-		v.Fields = describe.Evidence(e.Failure(), true)
+	v.Fields = reporttext.Printed(e.Event)
+	if reporttext.IsFailure(e.Event) {
+		v.Fields = reporttext.Evidence(e.Failure(), true)
 	}
 	if e.YAML != "" {
 		v.Stdout, e.Found = strings.TrimRight(e.YAML, "\n"), ""
 	}
-	v.Notes = describe.Paths(e.Event)
+	v.Notes = reporttext.Paths(e.Event)
 	if e.Accepted != "" {
 		v.Notes = append(v.Notes, "accepted: "+e.Accepted)
 	}
-	words := describe.Changes(e.Event)
+	words := reporttext.Changes(e.Event)
 	for _, s := range e.Steps {
 		switch diff := s.Diff(); {
 		case diff != "":
 			v.Diffs = append(v.Diffs, diffLines(strings.Split(strings.TrimSuffix(diff, "\n"), "\n")))
-		case !describe.IsComplete(e.Event, s) && s.Was != s.Want:
+		case !reporttext.IsComplete(e.Event, s) && s.Was != s.Want:
 			v.Diffs = append(v.Diffs, []diffLine{{"del", "-" + s.Was}, {"add", "+" + s.Want}})
 		}
 		if s.Expect != "" {
 			v.Notes = append(v.Notes, strings.Split(strings.TrimSpace(s.Expect), "\n")...)
 		}
 	}
-	words = append(words, e.Found, describe.Cause(e.Event), describe.Leftover(e.Event), describe.Edits(e.Edits))
+	words = append(words, e.Found, reporttext.Cause(e.Event), reporttext.Leftover(e.Event), reporttext.Edits(e.Edits))
 	v.Words = strings.Join(slices.DeleteFunc(words, func(s string) bool { return s == "" }), ", ")
 	return v
 }
@@ -146,7 +146,7 @@ func label(e record.Entry) string {
 	if e.Kind == record.Exec && e.Err == nil {
 		return fmt.Sprintf("exit %d", e.Status)
 	}
-	if describe.IsProvisional(e.Event) {
+	if reporttext.IsProvisional(e.Event) {
 		return string(e.Result) + ", provisional"
 	}
 	return string(cmp.Or(e.Result, report.Result("started")))

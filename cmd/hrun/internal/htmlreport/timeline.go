@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -94,7 +94,7 @@ func (r *row) Hosts() string {
 	if r.hosts == nil {
 		return ""
 	}
-	return describe.Hosts(r.hosts)
+	return reporttext.Hosts(r.hosts)
 }
 
 func (r *row) add(t tone, n int, from, to time.Time) {

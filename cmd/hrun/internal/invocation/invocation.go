@@ -14,7 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
@@ -71,7 +71,7 @@ type Invocation struct {
 // New returns an invocation with the streams of the command. Its prompts end with ctx.
 func New(ctx context.Context, config Config, cmd *cobra.Command) *Invocation {
 	c := &console.Console{Name: config.Name, Stdin: cmd.InOrStdin(), Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
-	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+	if durable.ClientOf(ctx) != nil || durable.WorkerOf(ctx) != nil {
 		c.Commands = []string{"apply", "recipes"}
 	}
 	return &Invocation{Console: c, Config: config, person: &secrets.Person{

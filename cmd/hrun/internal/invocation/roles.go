@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // Go roles are compiled in two ways. Those in the usual directories are found before anything is read or

@@ -3,7 +3,7 @@ package invocation
 import (
 	"cmp"
 
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/compile"
-	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecfg"
 )
 
 // SwitchProgram replaces the process with one that also has the recipes in the named directories, and the

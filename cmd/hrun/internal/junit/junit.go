@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -30,7 +30,7 @@ type Report struct {
 
 	mu        sync.Mutex
 	hosts     map[string][]testCase
-	parts     describe.Parts
+	parts     reporttext.Parts
 	warnings  []string
 	rollbacks []string
 	size      int  // of the text in all cases
@@ -50,7 +50,7 @@ func (r *Report) Report(e report.Event) {
 	if e.Kind == report.Done {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.rollbacks = append(r.rollbacks, describe.Rollbacks(e.Summary)...)
+		r.rollbacks = append(r.rollbacks, reporttext.Rollbacks(e.Summary)...)
 	}
 }
 
@@ -92,14 +92,14 @@ func newCase(e record.Entry) testCase {
 	f := e.Failure()
 	c := testCase{Name: text(e.Title()), Class: text(strings.TrimSuffix(e.Host+"."+e.Stage, ".")), Time: seconds(e.Took), Stderr: text(f.Stderr)}
 	why, evidence := f.Cause, ""
-	if describe.IsFailure(e.Event) {
-		evidence = fields(describe.Evidence(f, false))
+	if reporttext.IsFailure(e.Event) {
+		evidence = fields(reporttext.Evidence(f, false))
 	}
 	if e.Err == nil && e.Status != 0 {
 		why = fmt.Sprintf("exit status %d", e.Status)
 	}
 	words, diffs := changes(e)
-	c.Stdout = lines(words, diffs, f.Stdout, fields(describe.Printed(e.Event)))
+	c.Stdout = lines(words, diffs, f.Stdout, fields(reporttext.Printed(e.Event)))
 	problem := &outcome{Type: string(e.Result), Message: text(cmp.Or(why, words)), Text: lines(why, f.Stderr, labeled("source", f.Source), evidence, labeled("hint", f.Hint))}
 	switch {
 	case e.Kind == report.Host:
@@ -125,9 +125,9 @@ func newCase(e record.Entry) testCase {
 
 // changes returns what a task has changed or found, and its diffs.
 func changes(e record.Entry) (words, diffs string) {
-	all := describe.Changes(e.Event)
+	all := reporttext.Changes(e.Event)
 	for _, s := range e.Steps {
-		if !describe.IsComplete(e.Event, s) {
+		if !reporttext.IsComplete(e.Event, s) {
 			diffs += cmp.Or(s.Diff(), s.Field+": "+s.Was+" -> "+s.Want+"\n")
 		}
 	}
@@ -135,7 +135,7 @@ func changes(e record.Entry) (words, diffs string) {
 		all = append(all, e.Found)
 	}
 	if e.Edits != nil {
-		all = append(all, describe.Edits(e.Edits))
+		all = append(all, reporttext.Edits(e.Edits))
 	}
 	if e.Ran {
 		all = append(all, "ran in check mode")
@@ -180,7 +180,7 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 	return doc.write(w)
 }
 
-func fields(all []describe.Field) string {
+func fields(all []reporttext.Field) string {
 	var texts []string
 	for _, f := range all {
 		texts = append(texts, labeled(f.Name, strings.Join(f.Lines, "\n  ")))

@@ -19,8 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/hostglob"
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/config/hostglob"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
@@ -85,7 +85,7 @@ func (f *logFlags) footer(run *record.Run) string {
 		hosts[e.Title()] = append(hosts[e.Title()], e.Host)
 	}
 	for _, task := range tasks {
-		fmt.Fprintf(&b, "  started  %s  %s  no result\n", describe.Hosts(hosts[task]), oneLine(task))
+		fmt.Fprintf(&b, "  started  %s  %s  no result\n", reporttext.Hosts(hosts[task]), oneLine(task))
 	}
 	asked := slices.DeleteFunc(slices.Clone(run.Entries), func(e record.Entry) bool { return !f.diff && e.Kind != record.Exec })
 	notes := append(run.Caveats(), record.WithheldNotes(asked)...)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -68,12 +68,12 @@ func (h hiding) Report(e report.Event) {
 		*text = h.policy.Text(*text)
 	}
 	if asked := h.policy.Verbatim && e.Kind == report.Skip; !h.policy.Printed && !asked { // a terminal shows those only with -v
-		describe.WithoutOutput(&e)
+		reporttext.WithoutOutput(&e)
 	}
 	if !h.policy.Values {
-		describe.WithoutValues(&e)
+		reporttext.WithoutValues(&e)
 	}
-	describe.Censor(&e, h.policy.Code)
+	reporttext.Censor(&e, h.policy.Code)
 	if h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
 		e.Command.Line = redact.Code(e.Command.Line)
 	}

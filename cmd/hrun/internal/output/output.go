@@ -14,8 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/ansible/bridge/callbacks"
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
@@ -26,7 +26,7 @@ import (
 type Flags struct {
 	Slowest bool // rank the tasks by their time
 
-	timings *describe.Timings
+	timings *reporttext.Timings
 	format  format
 	verbose int
 	noColor bool

@@ -3,7 +3,7 @@ package output
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -27,14 +27,14 @@ func (f *Flags) ranking(out Reporter) Reporter {
 		return out
 	}
 	if f.timings == nil {
-		f.timings = &describe.Timings{}
+		f.timings = &reporttext.Timings{}
 	}
 	return ranking{out, f.timings}
 }
 
 type ranking struct {
 	Reporter
-	timings *describe.Timings
+	timings *reporttext.Timings
 }
 
 func (r ranking) Report(e report.Event) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -66,7 +66,7 @@ func (r *Run) Caveats() (all []string) {
 		all = append(all, "The run ended early. Workers may have made changes that are not shown.")
 	}
 	if r.Omitted > 0 {
-		all = append(all, "The run was too large to record in full. The counts include "+describe.Plural(r.Omitted, "result")+" that cannot be shown.")
+		all = append(all, "The run was too large to record in full. The counts include "+reporttext.Plural(r.Omitted, "result")+" that cannot be shown.")
 	}
 	return all
 }
@@ -96,7 +96,7 @@ func (r *Run) Verdict() (verdict, size string) {
 		}
 	}
 	s.Failed, s.Interrupted = s.Failed || r.Result() == "failed", s.Interrupted || r.Interrupted
-	v := describe.VerdictOf(&s)
+	v := reporttext.VerdictOf(&s)
 	verdict = v.Text
 	switch {
 	case r.State != Ended:

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -65,7 +65,7 @@ func stepOf(s plan.Step, path string) report.Step {
 	} else {
 		step.Path = path
 		if s.Field == "packages" {
-			step.Summary = describe.Packages(s.Was, s.Want)
+			step.Summary = reporttext.Packages(s.Was, s.Want)
 		}
 	}
 	return step

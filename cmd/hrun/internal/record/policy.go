@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -63,8 +63,8 @@ func (p Policy) apply(e Entry) event {
 			size += len(s.Was) + len(s.Want)
 		}
 		if large || !p.Diffs {
-			if !describe.IsComplete(e.Event, s) {
-				words, _ := describe.Step(e.Event, s)
+			if !reporttext.IsComplete(e.Event, s) {
+				words, _ := reporttext.Step(e.Event, s)
 				s.Op, e.Withheld = tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation(), true
 				e.TooLarge = e.TooLarge || large
 				s.Was, s.Want, s.Summary = notRecorded, "(changed)", tasks.Summary{Planned: words, Done: words, Complete: true}
@@ -76,7 +76,7 @@ func (p Policy) apply(e Entry) event {
 	if len(e.YAML) > maxText { // Found has its beginning
 		e.YAML, e.Withheld, e.TooLarge = "", true, true
 	}
-	describe.Censor(&e.Event, o.Code)
+	reporttext.Censor(&e.Event, o.Code)
 	s := store(e)
 	s.Error, s.Stage, s.Task = o.Error(s.Error, cmp.Or(s.Stage, s.Task)), o.Name(s.Stage), o.Title(s.Task, s.Playbook)
 	s.Found, s.Hint, s.Warning = o.Text(s.Found), o.Message(s.Hint), o.Warning(s.Warning, e.WarningName)
@@ -96,10 +96,10 @@ func (p Policy) apply(e Entry) event {
 // withoutOutput drops the output of a command that has succeeded, unless it is to be kept.
 func (p Policy) withoutOutput(e Entry) Entry {
 	if !p.Printed {
-		describe.WithoutOutput(&e.Event)
+		reporttext.WithoutOutput(&e.Event)
 	}
 	if !p.Values {
-		describe.WithoutValues(&e.Event)
+		reporttext.WithoutValues(&e.Event)
 	}
 	if e.Kind == Exec && !p.Output && !e.Failed() && len(e.Stdout)+len(e.Stderr) > 0 {
 		e.Withheld, e.Stdout, e.Stderr = true, "", ""

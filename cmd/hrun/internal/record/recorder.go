@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -49,11 +49,11 @@ type Recorder struct {
 	hosts   map[string]*activity
 	events  map[[sha256.Size]byte]int
 	tallies map[[3]string]*tally
-	timings describe.Timings
+	timings reporttext.Timings
 	end     end
 	size    int // of the distinct events
 	seen    int
-	parts   describe.Parts
+	parts   reporttext.Parts
 	skips   skips
 }
 
@@ -165,7 +165,7 @@ func (r *Recorder) add(e Entry) {
 		t.Periods.add(periodOf(e.Event, at, began, ran))
 		switch {
 		case ran, e.Unchecked, e.Leftover != nil, e.Command != nil:
-		case describe.IsProvisional(e.Event) && r.seen < maxSeen/2: // it must not crowd out a change
+		case reporttext.IsProvisional(e.Event) && r.seen < maxSeen/2: // it must not crowd out a change
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return

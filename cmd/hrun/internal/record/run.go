@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -185,7 +185,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 	if h.From.IsZero() {
 		h.From = e.Began
 	}
-	if describe.IsProvisional(e.Event) {
+	if reporttext.IsProvisional(e.Event) {
 		h.Counts.Provisional++
 	}
 	if e.Accepted != "" {

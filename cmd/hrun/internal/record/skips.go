@@ -3,7 +3,7 @@ package record
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 )
 
 // skips holds the tasks that do not apply. In a run with nothing to do they may be most of the
@@ -44,5 +44,5 @@ func (r *Run) SkipNotes() []string {
 	if r.omittedSkips == 0 {
 		return nil
 	}
-	return []string{"The record had no room for " + describe.Plural(r.omittedSkips, "skipped task") + ". The counts include them."}
+	return []string{"The record had no room for " + reporttext.Plural(r.omittedSkips, "skipped task") + ". The counts include them."}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 

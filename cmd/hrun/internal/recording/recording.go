@@ -21,8 +21,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/junit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/internal/outlet"
-	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/program/durable"
+	"github.com/hrun-dev/hrun/internal/redact/outlet"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -90,7 +90,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	r.head = record.Head{
 		Format: record.Format, Hrun: gotool.Version(), Started: time.Now(), User: in.Actor(), Dir: dir, Command: command, Inventory: inventory, Check: o.Check,
 	}
-	if client := remote.ClientOf(ctx); client != nil {
+	if client := durable.ClientOf(ctx); client != nil {
 		r.head.Distributed = client.ID
 	}
 	if o.Page != "" {
@@ -182,9 +182,9 @@ func (r *Recording) writeReports(now time.Time, how record.Ending) (err error) {
 func (r *Recording) ending(ctx context.Context, err error, status func(error) int) record.Ending {
 	const most = 20
 	all := cmderr.Flatten(err)
-	how := record.Ending{Status: status(err), Interrupted: err != nil && ctx.Err() != nil || errors.Is(err, remote.ErrCanceled)}
-	how.Detached, how.Partial = r.in.Detached || errors.Is(err, remote.ErrUnobserved), errors.Is(err, remote.ErrIncomplete)
-	if client := remote.ClientOf(ctx); how.Detached && client != nil && client.Latest != nil {
+	how := record.Ending{Status: status(err), Interrupted: err != nil && ctx.Err() != nil || errors.Is(err, durable.ErrCanceled)}
+	how.Detached, how.Partial = r.in.Detached || errors.Is(err, durable.ErrUnobserved), errors.Is(err, durable.ErrIncomplete)
+	if client := durable.ClientOf(ctx); how.Detached && client != nil && client.Latest != nil {
 		how.Attach = client.Latest() // a preview and a second pass have IDs of their own
 	}
 	how.AsRoot = r.hostsAsRoot()

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
 )
 
-// overview is the text of docs/tasks.md. It decides how "hrun doc" groups the tasks, so that the two agree.
+// overview is the text of docs/go/tasks.md. It decides how "hrun doc" groups the tasks, so that the two agree.
 type overview string
 
 // names reports whether the text mentions a task.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // family returns a table of a recipe and its sub-recipes.

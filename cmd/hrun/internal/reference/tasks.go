@@ -23,9 +23,9 @@ import (
 const usageFiles = "cmd/hrun/internal/doccmd/usage_*_test.go"
 
 // Tasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
-// and of what else a role needs. It lists the types with a plan, and all that docs/tasks.md names.
+// and of what else a role needs. It lists the types with a plan, and all that docs/go/tasks.md names.
 func Tasks(root string) (all []doccmd.Task, err error) {
-	text, err := os.ReadFile(filepath.Join(root, "docs", "tasks.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "go", "tasks.md"))
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program/oneoff"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
-	"github.com/hrun-dev/hrun/internal/ansible/varsplugins"
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/config/varsplugins"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/internal/undo"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
@@ -136,7 +136,7 @@ func (f *undoFlags) run(ctx context.Context, in *invocation.Invocation, args []s
 	recipe.Force = f.force
 	recipe.Serial = f.serial.Batches
 	if !f.output.JSON() && !f.output.JUnit() {
-		_ = in.Note("%s", describe.Line(heading(run))) // a failure to write shows in the report
+		_ = in.Note("%s", reporttext.Line(heading(run))) // a failure to write shows in the report
 	}
 	lacking := found.lacking(in, run.ID, past)
 	in.HostRecord.UndoneLogin = past.login()

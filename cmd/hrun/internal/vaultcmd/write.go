@@ -16,8 +16,8 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/fileowner"
-	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/localos/fileowner"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 // change is new content for a file, a device or standard output.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"

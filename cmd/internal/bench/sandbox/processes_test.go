@@ -5,7 +5,7 @@ package sandbox
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func TestCountIsExact(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge/python"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/config/ansiblecore/python"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
 // Selection names the plugins that may have to run. Ansible's own rules then decide about each.

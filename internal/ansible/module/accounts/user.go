@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
 	"github.com/hrun-dev/hrun/internal/hosttask/keyfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/passwd"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

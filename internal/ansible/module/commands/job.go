@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/launch"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/procgroup"
+	"github.com/hrun-dev/hrun/internal/script/procgroup"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 func distributionSubset() subset {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

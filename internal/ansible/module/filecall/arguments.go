@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 var flags = lazyregexp.New(`^[-+=][A-Za-z]*$`)

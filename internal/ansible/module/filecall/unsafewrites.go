@@ -2,8 +2,8 @@ package filecall
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 )
 
 // FallingBack returns the modules such that they honor a [module.Param.Fallback]: a call that
@@ -24,7 +24,7 @@ func fallingBack(m module.Module, param string) func(*module.Call) (module.Resul
 		result, err := m.Run(c)
 		switch {
 		case !c.Bool(param, false):
-		case err != nil && stage.CannotReplace(err.Error()):
+		case err != nil && atomicwrite.CannotReplace(err.Error()):
 			return nil, module.Unsupportedf("%v; hrun does not implement %s=true", err, param)
 		default:
 			c.Warn(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun; a file that cannot be replaced needs ansible-core", param, m.Names[0]))

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -109,15 +109,15 @@ func (b body) upload() *tasks.Upload {
 	return &tasks.Upload{Path: b.Local, Size: b.Size, SHA256: b.SHA256}
 }
 
-// fill returns the [stage.File.Fill].
+// fill returns the [atomicwrite.File.Fill].
 func (b body) fill() sh.Script {
 	switch {
 	case b.Local != "":
-		return stage.Uploaded
+		return atomicwrite.Uploaded
 	case b.Remote != "":
 		return "cat " + sh.Word(b.Remote) + ` >"./$n"`
 	}
-	return stage.Text(b.Text)
+	return atomicwrite.Text(b.Text)
 }
 
 // cloning returns the script that gives "./$n" the times, ACL and extended attributes of the remote

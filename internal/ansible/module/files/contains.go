@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/pyregexp"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // putOf reads the arguments that copy and template share.
@@ -56,7 +56,7 @@ func (p put) named(name string) put {
 func (p put) statSource(c *module.Call, name string) (fs.FileInfo, error) {
 	info, err := c.ControlNode.Stat(name)
 	if err == nil && p.Preserve && !info.IsDir() {
-		err = c.ControlNode.Admit(name, pin.Mode)
+		err = c.ControlNode.Admit(name, planinput.Mode)
 	}
 	return info, err
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/newfile"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/script/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -43,7 +43,7 @@ func copyLocalTree(c *module.Call, p put, tree localTree, contents bool) (module
 			one := p
 			one.Dest, one.Into, one.Body = dest, path.Base(it.Name), it.Body
 			if p.Preserve {
-				if err := c.ControlNode.Admit(filepath.Join(tree.Root, it.Name), pin.Mode); err != nil {
+				if err := c.ControlNode.Admit(filepath.Join(tree.Root, it.Name), planinput.Mode); err != nil {
 					return nil, err
 				}
 				one.Writer.Attributes.Mode = fileattr.Exactly(it.Mode)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/filecall"
-	"github.com/hrun-dev/hrun/internal/edit"
+	"github.com/hrun-dev/hrun/internal/hosttask/edit"
 )
 
 // rewriteOf reads the arguments that the editing modules share.

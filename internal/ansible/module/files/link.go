@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/safelink"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -140,10 +140,10 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 // name and renamed, since ln -f would leave a moment without either.
 func placeLink(f hostfile.File, target string) sh.Script {
 	if f.Exists() && f.Kind != hostfile.Directory {
-		return stage.Beside(f.At, "", sh.Cmd("ln", "-s", "--", target)+` "./$n"`, stage.Rename)
+		return atomicwrite.Beside(f.At, "", sh.Cmd("ln", "-s", "--", target)+` "./$n"`, atomicwrite.Rename)
 	}
 	name := sh.Word("./" + path.Base(f.At))
-	return link.In(path.Dir(f.At), module.If(f.Exists(), "rmdir "+name), sh.Cmd("ln", "-sn", "--", target)+" "+name)
+	return safelink.In(path.Dir(f.At), module.If(f.Exists(), "rmdir "+name), sh.Cmd("ln", "-sn", "--", target)+" "+name)
 }
 
 func (s symlink) Sample() (before, after string) {

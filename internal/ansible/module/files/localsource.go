@@ -10,8 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // localSource is the source of synchronize on the control node. A program reads it, so a saved plan
@@ -72,9 +72,9 @@ func (l localSource) admit(names []string) error {
 	if !from.IsGuarded() {
 		return nil
 	}
-	aspects := []pin.Aspect{pin.Content, pin.Target}
+	aspects := []planinput.Aspect{planinput.Content, planinput.Target}
 	if l.modes {
-		aspects = append(aspects, pin.Mode)
+		aspects = append(aspects, planinput.Mode)
 	}
 	allFound := len(names) > 0
 	for _, name := range names {

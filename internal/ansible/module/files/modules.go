@@ -1,7 +1,7 @@
 // Package files implements the modules that manage files and directories.
 //
 // Its tasks look at paths through package hostfile, which takes them as Ansible does. They
-// replace files through package stage, as the tasks of Go recipes do.
+// replace files through package atomicwrite, as the tasks of Go recipes do.
 package files
 
 import (

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -57,7 +57,7 @@ func remove(at string, kind hostfile.Kind, target string) (tasks.Step, error) {
 		return tasks.Step{}, &tasks.FinalError{Err: err}
 	}
 	return tasks.Step{
-		Op: tasks.Remove, Field: "path", Was: "directory", Want: "absent", Do: stage.Clear(at),
+		Op: tasks.Remove, Field: "path", Was: "directory", Want: "absent", Do: atomicwrite.Clear(at),
 		Summary: tasks.Summary{Planned: "would remove recursively", Done: "removed recursively"},
 	}, nil
 }

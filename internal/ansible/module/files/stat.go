@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -39,7 +39,7 @@ case $s in a*) printf 'lnk_target %s\nlnk_source %s\n' "$(readlink -- "$p")" "$(
 ` + module.If(q.checksum, sum("checksum", q.algorithm)) + module.If(q.md5, sum("md5", "md5")) +
 		module.If(q.mime, `if [ -e "$p" ] && command -v file >/dev/null; then printf 'mime '; file -b --mime-type --mime-encoding -- "$p" || echo; fi`+"\n") +
 		module.If(q.attributes, `if command -v lsattr >/dev/null; then printf 'lsattr '; lsattr -vd -- "$p" 2>/dev/null || echo; fi`+"\n") +
-		module.If(q.context, `if `+stage.SELinux+`; then stat -c 'context %C' -- "$p"; fi`+"\n")
+		module.If(q.context, `if `+atomicwrite.SELinux+`; then stat -c 'context %C' -- "$p"; fi`+"\n")
 	r := reading{Name: "stat " + p.Name, Script: script, Of: effect.Path.Of(p.Name)}
 	if q.algorithm == "sha1" && !q.md5 && !q.context {
 		r.Ask = statQuestion(script, p, q.checksum, q.mime, q.attributes)

@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/jinja/pytime"
+	"github.com/hrun-dev/hrun/internal/pycompat/pytime"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -13,7 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -41,7 +41,7 @@ func (t localTree) items(c *module.Call) ([]item, error) {
 	var visit func(name string, info fs.FileInfo, above []fs.FileInfo) error
 	visit = func(name string, info fs.FileInfo, above []fs.FileInfo) (err error) {
 		local := filepath.Join(t.Root, filepath.FromSlash(name))
-		if err := c.ControlNode.Admit(local, pin.Existence); err != nil {
+		if err := c.ControlNode.Admit(local, planinput.Existence); err != nil {
 			return err
 		}
 		if info.Mode().Type() == fs.ModeSymlink && t.Follow {

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
-	"github.com/hrun-dev/hrun/internal/newfile"
-	"github.com/hrun-dev/hrun/internal/stage"
-	"github.com/hrun-dev/hrun/internal/warning"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
+	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/script/runas"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,7 +28,7 @@ type writer struct {
 	Parents     bool                // create missing directories
 	Directories fileattr.Attributes // of those
 
-	NoDefaultACL bool `definition:"-"` // see [stage.File]
+	NoDefaultACL bool `definition:"-"` // see [atomicwrite.File]
 
 	// Clone gives the file the times, ACL and extended attributes of its source on the host. It takes
 	// nothing from a file that it replaces, and then starts with SourceMode.
@@ -77,7 +77,7 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 	replace := file.Script()
 	first.Do = sh.Lines(
 		module.If(w.Parents && !old.Exists(), makeDirectories(path.Dir(old.At), w.Directories)),
-		module.If(w.Backup && old.Exists() && !f.Dangling, stage.BackUp(sh.Word(old.At))),
+		module.If(w.Backup && old.Exists() && !f.Dangling, atomicwrite.BackUp(sh.Word(old.At))),
 		replace, a.Label(old.At),
 	)
 	if b.inline() {
@@ -85,7 +85,7 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 	}
 	c.Steps = slices.Insert(c.Steps, 0, first)
 	w.markPrivate(c.Steps, f, b)
-	plain := b.inline() && w.Verify == "" && file.Mode != "" && file.Inherit == stage.Everything && !file.OverLink
+	plain := b.inline() && w.Verify == "" && file.Mode != "" && file.Inherit == atomicwrite.Everything && !file.OverLink
 	if plain && first.Do == replace && f.Path == old.At && (!old.Exists() || old.Kind == hostfile.Regular) {
 		c.Write = &tasks.Write{
 			Probe: probe(), Steps: slices.Clone(c.Steps), Path: old.At, Body: b.Text, Mode: file.Mode, Owner: file.Owner,
@@ -128,7 +128,7 @@ func (w writer) mode(f hostfile.File) uint32 {
 
 // created sums up a new file, with its mode and owner even if the task leaves them out.
 func created(shown string, a fileattr.Attributes, mode uint32) tasks.Summary {
-	owner := as.DefaultOwner
+	owner := runas.DefaultOwner
 	if a.Owner != "" {
 		owner = "owner " + a.Owners()
 	} else if a.Group != "" {
@@ -156,15 +156,15 @@ func oldFile(f hostfile.File) tasks.OldFile {
 }
 
 // file describes the replacement of f.Final.
-func (w writer) file(f hostfile.File, b body) stage.File {
+func (w writer) file(f hostfile.File, b body) atomicwrite.File {
 	old, a := f.Final, w.Attributes.Resolved(f)
-	file := stage.File{
-		Path: old.At, Fill: b.fill(), Check: stage.Complete(b.SHA256, b.Size), Mode: fmt.Sprintf("%o", w.mode(f)),
+	file := atomicwrite.File{
+		Path: old.At, Fill: b.fill(), Check: atomicwrite.Complete(b.SHA256, b.Size), Mode: fmt.Sprintf("%o", w.mode(f)),
 		Verify: validating(w.Verify, f.Umask), OverLink: f.Kind == hostfile.Link && f.At == old.At, NoDefaultACL: w.NoDefaultACL,
 	}
 	switch {
 	case w.Clone:
-		file.Inherit, file.NoDefaultACL, file.Fill = stage.Nothing, false, sh.Lines(file.Fill, b.cloning(!old.Exists()))
+		file.Inherit, file.NoDefaultACL, file.Fill = atomicwrite.Nothing, false, sh.Lines(file.Fill, b.cloning(!old.Exists()))
 	case w.inherits(f):
 		uid, gid := f.Heir()
 		if user, group := a.Owns(old); user && group && !file.OverLink && uid == old.UID && gid == old.GID {

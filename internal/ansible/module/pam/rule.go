@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // rule is a line of a file in pam.d(5). Without a Type it is only its Text.

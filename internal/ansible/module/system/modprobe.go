@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/hosttask/kernelstate"
 	"github.com/hrun-dev/hrun/internal/hosttask/textfile"
-	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -91,7 +91,7 @@ func (b atBoot) Plan(got string) (c tasks.Change, err error) {
 			sh.Cmd("printf", append([]string{`%s\n`}, lines...)...) + `; } >"./$n"`
 		return sh.Lines(
 			sh.Cmd("mkdir", "-p", directory), "p=$("+sh.Cmd("readlink", "-f", directory+b.Name+".conf")+")",
-			stage.File{Word: `"$p"`, Fill: fill}.Script(),
+			atomicwrite.File{Word: `"$p"`, Fill: fill}.Script(),
 		)
 	}
 	var want []string

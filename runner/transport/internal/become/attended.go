@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/runner/internal/password"
+	"github.com/hrun-dev/hrun/runner/internal/connect/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/language"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/script/language"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 // words is the command. It skips the question, and needs no other program if the login

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/runner/internal/password"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/runner/internal/connect/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/oneoff"
+	"github.com/hrun-dev/hrun/internal/program/oneoff"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/password"
+	"github.com/hrun-dev/hrun/runner/internal/connect/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )

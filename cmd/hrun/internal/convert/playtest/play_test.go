@@ -21,9 +21,9 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/paths"
-	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/soak"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
 
 var seeds = flag.String("seeds", "", "the random projects to try, as FIRST-LAST")

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv"
 )
 
 func TestMain(m *testing.M) { testenv.Main(m) }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/internal/reporttext"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -120,7 +120,7 @@ func finding(s subject, name string, resources [2]*resource) Finding {
 		case a.text == nil:
 			side.Value = "binary or large"
 		default:
-			side.Value, side.Text = describe.Plural(len(slices.Collect(strings.Lines(*a.text))), "line"), a.text
+			side.Value, side.Text = reporttext.Plural(len(slices.Collect(strings.Lines(*a.text))), "line"), a.text
 		}
 	}
 	return f

@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
 func apt(c *module.Call) (module.Result, error) {

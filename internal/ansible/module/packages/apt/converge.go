@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/aptget"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/internal/script/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

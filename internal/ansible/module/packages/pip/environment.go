@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/pyreq"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyreq"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pkgcall"
 	"github.com/hrun-dev/hrun/internal/hosttask/installer"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/pyreq"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/pycompat/pyreq"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/shellwords"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hrun-dev/hrun/internal/boot"
+	"github.com/hrun-dev/hrun/internal/localos/bootid"
 )
 
 // hrun-self prints the process group and the boot ID, which a session reads from /proc on Linux.
 func self([]string) error {
-	_, err := fmt.Println(syscall.Getpgrp(), cmp.Or(boot.ID(), "control-node"))
+	_, err := fmt.Println(syscall.Getpgrp(), cmp.Or(bootid.ID(), "control-node"))
 	return err
 }
 

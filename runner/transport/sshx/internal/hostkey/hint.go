@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/sys/unix"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/input"
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/algorithms"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshfile"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"

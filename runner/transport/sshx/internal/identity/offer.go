@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/internal/config/sshconfig"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )

@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
 // Inspect returns the files that exist, and a stamp that changes with them.

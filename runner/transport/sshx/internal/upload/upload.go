@@ -14,7 +14,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/stall"
+	"github.com/hrun-dev/hrun/runner/internal/connect/stall"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 

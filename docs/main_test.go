@@ -1,9 +1,0 @@
-package docs_test
-
-import (
-	"testing"
-
-	"github.com/hrun-dev/hrun/internal/testenv"
-)
-
-func TestMain(m *testing.M) { testenv.Main(m) }

@@ -1,8 +1,0 @@
-package boot
-
-import "syscall"
-
-func id() string {
-	uuid, _ := syscall.Sysctl("kern.bootsessionuuid")
-	return uuid
-}

@@ -1,5 +1,0 @@
-//go:build !linux
-
-package pin
-
-func hasWriter(string) (has, known bool) { return false, false }

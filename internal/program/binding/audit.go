@@ -1,0 +1,118 @@
+package binding
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Audit finds the parameters that a recipe lacks because a program has not bound it. It spans the
+// recipe's build, since a recipe may decode its parameters itself.
+type Audit struct {
+	inv    *inventory.Inventory
+	ledger *decode.Ledger
+	before map[reflect.Type]int
+}
+
+// StartAudit is called before the recipe is built.
+func StartAudit(inv *inventory.Inventory) *Audit {
+	ledger := cmp.Or(decode.LedgerOf(inv), &decode.Ledger{})
+	return &Audit{inv: inv, ledger: ledger, before: ledger.Types()}
+}
+
+// Finish returns an error for each required parameter that is missing, and warnings of variables
+// that the recipe has not got and of zeros that may be unintended. Name is as in the recipe's errors.
+func (a *Audit) Finish(name string, recipe any) (warnings []string, err error) {
+	decoded := map[reflect.Type]bool{}
+	for t, n := range a.ledger.Types() {
+		decoded[t] = n > a.before[t]
+	}
+	given := decode.Parameters(reflect.ValueOf(recipe), decoded)
+	if len(given) == 0 {
+		return nil, nil
+	}
+	t := copyOf(recipe).Type()
+	names := variableNames(name, recipe, t)
+	unbound := a.unbound(names, given)
+	advice := fmt.Sprintf("pass the recipe through recipes.Bind(%q, ...)", slices.Concat(unbound, names)[0])
+	for _, variable := range unbound {
+		warnings = append(warnings, warning.UnboundParameters.Labelf("the inventory sets %s, but the recipe %s has not got those parameters; %s", variable, name, advice))
+	}
+	missing, doubtful := a.missing(given)
+	if len(unbound) > 0 { // that is where they were to come from
+		missing, doubtful = append(missing, doubtful...), nil
+	}
+	warn := func(parameters []string, outcome string) {
+		if len(parameters) > 0 {
+			warnings = append(warnings, warning.UnboundParameters.Labelf("the recipe %s has a zero in %s, %s", name, strings.Join(parameters, ", "), outcome))
+		}
+	}
+	warn(a.lackingDefaults(recipe, given), "which hrun keeps; for the default, "+advice)
+	warn(doubtful, "which is required; unless you mean 0, set the field, or "+advice)
+	for _, parameter := range missing {
+		err = errors.Join(err, fmt.Errorf("parameter %s: %w; set the field, or %s", parameter, inventory.ErrRequired, advice))
+	}
+	return warnings, err
+}
+
+// variableNames returns the variables that may be meant for a recipe, the most likely first.
+func variableNames(name string, recipe any, t reflect.Type) []string {
+	if r, ok := recipe.(interface{ Variable() string }); ok {
+		return []string{r.Variable()}
+	}
+	if !strings.Contains(name, ".") {
+		return []string{name, path.Base(t.PkgPath())}
+	}
+	ofType, _ := decode.FieldName(reflect.StructField{Name: t.Name()})
+	return []string{ofType, path.Base(t.PkgPath())}
+}
+
+// unbound returns the variables that nothing has read, and that have one of the names or else
+// consist of the recipe's parameters.
+func (a *Audit) unbound(names []string, parameters []decode.Parameter) (found []string) {
+	unused := a.inv.Unused()
+	for _, h := range a.inv.Hosts() {
+		for name, v := range h.Vars {
+			if v.Source == "" && !a.ledger.Has(name) { // a program has set it
+				unused[name] = v
+			}
+		}
+	}
+	if slices.ContainsFunc(names, a.ledger.Has) {
+		return nil
+	}
+	if i := slices.IndexFunc(names, func(name string) bool { _, is := unused[name]; return is }); i >= 0 {
+		return names[i : i+1]
+	}
+	for _, name := range slices.Sorted(maps.Keys(unused)) {
+		if a.fills(unused[name], parameters) {
+			found = append(found, name)
+		}
+	}
+	return found
+}
+
+// fills reports whether a value is a mapping of nothing but parameters, of which one was not set.
+func (a *Audit) fills(v inventory.Value, parameters []decode.Parameter) (fills bool) {
+	var mapping map[string]any
+	text, _ := json.Marshal(v)
+	_ = json.Unmarshal(text, &mapping) // any other value has no keys
+	for key := range mapping {
+		i := slices.IndexFunc(parameters, func(p decode.Parameter) bool { return p.Name == key })
+		if i < 0 {
+			return false
+		}
+		fills = fills || parameters[i].Value.IsZero()
+	}
+	return fills
+}

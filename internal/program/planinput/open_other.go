@@ -1,0 +1,5 @@
+//go:build !linux
+
+package planinput
+
+func hasWriter(string) (has, known bool) { return false, false }

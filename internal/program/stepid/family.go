@@ -1,0 +1,267 @@
+package stepid
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+)
+
+// Family is the tasks of one title, host and stage that run if others have changed. Each needs a marker
+// that the next run finds, although that may add them in another order, or with a fixed script.
+//
+// The marker of a single task has the family's name. Others add a key, as in "NAME [BRANCH-CAUSE-OWN]".
+// Earlier releases numbered them instead, as in "NAME (2)".
+type Family struct {
+	Name    string
+	Members []*Member
+
+	// Branch is set if several calls of Host.After may add families of this name. It is one of Branches.
+	Branch   string
+	Branches []string
+
+	All map[string]*Family // of its host and stage, by their names, which may look like numbered ones
+
+	markers map[string]bool // the members' names
+	total   uint32          // of the members' numbers
+}
+
+// Member is one task of a [Family].
+type Member struct {
+	Causes  []string // the titles of the tasks whose change makes it due, without secrets
+	Line    string
+	Content Content
+	Hide    func(string) string // removes the secrets from a text
+
+	family     *Family
+	cause, own string
+}
+
+const (
+	keyLength  = 8                     // hex digits of each part
+	noteFormat = "namesake 1 %d %d %s" // with its version: the position, the number of members, and the others' keys
+)
+
+var (
+	keySuffix    = lazyregexp.New(` \[([0-9a-f]*)-([0-9a-f]{8})-([0-9a-f]*)\]$`)
+	numberSuffix = lazyregexp.New(`^ \((\d+)\)$`)
+)
+
+func short(texts ...string) string { return Sum(texts...)[:keyLength] }
+
+// CutKey splits the name of a marker before its key, which may be empty.
+func CutKey(marker string) (name, key string) {
+	key = keySuffix().FindString(marker)
+	return strings.TrimSuffix(marker, key), key
+}
+
+// AssignKeys must be called before the methods of the members. Their content counts only where their
+// causes are the same.
+func (f *Family) AssignKeys() {
+	byCause := map[string][]*Member{}
+	for _, m := range f.Members {
+		m.family = f
+		m.cause = short(SumOfSet(m.Causes))
+		byCause[m.cause] = append(byCause[m.cause], m)
+	}
+	for _, tied := range byCause {
+		if len(tied) == 1 {
+			continue
+		}
+		seen := map[string]int{}
+		for i, key := range Distinguish(tied) {
+			seen[key]++
+			if seen[key] > 1 {
+				key = short(key, strconv.Itoa(seen[key]))
+			}
+			tied[i].own = key
+		}
+	}
+	f.markers = map[string]bool{}
+	for _, m := range f.Members {
+		f.markers[m.Name()] = true
+		f.total += m.number()
+	}
+}
+
+// Distinguish returns keys that differ unless the lines and the contents are equal. A key says as little as
+// it can, so that it outlasts most edits and gives no secret away: which of the lines has added the task, or else
+// one word that only this task has, or else its alphabetical rank.
+func Distinguish(members []*Member) []string {
+	var lines []string
+	var texts [][]string
+	for _, m := range members {
+		lines = append(lines, m.Line)
+		texts = append(texts, m.Content.Timeless().Texts)
+	}
+	slices.SortFunc(lines, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) })
+	sorted := slices.SortedFunc(slices.Values(texts), slices.Compare)
+	keys := make([]string, len(members))
+	words := wordKeys(members)
+	for i, m := range members {
+		switch line := slices.Index(lines, m.Line); {
+		case !slices.Contains(lines[line+1:], m.Line):
+			keys[i] = short("line", strconv.Itoa(line))
+		case len(words[m]) > 0:
+			keys[i] = words[m][0]
+		default:
+			rank, _ := slices.BinarySearchFunc(sorted, texts[i], slices.Compare)
+			keys[i] = short("rank", strconv.Itoa(rank))
+		}
+	}
+	return keys
+}
+
+// wordKeys returns a key for each word that only one of the members has.
+func wordKeys(members []*Member) map[*Member][]string {
+	words := map[*Member][]string{}
+	holders := map[string]int{}
+	for _, m := range members {
+		words[m] = m.plainWords()
+		for _, w := range slices.Compact(slices.Sorted(slices.Values(words[m]))) {
+			holders[w]++
+		}
+	}
+	keys := map[*Member][]string{}
+	for m, own := range words {
+		for _, w := range own {
+			if holders[w] == 1 {
+				keys[m] = append(keys[m], short("word", w))
+			}
+		}
+	}
+	return keys
+}
+
+// plainWords leaves out what may be random, or the hash of a secret. Numbers come last, since they may
+// only count the turns of a loop.
+func (m *Member) plainWords() []string {
+	var c Content
+	for _, text := range m.Content.Texts {
+		if len(text) <= longText {
+			c.Texts = append(c.Texts, m.Hide(text))
+		}
+	}
+	var names, numbers []string
+	for _, w := range c.Timeless().words() {
+		switch {
+		case randomLike().MatchString(w):
+		case strings.ContainsFunc(w, unicode.IsLetter):
+			names = append(names, w)
+		default:
+			numbers = append(numbers, w)
+		}
+	}
+	return append(names, numbers...)
+}
+
+// Name returns that of the member's marker.
+func (m *Member) Name() string {
+	f := m.family
+	if len(f.Members) == 1 && f.Branch == "" {
+		return f.Name
+	}
+	return fmt.Sprintf("%s [%s-%s-%s]", f.Name, f.Branch, m.cause, m.own)
+}
+
+// Numbered returns the names that earlier releases gave the family's markers.
+func (m *Member) Numbered() []string {
+	names := []string{m.family.Name}
+	for n := 2; n <= len(m.family.Members); n++ {
+		names = append(names, fmt.Sprintf("%s (%d)", m.family.Name, n))
+	}
+	return names
+}
+
+// Notes returns the lines of the marker by which the member is found if its key changes.
+func (m *Member) Notes() []string {
+	f := m.family
+	if len(f.Members) == 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf(noteFormat, slices.Index(f.Members, m), len(f.Members), m.others())}
+}
+
+func (m *Member) number() uint32 { return crc32.ChecksumIEEE([]byte(m.cause + m.own)) }
+
+// others identifies the keys of the other members, in any order.
+func (m *Member) others() string { return fmt.Sprintf("%08x", m.family.total-m.number()) }
+
+// Inherits reports whether a marker that has the name of no member stands for this one's work. Origin is the
+// title of the task that has written it, or empty.
+func (m *Member) Inherits(name, origin string, notes []string) bool {
+	f := m.family
+	suffix, related := strings.CutPrefix(name, f.Name)
+	if !related || suffix != "" && f.All[name] != nil || f.markers[name] {
+		return false
+	}
+	caused := only(f.Members, func(m *Member) bool { return slices.Contains(m.Causes, origin) })
+	if key := keySuffix().FindStringSubmatch(suffix); key != nil && key[0] == suffix {
+		ofOtherBranch := key[1] != f.Branch && slices.Contains(f.Branches, key[1])
+		return !ofOtherBranch && f.heirOfKey(key[2], key[3], caused, notes) == m
+	}
+	n := 1
+	if number := numberSuffix().FindStringSubmatch(suffix); number != nil {
+		n, _ = strconv.Atoi(number[1]) // it is checked below
+	} else if suffix != "" {
+		return false
+	}
+	switch {
+	case n < 1 || n > len(f.Members):
+		return false
+	case len(caused) == 1:
+		return caused[0] == m
+	case len(caused) == 0 && f.Branch != "" && origin != "":
+		return false
+	}
+	return f.Members[n-1] == m
+}
+
+// heirOfKey returns the member that once had a key, or nil. Caused are those that follow the marker's origin.
+func (f *Family) heirOfKey(cause, own string, caused []*Member, notes []string) *Member {
+	candidates := only(f.Members, func(m *Member) bool { return m.cause == cause })
+	if candidates == nil {
+		candidates = caused
+	}
+	switch {
+	case len(candidates) == 1 && own == "":
+		return candidates[0]
+	case candidates == nil && f.Branch != "":
+		return nil
+	case candidates == nil:
+		candidates = f.Members
+	}
+	words := wordKeys(candidates)
+	if found := only(candidates, func(m *Member) bool { return m.own == own || slices.Contains(words[m], own) }); len(found) == 1 {
+		return found[0]
+	}
+	for _, note := range notes {
+		var position, count int
+		var others string
+		_, err := fmt.Sscanf(note, noteFormat, &position, &count, &others)
+		if err != nil || count != len(f.Members) || position < 0 || position >= count {
+			continue
+		}
+		if edited := only(candidates, func(m *Member) bool { return m.others() == others }); len(edited) == 1 {
+			return edited[0]
+		}
+		if slices.Contains(candidates, f.Members[position]) { // several were rewritten, so nothing else is left to go by
+			return f.Members[position]
+		}
+	}
+	return nil
+}
+
+func only(members []*Member, keep func(*Member) bool) (kept []*Member) {
+	for _, m := range members {
+		if keep(m) {
+			kept = append(kept, m)
+		}
+	}
+	return kept
+}

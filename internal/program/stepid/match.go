@@ -1,0 +1,139 @@
+package stepid
+
+import (
+	"slices"
+	"strings"
+)
+
+// Step is a task or a handler of one build.
+type Step struct {
+	Host, Stage, Title string
+	Line               string // that has added it
+	Name               string // of its result; may be empty
+	Content
+
+	StageNumber int      // from 1, before any filter
+	Tags        string   // with those of its stage: a filter may have left out one of two identical steps
+	Follows     []string // the names of the results that lead to it
+	Used        bool     // the recipe uses its result in a later stage
+	Opaque      bool     // a function makes its work during the run
+
+	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
+	Unmatched bool
+
+	// Hidden returns what a function of Host.After may add. It is nil for other steps.
+	Hidden func() Content
+
+	// Added returns what that function adds for the real result, if the facts have it.
+	Added func(facts map[string]map[string]string) []Step
+
+	// Made returns the task that a deferred one makes from the answers that it has had in an earlier build,
+	// or false. It is nil for other steps.
+	Made func(answers map[any]any) (Content, bool)
+
+	sums *[4]string // see [Print.Sums]
+}
+
+// sumsOf computes them once, since a build compares its steps again for each result.
+func sumsOf(s *Step) [4]string {
+	if s.sums == nil {
+		kind := Sum(s.Stage, s.Title, s.Line, s.Tags)
+		s.sums = &[...]string{kind + s.Sum(), kind + s.Timeless().Sum(), kind + s.shape().Sum(), kind}
+	}
+	return *s.sums
+}
+
+// Print is what a later build needs to recognize a step.
+type Print struct {
+	Name string
+
+	// Sums go from exact to loose: of the content, without times, without random values, and of no content.
+	Sums [4]string
+
+	// Since covers the work since the previous step with the same content, if there is one. That is all
+	// that tells such steps apart.
+	Since string
+}
+
+// Indexes of [Print.Sums].
+const (
+	exact = iota
+	timeless
+	_
+	anyContent
+)
+
+// Prints returns those of the named steps among all that one host has in its stages.
+func Prints(stages ...[]Step) (all []Print) {
+	var steps []*Step
+	for _, stage := range stages {
+		for i := range stage {
+			steps = append(steps, &stage[i])
+		}
+	}
+	last := map[string]int{}
+	for i, s := range steps {
+		if s.Name == "" {
+			continue
+		}
+		p := Print{Name: s.Name, Sums: sumsOf(s)}
+		if from, repeats := last[p.Sums[timeless]]; repeats {
+			var between []string
+			for _, other := range steps[from:i] {
+				between = append(between, strings.TrimPrefix(sumsOf(other)[timeless], sumsOf(other)[anyContent])) // any line may be the first to add a state
+			}
+			p.Since = SumOfSet(between)
+		}
+		last[p.Sums[timeless]] = i
+		all = append(all, p)
+	}
+	return all
+}
+
+// Match returns, for each step of a host, the name that it had when it ran, or "" if that is not certain.
+func Match(ran, now []Print) []string {
+	names := make([]string, len(now))
+	settledThen, settledNow := make([]bool, len(ran)), make([]bool, len(now))
+	for level := range len(Print{}.Sums) {
+		if level == exact && !allFound(ran, now) { // the clock has moved, so equal times mean nothing
+			continue
+		}
+		candidates := grouped(now, settledNow, level)
+		for sum, then := range grouped(ran, settledThen, level) {
+			found := candidates[sum]
+			if len(found) == 0 || level > timeless && len(then)+len(found) > 2 {
+				continue
+			}
+			n := min(len(then), len(found))
+			sameOrder := slices.EqualFunc(then[1:n], found[1:n], func(i, j int) bool { return ran[i].Since == now[j].Since })
+			for k := range n {
+				settledThen[then[k]] = true
+				settledNow[found[k]] = true
+				if sameOrder {
+					names[found[k]] = ran[then[k]].Name
+				}
+			}
+		}
+	}
+	return names
+}
+
+// grouped returns the indexes of the prints that are not settled, by their sums.
+func grouped(prints []Print, settled []bool, level int) map[string][]int {
+	groups := map[string][]int{}
+	for i, p := range prints {
+		if !settled[i] {
+			groups[p.Sums[level]] = append(groups[p.Sums[level]], i)
+		}
+	}
+	return groups
+}
+
+// allFound reports whether each step that has run is there with exactly its content.
+func allFound(ran, now []Print) bool {
+	found := map[string]bool{}
+	for _, p := range now {
+		found[p.Sums[exact]] = true
+	}
+	return !slices.ContainsFunc(ran, func(p Print) bool { return !found[p.Sums[exact]] })
+}

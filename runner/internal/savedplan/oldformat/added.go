@@ -1,0 +1,31 @@
+package oldformat
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// isAddedCheck reports whether a built-in recipe has gained the task since plans were first saved.
+// Any other new task means that the user has edited the recipe.
+func isAddedCheck(title string) bool {
+	return title == "corosync-qdevice has loaded its arbiter and algorithm" ||
+		title == "corosync-qdevice has loaded its other settings"
+}
+
+// SplitAdded takes those checks out of the found tasks that a plan of any format is too old to have,
+// unless they have work to do. It returns them as being in sync. If the run finds work for one,
+// that goes beyond the plan.
+func SplitAdded(planned, found []plan.Task) (rest, added []plan.Task) {
+	for _, t := range found {
+		idle := t.Result == report.OK || t.Result == report.Waiting
+		sameTitle := func(then plan.Task) bool { return hasName(then, t) }
+		if idle && isAddedCheck(t.Task) && !slices.ContainsFunc(planned, sameTitle) {
+			added = append(added, plan.Task{Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: report.OK})
+		} else {
+			rest = append(rest, t)
+		}
+	}
+	return rest, added
+}
