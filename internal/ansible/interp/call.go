@@ -58,7 +58,7 @@ type attemptState struct {
 	target           *target // where they run; nil until the first needs it
 	asLoginUser      bool    // they ignore become; see [host.Reroute]
 
-	work []prune.Work // the steps, if the run describes them; see describe.go
+	work []prune.Work // the steps, if the run describes them; see record_leftovers.go
 
 	// Where steps do not really run:
 	planned        bool // a step is only planned, so the result is partial
@@ -67,8 +67,8 @@ type attemptState struct {
 	commandSkipped bool   // the keyword check_mode has kept a command from running
 	ranInCheck     bool   // the check has run the command, which is read-only
 	effectsUnknown bool   // a bridged module would change the host, and does not say what
-	runDifference  string // why a run may do something else than the check; see checkmode.go
-	outcomeAssumed bool   // a lookahead has a speculated outcome; see readonly.go
+	runDifference  string // why a run may do something else than the check; see check_mode.go
+	outcomeAssumed bool   // a lookahead has a speculated outcome; see lookahead_readonly.go
 	simulated      bool   // the host is simulated; see [call.simulate]
 
 	// What the module has produced besides its result:

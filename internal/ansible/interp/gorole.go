@@ -27,7 +27,7 @@ import (
 //	roles: [{role: nginx, nginx_port: "{{ port }}"}]
 //
 // Its variables are only known when a host reaches it, so it is a dynamic include. Its code runs then, with
-// the variables there, and its steps become tasks (gosteps.go) and handlers (gohandlers.go) of the play.
+// the variables there, and its steps become tasks (gorole_steps.go) and handlers (gorole_handlers.go) of the play.
 // From there on they are walked like those in YAML, so tags, conditions and become apply in the same way.
 
 // GoRole is a role that is compiled into the program. It is safe for concurrent use.

@@ -18,9 +18,9 @@ import (
 //	  notify: restart nginx
 //
 // If the run fails before the handler, the next one finds the file in order, and would never restart nginx.
-// So the host has a record of each notified handler. It is written before the change (notification.go), and
-// removed only after the handler has succeeded (handlerrun.go). A later run claims the records that it
-// finds, and runs their handlers (carryover.go).
+// So the host has a record of each notified handler. It is written before the change (handler_notification.go), and
+// removed only after the handler has succeeded (handler_run.go). A later run claims the records that it
+// finds, and runs their handlers (handler_carryover.go).
 
 // handler is a handler of the play on one host.
 type handler struct {
@@ -33,7 +33,7 @@ type handler struct {
 	marker string // the name of its record on the host; see [notification]
 	usage  *usage // shared with lookaheads
 
-	// For Go roles; see gohandlers.go.
+	// For Go roles; see gorole_handlers.go.
 	owner    *project.Task // the stand-in in whose place it runs; nil if it is written in a file
 	declared bool          // it is a stand-in whose handlers have been added
 

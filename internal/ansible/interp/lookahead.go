@@ -26,7 +26,7 @@ import (
 //
 // A lookahead changes nothing outside itself, and reports nothing. The real walk decides everything
 // again, and probes are matched by their text, so wrong speculation costs only time. The exception
-// is a chain of changes; see certainty.go.
+// is a chain of changes; see lookahead_chain.go.
 
 // maxAhead is how many tasks a lookahead visits at most, including those that it skips.
 const maxAhead = 4096
@@ -42,7 +42,7 @@ type lookahead struct {
 	altered func(effects.Resource) string // see [vars.Scope.Altered]; nil outside an [Analysis]
 
 	// For a chain of changes:
-	certain       bool     // the real walk is sure to do the same; see certainty.go
+	certain       bool     // the real walk is sure to do the same; see lookahead_chain.go
 	from          *target  // of the change that starts the chain
 	aheadOfOthers bool     // it has reached a task that other hosts have yet to reach
 	sources       []string // see [program.Ordering.Sources]

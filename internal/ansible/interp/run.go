@@ -4,13 +4,13 @@
 // Under the linear strategy, it waits before each task until no other host is at an earlier one.
 // To follow a task, read:
 //
-//   - walk.go, task.go: blocks and roles, then a task's tags and its wait for other hosts
-//   - loop.go, looprun.go: one [call] for each item
-//   - call.go, retry.go: its conditions and attempts
-//   - dispatch.go, host.go, steps.go: its module, and the steps that go to the engine
-//   - result.go, settle.go: its result, its report and its handlers
+//   - walk.go, walk_task.go: blocks and roles, then a task's tags and its wait for other hosts
+//   - walk_loop.go, walk_looprun.go: one [call] for each item
+//   - call.go, call_retry.go: its conditions and attempts
+//   - call_dispatch.go, host.go, host_steps.go: its module, and the steps that go to the engine
+//   - call_result.go, call_settle.go: its result, its report and its handlers
 //
-// The same code serves three modes (mode.go):
+// The same code serves three modes (walk_mode.go):
 //
 //   - An apply changes the hosts.
 //   - A check only plans. What only a change would show is a [jinja.Unknown]. A task that reads one is
@@ -22,8 +22,8 @@
 // A check predicts, a lookahead speculates, and a task declares its effects. docs/start/terms.md has the other terms.
 //
 // Handlers survive a failed run (handler.go). Go roles run within playbooks (gorole.go), and tasks in YAML
-// within Go recipes (frame.go). On the workers of a distributed run, hosts publish what others can observe
-// (sharing.go), and what cannot mean the same there is refused (distributable.go). An [Analysis] follows
+// within Go recipes (recipe_frame.go). On the workers of a distributed run, hosts publish what others can observe
+// (worker_sharing.go), and what cannot mean the same there is refused (worker_distributable.go). An [Analysis] follows
 // the variables of a play without running it.
 //
 // The tests state the rules of each subject, and need no shell; start with lab_test.go.
@@ -106,7 +106,7 @@ type Run struct {
 	handlers map[string]int // by name: how many plays have a handler of their own with it
 	source   func() string  // see [program.Verdict.Source]
 
-	// For a saved plan; see pins.go.
+	// For a saved plan; see plan_inputs.go.
 	book   *planinput.Book // may be nil
 	reads  reads
 	reader controlnode.Reader
@@ -120,7 +120,7 @@ type Run struct {
 
 	assigned assignmentIndex
 
-	// For a run on workers; see sharing.go.
+	// For a run on workers; see worker_sharing.go.
 	worker      bool
 	several     bool // the run has more than one queue, as [Play.Distributable] was told
 	files       func() (projectFiles, error)
@@ -149,7 +149,7 @@ type hostState struct {
 	unmet  bool                 // see [noteUnmet]
 	hidden map[string]bool      // the variables that tasks with no_log have set
 	logins logins               // check mode
-	shell  inventory.Connection // of its latest task; see login.go
+	shell  inventory.Connection // of its latest task; see call_login.go
 
 	goFacts map[string]string // see [Arrival.Facts]
 }

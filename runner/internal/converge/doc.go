@@ -10,18 +10,18 @@
 //
 // # Reading order
 //
-//   - A recipe's work: work.go finds what is next (remaining.go), probe.go observes it, and converge.go
-//     plans it. Then either check.go reports it, or apply.go sends it (link.go) and verifies it (chain.go).
-//   - A flow: flow.go and flowstep.go do a step, and verdict.go reports it. To save round trips,
-//     lookahead.go probes later steps early, and flowchain.go applies them early.
-//   - A check: predict.go plans from the forecast (machine.go), and certainty.go decides whether the
+//   - A recipe's work: work.go finds what is next (work_remaining.go), probe.go observes it, and work_converge.go
+//     plans it. Then either check.go reports it, or apply.go sends it (apply_link.go) and verifies it (apply_chain.go).
+//   - A flow: flow.go and flow_step.go do a step, and flow_verdict.go reports it. To save round trips,
+//     lookahead.go probes later steps early, and lookahead_chain.go applies them early.
+//   - A check: check_predict.go plans from the forecast (check_machine.go), and check_certainty.go decides whether the
 //     result is provisional.
-//   - Handlers: pendinghandlers.go knows their markers, and markerstore.go writes them.
-//   - Several hosts: job.go runs them together, and delegate.go lets one work for another.
-//   - A distributed run: peers.go exchanges the state of hosts, and recovery.go takes over from a lost worker.
+//   - Handlers: handler_pending.go knows their markers, and handler_store.go writes them.
+//   - Several hosts: fleet_job.go runs them together, and delegate.go lets one work for another.
+//   - A distributed run: worker_peers.go exchanges the state of hosts, and worker_recovery.go takes over from a lost worker.
 //
 // # Concurrency
 //
-// One goroutine at a time works on a host. Others may only query it (query.go), or delegate a task to it
+// One goroutine at a time works on a host. Others may only query it (work_query.go), or delegate a task to it
 // while it is idle or paused.
 package converge

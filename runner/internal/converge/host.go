@@ -24,7 +24,7 @@ type Host struct {
 	session Session
 	conn    connection
 
-	// Its accounts; see accounts.go.
+	// Its accounts; see host_accounts.go.
 	inventory     inventory.Host   // how it connects at present
 	recipeAccount *inventory.Host  // what [Host.restoreAccount] returns to; nil unless a flow has run since
 	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
@@ -40,7 +40,7 @@ type Host struct {
 	lastFailed *item
 	eager      bool          // a stage has given it a task that is worth probing ahead of time
 	noSeries   bool          // a series of files has timed out, so each file gets its own time
-	hasSources bool          // it has been seen to have files of the control node; see sources.go
+	hasSources bool          // it has been seen to have files of the control node; see lookahead_sources.go
 	scriptTime time.Duration // the total of the probes and changes of its own items
 
 	description description

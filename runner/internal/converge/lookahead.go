@@ -13,10 +13,10 @@ import (
 //	- service: {name: nginx, state: started}
 //
 // So when one step needs a round trip, the lookahead speculates which steps follow, and their probes are
-// sent along. A later step finds its observation by the text of its probe (probeindex.go).
+// sent along. A later step finds its observation by the text of its probe (probe_index.go).
 //
 // Invariant: a probe changes nothing, and an observation is only used while it is valid. So a wrong guess
-// costs time and nothing else. See TestProbesAheadDoNotHideChanges. Changes need certainty: see flowchain.go.
+// costs time and nothing else. See TestProbesAheadDoNotHideChanges. Changes need certainty: see lookahead_chain.go.
 
 // prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
 // the lookahead to use, and a function to call once the step is done.

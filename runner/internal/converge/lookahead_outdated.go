@@ -9,7 +9,7 @@ import (
 )
 
 // Where all hosts finish a task before any starts the next, and none may make later changes early
-// (runahead.go), each change outdates the observations of all. Every task would then take two round
+// (lookahead_runahead.go), each change outdates the observations of all. Every task would then take two round
 // trips, one to probe and one to change:
 //
 //	max_fail_percentage: 0

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// An intent is the journal's record that a change is about to be sent; see recovery.go.
+// An intent is the journal's record that a change is about to be sent; see worker_recovery.go.
 
 // intended reports whether an earlier worker may have started the item's change. If so, the
 // item counts as changed even if it is found to be in sync.

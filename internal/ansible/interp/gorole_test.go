@@ -163,7 +163,7 @@ func TestGoRoleFailsBeforeAnyHostWhereThatCanBeTold(t *testing.T) {
 		"tasks_from":   {play: "tasks: [{import_role: {name: app, tasks_from: other}}]", want: "the role app is written in Go, so it cannot take tasks_from"},
 		"not compiled": {play: "tasks: [{include_role: {name: stranger}, when: false}]", want: "the role stranger is written in Go, and this program was not compiled with it"},
 		"own error":    {want: "too high", work: func(*recipes.Host, *appState) error { return errors.New("too high") }},
-		"panic":        {want: "goroles_test.go", work: func(h *recipes.Host, _ *appState) error { return h.Work[9].Task.(error) }},
+		"panic":        {want: "gorole_test.go", work: func(h *recipes.Host, _ *appState) error { return h.Work[9].Task.(error) }},
 		"rolling": {want: `handler "restart": a role that a playbook calls cannot have a rolling handler`, work: func(h *recipes.Host, s *appState) error {
 			h.Handler("restart", s.logs("x")).Rolling = &recipes.Rolling{Name: "r"}
 			return nil

@@ -16,7 +16,7 @@ import (
 
 // A worker that takes over a queue runs the play from its start. As long as the journal has the statuses of
 // its hosts, it mirrors them like those of other workers. Only flows run again, to rebuild their variables,
-// and the journal answers their calls (replay.go). Where the statuses end, it does the work itself.
+// and the journal answers their calls (worker_replay.go). Where the statuses end, it does the work itself.
 //
 // A change is recorded as an intent before it is sent, and gets a verdict afterwards:
 //

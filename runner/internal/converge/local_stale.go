@@ -23,7 +23,7 @@ type localOrigins struct {
 	digests localfile.Digests
 	reused  map[localfile.Origin]bool // the recipe has read several versions at once, as from a temporary file
 
-	// See staletree.go.
+	// See local_staletree.go.
 	started time.Time
 	trees   map[*localfile.Tree]localfile.Listing // as the run has found them
 	latest  listings

@@ -39,7 +39,7 @@ type flowChain struct {
 
 	lacksInStartAccount func([]program.Marker) bool // see [markerStore.lacksInStartAccount]
 
-	replies    *replyHistory // nil unless the chain speculates on replies; see replies.go
+	replies    *replyHistory // nil unless the chain speculates on replies; see lookahead_replies.go
 	speculated int           // how many replies it has speculated on
 
 	commands, bytes int         // so far; see [maxCommands] and [maxBytes]
@@ -47,7 +47,7 @@ type flowChain struct {
 	edited          pathSet     // the paths that it edits on the host
 	altered         alterations // what its edits may alter on the control node
 
-	sources       []source // those of the steps that follow a command; see sources.go
+	sources       []source // those of the steps that follow a command; see lookahead_sources.go
 	writesSources bool     // its commands may write files of the control node
 }
 

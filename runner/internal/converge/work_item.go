@@ -59,11 +59,11 @@ type item struct {
 	held         *held          // takes its result, instead of the reporter
 	key          *probeKey      // caches [item.probeKey]
 	edit         *program.Edit  // describes its change, if that is part of a chain
-	reply        *program.Reply // the reply that its chain expects of it; see replies.go
+	reply        *program.Reply // the reply that its chain expects of it; see lookahead_replies.go
 	speculative  bool           // it only runs if the earlier links have given their expected replies
 	early        bool           // it has joined a chain before the flow has reached it
-	discarded    bool           // its result from a chain does not count, because a source has changed; see sources.go
-	fromOutdated bool           // its plan rests on an outdated observation; see outdated.go
+	discarded    bool           // its result from a chain does not count, because a source has changed; see lookahead_sources.go
+	fromOutdated bool           // its plan rests on an outdated observation; see lookahead_outdated.go
 
 	verdict
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Most tests of this package are tables of scenarios. A scenario gives work (steps_test.go) to hosts in
-// memory (session_test.go), and says what they do and what is reported. Its clock is simulated.
+// Most tests of this package are tables of scenarios. A scenario gives work (lab_steps_test.go) to hosts in
+// memory (lab_session_test.go), and says what they do and what is reported. Its clock is simulated.
 //
 // That clock stands still while a goroutine waits for a mutex. So if the recipes of several hosts delegate
 // to the same one, the scenario needs a single fork.

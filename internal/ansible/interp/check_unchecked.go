@@ -7,8 +7,8 @@ import (
 )
 
 // A check says that a host is in sync only if it has looked at every task that can report a change.
-// It reports the others as not checked, with the reason: checkmode.go finds most of them, and
-// harmless.go those that do not count.
+// It reports the others as not checked, with the reason: check_mode.go finds most of them, and
+// check_harmless.go those that do not count.
 
 // reportLeftOut reports a call whose conditions are false, if they may hold in a run. Only a check that
 // is not for a plan skips such a task, as Ansible does.

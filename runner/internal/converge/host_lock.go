@@ -27,7 +27,7 @@ type Lock struct {
 	required bool
 	conflict *fault.LockedError // of the last attempt
 
-	// See turn.go.
+	// See host_turn.go.
 	takesTurns bool // the run waits for it, although it may hold other locks
 	brief      bool // it is given back after each step
 }

@@ -17,7 +17,7 @@ import (
 //	- lineinfile: {path: /etc/pool, line: "{{ inventory_hostname }}"}   # must not
 //	  delegate_to: lb1
 //
-// So the delegated steps of flows queue at their delegate, and then get one of its shells (extrashells.go).
+// So the delegated steps of flows queue at their delegate, and then get one of its shells (delegate_shells.go).
 //
 // Invariant: a step waits only for earlier ones that it conflicts with. Those never delegate further, so
 // there is no cycle. See TestDelegatedEditsLoseNoUpdate.

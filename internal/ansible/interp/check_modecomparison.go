@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// modeComparison evaluates the parts of a task both as a check and as a run would. See checkmode.go.
+// modeComparison evaluates the parts of a task both as a check and as a run would. See check_mode.go.
 type modeComparison struct {
 	walker *walker       // has the variables to evaluate with
 	task   *project.Task // nil for the keywords of a play

@@ -73,7 +73,7 @@ func (sc *scope) below(position ...int) *scope {
 }
 
 // sharedPosition is the position by which hosts wait for each other. It differs from the host's own in
-// the items of a loop (inclusion.go) and in handlers.
+// the items of a loop (walk_inclusion.go) and in handlers.
 func (sc *scope) sharedPosition() []int {
 	if sc.aligned == nil {
 		return sc.position

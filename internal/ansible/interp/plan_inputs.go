@@ -24,7 +24,7 @@ import (
 
 // This file finds the inputs by which a saved plan is refused before its run begins: the files that the
 // digest of a run covers, those that its check has read or traced, and the variables that any of them
-// mention. The run is held to all others as it reads them; see planinputs.go.
+// mention. The run is held to all others as it reads them; see plan_guard.go.
 
 // reads is what a check has read on the control node. It implements [vars.Reads].
 type reads struct {

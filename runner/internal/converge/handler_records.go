@@ -4,7 +4,7 @@ import "github.com/hrun-dev/hrun/internal/program"
 
 // A record is the marker of a playbook's handler; see [program.Record]. The script of a change writes it in
 // the account that makes the change. The driver adds a copy in the account that the flow started in, where
-// the next run will look (markerstore.go), and lets the flow take over, write and remove records itself.
+// the next run will look (handler_store.go), and lets the flow take over, write and remove records itself.
 //
 // Invariant: a check writes and removes none.
 

@@ -16,7 +16,7 @@ import (
 
 // Peers makes a fleet one of several that do a run together, each on its own worker. Every
 // fleet has all hosts, and is told to do the same. It does the work of its own hosts, and
-// mirrors the others (mirror.go). After a takeover, it first catches up (recovery.go).
+// mirrors the others (worker_mirror.go). After a takeover, it first catches up (worker_recovery.go).
 type Peers struct {
 	Context context.Context // of the run
 	Abort   func(error)     // cancels it

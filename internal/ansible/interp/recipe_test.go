@@ -86,7 +86,7 @@ func TestMistakesInATaskChangeNothing(t *testing.T) {
 	l := newLab(t, "a")
 	for text, want := range map[string]string{
 		"lineinfiel: {}":                          `did you mean "lineinfile"?`,
-		"\n\tping:\n\twen: true":                  "recipes_test.go:",
+		"\n\tping:\n\twen: true":                  "recipe_test.go:",
 		"- ping:":                                 "without a leading dash",
 		"import_tasks: missing.yml":               "missing.yml was not found",
 		"{meta: end_play, when: false}":           "meta: end_play cannot end the tasks of a Go recipe",

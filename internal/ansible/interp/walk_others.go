@@ -31,7 +31,7 @@ type others interface {
 
 	// mergeItems waits for the hosts at a looped include, and returns the items of all.
 	mergeItems(w *walker, key string, sc *scope, own []string) ([]string, error)
-	loadHandlers(w *walker, in *inclusion, summaries []handlerSummary) // see handlerchoice.go and handlerrival.go
+	loadHandlers(w *walker, in *inclusion, summaries []handlerSummary) // see handler_choice.go and handler_rival.go
 
 	fail(w *walker) // the host has failed, and no rescue follows
 	failTogether(w *walker, key string, sc *scope, o *outcome)

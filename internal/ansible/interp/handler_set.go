@@ -13,7 +13,7 @@ import (
 )
 
 // handlerSet is the handlers that one host has so far. An include may add more
-// (handleruse.go), but none is ever removed, so an index identifies a handler for the rest of the play.
+// (handler_use.go), but none is ever removed, so an index identifies a handler for the rest of the play.
 //
 // A lookahead has a copy, made by [slices.Clone], and so can notify handlers without the real walk noticing.
 type handlerSet []handler

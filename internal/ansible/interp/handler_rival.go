@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 )
 
-// A flush cannot always work out Ansible's choice (handlerchoice.go). It lacks the includes of other workers,
+// A flush cannot always work out Ansible's choice (handler_choice.go). It lacks the includes of other workers,
 // and under the free strategy those of slower hosts. So hosts note summaries of the handlers that they
 // include and of those that they run, and whichever of two conflicting ones comes second causes the warning.
 

@@ -19,7 +19,7 @@ type expansion struct {
 	taken    bool // see [item.take]
 
 	steps        []*program.Step
-	localChanges int64 // how many there had been; see localfiles.go
+	localChanges int64 // how many there had been; see local_files.go
 	early        bool  // it has joined a chain after one more
 }
 

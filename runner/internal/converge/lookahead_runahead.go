@@ -17,7 +17,7 @@ import (
 // limit, and their chains may run ahead up to there. Here that is the second task.
 //
 // Invariant: up to the limit, all hosts do nothing but edit paths, and no two tasks concern the same file,
-// even on a shared file system (footprint.go). See TestNoHostPassesATaskThatItCouldTellFrom.
+// even on a shared file system (lookahead_footprint.go). See TestNoHostPassesATaskThatItCouldTellFrom.
 
 // reservedEdit is one step of a reservation.
 type reservedEdit struct {
