@@ -3,6 +3,7 @@ package interp
 import (
 	"cmp"
 	"errors"
+	"io/fs"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -68,7 +69,7 @@ type attemptState struct {
 	ranInCheck     bool   // the check has run the command, which is read-only
 	effectsUnknown bool   // a bridged module would change the host, and does not say what
 	runDifference  string // why a run may do something else than the check; see check_mode.go
-	outcomeAssumed bool   // a lookahead has a speculated outcome; see lookahead_readonly.go
+	outcomeAssumed bool   // a lookahead has a speculated outcome; see lookahead_chain.go
 	simulated      bool   // the host is simulated; see [call.simulate]
 
 	// What the module has produced besides its result:
@@ -250,3 +251,48 @@ func isUnknown(err error) bool {
 }
 
 func (c *call) quietView() *vars.View { return c.quietVariables(c.scope, c.locals) }
+
+// invoke runs the module once. The result is never nil.
+func (c *call) invoke() (*jinja.Dict, error) {
+	c.noteArguments()
+	if err := c.awaitRun(); err != nil {
+		return jinja.DictOf("changed", false), err
+	}
+	before := c.state
+	raw, err := c.dispatch()
+	if !isUnknown(err) {
+		c.compareWithRun(before)
+	}
+	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
+		err = c.waitForEarlierChange()
+	}
+	err = markUnsupported(err)
+	r := moduleResult{call: c, raw: raw, err: err}
+	r.limitToKnown()
+	result := r.complete()
+	r.defineFacts(result)
+	return result, err
+}
+
+// waitForEarlierChange returns the error of a call that fails at present, but perhaps not after the planned changes.
+func (c *call) waitForEarlierChange() error {
+	return &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Earlier())}
+}
+
+// ignoresErrors reports whether the play goes on if the task fails, so that a check cannot assume
+// that it has succeeded.
+func (c *call) ignoresErrors() bool { return c.scope.keywords.IgnoreErrors != nil }
+
+// define changes the variables of the host or, with delegate_facts, of its delegate.
+func (c *call) define(e varChange) {
+	k := keyword.Evaluator{View: c.view}
+	switch delegate := k.Text(c.scope.keywords.DelegateTo); {
+	case delegate == "" || !k.Bool(c.scope.keywords.DelegateFacts, false):
+		c.changeVars(e)
+		c.varChanges = append(c.varChanges, e)
+	case delegate == c.host: // and no other host, even if the task runs once for all
+		c.changeVars(e)
+	default:
+		c.others.set(c.walker, delegate, e)
+	}
+}

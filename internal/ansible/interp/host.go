@@ -3,14 +3,20 @@ package interp
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
+	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value/source"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -206,4 +212,196 @@ func (h *host) speculateRestOfCall(a *walker, to *target, left []*program.Step, 
 	}
 	a.register(c.task, c.scope, c.locals, &vars.Partial{Dict: speculated, Cause: c.mention()})
 	return nil
+}
+
+func (h *host) Reconnect(within time.Duration) error {
+	c := h.call
+	if to, err := c.connection(); err != nil {
+		return err
+	} else if to.Host.Name != c.host {
+		return invalidError{errors.New("waiting for the connection cannot be delegated")}
+	}
+	to, err := c.locateTarget()
+	if err != nil && !errors.As(err, new(*program.Unreachable)) {
+		return err
+	}
+	if err == nil && c.driver.Pending() {
+		return newLoginTrial(c.walker, to).connectOnce()
+	}
+	defer c.driver.Expire()
+	return classify(c.driver.Reconnect(within))
+}
+
+func (h *host) Sleep(pause time.Duration) error {
+	c := h.call
+	c.endChain()
+	if pause <= 0 {
+		return nil
+	}
+	_, err := c.sleep(pause, "waiting for "+pause.String())
+	return classify(err)
+}
+
+func (h *host) Find(kind, name string) (string, error) { return h.call.view.FindTree(kind, name) }
+
+func (h *host) Conceal(secret string) { h.call.run.conceal(secret) }
+
+func (h *host) Var(name string) (any, bool, error) {
+	c := h.call
+	view := h.call.view
+	if to := c.scope.delegate; to != "" && to != c.host && strings.HasPrefix(name, "ansible_") {
+		view = c.run.vars.View(to, c.run.vars.State(to), c.delegateLayers(c.scope, c.locals))
+	}
+	v, defined, err := view.Var(name)
+	if setting, set := c.run.options.Settings.Variables[name]; set && !defined && err == nil {
+		return setting, true, nil
+	}
+	return v, defined, err
+}
+
+func (h *host) Read(path string) ([]byte, bool, error) {
+	return h.call.view.Read(path)
+}
+
+func (h *host) Render(path string, options map[string]any) (string, error) {
+	text, err := h.call.view.Render(path, options)
+	if err != nil {
+		return "", err
+	}
+	return text, h.call.compareRendering(path, options)
+}
+
+func (h *host) Warn(warning string) { h.call.warn(warning) }
+
+// warn shows a warning, and adds it to the call's result.
+func (c *call) warn(warning string) {
+	c.warnings = append(c.warnings, warning)
+	if !c.hasNoLog() {
+		c.notice(c.task.Place.String() + ": " + warning)
+	}
+}
+
+var _ module.Router = (*host)(nil)
+
+func (h *host) Route() (r module.Route, err error) {
+	c := h.call
+	if c.run.vars.Confined() {
+		return r, fmt.Errorf("%s runs a program on the control node: %w", c.task.Module, source.ErrConfined)
+	}
+	k := &keyword.Evaluator{View: c.view}
+	r.Delegate = k.Text(c.scope.keywords.DelegateTo)
+	if r.Delegate != "" {
+		l, err := c.connection()
+		if err != nil {
+			return r, err
+		}
+		r.DelegateLocal = l.Host.Connection.Kind == inventory.Local
+	}
+	l, err := c.login(c.host, c.scope, k, vars.Scope{})
+	r.Name = c.host
+	r.Connection = l.Host.Connection
+	r.Become = l.Become
+	r.BecomeUser = l.BecomeUser
+	r.Sudo = l.BecomeMethod == "" || l.BecomeMethod == "sudo"
+	return r, err
+}
+
+func (h *host) Reroute(own, become bool) {
+	c := h.call
+	c.target = nil
+	c.asLoginUser = !become
+	if own {
+		sc := *c.scope
+		sc.delegate = ""
+		sc.keywords.DelegateTo = nil
+		c.scope = &sc
+	}
+}
+
+func (h *host) Expose(local bool, altered []effects.Resource) {
+	c := h.call
+	if !c.planned {
+		return
+	}
+	own := *c
+	(&host{call: &own}).Reroute(true, true)
+	predict(&own).task(program.Declaration{Alters: altered}, local, true)
+	if local {
+		c.others.setPending(c.walker, &c.run.localPending)
+	}
+}
+
+// probing returns what the engine has to know about the probe of one of the call's tasks. The facts
+// that a play starts with count as a state, so that all plays can share one probe.
+func (h *host) probing(t tasks.Task) (p program.Probing) {
+	c := h.call
+	m := c.run.modules[c.task.Module]
+	if o, ok := t.(module.Outbound); ok {
+		p.Outbound = o.Outbound()
+	}
+	p.Outbound = p.Outbound || m.Server != "" && c.bridged == nil && effects.IsOtherMachine(h.args.String(m.Server))
+	p.Value = h.readOnly || m.Reports && c.task != c.gather
+	if pair, ok := t.(module.Paired); ok && pair.Paired() {
+		p.Paired = true
+		p.Outbound = true
+	}
+	_, p.Awaits = t.(module.Wait)
+	return p
+}
+
+// expire drops all that was probed so far, after something that may have changed any host.
+func (r *Run) expire() {
+	if d := r.engine(); d != nil {
+		d.Expire()
+	}
+}
+
+// refusesForeignLinks reports whether the call must not follow the symbolic links of other users.
+func (h *host) refusesForeignLinks(k *keyword.Evaluator) bool {
+	setting, err := h.call.view.Setting("hrun_refuse_foreign_links")
+	k.Err = cmp.Or(k.Err, err)
+	on, valid := module.Bool(setting)
+	return on || !valid && setting != nil // a misspelled value must not turn a protection off
+}
+
+// warnOfForeignLinks warns of those that a task's probe has followed. Ansible does not, so the
+// warning is not part of the result.
+func (c *call) warnOfForeignLinks(o module.Outcome) {
+	for _, l := range hostfile.ForeignLinks(o.Before) {
+		name := l.Path
+		if c.hasNoLog() {
+			name = "a path of the task"
+		}
+		c.run.warn(warning.ForeignLink.Labelf(
+			"%s: %s is a link that %s owns, who can point it at any file; set hrun_refuse_foreign_links to refuse such links",
+			c.task.Place, name, l.Owner))
+	}
+}
+
+// refusedError says that sudo, su or doas has not started a step. It ends the module, which must not
+// take it for the status of a script, and fails only the task.
+type refusedError struct{ refusal *program.Refusal }
+
+func (e refusedError) Error() string { return e.refusal.Cause.Error() }
+
+// asRefusal returns a [refusedError] for an error of the driver that is one, and any other unchanged.
+func asRefusal(err error) error {
+	if refusal, ok := err.(*program.Refusal); ok {
+		return refusedError{refusal}
+	}
+	return err
+}
+
+// final reports whether Ansible raises an error, to which failed_when and until do not apply. It
+// takes any other refusal for a module that has crashed.
+func (e refusedError) final() bool { return e.refusal.Password }
+
+func (e refusedError) result() (*jinja.Dict, error) {
+	result := jinja.DictOf("changed", false, "failed", true, "msg", e.Error(), "exception", e.Error())
+	if !e.final() {
+		result.Set("rc", int64(1))
+		result.Set("module_stdout", "")
+		result.Set("module_stderr", e.refusal.Stderr)
+	}
+	return result, &program.Failure{Err: e.refusal.Cause}
 }

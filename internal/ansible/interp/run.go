@@ -5,7 +5,7 @@
 // To follow a task, read:
 //
 //   - walk.go, walk_task.go: blocks and roles, then a task's tags and its wait for other hosts
-//   - walk_loop.go, walk_looprun.go: one [call] for each item
+//   - walk_loop.go: one [call] for each item
 //   - call.go, call_retry.go: its conditions and attempts
 //   - call_dispatch.go, host.go, host_steps.go: its module, and the steps that go to the engine
 //   - call_result.go, call_settle.go: its result, its report and its handlers
@@ -320,4 +320,28 @@ func (r *Run) digestSources() string {
 	}
 	slices.Sort(sums)
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(sums, ""))))
+}
+
+// caller returns what the caller of the run has chosen for all of its playbooks.
+func (r *Run) caller() program.Options { return program.BuildOf(r.options.Context).Options }
+
+// Playbook returns the plays of a file, or the caller's play.
+func (r *Run) Playbook(file string) (plays []*project.Play, err error) {
+	if play := r.caller().InlinePlay; play != nil {
+		plays, err = r.Loader.Inline(*play)
+	} else {
+		plays, err = r.Loader.Playbook(file)
+	}
+	if err != nil {
+		return plays, err
+	}
+	return plays, r.ActivateVarsPlugins()
+}
+
+func (r *Run) concealCallerSecrets() {
+	if secrets := r.caller().ExtraSecrets; secrets != nil {
+		for _, secret := range secrets() {
+			r.conceal(secret)
+		}
+	}
 }

@@ -10,7 +10,7 @@
 //
 // # Reading order
 //
-//   - A recipe's work: work.go finds what is next (work_remaining.go), probe.go observes it, and work_converge.go
+//   - A recipe's work: work.go finds what is next (work_remaining.go), probe.go observes it, and work_plan.go
 //     plans it. Then either check.go reports it, or apply.go sends it (apply_link.go) and verifies it (apply_chain.go).
 //   - A flow: flow.go and flow_step.go do a step, and flow_verdict.go reports it. To save round trips,
 //     lookahead.go probes later steps early, and lookahead_chain.go applies them early.
@@ -22,6 +22,6 @@
 //
 // # Concurrency
 //
-// One goroutine at a time works on a host. Others may only query it (work_query.go), or delegate a task to it
+// One goroutine at a time works on a host. Others may only query it (work_deferred.go), or delegate a task to it
 // while it is idle or paused.
 package converge

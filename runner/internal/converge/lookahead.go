@@ -1,7 +1,10 @@
 package converge
 
 import (
+	"errors"
+
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -149,4 +152,149 @@ func (d *driver) fillChainInStep(it *item, ahead program.Lookahead, chain *flowC
 		return nil
 	}
 	return next.due
+}
+
+// lookAhead returns the items after the current one that are worth probing in the same round trip, and adds
+// to the chain the steps that can join it. Changing says that the current step is about to change the host, so
+// that even valid observations have to be renewed.
+//
+// It normally stops at the next change, which would outdate the probes after it. But a chain needs an
+// observation for each link. So past a change that may start a chain, it goes on to the steps that have never
+// been probed. It stops at the first that has been, unless it has only passed read-only commands.
+func (d *driver) lookAhead(current *item, ahead program.Lookahead, changing bool, chain *flowChain) []*item {
+	if ahead == nil || d.host.fleet.cfg.NoLookahead {
+		return nil
+	}
+	s := &speculation{
+		driver: d, current: current, changing: changing, chain: chain, left: d.window.size,
+		listed: map[int]bool{current.id: true},
+		queued: map[probeKey]int{current.probeKey(): 1},
+	}
+	if chain.replies == nil { // or else this is the second look from one step
+		s.left = d.window.next()
+	}
+	runLookahead(ahead, changing, s.step)
+	for _, it := range d.passed[:min(len(d.passed), max(s.left, 0))] {
+		if !d.host.inOtherAccount() {
+			s.probeIfNeeded(it)
+		}
+	}
+	d.passed = nil
+	return s.due
+}
+
+// runLookahead calls a lookahead, and ignores a panic: the step that panics will do so again when it is due.
+func runLookahead(ahead program.Lookahead, changing bool, speculate program.Speculate) {
+	_ = fault.Protect(func() error {
+		ahead(changing, speculate)
+		return nil
+	})
+}
+
+var errNotObserved = errors.New("it is not probed yet")
+
+// speculation is the state of one call of [driver.lookAhead].
+type speculation struct {
+	driver   *driver
+	current  *item
+	changing bool // the current step is about to change the host, which outdates all observations
+	chain    *flowChain
+
+	left   int              // how many more steps it may look at
+	due    []*item          // the items to probe
+	listed map[int]bool     // the IDs of the items that the round trip probes
+	queued map[probeKey]int // how many steps so far have asked for the same value
+
+	pastChange bool // it has passed a change that may start a later chain
+	pastWrite  bool // it has passed such a change that is not a read-only command
+}
+
+// step is a [program.Speculate]. It adds the step's probe to the round trip if that is of use.
+func (s *speculation) step(step *program.Step, how program.Confidence) (program.Outcome, error) {
+	h := s.driver.host
+	s.left--
+	if s.left < 0 {
+		return program.Outcome{}, program.ErrEnough
+	}
+	if step.Probing.Outbound { // it contacts a server, so it is only sent when it is due
+		s.chain.open = false
+		if step.Similar == nil {
+			return program.Outcome{}, &program.Waiting{Why: errNotObserved}
+		}
+		step = standIn(step)
+	}
+	it := s.driver.flow.child(step)
+	if it.probeKey().probe == "" {
+		it.seen = &session.Result{}
+		return s.outcome(it, how)
+	}
+
+	index := 0
+	if step.Probing.Value {
+		index = s.queued[it.probeKey()]
+		s.queued[it.probeKey()]++
+	}
+	holder := h.probes.holder(it, index)
+	probedBefore := holder != nil && holder.seen != nil && !s.listed[holder.id]
+	if probedBefore && s.pastWrite {
+		return program.Outcome{}, program.ErrEnough
+	}
+	if holder == nil {
+		holder = it
+		h.probes.enqueueAhead(it)
+	}
+	usableForLaterChain := probedBefore && s.pastChange
+	if !usableForLaterChain && !holder.lazy {
+		s.probeIfNeeded(holder)
+	}
+	it.seen = holder.seen
+	it.resume(holder)
+	return s.outcome(it, how)
+}
+
+// probeIfNeeded adds the item to the round trip, unless its observation is valid and will stay so.
+func (s *speculation) probeIfNeeded(it *item) {
+	if !s.listed[it.id] && (s.changing || !s.driver.host.seen.valid(it)) {
+		s.due = append(s.due, it)
+		s.listed[it.id] = true
+	}
+}
+
+// outcome adds the item to the chain if it can, and returns the outcome that its last observation suggests.
+func (s *speculation) outcome(it *item, how program.Confidence) (program.Outcome, error) {
+	d := s.driver
+	chain := s.chain
+	if it.seen == nil {
+		chain.open = false
+		return program.Outcome{}, &program.Waiting{Why: errNotObserved}
+	}
+	p := chain.expected(it.planTask())
+	links := len(chain.items)
+	chained := chain.add(p, how)
+	if chain.replies != nil && len(chain.items) > links { // the steps so far are links, and need no other probe
+		s.due = nil
+		s.listed = map[int]bool{s.current.id: true}
+		s.queued = map[probeKey]int{}
+		if speculated, ok := chain.speculateReply(it); ok {
+			return speculated, nil
+		}
+	}
+	if p.err != nil {
+		return program.Outcome{}, &program.Waiting{Why: p.err}
+	}
+	willApply := !p.change.Empty() && how != program.Speculative && !d.Check() && !it.step.DryRun
+	if willApply && !chained { // its change will outdate the probes after it
+		if !s.looksPast(p) {
+			return program.Outcome{}, program.ErrEnough
+		}
+		s.pastChange = true
+		s.pastWrite = s.pastWrite || !p.onlyReads()
+	}
+	return p.outcome(!p.change.Empty()), nil
+}
+
+// looksPast reports whether the steps after a change are worth probing, since they may join its chain.
+func (s *speculation) looksPast(p plan) bool {
+	isEdit := p.item.step.Ordering().Edit != nil
+	return p.chains() && (isEdit || s.driver.alone() && !s.changing)
 }

@@ -3,10 +3,16 @@ package converge
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // A deferred task is built from what other hosts print when the run reaches it. For example, a node joins a
@@ -90,4 +96,128 @@ func firstChanging(h *Host, sources []inventory.Host) string {
 		}
 	}
 	return ""
+}
+
+var (
+	errNotSelected  = errors.New("it is outside the limit, and unreachable")
+	errFailedBefore = errors.New("it failed earlier")
+)
+
+// hostQuery is what deferred tasks need from one host.
+type hostQuery struct {
+	host     string
+	excluded bool                // by the run's limit
+	scripts  []session.Script    // not answered yet
+	answers  [][]*program.Answer // by script: tasks with the same source share it
+	redials  int
+}
+
+// ask runs the sources of deferred items, in one round trip per host and on all hosts
+// at once. It returns the answers by item; errors are answers, too.
+func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
+	answers := make([][]program.Answer, len(items))
+	queries := map[string]*hostQuery{}
+	var names []string
+	for i, it := range items {
+		query := it.step.Query
+		answers[i] = make([]program.Answer, len(query.From))
+		for j, in := range query.From {
+			if queries[in.Name] == nil {
+				h.fleet.Host(in)
+				queries[in.Name] = &hostQuery{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}
+				names = append(names, in.Name)
+			}
+			q := queries[in.Name]
+			q.add(queryScript(query.Source, it.timeout()), &answers[i][j])
+			if len(query.From) == 1 { // a task with several sources expects some to be down
+				q.redials = redials
+			}
+		}
+	}
+	h.fleet.Announce(names)
+	h.events.Progress(items[0].stage, h.Name, "asking hosts", strings.Join(names, ", "))
+	defer h.events.Progress("", h.Name, "", "")
+	h.fleet.parallel(Forks, len(names), func(i int) { queries[names[i]].run(ctx, h.fleet, h) })
+	return answers
+}
+
+func queryScript(source sh.Script, timeout time.Duration) session.Script {
+	return session.Script{Purpose: session.Query, Body: source, Timeout: timeout}
+}
+
+// run delivers all answers. The asker is nil if it is a host of another worker.
+func (q *hostQuery) run(ctx context.Context, f *Fleet, asker *Host) {
+	err := q.send(ctx, f.Lookup(q.host), asker)
+	for len(q.scripts) > 0 {
+		q.answer("", err)
+	}
+}
+
+func (q *hostQuery) add(s session.Script, to *program.Answer) {
+	i := slices.IndexFunc(q.scripts, func(o session.Script) bool { return o.Body == s.Body && o.Timeout == s.Timeout })
+	if i < 0 {
+		i = len(q.scripts)
+		q.scripts = append(q.scripts, s)
+		q.answers = append(q.answers, nil)
+	}
+	q.answers[i] = append(q.answers[i], to)
+}
+
+// answer delivers the result of the first script, and removes that script.
+func (q *hostQuery) answer(output string, err error) {
+	a := program.Answer{Printed: output, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
+	if err != nil {
+		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
+	}
+	q.deliver(a)
+}
+
+func (q *hostQuery) deliver(a program.Answer) {
+	a.Host = q.host
+	a.Excluded = q.excluded
+	for _, to := range q.answers[0] {
+		*to = a
+	}
+	q.scripts = q.scripts[1:]
+	q.answers = q.answers[1:]
+}
+
+// send runs the scripts between two batches of the host's own work. After a timeout it
+// continues with a new shell. The error applies to all scripts that are left.
+func (q *hostQuery) send(ctx context.Context, src, asker *Host) (err error) {
+	defer fault.Recover(&err)
+	switch {
+	case src == nil:
+		return errors.New("it is not in the inventory, so its own worker cannot find it")
+	case src != asker && src.atBarrier.failed:
+		return errFailedBefore
+	case src.Outcome.absent != nil:
+		return src.Outcome.absent
+	case src.Elsewhere() && asker != nil:
+		return q.forward(ctx, src)
+	}
+	for first := true; len(q.scripts) > 0 && ctx.Err() == nil; first = false {
+		if src != asker {
+			src.conn.recoverIfIdle()
+		} else if !first {
+			src.session.Recover()
+		}
+		if err := src.conn.connect(ctx, q.redials); err != nil {
+			if !src.fleet.Selected(q.host) {
+				return fmt.Errorf("%w: %w", errNotSelected, fault.WithoutHost(err))
+			}
+			return fault.WithoutHost(err)
+		}
+		results, err := src.run(ctx, q.scripts...)
+		for _, r := range results {
+			if r.TimedOut() {
+				r.Stdout = ""
+			}
+			q.answer(r.Stdout, r.Err)
+		}
+		if err != nil {
+			return fault.WithoutHost(err)
+		}
+	}
+	return ctx.Err()
 }
