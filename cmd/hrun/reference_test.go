@@ -40,7 +40,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tasks, err := json.MarshalIndent(documentedTasks(t), "", "\t")
+	tasks, err := json.MarshalIndent(r.Tasks, "", "\t")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,9 +62,9 @@ func TestReferenceIsCurrent(t *testing.T) {
 
 func documentedTasks(t *testing.T) []doccmd.Task {
 	t.Helper()
-	all, err := reference.Tasks("../..")
-	if err != nil || len(all) < 80 {
-		t.Fatalf("%d tasks: %v", len(all), err)
+	all := generateReference(t).Tasks
+	if len(all) < 80 {
+		t.Fatalf("only %d tasks were found", len(all))
 	}
 	return all
 }
@@ -106,6 +106,11 @@ func TestReferenceDescribesEverything(t *testing.T) {
 			if !describes(r.Pages, page, p.Name) {
 				t.Errorf("%s lacks parameter %s of %s", page, p.Name, recipe.Name)
 			}
+		}
+	}
+	for _, task := range r.Tasks {
+		if task.Listed && !strings.Contains(r.Pages["tasks.md"], "[`"+task.Name+"`]") {
+			t.Errorf("tasks.md lacks %s", task.Name)
 		}
 	}
 	for _, f := range append(facts.BuiltIn(), facts.Special()...) {
@@ -237,22 +242,22 @@ func TestReferenceStatesEachFlagOnce(t *testing.T) {
 }
 
 // A task whose comment compares it with Ansible has a twin with hrun's rules, and readers need to be told which.
-func TestTasksForPortsNameAnAlternative(t *testing.T) {
+func TestTasksForConvertedRolesNameAnAlternative(t *testing.T) {
 	all := documentedTasks(t)
 	groups := map[string]doccmd.Group{}
 	for _, task := range all {
 		groups[task.Name] = task.Group
 	}
 	for _, task := range all {
-		if task.Group != doccmd.ForPorts {
+		if task.Group != doccmd.ForConverted {
 			if task.Listed && strings.Contains(task.Summary, "Ansible") {
-				t.Errorf("%s is missing from the tasks for ports in docs/go/tasks.md", task.Name)
+				t.Errorf("%s is missing from the tasks for converted roles in docs/go/tasks.md", task.Name)
 			}
 			continue
 		}
 		group, exists := groups[task.Prefer]
-		if !exists || group == doccmd.ForPorts {
-			t.Errorf("docs/go/tasks.md prefers %q to %s, want a task that is not for ports", task.Prefer, task.Name)
+		if !exists || group == doccmd.ForConverted {
+			t.Errorf("docs/go/tasks.md prefers %q to %s, want a task that is not for converted roles", task.Prefer, task.Name)
 		}
 	}
 }

@@ -18,11 +18,10 @@
 // # Avoiding lockouts
 //
 // Rules that nft(8) rejects change nothing, and already fail in check mode.
-// Valid rules can still drop the run's connection, leaving no way to roll them
-// back. The task cannot detect this, since its output may already be in flight.
-// Accept established traffic ("ct state established,related accept") and new
-// connections to sshd(8) before dropping anything. For more safety, start a
-// timer that restores the old rules in an earlier stage (systemd-run
-// --on-active=60) and stop it in a later one: a stage only starts once the
-// previous stage's output has arrived.
+// Valid rules can still drop the run's connection. The task cannot detect this,
+// since its output may already be in flight. Accept established traffic
+// ("ct state established,related accept") and new connections to sshd(8) before
+// dropping anything. For more safety, set hrun_record and apply with
+// --undo-on-lockout: the host then restores its old rules unless a new login
+// succeeds. See docs/operate/lockouts.md.
 package nftables

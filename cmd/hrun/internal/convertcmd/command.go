@@ -46,14 +46,14 @@ func Command(compiles bool) *cobra.Command {
 	f := new(convertFlags)
 	cmd := &cobra.Command{
 		Use:   "convert ROLE|PLAYBOOK -o DIR [-i INVENTORY]",
-		Short: "Port an Ansible role or playbook to Go, and compare their plans",
+		Short: "Convert an Ansible role or playbook to Go, and compare their plans",
 		Long: `Write a role as a Go package that can replace the role's directory, or a
 playbook as a recipe. ROLE is a directory, or a name that a playbook in the
 working directory could use. What has no equivalent in Go stays YAML or Jinja,
 and is listed. DIR gets a go.mod unless it is in a module. A failure leaves
 nothing behind.
 
-With -i, check the original and the port on all hosts, without changing them,
+With -i, check the original and the Go code on all hosts, without changing them,
 and compare what they would do: the type, content, mode and owner of files;
 packages; units; accounts; the text, directory, user, shell, environment and
 input of commands; handlers; and the order of all these changes. Refreshes of
@@ -65,7 +65,7 @@ A role is checked alone, unless --playbook names a playbook that calls it. All
 of that is then checked twice, which also shows what the play does to the role,
 and the role to the tasks after it.
 
-The exit code is 3 if the plans differ. The port is kept, whatever the result.
+The exit code is 3 if the plans differ. The Go code is kept, whatever the result.
 
 ` + cmderr.ExitCodes,
 		Example: `  hrun convert nginx -o ports/nginx
@@ -93,7 +93,7 @@ The exit code is 3 if the plans differ. The port is kept, whatever the result.
 	fs.BoolVar(&f.force, "force", false, "overwrite the package's files in a directory that is not empty, and keep the others")
 	fs.StringVar(&f.clone, "clone", "", "build a new module against the clone of hrun in this `directory`")
 	_ = cmd.MarkFlagDirname("clone")
-	fs.BoolVar(&f.compare, "compare", false, "only compare the plans, with the port that is in the directory")
+	fs.BoolVar(&f.compare, "compare", false, "only compare the plans, with the Go code that is in the directory")
 	fs.StringVar(&f.site, "playbook", "", "compare the role within the playbook in this `file`, and keep as YAML the tasks that its module_defaults apply to")
 	_ = cmd.MarkFlagFilename("playbook", "yml", "yaml")
 	f.inventory.Register(cmd)

@@ -17,7 +17,7 @@ func (x index) list() string {
 	}{
 		{Everyday, "Everyday task types, for Go recipes:"},
 		{Other, "More task types:"},
-		{ForPorts, "Task types for ports, which follow the rules of an Ansible module:"},
+		{ForConverted, "Task types for converted roles, which follow the rules of an Ansible module:"},
 		{Unsupported, "Task types for hrun's own recipes, which are not supported elsewhere:"},
 	}
 	var text strings.Builder
@@ -44,7 +44,7 @@ func (x index) list() string {
 
 // listPackage returns the rows of a Go package's task types, or "" if it has none.
 func (x index) listPackage(name string) (rows string) {
-	for _, group := range []Group{Everyday, Other, ForPorts, Unsupported} {
+	for _, group := range []Group{Everyday, Other, ForConverted, Unsupported} {
 		for _, t := range x.tasks {
 			if t.Listed && t.Group == group && strings.HasPrefix(t.Name, name+".") {
 				rows += listRow(t.Name, t.listing())
@@ -56,7 +56,7 @@ func (x index) listPackage(name string) (rows string) {
 
 // listing returns what a list says about the task type.
 func (t Task) listing() string {
-	if t.Group == ForPorts {
+	if t.Group == ForConverted {
 		return "like " + t.Module + "; in new code, prefer " + t.Prefer
 	}
 	return strings.TrimSuffix(t.Summary, ":") // the comment goes on with an example

@@ -17,8 +17,8 @@ type Task struct {
 	Import    string  `json:"import"`
 	Listed    bool    `json:"listed,omitempty"` // recipes use it as a task, a handler or a condition
 	Group     Group   `json:"group,omitempty"`
-	Module    string  `json:"module,omitempty"` // for a port: the Ansible module whose rules it follows
-	Prefer    string  `json:"prefer,omitempty"` // for a port: the task to use in new code
+	Module    string  `json:"module,omitempty"` // for ForConverted: the Ansible module whose rules it follows
+	Prefer    string  `json:"prefer,omitempty"` // for ForConverted: the task to use in new code
 	Summary   string  `json:"summary"`
 	Doc       string  `json:"doc"`                 // wrapped
 	Signature string  `json:"signature,omitempty"` // unless it is a struct
@@ -33,10 +33,10 @@ type Group string
 
 // The groups, in the order of the list.
 const (
-	Everyday    Group = "everyday" // most recipes need no others
-	Other       Group = ""
-	ForPorts    Group = "ports"       // follows the rules of an Ansible module, for converted roles
-	Unsupported Group = "unsupported" // its package is meant only for hrun's own recipes
+	Everyday     Group = "everyday" // most recipes need no others
+	Other        Group = ""
+	ForConverted Group = "converted"   // follows the rules of an Ansible module, for converted roles
+	Unsupported  Group = "unsupported" // its package is meant only for hrun's own recipes
 )
 
 // Field is a line of a struct, which may declare several names.
@@ -70,8 +70,8 @@ func (t Task) page() string {
 // advice returns a paragraph for a task type that new code should not normally use, and otherwise "".
 func (t Task) advice() string {
 	switch t.Group {
-	case ForPorts:
-		return "\n" + wrap("This task exists for ports of Ansible roles. In new code, prefer "+t.Prefer+".", "")
+	case ForConverted:
+		return "\n" + wrap("This task exists for converted Ansible roles. In new code, prefer "+t.Prefer+".", "")
 	case Unsupported:
 		return "\nThis task exists for hrun's own recipes. Do not use it in new code.\n"
 	}

@@ -42,7 +42,7 @@ func Command() *cobra.Command {
 or "last", show that run. Given a file from "hrun plan -o", show that plan,
 without checking its signature. No host is contacted.
 
-Records are kept in ~/.local/state/hrun/history for 90 days, up to 1,000 runs
+Entries are kept in ~/.local/state/hrun/history for 90 days, up to 1,000 runs
 and 100 MB. They have diffs only if the run showed them, and the output of exec
 only where it failed. HRUN_HISTORY=full keeps both, and HRUN_HISTORY=off
 records nothing.`,

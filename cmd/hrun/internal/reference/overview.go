@@ -31,16 +31,16 @@ func (o overview) row(task string) []string {
 	return strings.Split(strings.ReplaceAll(match[1], "`", ""), " | ")
 }
 
-// classify sets the group of a task, and for that of a port also its module and what to prefer.
+// classify sets the group of a task, and for that of a converted role also its module and what to prefer.
 func (o overview) classify(t *doccmd.Task) {
 	everyday := o.section("Everyday tasks").row(t.Name)
-	port := o.section("Tasks for ports").row(t.Name)
+	converted := o.section("Tasks for converted roles").row(t.Name)
 	switch {
 	case everyday != nil:
 		t.Group = doccmd.Everyday
-	case len(port) == 2:
-		t.Group = doccmd.ForPorts
-		t.Module = port[0]
-		t.Prefer = port[1]
+	case len(converted) == 2:
+		t.Group = doccmd.ForConverted
+		t.Module = converted[0]
+		t.Prefer = converted[1]
 	}
 }

@@ -22,9 +22,21 @@ import (
 // usageFiles have the examples, as maps from names to functions.
 const usageFiles = "cmd/hrun/internal/doccmd/usage_*_test.go"
 
-// Tasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
+// taskTable lists the tasks of a group, each with the first sentence of its comment.
+func (g *generator) taskTable(group doccmd.Group) string {
+	table := header("Task", "Description")
+	for _, t := range g.tasks {
+		if t.Listed && t.Group == group {
+			link := "[" + code(t.Name) + "](../../" + strings.TrimPrefix(t.Import, module) + ")"
+			table += row(link, escape(strings.TrimSuffix(t.Summary, ":")))
+		}
+	}
+	return table
+}
+
+// readTasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
 // and of what else a role needs. It lists the types with a plan, and all that docs/go/tasks.md names.
-func Tasks(root string) (all []doccmd.Task, err error) {
+func readTasks(root string) (all []doccmd.Task, err error) {
 	text, err := os.ReadFile(filepath.Join(root, "docs", "go", "tasks.md"))
 	if err != nil {
 		return nil, err
