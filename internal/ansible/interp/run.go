@@ -19,7 +19,7 @@
 //     (lookahead.go). It cannot act: its driver is [idleDriver], and all that other hosts can notice
 //     goes through [others].
 //
-// A check predicts, a lookahead speculates, and a task declares its effects. docs/start/terms.md has the other terms.
+// A check predicts, a lookahead speculates, and a task declares its effects. docs/internals/terms.md has the other terms.
 //
 // Handlers survive a failed run (handler.go). Go roles run within playbooks (gorole.go), and tasks in YAML
 // within Go recipes (recipe_frame.go). On the workers of a distributed run, hosts publish what others can observe

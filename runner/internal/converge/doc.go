@@ -1,6 +1,6 @@
 // Package converge brings one host to its desired state. It probes the host's tasks, plans them, and
 // then either applies the changes or only reports them. Package schedule decides when a host does
-// which [Part] of its work. docs/start/terms.md defines the words, and docs/internals/round-trips.md lists the shortcuts.
+// which [Part] of its work. docs/internals/terms.md defines the words, and docs/internals/round-trips.md lists the shortcuts.
 //
 // # Types
 //
