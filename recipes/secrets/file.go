@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/hrun-dev/hrun/internal/localos/atomicfile"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -155,21 +156,15 @@ func sweep(dir string) error {
 }
 
 // replace writes the file atomically.
-func replace(path string, value []byte) (err error) {
-	dir := filepath.Dir(path)
-	f, err := os.CreateTemp(dir, unfinished+"*") // mode 0600, and only if it did not exist
+func replace(path string, value []byte) error {
+	err := atomicfile.WriteFunc(path, atomicfile.Options{Prefix: unfinished, Sync: true}, func(f *os.File) error {
+		_, err := f.Write(value)
+		return errors.Join(err, handOver(f))
+	})
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(value)
-	err = errors.Join(err, handOver(f))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return syncDir(dir)
+	return syncDir(filepath.Dir(path))
 }
 
 func syncDir(dir string) error {

@@ -3,12 +3,11 @@ package plan
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/localos/atomicfile"
 	"github.com/hrun-dev/hrun/internal/localos/input"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -96,16 +95,9 @@ func (p Plan) WriteSigned(path string, key sh.Secret) (err error) {
 	if !key.IsZero() {
 		text = sign(text, key)
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".plan-*") // mode 0600
+	err = atomicfile.Write(path, append(text, '\n'), atomicfile.Options{Prefix: ".plan-", Sync: true})
 	if err != nil {
 		return fmt.Errorf("writing a plan: %w", err)
-	}
-	_, err = f.Write(append(text, '\n'))
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return fmt.Errorf("writing a plan: %w", errors.Join(err, os.Remove(f.Name())))
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/localos/atomicfile"
 	"github.com/hrun-dev/hrun/internal/pycompat/pypath"
 	"github.com/hrun-dev/hrun/internal/pycompat/pyrandom"
 	"github.com/hrun-dev/hrun/internal/secret/pwhash"
@@ -197,14 +198,5 @@ func (c credential) save(path string) error {
 	if c.ident != "" {
 		text += " ident=" + c.ident
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".hrun-password-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.WriteString(text + "\n")
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+	return atomicfile.Write(path, []byte(text+"\n"), atomicfile.Options{Prefix: ".hrun-password-", Sync: true})
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/localos/atomicfile"
 	"github.com/hrun-dev/hrun/internal/localos/input"
 )
 
@@ -170,14 +171,5 @@ func replaceFactFile(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".facts")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.WriteString(text + "\n")
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+	return atomicfile.Write(path, []byte(text+"\n"), atomicfile.Options{Prefix: ".facts"})
 }

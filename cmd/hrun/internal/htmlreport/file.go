@@ -8,17 +8,24 @@ import (
 	"path/filepath"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
+	"github.com/hrun-dev/hrun/internal/localos/atomicfile"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 )
+
+const temporaryPrefix = ".hrun-report-"
 
 // Check returns an error if [Save] could not write to path. It changes nothing.
 func Check(path string) error {
 	if isStream(path) { // to open a pipe and close it would end its reader
 		return nil
 	}
-	file, err := temporary(paths.Real(path))
-	if err != nil {
+	path = paths.Real(path)
+	if err := checkWritable(path); err != nil {
 		return err
+	}
+	file, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix)
+	if err != nil {
+		return about(path, err)
 	}
 	return cmp.Or(file.Close(), os.Remove(file.Name()))
 }
@@ -34,16 +41,10 @@ func Save(path string, run *record.Run) error {
 		return cmp.Or(Write(file, run), file.Close())
 	}
 	path = paths.Real(path)
-	file, err := temporary(path)
-	if err != nil {
+	if err := checkWritable(path); err != nil {
 		return err
 	}
-	if err = cmp.Or(Write(file, run), file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(file.Name())
-	}
+	err := atomicfile.WriteFunc(path, atomicfile.Options{Prefix: temporaryPrefix}, func(f *os.File) error { return Write(f, run) })
 	return about(path, err)
 }
 
@@ -52,15 +53,16 @@ func isStream(path string) bool {
 	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 }
 
-// temporary creates a file beside path, unless path is a directory or is write-protected.
-func temporary(path string) (*os.File, error) {
-	if old, err := os.OpenFile(path, os.O_WRONLY, 0); err == nil {
-		_ = old.Close() // nothing was written
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+// checkWritable returns an error if path is a directory or is write-protected.
+func checkWritable(path string) error {
+	old, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	file, err := os.CreateTemp(filepath.Dir(path), ".hrun-report-*")
-	return file, about(path, err)
+	if err == nil {
+		_ = old.Close() // nothing was written
+	}
+	return err
 }
 
 // about makes an error name the page instead of its temporary file.

@@ -31,5 +31,9 @@ func TestPageReplacesItsFileAtTheEnd(t *testing.T) {
 		if err := Check(bad); err == nil || !strings.Contains(err.Error(), filepath.Base(bad)+":") {
 			t.Errorf("%s: got %v", bad, err)
 		}
+		err := Save(bad, &record.Run{State: record.Ended})
+		if err == nil || !strings.Contains(err.Error(), filepath.Base(bad)+":") {
+			t.Errorf("saving %s: got %v", bad, err)
+		}
 	}
 }
