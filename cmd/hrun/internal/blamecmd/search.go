@@ -2,12 +2,11 @@ package blamecmd
 
 import (
 	"cmp"
-	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/hostvisit"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -43,28 +42,19 @@ type search struct {
 const stage = "read the host record"
 
 func (s *search) Build(p *recipes.Play) error {
-	p.Stage(stage, s.hosts, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(program.Flow{Name: stage, Run: func(_ context.Context, d program.Driver) error { return s.on(d, h.Host) }})
-		return nil
-	}))
+	hostvisit.Stage(p, stage, s.hosts, s.on)
 	return nil
 }
 
 func (s *search) on(d program.Driver, host inventory.Host) error {
 	c := host.Connection
 	a := answer{host: host.Name, path: s.path, lacksRoot: !c.Become.Enabled && c.User != "root"}
-	accounts := []inventory.Host{host}
-	if c.Become.Enabled && c.State == "" { // with hrun_state, they share one directory
-		host.Connection.Become = inventory.Become{}
-		accounts = append(accounts, host)
-	}
-	for i, account := range accounts {
-		d.Login(account)
-		o, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: stage, Task: reading{s.path}}, nil)
+	for i, account := range hostvisit.Accounts(host) {
+		got, err := hostvisit.Read(d, i, account, stage, reading{s.path})
 		if err != nil {
 			return err
 		}
-		a.add(o.Before)
+		a.add(got)
 	}
 	for _, text := range a.secrets {
 		d.Infer(text, secret.NoLog)

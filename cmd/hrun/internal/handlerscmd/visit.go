@@ -1,12 +1,11 @@
 package handlerscmd
 
 import (
-	"context"
 	"errors"
 	"path"
 	"slices"
-	"strconv"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/hostvisit"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -23,23 +22,15 @@ type visit struct {
 }
 
 func (v visit) Build(p *recipes.Play) error {
-	p.Stage(v.stage, v.hosts, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(program.Flow{Name: v.stage, Run: func(_ context.Context, d program.Driver) error { return v.on(d, h.Host) }})
-		return nil
-	}))
+	hostvisit.Stage(p, v.stage, v.hosts, v.on)
 	return nil
 }
 
-func (v visit) on(d program.Driver, in inventory.Host) error {
-	accounts := []inventory.Host{in}
-	if c := &in.Connection; c.Become.Enabled && c.State == "" { // with hrun_state, they share one directory
-		c.Become = inventory.Become{}
-		accounts = append(accounts, in)
-	}
-	for i, account := range accounts {
-		d.Login(account)
+func (v visit) on(d program.Driver, host inventory.Host) error {
+	for i, account := range hostvisit.Accounts(host) {
 		// The first round trip in an account lists its records.
-		if _, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: v.stage, Task: listable{}}, nil); err != nil {
+		_, err := hostvisit.Read(d, i, account, v.stage, listable{})
+		if err != nil {
 			return err
 		}
 		for _, r := range d.Claim("", func(program.Record) bool { return true }) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/hostvisit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/hostrecord"
@@ -91,11 +92,7 @@ func (f *undoFlags) search(ctx context.Context, in *invocation.Invocation, clien
 type searchRecipe struct{ s *search }
 
 func (r searchRecipe) Build(p *recipes.Play) error {
-	const name = "read the record"
-	p.Stage(name, r.s.asked, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(program.Flow{Name: name, Run: func(_ context.Context, d program.Driver) error { return r.s.on(d, h.Host) }})
-		return nil
-	}))
+	hostvisit.Stage(p, "read the record", r.s.asked, r.s.on)
 	return nil
 }
 
@@ -103,13 +100,8 @@ func (r searchRecipe) Build(p *recipes.Play) error {
 // root unasked if root may have a record of the run. If that is refused, it goes on without, unless
 // that is known to leave a part of the run.
 func (s *search) on(d program.Driver, host inventory.Host) error {
-	login, other := host, host
-	other.Connection.Become.Enabled = true
-	shared := host.Connection.State != "" // both accounts have one directory
-	if !shared {
-		login.Connection.Become = inventory.Become{}
-	}
-	first, rootHasRecord, err := read(d, "1", login)
+	shared := hostvisit.SharesState(host)
+	first, rootHasRecord, err := read(d, 0, hostvisit.LoginAccount(host))
 	if err != nil {
 		return failure(d, err)
 	}
@@ -121,7 +113,9 @@ func (s *search) on(d program.Driver, host inventory.Host) error {
 	var warnings []string
 	asked := host.Connection.Become.Enabled
 	if !shared && (asked || rootHasRecord) {
-		second, _, err := read(d, "2", other)
+		other := host
+		other.Connection.Become.Enabled = true
+		second, _, err := read(d, 1, other)
 		switch {
 		case err != nil && asked:
 			return failure(d, err)
@@ -151,13 +145,12 @@ func failure(d program.Driver, err error) error {
 	return err
 }
 
-func read(d program.Driver, id string, host inventory.Host) (a account, rootHasRecord bool, err error) {
-	d.Login(host)
-	o, err := d.Do(&program.Step{ID: id, Title: reading{}.String(), Task: reading{}}, nil)
+func read(d program.Driver, index int, host inventory.Host) (a account, rootHasRecord bool, err error) {
+	got, err := hostvisit.Read(d, index, host, reading{}.String(), reading{})
 	if err != nil {
 		return a, false, err
 	}
-	printed, rootHasRecord := strings.CutPrefix(o.Before, rootLine+"\n")
+	printed, rootHasRecord := strings.CutPrefix(got, rootLine+"\n")
 	found, err := hostrecord.Parse(printed)
 	if err != nil {
 		return a, false, &program.Failure{Err: err}
