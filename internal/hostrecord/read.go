@@ -33,12 +33,6 @@ const Read = Enter + PrintAll
 // PrintAll is the part of [Read] that follows [Enter].
 const PrintAll sh.Script = `set -- [0-9]*.index [0-9]*-*/log claims/[0-9a-f]* ` + inSyncFile + printFiles
 
-// ReadRun is like [Read], but leaves out the index and all other runs. So its output stays the same while
-// another run makes changes, as that of a probe must.
-func ReadRun(id string) sh.Script {
-	return Enter + `set -- [0-9][0-9][0-9][0-9][0-9][0-9]-` + sh.Word(id) + `/log` + printFiles
-}
-
 // printFiles prints those of its arguments that are files. Given several, tail(1) prints the name of each.
 const printFiles sh.Script = `
 printf 'record %s\n' "$PWD"
@@ -50,7 +44,7 @@ for f do
 done
 [ $# = 0 ] || exec tail -n +1 /dev/null "$@"`
 
-// Parse returns the record that [Read] or [ReadRun] has printed. It skips damaged lines, and only fails
+// Parse returns the record that [Read] has printed. It skips damaged lines, and only fails
 // for the output of something else.
 func Parse(output string) (*Record, error) {
 	r := &Record{}

@@ -13,19 +13,18 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// printSample returns what a script prints on a host that has the record in testdata. That stands for those
+// printSample returns what Read prints on a host that has the record in testdata. That stands for those
 // which hosts already have, so it must not change.
-func printSample(t *testing.T, script sh.Script) string {
+func printSample(t *testing.T) string {
 	t.Helper()
 	state := t.TempDir()
 	dir := filepath.Join(state, hostrecord.Name)
 	if err := os.CopyFS(dir, os.DirFS("testdata/record-1")); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("sh", "-c", "hrun_state=$1; chmod 700 \"$2\"\n"+string(script), "sh", state, dir)
+	cmd := exec.Command("sh", "-c", "hrun_state=$1; chmod 700 \"$2\"\n"+string(hostrecord.Read), "sh", state, dir)
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +42,7 @@ func parse(t *testing.T, output string) *hostrecord.Record {
 }
 
 func TestSampleOfFormat1(t *testing.T) {
-	r := parse(t, printSample(t, hostrecord.Read))
+	r := parse(t, printSample(t))
 	var got strings.Builder
 	for _, l := range r.Logs {
 		fmt.Fprintf(&got, "%s by %s: %v\n", l.ID, l.Person, l.Sources)
@@ -88,14 +87,11 @@ func TestSampleOfFormat1(t *testing.T) {
 	if r.Units["old.service"].Unit.Mask != "masked" || r.Units["web.service"].Unit.Boot != "enabled" {
 		t.Errorf("units: %+v", r.Units)
 	}
-	if one := parse(t, printSample(t, hostrecord.ReadRun("38f1d4f5"))); len(one.Logs) != 1 || len(one.Logs[0].Changes) != 4 {
-		t.Errorf("one run: %+v", one.Logs)
-	}
 }
 
 // A log that ends at any byte is an earlier log, and random damage names no copy outside the record.
 func TestCutAndDamagedLogs(t *testing.T) {
-	output := printSample(t, hostrecord.Read)
+	output := printSample(t)
 	for end := strings.Index(output, "\n==> "); end < len(output); end++ {
 		if r := parse(t, output[:end]); r.Damaged != 0 {
 			t.Fatalf("damaged if it ends with %q", output[end-40:end])
@@ -119,7 +115,7 @@ func TestCutAndDamagedLogs(t *testing.T) {
 }
 
 func TestIndexKeepsWhatTheLogsKnew(t *testing.T) {
-	r := parse(t, printSample(t, hostrecord.Read))
+	r := parse(t, printSample(t))
 	f, needed := r.Fold(hostrecord.Run{ID: "next", Time: r.Logs[1].Time.Add(hostrecord.MaxAge + time.Second)})
 	if !needed || f.Number != "000008" {
 		t.Fatalf("%+v", f)

@@ -13,10 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
 
-// Of is [In] for a script whose working directory is not known.
-func Of(script string) effect.Effects { return In("", script) }
-
-// In returns the effects of a script that starts in a directory.
+// In returns the effects of a script that starts in dir, which is empty if it is not known.
 //
 // It always alters [effect.Anything]. It also alters the files that it redirects output to or passes
 // to a program such as rm, and as [effect.Mentioned] those that it passes to unknown programs.

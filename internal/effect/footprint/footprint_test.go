@@ -44,7 +44,7 @@ func TestOnlyUnknownProgramsReadAnything(t *testing.T) {
 		"cat '$HOME/a'": true, "sed -n '$p' /etc/a": false, "grep -q /srv /proc/mounts": true, "cat /proc/cpuinfo": false,
 		"uname -r": false, "uname -n": true, "awk '{ print $NF }' /etc/a": false, `awk '{ system($1) }' /etc/a`: true,
 	} {
-		if got := slices.Contains(Of(script).Reads, effect.Resource{Kind: effect.Anything}); got != want {
+		if got := slices.Contains(In("", script).Reads, effect.Resource{Kind: effect.Anything}); got != want {
 			t.Errorf("%s reads anything: %t, want %t", script, got, want)
 		}
 	}
