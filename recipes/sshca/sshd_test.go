@@ -1,20 +1,19 @@
 package sshca
 
 import (
-	"net"
 	"net/netip"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/inetdtest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -147,36 +146,7 @@ func TestAnotherListIsNamed(t *testing.T) {
 // connection, and returns where.
 func serve(t *testing.T, sshd []string) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			end, err := conn.(*net.TCPConn).File()
-			_ = conn.Close()
-			if err != nil {
-				t.Errorf("serve: %v", err)
-				return
-			}
-			running.Go(func() {
-				defer end.Close()
-				cmd := exec.Command(sshd[0], append(sshd[1:len(sshd):len(sshd)], "-i")...)
-				cmd.Stdin, cmd.Stdout = end, end
-				_ = cmd.Run() // its status is that of a login, which may be refused
-			})
-		}
-	})
-	t.Cleanup(func() {
-		_ = listener.Close()
-		running.Wait()
-	})
-	return listener.Addr().String()
+	return inetdtest.Serve(t, nil, append(sshd[:len(sshd):len(sshd)], "-i")...).String()
 }
 
 // derived returns a key for a purpose.

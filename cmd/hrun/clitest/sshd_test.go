@@ -2,18 +2,17 @@ package clitest
 
 import (
 	"crypto/ed25519"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/inetdtest"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -81,34 +80,5 @@ func listen(t *testing.T, authority string) int {
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil { // the package's service makes it
 		t.Fatal(err)
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			end, err := conn.(*net.TCPConn).File()
-			_ = conn.Close()
-			if err != nil {
-				t.Errorf("listen: %v", err)
-				return
-			}
-			running.Go(func() {
-				defer end.Close()
-				cmd := exec.Command("/usr/sbin/sshd", "-i", "-e", "-f", config)
-				cmd.Stdin, cmd.Stdout = end, end
-				_ = cmd.Run() // its status is that of a login, which may be refused
-			})
-		}
-	})
-	t.Cleanup(func() {
-		_ = listener.Close()
-		running.Wait()
-	})
-	return listener.Addr().(*net.TCPAddr).Port
+	return inetdtest.Serve(t, nil, "/usr/sbin/sshd", "-i", "-e", "-f", config).Port
 }

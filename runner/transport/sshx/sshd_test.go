@@ -16,6 +16,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
+	"github.com/hrun-dev/hrun/internal/dev/testenv/inetdtest"
 )
 
 // sshd is the real OpenSSH, one process a connection, without a port.
@@ -116,37 +117,7 @@ func (d *sshd) start(end *os.File) (<-chan struct{}, error) {
 // returns.
 func (d *sshd) listen(t *testing.T) int {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			end, err := conn.(*net.TCPConn).File()
-			_ = conn.Close()
-			if err != nil {
-				t.Errorf("listen: %v", err)
-				return
-			}
-			ended, err := d.start(end)
-			_ = end.Close()
-			if err != nil {
-				t.Errorf("listen: %v", err)
-				return
-			}
-			running.Go(func() { <-ended })
-		}
-	})
-	t.Cleanup(func() {
-		_ = listener.Close()
-		running.Wait()
-	})
-	return listener.Addr().(*net.TCPAddr).Port
+	return inetdtest.Serve(t, d, "/usr/sbin/sshd", "-i", "-e", "-f", d.config).Port
 }
 
 // admit adds an sshd to the world, under an address.
