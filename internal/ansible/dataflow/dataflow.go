@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -39,8 +40,6 @@ const (
 )
 
 var (
-	word = lazyregexp.New(`[A-Za-z_]\w*`)
-
 	// lookupCall has the plugin unless that is computed, and its term if that is a single constant.
 	lookupCall = lazyregexp.New(call + `(?:['"]([\w.]+)['"](` + constant + `)?)?`)
 
@@ -97,7 +96,7 @@ func (g *Graph) Reaches(words ...string) bool {
 
 func (g *Graph) idle(name string) bool {
 	named, reached := true, true
-	for _, w := range word().FindAllString(name, -1) {
+	for w := range wordscan.Names(name) {
 		named = named && g.named[w]
 		reached = reached && g.reached[w]
 	}
@@ -108,7 +107,7 @@ func (g *Graph) name(text string) {
 	if g.named == nil {
 		g.named, g.reached, g.held = map[string]bool{}, map[string]bool{}, map[string][]*part{}
 	}
-	for _, w := range word().FindAllString(text, -1) {
+	for w := range wordscan.Names(text) {
 		g.named[w] = true
 	}
 }
@@ -139,7 +138,7 @@ func (g *Graph) reach(text string) {
 }
 
 func (g *Graph) read(text string) {
-	for _, w := range word().FindAllString(text, -1) {
+	for w := range wordscan.Names(text) {
 		g.reached[w] = true
 		g.release(w)
 	}

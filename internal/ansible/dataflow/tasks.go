@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -141,7 +142,7 @@ func namesIn(args value.Node) (names []string, known bool) {
 		}
 	}
 	isSpecial := func(name string) bool {
-		return name == "cacheable" || word().FindString(name) != name || value.IsConnectionVariable(name)
+		return name == "cacheable" || name != "" && !wordscan.IsName(name) || value.IsConnectionVariable(name)
 	}
 	computed := strings.HasPrefix(strings.TrimSpace(args.Text), "{")
 	return names, !computed && !slices.ContainsFunc(names, isSpecial)

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/config/hostrange"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 )
 
 // action is a module that works on the play instead of on a host.
@@ -35,8 +35,6 @@ func (p *Play) includes(t *project.Task) bool { return p.run.actions[t.Module].i
 // controlsFlow reports whether the call only decides what runs next, and so has no result to show.
 func (c *call) controlsFlow() bool { return c.includes(c.task) || c.task.Module == "meta" }
 
-var identifier = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
-
 // checkName refuses a name by which no template could refer to a variable.
 func (c *call) checkName(key any) error {
 	const rule = "use letters, digits and underscores, and start with a letter"
@@ -44,7 +42,7 @@ func (c *call) checkName(key any) error {
 	switch _, isNumber := key.(int64); {
 	case isNumber:
 		return c.task.Place.Errorf("Invalid variable name '%s', which is a number: %s", name, rule)
-	case !identifier().MatchString(name):
+	case !wordscan.IsName(name):
 		return c.task.Place.Errorf("Invalid variable name '%s': %s", name, rule)
 	case slices.Contains([]string{"true", "True", "false", "False", "none", "None", "not"}, name):
 		return c.task.Place.Errorf("Invalid variable name '%s': it is a keyword of Jinja", name)

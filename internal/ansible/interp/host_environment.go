@@ -10,6 +10,7 @@ import (
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/login"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -35,7 +36,7 @@ func (h *host) exports(k *keyword.Evaluator) (script sh.Script) {
 			}
 			if name := own.Print(key); name == "HOME" && h.expandsHomeFirst() {
 				continue
-			} else if identifier().MatchString(name) {
+			} else if wordscan.IsName(name) {
 				script += login.Export(name, own.Print(v))
 			} else {
 				own.Err = n.Place.Errorf("%q is not the name of an environment variable", name)

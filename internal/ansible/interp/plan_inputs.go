@@ -17,7 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
-	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -195,10 +195,8 @@ type mentions struct {
 	indirect bool // they may compute the name of a variable
 }
 
-var word = lazyregexp.New(`[A-Za-z_]\w*`)
-
 func (m *mentions) text(text string) {
-	for _, w := range word().FindAllString(text, -1) {
+	for w := range wordscan.Names(text) {
 		m.words[w] = true
 	}
 	m.indirect = m.indirect || dataflow.ReadsIndirectly(text)

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -17,10 +18,7 @@ import (
 // only ever been false. "when: not x" follows the later releases. Each is right by itself, but of two such tasks
 // neither would run, so the second one fails.
 
-var (
-	identifiers      = lazyregexp.New(`\w+`)
-	logicalOperators = lazyregexp.New(`\b(?:and|or|not(?:\s+in)?)\b|$`)
-)
+var logicalOperators = lazyregexp.New(`\b(?:and|or|not(?:\s+in)?)\b|$`)
 
 // falseWord returns the text that set_fact has given a variable if that is "no" or "false", or else "".
 func (v *View) falseWord(name string) string {
@@ -35,7 +33,7 @@ func (v *View) falseWord(name string) string {
 // setToFalse reports whether the value of a condition is such a word.
 func (v *View) setToFalse(condition value.Node, got any) bool {
 	text, _ := got.(string)
-	return text != "" && slices.ContainsFunc(identifiers().FindAllString(condition.Text, -1), func(name string) bool {
+	return text != "" && slices.ContainsFunc(wordscan.Words(condition.Text), func(name string) bool {
 		return v.falseWord(name) == text
 	})
 }

@@ -4,13 +4,11 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-var (
-	templateCode = lazyregexp.New(`(?s)\{\{.*\}\}|\{%.*%\}`)
-	identifier   = lazyregexp.New(`[A-Za-z_]\w*`)
-)
+var templateCode = lazyregexp.New(`(?s)\{\{.*\}\}|\{%.*%\}`)
 
 // Mention adds to names all that a node may read, without evaluating it: the words of its templates,
 // and those of the variables that they name. Keys count too. A condition is code without delimiters.
@@ -27,7 +25,7 @@ func (v *View) Mention(names map[string]bool, n value.Node, condition bool) {
 	} else if !condition {
 		code = strings.Join(templateCode().FindAllString(code, -1), " ")
 	}
-	for _, name := range identifier().FindAllString(code, -1) {
+	for name := range wordscan.Names(code) {
 		if names[name] {
 			continue
 		}

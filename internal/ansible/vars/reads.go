@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -98,7 +99,7 @@ func (t tracer) nodes(nodes ...value.Node) {
 // text follows a template. Dir is that of its file, or empty.
 func (t tracer) text(text, dir string) {
 	for _, tag := range tags().FindAllString(text, -1) {
-		for _, name := range identifier().FindAllString(tag, -1) {
+		for name := range wordscan.Names(tag) {
 			if t.first(name) {
 				for d := range t.declarations(name) {
 					t.nodes(d.node)

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -117,7 +118,7 @@ func (u *unit) prepare() {
 // likeTable gives a variable that is looked up in a table, such as one by distribution, the type of its entries.
 func (u *unit) likeTable(v *variable) {
 	found := regexp.MustCompile(`^\{\{\s*(\w+)\[[^]]+\]\s*(\||\}\})`).FindStringSubmatch(v.written.Text)
-	if found == nil || slices.ContainsFunc(wordsOf(v.written.Text), func(w string) bool { return w == "join" || w == "length" }) {
+	if found == nil || slices.ContainsFunc(wordscan.Words(v.written.Text), func(w string) bool { return w == "join" || w == "length" }) {
 		return
 	}
 	if table := u.find(found[1]); table != nil && table.written != nil {

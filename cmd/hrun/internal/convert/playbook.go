@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -37,7 +38,7 @@ func Playbook(file string, o Options) (*Package, error) {
 		u := p.playUnit(play)
 		stages = append(stages, u.stage(play))
 		if play.Hosts != nil {
-			groups = append(groups, wordsOf(play.Hosts.Text)...)
+			groups = append(groups, wordscan.Words(play.Hosts.Text)...)
 		}
 		roles = append(roles, u.localRoles(play)...)
 	}
@@ -73,7 +74,7 @@ func isBelow(file, dir string) bool {
 // playUnit returns the unit of a play, whose handlers run after each of its sections.
 func (p *pkg) playUnit(play *project.Play) *unit {
 	about := play.Name
-	if words := wordsOf(about); len(words) == 0 || len(words) > 3 || textOf(about).IsTemplate() {
+	if words := wordscan.Words(about); len(words) == 0 || len(words) > 3 || textOf(about).IsTemplate() {
 		about = "play"
 		if play.Hosts != nil && !play.Hosts.IsTemplate() {
 			about = play.Hosts.Text + " play"

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -92,7 +93,7 @@ func (p *pkg) usesIn(text string) (all uses) {
 	template, err := jinja.Parse(text, jinja.Syntax{})
 	tree, errTree := syntax.Parse(text, syntax.Options{LiteralBackslashes: true})
 	if err != nil || errTree != nil {
-		return uses{runtime: "a template that cannot be parsed", opaque: true, indirect: wordsOf(text)}
+		return uses{runtime: "a template that cannot be parsed", opaque: true, indirect: wordscan.Words(text)}
 	}
 	found := template.Uses()
 	all.parts = found.Mentions
@@ -186,13 +187,6 @@ func onlyExpression(n value.Node) syntax.Expr {
 		}
 	}
 	return nil
-}
-
-// wordsOf returns what could be names in text that has no known syntax.
-func wordsOf(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool {
-		return r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
-	})
 }
 
 // templateUses returns what a template of the role reads, or any if the name is "*".

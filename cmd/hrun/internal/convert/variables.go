@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/shape"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -77,7 +78,7 @@ func (u *unit) mayOmit(c context, n value.Node) bool {
 
 // mentionsOmit looks at the text, because a template's uses leave out Jinja's own names.
 func mentionsOmit(n value.Node) bool {
-	return n.IsTemplate() && slices.Contains(wordsOf(n.Text), "omit") || slices.ContainsFunc(n.Items, mentionsOmit) ||
+	return n.IsTemplate() && slices.Contains(wordscan.Words(n.Text), "omit") || slices.ContainsFunc(n.Items, mentionsOmit) ||
 		slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return mentionsOmit(e.Value) })
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -150,7 +151,7 @@ func (u *unit) readRole(t *project.Task) (words []string) {
 	}
 	for _, file := range listFiles(role.Dir, ".") {
 		text, _ := os.ReadFile(filepath.Join(role.Dir, file)) // what cannot be read mentions nothing
-		words = append(words, wordsOf(string(text))...)
+		words = append(words, wordscan.Words(string(text))...)
 	}
 	slices.Sort(words)
 	return slices.Compact(words)

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/gocode"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/convert/yamltext"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/text/wordscan"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -156,7 +157,7 @@ func (u *unit) embed(c context, function string, t *project.Task, when []value.N
 		} else if t.Module == "include_vars" {
 			written, _ := u.written(t) // a task that is not found is reported where it is embedded
 			u.log.keep = append(u.log.keep, "vars")
-			if words := wordsOf(yamltext.Line(written)); slices.Contains(words, "main") || slices.Contains(words, "dir") || slices.Contains(words, "defaults") {
+			if words := wordscan.Words(yamltext.Line(written)); slices.Contains(words, "main") || slices.Contains(words, "dir") || slices.Contains(words, "defaults") {
 				u.log.keep = append(u.log.keep, declaredFiles)
 			}
 		}
