@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 // Log is what the readers of a check have read. The zero value is empty, and nil stays so. It is safe
@@ -99,6 +100,15 @@ func (l *Log) NoteMissingSource(name string) {
 func (l *Log) NoteState(path string) {
 	if l != nil && path != "" {
 		l.state.Store(paths.Abs(path), true)
+	}
+}
+
+// NoteConnection notes what hrun writes on the control node for a connection.
+func (l *Log) NoteConnection(c inventory.Connection) {
+	if c.Kind == inventory.Local {
+		l.NoteState(c.State)
+	} else if len(c.KnownHosts) > 0 {
+		l.NoteState(c.KnownHosts[0])
 	}
 }
 

@@ -111,7 +111,7 @@ func (c *call) title() string {
 		return c.name
 	}
 	if to := cmp.Or(c.task.DelegateTo, c.scope.keywords.DelegateTo); to != nil && to.Text != "localhost" {
-		c.run.reads.delegated.Store(c.name, true)
+		c.run.reads.Delegated(c.name)
 	}
 	item := *c.item
 	k := keyword.Evaluator{View: c.view}

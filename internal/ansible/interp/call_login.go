@@ -56,7 +56,7 @@ func (w *walker) login(name string, sc *scope, k *keyword.Evaluator, layers vars
 		return vars.Login{}, err
 	}
 	l, err := there.View.Login(written)
-	w.run.noteState(l.Host.Connection)
+	w.run.reader.Log.NoteConnection(l.Host.Connection)
 	// All names of the control node share a lock, unless one has a state directory of its own.
 	if c := &l.Host.Connection; c.Kind == inventory.Local && c.State == "" {
 		c.Scope = w.run.options.Localhost.Connection.Scope

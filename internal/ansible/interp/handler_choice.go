@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -169,7 +170,7 @@ func (h *handler) plainAction() string {
 	for _, nodes := range [][]value.Node{t.Within(&h.scope.keywords).When, t.ChangedWhen, t.FailedWhen, t.Args, t.Notify} {
 		action += ";"
 		for _, n := range nodes {
-			action += fingerprint(n)
+			action += inputs.Fingerprint(n)
 		}
 	}
 	return action

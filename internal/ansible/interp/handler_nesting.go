@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -59,7 +60,7 @@ func warnOfInheritance(w *walker, h *handler) {
 func otherKeywords(a, b project.Keywords) (names []string) {
 	ofA, ofB := inheritedKeywords(a), inheritedKeywords(b)
 	for _, name := range slices.Sorted(maps.Keys(ofA)) {
-		if x, y := ofA[name], ofB[name]; x != y && (x == nil || y == nil || fingerprint(*x) != fingerprint(*y)) {
+		if x, y := ofA[name], ofB[name]; x != y && (x == nil || y == nil || inputs.Fingerprint(*x) != inputs.Fingerprint(*y)) {
 			names = append(names, name)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -169,7 +170,7 @@ func (sc *scope) definitionOf(name string) string {
 	}
 	for _, params := range slices.Backward(slices.Concat(defaults, ofRoles, sc.vars, sc.params)) {
 		if n, ok := params.Get(name); ok {
-			return fingerprint(n)
+			return inputs.Fingerprint(n)
 		}
 	}
 	return ""

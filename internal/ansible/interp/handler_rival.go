@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/memento"
 	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -65,10 +66,10 @@ func summarize(w *walker, h handler) handlerSummary {
 	}
 	for name, n := range inheritedKeywords(h.task.Within(&h.scope.keywords)) {
 		if n != nil {
-			keywords[name] = fingerprint(*n)
+			keywords[name] = inputs.Fingerprint(*n)
 		}
 	}
-	place := fmt.Sprint(portable(h.task.Place.File, w.tree.Dir, role), ":", h.task.Place.Line)
+	place := fmt.Sprint(inputs.PortableName(h.task.Place.File, w.tree.Dir, role), ":", h.task.Place.Line)
 	action := h.plainAction()
 	if action == "" {
 		action = place

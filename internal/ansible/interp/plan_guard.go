@@ -1,23 +1,18 @@
 package interp
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -36,88 +31,8 @@ func newReader(o Options, book *planinput.Book) controlnode.Reader {
 	return r
 }
 
-// Dir implements [planinput.Source].
-func (r *Run) Dir() string {
-	if len(r.plays) == 0 {
-		return ""
-	}
-	return paths.Abs(r.plays[0].tree.Dir)
-}
-
-// MayVary implements [planinput.Source].
-func (r *Run) MayVary() bool { return r.reader.Log.MayVary() }
-
 // isPortable reports whether the run is for a plan that does not depend on where it was made.
 func (r *Run) isPortable() bool { return r.options.ForPlan && !r.book.Applied().Earlier }
-
-// extend makes the snapshot of a plan cover the run's project, and all that its check has come across.
-func (r *Run) extend(e *planinput.Extent, s *scan, found []string) {
-	e.Paths = append(e.Paths, found...)
-	for path := range s.files {
-		if s.read[path] == "password" || isInventoryFile(path) {
-			e.Sensitive = append(e.Sensitive, path)
-		} else {
-			e.Paths = append(e.Paths, path)
-		}
-	}
-	for path := range r.reads.trees.Range {
-		e.Trees = append(e.Trees, path.(string))
-	}
-	for _, p := range r.plays {
-		e.Roots = append(e.Roots, paths.Abs(p.tree.Dir))
-		e.Tops = append(e.Tops, paths.Abs(p.tree.Dir))
-	}
-	e.Roots = append(e.Roots, r.Loader.RoleRoots()...)
-	if r.workDir != "/" && strings.HasPrefix(s.top, r.workDir+"/") { // the playbook is in a subdirectory
-		e.Roots = append(e.Roots, r.workDir)
-		e.Tops = append(e.Tops, r.workDir)
-	}
-	e.Tops = slices.Compact(slices.Sorted(slices.Values(e.Tops)))
-	e.IsClutter = checkout.IsClutter
-	r.reader.Log.NoteState(r.options.Settings.FactCache.Dir)
-	for _, h := range append(slices.Clip(r.options.Inventory.Hosts()), r.options.Localhost) {
-		r.noteState(h.Connection)
-	}
-	r.reader.Log.AddTo(e)
-}
-
-// noteState tells a plan what hrun writes on the control node for a connection.
-func (r *Run) noteState(c inventory.Connection) {
-	if c.Kind == inventory.Local {
-		r.reader.Log.NoteState(c.State)
-	} else if len(c.KnownHosts) > 0 {
-		r.reader.Log.NoteState(c.KnownHosts[0])
-	}
-}
-
-// deferInventory adds all variables and groups, to be compared when the run reads them.
-func (r *Run) deferInventory(in *planinput.Inputs) {
-	o := r.options
-	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
-	local, _ := all.Host(o.Localhost.Name)
-	selected := program.BuildOf(o.Context).Selects
-	hosts := map[string][]inventory.Host{} // by what ends the names of their inputs
-	for _, h := range append(slices.Clip(o.Inventory.Hosts()), *local) {
-		if selected(h.Name) {
-			hosts[""] = append(hosts[""], h)
-		} else {
-			hosts[planinput.OfOthers] = append(hosts[planinput.OfOthers], h)
-		}
-	}
-	for suffix, some := range hosts {
-		for name, byHost := range planinput.VariablesOf(all, some) {
-			in.Deferred().AddVariable(name+suffix, byHost)
-		}
-		for name, byHost := range planinput.LoginsOf(all, some) {
-			in.Logins().AddVariable(name+suffix, byHost)
-		}
-	}
-	for _, group := range all.Groups() {
-		members, _ := all.Members(fmt.Sprint(group))
-		in.Deferred().Add(planinput.Groups, fmt.Sprintf("%q %q", group, members))
-	}
-	r.pinAnswers(in)
-}
 
 // admitIncluded must pass before the run uses what the loader has read for an include.
 func admitIncluded(from controlnode.Reader, included *project.Included) error {
@@ -138,7 +53,7 @@ func admitIncluded(from controlnode.Reader, included *project.Included) error {
 		if t.Role == nil {
 			continue
 		}
-		for _, name := range pluginDirs() {
+		for _, name := range inputs.PluginDirs() {
 			if err := from.AdmitTree(filepath.Join(t.Role.Dir, name), planinput.Content); err != nil {
 				return err
 			}
@@ -162,8 +77,8 @@ func admitInventoryFiles(r *Run, from controlnode.Reader) error {
 		return nil
 	}
 	files, _ := r.files() // what cannot be read gives no variables
-	for _, path := range slices.Sorted(slices.Values(files.paths)) {
-		if !isInventoryFile(path) {
+	for _, path := range slices.Sorted(slices.Values(files.Paths)) {
+		if !inputs.IsInventoryFile(path) {
 			continue
 		}
 		if err := from.AdmitText(path, false); err != nil {

@@ -6,6 +6,7 @@ import (
 	mathrand "math/rand/v2"
 	"path/filepath"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -185,5 +186,5 @@ func (p *planValues) withdraw() {
 
 // identity tells the play from the others of its job, such as one role with other parameters.
 func (p *Play) identity() string {
-	return fmt.Sprintf("%d %d %.16s", p.run.options.FirstStage, p.number, fingerprint(value.Node{Kind: value.List, Items: p.params}))
+	return fmt.Sprintf("%d %d %.16s", p.run.options.FirstStage, p.number, inputs.Fingerprint(value.Node{Kind: value.List, Items: p.params}))
 }

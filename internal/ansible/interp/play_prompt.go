@@ -75,7 +75,7 @@ func (p *Play) answer(q project.Prompt, k *keyword.Evaluator) (any, error) {
 	if private && answer != "" {
 		p.run.conceal(answer)
 	} else if !private {
-		p.run.reads.answers.Store([2]string{q.Name, cmp.Or(answer, fallback)}, true)
+		p.run.reads.Answer(q.Name, cmp.Or(answer, fallback))
 	}
 	answer = cmp.Or(answer, fallback)
 	if q.Encrypt == nil {

@@ -38,7 +38,7 @@ func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
 	if k.Err != nil || missing != nil {
 		return cmp.Or(k.Err, entry.Place.Errorf("%w", missing))
 	}
-	w.run.reads.varsFiles.Store(found, true)
+	w.run.reads.VarsFile(found)
 	read, err := asVariables(k.View.ReadYAML(found))
 	describerOf(w).varsFile(read, k.View.Marks())
 	w.files = append(slices.Clip(w.files), read)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -67,7 +68,7 @@ func (p *Play) fingerprint() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.single
-	return fmt.Sprintf("%s %s %s %t %q", s.Action, fingerprint(s.Args), fingerprint(s.Vars), s.Become, p.assigned)
+	return fmt.Sprintf("%s %s %s %t %q", s.Action, inputs.Fingerprint(s.Args), inputs.Fingerprint(s.Vars), s.Become, p.assigned)
 }
 
 // Call runs the play of [Run.Invoke] as a step of a recipe. See [program.Call].

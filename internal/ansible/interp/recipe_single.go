@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -115,7 +116,7 @@ func (in *recipePosition) assign(w *walker, s *Single) {
 	var news vars.Ranked
 	had := in.assigned
 	for _, e := range s.Vars.Included.Pairs {
-		if old, ok := had.Included.Get(e.Key); !ok || fingerprint(old) != fingerprint(e.Value) {
+		if old, ok := had.Included.Get(e.Key); !ok || inputs.Fingerprint(old) != inputs.Fingerprint(e.Value) {
 			news.Included.Kind = value.Mapping
 			news.Included.Pairs = append(news.Included.Pairs, e)
 		}
@@ -156,5 +157,5 @@ func (s *Single) nodes() []value.Node {
 
 // fingerprint identifies the task, its variables and its host.
 func (s *Single) fingerprint() string {
-	return fmt.Sprintf("%q %t %s", s.frame.host.Name, s.frame.becomes(), fingerprint(value.Node{Kind: value.List, Items: s.nodes()}))
+	return fmt.Sprintf("%q %t %s", s.frame.host.Name, s.frame.becomes(), inputs.Fingerprint(value.Node{Kind: value.List, Items: s.nodes()}))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -65,7 +66,7 @@ func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
 		return nil, err
 	}
 	t := read.Tasks[0]
-	w := &Written{Node: n, Task: t, Role: role, Title: titleOfWritten(t, n), sum: fingerprint(n), handlers: read.Handlers, public: read.Public}
+	w := &Written{Node: n, Task: t, Role: role, Title: titleOfWritten(t, n), sum: inputs.Fingerprint(n), handlers: read.Handlers, public: read.Public}
 	switch {
 	case !handler:
 	case t.Block != nil:
@@ -148,10 +149,10 @@ func refusalInRecipe(t *project.Task, sc *scope) error {
 	return nil
 }
 
-// fingerprints yields the title and a digest of each task of each host.
-func (r *recipe) fingerprints(yield func(title, sum string) bool) {
-	for i := 0; r != nil && i < len(r.singles); i++ {
-		if s := r.singles[i]; !yield(s.Title, s.fingerprint()) {
+// fingerprints yields the name that each task has among the inputs of a plan, and its sum.
+func (r *recipe) fingerprints(yield func(name, sum string) bool) {
+	for _, s := range r.singles {
+		if !yield("the task "+s.Title, s.fingerprint()) {
 			return
 		}
 	}

@@ -44,6 +44,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/registry"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -108,7 +109,7 @@ type Run struct {
 
 	// For a saved plan; see plan_inputs.go.
 	book   *planinput.Book // may be nil
-	reads  reads
+	reads  inputs.Reads
 	reader controlnode.Reader
 
 	// Check mode: a change of the control node, or of the inventory, is only planned.
@@ -123,7 +124,7 @@ type Run struct {
 	// For a run on workers; see worker_sharing.go.
 	worker      bool
 	several     bool // the run has more than one queue, as [Play.Distributable] was told
-	files       func() (projectFiles, error)
+	files       func() (inputs.Summary, error)
 	verifier    func() (*checkout.Verifier, error)
 	searched    sync.Once
 	crossReads  bool        // see [Run.readsHostVars]
@@ -160,7 +161,7 @@ func New(o Options) *Run {
 	r.workDir, _ = os.Getwd()
 	r.observeLoad()
 	r.source = sync.OnceValue(r.digestSources)
-	r.files = sync.OnceValues(r.scanFiles)
+	r.files = sync.OnceValues(func() (inputs.Summary, error) { return r.inputs().Summarize() })
 	r.worker = o.Context != nil && durable.WorkerOf(o.Context) != nil
 	if o.Context != nil {
 		r.book = planinput.Enlist(o.Context, r)

@@ -2,10 +2,10 @@ package interp
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -38,18 +38,17 @@ func (r *Run) CheckSettings(hostsOf func(*Play) []inventory.Host) error {
 			inv.Hosts = append(inv.Hosts, h.Name)
 		}
 	}
-	m := &mentions{words: map[string]bool{}}
-	for _, path := range slices.Sorted(maps.Keys(r.scan(map[string]string{}).files)) {
-		text := r.textOf(path)
+	m := inputs.NewMentions()
+	for path, text := range r.inputs().Texts {
 		if err := guard.Text(path, text); err != nil && !strings.Contains(path, "/files/") {
 			return err
 		}
-		if !isInventoryFile(path) {
-			m.text(text)
+		if !inputs.IsInventoryFile(path) {
+			m.AddText(text)
 		}
 	}
 	recipeChoosesHosts := slices.ContainsFunc(r.plays, func(p *Play) bool { return p.tree.Hosts == nil })
-	if recipeChoosesHosts || m.words[vars.HostVars] || m.words["delegate_to"] {
+	if recipeChoosesHosts || m.Has(vars.HostVars) || m.Has("delegate_to") {
 		for _, h := range r.options.Inventory.Hosts() {
 			inv.Hosts = append(inv.Hosts, h.Name)
 		}
@@ -60,11 +59,11 @@ func (r *Run) CheckSettings(hostsOf func(*Play) []inventory.Host) error {
 		h, _ := inv.Roster.Host(name)
 		for variable := range h.Vars {
 			if n := inv.Roster.Written(h, variable); n.HasTemplate() {
-				m.nodes(n)
+				m.AddNodes(n)
 			}
 		}
 	}
-	inv.Reads = func(variable string) bool { return m.words[variable] || m.indirect }
+	inv.Reads = m.MayRead
 	return guard.Inventory(inv)
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/unmet"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/planinput"
 )
 
 // The inventory has run the vars plugins that are configured or beside the playbook. This file adds those of
@@ -78,18 +77,6 @@ func includeVarsPlugins(c *call, included *project.Included) error {
 		return invalidError{err}
 	}
 	return nil
-}
-
-// pinAnswers adds what plugins have given to the hosts that the run has added or regrouped.
-func (r *Run) pinAnswers(in *planinput.Inputs) {
-	for _, host := range append(r.vars.HostNames(), r.options.Localhost.Name) {
-		h := r.vars.Host(fmt.Sprint(host))
-		for name := range h.Vars {
-			if n := r.vars.Plugins().Answer(&h, name); n != nil {
-				in.AddAnswer(name, h.Name, *n)
-			}
-		}
-	}
 }
 
 // refuseWrittenVarsPlugins returns an error if a task in a Go recipe comes with a plugin. Dir is that of its role.

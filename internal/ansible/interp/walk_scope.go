@@ -2,10 +2,10 @@ package interp
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -227,13 +227,7 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		}
 	}
 	l.Play = append(l.Play, sc.vars...)
-	for _, r := range slices.Backward(sc.roles) {
-		l.Search = append(l.Search, r.Dir)
-	}
-	if file := sc.keywords.Place.File; file != "" {
-		l.Search = append(l.Search, filepath.Dir(file))
-	}
-	l.Search = slices.Compact(append(l.Search, w.tree.Dir))
+	l.Search = inputs.SearchPath(w.tree, sc.roles, sc.keywords.Place)
 	return l
 }
 

@@ -13,6 +13,12 @@ import (
 // The digest of a run refuses a worker before anything changes, but covers only the files whose
 // names are known beforehand. The others are verified as the run reads them.
 
+// Digest returns [inputs.Summary.Digest], which covers all plays of the run.
+func (p *Play) Digest() (string, error) {
+	files, err := p.run.files()
+	return files.Digest, err
+}
+
 // Manifest lists the files around the playbooks of the run. A Go recipe has other things there.
 func (p *Play) Manifest() ([]byte, error) {
 	r := p.run
@@ -30,7 +36,7 @@ func (p *Play) Manifest() ([]byte, error) {
 	if err != nil || roots == nil {
 		return nil, err
 	}
-	return checkout.List(paths.Abs(r.plays[0].tree.Dir), roots, func(dir string) bool { return files.dirs[dir] })
+	return checkout.List(paths.Abs(r.plays[0].tree.Dir), roots, func(dir string) bool { return files.Dirs[dir] })
 }
 
 // Differences implements [program.Comparer].
@@ -38,7 +44,7 @@ func (p *Play) Differences(manifest []byte) []string {
 	r := p.run
 	files, _ := r.files() // Digest has reported an error
 	top := paths.Abs(r.plays[0].tree.Dir)
-	if found := checkout.Differences(manifest, top, files.paths); found != nil {
+	if found := checkout.Differences(manifest, top, files.Paths); found != nil {
 		return found
 	}
 	// Only now, since the logins in an inventory may differ.
@@ -48,12 +54,12 @@ func (p *Play) Differences(manifest []byte) []string {
 // newVerifier returns nil unless the client has sent a manifest.
 func (r *Run) newVerifier(started time.Time) (*checkout.Verifier, error) {
 	files, err := r.files()
-	listed := durable.WorkerOf(r.options.Context).Request.Manifests[files.digest]
+	listed := durable.WorkerOf(r.options.Context).Request.Manifests[files.Digest]
 	if err != nil || listed == nil {
 		return nil, err
 	}
 	return checkout.NewVerifier(listed, checkout.Options{
-		Top: paths.Abs(r.plays[0].tree.Dir), Started: started, Writes: files.writes, Produces: files.produces, Warn: r.warn,
+		Top: paths.Abs(r.plays[0].tree.Dir), Started: started, Writes: files.Writes, Produces: files.Produces, Warn: r.warn,
 	})
 }
 

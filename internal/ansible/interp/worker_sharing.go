@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/ansible/inputs"
 	"github.com/hrun-dev/hrun/internal/ansible/message"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -147,7 +148,7 @@ func (w *walker) read(kind int, m *message.Decoder) func() {
 func (r *Run) readsHostVars() bool {
 	r.searched.Do(func() {
 		files, err := r.files()
-		r.crossReads = err != nil || files.hostVars || r.inventoryReadsHostVars()
+		r.crossReads = err != nil || files.HostVars || r.inventoryReadsHostVars()
 	})
 	return r.crossReads
 }
@@ -166,7 +167,7 @@ func (r *Run) inventoryReadsHostVars() bool {
 				if n.Kind >= value.List && n.Place.Line > 0 {
 					seen[d] = true
 				}
-				if namesHostVars(n) {
+				if inputs.NamesHostVars(n) {
 					return true
 				}
 			}
@@ -227,7 +228,7 @@ func (w *walker) taskKey(t *project.Task, sc *scope) string {
 	if !w.driver.Shared() {
 		return id + " " + t.Place.String()
 	}
-	return fmt.Sprintf("%s %s:%d", id, portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
+	return fmt.Sprintf("%s %s:%d", id, inputs.PortableName(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
 }
 
 // addition is a call of add_host or group_by.

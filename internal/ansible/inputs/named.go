@@ -1,4 +1,4 @@
-package interp
+package inputs
 
 import (
 	"fmt"
@@ -9,7 +9,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/walk"
 	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
@@ -24,69 +26,95 @@ import (
 // writes its own file, but only in a run with one queue; several have to agree on it.
 func (s *scan) mayChange(path string) bool {
 	if s.read[path] == "password" {
-		return !s.run.several
+		return !s.run.Several
 	}
 	return s.read[path] != "" && s.writes
 }
 
 // mayWriteLocally reports whether a task may write on the control node, although its host is
 // another machine.
-func (p *Play) mayWriteLocally(v foundTask) bool {
-	if t := v.task; v.opaque || p.run.modules[t.Module].WritesLocally {
+func (r *Run) mayWriteLocally(p *Play, v walk.Visit) bool {
+	if t := v.Task; v.Opaque || r.Modules[t.Module].WritesLocally {
 		return true
-	} else if t.Block != nil || !p.connects(t) {
+	} else if t.Block != nil || !p.Connects(t) {
 		return false
 	}
-	to := v.scope.keywords.DelegateTo
-	how := v.scope.keywords.Connection
-	mayDelegateLocally := to != nil && (to.HasTemplate() || p.run.isLocal(to.Text))
+	to := v.Inherited.DelegateTo
+	how := v.Inherited.Connection
+	mayDelegateLocally := to != nil && (to.HasTemplate() || r.isLocal(to.Text))
 	mayConnectLocally := how != nil && (how.HasTemplate() || project.ShortName(how.Text) == "local")
 	return mayDelegateLocally || mayConnectLocally
 }
 
-func (r *Run) isLocal(host string) bool { return r.vars.Host(host).Connection.Kind == inventory.Local }
+func (r *Run) isLocal(host string) bool { return r.Vars.Host(host).Connection.Kind == inventory.Local }
 
 func (s *scan) play(p *Play, loader *project.Loader) {
-	label := fmt.Sprint("play ", p.number)
-	dir := p.tree.Dir
-	if p.tree.Hosts != nil { // the directory of a Go recipe has other things
+	label := fmt.Sprint("play ", p.Number)
+	dir := p.Tree.Dir
+	if p.Tree.Hosts != nil { // the directory of a Go recipe has other things
 		s.below(label, dir, append(contentDirs(), "group_vars", "host_vars", "collections")...)
 	}
-	for _, n := range p.params {
+	for _, n := range p.Params {
 		s.node(n)
 	}
-	s.hostVars = s.hostVars || slices.ContainsFunc(p.recipe.nodes(), namesHostVars)
-	for _, n := range p.tree.VarsFiles {
-		s.named(p, p.scope(), "vars", n)
+	s.hostVars = s.hostVars || slices.ContainsFunc(p.Nodes, NamesHostVars)
+	search := SearchPath(p.Tree, nil, p.Tree.Place)
+	for _, n := range p.Tree.VarsFiles {
+		s.named(search, "vars", n)
 	}
-	s.lookups(p, p.scope(), extendBy(nil, p.tree.Vars)...)
-	s.writes = s.writes || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), s.run.isLocal)
-	s.produces = s.produces || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), roster.IsLocal)
-	p.forEachTask(loader, func(v foundTask) {
-		t := v.task
-		if p.mayWriteLocally(v) {
+	s.lookups(search, present(p.Tree.Vars)...)
+	s.writes = s.writes || slices.ContainsFunc(p.Hosts, s.run.isLocal)
+	s.produces = s.produces || slices.ContainsFunc(p.Hosts, roster.IsLocal)
+	w := walk.Walker{Loader: loader, Selects: p.Selects, Params: p.Params, EveryUse: true}
+	w.Walk(p.Tree, func(v walk.Visit) {
+		v.Opaque = v.Opaque || p.IsGoInclude(v.Task)
+		search := SearchPath(p.Tree, v.Roles, v.Inherited.Place)
+		t := v.Task
+		if s.run.mayWriteLocally(p, v) {
 			s.writes = true
-			s.produces = s.produces || !v.opaque
+			s.produces = s.produces || !v.Opaque
 		}
-		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
+		s.lookups(search, slices.Concat(t.Args, present(t.Vars))...)
 		if t.Loop != nil {
-			s.lookups(p, v.scope, t.Loop.Items)
+			s.lookups(search, t.Loop.Items)
 		}
 		if t.Role != nil {
-			s.lookups(p, v.scope, extendBy(extendBy(nil, t.Role.Defaults), t.Role.Vars)...)
+			s.lookups(search, present(t.Role.Defaults, t.Role.Vars)...)
 			s.role(filepath.Base(t.Role.Name), t.Role.Dir)
 		}
-		if v.opaque { // it may lead to any role
+		if v.Opaque { // it may lead to any role
 			s.hostVars = s.hostVars || t.Module == "include_role"
 			s.roles(label, filepath.Join(dir, "roles"))
-			for dir := range s.run.options.GoRoles {
+			for _, dir := range s.run.GoRoleDirs {
 				s.role(filepath.Base(dir), dir)
 			}
 		}
 		if t.Block == nil {
-			s.task(p, t, v.scope)
+			s.task(search, t)
 		}
 	})
+}
+
+// present returns the nodes that are not nil.
+func present(nodes ...*value.Node) (all []value.Node) {
+	for _, n := range nodes {
+		if n != nil {
+			all = append(all, *n)
+		}
+	}
+	return all
+}
+
+// SearchPath returns the directories in which a task at some place looks up a relative name.
+// The roles are those around it, the outermost first.
+func SearchPath(play *project.Play, roles []*project.Role, at value.Place) (dirs []string) {
+	for _, r := range slices.Backward(roles) {
+		dirs = append(dirs, r.Dir)
+	}
+	if at.File != "" {
+		dirs = append(dirs, filepath.Dir(at.File))
+	}
+	return slices.Compact(append(dirs, play.Dir))
 }
 
 func (s *scan) role(name, dir string) {
@@ -109,25 +137,24 @@ func (s *scan) roles(label, dir string) {
 }
 
 // task adds the files that a task names, and its module if that is not hrun's.
-func (s *scan) task(p *Play, t *project.Task, sc *scope) {
-	if _, native := s.run.modules[t.Module]; !native {
-		if file, _ := s.run.bridge.Custom(t.Action, t.Collections); file != "" {
+func (s *scan) task(search []string, t *project.Task) {
+	if _, native := s.run.Modules[t.Module]; !native {
+		if file, _ := s.run.Bridge.Custom(t.Action, t.Collections); file != "" {
 			s.add("module "+t.Action, file)
 		}
 	}
-	if s.run.modules[t.Module].WritesLocally { // workers may write its files
+	if s.run.Modules[t.Module].WritesLocally { // workers may write its files
 		return
 	}
-	kind, names := s.run.sourcesOf(t)
+	kind, names := SourcesOf(s.run.Modules[t.Module], t)
 	for _, n := range names {
-		s.named(p, sc, kind, n)
+		s.named(search, kind, n)
 	}
 }
 
-// sourcesOf returns the arguments of a task that name files on the control node, and the subdirectory
+// SourcesOf returns the arguments of a task that name files on the control node, and the subdirectory
 // in which they are looked up.
-func (r *Run) sourcesOf(t *project.Task) (kind string, names []value.Node) {
-	m := r.modules[t.Module]
+func SourcesOf(m module.Module, t *project.Task) (kind string, names []value.Node) {
 	for _, args := range t.Args {
 		there, remote := args.Get("remote_src")
 		if mode, _ := args.Get("mode"); remote && !keyword.IsFalse([]value.Node{there}) || mode.Text == "pull" {
@@ -154,7 +181,7 @@ var (
 )
 
 // lookups adds the files that lookups in the nodes name with a constant.
-func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
+func (s *scan) lookups(search []string, nodes ...value.Node) {
 	for _, n := range nodes {
 		for _, match := range fileLookup().FindAllStringSubmatch(n.Text, -1) {
 			kind := "files"
@@ -166,28 +193,28 @@ func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
 				name = firstWord().FindString(name)
 			}
 			s.lookup = match[1]
-			s.named(p, sc, kind, value.Node{Text: name})
+			s.named(search, kind, value.Node{Text: name})
 			s.lookup = ""
 		}
-		s.lookups(p, sc, n.Items...)
+		s.lookups(search, n.Items...)
 		for _, e := range n.Pairs {
-			s.lookups(p, sc, e.Value)
+			s.lookups(search, e.Value)
 		}
 	}
 }
 
 // named adds the files that a relative name, or a list of names, may stand for. An expression in
 // it matches anything, unless it could be a whole path.
-func (s *scan) named(p *Play, sc *scope, kind string, n value.Node) {
+func (s *scan) named(search []string, kind string, n value.Node) {
 	for _, item := range n.Items {
-		s.named(p, sc, kind, item)
+		s.named(search, kind, item)
 	}
 	name := projectDir().ReplaceAllString(strings.TrimSpace(n.Text), "")
 	pattern := expression().ReplaceAllString(name, "*")
 	if first, _, _ := strings.Cut(pattern, "/"); strings.Trim(first, "*~") == "" {
 		return
 	}
-	for _, dir := range (&walker{Play: p}).layers(sc, nil).Search {
+	for _, dir := range search {
 		for _, dir := range []string{filepath.Join(dir, kind), dir} {
 			if pattern != name {
 				s.matches(dir, pattern)

@@ -1,4 +1,4 @@
-package interp
+package inputs
 
 import (
 	"path/filepath"
@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/dataflow"
-	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/program/planinput"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -41,14 +40,14 @@ func (f *inputFlow) Add(path string, isTemplate bool) {
 	}
 	f.known[path] = true
 	if isTemplate || !f.addYAML(path) {
-		content, _, _ := f.run.vars.Inspect(path) // no task can use what cannot be read
+		content, _, _ := f.run.Vars.Inspect(path) // no task can use what cannot be read
 		f.Text(string(content))
 	}
 }
 
 // addYAML adds a file of variables or of tasks, and reports whether it is one.
 func (f *inputFlow) addYAML(path string) bool {
-	switch root, err := f.run.vars.InspectYAML(path); {
+	switch root, err := f.run.Vars.InspectYAML(path); {
 	case err != nil || strings.Contains(path, "/meta/"):
 		return false
 	case root.Kind == value.Mapping:
@@ -63,25 +62,24 @@ func (f *inputFlow) addYAML(path string) bool {
 
 // dataflow returns the flow for the files that the run is known to read.
 func (r *Run) dataflow(files []string, s *scan) *inputFlow {
-	g := &dataflow.Graph{Replaced: func(action string) bool { return r.bridge.Replaces(action, nil) }}
+	g := &dataflow.Graph{Replaced: func(action string) bool { return r.Bridge.Replaces(action, nil) }}
 	f := &inputFlow{g, r, map[string]bool{}}
 	for _, path := range files {
 		f.addFound(path, s)
 	}
-	o := r.options
-	g.Text(o.Settings.Managed)
-	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
-	local, _ := all.Host(o.Localhost.Name)
-	for _, h := range append(slices.Clip(o.Inventory.Hosts()), *local) {
+	g.Text(r.Settings.Managed)
+	all := r.roster()
+	local, _ := all.Host(r.Localhost.Name)
+	for _, h := range append(slices.Clip(r.Inventory.Hosts()), *local) {
 		for name := range h.Vars {
 			g.Define(name, all.Written(&h, name))
 		}
 	}
-	for _, p := range r.plays {
-		for _, n := range slices.Concat(p.params, p.recipe.nodes()) {
+	for _, p := range r.Plays {
+		for _, n := range slices.Concat(p.Params, p.Nodes) {
 			g.Node(n)
 		}
-		if p.recipe != nil || p.single != nil || p.tree.Hosts == nil || r.UsesGo() {
+		if p.FromGo != nil || p.Tree.Hosts == nil || r.UsesGo() {
 			g.AnyVariable()
 		}
 	}
@@ -91,8 +89,8 @@ func (r *Run) dataflow(files []string, s *scan) *inputFlow {
 // addFound adds a file as what the run uses it for. One that is too large to be searched is left for
 // the run to add, if that evaluates it.
 func (f *inputFlow) addFound(path string, s *scan) {
-	_, isVarsFile := f.run.reads.varsFiles.Load(path)
-	_, lookedUp := f.run.reads.lookedUp.Load(path)
+	_, isVarsFile := f.run.Reads.varsFiles.Load(path)
+	_, lookedUp := f.run.Reads.lookedUp.Load(path)
 	isYAML := !lookedUp && (s.sources[path] || isVarsFile)
 	if isYAML && f.addYAML(path) {
 		f.known[path] = true
@@ -105,8 +103,8 @@ func (f *inputFlow) addFound(path string, s *scan) {
 
 // isIdleFile reports whether a file is read only by lookups that cannot reach a change.
 func (r *Run) isIdleFile(g *dataflow.Graph, path string, s *scan) bool {
-	_, lookedUp := r.reads.lookedUp.Load(path)
-	_, readOtherwise := r.reads.files.Load(path)
+	_, lookedUp := r.Reads.lookedUp.Load(path)
+	_, readOtherwise := r.Reads.files.Load(path)
 	onlyLookedUp := (lookedUp || s.read[path] != "") && !readOtherwise && !s.direct[path]
 	return onlyLookedUp && g.IdleFile(filepath.Base(path))
 }

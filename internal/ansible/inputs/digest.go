@@ -1,4 +1,4 @@
-package interp
+package inputs
 
 import (
 	"bytes"
@@ -16,39 +16,34 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/config/roster"
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Digest identifies the inventory, the settings and the files of all plays of the run, wherever
-// they are checked out. A playbook may lie in a large directory, so only the conventional
-// subdirectories count, and the files that tasks name.
-//
-// A worker that takes over needs the same digest, so a file that a lookup names is left out if
-// the run may write it.
-func (p *Play) Digest() (string, error) {
-	files, err := p.run.files()
-	return files.digest, err
-}
+// Summary is what the workers of a distributed run need to know about its inputs.
+type Summary struct {
+	// Digest identifies the inventory, the settings and the files of all plays, wherever they are
+	// checked out. A playbook may lie in a large directory, so only the conventional subdirectories
+	// count, and the files that tasks name.
+	//
+	// A worker that takes over needs the same digest, so a file that a lookup names is left out if
+	// the run may write it.
+	Digest string
 
-// projectFiles is what the files of a run come to.
-type projectFiles struct {
-	digest   string
-	hostVars bool // one of them may read that variable
-
-	paths            []string        // absolute, of the files that the digest covers
-	dirs             map[string]bool // whose files the digest covers
-	writes, produces bool            // see [scan]
+	Paths    []string        // of the files that were found; absolute
+	Dirs     map[string]bool // of those files
+	HostVars bool            // one of them may read that variable
+	Writes   bool            // a task may write on the control node
+	Produces bool            // it is meant to, since its host is not the control node, or is localhost
 }
 
 // contentDirs returns the subdirectories that count, both in a role and beside a playbook.
 func contentDirs() []string {
-	return append([]string{"tasks", "handlers", "defaults", "vars", "meta", "files", "templates"}, pluginDirs()...)
+	return append([]string{"tasks", "handlers", "defaults", "vars", "meta", "files", "templates"}, PluginDirs()...)
 }
 
-// pluginDirs returns those that have code.
-func pluginDirs() []string {
+// PluginDirs returns the subdirectories of a role or a playbook that have code.
+func PluginDirs() []string {
 	return []string{"library", "module_utils", "action_plugins", "filter_plugins", "test_plugins", "lookup_plugins"}
 }
 
@@ -66,19 +61,18 @@ type scan struct {
 	files  map[string][]string // by absolute path: its entries, until it is known that they count
 	lookup string              // the plugin whose file is being added
 	read   map[string]string   // by absolute path: the plugin that reads it
-	writes bool                // a task may write on the control node
 
 	// By absolute path:
 	direct  map[string]bool // more than a lookup may read it
 	sources map[string]bool // it is a playbook, or a role's or an include's YAML
 
-	produces bool // it is meant to, since its host is not the control node, or is localhost
+	writes, produces bool // see [Summary]
 }
 
 // newScan returns an empty scan, which adds to the sums.
 func (r *Run) newScan(sums map[string]string) *scan {
 	return &scan{
-		run: r, top: paths.Abs(r.plays[0].tree.Dir), sums: sums, entries: map[string]bool{}, visited: map[[2]string]bool{},
+		run: r, top: paths.Abs(r.Plays[0].Tree.Dir), sums: sums, entries: map[string]bool{}, visited: map[[2]string]bool{},
 		files: map[string][]string{}, read: map[string]string{}, direct: map[string]bool{}, sources: map[string]bool{},
 	}
 }
@@ -86,24 +80,22 @@ func (r *Run) newScan(sums map[string]string) *scan {
 // scan finds the files of the run.
 func (r *Run) scan(sums map[string]string) *scan {
 	s := r.newScan(sums)
-	r.mu.Lock()
-	sources := slices.Collect(maps.Keys(r.sources))
-	r.mu.Unlock()
-	loader := r.quietLoader(func(path string) { sources = append(sources, path) })
-	for _, p := range r.plays {
+	sources := slices.Clone(r.Sources)
+	loader := r.NewLoader(func(path string) { sources = append(sources, path) })
+	for _, p := range r.Plays {
 		s.play(p, loader)
 	}
 	for _, path := range sources {
-		s.add(portable(path, s.top, nil), path)
+		s.add(PortableName(path, s.top, nil), path)
 		delete(s.read, paths.Abs(path))
 		s.sources[paths.Abs(path)] = true
 	}
-	for i, source := range roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources() {
+	for i, source := range r.roster().Sources() {
 		if dir := paths.FirstDir([]string{source}); dir != "" {
 			s.below(fmt.Sprint("inventory ", i), dir, "group_vars", "host_vars")
 		}
 	}
-	for setting, dirs := range r.options.Settings.PluginPaths {
+	for setting, dirs := range r.Settings.PluginPaths {
 		for _, dir := range dirs {
 			s.add(setting, dir)
 		}
@@ -111,19 +103,20 @@ func (r *Run) scan(sums map[string]string) *scan {
 	return s
 }
 
-func (r *Run) scanFiles() (projectFiles, error) {
+// Summarize reads the files of the run. The error is about those that exist, but cannot be read.
+func (r *Run) Summarize() (Summary, error) {
 	s := r.scan(map[string]string{})
 	s.inventory()
 	s.settings()
-	for _, p := range r.plays {
-		if p.single != nil {
-			s.entries[p.fingerprint()] = true
+	for _, p := range r.Plays {
+		if p.FromGo == nil {
+			continue
 		}
-		for _, sum := range p.recipe.fingerprints {
+		for _, sum := range p.FromGo {
 			s.entries[sum] = true
 		}
 	}
-	if inline := r.caller().InlinePlay; inline != nil {
+	if inline := r.Build.Options.InlinePlay; inline != nil {
 		s.node(*inline)
 	}
 	for path, entries := range s.files {
@@ -138,14 +131,17 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	for path := range s.files {
 		dirs[filepath.Dir(path)] = true
 	}
-	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars, paths: slices.Collect(maps.Keys(s.files)), dirs: dirs, writes: s.writes, produces: s.produces}, s.err
+	return Summary{
+		Digest: fmt.Sprintf("%x", sum), Paths: slices.Collect(maps.Keys(s.files)), Dirs: dirs,
+		HostVars: s.hostVars, Writes: s.writes, Produces: s.produces,
+	}, s.err
 }
 
-// portable names a file without the place of the checkout. The role may be nil.
-func portable(path, playDir string, role *project.Role) string {
+// PortableName names a file without the place of the checkout. The role may be nil.
+func PortableName(path, playDir string, role *project.Role) string {
 	path = paths.Abs(path)
 	if role != nil {
-		if rest, ok := strings.CutPrefix(path, roleDir(role)+"/"); ok {
+		if rest, ok := strings.CutPrefix(path, paths.Abs(role.Dir)+"/"); ok {
 			return filepath.Base(role.Name) + ":" + rest
 		}
 	}
@@ -158,8 +154,8 @@ func portable(path, playDir string, role *project.Role) string {
 // inventory adds the groups, and the hosts' variables except those for logging in, which each
 // worker may set for itself.
 func (s *scan) inventory() {
-	o := s.run.options
-	all := roster.Unwrap(o.Inventory.Roster(o.Localhost))
+	r := s.run
+	all := r.roster()
 	login := map[string]bool{}
 	for _, name := range all.Settings() {
 		for _, alias := range all.Aliases(name) {
@@ -176,7 +172,7 @@ func (s *scan) inventory() {
 		size  int
 	}
 	sums := map[collection]string{} // many hosts share those of a group, which may be large
-	for _, h := range o.Inventory.Hosts() {
+	for _, h := range r.Inventory.Hosts() {
 		sum := sha256.New()
 		for _, name := range slices.Sorted(maps.Keys(h.Vars)) {
 			if login[name] {
@@ -190,7 +186,7 @@ func (s *scan) inventory() {
 				key.pairs = &n.Pairs[0]
 			}
 			if key.size == 0 || sums[key] == "" {
-				sums[key] = fingerprint(n)
+				sums[key] = Fingerprint(n)
 			}
 			_, _ = fmt.Fprintf(sum, "%q %s", name, sums[key]) // never fails
 		}
@@ -200,15 +196,15 @@ func (s *scan) inventory() {
 
 // settings adds those of ansible.cfg that change what a playbook means.
 func (s *scan) settings() {
-	o := s.run.options
-	_, config := roster.Unwrap(o.Inventory.Roster(o.Localhost)).Config()
-	set := o.Settings
+	r := s.run
+	_, config := r.roster().Config()
+	set := r.Settings
 	private := "unset"
 	if set.PrivateRoleVars != nil {
 		private = fmt.Sprint(*set.PrivateRoleVars)
 	}
-	flags := []bool{config.Merge, config.Native, o.LegacyValues, o.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
-	keywords := fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
+	flags := []bool{config.Merge, config.Native, r.LegacyValues, r.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
+	keywords := Fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
 	s.entries[fmt.Sprintf("settings %t %s %q %q %s", flags, private, set.Managed, set.FactModules, keywords)] = true
 	if set.AnsibleVersion != "" {
 		s.entries["version "+set.AnsibleVersion] = true
@@ -216,7 +212,7 @@ func (s *scan) settings() {
 	if set.MaskPrinted {
 		s.entries["mask printed"] = true
 	}
-	if o.CheckCommands {
+	if r.CheckCommands {
 		s.entries["check commands"] = true
 	}
 }
@@ -283,7 +279,7 @@ func (s *scan) sum(path string, size int64) (string, error) {
 	_, err = io.Copy(to, f)
 	text := content.Bytes()
 	if bytes.HasPrefix(text, []byte(value.VaultHeader)) {
-		text, _, _ = s.run.vars.Inspect(path) // no host reads what cannot be decrypted
+		text, _, _ = s.run.Vars.Inspect(path) // no host reads what cannot be decrypted
 	}
 	s.hostVars = s.hostVars || bytes.Contains(text, []byte(vars.HostVars))
 	return fmt.Sprintf("%x", sum.Sum(nil)), err
@@ -291,18 +287,19 @@ func (s *scan) sum(path string, size int64) (string, error) {
 
 // node adds a part of the playbook that has no file.
 func (s *scan) node(n value.Node) {
-	s.entries[fingerprint(n)] = true
-	s.hostVars = s.hostVars || namesHostVars(n)
+	s.entries[Fingerprint(n)] = true
+	s.hostVars = s.hostVars || NamesHostVars(n)
 }
 
-// fingerprint hashes a node without its place.
-func fingerprint(n value.Node) string {
+// Fingerprint hashes a node without its place.
+func Fingerprint(n value.Node) string {
 	sum := sha256.New()
 	n.At(value.Place{}).Fingerprint(sum)
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
-func namesHostVars(n value.Node) bool {
-	return strings.Contains(n.Text, vars.HostVars) || slices.ContainsFunc(n.Items, namesHostVars) ||
-		slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return namesHostVars(e.Value) })
+// NamesHostVars reports whether a text in a node mentions that variable.
+func NamesHostVars(n value.Node) bool {
+	return strings.Contains(n.Text, vars.HostVars) || slices.ContainsFunc(n.Items, NamesHostVars) ||
+		slices.ContainsFunc(n.Pairs, func(e value.Entry) bool { return NamesHostVars(e.Value) })
 }
