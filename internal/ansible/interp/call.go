@@ -23,26 +23,36 @@ const maxLabel = 100
 //  2. In each, [call.dispatch] runs the module, which hands its tasks to the engine through a [host].
 //  3. [call.judge] applies changed_when and failed_when to the result.
 //  4. [call.settle] reports the call and notifies its handlers.
+//
+// It belongs to its walker's goroutine. Code that evaluates it under other assumptions, as a check does,
+// changes a copy.
 type call struct {
+	// Set by whoever makes the call, usually [walker.loop]. Only [call.simulate] replaces the task,
+	// and only [runBranch] the outer scope, each with a changed copy.
 	*walker
 	task  *project.Task
-	outer *scope     // without the task's own keywords
+	outer *scope // without the task's own keywords
+	id    string // of its first step
+
+	// Set by its [loop], before phase 1:
+	item       *any // nil outside a loop
+	index      int
+	locals     *jinja.Dict // the loop's variables, such as item
+	itemMarks  vars.Marks  // what all items of the loop are made of, such as a secret
+	keywordErr error       // of a keyword or of the loop's items; it counts only if the task is not skipped
+
+	// Replaced as the call goes on: the scope when it chooses a delegate or another login, and the view when its
+	// variables change.
 	scope *scope     // with those of the task
 	view  *vars.View // the variables in that scope; see [call.newView]
-	id    string     // of its first step
 
-	// In a loop:
-	item      *any // nil outside a loop
-	index     int
-	locals    *jinja.Dict // the loop's variables, such as item
-	itemMarks vars.Marks  // what all items of the loop are made of, such as a secret
+	// Filled in by the phases:
+	name     string   // caches [call.title]
+	notifier notifier // set in phase 1
+	failed   bool     // set in phase 4, even if the failure is ignored
 
-	keywordErr error // of a keyword or of the loop's items; it counts only if the task is not skipped
-
-	name     string // caches [call.title]
-	notifier notifier
-	failed   bool // it has failed, even if that is ignored
-
+	// Reset by [retryPolicy.try], and then written mainly in phase 2, by the [host], an [action] or a
+	// [bridgedCall].
 	attemptState
 }
 

@@ -22,33 +22,32 @@ import (
 
 // Play is a play during a run.
 type Play struct {
-	Name string
-
-	// Serial has the sizes of the batches, each a number or a percentage.
-	Serial []string
-
+	// Set by [Run.newPlay]:
+	Name              string
+	Serial            []string // the sizes of the batches, each a number or a percentage
 	run               *Run
 	tree              *project.Play
-	number            int           // among the plays of the run, from 1
-	gather            *project.Task // nil if the play gathers no facts
-	params            []value.Node  // see [Play.Role]
-	single            *Invocation   // nil unless it is from [Run.Invoke]
-	recipe            *recipe       // nil unless it is from [Run.Recipe]
-	free              bool          // hosts do not wait for each other
-	maxFailPercentage *float64      // max_fail_percentage
+	number            int                          // among the plays of the run, from 1
+	gather            *project.Task                // nil if the play gathers no facts
+	free              bool                         // hosts do not wait for each other
+	maxFailPercentage *float64                     // max_fail_percentage
+	namesakes         map[string]int               // see [Play.countHandlers]
+	prompted          func() ([]value.Node, error) // asks for vars_prompt once, for all hosts
 
-	namesakes map[string]int                // see [Play.countHandlers]
-	outlines  map[string][2][]*project.Task // see [Play.GoTasks]
-	prompted  func() ([]value.Node, error)  // asks for vars_prompt once, for all hosts
-	unlogged  map[string]bool               // see [unloggedVariables]; nil unless callbacks run
+	// Written without a lock, before any host runs the play:
+	params   []value.Node                  // see [Play.Role]
+	single   *Invocation                   // nil unless it is from [Run.Invoke]
+	recipe   *recipe                       // nil unless it is from [Run.Recipe]
+	outlines map[string][2][]*project.Task // see [Play.GoTasks]
+	unlogged map[string]bool               // see [unloggedVariables]; nil unless callbacks run
+	selects  func(tags []string) bool      // see [Play.Adopt]; nil selects all tasks
+	skipped  bool                          // the run leaves out the whole play
 
-	// See [Play.Adopt].
-	selects func(tags []string) bool // nil selects all tasks
-	skipped bool                     // the run leaves out the whole play
-
+	// Set by any host's [batch], and reset by [Play.matchAgain]:
 	outdated atomic.Bool // the inventory has changed since the pattern was matched
 
-	mu       sync.Mutex // for the fields below
+	// Written under mu: the first four when hosts are matched or assigned, the others by the hosts at work.
+	mu       sync.Mutex
 	pattern  string
 	matched  []string // see [members]
 	hosts    []string // the hosts that the play has started with, in its order

@@ -11,6 +11,7 @@ import (
 )
 
 // batch is what the hosts share that run a play together. Without serial, a play has one batch.
+// [Play.batchOf] sets the first group of fields. Any of its hosts may write the others, under their locks.
 type batch struct {
 	*program.Batch
 	play     *Play

@@ -1,32 +1,3 @@
-// Package interp runs Ansible's plays on hrun's engine.
-//
-// Each host has a [walker], which goes through the play's tree and hands the engine one task at a time.
-// Under the linear strategy, it waits before each task until no other host is at an earlier one.
-// To follow a task, read:
-//
-//   - walk.go, walk_task.go: blocks and roles, then a task's tags and its wait for other hosts
-//   - walk_loop.go: one [call] for each item
-//   - call.go, call_retry.go: its conditions and attempts
-//   - call_dispatch.go, host.go, host_steps.go: its module, and the steps that go to the engine
-//   - call_result.go, call_settle.go: its result, its report and its handlers
-//
-// The same code serves three modes (walk_mode.go):
-//
-//   - An apply changes the hosts.
-//   - A check only plans. What only a change would show is a [jinja.Unknown]. A task that reads one is
-//     reported as waiting, and what it would define is unknown in turn (check.go).
-//   - A lookahead is a copy of the walker that names the next tasks, so that their probes share a round trip
-//     (lookahead.go). It cannot act: its driver is [idleDriver], and all that other hosts can notice
-//     goes through [others].
-//
-// A check predicts, a lookahead speculates, and a task declares its effects. docs/internals/terms.md has the other terms.
-//
-// Handlers survive a failed run (handler.go). Go roles run within playbooks (gorole.go), and tasks in YAML
-// within Go recipes (recipe_frame.go). On the workers of a distributed run, hosts publish what others can observe
-// (worker_sharing.go), and what cannot mean the same there is refused (worker_distributable.go). An [Analysis] follows
-// the variables of a play without running it.
-//
-// The tests state the rules of each subject, and need no shell; start with lab_test.go.
 package interp
 
 import (
@@ -89,52 +60,50 @@ type Options struct {
 	Infer func(string) // gets the inferred secrets in place of the engine; may be nil
 }
 
-// Run is what the plays of one run share. It is safe for concurrent use.
+// Run is what the plays of one run share. Once they are added, it is safe for concurrent use.
 type Run struct {
-	readsMode atomic.Bool // a template has read ansible_check_mode
-
-	Loader *project.Loader
-
-	options Options
-	workDir string // empty if it is not known
+	// Set by [New]:
+	Loader  *project.Loader
+	options Options // [Run.ActivateVarsPlugins] replaces its inventory while playbooks are loaded
+	workDir string  // empty if it is not known
+	worker  bool    // see worker_sharing.go
 	vars    *vars.Run
 	bridge  *bridge.Bridge
 	catalog []module.Module
 	modules map[string]module.Module
 	actions map[string]action
-	plays   []*Play // those that [Run.Play] has returned
+	book    *planinput.Book // for a saved plan; may be nil
+	reader  controlnode.Reader
 
+	// Written without a lock while plays are added, so no host may be at work:
+	plays    []*Play        // those that [Run.Play] has returned
 	handlers map[string]int // by name: how many plays have a handler of their own with it
-	source   func() string  // see [program.Verdict.Source]
+	several  bool           // the run has more than one queue, as [Play.Distributable] was told
 
-	// For a saved plan; see plan_inputs.go.
-	book   *planinput.Book // may be nil
-	reads  inputs.Reads
-	reader controlnode.Reader
+	// Computed once, by whoever needs them first:
+	source     func() string // see [program.Verdict.Source]
+	files      func() (inputs.Summary, error)
+	verifier   func() (*checkout.Verifier, error)
+	searched   sync.Once
+	crossReads bool // see [Run.readsHostVars]
 
-	// Check mode: a change of the control node, or of the inventory, is only planned.
-	localPending, hostsPending atomic.Bool
-
-	mayEndByResult atomic.Bool // check mode: other results may end a play early
-
-	mayDefine sync.Map // check mode: the hosts that may have more variables in the real run
-
-	assigned assignmentIndex
-
-	// For a run on workers; see worker_sharing.go.
-	worker      bool
-	several     bool // the run has more than one queue, as [Play.Distributable] was told
-	files       func() (inputs.Summary, error)
-	verifier    func() (*checkout.Verifier, error)
-	searched    sync.Once
-	crossReads  bool        // see [Run.readsHostVars]
+	// Any host may set or add to these at any time, and nothing resets them:
+	readsMode   atomic.Bool // a template has read ansible_check_mode
+	usesGo      atomic.Bool // a loader has found a Go role
 	unpublished atomic.Bool // hosts keep their variables to their own worker
+	assigned    assignmentIndex
+	reads       inputs.Reads // for a saved plan
 
-	usesGo atomic.Bool // a loader has found a Go role
-	muted  atomic.Bool // warnings are dropped
+	// Likewise, in check mode:
+	localPending, hostsPending atomic.Bool // a change of the control node, or of the inventory, is only planned
+	mayEndByResult             atomic.Bool // other results may end a play early
+	mayDefine                  sync.Map    // the hosts that may have more variables in the real run
+
+	muted  atomic.Bool // warnings are dropped; only within [Play.match]
 	asking sync.Mutex  // held while the user is asked
 
-	mu        sync.Mutex // for the fields below, and for changes to the hosts' variables
+	// Any host may write these while it holds mu:
+	mu        sync.Mutex // also for changes to the hosts' variables
 	driver    program.Driver
 	inferred  []secret.Entry // the secrets that were inferred before there was a driver
 	memory    *sync.Map      // see [Run.resume]

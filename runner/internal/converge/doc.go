@@ -8,17 +8,28 @@
 // an observation, from which the task makes a plan. In an apply, consecutive plans become the links of
 // a chain, which is one round trip. A playbook is a flow, and a driver does its steps one at a time.
 //
-// # Reading order
+// # Files
 //
-//   - A recipe's work: work.go finds what is next (work_remaining.go), probe.go observes it, and work_plan.go
-//     plans it. Then either check.go reports it, or apply.go sends it (apply_link.go) and verifies it (apply_chain.go).
-//   - A flow: flow.go and flow_step.go do a step, and flow_verdict.go reports it. To save round trips,
-//     lookahead.go probes later steps early, and lookahead_chain.go applies them early.
-//   - A check: check_predict.go plans from the forecast (check_machine.go), and check_certainty.go decides whether the
-//     result is provisional.
-//   - Handlers: handler_pending.go knows their markers, and handler_store.go writes them.
-//   - Several hosts: fleet_job.go runs them together, and delegate.go lets one work for another.
-//   - A distributed run: worker_peers.go exchanges the state of hosts, and worker_recovery.go takes over from a lost worker.
+// A file's name starts with its subject:
+//
+//   - fleet: all hosts, and the jobs in which they work together
+//   - host: one host's connection, accounts, lock, facts and outcome
+//   - work: a recipe's items and their plans, with branches, retries and rolling updates
+//   - probe: making observations, and knowing which are still valid
+//   - check: planning from the forecast, and deciding whether a result is provisional
+//   - apply: approving, sending and verifying a chain, and the protection against a lockout
+//   - report: the events that tell a result, with its evidence and its time
+//   - flow: doing a playbook's steps one at a time, and taking its verdict on them
+//   - lookahead: probing and applying a flow's later steps early, to save round trips
+//   - handler: the markers of pending handlers
+//   - delegate: one host working for another
+//   - local: files of the control node that change after a recipe has read them
+//   - record: the host record, and the edits, leftovers and undone changes that it shows
+//   - worker: mirroring the hosts of other workers, and taking over from a lost one
+//
+// To follow a recipe's task, read work.go, probe.go and work_plan.go, and then either check.go, or
+// apply.go and apply_chain.go. A playbook's task starts in flow_step.go. The tests have the same
+// prefixes; start with lab_scenario_test.go.
 //
 // # Concurrency
 //

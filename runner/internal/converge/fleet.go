@@ -103,9 +103,20 @@ type Config struct {
 
 // Fleet is the hosts of one run.
 type Fleet struct {
-	cfg     Config
-	mu      sync.RWMutex // guards hosts
-	hosts   map[string]*Host
+	// Set by [NewFleet]:
+	cfg   Config
+	peers *peers // nil unless the run is distributed
+
+	// Only [Fleet.Host] adds a host, and none is ever removed.
+	mu    sync.RWMutex // guards hosts
+	hosts map[string]*Host
+
+	// Written without a lock between stages, while no host is at work:
+	keepsResults bool            // see [Fleet.KeepResults]
+	staged       map[string]bool // see [Fleet.BeginStage]
+	origins      localOrigins    // see [Fleet.NoteOrigins]; hosts only fill its caches
+
+	// Any host may write these at any time. [peers.learn] adds what other workers have done.
 	changes atomic.Int64              // counts apply scripts on all hosts; the clock that dates observations
 	sleeps  atomic.Int64              // how often the clock was advanced for a wait, not a change
 	resumed atomic.Pointer[time.Time] // when the last such wait ended; see [Host.responsive]
@@ -115,16 +126,13 @@ type Fleet struct {
 	toClear sync.Map                  // see [program.Driver.ClearFailures]
 	memory  sync.Map                  // see [program.Surroundings.Memory]
 	kernels sync.Map                  // boot ID to *queue; see [queueEntry.awaitFiles]
-	peers   *peers                    // nil unless the run is distributed
 
+	// Any host may add to these, each of which has its own lock:
 	local        localChanges
-	origins      localOrigins
 	machines     machines     // check mode
 	irreversible irreversible // check mode
 	restored     restoredPaths
 	readings     readings
-	keepsResults bool            // see [Fleet.KeepResults]
-	staged       map[string]bool // see [Fleet.BeginStage]
 }
 
 // NewFleet returns a fleet without hosts.

@@ -16,23 +16,27 @@ import (
 )
 
 // driver does the steps of one flow on one host. It implements [program.Driver].
+//
+// Only the flow's goroutine writes it, within the calls that the flow makes.
 type driver struct {
+	// Set before the flow starts:
 	ctx   context.Context
 	host  *Host
 	flow  *item
 	store markerStore
+	work  []*item // the recipe's work that the flow is part of
 
-	work   []*item // the recipe's work that the flow is part of
-	passed []*item // the recipe's own tasks that the current lookahead has passed
+	// Written as steps are done and reported:
+	held   []held // the steps that the flow has not reported yet
+	clock  taskClock
+	result program.Result // of the whole flow
+	acted  bool           // a step has changed the host, and so has recorded its handlers
 
-	held    []held  // the steps that the flow has not reported yet
-	done    []*item // the steps that a chain has done before the flow reached them
-	window  window  // limits the lookahead
-	replies replyHistory
-	clock   taskClock
-	result  program.Result // of the whole flow
-	acted   bool           // a step has changed the host, and so has recorded its handlers
-
+	// Written by the lookahead, and when the flow reaches a step that it has foreseen:
+	passed        []*item // the recipe's own tasks that the current lookahead has passed
+	done          []*item // the steps that a chain has done before the flow reached them
+	window        window  // limits the lookahead
+	replies       replyHistory
 	granted       *reservation // the last one that was granted; may be nil
 	reserveWindow window       // limits the size of the next reservation
 }

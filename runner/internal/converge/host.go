@@ -17,46 +17,55 @@ import (
 )
 
 // Host is one host during a whole run.
+//
+// Only the goroutine that works on it writes it. That is its own, or, while it is idle or paused, that of a
+// host which has delegated a task to it. The fleet writes it between jobs and at barriers. Other packages only
+// read its fields.
 type Host struct {
+	// Set when it joins the fleet:
 	Name    string
-	Outcome Outcome
-	Lock    Lock
-
 	fleet   *Fleet
 	events  *event.Emitter
 	session Session
-	conn    connection
+	mirror  *mirror // nil unless the run is distributed
 
-	// Its accounts; see host_accounts.go.
+	// Written when it is given steps: by [Host.Add], and later by branches, flows and hosts that delegate to it.
+	items  []*item          // the tasks and handlers of all stages, indexed by ID
+	named  map[string]*item // by the name of their result
+	probes *probeIndex      // nil if the host has no flow
+	eager  bool             // a stage has given it a task that is worth probing ahead of time
+	pauses bool             // it may have to wait for others in the middle of its work
+
+	// Written when a stage or a job begins, and at barriers:
+	stopped   func(failing int) error         // see [Host.Enter]
+	member    *member                         // its share of the current job; nil for a host that never pauses
+	atBarrier struct{ failed, changing bool } // its state at the last barrier, for hosts that query it
+
+	// Written when it connects or changes accounts; see host_accounts.go.
+	Lock          Lock
+	conn          connection
 	inventory     inventory.Host   // how it connects at present
 	recipeAccount *inventory.Host  // what [Host.restoreAccount] returns to; nil unless a flow has run since
 	refused       []inventory.Host // the accounts that it could not become; see [Host.refuses]
 
-	// Its work.
-	items      []*item          // the tasks and handlers of all stages, indexed by ID
-	named      map[string]*item // by the name of their result
-	probes     *probeIndex      // nil if the host has no flow
+	// Written around each round trip:
 	seen       observations
 	handlers   pendingHandlers
 	record     hostRecord
 	applying   atomic.Pointer[item] // the item whose apply script is running
-	lastFailed *item
-	eager      bool          // a stage has given it a task that is worth probing ahead of time
-	noSeries   bool          // a series of files has timed out, so each file gets its own time
-	hasSources bool          // it has been seen to have files of the control node; see lookahead_sources.go
-	scriptTime time.Duration // the total of the probes and changes of its own items
+	noSeries   bool                 // a series of files has timed out, so each file gets its own time
+	hasSources bool                 // it has been seen to have files of the control node; see lookahead_sources.go
+	scriptTime time.Duration        // the total of the probes and changes of its own items
 
+	// Written as tasks end, and when the host fails. For another worker's host, [Host.mirrorStatus] sets Outcome.
+	Outcome     Outcome
+	lastFailed  *item
 	description description
 
-	// Its part in the work of other hosts.
-	pauses      bool                    // it may have to wait for others in the middle of its work
-	member      *member                 // its share of the current job; nil for a host that never pauses
-	stopped     func(failing int) error // see [Host.Enter]
+	// Written by the hosts that delegate to it, under the locks within, and by [Fleet.job]:
 	delegations delegations
-	atBarrier   struct{ failed, changing bool } // its state at the last barrier, for hosts that query it
-	mirror      *mirror                         // nil unless the run is distributed
 
-	// In check mode:
+	// Written in check mode, as changes are planned. Pending also spreads to it wherever it waits for other hosts.
 	pending   bool // an earlier change is only planned, on this host or on one that it has waited for
 	markers   *markerForecast
 	forecasts hostForecasts

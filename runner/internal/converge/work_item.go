@@ -11,41 +11,45 @@ import (
 )
 
 // item is one step of a host, and what is known about it.
+//
+// Only the goroutine that works on its host writes it; a delegated task has one item on each of its two hosts.
+// After a takeover, worker_recovery.go and worker_replay.go fill it in from the journal.
 type item struct {
+	// Set when it is made and listed. Only [Host.inheritMarkers] replaces the step.
 	step *program.Step
 	scope
+	host                 *Host       // that it runs on
+	owner                *Host       // that its results are reported for
+	delegation           *delegation // nil except on the owner of a delegated task
+	id                   int         // its index in host.items; only tasks and handlers are listed there
+	when                 *item       // the marker that must be pending for the task to run; may be nil
+	body, rescue, always []*item     // the parts of a block
+	quiet                bool        // its output is not shown as progress, since a branch may yet declare that secret
 
-	id       int        // its index in host.items; only tasks and handlers are listed there
-	revision int        // see [session.Probe]
-	task     tasks.Task // the step's task or, once a query is resolved, the one that it has built
-	when     *item      // the marker that must be pending for the task to run; may be nil
+	// Replaced when the task is built anew, as by [item.resolve] and [delegation.updateRemote]:
+	task           tasks.Task // the step's task or, once a query is resolved, the one that it has built
+	revision       int        // see [session.Probe]
+	changingSource string     // check mode: a host that the task was built from, and that has planned changes
 
-	quiet            bool // its output is not shown as progress, since a branch may yet declare that secret
-	restored         bool // it has its verdict from an earlier worker
-	independent      bool // it is evaluated even if others fail, as in a read-only stage
-	resumed          bool // it ends a rolling update that an earlier run began
-	onlyHousekeeping bool // it ends a rolling update whose work is all housekeeping
+	// Set by the branch, the [inspection] or the [Update] that it belongs to:
+	expansion        *expansion // the work of a branch; nil until it is expanded
+	independent      bool       // it is evaluated even if others fail, as in a read-only stage
+	resumed          bool       // it ends a rolling update that an earlier run began
+	onlyHousekeeping bool       // it ends a rolling update whose work is all housekeeping
 
-	body, rescue, always []*item    // the parts of a block
-	expansion            *expansion // the work of a branch; nil until it is expanded
-
-	host       *Host       // that it runs on
-	owner      *Host       // that its results are reported for
-	delegation *delegation // nil except on the owner of a delegated task
-
+	// Written by [observations]. The lookahead and the [probeIndex] only copy one, or give an empty one to
+	// an item without a probe.
 	seen   *session.Result // the last observation, valid or not; may be nil
 	seenAt int64           // the time of the observation; see [observations]
 
-	// In check mode:
-	changingSource string // a host that the task was built from, and that has planned changes
-	unsupported    error  // why the host can never run this handler
-	expected       bool   // [Host.expectedFiles] has returned its resources
-	exact          bool   // the forecast has the whole result of its change
-	makesPending   bool   // its change makes the host pending
+	// Set in check mode: the first by the host's first probe, the others as the forecast takes it in.
+	unsupported        error // why the host can never run this handler
+	expected           bool  // [Host.expectedFiles] has returned its resources
+	exact              bool  // the forecast has the whole result of its change
+	makesPending       bool  // its change makes the host pending
+	inPrivateDirectory bool  // only the owner may enter the directory of the file that it writes
 
-	inPrivateDirectory bool // only the owner may enter the directory of the file that it writes
-
-	// Its tries so far:
+	// Its tries so far, written by the [chain] as results arrive, and by whatever retries it or gives it up:
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
 	failures int             // failed tries
@@ -55,7 +59,7 @@ type item struct {
 	rebooted bool            // its change has rebooted the host
 	output   *session.Result // the result of its last apply script, if that failed or always runs
 
-	// Only for the steps of a flow:
+	// Only for the steps of a flow, written by its [driver] and the lookahead:
 	held         *held          // takes its result, instead of the reporter
 	key          *probeKey      // caches [item.probeKey]
 	edit         *program.Edit  // describes its change, if that is part of a chain
@@ -65,7 +69,9 @@ type item struct {
 	discarded    bool           // its result from a chain does not count, because a source has changed; see lookahead_sources.go
 	fromOutdated bool           // its plan rests on an outdated observation; see lookahead_outdated.go
 
+	// Set when it ends: by [plan.report] for a task, and otherwise by the code of the flow, block or barrier.
 	verdict
+	restored bool // it has its verdict from an earlier worker
 }
 
 // scope is what an item inherits from the work around it.
