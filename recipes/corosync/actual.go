@@ -29,6 +29,14 @@ for value in on off; do timeout 10 corosync-cmapctl -s logging.fileline str $val
 	exit 1
 fi`
 
+// checkLog follows a reload, which succeeds without the log. Only corosync can tell whether SELinux
+// or the settings of its unit let it open the file.
+const checkLog = `[ -e ` + pidPath + ` ] || exit 0
+corosync_log=$(timeout 10 corosync-cmapctl -g ` + logSetting + `) || exit
+corosync_log=${corosync_log#*' = '}
+` + findLog + `[ "$log" = closed ] || exit 0
+` + reopenLog
+
 // printActual prints the lines for [actual.add], given $corosync_log and $corosync_cmap. It leaves
 // out whatever changes by itself, such as whether there is quorum.
 const printActual = findLog + `echo "actual log $log"

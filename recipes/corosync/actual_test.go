@@ -93,11 +93,11 @@ func TestLogThatStaysClosedIsAFailure(t *testing.T) {
 }
 
 func TestFileThatHrunHasNotWrittenWarns(t *testing.T) {
-	probe := sh.Script(strings.NewReplacer(confPath, "conf", pidPath, "pid").Replace(string(current{}.Probe())))
+	probe := sh.Script(strings.NewReplacer("/proc/", "./", "/run/systemd/", "./", confPath, "conf", pidPath, "pid").Replace(string(current{}.Probe())))
 	for _, kind := range taskstest.Kinds() {
-		for files, warns := range map[sh.Script]bool{"echo 1 | tee pid >conf": true, "echo 1 >conf": false, "echo '# Written by hrun' | tee pid >conf": false} {
-			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cmapctl": "exit 1"})
-			r := h.Run(`cd "$ROOT" || exit; ` + files + "\n" + probe)
+		for files, warns := range map[sh.Script]bool{"echo 1 | tee pid >conf": true, "echo 1 >pid": true, "echo 1 >conf": false, "echo 1 >pid; echo '# Written by hrun' >conf": false} {
+			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cmapctl": "echo totem.version"})
+			r := h.Run(`cd "$ROOT" && mkdir 1 && echo '1 (corosync) S 0' >1/stat || exit; ` + files + "\n" + probe)
 			change, err := current{Kind: startup}.Plan(r.Stdout)
 			if r.Status != 0 || err != nil || !change.Empty() || (change.Warning != "") != warns {
 				t.Errorf("%s, %s: %+v, %+v, %v", kind, files, r, change, err)

@@ -3,7 +3,6 @@ package corosync
 import (
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -23,22 +22,24 @@ const (
 	tuning    kind = "tuning"                // a reload
 )
 
-// The settings that corosync 3.1 does not reload; see exec/cfg.c and votequorum(5).
+// reloadedSettings are those that a reload by corosync 3.1 applies, or resets if they are gone; see
+// totem_volatile_config_read and votequorum_readconfig. Any other, known or not, needs a restart.
 var (
 	transportSettings = lazyregexp.New(`^totem\.(version|transport|cluster_name|nodeid|secauth|crypto_.*|key|keyfile|ip_version|rrp_mode|interface\..*)$`)
-	startupSettings   = lazyregexp.New(`^(totem\.(netmtu|threads)|system\..*` +
-		`|quorum\.(provider|wait_for_all|auto_tie_breaker|auto_tie_breaker_node|last_man_standing|last_man_standing_window|allow_downscale|expected_votes_tracking))$`)
+	reloadedSettings  = lazyregexp.New(`^(totem\.(token(_(coefficient|retransmit|retransmits_before_loss_const|warning))?|hold|join|send_join|consensus|merge|downcheck` +
+		`|(fail_recv|seqno_unchanged|miss_count)_const|window_size|max_messages)` +
+		`|logging\.(fileline|to_(stderr|logfile|syslog)|logfile|syslog_facility|debug|timestamp|logger_subsys\.(subsys|debug))` +
+		`|quorum\.(two_node|expected_votes|device\.(model|votes|(sync_)?timeout|net\.(host|port|tls|algorithm|tie_breaker)|heuristics\..*)))$`)
 )
 
 // classify returns the most disruptive kind of change between two configurations.
 func classify(old, new configuration) kind {
 	added := func(n map[string]string) bool { return old.node(n["nodeid"]) == nil }
 	modified := func(n map[string]string) bool { return !added(n) && !maps.Equal(old.node(n["nodeid"]), n) }
-	differ := func(paths *regexp.Regexp) bool { return !maps.Equal(old.matching(paths), new.matching(paths)) }
 	switch {
-	case differ(transportSettings()) || slices.ContainsFunc(new.nodes, modified):
+	case !maps.Equal(old.matching(transportSettings()), new.matching(transportSettings())) || slices.ContainsFunc(new.nodes, modified):
 		return transport
-	case differ(startupSettings()):
+	case !maps.Equal(old.except(reloadedSettings()), new.except(reloadedSettings())):
 		return startup
 	case !old.sameNodes(new):
 		return nodeList

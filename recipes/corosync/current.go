@@ -43,6 +43,9 @@ func (current) Effects(string) tasks.Effects { return tasks.Effects{} }
 // Plan has a step for each difference.
 func (c current) Plan(got string) (change tasks.Change, err error) {
 	d := parseDaemon(got)
+	if d.unreadable != nil {
+		return change, d.unreadable
+	}
 	want := parse(c.Body)
 	k, steps := d.behind(want)
 	switch {
@@ -53,6 +56,9 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 	case c.Kind == startup && d.unchecked != "" && k != transport && !slices.Contains(d.pending, RestartEverywhere):
 		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded, and hrun cannot check " + d.unchecked +
 			". If such a setting has changed, restart corosync on all nodes at once, in maintenance mode")
+	case c.Kind == startup && d.unrecorded() && k != transport && !d.restarts():
+		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded before hrun could record its settings, so it may still use one that was removed from " + confPath +
+			" by hand. If so, restart corosync in maintenance mode. Any restart ends this warning")
 	case c.Kind == startup && d.foreignFile:
 		change.Warning = warning.UncheckedDaemon.Label("hrun has not written " + confPath + ", and cannot tell what corosync has loaded. Once it has replaced the file, apply again")
 	}
@@ -90,6 +96,10 @@ func (d daemon) behind(want configuration) (k kind, steps []tasks.Step) {
 	}
 	if len(differences(d.running, d.file)) > 0 {
 		k, steps = classify(d.running, want), differences(d.running, want)
+	}
+	// The handlers of startup would also reload the other nodes. If the recorder keeps failing, those would be next.
+	if d.unrecorded() && d.hooked {
+		k, steps = transport, append(steps, loaded.Setting("settings before the reload", "not recorded", "recorded"))
 	}
 	if d.otherKey {
 		k, steps = transport, append(steps, loaded.File(keyPath))

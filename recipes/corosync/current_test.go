@@ -24,6 +24,7 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		const inUse = "actual log open\nactual node 1 2Node WaitForAll\nactual udp 1204A8C0:151D\n"
 		return cmap + reloadKey + " (u8) = 0\n" + strings.NewReplacer(edits...).Replace(inUse)
 	}
+	const started = recordKey + " (str) = totem.version totem.token nodelist.node.name "
 	for name, c := range map[string]struct {
 		file, cmap string
 		want       kind
@@ -38,6 +39,15 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"third node":          {conf, cmap + "nodelist.node.2.nodeid (u32) = 3\n", nodeList, "the node list"},
 		"second link":         {conf, cmap + "totem.interface.1.mcastport (u16) = 5406\n", transport, "the transport"},
 		"reloaded":            {conf, reloaded(), "", ""},
+		"recorded":            {conf, reloaded() + started + "\n" + hooked, "", ""},
+		"removed":             {conf, reloaded() + started + "totem.netmtu", startup, ""},
+		"removed, unknown":    {conf, reloaded() + started + "totem.future", startup, ""},
+		"removed section":     {conf, cmap + started + "uidgid.uid", startup, ""},
+		"removed, pending":    {conf, reloaded() + started + "totem.netmtu\npending " + Restart, "", ""},
+		"removed and reset":   {conf, reloaded() + started + "totem.join quorum.device.model", "", ""},
+		"removed transport":   {conf, reloaded() + started + "totem.ip_version", transport, "the transport"},
+		"recorder failed":     {conf, reloaded() + hooked, transport, "the transport"},
+		"unknown setting":     {conf, cmap + "totem.link_mode (str) = rr\n", startup, ""},
 		"old port":            {conf, reloaded("151D", "1527"), transport, "the transport"},
 		"old port, pending":   {conf, reloaded("151D", "1527") + "pending " + RestartEverywhere, "", ""},
 		"unrelated socket":    {conf, reloaded() + "actual udp 00000000:9C40\n", "", ""},
@@ -47,6 +57,7 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"removed flag":        {conf, reloaded("2Node", "2Node LastManStanding"), startup, ""},
 		"closed log":          {conf, reloaded("open", "closed"), tuning, ""},
 		"closed log, pending": {conf, reloaded("open", "closed") + "pending " + Reload, tuning, ""},
+		"link timer":          {conf, cmap + "totem.interface.0.knet_ping_interval (u32) = 9\n", transport, "the transport"},
 		"sctp":                {conf, cmap + "totem.interface.0.knet_transport (str) = sctp\n", transport, "the transport"},
 		"inline key":          {conf, cmap + "totem.key (str) = hunter2\n", transport, "the transport"},
 		"key":                 {conf, "key not loaded\n" + slower(cmap), transport, "the key"},
@@ -76,6 +87,15 @@ func TestUnknownKeyWarnsUnlessARestartIsPending(t *testing.T) {
 		change, err := current{Kind: transport}.Plan(cmapHeading + loaded.KeyUnknown + "\npending " + pending)
 		if err != nil || !change.Empty() || strings.Contains(change.Warning, keyPath) != warns {
 			t.Errorf("with %q pending: %+v, %v", pending, change, err)
+		}
+	}
+}
+
+func TestUnreadableDaemonFailsUnlessARestartIsPending(t *testing.T) {
+	for pending, fails := range map[string]bool{Reload: true, Restart: false, RestartEverywhere: false} {
+		_, err := current{Kind: tuning}.Plan(cmapHeading + loaded.NoPIDFile + "\npending " + pending)
+		if (err != nil) != fails {
+			t.Errorf("with %q pending: %v", pending, err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package corosync
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
@@ -10,21 +11,29 @@ import (
 // cmapHeading separates the file from the running settings.
 const cmapHeading = "\n# cmap\n"
 
-// foreignFile stands for the running settings if hrun has not written the file.
+// foreignFile stands for the running settings if the file is missing, or hrun has not written it.
 const foreignFile = "foreign file"
+
+// hooked says that corosync has started since the recorder was installed.
+const hooked = "started after the hook"
 
 // reloadKey is in cmap from the first reload on.
 const reloadKey = "config.reload_in_progress"
 
-// askDaemon sets $corosync_daemon, which is empty unless corosync answers. It is asked only about a file
+// askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
 // that hrun has written. Only a daemon that was reloaded is asked for more than cmap and its key.
 func askDaemon() sh.Script {
-	script := loaded.CorosyncKey + `corosync_actual() {
+	script := loaded.Ask + loaded.CorosyncKey + `corosync_actual() {
 ` + printActual + `
 }
 corosync_daemon=
-if { [ -e ` + pidPath + ` ] && read -r corosync_line <` + confPath + `; } 2>/dev/null && [ "${corosync_line#'# Written by hrun'}" != "$corosync_line" ] &&
-	corosync_cmap=$(exec timeout 10 corosync-cmapctl logging. totem. quorum. system. nodelist.node. ` + reloadKey + ` 2>/dev/null); then
+if ! loaded_runs corosync ` + pidPath + `; then :
+elif ! { read -r corosync_line <` + confPath + `; } 2>/dev/null || [ "${corosync_line#'# Written by hrun'}" = "$corosync_line" ]; then
+	corosync_daemon='` + cmapHeading + foreignFile + `'
+elif [ -z "$loaded_pid" ]; then
+	corosync_daemon='` + cmapHeading + loaded.NoPIDFile + `'
+elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. nodelist.node. ` + reloadKey + ` ` + recordKey + `; then
+	corosync_cmap=$loaded_answer
 	while IFS= read -r corosync_line || [ -n "$corosync_line" ]; do corosync_daemon="$corosync_daemon$corosync_line
 "; done <` + confPath + `
 	corosync_compare_key ` + keyPath + ` ` + pidPath + `
@@ -36,9 +45,11 @@ $corosync_cmap"
 '*}
 		corosync_daemon="$corosync_daemon
 $(corosync_actual 2>/dev/null)"
+		[ ! -e ` + hookPath + ` ] || [ ! ` + pidPath + ` -nt ` + hookPath + ` ] || corosync_daemon="$corosync_daemon
+` + hooked + `"
 	esac
-elif [ -e ` + pidPath + ` ] && [ -s ` + confPath + ` ] && [ "${corosync_line#'# Written by hrun'}" = "$corosync_line" ]; then
-	corosync_daemon='` + cmapHeading + foreignFile + `'
+elif [ -n "$loaded_answer" ]; then
+	corosync_daemon="` + cmapHeading + `$loaded_answer"
 fi`
 	for _, name := range []string{RestartEverywhere, Restart, Reload} {
 		script += "\nif [ -n \"$corosync_daemon\" ] && " + loaded.Pending(pendingHandler(name)) + "; then corosync_daemon=$corosync_daemon" + sh.Word("\npending "+name) + "; fi"
@@ -52,6 +63,9 @@ const printDaemon sh.Script = `printf %s "$corosync_daemon"`
 type daemon struct {
 	file, running configuration
 	inUse         actual
+	startedWith   []string // see [recordKey]
+	hooked        bool
+	unreadable    error // nil if a restart is pending
 	foreignFile   bool
 	otherKey      bool     // than its file has
 	unknownKey    bool     // see [loaded.KeyUnknown]
@@ -79,6 +93,10 @@ func parseDaemon(printed string) daemon {
 			d.unknownKey = true
 		case line == foreignFile:
 			d.foreignFile = true
+		case line == hooked:
+			d.hooked = true
+		case key == recordKey:
+			d.startedWith = strings.Fields(value)
 		case key == "pending":
 			d.pending = append(d.pending, rest)
 		case key == "actual":
@@ -91,11 +109,11 @@ func parseDaemon(printed string) daemon {
 			}
 			nodes[path[2]][path[3]] = value
 		case len(path) == 4 && path[1] == "interface":
-			switch path[3] {
-			case "mcastport":
+			switch {
+			case path[3] == "mcastport":
 				add("totem.interface.linknumber", path[2])
 				add(portSetting, value)
-			case "knet_transport", "knet_link_priority":
+			case strings.HasPrefix(path[3], "knet_"):
 				add("totem.interface."+path[3], value)
 			}
 		case len(path) == 4 && path[1] == "logger_subsys":
@@ -105,5 +123,13 @@ func parseDaemon(printed string) daemon {
 		}
 	}
 	d.unchecked = d.inUse.correct(d.running)
+	d.restoreRemoved()
+	if !d.restarts() {
+		d.unreadable = loaded.Unreadable("corosync", cmap)
+	}
 	return d
+}
+
+func (d daemon) restarts() bool {
+	return slices.Contains(d.pending, Restart) || slices.Contains(d.pending, RestartEverywhere)
 }

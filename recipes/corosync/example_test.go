@@ -24,6 +24,7 @@ func ExampleMember() {
 		fmt.Println(handler.Name)
 	}
 	// Output:
+	// record the settings of corosync
 	// restart corosync everywhere
 	// reload corosync
 	// restart corosync

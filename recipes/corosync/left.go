@@ -13,6 +13,6 @@ type Left struct{}
 // On stops corosync, which leaves the cluster properly.
 func (Left) On(h *recipes.Host) error {
 	h.Do(systemd.Unit{Name: "corosync", Boot: systemd.Disabled, State: systemd.Stopped})
-	h.Do(file.Absent{Path: confPath}, file.Absent{Path: keyPath})
+	h.Do(file.Absent{Path: confPath}, file.Absent{Path: keyPath}, file.Absent{Path: hookPath}, file.Absent{Path: recorderPath})
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -15,6 +16,9 @@ const (
 	debianLog = "/var/log/corosync/corosync.log"
 	rpmLog    = "/var/log/cluster/corosync.log"
 )
+
+// unusableLog matches paths that look writable to root. The unit has temporary directories of its own.
+var unusableLog = lazyregexp.New(`^/(tmp|var/tmp|proc|sys)/`)
 
 // withLog returns the task that build makes of the configuration and the path of its
 // log. The default path is that of the host's own package.

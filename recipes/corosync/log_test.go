@@ -30,7 +30,7 @@ func TestLogIsThatOfThePackage(t *testing.T) {
 			t.Fatal(err)
 		}
 		var notified []string
-		for _, w := range role.Work {
+		for _, w := range role.Work[3:] { // those after the recorder
 			if name := w.Task.String(); strings.Contains(name, "key") || name == "packages corosync" || name == "unit corosync" {
 				continue
 			}

@@ -109,6 +109,7 @@ func (m Member) On(h *recipes.Host) error {
 	if err != nil {
 		return err
 	}
+	installRecorder(h)
 	notify := m.handlers(h)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
 	if path.Dir(m.LogFile) != "/var/log" {

@@ -33,7 +33,10 @@ func TestTasksAndHandlers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `directory /etc/corosync
+	want := `file /usr/local/sbin/hrun-started -> record the settings of corosync
+directory /etc/systemd/system/corosync.service.d
+file /etc/systemd/system/corosync.service.d/10-hrun.conf -> record the settings of corosync
+directory /etc/corosync
 directory of corosync's log
 corosync has loaded its key and transport -> restart corosync everywhere
 corosync has loaded its startup settings -> reload corosync, restart corosync
@@ -51,6 +54,10 @@ unit corosync
 	if diff := cmp.Diff(want, recipestest.Outline(h)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
+	if h.Handlers[0].Action != (record{}) {
+		t.Errorf("%s precedes the record", h.Handlers[0].Name)
+	}
+	h.Handlers = h.Handlers[1:]
 	if len(h.Handlers) != 3 || h.Handlers[0].Name != RestartEverywhere || h.Handlers[1].Name != Reload || h.Handlers[2].Name != Restart {
 		t.Fatalf("handlers are %+v", h.Handlers)
 	}
@@ -101,6 +108,7 @@ func TestFaults(t *testing.T) {
 		"192.168.4.18 of node hapx-node01 is already": func(m *Member) { m.Links = []Link{link("192.168.4.18", "10.0.0.2")} },
 		"have different IP versions":                  func(m *Member) { m.Links = []Link{link("10.0.0.1", "fd00::2")} },
 		"8 links, want at most 7":                     func(m *Member) { m.Links = make([]Link, 8) },
+		"choose one outside /tmp":                     func(m *Member) { m.LogFile = "/tmp/corosync.log" },
 		"port 65536":                                  func(m *Member) { m.Port = 65536 },
 		`log file "corosync.log"`:                     func(m *Member) { m.LogFile = "corosync.log" },
 		"host hapx-node01 is not among":               func(m *Member) { m.Nodes = m.Nodes[1:] },

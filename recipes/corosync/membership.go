@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -16,7 +17,7 @@ import (
 
 // Membership is a read-only role that checks that a membership change is safe: no
 // node's id changes, no id is reused in the run that frees it, and only nodes in
-// Removed are dropped. The host must also have its addresses on all links.
+// Removed are dropped. The host must also have its addresses on all links, and be able to open the log.
 type Membership struct {
 	Member  Member
 	Removed []string // nodes to remove from the cluster
@@ -28,6 +29,7 @@ func (m Membership) On(h *recipes.Host) error {
 	for _, l := range m.Member.Links {
 		h.Do(assigned{Address: l.Addresses[h.Name]})
 	}
+	h.Do(m.Member.WithDefaults().withLog("", func(_, log string) tasks.Task { return loaded.Log{Daemon: "corosync", Path: log} }))
 	return nil
 }
 

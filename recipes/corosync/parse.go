@@ -54,6 +54,13 @@ func (c configuration) matching(paths *regexp.Regexp) map[string]string {
 	return all
 }
 
+// except returns the settings whose paths do not match.
+func (c configuration) except(paths *regexp.Regexp) map[string]string {
+	all := maps.Clone(c.settings)
+	maps.DeleteFunc(all, func(path, _ string) bool { return paths.MatchString(path) })
+	return all
+}
+
 // node returns the settings of the node with that id, or nil.
 func (c configuration) node(id string) map[string]string {
 	for _, n := range c.nodes {

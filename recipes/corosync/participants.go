@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/health"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -86,7 +87,7 @@ func (p Participants) judge(want desired, answers []recipes.Answer) (faults heal
 	var excluded []string
 	votes := change != "" && slices.ContainsFunc(nodes, func(s standing) bool { return s.votes })
 	for _, n := range nodes {
-		if n.Excluded && what != "" && (n.differs != "" || n.pending || !n.configured) {
+		if n.Excluded && what != "" && (n.differs != "" || n.pending || !n.configured || n.deviceUnknown && change == quorumDevice) {
 			excluded = append(excluded, n.Host)
 		}
 	}
@@ -107,6 +108,8 @@ func (p Participants) judge(want desired, answers []recipes.Answer) (faults heal
 		case n.Err != nil && change != "":
 			faults.Add(fmt.Sprintf("%s needs all nodes, but %s is unreachable", what, n.Host),
 				"bring "+n.Host+" back and apply again; until then, apply only the previous settings. If it is gone for good, list it in removed, and add a replacement if fewer than two nodes would remain")
+		case what != "" && n.unreadable != nil:
+			faults.Add(fmt.Sprintf("%s needs all nodes; on %s, %v", what, n.Host, n.unreadable), loaded.Remedy("corosync"))
 		case what != "" && n.takenPort != "":
 			faults.Add(fmt.Sprintf("corosync could not restart on %s, because another program holds %s", n.Host, n.takenPort),
 				"stop that program, or set another corosync.port; to find it, run on "+n.Host+": ss -ulnp")

@@ -46,7 +46,7 @@ func TestParticipants(t *testing.T) {
 		oldKey     = of("old", 2, nil)
 		oldHash    = of("new", 2, func(m *Member) { m.CryptoHash = "sha1" })
 		oldToken   = of("new", 2, func(m *Member) { m.TokenRetransmits = 5 })
-		voter      = of("new", 2, arbiter) + daemonHeading + "Algorithm:\tFifty-Fifty split\nQNetd host:\t192.0.2.9:5403\n"
+		voter      = of("new", 2, arbiter) + daemonHeading + deviceHeading + "Tie-breaker:\tNode with lowest node ID\nAlgorithm:\tFifty-Fifty split\nQNetd host:\t192.0.2.9:5403\n"
 		oldVoter   = strings.Replace(voter, "9:5403", "8:5403", 1)
 		foreign    = oldHash + daemonHeading + cmapHeading + "actual node 1\nactual foreign "
 		blank      = stopped("")
@@ -94,6 +94,8 @@ func TestParticipants(t *testing.T) {
 		{"old arbiter in use", 2, arbiter, []state{runs(2, oldVoter), runs(2, oldVoter), out(blank)}, ""},
 		{"old arbiter in use, limited", 2, arbiter, []state{runs(2, oldVoter), out(runs(2, oldVoter)), blank}, "the limit leaves out b"},
 		{"old arbiter on one node, limited", 2, arbiter, []state{runs(2, oldVoter), out(runs(2, voter)), blank}, ""},
+		{"old arbiter, unknown wording outside the limit", 2, arbiter, []state{runs(2, oldVoter), out(runs(2, strings.Replace(voter, "QNetd", "Other", 1))), blank}, "the limit leaves out b"},
+		{"new key, one unreadable", 2, nil, []state{runs(2, oldKey), runs(2, oldKey+daemonHeading+cmapHeading+"unreadable: why")}, "on b, corosync runs, but hrun cannot read"},
 		{"port taken", 2, nil, []state{runs(2, foreign+"00000000:151D"), runs(2, oldHash)}, "holds UDP port 5405 of 192.0.2.1"},
 		{"port taken on another address", 2, nil, []state{runs(2, foreign+"0100007F:151D"), runs(2, oldHash)}, ""},
 		{"a node cannot be read", 2, nil, []state{runs(2, two), {Printed: "running\n", Err: errors.New("cannot read")}}, "cannot read"},

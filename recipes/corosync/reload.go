@@ -114,9 +114,10 @@ if [ $quorate = no ] && [ -n "$unseen" ]; then
 	echo "%[11]s" >&2
 	exit 1
 fi
-timeout 20 corosync-cfgtool -R
+timeout 20 corosync-cfgtool -R || exit
+%[12]s
 )`, r.IDs, r.Quorum, len(words)+r.Device, sh.Quote(r.Cluster), r.Device,
-		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority))
+		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority, checkLog))
 }
 
 // Paid tells whether corosync does not run, or has started since.

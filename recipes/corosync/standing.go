@@ -3,7 +3,6 @@ package corosync
 import (
 	"errors"
 	"maps"
-	"regexp"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -24,7 +23,7 @@ func marked(handler string) sh.Script {
 }
 
 // describe prints whether corosync runs, the digest of its key, its configuration, what
-// [askDaemon] has found, and the settings of corosync-qdevice that all nodes must share.
+// [askDaemon] has found, and the settings of corosync-qdevice.
 const describe sh.Script = `if { read -r pid <` + pidPath + ` && read -r name <"/proc/$pid/comm"; } 2>/dev/null && [ "$name" = corosync ]; then echo running; fi
 if [ -e ` + keyPath + ` ]; then printf 'key '; sha256sum <` + keyPath + `; fi
 if [ -e ` + confPath + ` ]; then
@@ -34,15 +33,15 @@ fi
 printf '` + daemonHeading + `'
 ` + printDaemon + `
 case $corosync_daemon in *quorum.device.model*)
-	echo
-	while read -r line; do
-		case ${line%%:*} in 'QNetd host' | Algorithm | Tie-breaker) printf '%s\n' "$line" ;; esac
-	done <<STATUS
-$(exec timeout 10 corosync-qdevice-tool -s 2>/dev/null)
-STATUS
+	` + loaded.AskDevice + `
+	[ -z "$qdevice_status" ] || printf '` + deviceHeading + `'
+	` + loaded.PrintDevice + `
 esac`
 
-const daemonHeading = "\n# daemon\n"
+const (
+	daemonHeading = "\n# daemon\n"
+	deviceHeading = "\n# device\n"
+)
 
 // desired is what all nodes are to have.
 type desired struct{ Cluster, Body, KeySum string }
@@ -50,15 +49,17 @@ type desired struct{ Cluster, Body, KeySum string }
 // standing is how a node compares with [desired].
 type standing struct {
 	recipes.Answer
-	corosync   bool            // runs
-	inactive   string          // a unit of Member.Then that does not
-	listed     map[string]bool // the ids in its running node list
-	passive    bool            // it would start no resources on its own
-	pending    bool            // it has new files, but runs with the old ones
-	configured bool            // it has a configuration other than that of Debian's package
-	votes      bool            // its quorum settings differ
-	takenPort  string          // see [actual.takenPort]
-	differs    string          // the most disruptive difference of its files or its daemon, if that needs agreement
+	corosync      bool            // runs
+	inactive      string          // a unit of Member.Then that does not
+	listed        map[string]bool // the ids in its running node list
+	passive       bool            // it would start no resources on its own
+	pending       bool            // it has new files, but runs with the old ones
+	configured    bool            // it has a configuration other than that of Debian's package
+	votes         bool            // its quorum settings differ
+	takenPort     string          // see [actual.takenPort]
+	unreadable    error           // corosync runs, and does not tell its settings
+	deviceUnknown bool            // corosync-qdevice runs, and does not tell the settings that all nodes must share
+	differs       string          // the most disruptive difference of its files or its daemon, if that needs agreement
 }
 
 func (s standing) stopped() string {
@@ -92,7 +93,11 @@ func (d desired) compare(a recipes.Answer) standing {
 		return s
 	}
 	s.votes = !maps.Equal(has.matching(voteSettings()), want.matching(voteSettings()))
+	asked, status, hasDevice := strings.Cut(asked, deviceHeading)
 	daemon := parseDaemon(asked)
+	device, unknown := loaded.CompareDevice(status, loaded.SharedDeviceSettings(want.settings["quorum.device.net.host"], want.settings["quorum.device.net.algorithm"]))
+	s.unreadable = daemon.unreadable
+	s.deviceUnknown = hasDevice && len(unknown) > 0
 	s.takenPort = daemon.inUse.takenPort(want)
 	behind, _ := daemon.behind(want)
 	switch kind := classify(has, want); {
@@ -102,26 +107,13 @@ func (d desired) compare(a recipes.Answer) standing {
 		s.differs = "the transport"
 	case !has.sameNodes(want), behind == nodeList:
 		s.differs = "the node list"
-	case s.votes, deviceDiffers(asked, want):
-		s.differs = "the quorum device"
+	case s.votes, !device.Empty():
+		s.differs = quorumDevice
 	}
 	return s
 }
 
-// deviceDiffers reports whether corosync-qdevice has to restart on all nodes together.
-func deviceDiffers(status string, want configuration) bool {
-	for pattern, value := range map[string]string{
-		loaded.ArbiterHost:       want.settings["quorum.device.net.host"],
-		loaded.ArbiterAlgorithm:  loaded.AlgorithmTitle(want.settings["quorum.device.net.algorithm"]),
-		loaded.ArbiterTieBreaker: "lowest",
-	} {
-		found := regexp.MustCompile("(?m)^" + pattern + "$").FindStringSubmatch(status)
-		if found != nil && found[1] != value {
-			return true
-		}
-	}
-	return false
-}
+const quorumDevice = "the quorum device"
 
 // unchanged is in sync if the run changes nothing on the host that needs the others.
 type unchanged struct {

@@ -72,8 +72,20 @@ func (c current) Probe() sh.Script {
 }
 
 // compareFiles ends with the line "unrecorded" if a start or a reload has bypassed the recorder.
-const compareFiles sh.Script = `proxy_record=
-proxy_compare && if [ -n "$proxy_record" ] && [ ! -s "$proxy_record" ] && [ -d "$proxy_records" ]; then echo unrecorded; fi`
+// If the PID file is missing or wrong, a recorded worker tells its master.
+const compareFiles sh.Script = `proxy_parent=
+set +f
+proxy_worker || for proxy_record in "$proxy_records"/*; do
+	proxy_id=${proxy_record##*/}
+	{ read -r proxy_stat <"/proc/${proxy_id%%.*}/stat"; } 2>/dev/null || continue
+	set -- $proxy_stat
+	[ "$1.${22}" != "$proxy_id" ] || proxy_parent=$4 proxy_pidfile=/dev/stdin
+done
+proxy_record=
+proxy_compare <<MASTER &&
+$proxy_parent
+MASTER
+if [ -n "$proxy_record" ] && [ ! -s "$proxy_record" ] && [ -d "$proxy_records" ]; then echo unrecorded; fi`
 
 // Question implements [tasks.Questioner].
 func (c current) Question() tasks.Question {

@@ -25,7 +25,7 @@ func (l live) shell(script string) string {
 func (l live) staleAfter(script, want string) {
 	l.t.Helper()
 	l.shell(script)
-	change, err := current{}.Plan(l.shell("proxy_compare"))
+	change, err := current{}.Plan(l.shell(string(compareFiles)))
 	must(l.t, err)
 	var got []string
 	for _, s := range change.Steps {
@@ -55,7 +55,8 @@ func TestLiveLoadedFiles(t *testing.T) {
 	l.warnsOfMissingRecord(false) // as in a takeover
 	l.staleAfter("proxy_save; touch haproxy.cfg certificates/*", "")
 	l.staleAfter("echo >>haproxy.cfg; proxy_save", "haproxy.cfg")
-	l.staleAfter("cp certificates/site.pem certificates/more.pem", "certificates/more.pem haproxy.cfg")
+	l.staleAfter("mv pid away", "haproxy.cfg")
+	l.staleAfter("mv away pid; cp certificates/site.pem certificates/more.pem", "certificates/more.pem haproxy.cfg")
 	l.agent("reload")
 	l.staleAfter("proxy_save", "")
 	l.warnsOfMissingRecord(false)

@@ -48,6 +48,7 @@ func Example() {
 	// address 192.168.4.20 is not a stranger's
 	// the clock is right
 	// members of haproxy-cluster
+	// corosync can open its log
 	// existing resources
 	// name servers of haproxy
 	// addresses and ports of haproxy
@@ -76,6 +77,9 @@ func Example() {
 	// quorum without a device
 	// unit corosync-qdevice
 	// absent /etc/corosync/qdevice
+	// file /usr/local/sbin/hrun-started -> record the settings of corosync
+	// directory /etc/systemd/system/corosync.service.d
+	// file /etc/systemd/system/corosync.service.d/10-hrun.conf -> record the settings of corosync
 	// directory /etc/corosync
 	// directory of corosync's log
 	// corosync has loaded its key and transport -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
@@ -117,6 +121,7 @@ func Example() {
 	// unit hrun-backends.service
 	// systemd-networkd keeps the VIPs -> reload systemd-networkd
 	// then restart hrun-links
+	// then record the settings of corosync
 	// then enter maintenance mode
 	// then restart corosync everywhere
 	// then reload corosync

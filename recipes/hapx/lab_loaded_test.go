@@ -98,3 +98,29 @@ func TestLabChangedCorosyncSettingThatAReloadHides(t *testing.T) {
 		})
 	}
 }
+
+func TestLabRemovedCorosyncSettingThatAReloadHides(t *testing.T) {
+	defer losesNothing(t)()
+	_, passive := cluster.active(t)
+	cluster.On(t, passive, `sed -i.kept 's/^totem {/&\n  netmtu: 1400/' /etc/corosync/corosync.conf && systemctl restart corosync`)
+	cluster.Eventually(t, passive, "crm_mon -1 | grep 'Online:.*node01.*node02'")
+	cluster.On(t, passive, "mv /etc/corosync/corosync.conf.kept /etc/corosync/corosync.conf && corosync-cfgtool -R && ! corosync-cmapctl -g totem.netmtu")
+	foundAndRepaired(t, passive+": corosync has loaded its startup settings")
+}
+
+func TestLabUnopenableLogIsRefused(t *testing.T) {
+	out, code := cluster.apply(t, "-e", "hapx.corosync.log_file=/var/log/corosync")
+	if code == 0 || !strings.Contains(out, "corosync cannot open its log") {
+		t.Errorf("exit %d\n%s", code, out)
+	}
+	cluster.Apply(t, "hapx", "--assert-idempotent")
+}
+
+func TestLabMissingToolIsNotAStoppedCorosync(t *testing.T) {
+	cluster.On(t, "hapx-node02", "mv /usr/sbin/corosync-cmapctl /root")
+	defer cluster.On(t, "hapx-node02", "mv /root/corosync-cmapctl /usr/sbin")
+	out, code := cluster.apply(t, "--check")
+	if code == 0 || !strings.Contains(out, "corosync-cmapctl is missing") {
+		t.Errorf("exit %d\n%s", code, out)
+	}
+}

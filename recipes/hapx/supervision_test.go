@@ -8,13 +8,13 @@ import (
 )
 
 func TestSupervision(t *testing.T) {
-	const unguarded = "hrun-backends hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state"
+	const unguarded = "hrun-backends hrun-links hrun-maintenance hrun-reach hrun-started proxy-loaded proxy-state"
 	for parameters, want := range map[string]string{
-		"":                           "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state",
+		"":                           "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach hrun-started proxy-loaded proxy-state",
 		"pacemaker: {stonith: true}": unguarded,
 		"pacemaker: {fencing: [{id: power, agent: fence_dummy}]}": unguarded,
-		"no_supervision: true": "proxy-loaded proxy-state",
-		"no_supervision: true, pacemaker: {proxy: {agent: 'systemd:haproxy'}}": "proxy-loaded proxy-state",
+		"no_supervision: true": "hrun-started proxy-loaded proxy-state",
+		"no_supervision: true, pacemaker: {proxy: {agent: 'systemd:haproxy'}}": "hrun-started proxy-loaded proxy-state",
 	} {
 		p, err := buildLayout(t, "", "hapx: {"+parameters+"}")
 		if err != nil {

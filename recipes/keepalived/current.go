@@ -45,12 +45,13 @@ var (
 
 func (current) String() string { return "keepalived has loaded its configuration" }
 
-// Probe prints the file if keepalived has not loaded it, or "unchecked", unless a reload is pending.
+// Probe prints the file if keepalived has not loaded it, or why that is unknown, unless a reload is pending.
 func (current) Probe() sh.Script {
 	pending := daemon.Pending(program.Marker{Name: Reload, Action: systemd.Reload("keepalived")})
-	return stale + unchecked + "if " + pending + `; then :
+	return daemon.Runs + stale + unchecked + "if " + pending + `; then :
 elif keepalived_stale; then printf %s "$keepalived_words"
 elif keepalived_unchecked; then echo unchecked
+elif loaded_runs keepalived /run/keepalived.pid /run/keepalived/keepalived.pid && [ -z "$loaded_pid" ]; then echo '` + daemon.NoPIDFile + `'
 fi`
 }
 
@@ -79,7 +80,7 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 	if got == want.String() {
 		change.Add(daemon.File(configPath))
 	}
-	return change, nil
+	return change, daemon.Unreadable("keepalived", got)
 }
 
 // Sample simulates a host on which keepalived does not run.

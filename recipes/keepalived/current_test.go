@@ -38,3 +38,17 @@ func TestChangedFileWarnsIfKeepalivedKeepsNoCopy(t *testing.T) {
 		}
 	}
 }
+
+func TestActiveUnitWithoutPIDFileFails(t *testing.T) {
+	probe := sh.Script(strings.NewReplacer("/run/systemd/units/", "./", "/run/", "./").Replace(string(current{}.Probe())))
+	for _, kind := range taskstest.Kinds() {
+		for systemctl, fails := range map[string]bool{"exit 0": true, "exit 3": false} {
+			h := taskstest.NewHost(t, kind, map[string]string{"systemctl": systemctl})
+			r := h.Run(`cd "$ROOT" && ln -s id invocation:keepalived.service || exit; ` + probe)
+			_, err := current{sh.NewSecret("a\n")}.Plan(r.Stdout)
+			if r.Status != 0 || (err != nil) != fails {
+				t.Errorf("%s, %s: %+v, %v", kind, systemctl, r, err)
+			}
+		}
+	}
+}

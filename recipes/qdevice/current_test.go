@@ -54,3 +54,10 @@ KAP Tie-breaker:	Enabled
 		}
 	}
 }
+
+func TestUnreadableDaemonFails(t *testing.T) {
+	_, err := current{}.Plan(statusHeading + "unreadable: corosync-qdevice-tool has failed\n")
+	if err == nil {
+		t.Error("want an error")
+	}
+}

@@ -96,16 +96,16 @@ func (c *cluster) ready(t *testing.T, s settings, fenced bool) {
 			return r.String(), r.code == 0
 		})
 	}
-	want := "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state\n"
+	want := "hrun-backends hrun-guard hrun-links hrun-maintenance hrun-reach hrun-started proxy-loaded proxy-state\n"
 	switch {
 	case c.recipe == "vrrp" && s["no_supervision"]:
 		want = "proxy-loaded proxy-state vrrp-health\n"
 	case c.recipe == "vrrp":
 		want = "proxy-loaded proxy-state proxy-watchdog vrrp-backends vrrp-health vrrp-reaches-backend vrrp-watchdog\n"
 	case s["no_supervision"]:
-		want = "proxy-loaded proxy-state\n"
+		want = "hrun-started proxy-loaded proxy-state\n"
 	case fenced:
-		want = "hrun-backends hrun-links hrun-maintenance hrun-reach proxy-loaded proxy-state\n"
+		want = "hrun-backends hrun-links hrun-maintenance hrun-reach hrun-started proxy-loaded proxy-state\n"
 	}
 	// A service that still runs without its unit file would be listed too.
 	const programs = `cd /usr/local/sbin && echo $(LC_ALL=C ls; systemctl list-units --plain --no-legend --state=not-found 'hrun-*' 'vrrp-*' 'proxy-*')`

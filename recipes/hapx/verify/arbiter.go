@@ -39,18 +39,19 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 // corosync-qnetd-tool(8) lists.
 func connected(cluster string, nodes int) sh.Script {
 	return "nodes=" + sh.Script(strconv.Itoa(nodes)) + `
-said=$(timeout 10 corosync-qnetd-tool -l -c ` + sh.Word(cluster) + ` 2>&1) || { echo "corosync-qnetd does not answer: ${said:-the query timed out}"; exit 1; }
-there=0 id= open=
+said=$(timeout 10 corosync-qnetd-tool -l -v -c ` + sh.Word(cluster) + ` 2>&1) || { echo "corosync-qnetd does not answer: ${said:-the query timed out}"; exit 1; }
+there=0 id= open= told=0
 while read -r first second rest; do
 	case "$first $second" in
 	'Node ID') there=$((there + 1)) id=${rest%:} ;;
-	'TLS active:') case $rest in 'Yes (client certificate verified)') ;; *) open="$open $id" ;; esac ;;
+	'TLS active:') told=$((told + 1)); case $rest in 'Yes (client certificate verified)') ;; *) open="$open $id" ;; esac ;;
 	esac
 done <<STATUS
 $said
 STATUS
 [ -z "$open" ] || { echo "the arbiter has not verified the certificates of the nodes with the ids$open"; exit 1; }
 [ $there -eq $nodes ] || { echo "only $there of $nodes nodes are connected to the arbiter: the cluster may not survive the next failure"; exit 1; }
+[ $told -eq $there ] || { echo "corosync-qnetd-tool does not tell whether the nodes' certificates are verified"; exit 1; }
 echo "$there of $nodes are connected, and verified"`
 }
 
@@ -62,5 +63,6 @@ var voted = `why=$(
 said=$(timeout 10 corosync-qdevice-tool -s -v) || exit 2
 case $said in
 *'TLS active:'*'Yes (client certificate sent)'*) echo 'it votes, over TLS' ;;
-*) echo 'the connection to the arbiter is not encrypted'; exit 1 ;;
+*'TLS active:'*No*) echo 'the connection to the arbiter is not encrypted'; exit 1 ;;
+*) echo 'corosync-qdevice-tool does not confirm that the node has sent its certificate over TLS'; exit 1 ;;
 esac`

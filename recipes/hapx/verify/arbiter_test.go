@@ -33,6 +33,7 @@ func TestNodesAtTheArbiter(t *testing.T) {
 		of("one", clients[:strings.Index(clients, "    Node ID 2")], "0", "only 1 of 2 nodes are connected"),
 		of("none", "", "0", "only 0 of 2 nodes"),
 		of("in the clear", strings.Replace(clients, "Yes (client certificate verified)", "No", 1), "0", "the ids 1"),
+		of("unknown wording", strings.ReplaceAll(clients, "TLS active", "TLS"), "0", "does not tell"),
 		of("does not run", "Can't connect to QNetd socket\n", "1", "corosync-qnetd does not answer: Can't connect"),
 	)
 }
@@ -49,6 +50,7 @@ func TestVoteOfTheArbiter(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		of("votes", "A,V,NMW", sent, ""),
 		of("votes for another", "A,NV,NMW", sent, "does not vote for this node, the connection is: Connected"),
+		of("unknown wording", "A,V,NMW", "On", "does not confirm"),
 		of("in the clear", "A,V,NMW", "No", "is not encrypted"),
 	)
 }

@@ -73,13 +73,13 @@ func serversOf(backend, defaults proxyconf.Section, sections []proxyconf.Section
 		switch {
 		case slices.Contains(inherited("option"), "mysql-check"):
 			testable = false
-		case (onlyChecks || server.Port == mysqlPort) && server.CheckPort != 0:
+		case (onlyChecks || server.Port == MySQLPort) && server.CheckPort != 0:
 			server.Port, server.CheckPort = server.CheckPort, 0
 		case onlyChecks && (!checked(options) || value(options, "addr") != ""):
 			testable = false
 		}
 		switch {
-		case testable && server.Port != mysqlPort:
+		case testable && server.Port != MySQLPort:
 			server.Backend, server.Name = backend.Name, args[0]
 			all = append(all, server)
 		case !slices.Contains(options, "backup"):
@@ -89,8 +89,8 @@ func serversOf(backend, defaults proxyconf.Section, sections []proxyconf.Section
 	return all
 }
 
-// mysqlPort is spared, because MySQL blocks a host after 100 connections without a login.
-const mysqlPort = 3306
+// MySQLPort is spared, because MySQL blocks a host after 100 connections without a login.
+const MySQLPort = 3306
 
 func checked(options []string) (on bool) {
 	for _, option := range options {

@@ -57,8 +57,8 @@ func (s Servers) Validate() error {
 func (s Servers) String() string { return "servers of " + s.Backend }
 
 // Probe prints "away" if no haproxy listens, and then the results of Reach. Otherwise it
-// prints "here" and each server's name, state and last check result, separated by tabs. A
-// haproxy in a container is ignored. See "show stat" in haproxy's management guide.
+// prints "here" and each server's name, state and last check result, separated by tabs, and then the
+// input of [Servers.overrides]. A haproxy in a container is ignored. See "show stat" in haproxy's management guide.
 func (s Servers) Probe() sh.Script {
 	stat := sh.Cmd("timeout", "10", "perl", "-MIO::Socket::UNIX", "-e", ask, s.Socket, s.Backend)
 	if len(s.Reach) == 0 {
@@ -102,6 +102,9 @@ while (<$haproxy>) {
 	push @servers, \%is;
 }
 die "haproxy does not tell of its servers\n" unless @fields;
+$haproxy = IO::Socket::UNIX->new(Peer => $path) or die "$path: $!\n";
+print $haproxy "show servers state $backend\n";
+my @states = map [split], grep /^\d+ /, <$haproxy>;
 alarm 0;
 for (grep { $_->{status} =~ /^UP/ && $_->{check_status} =~ /^L[46]OK/ && $_->{addr} =~ /:6443$/ } @servers) {
 	open $_->{readyz}, "-|", qw(curl -gks -m 4 --noproxy *), "https://$_->{addr}/readyz";
@@ -112,7 +115,10 @@ for my $server (@servers) {
 	@$server{"status", "check_status", "last_chk"} = ("` + unready + `", "/readyz fails:", join ", ", $answer =~ /^\[-\]([\w\/-]+)/mg)
 		if $answer =~ /^readyz check failed/m;
 	print join("\t", @$server{"svname", "status", "check_status", "last_chk"}), "\n";
-}`
+}
+print "` + settingsHeading + `" if @states;
+# An agent check may set the weight and the state.
+print "@$_[3, 4, 18, 8] ", $_->[14] & 2 ? "$_->[8] 0" : "@$_[7, 6]", "\n" for @states;`
 
 // server is one line of the probe's output.
 type server struct{ name, state, check, said string }
@@ -153,12 +159,17 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	default:
 		return c, fmt.Errorf("the probe printed %q, want away or here", got)
 	}
+	list, settings, _ := strings.Cut(list, settingsHeading)
 	servers, replaced, err := parseServers(list)
 	if err != nil {
 		return c, err
 	}
 	if len(replaced) > 0 {
 		c.Warning = warning.NameResolution.Labelf("these servers keep the address that they had at startup: %s; %s", strings.Join(replaced, ", "), s.resolverHint())
+	}
+	overrides := s.overrides(settings)
+	if len(overrides) > 0 {
+		c.Warning = warning.Join(c.Warning, warning.RuntimeChange.Labelf("these servers of %s differ from haproxy's configuration: %s. %s", s.Backend, strings.Join(overrides, ", "), s.runtimeHint()))
 	}
 	var down views
 	all, up := len(servers), 0
@@ -180,6 +191,9 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	faults := s.judge(up, all, strings.Join(states, "; "))
 	if len(down) > 0 && len(faults) == 0 {
 		c.Found += ": " + strings.Join(states, "; ")
+	}
+	if len(overrides) > 0 && len(faults) > 0 { // a failed task shows no warning
+		c.Found += "; " + strings.Join(overrides, ", ")
 	}
 	return c, faults.Err()
 }
@@ -207,6 +221,9 @@ func because(state, check, said string) string {
 
 func (s Servers) judge(up, all int, states string) (faults Faults) {
 	see := "check that the servers are up and reachable from this node"
+	if strings.Contains(states, " MAINT") || strings.Contains(states, " DRAIN") {
+		see = "a server in MAINT or DRAIN was taken out of service. " + s.runtimeHint()
+	}
 	if strings.Contains(states, unresolved) {
 		see = s.resolverHint()
 	}

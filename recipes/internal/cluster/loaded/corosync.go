@@ -55,15 +55,3 @@ corosync_find_key() {
 	}'
 }
 `
-
-// Patterns for lines of "corosync-qdevice-tool -s", whose group is the value. They match only known wording.
-const (
-	ArbiterHost       = `QNetd host:\s+([\w.:%-]+):\d+`
-	ArbiterAlgorithm  = `Algorithm:\s+(Fifty-Fifty split|LMS|2 Node LMS|Test)`
-	ArbiterTieBreaker = `Tie-breaker:\s+Node with (?:node ID )?(lowest|highest|\d+).*`
-)
-
-// AlgorithmTitle returns what that tool calls an algorithm that hrun writes.
-func AlgorithmTitle(name string) string {
-	return map[string]string{"ffsplit": "Fifty-Fifty split", "lms": "LMS"}[name]
-}

@@ -10,8 +10,18 @@ import (
 // isAddedCheck reports whether a built-in recipe has gained the task since plans were first saved.
 // Any other new task means that the user has edited the recipe.
 func isAddedCheck(title string) bool {
-	return title == "corosync-qdevice has loaded its arbiter and algorithm" ||
-		title == "corosync-qdevice has loaded its other settings"
+	return slices.Contains([]string{
+		"corosync can open its log",
+		"corosync has loaded its key and transport",
+		"corosync has loaded its node list",
+		"corosync has loaded its other settings",
+		"corosync has loaded its startup settings",
+		"corosync-qdevice has loaded its arbiter and algorithm",
+		"corosync-qdevice has loaded its other settings",
+		"haproxy has loaded its files",
+		"keepalived has loaded its configuration",
+		"rsyslog can open its log",
+	}, title)
 }
 
 // SplitAdded takes those checks out of the found tasks that a plan of any format is too old to have,

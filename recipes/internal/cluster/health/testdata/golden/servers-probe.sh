@@ -29,6 +29,9 @@ while (<$haproxy>) {
 	push @servers, \%is;
 }
 die "haproxy does not tell of its servers\n" unless @fields;
+$haproxy = IO::Socket::UNIX->new(Peer => $path) or die "$path: $!\n";
+print $haproxy "show servers state $backend\n";
+my @states = map [split], grep /^\d+ /, <$haproxy>;
 alarm 0;
 for (grep { $_->{status} =~ /^UP/ && $_->{check_status} =~ /^L[46]OK/ && $_->{addr} =~ /:6443$/ } @servers) {
 	open $_->{readyz}, "-|", qw(curl -gks -m 4 --noproxy *), "https://$_->{addr}/readyz";
@@ -39,4 +42,8 @@ for my $server (@servers) {
 	@$server{"status", "check_status", "last_chk"} = ("UP but not ready", "/readyz fails:", join ", ", $answer =~ /^\[-\]([\w\/-]+)/mg)
 		if $answer =~ /^readyz check failed/m;
 	print join("\t", @$server{"svname", "status", "check_status", "last_chk"}), "\n";
-}' /run/haproxy/admin.sock api
+}
+print "# settings
+" if @states;
+# An agent check may set the weight and the state.
+print "@$_[3, 4, 18, 8] ", $_->[14] & 2 ? "$_->[8] 0" : "@$_[7, 6]", "\n" for @states;' /run/haproxy/admin.sock api
