@@ -16,8 +16,8 @@ import (
 // Network is an additional network in which the gate serves DNS and, optionally,
 // DHCP.
 type Network struct {
-	NIC    string       // the gate's interface in this network; required
-	Subnet netip.Prefix // the network's addresses, e.g. 192.168.1.0/24; default: from the gate's address in vm.networks
+	NIC    string       // the router's interface in this network; required
+	Subnet netip.Prefix // the network's addresses, e.g. 192.168.1.0/24; default: from the router's address in vm.networks
 	DHCP   DHCP         // DHCP server settings; default: disabled
 }
 

@@ -31,7 +31,7 @@ type Parameters struct {
 
 	DHCP DHCP // DHCP server settings; default: disabled
 
-	Forward  bool     // enable IPv4 forwarding on the gate; default false
+	Forward  bool     // enable IPv4 forwarding on the router; default false
 	Packages []string // packages to install on the bastion; an empty list means none; default curl
 	Home     string   // home directory of the login user, for the key; default: /home/USER, or /root for root
 
@@ -65,14 +65,14 @@ type Parameters struct {
 
 	AptSources []AptSource // additional package repositories of the bastion; default: none
 
-	// Gate names the inventory host that dhcp, networks, forward, nat and filter
+	// Gate names the router: the inventory host that dhcp, networks, forward, nat and filter
 	// apply to. It also serves DNS. Default: the bastion.
 	Gate string
 
-	Networks []Network // networks to serve besides that of the gate's hrun_address; default: none
-	Filter   Filter    // the gate's packet filter; default: everything passes
+	Networks []Network // networks to serve besides that of the router's hrun_address; default: none
+	Filter   Filter    // the router's packet filter; default: everything passes
 
-	// NAT lists the gate's interfaces on which outgoing traffic is masqueraded. It
+	// NAT lists the router's interfaces on which outgoing traffic is masqueraded. It
 	// requires forward. An empty list removes earlier rules. Default: none.
 	NAT []string
 }
@@ -85,9 +85,9 @@ type DHCP struct {
 
 	Leases []Lease // static leases; default: none
 
-	Authoritative bool // act as the only DHCP server in all of the gate's networks; default false
+	Authoritative bool // act as the only DHCP server in all of the router's networks; default false
 
-	Nameservers []netip.Addr // DNS servers to announce to clients; default: the gate
+	Nameservers []netip.Addr // DNS servers to announce to clients; default: the router
 }
 
 // Lease is a static DHCP lease.

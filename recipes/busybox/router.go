@@ -14,11 +14,11 @@ import (
 
 // Filter restricts the traffic to and through the gate. Replies always pass.
 type Filter struct {
-	// Input lists the interfaces on which the gate itself accepts connections. SSH
+	// Input lists the interfaces on which the router itself accepts connections. SSH
 	// stays open on all of them, so that hrun cannot lock itself out. Default: all.
 	Input []string
 
-	// Forward lists the directions in which the gate forwards new connections.
+	// Forward lists the directions in which the router forwards new connections.
 	// Default: all.
 	Forward []Direction
 }

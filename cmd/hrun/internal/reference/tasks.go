@@ -24,14 +24,22 @@ const usageFiles = "cmd/hrun/internal/doccmd/usage_*_test.go"
 
 // taskTable lists the tasks of a group, each with the first sentence of its comment.
 func (g *generator) taskTable(group doccmd.Group) string {
-	table := header("Task", "Description")
+	table := header("Task", "Description", "Fields")
 	for _, t := range g.tasks {
 		if t.Listed && t.Group == group {
 			link := "[" + code(t.Name) + "](../../" + strings.TrimPrefix(t.Import, module) + ")"
-			table += row(link, escape(strings.TrimSuffix(t.Summary, ":")))
+			table += row(link, escape(strings.TrimSuffix(t.Summary, ":")), fieldNames(t))
 		}
 	}
 	return table
+}
+
+func fieldNames(t doccmd.Task) string {
+	var names []string
+	for _, f := range t.Fields {
+		names = append(names, code(f.Name))
+	}
+	return strings.Join(names, ", ")
 }
 
 // readTasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
