@@ -90,7 +90,7 @@ func TestDocumentedCommands(t *testing.T) {
 		known = append(known, r.Name)
 	}
 	targets := targets(t)
-	for _, document := range append(documents, filepath.Join(root, "README.md"), filepath.Join(root, "SECURITY.md")) {
+	for _, document := range append(documents, filepath.Join(root, "README.md"), filepath.Join(root, "docs", "README.md"), filepath.Join(root, "SECURITY.md")) {
 		text, err := os.ReadFile(document)
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-// Package ansible has no code. Its subpackages run playbooks, and its tests compare them with
+// Package ansible groups the packages that run playbooks. Its tests compare them with
 // recordings of the real Ansible; see package playbooktest.
 //
 // A module belongs in module, a lookup in lookup, and a keyword in project and interp. Filters and

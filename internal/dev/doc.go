@@ -1,4 +1,5 @@
-// Package dev groups what only tests, benchmarks and mage use, and the tests of the source tree
-// (archtest) and of the manual (doctest). These packages may import any other. The hrun command
-// imports none of them.
+// Package dev groups the helpers of tests, benchmarks and mage, and the tests of the source tree
+// (archtest) and of the manual (doctest). The programs that mage runs are in cmd/internal.
+//
+// These packages may import from every layer. The hrun command imports none of them.
 package dev

@@ -8,6 +8,9 @@
 // are never modified: a template that calls append or update changes a copy, which lasts until
 // the template ends.
 //
+// Each subject has a file with a table of its filters, such as encodingFilters in encoding.go, and
+// filter.go joins those tables.
+//
 // The subpackages are the parser and the larger filters. They may import secret and pycompat, but not
 // value.
 package jinja

@@ -1,2 +1,2 @@
-// Package text groups helpers for strings that know nothing about hrun. They import only each other.
+// Package text groups small helpers that match, split or word strings. They import only each other.
 package text

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"

@@ -1,8 +1,8 @@
 package file
 
 import (
-	"github.com/hrun-dev/hrun/internal/script/newfile"
 	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 

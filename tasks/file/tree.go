@@ -7,7 +7,7 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
-	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 

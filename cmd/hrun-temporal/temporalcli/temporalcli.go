@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/command"
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/cmdtree"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 )
 
@@ -21,5 +21,5 @@ func Main(recipes ...cli.Recipe) int { return MainOf(&cli.Program{Recipes: recip
 func MainOf(p *cli.Program) int {
 	own := *p
 	own.Name, own.Args = cmp.Or(p.Name, filepath.Base(os.Args[0])), os.Args[1:]
-	return command.Main(own)
+	return cmdtree.Main(own)
 }

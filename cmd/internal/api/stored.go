@@ -17,6 +17,7 @@ const storedFile = "cmd/internal/api/stored.txt"
 
 const storedHeader = `# The types of tasks and actions, and the types that those contain, each with its fields. Saved
 # plans hold digests of these names, private ones too, so renaming one makes users' plans out of date.
+# Rollbacks and distributed runs also use the name of the package, but not its path.
 # "go tool mage docs" adds names. Remove one by hand, and only if no plan can contain it.
 `
 

@@ -39,7 +39,7 @@ func unreliableTests(name string, file *ast.File) (found []violation) {
 			}
 		case *ast.BasicLit:
 			if byName.MatchString(node.Value) {
-				found = append(found, violation{node, "the resource agent has the same name; use liveness.Processes"})
+				found = append(found, violation{node, "the resource agent has the same name; use clustertest.ProxyProcesses"})
 			}
 		}
 	}

@@ -75,7 +75,7 @@ func (s *source) touched(files []string) (packages []string) {
 		}
 		packages = append(packages, pkg)
 		if !onlyTests {
-			packages = slices.Concat(packages, s.importers(pkg), s.enclosing(pkg), []string{archTests})
+			packages = slices.Concat(packages, s.importers(pkg), s.enclosing(pkg), comparisons(pkg), []string{archTests})
 		}
 		if !onlyTests && path.Ext(file) == ".md" {
 			packages = append(packages, docTests) // its tests read all pages
@@ -106,6 +106,18 @@ func (s *source) enclosing(pkg string) (packages []string) {
 		}
 	}
 	return packages
+}
+
+// comparisons returns the tests that compare hrun with recordings of Ansible, for a package that
+// follows Ansible or Python but lies outside their directories.
+func comparisons(pkg string) []string {
+	switch {
+	case strings.HasPrefix(pkg, "internal/pycompat/"):
+		return []string{"internal/jinja/filtertest"}
+	case strings.HasPrefix(pkg, "internal/config/ansible"), pkg == "internal/config/varsplugins":
+		return []string{"internal/ansible"}
+	}
+	return nil
 }
 
 // dependents returns a package and its importers, and repeats that for the importers to follow.

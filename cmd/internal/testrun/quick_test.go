@@ -48,7 +48,9 @@ git init -q && commit first && git mv moved there && commit second && echo >>edi
 
 func (s *source) quickCoversTheEngine(t *testing.T) {
 	for file, want := range map[string]string{
-		"runner/internal/schedule/failures.go": "runner",
+		"runner/internal/schedule/failures.go":         "runner",
+		"internal/pycompat/pypath/pypath.go":           "internal/jinja/filtertest",
+		"internal/config/ansiblecore/python/server.go": "internal/ansible",
 		"tasks/task.go":                        archTests,
 		"internal/ansible/interp/walk.go":      "recipes/playbook",
 		"internal/ansible/module/keys/keys.go": "internal/ansible",

@@ -1,6 +1,7 @@
 package archtest_test
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -188,23 +189,33 @@ func TestPictureOfTheParts(t *testing.T) {
 // Imports also point down within a part, as the package comments of its groups say.
 func TestOrderWithinTheParts(t *testing.T) {
 	const engine = "runner/internal/"
-	all := imports(t)
+	all, ordered := imports(t), ranks{}
 	for _, rows := range [][]string{
 		{
 			engine + "engine", engine + "schedule", engine + "converge", engine + "forecast", engine + "distributed",
-			engine + "session/lockout", engine + "session", engine + "event",
+			engine + "session/lockout", engine + "session", engine + "session/wire", engine + "session/filebatch",
+			engine + "session/recordscript", engine + "event",
 		},
+		{engine + "savedplan", "runner/plan", engine + "savedplan/seal", engine + "savedplan/definition", engine + "savedplan/terse"},
 		{engine + "fault", "runner/report/human runner/report/ndjson", "internal/reporttext", "runner/report"},
+		{engine + "connect/credentials", engine + "connect/container", engine + "connect/systemssh", "runner/transport " + engine + "connect"},
 		{"internal/undo", "recipes", "internal/undo/restore"},
 		{"internal/program", "internal/hostrecord"},
 		{"files", "tasks internal/hosttask", "internal/script", "tasks/sh", "internal/effect"},
 		{"inventory", "internal/config"},
 		{
-			"internal/redact", "internal/value", "internal/jinja", "internal/pycompat", "internal/localos",
-			"internal/secret", "internal/diag", "internal/text",
+			"internal/redact", "internal/value", "internal/jinja", "internal/secret", "internal/pycompat",
+			"internal/localos", "internal/diag", "internal/text",
 		},
 	} {
-		rank(t, rows).pointDown(t, all)
+		order := rank(t, rows)
+		order.pointDown(t, all)
+		maps.Copy(ordered, order)
+	}
+	for pkg := range all {
+		if strings.HasPrefix(pkg, engine) && ordered.of(pkg) == 0 {
+			t.Errorf("%s has no place in the order", pkg)
+		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
-	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"

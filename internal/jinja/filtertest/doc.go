@@ -1,3 +1,3 @@
-// Package filtertest has no code. Its tests compare the filters and tests of package jinja
+// Package filtertest compares the filters and tests of package jinja
 // with a table of the results of ansible-core 2.20.
 package filtertest

@@ -7,6 +7,7 @@ package atomicfile
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 )
@@ -44,7 +45,16 @@ func WriteFunc(path string, o Options, fill func(*os.File) error) error {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
+		return discard(f.Name(), err)
 	}
 	return nil
+}
+
+// discard removes a temporary file. Its result wraps only the cause, which callers inspect.
+func discard(name string, cause error) error {
+	err := os.Remove(name)
+	if err != nil {
+		return fmt.Errorf("%w; %v", cause, err)
+	}
+	return cause
 }

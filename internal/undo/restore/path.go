@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
-	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -1,4 +1,4 @@
-// Package failover tests the failover of a hapx cluster. It puts the active node
+// Package failover is a recipe that tests the failover of a hapx cluster. It puts the active node
 // in standby, then crashes the active machine, and measures each outage.
 package failover
 

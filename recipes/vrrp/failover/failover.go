@@ -1,4 +1,4 @@
-// Package failover tests the failover of vrrp nodes. It stops keepalived on the
+// Package failover is a recipe that tests the failover of vrrp nodes. It stops keepalived on the
 // active node, then crashes the active machine, and measures each outage.
 package failover
 

@@ -63,7 +63,7 @@ func (r *hostRecord) accountOf(in inventory.Host) *accountRecord {
 	i := slices.IndexFunc(r.accounts, func(a *accountRecord) bool { return sameAccount(a.account, in) })
 	if i < 0 {
 		i = len(r.accounts)
-		writer := recordscript.NewWriter(r.run, r.host.fleet.cfg.HostRecord.Required)
+		writer := recordscript.NewWriter(r.host.fleet.cfg.HostRecord.Required)
 		r.accounts = append(r.accounts, &accountRecord{account: in, writer: writer})
 	}
 	return r.accounts[i]

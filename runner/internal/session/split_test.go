@@ -82,7 +82,7 @@ func TestChangesAreRecordedInTheSessionsOwnAccount(t *testing.T) {
 	recorded := func(p Probe) Batch {
 		b := chain(p, probe(9, "").as(p.login().Become.User))
 		b.Record = &recordscript.Chain{Run: hostrecord.Run{ID: "run"}}
-		b.Chain[0].Record = recordscript.NewWriter(b.Record.Run, false).Entry("1", hostrecord.Change{Task: "title-of-task"}, recordscript.Work{}, nil)
+		b.Chain[0].Record = recordscript.NewWriter(false).Entry("1", hostrecord.Change{Task: "title-of-task"}, recordscript.Work{}, nil)
 		return b
 	}
 	rule(t, "its shell gets the functions once", func(r *trial) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/script/newfile"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/hosttask/fileattr"
 	"github.com/hrun-dev/hrun/internal/hosttask/hostfile"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
-	"github.com/hrun-dev/hrun/internal/script/newfile"
 	"github.com/hrun-dev/hrun/internal/script/runas"
+	"github.com/hrun-dev/hrun/internal/text/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/dev/clustertest"
 	"github.com/hrun-dev/hrun/internal/dev/testenv"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -98,5 +99,12 @@ func TestProcessesLeaveOutTheResourceAgent(t *testing.T) {
 	h := taskstest.NewHost(t, "dash", map[string]string{"haproxy": "cat /proc/$$/comm; pgrep " + Processes + " | grep -cx $$"})
 	if r := h.Run("haproxy monitor"); r.Stdout != "haproxy\n0\n" {
 		t.Errorf("%+v", r)
+	}
+}
+
+// Tests outside recipes cannot import this package.
+func TestOtherTestsSelectTheSameProcesses(t *testing.T) {
+	if clustertest.ProxyProcesses != Processes {
+		t.Errorf("the labs use %s, want %s", clustertest.ProxyProcesses, Processes)
 	}
 }

@@ -1,5 +1,7 @@
 // Package container opens shells in running containers, instances, pods and chroots, through
 // their clients on the control node.
+//
+// A kind of container also has its name in internal/config/connkind, and its variables in the inventory.
 package container
 
 import (

@@ -19,7 +19,6 @@ const maxTitle = 200
 
 // Writer makes the entries of one host in one run. It is not safe for concurrent use.
 type Writer struct {
-	run      hostrecord.Run
 	required bool
 	prefix   string // of the IDs of its changes, since others may write to the same log
 	changes  int
@@ -28,9 +27,9 @@ type Writer struct {
 }
 
 // NewWriter returns a writer for a run. Required is as in [hostrecord.Options].
-func NewWriter(run hostrecord.Run, required bool) *Writer {
+func NewWriter(required bool) *Writer {
 	return &Writer{
-		run: run, required: required, prefix: strings.ToLower(rand.Text()[:6]),
+		required: required, prefix: strings.ToLower(rand.Text()[:6]),
 		first: map[string]string{}, paths: map[string]bool{},
 	}
 }

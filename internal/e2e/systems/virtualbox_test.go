@@ -1,6 +1,6 @@
 //go:build lab && soak
 
-package releases_test
+package systems_test
 
 import (
 	"fmt"

@@ -1,8 +1,8 @@
 //go:build lab && soak
 
-// Package releases_test runs what hrun sends through the programs of other
+// Package systems_test runs what hrun sends through the programs of other
 // distribution releases, so that a change in one of them is seen before users meet it.
-package releases_test
+package systems_test
 
 import (
 	"fmt"

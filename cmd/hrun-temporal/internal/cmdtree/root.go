@@ -1,5 +1,5 @@
-// Package command assembles the commands of hrun-temporal.
-package command
+// Package cmdtree assembles the commands of hrun-temporal.
+package cmdtree
 
 import (
 	"context"
