@@ -89,7 +89,8 @@ func (h *Host) checkCaptured(b *branch) {
 	b.effects = fn.Effects
 	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""
 	callable := !inPlaybook && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
-	compared := fn.Field != "" && callable && !fn.Once
+	compared := (fn.Field != "" || fn.Late != "" && (fn.SetsLocal || !fn.Lasts)) && callable && !fn.Once
+	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call
 
 	file, line := b.caller.Position()
 	read, certain := h.play.sourceFile(file).reads[line]
@@ -102,7 +103,8 @@ func (h *Host) checkCaptured(b *branch) {
 	}
 
 	outline := program.OutlineOf(h.play.Context())
-	outline.MayReset = outline.MayReset || !fn.Lasts
+	outline.MayReset = outline.MayReset || !fn.Untouched
+	b.collector = h.newCollector(b, fn)
 	if fn.Field != "" {
 		b.setter = &program.Setter{Key: stepid.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}
 		outline.Setters = append(outline.Setters, b.setter)
@@ -112,21 +114,6 @@ func (h *Host) checkCaptured(b *branch) {
 
 func (h *Host) setterKey(b *branch) string {
 	return stepid.Sum(b.within, b.caller.Short(), h.keyOf(b.source))
-}
-
-// noteCall tells the setter of a branch, or of one around it, which result the run has given it.
-func (h *Host) noteCall(b *branch, r program.Result) {
-	outermost := b
-	for outermost.outer != nil {
-		outermost = outermost.outer
-	}
-	switch s := outermost.setter; {
-	case s == nil:
-	case outermost == b:
-		s.Got.Store(&r)
-	default:
-		s.Nested.Store(h.setterKey(b), r)
-	}
 }
 
 // pointsTo reports whether a recipe, or a variant of it, is a pointer to the named type. It is false for
@@ -141,17 +128,12 @@ func pointsTo(r Recipe, typeName string) bool {
 
 // callEarly calls the function of a setter, and those of its nested branches, if the build has been given their results.
 func (h *Host) callEarly(b *branch, key string) {
-	fact, known := h.play.known[program.PastHost][key]
-	if !known {
-		return
+	given := func(key string) (program.Result, bool) {
+		fact, known := h.play.known[program.PastHost][key]
+		r, err := program.ParseResult(fact)
+		return r, known && err == nil
 	}
-	parsed, _ := program.ParseResult(fact) // the function has had this result, so it is valid and whole
-	r, _ := resultOf(b.of, parsed)
-	defer func() { _ = recover() }()  // it may need what the rest of the build sets
-	work, _, _ := h.expand(b, r, nil) // the run has reported any error
-	for _, w := range work {
-		if w.branch != nil {
-			h.callEarly(w.branch, h.setterKey(w.branch))
-		}
+	if r, known := given(key); known {
+		h.callAgain(b, r, func(nested *branch) (program.Result, bool) { return given(h.setterKey(nested)) })
 	}
 }

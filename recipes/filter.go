@@ -54,6 +54,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p.past = program.PastOf(known)
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).Hides = p.hides
+	program.OutlineOf(p.ctx).Collectors = p.collectors
 	program.OutlineOf(p.ctx).ListsFiles = p.listsFiles
 	err := p.build(rs)
 	program.EndBuild(p.ctx)

@@ -193,8 +193,8 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 		if err != nil {
 			return program.Expansion{}, err
 		}
-		l.host.noteCall(b, r)
 		work, e, err := l.host.expand(b, result, l.stage.Tags)
+		l.host.noteCall(b, r, err != nil)
 		if err == nil {
 			e.Steps = l.steps(work)
 		}

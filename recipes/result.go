@@ -101,8 +101,9 @@ type branch struct {
 	source        Work // of the step
 	caller        program.Caller
 
-	effects captured.Effects
-	setter  *program.Setter // may be nil
+	effects   captured.Effects
+	setter    *program.Setter    // may be nil
+	collector *program.Collector // may be nil
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

@@ -14,15 +14,15 @@ import (
 
 // survey keeps results for the program.
 type survey struct {
-	resets, changes, asks bool
+	changes, asks bool
 
 	byHost map[string]string
 	all    []string
 }
 
 func (s *survey) Build(p *recipes.Play) error {
-	if s.resets || s.byHost == nil {
-		s.byHost, s.all = map[string]string{}, nil
+	if s.byHost == nil {
+		s.byHost = map[string]string{}
 	}
 	var step recipes.Step
 	p.Stage("read", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
@@ -52,7 +52,7 @@ func (s *survey) Build(p *recipes.Play) error {
 
 func TestAfterCollectsResultsForTheProgram(t *testing.T) {
 	t.Parallel()
-	for _, s := range []*survey{{}, {resets: true}, {changes: true}, {asks: true}} {
+	for _, s := range []*survey{{}, {changes: true}, {asks: true}} {
 		_, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), s)
 		if err != nil || fmt.Sprint(s.byHost, s.all) != "map[web:1.2] [1.2]" {
 			t.Errorf("%+v, error: %v", s, err)

@@ -119,6 +119,22 @@ func TestLocalTreeThatChangesBeforeTheRun(t *testing.T) {
 	}
 }
 
+func TestLocalTreeThatWasEmptyBeforeTheRun(t *testing.T) {
+	entries := recipes.Must(file.Entries(os.DirFS(t.TempDir())))
+	for _, builds := range []bool{false, true} {
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			if builds {
+				a.locally(p, "build", a.compile(""))
+			}
+			return a.onWeb(p, func(h *recipes.Host) { h.Do(file.Tree{Path: a.dir + "/out", Entries: entries}) })
+		})
+		result, err := a.client.Apply(t.Context(), a)
+		if err != nil || strings.Contains(fmt.Sprint(result.Warnings), "has no entries") != builds {
+			t.Errorf("with a build: %v; warnings: %q; error: %v", builds, result.Warnings, err)
+		}
+	}
+}
+
 func TestLocalFileThatIsReusedOrHasACopy(t *testing.T) {
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		return a.onWeb(p, func(h *recipes.Host) {
@@ -191,15 +207,29 @@ func TestLocalFilesThatAddAStageBesideAfter(t *testing.T) {
 	})
 	a.expectShipped(a.client.Apply(t.Context(), a))
 
-	s := &survey{resets: true}
+	f := &findings{cleared: map[string]string{}, unknown: map[string]string{}}
 	a.stages = func(a *artifact, p *recipes.Play) error {
-		p.AddError(s.Build(p))
+		p.AddError(p.On("web", f))
 		a.locally(p, "build", a.compile(""))
 		return nil
 	}
 	result, err := a.client.Apply(t.Context(), a)
-	if err != nil || s.byHost["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
-		t.Errorf("collected %v; warnings: %q; error: %v", s.byHost, result.Warnings, err)
+	if err != nil || f.replaced["web"] != "1.2" || !strings.Contains(fmt.Sprint(result.Warnings), "does not see the files") {
+		t.Errorf("collected %v; warnings: %q; error: %v", f.replaced, result.Warnings, err)
+	}
+}
+
+func TestLocalFileThatAddsAStageAfterThatOfManagedHosts(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.Stage("install", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error { h.Do(a.run("touch installed")); return nil }))
+		if _, err := os.Stat(a.dir + "/installed"); err == nil {
+			a.locally(p, "upgrade", a.run("false"))
+		}
+		return nil
+	})
+	result, err := a.client.Apply(t.Context(), a)
+	if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), "left for the next run") {
+		t.Errorf("warnings: %q; error: %v", result.Warnings, err)
 	}
 }
 

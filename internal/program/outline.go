@@ -15,11 +15,13 @@ type Outline struct {
 
 	Hides func() bool // reports whether a step has [stepid.Step.Hidden]
 
+	Collectors func(stage int) []*Collector
+
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
-	Repeats bool // it has a step with [Step.Repeat]
-
 	MayReset bool // another build may reset what a function of After has collected
+
+	Repeats bool // it has a step with [Step.Repeat]
 
 	Setters []*Setter
 	Answers sync.Map // of the deferred tasks that a run has reached, for [stepid.Step.Made]
@@ -28,8 +30,12 @@ type Outline struct {
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
-		no := func() bool { return false }
-		return &Outline{Steps: func(int) []stepid.Step { return nil }, Hides: no, ListsFiles: no}
+		return &Outline{
+			Steps:      func(int) []stepid.Step { return nil },
+			Hides:      func() bool { return false },
+			ListsFiles: func() bool { return false },
+			Collectors: func(int) []*Collector { return nil },
+		}
 	})
 }
 

@@ -54,6 +54,7 @@ func (w *World) run(h *hosts) string {
 	h.story.heldBack = map[string]bool{}
 	ctx := context.Background()
 	if w.rebuild != nil {
+		w.begun = false
 		ctx = program.WithBuild(ctx, func(b *program.Build) { b.Simulation.Rebuild = program.Rebuild[*recipes.Play](w.extend) })
 	}
 	if err := simulation.Run(ctx, w.play, h, h.check, h); err != nil {

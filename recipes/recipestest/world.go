@@ -28,6 +28,7 @@ type World struct {
 
 	rebuild program.Rebuild[*recipes.Play] // nil unless the play may depend on results
 	whole   bool                           // the first play has all stages, so later builds are only compared with it
+	begun   bool                           // the current run has got that play
 	stages  []*recipes.Stage               // of all builds
 	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
 	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
@@ -101,7 +102,8 @@ func (w *World) adopt(play *recipes.Play) {
 
 // extend builds the play again during a run.
 func (w *World) extend(results map[string]map[string]string) (*recipes.Play, error) {
-	if w.whole && len(results) == 0 {
+	if w.whole && !w.begun {
+		w.begun = true
 		return w.play, nil
 	}
 	play, err := w.rebuild(results)

@@ -38,7 +38,12 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 	build, run := f.usesFor(slices.Concat(b.targets, helper.targets))
 	b.fill(given.values, helper.targets, build)
 	outer := b.function(build, run, false)
-	fn.Lasts = fn.Lasts && !build.altersAny()
+	fn.Untouched = fn.Untouched && !build.altersAny()
+	fn.AddsUp = fn.AddsUp || outer.AddsUp
+	fn.Doubles = fn.Doubles || outer.Doubles
+	fn.Lasts = fn.Lasts && b.lastsThrough(helper, given, build)
+	fn.SetsLocal = fn.SetsLocal || outer.SetsLocal
+	fn.FillsKept = fn.FillsKept || outer.FillsKept
 	fn.Collects = fn.Collects || len(b.parts) > 0 && outer.Collects
 	fn.Idle = fn.Idle && outer.Idle
 	fn.None = fn.None && outer.None
@@ -124,6 +129,10 @@ func (a *arguments) addValue(e ast.Expr, around []ast.Node) {
 		}
 	case *ast.SelectorExpr:
 		if parent.Sel == e {
+			return
+		}
+	case *ast.KeyValueExpr:
+		if parent.Key == e {
 			return
 		}
 	}

@@ -37,12 +37,23 @@ type Function struct {
 
 	Idle bool // it adds no work
 
-	// Lasts says that another build leaves whatever it has collected.
-	Lasts bool
+	// Untouched says that it collects nothing, or that the build alters nothing. Lasts says that another build
+	// seems to leave what it has collected.
+	Untouched, Lasts bool
+
+	AddsUp  bool // it adds to a list or a count
+	Doubles bool // another build seems to leave one of those
+
+	Acts      bool // it may have effects that are not known
+	SetsLocal bool // it alters a variable of the build
+	FillsKept bool // the build keeps such a variable for the program
 
 	body  *body
 	reset bool // its build resets what some function collects
 }
+
+// Known reports whether its source was found.
+func (fn Function) Known() bool { return fn.body != nil }
 
 // Functions returns those of the file, by the line of the call of After.
 func (f *File) Functions() map[int]Function {
@@ -50,7 +61,7 @@ func (f *File) Functions() map[int]Function {
 	hasEffects := false
 	for _, b := range f.bodies() {
 		targets = append(targets, b.targets...)
-		hasEffects = hasEffects || len(b.targets)+len(b.locals) > 0 || b.acts || b.callsBack
+		hasEffects = hasEffects || len(b.targets)+len(b.locals) > 0 || b.acts || b.callsBack || b.aliases
 	}
 	var build, run uses
 	if hasEffects {
@@ -100,7 +111,13 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn := Function{Effects: b.effects(build, run), Idle: !b.usesHost, body: b, reset: resets}
 	fn.Late = cmp.Or(b.lateLocal(), b.lateReceiver())
 	fn.LateField = b.lateField()
-	fn.Lasts = fn.None && !b.callsBack || !build.altersAny()
+	fn.Untouched = fn.None && !b.callsBack && !b.aliases || !build.altersAny()
+	fn.Lasts = b.lasts(build)
+	fn.Acts = b.acts || b.callsBack || b.aliases
+	fn.SetsLocal = len(b.localNames()) > 0
+	fn.FillsKept = b.keeps(b.localNames())
+	fn.AddsUp = b.addsUp()
+	fn.Doubles = !fn.FillsKept && slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp && !build.resets(t) })
 	if !resets { // to compare a local variable takes another build
 		fn.Field = cmp.Or(fn.Field, b.localThatIsRead(len(build.assigns) > 0))
 	}
@@ -126,6 +143,7 @@ type body struct {
 	receivers []place           // of unknown methods
 	lent      map[ast.Expr]bool // a known function gets their addresses
 	setsLocal bool              // a variable of the build
+	aliases   bool              // it alters a part of its own variable, which may point to anything
 	usesHost  bool
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
@@ -164,6 +182,7 @@ func (b *body) read(f *ast.FuncLit) {
 	for n := range ast.Preorder(f.Body) {
 		for _, w := range writesOf(n) {
 			b.set(w.to, w.addsUp)
+			b.aliases = b.aliases || b.isAlias(w.to, f)
 		}
 		switch n := n.(type) {
 		case *ast.ExprStmt:
@@ -190,6 +209,11 @@ func (b *body) read(f *ast.FuncLit) {
 	}
 }
 
+func (b *body) isAlias(e ast.Expr, in *ast.FuncLit) bool {
+	_, plain := e.(*ast.Ident)
+	return !plain && b.own[rootOf(e)] && !isNew(valuesOf(rootOf(e), in))
+}
+
 func (b *body) usesOwn(code ast.Node) bool { return usesAny(code, slices.Collect(maps.Keys(b.own))) }
 
 func (b *body) set(e ast.Expr, addsUp bool) {
@@ -210,7 +234,7 @@ func (b *body) effects(build, run uses) Effects {
 	if len(b.targets) == 0 {
 		return Effects{None: len(b.locals) == 0 && !b.acts, Collects: b.acts && !b.setsLocal && !b.usesHost}
 	}
-	addsUp := slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp })
+	addsUp := b.addsUp()
 	e := Effects{Collects: true, Once: addsUp && !b.setsLocal}
 
 	// Another build may reset what the program has collected, and another call may add to it.

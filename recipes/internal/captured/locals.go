@@ -53,7 +53,7 @@ func (b *body) noteMethod(e ast.Expr) {
 // localThatIsRead returns the name of one, or "". If the build keeps values for the program, a map or a
 // pointer may be among them, and another build would replace it with an empty one.
 func (b *body) localThatIsRead(buildKeeps bool) string {
-	if slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp }) { // another call would add again
+	if b.addsUp() { // another call would add again
 		return ""
 	}
 	for _, l := range b.locals {

@@ -174,7 +174,7 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 			break
 		}
 		if s, ok := n.(*ast.AssignStmt); ok {
-			if slices.Contains(s.Lhs, e) && s.Tok != token.DEFINE && !isLocal(e, around) {
+			if slices.Contains(s.Lhs, e) && s.Tok != token.DEFINE && !isLocal(e, around) && !initializes(e, around) {
 				u.assigns[p.name] = true
 			}
 			same := func(target ast.Expr) bool { return placeOf(target) == placeOf(e) } // as in list = list[:0]

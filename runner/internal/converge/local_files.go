@@ -37,7 +37,8 @@ type LocalBranch struct {
 }
 
 type localChanges struct {
-	count atomic.Int64
+	count    atomic.Int64
+	byScript atomic.Bool // one of them has [LocalChange.Script]
 
 	readBoot sync.Once
 	boot     string // the ID of the control node
@@ -72,6 +73,7 @@ func (it *item) noteChangeOf(machine string) {
 	}
 	l := &it.host.fleet.local
 	l.count.Add(1)
+	l.byScript.CompareAndSwap(false, c.Script)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.inStage = append(l.inStage, c)

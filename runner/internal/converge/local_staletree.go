@@ -24,25 +24,31 @@ type earlyTree struct {
 	names map[string]bool
 }
 
-func (f *Fleet) earlyTrees(t tasks.Task) (all []earlyTree) {
+func treeOf(t tasks.Task) (file.Tree, bool) {
 	switch t := innermost(t).(type) {
 	case recipes.Delegated:
-		return f.earlyTrees(t.Task)
+		return treeOf(t.Task)
 	case *file.Tree:
-		return f.earlyTrees(*t)
+		return *t, true
 	case file.Tree:
-		for _, e := range t.Entries {
-			from := localfile.TreeOf(e)
-			if from == nil || !from.ReadAt.Before(f.origins.started) {
-				continue
-			}
-			i := slices.IndexFunc(all, func(known earlyTree) bool { return known.Tree == from })
-			if i < 0 {
-				i = len(all)
-				all = append(all, earlyTree{from, map[string]bool{}})
-			}
-			all[i].names[e.Name] = true
+		return t, true
+	}
+	return file.Tree{}, false
+}
+
+func (f *Fleet) earlyTrees(t tasks.Task) (all []earlyTree) {
+	tree, _ := treeOf(t)
+	for _, e := range tree.Entries {
+		from := localfile.TreeOf(e)
+		if from == nil || !from.ReadAt.Before(f.origins.started) {
+			continue
 		}
+		i := slices.IndexFunc(all, func(known earlyTree) bool { return known.Tree == from })
+		if i < 0 {
+			i = len(all)
+			all = append(all, earlyTree{from, map[string]bool{}})
+		}
+		all[i].names[e.Name] = true
 	}
 	return all
 }
@@ -80,6 +86,7 @@ func (f *Fleet) staleTreeError(task tasks.Task) error {
 	if f.cfg.Check || f.local.count.Load() == 0 {
 		return nil
 	}
+	f.warnOfEmptyTree(task)
 	for _, t := range f.earlyTrees(task) {
 		found, known := f.origins.trees[t.Tree]
 		now := f.origins.latest.of(t.Tree, f.local.count.Load())
@@ -91,6 +98,14 @@ func (f *Fleet) staleTreeError(task tasks.Task) error {
 		}
 	}
 	return nil
+}
+
+// warnOfEmptyTree stands in for the comparison, since only entries know their directory.
+func (f *Fleet) warnOfEmptyTree(task tasks.Task) {
+	tree, is := treeOf(task)
+	if is && len(tree.Entries) == 0 && f.local.byScript.Load() {
+		f.cfg.Events.Warn(warning.LocalFile.Labelf("%s has no entries; if the run makes them, read the directory in Build, after the stage that does so", task))
+	}
 }
 
 // listings reads a directory only once after each change of the control node, however many hosts ask.

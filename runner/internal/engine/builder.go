@@ -41,8 +41,9 @@ type builder struct {
 	past  past
 	told  program.Past // what builds know of it
 
-	answers map[any]any // see [program.Outline.Answers]
-	setters setters
+	answers   map[any]any // see [program.Outline.Answers]
+	setters   setters
+	collected collected
 
 	// See localfiles.go.
 	outdated          bool // the stages that were left have been withdrawn
@@ -58,7 +59,12 @@ type builder struct {
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
-	return &builder{run: r, build: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	b.build = func(known recipes.Facts) (*recipes.Play, error) {
+		b.collected.intact = false
+		return build(known)
+	}
+	return b
 }
 
 // next returns the stages that can run with the facts that are available, and those
@@ -107,10 +113,14 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	if c.at < 0 {
 		return true
 	}
+	b.collected.take(b.last, c.at+1)
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	if err == nil {
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
+	}
+	if err == nil && !b.outdated {
+		b.restoreCollected()
 	}
 	b.stale = b.failure(err)
 	if !b.outdated && b.stale == nil {

@@ -91,9 +91,11 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 		if err == nil {
 			r.stages(ctx, now, later)
+			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
 			err = b.stale
 		}
 	}
+	b.restoreAtEnd()
 	err = cmp.Or(err, b.staleAtEnd)
 	if err != nil {
 		return b.done, err

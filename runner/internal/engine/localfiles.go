@@ -67,13 +67,14 @@ type difference struct {
 // compare reports whether the stages that are left have to be replaced.
 func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	c.newOnly = len(c.branches) == 0 && !c.hasGoSteps()
-	if c.newOnly && !c.mayGetGoSteps() {
+	if c.newOnly && !inGo(c.done[c.at]) {
 		return false, nil
 	}
 	if c.newOnly && program.OutlineOf(c.last.Context()).MayReset {
 		c.warnOfUnseenFiles()
 		return false, nil
 	}
+	c.collected.madeUp = c.collected.madeUp || !c.newOnly
 	c.all, c.rest = stepid.Values{}, stepid.Values{}
 	c.addBaseline(c.last, false)
 	if c.spare != nil {
@@ -85,6 +86,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.all.Add(branch.Ran, c.run.started)
 	}
 	d, err := c.lastingDifference(ctx)
+	if c.newOnly && !c.mayGetGoSteps() { // the recipe may mean such work for the next run
+		c.warnOfNewWork(d.later)
+		return false, nil
+	}
 	if err != nil {
 		return false, c.unbuildable(err)
 	}
@@ -167,12 +172,19 @@ func (c *comparison) mayGetGoSteps() bool {
 	outline := program.OutlineOf(c.last.Context())
 	forOthers := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
 	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
-	return inGo(s) && (forOthers && !outline.MayReset || (forOthers || local) && outline.ListsFiles())
+	return forOthers || local && outline.ListsFiles()
+}
+
+func (c *comparison) warnOfNewWork(steps stepid.Values) {
+	if len(steps) > 0 {
+		c.run.events.Warn(warning.LocalFile.Labelf("with the files that stage %s has made, the recipe adds %s, which is left for the next run; "+
+			"to run it at once, make the files on recipes.ControlNode", c.done[c.at].Name, steps.Step()))
+	}
 }
 
 // warnOfUnseenFiles says that there is no new build, unless one follows anyway.
 func (c *comparison) warnOfUnseenFiles() {
-	if len(c.last.Needs()) == 0 {
+	if len(c.last.Needs()) == 0 && c.mayGetGoSteps() {
 		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
 			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}
@@ -206,7 +218,7 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 
 // difference builds the play once more. It knows stages by their names, since their order may vary.
 func (c *comparison) difference() (d difference, err error) {
-	play, err := c.build(c.facts)
+	play, err := c.buildToCompare(c.facts)
 	if err != nil {
 		return d, err
 	}

@@ -108,7 +108,12 @@ func (b *builder) settersBeforeStages(ctx context.Context) error {
 	}
 	b.accept(b.last)
 	b.setters.expected = b.valuesOf(b.last, len(b.done))
-	return b.checkSetters(ctx)
+	if len(b.setters.called) == 0 {
+		return nil
+	}
+	err := b.checkSetters(ctx)
+	b.restoreCollected()
+	return err
 }
 
 // settersAfterStage checks the running build.
@@ -130,7 +135,7 @@ func (b *builder) settersAfterStage(ctx context.Context, changedLocally bool) er
 
 // acceptLocalFiles leaves what has changed with the control node, and any error, to [comparison].
 func (b *builder) acceptLocalFiles() {
-	play, err := b.build(b.facts)
+	play, err := b.buildToCompare(b.facts)
 	b.setters.unbuildable = err != nil
 	if err != nil {
 		return
@@ -152,7 +157,7 @@ func (b *builder) checkSetters(ctx context.Context) error {
 	if len(other) == 0 && len(b.setters.results) > 0 {
 		other, failure = b.lastingSetterDifference(ctx, b.setters.results)
 	}
-	_, _ = b.build(b.facts) // a job keeps its last build and the facts of that
+	_, _ = b.buildToCompare(b.facts) // a job keeps its last build and the facts of that
 	const hint = "unless a local file was edited meanwhile, add that work inside the function, or use Play.Result in a later stage"
 	switch {
 	case ctx.Err() != nil:
@@ -187,7 +192,7 @@ func (b *builder) setterDifference(results map[string]string) (stepid.Values, er
 	known[program.PastHost] = map[string]string{}
 	maps.Copy(known[program.PastHost], results)
 	maps.Copy(known[program.PastHost], b.facts[program.PastHost])
-	play, err := b.build(known)
+	play, err := b.buildToCompare(known)
 	if errors.Is(err, fs.ErrNotExist) || err != nil && s.unbuildable { // a stage may have removed a file
 		return nil, nil
 	}
