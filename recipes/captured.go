@@ -90,12 +90,11 @@ func (h *Host) checkCaptured(b *branch) {
 	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""
 	callable := !inPlaybook && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
 	compared := (fn.Field != "" || fn.Late != "" && (fn.SetsLocal || !fn.Lasts)) && callable && !fn.Once
-	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call
 
 	file, line := b.caller.Position()
 	read, certain := h.play.sourceFile(file).reads[line]
 	switch {
-	case certain && (!read.HasDefault || !compared):
+	case certain && (!read.HasDefault || !compared || fn.Field == ""):
 		h.AddError(fmt.Errorf("%s: line %d reads %s before this function of After has set it; %s", b.caller.Short(), read.Line, read.Name, afterHint))
 	case !compared && fn.Late != "", !callable && fn.LateField != "":
 		h.play.Warn("%s", warning.AfterVariable.Labelf("%s: a function of After may set %s, which the build reads before that; if a task needs the new value, %s",
@@ -105,6 +104,7 @@ func (h *Host) checkCaptured(b *branch) {
 	outline := program.OutlineOf(h.play.Context())
 	outline.MayReset = outline.MayReset || !fn.Untouched
 	b.collector = h.newCollector(b, fn)
+	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call
 	if fn.Field != "" {
 		b.setter = &program.Setter{Key: stepid.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}
 		outline.Setters = append(outline.Setters, b.setter)

@@ -17,6 +17,7 @@ func (h *Host) newCollector(b *branch, fn afterFunction) *program.Collector {
 		PerBuild: fn.FillsKept,
 		AddsUp:   fn.AddsUp,
 		Doubles:  fn.Doubles,
+		Doubtful: fn.AddsUp && fn.MayLast && !fn.Lasts,
 		Unknown:  !fn.Known(),
 		Repeat: func(calls *program.Calls) (addsWork, failed bool) {
 			return h.callAgain(b, *calls.Got.Load(), func(nested *branch) (program.Result, bool) {

@@ -119,3 +119,31 @@ func TestAfterFillsResultsThatMustStartEmpty(t *testing.T) {
 		t.Errorf("collected %v; warnings: %q; error: %v", i.found, result.Warnings, err)
 	}
 }
+
+// tally starts its list anew under a condition that the source does not decide.
+type tally struct {
+	anew bool
+	seen []string
+}
+
+func (y *tally) Build(p *recipes.Play) error {
+	if y.anew {
+		y.seen = nil
+	}
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.After(h.Task(command.Run{Name: "change", Script: "echo a"}), func(_ *recipes.Host, r recipes.Result) error {
+			y.seen = append(y.seen, strings.Fields(r.Stdout)...)
+			return nil
+		})
+		return nil
+	}))
+}
+
+func TestAfterFillsAListThatABuildMayReset(t *testing.T) {
+	t.Parallel()
+	y := &tally{}
+	result, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), y)
+	if err != nil || len(y.seen) != 1 || !strings.Contains(fmt.Sprint(result.Warnings), "may have reset") {
+		t.Errorf("collected %v; warnings: %q; error: %v", y.seen, result.Warnings, err)
+	}
+}

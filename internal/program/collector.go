@@ -25,6 +25,7 @@ type Collector struct {
 	PerBuild bool // it fills a value that each build makes for the program
 	AddsUp   bool // it appends or counts
 	Doubles  bool // it does so where a build resets nothing
+	Doubtful bool // it does so where a build may reset, so neither a call nor none is surely right
 	Unknown  bool // its source was not found
 
 	// Repeat calls it with the results of a collector, and drops the work that it adds.

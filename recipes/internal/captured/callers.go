@@ -42,6 +42,7 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 	fn.AddsUp = fn.AddsUp || outer.AddsUp
 	fn.Doubles = fn.Doubles || outer.Doubles
 	fn.Lasts = fn.Lasts && b.lastsThrough(helper, given, build)
+	fn.MayLast = fn.MayLast && b.lastsThrough(helper, given, build.unguarded())
 	fn.SetsLocal = fn.SetsLocal || outer.SetsLocal
 	fn.FillsKept = fn.FillsKept || outer.FillsKept
 	fn.Collects = fn.Collects || len(b.parts) > 0 && outer.Collects

@@ -38,8 +38,8 @@ type Function struct {
 	Idle bool // it adds no work
 
 	// Untouched says that it collects nothing, or that the build alters nothing. Lasts says that another build
-	// seems to leave what it has collected.
-	Untouched, Lasts bool
+	// seems to leave what it has collected, and MayLast that it does so if its conditions are false.
+	Untouched, Lasts, MayLast bool
 
 	AddsUp  bool // it adds to a list or a count
 	Doubles bool // another build seems to leave one of those
@@ -113,6 +113,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.LateField = b.lateField()
 	fn.Untouched = fn.None && !b.callsBack && !b.aliases || !build.altersAny()
 	fn.Lasts = b.lasts(build)
+	fn.MayLast = b.lasts(build.unguarded())
 	fn.Acts = b.acts || b.callsBack || b.aliases
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.FillsKept = b.keeps(b.localNames())

@@ -144,3 +144,19 @@ func initializes(e ast.Expr, around []ast.Node) bool {
 	}
 	return false
 }
+
+func (u uses) noteAssignment(p place, around []ast.Node) {
+	u.assigns[p.name] = true
+	for i, n := range around[:len(around)-1] {
+		if guard, ok := n.(*ast.IfStmt); ok && (around[i+1] == guard.Body || around[i+1] == guard.Else) {
+			return
+		}
+	}
+	u.always[p.name] = true
+}
+
+// unguarded leaves out the assignments that only the first build may make.
+func (u uses) unguarded() uses {
+	u.assigns = u.always
+	return u
+}

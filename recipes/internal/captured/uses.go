@@ -36,6 +36,7 @@ type uses struct {
 	reads    map[place]bool  // each also without its holder
 	rendered map[string]bool // the names that a template or an encoder gets
 	assigns  map[string]bool // the names of those that may outlive the function
+	always   map[string]bool // those of assigns that no if guards
 	calls    map[string]bool // the same, for those whose methods are called without a host or the play
 }
 
@@ -48,7 +49,7 @@ func (u uses) mayRead(p place) bool {
 
 // usesOf returns the uses by the functions that are selected. The argument is nil for a literal in a call of After.
 func usesOf(files []*ast.File, selected func(*ast.FuncType) bool) uses {
-	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	u := uses{map[place]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	called := map[string]bool{}
 	var pending []declaration // that count once they are called
 	for _, file := range files {
@@ -109,7 +110,7 @@ func (u uses) note(n ast.Node, around []ast.Node) bool {
 	case *ast.CallExpr:
 		name := nameOf(n.Fun)
 		if len(n.Args) > 0 && (name == "clear" || name == "delete") {
-			u.assigns[placeOf(n.Args[0]).name] = true
+			u.noteAssignment(placeOf(n.Args[0]), around)
 			return false
 		}
 		u.noteMethod(n, around)
@@ -175,7 +176,7 @@ func (u uses) notePlace(e ast.Expr, around []ast.Node) {
 		}
 		if s, ok := n.(*ast.AssignStmt); ok {
 			if slices.Contains(s.Lhs, e) && s.Tok != token.DEFINE && !isLocal(e, around) && !initializes(e, around) {
-				u.assigns[p.name] = true
+				u.noteAssignment(p, around)
 			}
 			same := func(target ast.Expr) bool { return placeOf(target) == placeOf(e) } // as in list = list[:0]
 			reads = reads && e.Pos() > s.TokPos && !slices.ContainsFunc(s.Lhs, same)

@@ -75,16 +75,22 @@ func (b *builder) restoreCollected() {
 		renewed = counterparts(lost, play)
 	}
 	for _, old := range lost {
+		if old.Doubtful {
+			b.warnOfCollector(old, mayHaveReset)
+			continue
+		}
 		addsWork, failed := cmp.Or(renewed[old], old).Repeat(&old.Calls)
 		missing := renewed[old] == nil
 		switch {
 		case failed && !old.Failed.Load(), missing && old.PerBuild:
-			b.warnOfCollector(old, "may have reset what this function of After has collected")
+			b.warnOfCollector(old, mayHaveReset)
 		case old.Doubles, missing && old.AddsUp, old.Unknown && !addsWork:
 			b.warnOfCollector(old, "has called this function of After again, so a list or a count may have its result twice")
 		}
 	}
 }
+
+const mayHaveReset = "may have reset what this function of After has collected"
 
 func (b *builder) warnOfCollector(c *program.Collector, effect string) {
 	b.run.events.Warn(warning.AfterVariable.Labelf("%s: another build %s; assign results to a map that Build does not change", c.Caller.Short(), effect))
