@@ -11,11 +11,12 @@ import (
 )
 
 // findLog sets $pid, and $log to "open", "closed" or nothing, given $corosync_log.
+// On Debian, the unit has temporary directories of its own.
 const findLog sh.Script = `read -r pid <` + pidPath + `
 set +f
 log=
 for file in "/proc/$pid"/fd/*; do
-	if [ "$file" -ef "$corosync_log" ]; then log=open; elif [ -e "$file" ]; then log=${log:-closed}; fi
+	if [ "$file" -ef "$corosync_log" ] || [ "$file" -ef "/proc/$pid/root/$corosync_log" ]; then log=open; elif [ -e "$file" ]; then log=${log:-closed}; fi
 done
 `
 

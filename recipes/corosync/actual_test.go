@@ -82,9 +82,9 @@ func TestWaitForAllIsTakenFromTheFlags(t *testing.T) {
 func TestLogThatStaysClosedIsAFailure(t *testing.T) {
 	script := sh.Script(strings.NewReplacer("/proc/", "./", pidPath, "pid").Replace(string(reopenLog)))
 	for _, kind := range taskstest.Kinds() {
-		for cmapctl, status := range map[string]int{":": 1, "ln -sf ../../log 1/fd/4": 0} {
+		for cmapctl, status := range map[string]int{":": 1, "ln -sf ../../log 1/fd/4": 0, "ln -sf ../root/log 1/fd/4": 0} {
 			h := taskstest.NewHost(t, kind, map[string]string{"corosync-cfgtool": "exit 1", "corosync-cmapctl": cmapctl})
-			r := h.Run(`cd "$ROOT" && mkdir -p 1/fd && echo 1 >pid && touch log 1/fd/3 || exit 9; corosync_log=log; ` + script)
+			r := h.Run(`cd "$ROOT" && mkdir -p 1/fd 1/root && echo 1 >pid && touch log 1/root/log 1/fd/3 || exit 9; corosync_log=log; ` + script)
 			if r.Status != status {
 				t.Errorf("%s, %s: %+v", kind, cmapctl, r)
 			}

@@ -90,7 +90,7 @@ func (m Member) Validate() error {
 	fault(m.CryptoCipher != "none" && m.CryptoHash == "none", "cipher %s needs a hash too", m.CryptoCipher)
 	fault(m.Port < 1 || m.Port > 65535, "port %d, want 1 to 65535", m.Port)
 	fault(!fileName().MatchString(m.LogFile) || path.Clean(m.LogFile) != m.LogFile, "log file %q is not a plain absolute path", m.LogFile)
-	fault(unusableLog().MatchString(m.LogFile), "corosync cannot create the log file %s: choose one outside /tmp, /var/tmp, /proc and /sys", m.LogFile)
+	fault(unusableLog().MatchString(m.LogFile), "corosync cannot create the log file %s: choose one outside /proc and /sys", m.LogFile)
 	fault(!facility().MatchString(m.SyslogFacility), "syslog facility %q, want daemon or local0 to local7", m.SyslogFacility)
 	fault(m.TwoNode != nil && *m.TwoNode && m.Device != nil, "two_node and a quorum device are mutually exclusive")
 	if m.Device != nil {

@@ -48,6 +48,8 @@ func TestWhatADaemonThatIsBehindNeeds(t *testing.T) {
 		"removed transport":   {conf, reloaded() + started + "totem.ip_version", transport, "the transport"},
 		"recorder failed":     {conf, reloaded() + hooked, transport, "the transport"},
 		"unknown setting":     {conf, cmap + "totem.link_mode (str) = rr\n", startup, ""},
+		"nozzle":              {conf, cmap + "nozzle.name (str) = noz0\n", startup, ""},
+		"removed nozzle":      {conf, reloaded() + started + "nozzle.name", startup, ""},
 		"old port":            {conf, reloaded("151D", "1527"), transport, "the transport"},
 		"old port, pending":   {conf, reloaded("151D", "1527") + "pending " + RestartEverywhere, "", ""},
 		"unrelated socket":    {conf, reloaded() + "actual udp 00000000:9C40\n", "", ""},

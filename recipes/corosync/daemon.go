@@ -20,6 +20,13 @@ const hooked = "started after the hook"
 // reloadKey is in cmap from the first reload on.
 const reloadKey = "config.reload_in_progress"
 
+// Each user and group that may use corosync has a key, whether the file or uidgid.d names it.
+const (
+	grantPrefix    = "uidgid.config."
+	grantDirectory = directory + "/uidgid.d"
+	grantElsewhere = "granted in uidgid.d" // a line for each
+)
+
 // askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
 // that hrun has written. Only a daemon that was reloaded is asked for more than cmap and its key.
 func askDaemon() sh.Script {
@@ -32,13 +39,17 @@ elif ! { read -r corosync_line <` + confPath + `; } 2>/dev/null || [ "${corosync
 	corosync_daemon='` + cmapHeading + foreignFile + `'
 elif [ -z "$loaded_pid" ]; then
 	corosync_daemon='` + cmapHeading + loaded.NoPIDFile + `'
-elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. nodelist.node. ` + reloadKey + ` ` + recordKey + `; then
+elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. nodelist.node. ` + grantPrefix + ` ` + reloadKey + ` ` + recordKey + `; then
 	corosync_cmap=$loaded_answer
 	while IFS= read -r corosync_line || [ -n "$corosync_line" ]; do corosync_daemon="$corosync_daemon$corosync_line
 "; done <` + confPath + `
 	corosync_compare_key ` + keyPath + ` ` + pidPath + `
 	corosync_daemon="$corosync_daemon` + cmapHeading + `$corosync_key_state
 $corosync_cmap"
+	case $corosync_cmap in *` + grantPrefix + `*)
+		corosync_daemon="$corosync_daemon
+$(grep -Rahs '^[^#]*[ug]id[[:space:]]*:' ` + grantDirectory + ` | LC_ALL=C sed 's/.*/` + grantElsewhere + `/')"
+	esac
 	case $corosync_cmap in *` + reloadKey + `*)
 		corosync_log=${corosync_cmap#*'` + logSetting + ` (str) = '}
 		corosync_log=${corosync_log%%'
@@ -82,6 +93,7 @@ func parseDaemon(printed string) daemon {
 		d.running.settings[key] = strings.TrimSpace(d.running.settings[key] + " " + value)
 	}
 	nodes := map[string]map[string]string{}
+	var grants []string
 	for line := range strings.SplitSeq(cmap, "\n") {
 		key, rest, _ := strings.Cut(line, " ")
 		_, value, isSetting := strings.Cut(rest, ") = ")
@@ -97,6 +109,8 @@ func parseDaemon(printed string) daemon {
 			d.hooked = true
 		case key == recordKey:
 			d.startedWith = strings.Fields(value)
+		case strings.HasPrefix(key, grantPrefix):
+			grants = append(grants, strings.TrimPrefix(key, grantPrefix))
 		case key == "pending":
 			d.pending = append(d.pending, rest)
 		case key == "actual":
@@ -121,6 +135,10 @@ func parseDaemon(printed string) daemon {
 		default:
 			add(key, value)
 		}
+	}
+	// Only the numbers are compared, since cmap has IDs where a file may have names.
+	if len(grants) > strings.Count(cmap, grantElsewhere) {
+		add("uidgid", strings.Join(grants, " "))
 	}
 	d.unchecked = d.inUse.correct(d.running)
 	d.restoreRemoved()

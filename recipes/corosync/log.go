@@ -17,8 +17,8 @@ const (
 	rpmLog    = "/var/log/cluster/corosync.log"
 )
 
-// unusableLog matches paths that look writable to root. The unit has temporary directories of its own.
-var unusableLog = lazyregexp.New(`^/(tmp|var/tmp|proc|sys)/`)
+// unusableLog matches paths that look writable to root.
+var unusableLog = lazyregexp.New(`^/(proc|sys)/`)
 
 // withLog returns the task that build makes of the configuration and the path of its
 // log. The default path is that of the host's own package.

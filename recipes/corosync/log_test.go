@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
@@ -56,6 +57,20 @@ func TestLogIsThatOfThePackage(t *testing.T) {
 		}
 		if want := map[string]string{rpmLog: Reload}[c.want]; strings.Join(notified, ", ") != want {
 			t.Errorf("%+v: an existing cluster gets %q, want %q", c, notified, want)
+		}
+	}
+}
+
+func TestLogInATemporaryDirectory(t *testing.T) {
+	for dir, managed := range map[string]bool{"/tmp": false, "/var/tmp": false, "/var/tmp/ring": true} {
+		m := pair()
+		m.LogFile = dir + "/corosync.log"
+		role, err := build(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(recipestest.Outline(role), "directory "+dir+"\n") != managed {
+			t.Errorf("want a task for %s: %v", dir, managed)
 		}
 	}
 }

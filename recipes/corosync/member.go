@@ -112,7 +112,7 @@ func (m Member) On(h *recipes.Host) error {
 	installRecorder(h)
 	notify := m.handlers(h)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
-	if path.Dir(m.LogFile) != "/var/log" {
+	if !slices.Contains([]string{"/var/log", "/tmp", "/var/tmp"}, path.Dir(m.LogFile)) { // shared ones keep their modes
 		h.Do(m.logDirectory())
 	}
 	warnings := map[kind]string{

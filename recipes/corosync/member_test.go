@@ -108,7 +108,7 @@ func TestFaults(t *testing.T) {
 		"192.168.4.18 of node hapx-node01 is already": func(m *Member) { m.Links = []Link{link("192.168.4.18", "10.0.0.2")} },
 		"have different IP versions":                  func(m *Member) { m.Links = []Link{link("10.0.0.1", "fd00::2")} },
 		"8 links, want at most 7":                     func(m *Member) { m.Links = make([]Link, 8) },
-		"choose one outside /tmp":                     func(m *Member) { m.LogFile = "/tmp/corosync.log" },
+		"choose one outside /proc":                    func(m *Member) { m.LogFile = "/proc/corosync.log" },
 		"port 65536":                                  func(m *Member) { m.Port = 65536 },
 		`log file "corosync.log"`:                     func(m *Member) { m.LogFile = "corosync.log" },
 		"host hapx-node01 is not among":               func(m *Member) { m.Nodes = m.Nodes[1:] },

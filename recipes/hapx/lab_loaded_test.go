@@ -124,3 +124,21 @@ func TestLabMissingToolIsNotAStoppedCorosync(t *testing.T) {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 }
+
+func TestLabRemovedUserOfCorosync(t *testing.T) {
+	defer losesNothing(t)()
+	const node, grant = "hapx-node02", `printf 'uidgid {\n  uid: %s\n}\n' `
+	defer cluster.On(t, node, "rm /etc/corosync/uidgid.d/own && corosync-cfgtool -R")
+	cluster.On(t, node, "cd /etc/corosync && cp -p corosync.conf kept && "+grant+"lp >uidgid.d/own && "+
+		grant+"nobody >>corosync.conf && corosync-cfgtool -R && mv kept corosync.conf")
+	foundAndRepaired(t, node+": corosync has loaded its other settings")
+	cluster.On(t, node, "corosync-cmapctl -g uidgid.config.uid.$(id -u lp) && ! corosync-cmapctl -g uidgid.config.uid.$(id -u nobody)")
+}
+
+func TestLabLogInTheUnitsTemporaryDirectory(t *testing.T) {
+	const log = "hapx.corosync.log_file=/var/tmp/corosync.log"
+	defer cluster.Apply(t, "hapx")
+	cluster.Apply(t, "hapx", "-e", log)
+	cluster.Apply(t, "hapx", "-e", log, "--assert-idempotent")
+	onNodes(t, "test -k /var/tmp && test -f /proc/$(cat /run/corosync.pid)/root/var/tmp/corosync.log")
+}
