@@ -24,7 +24,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Run describes a run of playbooks at one moment. It must have a play.
+// Run describes a run of playbooks. It must have a play. Its plays and sources are those of one moment, but
+// its functions, Vars and Reads follow the run.
 type Run struct {
 	Build     program.Build
 	Inventory *inventory.Inventory
@@ -69,7 +70,7 @@ type Play struct {
 	IsGoInclude func(*project.Task) bool // whether it stands for tasks that Go code has yet to build
 
 	// FromGo is nil unless the play's tasks are written in a Go recipe, and so have no file. It yields
-	// the name and the sum of each. Nodes has their YAML and its variables.
+	// the name and the sum of each. Nodes has their YAML and their variables.
 	FromGo iter.Seq2[string, string]
 	Nodes  []value.Node
 }

@@ -24,8 +24,8 @@ const maxLabel = 100
 //  3. [call.judge] applies changed_when and failed_when to the result.
 //  4. [call.settle] reports the call and notifies its handlers.
 //
-// It belongs to its walker's goroutine. Code that evaluates it under other assumptions, as a check does,
-// changes a copy.
+// It belongs to its walker's goroutine. Code that evaluates it under other assumptions, as a check or an
+// [Analysis] does, may change any field of a copy.
 type call struct {
 	// Set by whoever makes the call, usually [walker.loop]. Only [call.simulate] replaces the task,
 	// and only [runBranch] the outer scope, each with a changed copy.
@@ -34,7 +34,7 @@ type call struct {
 	outer *scope // without the task's own keywords
 	id    string // of its first step
 
-	// Set by its [loop], before phase 1:
+	// Set by [walker.loop] and what it calls, before phase 1. A [loop] also adds the index to the id.
 	item       *any // nil outside a loop
 	index      int
 	locals     *jinja.Dict // the loop's variables, such as item

@@ -22,7 +22,7 @@ import (
 
 // Play is a play during a run.
 type Play struct {
-	// Set by [Run.newPlay]:
+	// Set by [Run.newPlay]. While a Go recipe is built, [Play.Read] adds its tasks to the tree.
 	Name              string
 	Serial            []string // the sizes of the batches, each a number or a percentage
 	run               *Run
@@ -47,6 +47,7 @@ type Play struct {
 	outdated atomic.Bool // the inventory has changed since the pattern was matched
 
 	// Written under mu: the first four when hosts are matched or assigned, the others by the hosts at work.
+	// Those also replace matched, in [Play.matchAgain].
 	mu       sync.Mutex
 	pattern  string
 	matched  []string // see [members]

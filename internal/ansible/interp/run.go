@@ -75,8 +75,8 @@ type Run struct {
 	book    *planinput.Book // for a saved plan; may be nil
 	reader  controlnode.Reader
 
-	// Written without a lock while plays are added, so no host may be at work:
-	plays    []*Play        // those that [Run.Play] has returned
+	// Written without a lock while plays are added and checked, before any host runs them:
+	plays    []*Play        // those that [Run.newPlay] has listed
 	handlers map[string]int // by name: how many plays have a handler of their own with it
 	several  bool           // the run has more than one queue, as [Play.Distributable] was told
 

@@ -19,10 +19,10 @@ import (
 // Host is one host during a whole run.
 //
 // Only the goroutine that works on it writes it. That is its own, or, while it is idle or paused, that of a
-// host which has delegated a task to it. The fleet writes it between jobs and at barriers. Other packages only
-// read its fields.
+// host which has delegated a task to it. The fleet writes it between jobs and at barriers. Other packages
+// change it only through methods, including those of Outcome and Lock.
 type Host struct {
-	// Set when it joins the fleet:
+	// Set when it joins the fleet, and never replaced:
 	Name    string
 	fleet   *Fleet
 	events  *event.Emitter
@@ -41,7 +41,8 @@ type Host struct {
 	member    *member                         // its share of the current job; nil for a host that never pauses
 	atBarrier struct{ failed, changing bool } // its state at the last barrier, for hosts that query it
 
-	// Written when it connects or changes accounts; see host_accounts.go.
+	// Written when it connects or changes accounts; see host_accounts.go. The scheduler also requires and takes
+	// the lock, and each stage sets the policy of conn.
 	Lock          Lock
 	conn          connection
 	inventory     inventory.Host   // how it connects at present
@@ -58,6 +59,7 @@ type Host struct {
 	scriptTime time.Duration        // the total of the probes and changes of its own items
 
 	// Written as tasks end, and when the host fails. For another worker's host, [Host.mirrorStatus] sets Outcome.
+	// The scheduler may also hold it back. The description starts with the parts from [Host.Add].
 	Outcome     Outcome
 	lastFailed  *item
 	description description

@@ -15,7 +15,8 @@ import (
 // Only the goroutine that works on its host writes it; a delegated task has one item on each of its two hosts.
 // After a takeover, worker_recovery.go and worker_replay.go fill it in from the journal.
 type item struct {
-	// Set when it is made and listed. Only [Host.inheritMarkers] replaces the step.
+	// Set when it is made and listed. Only [Host.inheritMarkers] replaces the step. Later, a branch sets
+	// quiet and resultUsed on its source, [delegation.updateRemote] copies both, and an [Update] shortens notify.
 	step *program.Step
 	scope
 	host                 *Host       // that it runs on
@@ -70,6 +71,7 @@ type item struct {
 	fromOutdated bool           // its plan rests on an outdated observation; see lookahead_outdated.go
 
 	// Set when it ends: by [plan.report] for a task, and otherwise by the code of the flow, block or barrier.
+	// [item.delegate] copies it from the other host. The lookahead, an [inspection] and an [Update] also set reported.
 	verdict
 	restored bool // it has its verdict from an earlier worker
 }
