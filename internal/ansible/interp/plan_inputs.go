@@ -33,7 +33,7 @@ func (r *Run) inputs() *inputs.Run {
 
 func (p *Play) inputs() *inputs.Play {
 	in := &inputs.Play{
-		Number: p.number, Tree: p.tree, Hosts: slices.Concat(p.hosts, p.assigned), Params: p.params, Selects: p.selects,
+		Number: p.number, Tree: p.tree, Hosts: p.knownHosts(), Params: p.params, Selects: p.selects,
 		Connects: p.connects, IsGoInclude: p.isGoInclude, Nodes: p.recipe.nodes(),
 	}
 	if p.recipe != nil {

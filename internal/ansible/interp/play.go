@@ -55,6 +55,9 @@ type Play struct {
 	assigned []string // see [Play.Assign]
 	batches  map[*program.Batch]*batch
 	ended    bool // by end_play
+
+	// Writers of hosts and assigned also hold this, since a template may need them while mu is held.
+	hostsMu sync.Mutex
 }
 
 // Play adds a play to the run.
@@ -108,7 +111,9 @@ func (p *Play) Hosts() ([]inventory.Host, error) {
 		return nil, err
 	}
 	p.mu.Lock()
+	p.hostsMu.Lock()
 	p.hosts = names
+	p.hostsMu.Unlock()
 	p.mu.Unlock()
 	hosts := make([]inventory.Host, len(names))
 	for i, name := range names {

@@ -40,7 +40,16 @@ func (p *Play) Adopt(filter program.Filter, selected bool) {
 func (p *Play) Assign(host string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.hostsMu.Lock()
+	defer p.hostsMu.Unlock()
 	p.assigned = append(p.assigned, host)
+}
+
+// knownHosts returns those that the play has started with, and those assigned to it.
+func (p *Play) knownHosts() []string {
+	p.hostsMu.Lock()
+	defer p.hostsMu.Unlock()
+	return slices.Concat(p.hosts, p.assigned)
 }
 
 // Distributable returns all that would mean something else on workers, as far as that is known
@@ -73,7 +82,7 @@ func (p *Play) Distributable(queue func(inventory.Host) string, several bool) er
 
 // candidates returns the selected hosts that may run the play.
 func (p *Play) candidates() []string {
-	hosts := slices.Concat(p.hosts, p.assigned)
+	hosts := p.knownHosts()
 	if len(hosts) == 0 && p.HostsMayChange() {
 		for _, h := range p.run.options.Inventory.Hosts() {
 			hosts = append(hosts, h.Name)
