@@ -21,7 +21,7 @@ type Collector struct {
 	// Keys find it in another build. They go by its task's content, by its title, and by neither. Several may have one.
 	Keys [3]string
 
-	Lasts    bool // only a made-up result can replace what it has kept
+	Lasts    bool // no build is known to reset what it has kept, but a made-up result may
 	PerBuild bool // it fills a value that each build makes for the program
 	AddsUp   bool // it appends or counts
 	Doubles  bool // it does so where a build resets nothing

@@ -52,11 +52,15 @@ func (b *builder) restoreAtEnd() {
 	b.restoreCollected()
 }
 
-// lost returns the collectors that have to be called again. One without source may append, so it
-// is called only at the end.
+// lost returns the collectors that have to be called again. One without source may append, so it is called
+// only at the end, and only after made-up results or the builds that restore another.
 func (c *collected) lost() []*program.Collector {
+	restores := slices.ContainsFunc(c.called, func(old *program.Collector) bool { return !old.Lasts })
 	return slices.DeleteFunc(slices.Clone(c.called), func(old *program.Collector) bool {
-		return old.Lasts && !c.madeUp || old.Unknown && !c.ended
+		if old.Unknown {
+			return !c.ended || !c.madeUp && !restores
+		}
+		return old.Lasts && !c.madeUp
 	})
 }
 
