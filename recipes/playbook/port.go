@@ -49,7 +49,7 @@ func (p *port) nameFirstTask(a interp.Arrival, work *interp.GoWork) {
 		}
 	}
 	if len(named) > 0 {
-		work.CannotStart = fmt.Errorf("%s:%d: the run cannot start at %q, because the port has no step for it on this host; start at a later task",
+		work.CannotStart = fmt.Errorf("%s:%d: the run cannot start at %q, because the Go code has no step for it on this host; start at a later task",
 			named[0].File, named[0].First, named[0].Name)
 	}
 }

@@ -81,13 +81,13 @@ func (c Conversion) prepared(n value.Node, into reflect.Type) (value.Node, error
 	isText := n.Kind == value.Text || n.Kind == value.Verbatim
 	switch {
 	case n.Form == value.Omitted:
-		return n, errors.New("the port has no Go value for omit; " + advice)
+		return n, errors.New("the Go code has no value for omit; " + advice)
 	case IsYAML(into):
 		return n, nil
 	case c == AsFilter && into.Kind() == reflect.Bool && n.Kind < value.Vault:
 		return value.Node{Place: n.Place, Kind: value.Boolean, Text: strconv.FormatBool(isTrueForFilter(n))}, nil
 	case n.Kind == value.Null:
-		return n, errors.New("the port has no Go value for null; " + advice)
+		return n, errors.New("the Go code has no value for null; " + advice)
 	case c == Split && into.Kind() == reflect.Slice && isText && isPlainList(n.Text):
 		return splitAtCommas(n), nil
 	}
@@ -132,9 +132,9 @@ func (c Conversion) decodeScalar(n value.Node, into reflect.Value) error {
 	switch {
 	case !isBasic:
 	case c == Strict && given != own:
-		return fmt.Errorf("it is %s (%q), but the port needs %s; -e KEY=VALUE always sets text, so use YAML or JSON", given, n.Text, own)
+		return fmt.Errorf("it is %s (%q), but the Go code needs %s; -e KEY=VALUE always sets text, so use YAML or JSON", given, n.Text, own)
 	case own == value.Number && !printsAs(n, into.Int()):
-		return fmt.Errorf("the port would take %q for %d; make its field a string, or give it a plain number", n.Text, into.Int())
+		return fmt.Errorf("the Go code would take %q for %d; make its field a string, or give it a plain number", n.Text, into.Int())
 	case own == value.Boolean && given != own && !slices.Contains(strings.Fields("yes no on off true false 1 0"), strings.ToLower(n.Text)):
 		return fmt.Errorf("%q is neither true nor false", n.Text)
 	}

@@ -48,7 +48,7 @@ func (s *Scope) decode(b *binding, open decode.Opener) []decode.Fault {
 	b.inexact = faults != nil
 	isTextForFalse := f.Value.Kind() == reflect.Bool && !f.Value.Bool() && (b.value.Kind == value.Text || b.value.Kind == value.Verbatim)
 	if s.old != nil && faults == nil && isTextForFalse {
-		program.PlayOf(s.host).Warn("%s", warning.AnsibleDifference.Labelf("%s is text, which the port in %s takes for false, even where "+
+		program.PlayOf(s.host).Warn("%s", warning.AnsibleDifference.Labelf("%s is text, which the Go code in %s takes for false, even where "+
 			"Jinja took it for true; convert the role again", f.Name, s.at.Base))
 	}
 	return faults
@@ -112,7 +112,7 @@ func (s *Scope) outdated(r vars.Ranked, fields []decode.FlatField) error {
 		was, _ := before.Final(f.Name, n)
 		now, _ := s.View(r).Final(f.Name, n)
 		if was.Same(b.value) && !now.Same(b.value) {
-			cause := errors.New("its template reads a variable that the port assigns after it has evaluated this one; convert the role again")
+			cause := errors.New("its template reads a variable that the Go code assigns after it has evaluated this one; convert the role again")
 			faults = append(faults, b.errors([]decode.Fault{{Place: n.Place, Cause: cause}})...)
 		}
 	}

@@ -61,7 +61,7 @@ func (s *Scope) readsLoopVariable(r vars.Ranked, b *binding, loops []string) []d
 		r.Locals = jinja.DictOf(name, item)
 		_, err := s.View(r).Final(f.Name, n)
 		if read, ok := errors.AsType[jinja.Unknown](err); ok && read.Cause == item.Cause {
-			cause := fmt.Errorf("its template reads %s, but the port evaluates it before the loop; run the tasks that read it with playbook.Task", name)
+			cause := fmt.Errorf("its template reads %s, but the Go code evaluates it before the loop; run the tasks that read it with playbook.Task", name)
 			return []decode.Fault{{Place: n.Place, Cause: cause}}
 		}
 	}

@@ -42,9 +42,9 @@ func (f *convertFlags) comparePlans(ctx context.Context, in *invocation.Invocati
 		return flags.MissingInventory(in)
 	}
 	if info, err := os.Stat(f.dir); err != nil || !info.IsDir() || resolved(f.dir) == resolved(src.shown()) {
-		return cmderr.Usagef("-o %s must be the directory of the port", f.dir)
+		return cmderr.Usagef("-o %s must be the directory of the Go code", f.dir)
 	}
-	if ignored := src.loader.IgnoredGo(resolved(f.dir)); ignored != "" && src.dir != "" { // it would prove nothing about the port
+	if ignored := src.loader.IgnoredGo(resolved(f.dir)); ignored != "" && src.dir != "" { // it would prove nothing about the Go code
 		return errors.New(ignored)
 	}
 	if src.site != "" && !src.siteMayCall() {

@@ -112,11 +112,11 @@ The exit code is 3 if the plans differ. The Go code is kept, whatever the result
 func (f *convertFlags) validate(fs *pflag.FlagSet, compiles bool) (err error) {
 	switch {
 	case f.dir == "":
-		return cmderr.Usagef("missing directory for the port; specify one with -o")
+		return cmderr.Usagef("missing directory for the Go code; specify one with -o")
 	case f.dir == "json" || f.dir == "human":
 		return cmderr.Usagef("-o sets the directory; use --output %s, or -o ./%s", f.dir, f.dir)
 	case !compiles && !f.compare:
-		return cmderr.Usagef("this program cannot compile a port; use hrun itself")
+		return cmderr.Usagef("this program cannot compile converted code; use hrun itself")
 	case f.compare || fs.Changed("inventory"):
 		return nil
 	}

@@ -178,9 +178,9 @@ func (c comparison) text(objects []comparisonObject, count map[string]int) strin
 	case count[incomplete] > 0:
 		b.WriteString("No difference was found, but not everything could be compared on " + on(count[incomplete]) + ".\n")
 	case compared == 0:
-		b.WriteString("Neither plans a change. A task that the port lacks would only show on a host that needs it.\n")
+		b.WriteString("Neither plans a change. A task that the Go code lacks would only show on a host that needs it.\n")
 	default:
-		b.WriteString("The " + c.sides[0].name + " and the port plan the same changes.\n")
+		b.WriteString("The " + c.sides[0].name + " and the Go code plan the same changes.\n")
 	}
 	if c.sides[0].play != nil && count[different] == 0 {
 		b.WriteString("That was the role alone. To compare it within your playbook, add --playbook FILE.\n")

@@ -61,7 +61,7 @@ func noteKinds() []noteKind {
 	return []noteKind{
 		{convert.StaysYAML, "yaml", "Tasks that stay YAML"},
 		{convert.StaysJinja, "jinja", "Expressions that stay Jinja"},
-		{convert.Differs, "differs", "Where the port behaves differently"},
+		{convert.Differs, "differs", "Where the Go code behaves differently"},
 	}
 }
 
@@ -133,7 +133,7 @@ func (s summary) text(program string) string {
 		b.WriteString("\n")
 		line("This %s is better left as it is: %d of its %s would be YAML in Go strings, which no linter or editor checks.",
 			s.source.kind(), s.port.YAML, reporttext.Plural(s.port.Tasks, "task"))
-		b.WriteString("\nTo use the port all the same:\n")
+		b.WriteString("\nTo use the Go code all the same:\n")
 	} else {
 		b.WriteString("\nNext:\n")
 	}
