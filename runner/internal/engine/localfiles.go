@@ -194,12 +194,19 @@ func (c *comparison) stepsOf(play *recipes.Play, stage int) []stepid.Step {
 	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return c.newOnly && s.Hidden != nil })
 }
 
+// matters reports whether a difference has to be confirmed. One in the changing steps themselves may come from
+// the order of a map, and only affects the stages that follow.
+func (c *comparison) matters(d difference) bool {
+	goesOn := c.at+1 < len(c.done) || len(c.last.Needs()) > 0
+	return len(d.stale)+len(d.later) > 0 || len(d.own) > 0 && goesOn
+}
+
 func (c *comparison) lastingDifference(ctx context.Context) (difference, error) {
 	d, err := c.difference()
 	if err != nil || !d.earlier && len(d.stale) == 0 { // whatever the cause, the new stages fit those that have run
 		return d, err
 	}
-	if len(d.stale)+len(d.later) == 0 {
+	if !c.matters(d) {
 		return d, nil
 	}
 	for range stepid.Confirmations(ctx) {
@@ -209,7 +216,7 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 		}
 		d.stale, d.later = d.stale.Within(again.stale), d.later.Within(again.later)
 		d.own = d.own.Within(again.own)
-		if len(d.stale)+len(d.later) == 0 {
+		if !c.matters(d) {
 			break
 		}
 	}
