@@ -53,7 +53,7 @@ var faults = []struct {
 		{"lb1", "sed -i.kept 's/priority 101/priority 103/' " + conf + "; systemctl reload keepalived; sleep 1; mv " + conf + ".kept " + conf, "systemctl reload keepalived",
 			"lb1 advertises the priority 103, want 101"},
 	}},
-	{"daemons that do not answer", "", []fault{
+	{"daemons that do not answer", "lb1", []fault{
 		{"lb2", "systemctl stop keepalived", "systemctl start keepalived", "lb2: machines: keepalived takes part: keepalived does not run"},
 		{"lb1", "systemctl stop proxy-watchdog && pkill -STOP " + liveness.Processes, "pkill -CONT " + liveness.Processes + " && systemctl start proxy-watchdog", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
 	}},
