@@ -27,6 +27,9 @@ func portOf(r *goRole, role any) *port {
 	if source == nil && !decode.IsExact(reflect.TypeOf(role)) {
 		return nil
 	}
+	if source == nil {
+		source = portsource.Of(r.outer.Context(), filepath.Join(r.Dir, "role.go"))
+	}
 	return &port{role: r, source: source, rendered: map[string]bool{}}
 }
 

@@ -49,6 +49,20 @@ func In(ctx context.Context, dir string) *Source {
 	})
 }
 
+// Of is like [In] for a Go file that is known to be part of a port, so it does not need the comment.
+func Of(ctx context.Context, file string) *Source {
+	return program.PerBuild(ctx, file, func() *Source {
+		dir := filepath.Dir(file)
+		if s := In(ctx, dir); s != nil {
+			return s
+		}
+		if _, err := os.Stat(file); err != nil {
+			return nil
+		}
+		return read(dir)
+	})
+}
+
 func read(dir string) *Source {
 	s := &Source{uses: map[string][]use{}, chosenBy: map[string]bool{}, included: map[string]bool{}}
 	for _, name := range project.GoFiles(dir) {

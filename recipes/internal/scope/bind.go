@@ -36,8 +36,9 @@ type binding struct {
 	declaration
 	old *portsource.Source // see [port]
 
-	deferred []error // what is wrong with the variable, for [Scope.Need]
-	inexact  bool    // its only fault is that the field cannot have its value
+	deferred []error    // what is wrong with the variable, for [Scope.Need]
+	inexact  bool       // its only fault is that the field cannot have its value
+	loop     *loopWatch // may be nil
 
 	found  bool       // the variable is set, if only by the field
 	value  value.Node // of the variable, evaluated
@@ -121,7 +122,7 @@ func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 		if n, found, err := view.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) {
 			continue
 		}
-		b := &binding{field: f, declaration: old.declaration, old: old.old}
+		b := &binding{field: f, declaration: old.declaration, old: old.old, loop: old.loop}
 		f.Value.SetZero()
 		faults = append(faults, b.report(s.bind(view, b, func() []string { return nil }))...)
 		b.left, _ = decode.Encode(f.Value, value.Node{}) // as in Bind

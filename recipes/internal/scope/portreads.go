@@ -4,11 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/recipes/internal/portsource"
@@ -21,8 +24,13 @@ func (s *Scope) judgeByReads(r vars.Ranked, all []*binding, faults [][]decode.Fa
 	if !s.exact || s.Incomplete {
 		return
 	}
-	source := portsource.In(s.build, s.at.Base)
+	source := portsource.Of(s.build, s.at.File)
 	if source == nil {
+		for i, b := range all {
+			if faults[i] == nil {
+				s.watchForLoop(r, b)
+			}
+		}
 		return
 	}
 	view := s.View(r)
@@ -43,6 +51,47 @@ func (s *Scope) judgeByReads(r vars.Ranked, all []*binding, faults [][]decode.Fa
 			faults[i] = nil
 		}
 	}
+}
+
+// loopWatch is for a field whose template reads item, in a port without its source. That is correct
+// outside a loop, so it is refused only once the running code has shown one.
+type loopWatch struct {
+	faults []error
+	needed map[[64]uintptr]bool // the call stacks of [Scope.Need]
+}
+
+func (s *Scope) watchForLoop(r vars.Ranked, b *binding) {
+	faults := s.readsLoopVariable(r, b, []string{"item"})
+	if faults == nil {
+		return
+	}
+	if _, defined, _ := s.View(r).Var("item"); defined { // it is not that of the role's own loop
+		return
+	}
+	b.loop = &loopWatch{b.errors(faults), map[[64]uintptr]bool{}}
+	if !b.field.Deferred() {
+		s.warnOfLoop(b)
+	}
+}
+
+// neededInLoop returns the faults of a watched field if the same call has needed it before.
+func (s *Scope) neededInLoop(b *binding) []error {
+	if b.loop == nil {
+		return nil
+	}
+	var stack [64]uintptr
+	runtime.Callers(0, stack[:])
+	if b.loop.needed[stack] && !program.Built(s.build) { // later, hrun itself may repeat a call
+		return b.loop.faults
+	}
+	b.loop.needed[stack] = true
+	s.warnOfLoop(b)
+	return nil
+}
+
+func (s *Scope) warnOfLoop(b *binding) {
+	program.PlayOf(s.host).Warn("%s", warning.AnsibleDifference.Labelf("the template of %s reads item, so its value is wrong if the Go code "+
+		"reads it in a loop; deploy the role's source with the program, so that hrun can tell", b.field.Name))
 }
 
 var wordStart = lazyregexp.New(`([a-z0-9])([A-Z])`)
