@@ -38,10 +38,10 @@ corosync_log=${corosync_log#*' = '}
 ` + findLog + `[ "$log" = closed ] || exit 0
 ` + reopenLog
 
-// printActual prints the lines for [actual.add], given $corosync_log and $corosync_cmap. It leaves
-// out whatever changes by itself, such as whether there is quorum.
+// printActual prints the lines for [actual.add], given $corosync_log, $corosync_cmap and $corosync_quorum.
+// It leaves out whatever changes by itself, such as whether there is quorum.
 const printActual = findLog + `echo "actual log $log"
-{ printf '%s\n' "$corosync_cmap"; QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"; exec timeout 10 corosync-quorumtool -s -i; } | awk -v net="/proc/$pid/net/" '
+{ printf '%s\n' "$corosync_cmap" "$corosync_quorum"; QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"; } | awk -v net="/proc/$pid/net/" '
 function sockets(table) {
 	while ((getline <table) > 0) {
 		if (("socket:[" $10 "]") in own) { if ($3 ~ /:0000$/) print "actual udp", $2 }
@@ -141,7 +141,7 @@ func (a actual) correctPorts(shown configuration) (unknown string) {
 		case !slices.Contains(bound, port):
 			used[i] = bound[0]
 		case slices.ContainsFunc(bound, func(p string) bool { return !slices.Contains(ports, p) }):
-			unknown = "the port of link " + links[i] + ", because it listens on " + strings.Join(bound, " and ")
+			used[i] = strings.Join(bound, ",") // a peer keeps the port with which a reload has added it
 		}
 	}
 	shown.settings[portSetting] = strings.Join(used, " ")

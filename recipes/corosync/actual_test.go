@@ -17,10 +17,11 @@ rows 000000FD000000000000000001000000:151E 0000 73 >1/net/udp6`
 	const rest = "\nactual node 2 2Node WaitForAll\nactual udp 0100000A:151D\nactual foreign 00000000:151E\nactual udp 000000FD000000000000000001000000:151E\n"
 	script := sh.Script(strings.NewReplacer("/proc/", "./", pidPath, "pid").Replace(string(printActual)))
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, map[string]string{"corosync-quorumtool": `printf 'Node ID:   2\nFlags:   2Node Quorate WaitForAll \n'`})
+		h := taskstest.NewHost(t, kind, nil)
 		h.Run(process)
 		for log, state := range map[string]string{"log": "open", "old": "closed", "missing": "closed"} {
-			r := h.Run(`cd "$ROOT"; corosync_cmap='totem.interface.1.mcastport (u16) = 5406' corosync_log=` + sh.Word(log) + "\n" + script)
+			r := h.Run(`cd "$ROOT"; corosync_quorum=$(printf 'Node ID:   2\nFlags:   2Node Quorate WaitForAll ')
+corosync_cmap='totem.interface.1.mcastport (u16) = 5406' corosync_log=` + sh.Word(log) + "\n" + script)
 			if r.Stdout != "actual log "+state+rest {
 				t.Errorf("%s, %s: %+v", kind, log, r)
 			}
@@ -46,7 +47,7 @@ nodelist.node.0.ring1_addr (str) = fd00::1
 		"one is missing": {node + peer + first + "151D\n", "5405 none", ""},
 		"big-endian":     {node + peer + "actual udp 0A000001:151D\nactual udp FD000000000000000000000000000001:1528\n", "5405 5416", ""},
 		"no sockets":     {node + peer, "5405 5406", "no UDP socket"},
-		"old and new":    {node + peer + both + first + "1527\n", "5405 5406", "5405 and 5415"},
+		"old and new":    {node + peer + both + first + "1527\n", "5405,5415 5406", ""},
 		"no answer":      {peer + both, "5405 5406", "does not answer"},
 	} {
 		printed := cmapHeading + cmap + c.printed

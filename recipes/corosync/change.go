@@ -27,7 +27,7 @@ const (
 var (
 	transportSettings = lazyregexp.New(`^totem\.(version|transport|cluster_name|nodeid|secauth|crypto_.*|key|keyfile|ip_version|rrp_mode|interface\..*)$`)
 	reloadedSettings  = lazyregexp.New(`^(totem\.(token(_(coefficient|retransmit|retransmits_before_loss_const|warning))?|hold|join|send_join|consensus|merge|downcheck` +
-		`|(fail_recv|seqno_unchanged|miss_count)_const|window_size|max_messages)|uidgid` +
+		`|(fail_recv|seqno_unchanged|miss_count)_const|window_size|max_messages)` +
 		`|logging\.(fileline|to_(stderr|logfile|syslog)|logfile|syslog_facility|debug|timestamp|logger_subsys\.(subsys|debug))` +
 		`|quorum\.(two_node|expected_votes|device\.(model|votes|(sync_)?timeout|net\.(host|port|tls|algorithm|tie_breaker)|heuristics\..*)))$`)
 )

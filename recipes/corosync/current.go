@@ -97,6 +97,9 @@ func (d daemon) behind(want configuration) (k kind, steps []tasks.Step) {
 	if len(differences(d.running, d.file)) > 0 {
 		k, steps = classify(d.running, want), differences(d.running, want)
 	}
+	if len(d.untilReload) > 0 {
+		k, steps = cmp.Or(k, tuning), append(steps, d.untilReload...)
+	}
 	// The handlers of startup would also reload the other nodes. If the recorder keeps failing, those would be next.
 	if d.unrecorded() && d.hooked {
 		k, steps = transport, append(steps, loaded.Setting("settings before the reload", "not recorded", "recorded"))

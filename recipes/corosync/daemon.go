@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,17 +21,16 @@ const hooked = "started after the hook"
 // reloadKey is in cmap from the first reload on.
 const reloadKey = "config.reload_in_progress"
 
-// Each user and group that may use corosync has a key, whether the file or uidgid.d names it.
-const (
-	grantPrefix    = "uidgid.config."
-	grantDirectory = directory + "/uidgid.d"
-	grantElsewhere = "granted in uidgid.d" // a line for each
-)
-
 // askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
-// that hrun has written. Only a daemon that was reloaded is asked for more than cmap and its key.
+// that hrun has written. Only a daemon that was reloaded, or whose votes were changed by hand, is asked
+// for more than cmap and its key.
 func askDaemon() sh.Script {
-	script := loaded.Ask + loaded.CorosyncKey + `corosync_actual() {
+	script := loaded.Ask + loaded.CorosyncKey + `corosync_retained() {
+corosync_quorum=$(exec timeout 10 corosync-quorumtool -s -i)
+` + printRetained + `
+}
+corosync_actual() {
+corosync_retained
 ` + printActual + `
 }
 corosync_daemon=
@@ -39,17 +39,16 @@ elif ! { read -r corosync_line <` + confPath + `; } 2>/dev/null || [ "${corosync
 	corosync_daemon='` + cmapHeading + foreignFile + `'
 elif [ -z "$loaded_pid" ]; then
 	corosync_daemon='` + cmapHeading + loaded.NoPIDFile + `'
-elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. nodelist.node. ` + grantPrefix + ` ` + reloadKey + ` ` + recordKey + `; then
+elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. resources. nodelist.node. config. \
+	` + grantPrefix + ` ` + expectedKey + ` ` + voteChangesKey + ` ` + recordKey + ` ` + deviceRecordKey + `; then
 	corosync_cmap=$loaded_answer
+	` + dropReadings + `
 	while IFS= read -r corosync_line || [ -n "$corosync_line" ]; do corosync_daemon="$corosync_daemon$corosync_line
 "; done <` + confPath + `
 	corosync_compare_key ` + keyPath + ` ` + pidPath + `
 	corosync_daemon="$corosync_daemon` + cmapHeading + `$corosync_key_state
 $corosync_cmap"
-	case $corosync_cmap in *` + grantPrefix + `*)
-		corosync_daemon="$corosync_daemon
-$(grep -Rahs '^[^#]*[ug]id[[:space:]]*:' ` + grantDirectory + ` | LC_ALL=C sed 's/.*/` + grantElsewhere + `/')"
-	esac
+	` + askGrants + `
 	case $corosync_cmap in *` + reloadKey + `*)
 		corosync_log=${corosync_cmap#*'` + logSetting + ` (str) = '}
 		corosync_log=${corosync_log%%'
@@ -57,7 +56,10 @@ $(grep -Rahs '^[^#]*[ug]id[[:space:]]*:' ` + grantDirectory + ` | LC_ALL=C sed '
 		corosync_daemon="$corosync_daemon
 $(corosync_actual 2>/dev/null)"
 		[ ! -e ` + hookPath + ` ] || [ ! ` + pidPath + ` -nt ` + hookPath + ` ] || corosync_daemon="$corosync_daemon
-` + hooked + `"
+` + hooked + `" ;;
+	*` + cancelKey + `*) ;;
+	*'` + voteChangesKey + ` (u64) = '[1-9]*) corosync_daemon="$corosync_daemon
+$(corosync_retained 2>/dev/null)"
 	esac
 elif [ -n "$loaded_answer" ]; then
 	corosync_daemon="` + cmapHeading + `$loaded_answer"
@@ -74,7 +76,8 @@ const printDaemon sh.Script = `printf %s "$corosync_daemon"`
 type daemon struct {
 	file, running configuration
 	inUse         actual
-	startedWith   []string // see [recordKey]
+	startedWith   []string     // see [recordKey]
+	untilReload   []tasks.Step // differences that the settings do not show
 	hooked        bool
 	unreadable    error // nil if a restart is pending
 	foreignFile   bool
@@ -93,7 +96,8 @@ func parseDaemon(printed string) daemon {
 		d.running.settings[key] = strings.TrimSpace(d.running.settings[key] + " " + value)
 	}
 	nodes := map[string]map[string]string{}
-	var grants []string
+	state := retained{}
+	var admitted, granted grants
 	for line := range strings.SplitSeq(cmap, "\n") {
 		key, rest, _ := strings.Cut(line, " ")
 		_, value, isSetting := strings.Cut(rest, ") = ")
@@ -110,12 +114,19 @@ func parseDaemon(printed string) daemon {
 		case key == recordKey:
 			d.startedWith = strings.Fields(value)
 		case strings.HasPrefix(key, grantPrefix):
-			grants = append(grants, strings.TrimPrefix(key, grantPrefix))
+			admitted = append(admitted, strings.TrimPrefix(key, grantPrefix))
+		case key == "granted":
+			granted = append(granted, rest)
+		case key == "retained":
+			key, value, _ = strings.Cut(rest, " ")
+			state[key] = value
+		case path[0] == "config" || path[0] == "runtime" || key == deviceRecordKey:
+			state[key] = value
 		case key == "pending":
 			d.pending = append(d.pending, rest)
 		case key == "actual":
 			d.inUse.add(rest)
-		case !isSetting || key == reloadKey || key == "quorum.cancel_wait_for_all": // the last is a command
+		case !isSetting || key == cancelKey || ownResource().MatchString(line):
 		case len(path) == 4 && path[1] == "node":
 			if nodes[path[2]] == nil {
 				nodes[path[2]] = map[string]string{}
@@ -136,10 +147,10 @@ func parseDaemon(printed string) daemon {
 			add(key, value)
 		}
 	}
-	// Only the numbers are compared, since cmap has IDs where a file may have names.
-	if len(grants) > strings.Count(cmap, grantElsewhere) {
-		add("uidgid", strings.Join(grants, " "))
-	}
+	c := tasks.Change{Steps: state.untilReload(d.running)}
+	c.Add(loaded.Setting("uidgid", admitted.String(), granted.String()))
+	d.untilReload = c.Steps
+	state.restore(d.running)
 	d.unchecked = d.inUse.correct(d.running)
 	d.restoreRemoved()
 	if !d.restarts() {

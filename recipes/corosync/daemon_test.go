@@ -22,16 +22,21 @@ func TestProbeFindsSectionsThatTheFileNoLongerHas(t *testing.T) {
 	const dropIn = "uidgid {\n\tuid : lp\n  # gid: lp\n}\n"
 	probe := sh.Script(strings.NewReplacer("/proc/", "./", "/run/", "./", directory, ".").Replace(string(current{}.Probe())))
 	for _, shell := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, shell, map[string]string{"corosync-cmapctl": `for prefix; do grep "^$prefix" cmap || :; done`})
+		h := taskstest.NewHost(t, shell, map[string]string{"corosync-cmapctl": `for prefix; do grep "^$prefix" cmap || :; done`, "getent": `[ "$*" = 'passwd lp' ] && echo lp:x:7:8:lp:/:`})
 		for name, c := range map[string]struct {
 			keys, dropIn string
 			want         kind
 		}{
-			"nozzle":            {"nozzle.name (str) = noz0\n", "", startup},
-			"user":              {user, "", tuning},
-			"user of uidgid.d":  {user, dropIn, ""},
-			"and a group":       {user + group, dropIn, tuning},
-			"pacemaker's group": {"uidgid.gid.189 (u8) = 1\n", "", ""},
+			"nozzle":             {"nozzle.name (str) = noz0\n", "", startup},
+			"user":               {user, "", tuning},
+			"user of uidgid.d":   {user, dropIn, ""},
+			"another user":       {"uidgid.config.uid.8 (u8) = 1\n", dropIn, tuning},
+			"not yet loaded":     {"", dropIn, tuning},
+			"named twice":        {user, dropIn + "uidgid {\nuid: 007 \n}", ""},
+			"watchdog":           {"resources.watchdog_device (str) = /root/dog\n", "", startup},
+			"registered process": {"resources.process.81.recovery (str) = quit\n", "", ""},
+			"and a group":        {user + group, dropIn, tuning},
+			"pacemaker's group":  {"uidgid.gid.189 (u8) = 1\n", "", ""},
 		} {
 			r := h.Run(sh.Lines(`cd "$ROOT"`, "mkdir -p 1 uidgid.d", "echo '1 (corosync) S 0' >1/stat", "echo 1 >corosync.pid",
 				sh.Cmd("printf", "%s", conf)+" >corosync.conf", sh.Cmd("printf", "%s", cmap+c.keys)+" >cmap",

@@ -109,7 +109,7 @@ func (m Member) On(h *recipes.Host) error {
 	if err != nil {
 		return err
 	}
-	installRecorder(h)
+	m.installRecorder(h)
 	notify := m.handlers(h)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
 	if !slices.Contains([]string{"/var/log", "/tmp", "/var/tmp"}, path.Dir(m.LogFile)) { // shared ones keep their modes

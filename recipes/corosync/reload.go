@@ -59,6 +59,7 @@ const minority = "there is no quorum, so the removed nodes with IDs$unseen may b
 //
 // The running configuration can differ from the file that was replaced, so this
 // also handles other nodes and other addresses. corosync cannot reload the latter.
+// A new token reaches the timers of the links only with a second reload.
 func (r reload) Do() sh.Script {
 	words := strings.Fields(r.IDs)
 	return sh.Script(fmt.Sprintf(`(
@@ -114,7 +115,10 @@ if [ $quorate = no ] && [ -n "$unseen" ]; then
 	echo "%[11]s" >&2
 	exit 1
 fi
+token() { timeout 10 corosync-cmapctl -g `+tokenKey+`; }
+before=$(token)
 timeout 20 corosync-cfgtool -R || exit
+[ "$(token)" = "$before" ] || timeout 20 corosync-cfgtool -R || exit
 %[12]s
 )`, r.IDs, r.Quorum, len(words)+r.Device, sh.Quote(r.Cluster), r.Device,
 		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority, checkLog))

@@ -23,6 +23,18 @@ const hook = `# Written by hrun; changes are lost.
 ExecStartPost=-` + recorderPath + ` now
 `
 
+// With the algorithm lms, corosync-qdevice reads wait_for_all from cmap when it starts, and never shows it.
+// So its unit records that, too. Restarting corosync also restarts the device.
+const (
+	deviceRecordKey = "hrun.device_wait_for_all"
+	deviceHookPath  = "/etc/systemd/system/corosync-qdevice.service.d/10-hrun.conf"
+)
+
+const deviceHook = `# Written by hrun; changes are lost.
+[Service]
+ExecStartPost=-/bin/sh -c 'q=$$(timeout 10 corosync-cmapctl quorum.) || exit; case $$q in *".wait_for_all (u8) = "[1-9]*) w=1 ;; *) w=0 ;; esac; timeout 10 corosync-cmapctl -s ` + deviceRecordKey + ` u8 $$w'
+`
+
 // recorder gives the names the form that [parse] does.
 const recorder = `#!/bin/sh
 # Written by hrun; changes are lost.
@@ -48,11 +60,15 @@ exec timeout 10 corosync-cmapctl -s ` + recordKey + ` str "$names"
 `
 
 // installRecorder also records a corosync that is already running. Its handler must precede the reload.
-func installRecorder(h *recipes.Host) {
+func (m Member) installRecorder(h *recipes.Host) {
 	adopt := h.Handler("record the settings of corosync", record{})
 	h.DoThen(file.Content{Path: recorderPath, Body: recorder, Mode: 0o755, Owner: "root:root"}, adopt)
 	h.Do(file.Directory{Path: path.Dir(hookPath), Mode: 0o755, Owner: "root:root"})
 	h.DoThen(file.Content{Path: hookPath, Body: hook, Mode: 0o644, Owner: "root:root"}, adopt)
+	if m.Device != nil && m.Device.Algorithm(len(m.Nodes)) == "lms" {
+		h.Do(file.Directory{Path: path.Dir(deviceHookPath), Mode: 0o755, Owner: "root:root"})
+		h.DoThen(file.Content{Path: deviceHookPath, Body: deviceHook, Mode: 0o644, Owner: "root:root"}, adopt)
+	}
 }
 
 type record struct{}

@@ -28,15 +28,20 @@ func losesNothing(t *testing.T) (end func()) {
 // foundAndRepaired expects that verify, check and apply all report the tasks, and that nothing remains.
 func foundAndRepaired(t *testing.T, tasks ...string) {
 	t.Helper()
+	foundAndRepairedWith(t, nil, tasks...)
+}
+
+func foundAndRepairedWith(t *testing.T, flags []string, tasks ...string) {
+	t.Helper()
 	for _, run := range [][]string{{"failed", "hapx/verify"}, {"planned", "hapx", "-C"}, {"changed", "hapx"}} {
-		events, code := cluster.Events(t, run[1:]...)
+		events, code := cluster.Events(t, slices.Concat(run[1:], flags)...)
 		seen := labtest.With(events, run[0])
 		if (code != 0) != (run[0] == "failed") || slices.ContainsFunc(tasks, func(task string) bool { return !slices.Contains(seen, task) }) {
 			t.Errorf("%q: exit %d with %q, want %q\n%s", run, code, seen, tasks, labtest.Failures(events))
 		}
 	}
 	onNodes(t, "touch /etc/haproxy/haproxy.cfg /etc/corosync/authkey /etc/corosync/corosync.conf")
-	cluster.Apply(t, "hapx", "--assert-idempotent")
+	cluster.Apply(t, append([]string{"hapx", "--assert-idempotent"}, flags...)...)
 }
 
 func TestLabSettingsThatWerePutBackAreLoaded(t *testing.T) {
@@ -141,4 +146,55 @@ func TestLabLogInTheUnitsTemporaryDirectory(t *testing.T) {
 	cluster.Apply(t, "hapx", "-e", log)
 	cluster.Apply(t, "hapx", "-e", log, "--assert-idempotent")
 	onNodes(t, "test -k /var/tmp && test -f /proc/$(cat /run/corosync.pid)/root/var/tmp/corosync.log")
+}
+
+func TestLabCorosyncSettingThatOutlastsItsRemoval(t *testing.T) {
+	const (
+		conf   = " /etc/corosync/corosync.conf"
+		reload = " && corosync-cfgtool -R"
+		back   = " && cp /root/kept" + conf
+	)
+	thereAndBack := func(edit string) string { return "sed -i '" + edit + "'" + conf + reload + back + reload }
+	type retained struct{ name, task, cause, inUse string }
+	for _, c := range soak.Subset(t, 2,
+		retained{"compression", "startup", thereAndBack(`s/^totem {/&\nknet_compression_model: zlib/`), "corosync-cmapctl -m stats | grep 'tx_.*compressed_packets.* = [1-9]'"},
+		retained{"version", "startup", thereAndBack(`s/^totem {/&\nconfig_version: 4/`), "corosync-cmapctl | grep 'config_version.* = 4'"},
+		retained{"monitor", "startup", thereAndBack(`$a resources {\nsystem {\nmemory_used {\nmax: 100\npoll_period: 2000\nrecovery: none\n}\n}\n}`), "corosync-cmapctl resources. | grep running"},
+		retained{"link timers", "other", thereAndBack("s/token: 3000/token: 9000/"), "corosync-cmapctl | grep 'ping_timeout.* = 4500'"},
+		retained{"token on one node", "other", "sed -i 's/token: 3000/token: 9000/'" + conf + reload + reload + back, "corosync-cmapctl | grep 'ping_timeout.* = 4500'"},
+		retained{
+			"failed reload", "other",
+			`sed -i 's/^totem {/&\njoin: 70/'` + conf + reload + " && sed 's/token: 3000/token: 1/' /root/kept >" + conf + " && ! corosync-cfgtool -R" + back,
+			"corosync-cmapctl | grep 'totem.join .* = 70'",
+		},
+		retained{"votes", "other", "corosync-quorumtool -v 2 -n 2", "corosync-quorumtool -s | grep 'Total votes: *3'"},
+		retained{"expected votes", "other", "corosync-quorumtool -e 3", "corosync-quorumtool -s | grep 'Expected votes: *3'"},
+	) {
+		t.Run(c.name, func(t *testing.T) {
+			defer losesNothing(t)()
+			active, passive := cluster.active(t)
+			const pid = "pidof corosync"
+			own, other := cluster.On(t, active, pid), cluster.On(t, passive, pid)
+			cluster.On(t, active, "cp"+conf+" /root/kept && "+c.cause)
+			cluster.Eventually(t, active, c.inUse)
+			foundAndRepaired(t, active+": corosync has loaded its "+c.task+" settings")
+			cluster.On(t, active, "! "+c.inUse)
+			if cluster.On(t, passive, pid) != other || c.task == "other" && cluster.On(t, active, pid) != own {
+				t.Error("corosync has restarted needlessly")
+			}
+		})
+	}
+}
+
+func TestLabArbiterSettingsThatWerePutBackAreLoaded(t *testing.T) {
+	defer losesNothing(t)()
+	defer cluster.converge(t)
+	arbiter := []string{"-e", "hapx.arbiter=busybox"}
+	cluster.Apply(t, append([]string{"hapx"}, arbiter...)...)
+	cluster.On(t, "busybox", `f=/etc/default/corosync-qnetd; sed -i.kept 's/-s req/-s on/' $f && systemctl restart corosync-qnetd && mv $f.kept $f`)
+	cluster.On(t, "hapx-node01", `f=/etc/corosync/corosync.conf; sed -i.kept 's/tls: required/&\nconnect_timeout: 2000/' $f &&
+corosync-cfgtool -R && systemctl restart corosync-qdevice && mv $f.kept $f && corosync-cfgtool -R`)
+	cluster.On(t, "hapx-node02", "cd /etc/corosync/qdevice/net && mv nssdb old && cp -a old nssdb && rm -r old")
+	const device = ": corosync-qdevice has loaded its other settings"
+	foundAndRepairedWith(t, arbiter, "busybox: corosync-qnetd has loaded its options", "hapx-node01"+device, "hapx-node02"+device)
 }

@@ -54,6 +54,7 @@ func (a Arbiter) On(h *recipes.Host) error {
 		Holds: idle,
 	}}}
 	h.Do(packages.Portable("corosync-qnetd", "libnss3-tools"))
+	h.DoThen(loadedOptions{}, restart)
 	h.DoThen(options{Etc: "/etc"}, restart)
 	h.DoThen(d, restart)
 	h.Do(systemd.Running(arbiterUnit))

@@ -49,6 +49,9 @@ func (c current) answer() sh.Script {
 	while IFS= read -r qdevice_line; do printf '%s\n' "$qdevice_line"; done <` + sh.Word(c.Path) + `
 	printf '` + statusHeading + `'
 	` + loaded.PrintDevice + `
+	if { read -r loaded_pid </run/corosync-qdevice/corosync-qdevice.pid; } 2>/dev/null; then
+		` + printReplaced(deviceUnit, deviceDirectory) + `
+	fi
 fi`
 }
 
@@ -71,6 +74,10 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 		return change, err
 	}
 	change, unknown := loaded.CompareDevice(status, c.Settings)
+	if c.Handler == RestartDevice {
+		change.Steps = append(change.Steps, loaded.RemovedDeviceSettings(status)...)
+		compareDatabase(&change, status, deviceUnit, deviceDirectory)
+	}
 	if len(unknown) > 0 {
 		change.Warning = warning.UncheckedDaemon.Labelf("hrun cannot tell whether corosync-qdevice has loaded these settings: %s. Check them with: corosync-qdevice-tool -s -v", strings.Join(unknown, ", "))
 	}

@@ -15,6 +15,7 @@ HB interval:		10000ms
 Sync HB interval:	30000ms
 Last poll call:		2026-01-01T12:00:00 (cast vote)
 QNetd host:		192.168.4.30:5403
+Connect timeout:	8000ms
 HB interval:		8000ms
 TLS:			Required
 Algorithm:		Fifty-Fifty split
@@ -36,6 +37,9 @@ KAP Tie-breaker:	Enabled
 			warns bool
 		}{
 			{},
+			{edits: []string{"TLS:", touchedDatabase + "\nTLS:"}, warns: true},
+			{edits: []string{"timeout:\t8000ms", "timeout:\t2000ms\nForce IP version:\t4\nKAP Tie-breaker:\tDisabled"}, want: "connect_timeout force_ip_version keep_active_partition_tie_breaker"},
+			{edits: []string{"TLS:", replacedDatabase + "\nTLS:"}, want: deviceDirectory},
 			{edits: []string{got, ""}},
 			{edits: []string{"192.168.4.30:5403", "fd00::1:5404"}, want: "host port"},
 			{edits: []string{"Fifty-Fifty split", "LMS", "lowest node ID", "node ID 2"}, want: "algorithm tie_breaker"},

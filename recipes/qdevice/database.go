@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -80,6 +82,36 @@ for nick in ` + sh.Word(caName) + " " + sh.Word(d.Nick) + `; do
 	case $list in *"
 $nick  "*) certutil -L -d "sql:$d" -n "$nick" -a || exit ;; esac
 done`
+}
+
+// The lines of [printReplaced].
+const (
+	replacedDatabase = "has another database open"
+	touchedDatabase  = "database changed after the start"
+)
+
+// compareDatabase plans from the output of [printReplaced]. No daemon tells which certificate it holds.
+func compareDatabase(c *tasks.Change, printed, unit, directory string) {
+	switch {
+	case strings.Contains(printed, replacedDatabase):
+		c.Add(loaded.File(directory))
+	case strings.Contains(printed, touchedDatabase):
+		c.Warning = warning.UncheckedDaemon.Labelf("%s was touched or overwritten after %s started, and hrun cannot tell which certificates it uses. If it was overwritten, restart the daemon while all nodes are online", directory, unit)
+	}
+}
+
+// printReplaced tells whether the database of the process $loaded_pid was moved, deleted or changed.
+// A restart would not help a daemon whose arguments name another one.
+func printReplaced(unit, directory string) sh.Script {
+	return `qdevice_flags=$- qdevice_open=
+set +f
+for qdevice_file in "/proc/$loaded_pid"/fd/*; do
+	[ ! "$qdevice_file" -ef ` + sh.Word(directory+"/cert9.db") + ` ] || qdevice_open=yes
+done
+case $qdevice_flags in *f*) set -f ;; esac
+if [ -z "$qdevice_open" ] && ! grep -qis nss_db_dir "/proc/$loaded_pid/cmdline" &&
+	ls -ln "/proc/$loaded_pid/fd/" 2>/dev/null | grep -q '/cert9\.db'; then echo '` + replacedDatabase + `'; fi
+find ` + sh.Word(directory+"/cert9.db") + ` -cnewer ` + sh.Word("/run/"+unit+"/"+unit+".pid") + ` -exec echo '` + touchedDatabase + `' ';' 2>/dev/null || :`
 }
 
 // entry is a line of certutil's list.

@@ -17,11 +17,16 @@ var _ tasks.Task = options{}
 
 func (options) String() string { return "corosync-qnetd requires TLS" }
 
-// line says "req" because version 3.0.3 rejects the "required" of its manual.
+const (
+	optionsVariable = "COROSYNC_QNETD_OPTIONS"
+	optionsValue    = "-s req -c on" // version 3.0.3 rejects the "required" of its manual
+	optionsLine     = optionsVariable + `="` + optionsValue + `"`
+)
+
 func (o options) line(directory string) file.Line {
 	return file.Line{
 		Path: o.Etc + "/" + directory + "/corosync-qnetd", Create: true, Backup: true,
-		Line: `COROSYNC_QNETD_OPTIONS="-s req -c on"`, Match: "^COROSYNC_QNETD_OPTIONS=",
+		Line: optionsLine, Match: "^" + optionsVariable + "=",
 	}
 }
 

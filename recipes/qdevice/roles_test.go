@@ -38,6 +38,7 @@ func TestTasksOfRoles(t *testing.T) {
 		want string
 	}{
 		{Arbiter{Cluster: "haproxy-cluster", Nodes: 2, Credentials: credentials(t, "\x01", noon)}, `packages corosync-qnetd libnss3-tools
+corosync-qnetd has loaded its options -> restart corosync-qnetd
 corosync-qnetd requires TLS -> restart corosync-qnetd
 certificates in /etc/corosync/qnetd/nssdb -> restart corosync-qnetd
 unit corosync-qnetd

@@ -162,6 +162,7 @@ func TestQuorum(t *testing.T) {
 		strings.Replace(alone, "Quorate:          Yes", "Quorate:          No", 1): "1 of 2 votes" + danger + " ! there is no quorum: 1 of 2 votes, and a node that has just started waits for all the others (wait_for_all); missing: hapx-node02",
 		edit.Replace(alone): "1 of 5 votes ! there is no quorum: 1 of 5 votes, and 3 are needed; missing: hapx-node02",
 		strings.Replace(both, "Expected votes:   2", "Expected votes:   3", 1): "2 of 3 votes" + danger + " ! only 2 of 3 votes are present",
+		strings.Replace(both, "2          1 ", "2          3 ", 1):             "2 of 2 votes" + danger + " ! the node with the id 2 has 3 votes, want 1",
 		"silent Cannot initialize\nCMAP service":                               " ! corosync does not answer: Cannot initialize CMAP service",
 		"nothing":                                                              " ! corosync-quorumtool reports no votes: nothing",
 	} {

@@ -43,6 +43,10 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 		key, value, ok := strings.Cut(line, ":")
 		if f := strings.Fields(line); members && len(f) > 2 && f[1] != "=" {
 			present = append(present, f[0])
+			votes, err := strconv.Atoi(f[1])
+			if err == nil && votes != 1 && f[0] != "0" { // 0 is the arbiter
+				faults.Add(fmt.Sprintf("the node with the id %s has %d votes, want 1", f[0], votes), apply+"; if that changes nothing, run on a node: corosync-cfgtool -R")
+			}
 		}
 		if ok {
 			is[strings.TrimSpace(key)] = strings.TrimSpace(value)

@@ -53,6 +53,9 @@ const unreadable = "unreadable: "
 // NoPIDFile is the line for [Unreadable] if [Runs] finds no process ID.
 const NoPIDFile = unreadable + "its PID file is missing or wrong"
 
+// CmapFailed is the line for [Unreadable] if corosync-cmapctl fails after its first answer.
+const CmapFailed = unreadable + "corosync-cmapctl has failed"
+
 // Unreadable returns an error if a line of a probe's output says that the daemon could not be asked.
 // A restart is left to the user: if the tool is at fault, every run would repeat it.
 func Unreadable(daemon, printed string) error {

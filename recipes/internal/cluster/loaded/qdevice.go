@@ -3,6 +3,7 @@ package loaded
 import (
 	"fmt"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/tasks"
@@ -15,7 +16,8 @@ qdevice_status=$loaded_answer`
 
 // PrintDevice prints the lines of that for [CompareDevice] and [Unreadable]. Others change by themselves.
 const PrintDevice sh.Script = `while read -r qdevice_line; do
-	case $qdevice_line in *'HB interval:'* | 'QNetd host:'* | TLS:* | Algorithm:* | Tie-breaker:* | '` + unreadable + `'*) printf '%s\n' "$qdevice_line" ;; esac
+	case $qdevice_line in *'HB interval:'* | 'QNetd host:'* | TLS:* | Algorithm:* | Tie-breaker:* | \
+		'Connect timeout:'* | 'Force IP version:'* | 'KAP Tie-breaker:'*Disabled | '` + unreadable + `'*) printf '%s\n' "$qdevice_line" ;; esac
 done <<STATUS
 $qdevice_status
 STATUS`
@@ -45,6 +47,27 @@ func OwnDeviceSettings(port int, timeout, syncTimeout time.Duration) DeviceSetti
 		{"sync_timeout", `Sync HB interval:\s+(\d+)ms`, fmt.Sprint(syncTimeout.Milliseconds())},
 		{"tls", `TLS:\s+(Required|Supported|Unsupported)`, "Required"},
 	}
+}
+
+// RemovedDeviceSettings returns a step for each setting in the status that hrun never writes.
+// The daemon keeps those of its start, whatever a reload removes from cmap.
+func RemovedDeviceSettings(status string) []tasks.Step {
+	shown := map[string]string{}
+	for line := range strings.Lines(status) {
+		name, value, _ := strings.Cut(line, ":")
+		shown[name] = strings.TrimSpace(value)
+	}
+	var c tasks.Change
+	for _, s := range []struct{ name, has, want string }{
+		{"connect_timeout", shown["Connect timeout"], shown["HB interval"]}, // the last one, which is the connection's
+		{"force_ip_version", shown["Force IP version"], "0"},
+		{"keep_active_partition_tie_breaker", shown["KAP Tie-breaker"], "Enabled"},
+	} {
+		if s.has != "" && s.want != "" {
+			c.Add(Setting(s.name, s.has, s.want))
+		}
+	}
+	return c.Steps
 }
 
 // CompareDevice returns a step for each setting that differs, and the names of those that the status does not tell.

@@ -71,7 +71,7 @@ func (m Manager) footprint() footprint {
 		services: []string{"hrun-guard", "hrun-links", "hrun-backends", maintenance.Unit},
 		files: []string{
 			units + "corosync.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
-			units + "corosync.service.d/10-hrun.conf", sbin + "hrun-started",
+			units + "corosync.service.d/10-hrun.conf", units + "corosync-qdevice.service.d/10-hrun.conf", sbin + "hrun-started",
 			"/run/hrun-guard.*", sbin + "hrun-reach", alert.PacemakerProgram, alert.PacemakerReceiver,
 		},
 		daemons: []string{"corosync-qdevice", "corosync"},

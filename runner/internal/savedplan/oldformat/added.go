@@ -18,6 +18,7 @@ func isAddedCheck(title string) bool {
 		"corosync has loaded its startup settings",
 		"corosync-qdevice has loaded its arbiter and algorithm",
 		"corosync-qdevice has loaded its other settings",
+		"corosync-qnetd has loaded its options",
 		"haproxy has loaded its files",
 		"keepalived has loaded its configuration",
 		"rsyslog can open its log",
