@@ -54,8 +54,11 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	p.past = program.PastOf(known)
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).Hides = p.hides
-	program.OutlineOf(p.ctx).Collectors = p.collectors
+	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).ListsFiles = p.listsFiles
+	for _, r := range rs {
+		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)
+	}
 	err := p.build(rs)
 	program.EndBuild(p.ctx)
 	if err != nil {

@@ -187,14 +187,14 @@ func (l *lowering) delegate(s *program.Step, to inventory.Host) {
 func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	inner := *l.below(s)
 	inner.dynamic = true
-	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Expand: func(r program.Result) (program.Expansion, error) {
+	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Expand: func(r program.Result) (program.Expansion, error) {
 		l := inner
 		result, err := resultOf(b.of, r)
 		if err != nil {
 			return program.Expansion{}, err
 		}
 		work, e, err := l.host.expand(b, result, l.stage.Tags)
-		l.host.noteCall(b, r, err != nil)
+		l.host.noteCall(b, r, work, err != nil)
 		if err == nil {
 			e.Steps = l.steps(work)
 		}

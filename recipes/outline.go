@@ -82,6 +82,8 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.StageNumber = h.stage
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
+		s.Late = isLate(w)
+		s.Harmless = w.branch != nil && w.branch.harmless
 		if o := w.options; o != nil {
 			s.Name = o.name
 			s.Tags = fmt.Sprint(stageTags, w.tags)
@@ -147,11 +149,17 @@ func (h *Host) likelyWork(b *branch) (all stepid.Content) {
 	return all
 }
 
+// isLate implements [stepid.Step.Late].
+func isLate(w Work) bool {
+	_, deferred := w.Task.(Deferred)
+	return w.branch != nil || deferred && !w.caller.InHrun()
+}
+
 // hides implements [program.Outline.Hides].
 func (p *Play) hides() bool {
 	for _, s := range p.Stages {
 		for _, h := range s.Hosts {
-			if h.frame == nil && slices.ContainsFunc(h.Work, func(w Work) bool { return w.branch != nil }) {
+			if slices.ContainsFunc(h.Work, isLate) {
 				return true
 			}
 		}
@@ -170,6 +178,12 @@ func (h *Host) addedWork(b *branch, known Facts, stageTags []string) (all []step
 	r, _ := resultOf(b.of, parsed)
 	defer func() { _ = recover() }()        // the run may not have reached it
 	work, _, _ := h.expand(b, r, stageTags) // the run has reported any error
+	return h.stepsAdded(b, work)
+}
+
+// stepsAdded returns the tasks among the work of a branch.
+func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
+	name := b.of.options.name
 	for _, w := range unmerged(work) {
 		if isTask(w) && !w.debug && !w.repeat {
 			all = append(all, stepid.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(), Follows: []string{name}, Made: h.madeBy(w)})

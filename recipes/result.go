@@ -103,7 +103,10 @@ type branch struct {
 
 	effects   captured.Effects
 	setter    *program.Setter    // may be nil
-	collector *program.Collector // may be nil
+	function  *program.AfterFunc // nil if it is nested
+	harmless  bool               // see [stepid.Step.Harmless]
+	stageTags []string           // for [Host.callAgain]
+	added     []Work             // by the last call of the run
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

@@ -120,14 +120,14 @@ func TestAfterFillsResultsThatMustStartEmpty(t *testing.T) {
 	}
 }
 
-// tally starts its list anew under a condition that the source does not decide.
+// tally resets its list under a condition that the source does not decide.
 type tally struct {
-	anew bool
-	seen []string
+	resets bool
+	seen   []string
 }
 
 func (y *tally) Build(p *recipes.Play) error {
-	if y.anew {
+	if y.resets {
 		y.seen = nil
 	}
 	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
@@ -141,9 +141,10 @@ func (y *tally) Build(p *recipes.Play) error {
 
 func TestAfterFillsAListThatABuildMayReset(t *testing.T) {
 	t.Parallel()
-	y := &tally{}
-	result, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), y)
-	if err != nil || len(y.seen) != 1 || !strings.Contains(fmt.Sprint(result.Warnings), "may have reset") {
-		t.Errorf("collected %v; warnings: %q; error: %v", y.seen, result.Warnings, err)
+	for _, y := range []*tally{{}, {resets: true}} {
+		result, err := runner.New(clientHosts(t, "web"), runner.Options{}).Apply(t.Context(), y)
+		if err != nil || len(y.seen) != 1 || len(result.Warnings) > 0 {
+			t.Errorf("%+v; warnings: %q; error: %v", y, result.Warnings, err)
+		}
 	}
 }

@@ -97,7 +97,7 @@ func TestResultsSurviveLaterBuilds(t *testing.T) {
 		"failed run":                 {after: stages{build, fail, ship}, failure: "status 1"},
 		"no further build":           {after: stages{touchAndGoOn, once}, noRows: true},
 		"removed file":               {after: stages{ship, clean}},
-		"no further build, for rows": {after: stages{touchAndGoOn, once}, lost: true},
+		"no further build, for rows": {after: stages{touchAndGoOn, once}, lost: true, failure: "cannot restore"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := &findings{cleared: map[string]string{}, unknown: map[string]string{}}
@@ -116,12 +116,9 @@ func TestResultsSurviveLaterBuilds(t *testing.T) {
 				return nil
 			})
 			a.write("dist/app", "old")
-			result, err := a.client.Apply(t.Context(), a)
+			_, err := a.client.Apply(t.Context(), a)
 			if (err != nil) != (c.failure != "") || !strings.Contains(fmt.Sprint(err), c.failure) {
 				t.Errorf("error: %v", err)
-			}
-			if strings.Contains(fmt.Sprint(result.Warnings), "may have reset") != c.lost {
-				t.Errorf("warnings: %q", result.Warnings)
 			}
 			got := fmt.Sprintln(f.replaced, f.cleared, f.nested, f.unknown, f.fresh, f.grown, &f.text)
 			if want := "map[web:1.2] map[web:1.2] map[web:app] map[web:1.2] [1.2] [1.2] 1.2\n"; got != want {

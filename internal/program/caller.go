@@ -73,9 +73,17 @@ func (c Caller) String() string {
 
 // Position returns the parts of [Caller.String].
 func (c Caller) Position() (file string, line int) {
-	frame, _ := runtime.CallersFrames([]uintptr{uintptr(int64(anchor()) + int64(c))}).Next()
+	frame := c.frame()
 	return frame.File, frame.Line
 }
+
+func (c Caller) frame() runtime.Frame {
+	frame, _ := runtime.CallersFrames([]uintptr{uintptr(int64(anchor()) + int64(c))}).Next()
+	return frame
+}
+
+// InHrun reports whether the place is in a built-in recipe, or unknown.
+func (c Caller) InHrun() bool { return c == 0 || isOwn(c.frame().Function) }
 
 // Short is like [Caller.String], with only the last directory of the file.
 func (c Caller) Short() string {

@@ -13,9 +13,11 @@ import (
 type Outline struct {
 	Steps func(stage int) []stepid.Step
 
-	Hides func() bool // reports whether a step has [stepid.Step.Hidden]
+	Recipes []any // as the program has passed them
 
-	Collectors func(stage int) []*Collector
+	Hides func() bool // reports whether a step has [stepid.Step.Late]
+
+	AfterFuncs func(stage int) []*AfterFunc
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
@@ -34,7 +36,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Steps:      func(int) []stepid.Step { return nil },
 			Hides:      func() bool { return false },
 			ListsFiles: func() bool { return false },
-			Collectors: func(int) []*Collector { return nil },
+			AfterFuncs: func(int) []*AfterFunc { return nil },
 		}
 	})
 }

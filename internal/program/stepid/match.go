@@ -17,6 +17,8 @@ type Step struct {
 	Follows     []string // the names of the results that lead to it
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
+	Late        bool     // that function is the user's, so it may hold what the build has read
+	Harmless    bool     // its source shows that it only adds work
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool

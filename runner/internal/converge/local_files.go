@@ -109,7 +109,7 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 		if it.expansion.early {
 			from = 0
 		}
-		if from > 0 || it.expansion.early {
+		if from > 0 && (from < len(steps) || !it.step.Branch.Once) || it.expansion.early && !it.onlyCollects() {
 			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []stepid.Step {
 				again := it.outline(it.expandAgain())
 				return again[min(from, len(again)):]
@@ -176,10 +176,15 @@ func (it *item) outline(steps []*program.Step) (all []stepid.Step) {
 	return all
 }
 
+// onlyCollects reports whether another call of a branch would just add its result to a list or a count again.
+func (it *item) onlyCollects() bool {
+	return it.step.Branch.Once && len(it.expansion.steps) == 0 && it.expansion.err == nil
+}
+
 // expandedTooEarly reports whether a branch has other work now that the control node has changed.
 func (it *item) expandedTooEarly() bool {
 	e, count := it.expansion, it.host.fleet.local.count.Load()
-	if e.taken || e.localChanges == count || it.host.fleet.cfg.Check {
+	if e.taken || e.localChanges == count || it.host.fleet.cfg.Check || it.onlyCollects() {
 		return false
 	}
 	e.localChanges = count

@@ -46,10 +46,11 @@ type builder struct {
 	collected collected
 
 	// See localfiles.go.
-	outdated          bool // the stages that were left have been withdrawn
-	stale, staleAtEnd error
-	spare             *recipes.Play // see [builder.needsSpare]; may be nil
-	rewritten         stepid.Values // see [comparison.keepValues]
+	outdated        bool // the stages that were left have been withdrawn
+	stale, errAtEnd error
+	spare           *recipes.Play // see [builder.needsSpare]; may be nil
+	late            lateWork
+	rewritten       stepid.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
@@ -60,9 +61,10 @@ type builder struct {
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
-	b.build = func(known recipes.Facts) (*recipes.Play, error) {
+	b.build = func(known recipes.Facts) (play *recipes.Play, err error) {
 		b.collected.intact = false
-		return build(known)
+		b.collected.Build(func() { play, err = build(known) })
+		return play, err
 	}
 	return b
 }
@@ -78,6 +80,11 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
 	b.last = play
+	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}}
+	b.collected.Keep()
+	if outline := program.OutlineOf(play.Context()); outline.Hides() {
+		b.collected.Watch(outline.Recipes)
+	}
 	b.run.fleet.NoteOrigins(play.Stages)
 	end := len(play.Stages)
 	for _, n := range play.Needs() {
@@ -119,9 +126,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	if err == nil {
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
-	if err == nil && !b.outdated {
-		b.restoreCollected()
-	}
+	b.endComparison()
 	b.stale = b.failure(err)
 	if !b.outdated && b.stale == nil {
 		return true
@@ -135,7 +140,7 @@ func (b *builder) failure(err error) error {
 	if b.run.engine.share == nil {
 		return err
 	}
-	b.staleAtEnd = cmp.Or(b.staleAtEnd, err)
+	b.errAtEnd = cmp.Or(b.errAtEnd, err)
 	return nil
 }
 

@@ -2,118 +2,150 @@ package engine
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
 )
 
-// A program may collect results in functions of After. The builds that hrun makes only to compare them may
-// reset those, or replace them with made-up ones. So one more build follows, whose functions get the real results.
-// Only the source tells which functions need that, so a doubt is a warning and not an error.
+// A program may collect results in functions of After, and another build may reset those. If it was only made
+// for a comparison, the [kept.Guard] takes that back. That leaves the builds that continue the run, and results
+// outside the recipe, which only the source shows. For those, the functions of one more build get the results.
+//
+// Invariant: the run fails if results are known to be reset, and cannot be restored.
 
-// collected is what a run knows of its [program.Collector] functions.
+// collected is what a run knows of those results.
 type collected struct {
-	called []*program.Collector // in the order of their stages
+	kept.Guard
+	called []*program.AfterFunc // in the order of their stages
 	stages int                  // that those are from
 
-	due    bool // a build may have reset results, and does not run itself
-	madeUp bool // one has been given made-up results
-	ended  bool // no more stages run
-	intact bool // there has been no build and no call since the results were restored
+	compared bool // there has been a build that does not run
+	intact   bool // there has been no build and no call since the results were restored
 }
 
-// take adds the collectors of a play's first stages.
+// take adds the functions of a play's first stages.
 func (c *collected) take(play *recipes.Play, stages int) {
 	for ; c.stages < stages; c.stages++ {
-		for _, collector := range program.OutlineOf(play.Context()).Collectors(c.stages) {
-			if collector.Got.Load() != nil {
-				c.called = append(c.called, collector)
-				c.intact = c.intact && collector.Lasts && !c.madeUp
-			}
+		for _, fn := range calledIn(play, c.stages) {
+			c.called = append(c.called, fn)
+			c.intact = c.intact && sourceOf(fn).Reset == program.ResetNone
 		}
 	}
 }
 
-// buildToCompare builds a play that will not run.
+// unprotected reports whether a function without source seems to fill a list that the guard cannot protect.
+func (c *collected) unprotected(fn *program.AfterFunc) bool {
+	return fn.Source == nil && c.Unprotected() && len(fn.Added()) == 0
+}
+
+func calledIn(play *recipes.Play, stage int) []*program.AfterFunc {
+	return slices.DeleteFunc(program.OutlineOf(play.Context()).AfterFuncs(stage), func(fn *program.AfterFunc) bool { return fn.Got.Load() == nil })
+}
+
+// buildToCompare builds a play that will not run. [builder.endComparison] must follow.
 func (b *builder) buildToCompare(known recipes.Facts) (*recipes.Play, error) {
-	b.collected.due = true
+	b.collected.compared = true
 	return b.build(known)
 }
 
-// restoreAtEnd also makes up for the builds that have continued the run. Until now, those had to
+// endComparison gives the program its results again.
+func (b *builder) endComparison() {
+	c := &b.collected
+	if c.compared && !c.intact && !b.outdated {
+		b.restore(false)
+	}
+	c.Revert()
+}
+
+// restoreAtEnd makes up for the builds that have continued the run. Until now, those had to
 // stay the latest, since a recipe may keep its steps and handlers in its own fields.
 func (b *builder) restoreAtEnd() {
 	c := &b.collected
-	c.ended = true
-	c.due = c.due || len(b.past) > 0
-	c.intact = c.intact && !slices.ContainsFunc(c.lost(), func(old *program.Collector) bool { return old.Unknown })
-	b.restoreCollected()
+	c.Keep()
+	switch {
+	case c.Lost():
+		b.restore(true)
+	case !c.intact && (c.compared || len(b.past) > 0):
+		b.restore(false)
+		c.Revert()
+	}
 }
 
-// lost returns the collectors that have to be called again. One without source may append, so it is called
-// only at the end, and only after made-up results or the builds that restore another.
-func (c *collected) lost() []*program.Collector {
-	restores := slices.ContainsFunc(c.called, func(old *program.Collector) bool { return !old.Lasts })
-	return slices.DeleteFunc(slices.Clone(c.called), func(old *program.Collector) bool {
-		if old.Unknown {
-			return !c.ended || !c.madeUp && !restores
-		}
-		return old.Lasts && !c.madeUp
-	})
-}
-
-// restoreCollected gives the program its results again. If the new build lacks a function, as when
+// restore builds the play, and repeats the functions whose results are gone. If the new build lacks one, as when
 // a stage has removed a file that the recipe reads, the one that has run is called instead.
-func (b *builder) restoreCollected() {
+func (b *builder) restore(lost bool) {
 	c := &b.collected
-	lost := c.lost()
-	if !c.due || c.intact || len(lost) == 0 {
+	c.Collect()
+	due := b.toRestore(lost)
+	if len(due) == 0 {
 		return
 	}
 	play, err := b.build(b.facts)
 	c.intact = true
-	var renewed map[*program.Collector]*program.Collector
+	var renewed map[*program.AfterFunc]*program.AfterFunc
 	if err == nil {
-		renewed = counterparts(lost, play)
+		renewed = counterparts(due, play)
 	}
-	for _, old := range lost {
-		if old.Doubtful {
-			b.warnOfCollector(old, mayHaveReset)
-			continue
+	guarded := c.Collected()
+	c.Repeat(func() {
+		for _, old := range due {
+			_, failed := cmp.Or(renewed[old], old).Repeat(&old.Calls)
+			s := sourceOf(old)
+			switch {
+			case guarded && !lost: // the guard will revert this build
+			case s.Collects && failed && !old.Failed.Load(),
+				s.Collects && renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces),
+				s.Reset == program.ResetSome && !guarded:
+				b.errAtEnd = cmp.Or(b.errAtEnd, fmt.Errorf("%s: Build has run again, and hrun cannot restore what this function of After has collected; %s", old.Line, resetHint))
+			}
 		}
-		addsWork, failed := cmp.Or(renewed[old], old).Repeat(&old.Calls)
-		missing := renewed[old] == nil
-		switch {
-		case failed && !old.Failed.Load(), missing && old.PerBuild:
-			b.warnOfCollector(old, mayHaveReset)
-		case old.Doubles, missing && old.AddsUp, old.Unknown && !addsWork:
-			b.warnOfCollector(old, "has called this function of After again, so a list or a count may have its result twice")
-		}
-	}
+	})
 }
 
-const mayHaveReset = "may have reset what this function of After has collected"
+const resetHint = "make the variable before the run, and do not reset it in Build"
 
-func (b *builder) warnOfCollector(c *program.Collector, effect string) {
-	b.run.events.Warn(warning.AfterVariable.Labelf("%s: another build %s; assign results to a map that Build does not change", c.Caller.Short(), effect))
+// toRestore returns the functions whose source shows a reset. If the recipe has lost results, it also returns
+// any other that may have kept them.
+func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
+	for _, fn := range b.collected.called {
+		switch s := sourceOf(fn); {
+		case s.Reset == program.ResetMaybe && !lost:
+			if !b.collected.Collected() && !b.collected.Unprotected() {
+				b.run.events.Warn(warning.AfterVariable.Labelf("%s: another build may have reset what this function of After has collected; %s", fn.Line, resetHint))
+			}
+		case s.Reset != program.ResetNone, lost && (fn.Source == nil || s.Collects && !s.AddsUp):
+			due = append(due, fn)
+		}
+	}
+	return due
 }
 
-// counterparts finds collectors in another build. Those with equal keys are paired in their order.
-func counterparts(all []*program.Collector, play *recipes.Play) map[*program.Collector]*program.Collector {
-	found, paired := map[*program.Collector]*program.Collector{}, map[*program.Collector]bool{}
-	for kind := range len(program.Collector{}.Keys) {
-		free := map[string][]*program.Collector{}
+// sourceOf takes a function without source for one that collects, unless it has added work.
+func sourceOf(fn *program.AfterFunc) program.AfterSource {
+	if fn.Source == nil {
+		return program.AfterSource{Collects: len(fn.Added()) == 0}
+	}
+	return *fn.Source
+}
+
+// counterparts finds functions in another build. Those with equal keys are paired in their order.
+func counterparts(all []*program.AfterFunc, play *recipes.Play) map[*program.AfterFunc]*program.AfterFunc {
+	found, paired := map[*program.AfterFunc]*program.AfterFunc{}, map[*program.AfterFunc]bool{}
+	for kind := range len(program.AfterKeys{}) {
+		free := map[string][]*program.AfterFunc{}
 		for stage := range play.Stages {
-			for _, c := range program.OutlineOf(play.Context()).Collectors(stage) {
+			for _, c := range program.OutlineOf(play.Context()).AfterFuncs(stage) {
 				if !paired[c] {
-					free[c.Keys[kind]] = append(free[c.Keys[kind]], c)
+					free[c.Keys()[kind]] = append(free[c.Keys()[kind]], c)
 				}
 			}
 		}
 		for _, old := range all {
-			key := old.Keys[kind]
+			key := old.Keys()[kind]
 			if found[old] == nil && len(free[key]) > 0 {
 				found[old] = free[key][0]
 				paired[found[old]] = true

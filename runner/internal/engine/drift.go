@@ -42,6 +42,7 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 	if err != nil || len(first.rest) == 0 || stepid.Same(first.then, first.now) {
 		return first.play, err
 	}
+	b.collected.Keep()
 	mayRepeat := !stepid.SameShape(first.now, first.then)
 	end := time.Now().Add(cmp.Or(b.run.engine.Timing.Rebuilds, maxTrialTime))
 	var trials []stepid.Trial     // they call the functions of After with made-up results, so their plays never run
@@ -52,17 +53,21 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 		if err != nil || stepid.Same(next.then, next.now) {
 			return next.play, err
 		}
-		trials = append(trials, next.trial())
+		trials = append(trials, s.trial(next))
 		steady = steady && stepid.Same(first.rest.steps(), next.rest.steps()) && trials[0].SameRest(trials[len(trials)-1])
 		variants[stepid.SumOfSteps(next.now)] = true
 		if steady && len(variants) >= minTrials {
 			break
 		}
 	}
+	defer b.collected.Revert()
 	return first.play, s.judge(ctx, first, trials)
 }
 
-func (r rebuilt) trial() stepid.Trial { return stepid.NewTrial(r.then, r.now, r.rest.steps()) }
+func (s *search) trial(r rebuilt) (t stepid.Trial) {
+	s.collected.Isolate(func() { t = stepid.NewTrial(r.then, r.now, r.rest.steps()) })
+	return t
+}
 
 // judge returns an error if the remaining stages take a new value from those that have run.
 func (s *search) judge(ctx context.Context, first rebuilt, trials []stepid.Trial) error {
@@ -113,7 +118,7 @@ func (s *search) aroundTick(ctx context.Context, first rebuilt, tick time.Durati
 		if err != nil {
 			return nil, err
 		}
-		trials = append(trials, next.trial())
+		trials = append(trials, s.trial(next))
 	}
 	return trials, ctx.Err()
 }

@@ -30,11 +30,18 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, nil
 	}
 	c.changes, c.branches = c.run.fleet.TakeLocalChanges()
-	if len(c.changes) == 0 || c.run.fleet.Check() {
+	if c.run.fleet.Check() {
 		return false, nil
+	}
+	if len(c.changes) == 0 {
+		return false, c.verifyLateWork(ctx)
 	}
 	c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
 	outdated, err = c.compare(ctx)
+	if err == nil {
+		err = c.verifyLateWork(ctx)
+	}
+	c.late.changed = c.renewed
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
@@ -47,7 +54,8 @@ type comparison struct {
 	at       int
 	changes  []converge.LocalChange
 	branches []converge.LocalBranch
-	newOnly  bool // no step can be outdated, so no function of After needs a made-up result
+	renewed  *sideBuild // a new build, unless the choices of the running one stand; may be nil
+	newOnly  bool       // no step can be outdated, so no function of After needs a made-up result
 
 	// Of the running play:
 	rest   stepid.Values // the stages that are left
@@ -57,6 +65,7 @@ type comparison struct {
 
 // difference is how a new build differs.
 type difference struct {
+	play    *sideBuild    // nil if it has chosen other tasks
 	stale   stepid.Values // new in the stage that has just run
 	later   stepid.Values // new in later stages, or gone from them
 	dropped stepid.Values // of later stages, from lines that add nothing now
@@ -74,11 +83,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.warnOfUnseenFiles()
 		return false, nil
 	}
-	c.collected.madeUp = c.collected.madeUp || !c.newOnly
 	c.all, c.rest = stepid.Values{}, stepid.Values{}
 	c.addBaseline(c.last, false)
 	if c.spare != nil {
-		c.addBaseline(c.spare, true)
+		c.collected.Isolate(func() { c.addBaseline(c.spare, true) })
 	}
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
@@ -106,12 +114,13 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("%s runs with the local files from before stage %s, since with the new ones the recipe leaves it out", d.dropped.Step(), c.done[c.at].Name))
 	}
-	return len(d.later) > 0, nil
+	c.renewed = d.play
+	return len(d.later) > 0 || !d.earlier && c.canRenewLateWork(), nil
 }
 
-// needsSpare reports whether the play may be compared, and has functions of After. The comparison gives
-// those made-up results, so it takes them from a spare build that has read the same files. That is made
-// before the build that runs, since a recipe may keep its latest steps and handlers in its own fields.
+// needsSpare reports whether the play may be compared, and has functions that run late. The comparison calls
+// those, so it takes them from a spare build that has read the same files. That is made before the build
+// that runs, since a recipe may keep its latest steps and handlers in its own fields.
 func (b *builder) needsSpare(play *recipes.Play) bool {
 	ctx := play.Context()
 	return !b.run.fleet.Check() && !program.BuildOf(ctx).Simulation.Active && program.OutlineOf(ctx).Hides()
@@ -121,12 +130,12 @@ func (b *builder) needsSpare(play *recipes.Play) bool {
 func (c *comparison) addBaseline(play *recipes.Play, hidden bool) {
 	unseen := c.stagesRun()
 	for i, s := range play.Stages {
-		to := c.rest
-		if unseen[s.Name] > 0 {
+		to, hasRun := c.rest, unseen[s.Name] > 0
+		if hasRun {
 			to = c.all
 		}
 		unseen[s.Name]--
-		to.Add(slices.DeleteFunc(c.stepsOf(play, i), func(s stepid.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
+		to.Add(slices.DeleteFunc(c.stepsOf(play, i, hasRun), func(s stepid.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
 	}
 }
 
@@ -170,9 +179,8 @@ func (c *comparison) hasGoSteps() bool {
 func (c *comparison) mayGetGoSteps() bool {
 	s := c.done[c.at]
 	outline := program.OutlineOf(c.last.Context())
-	forOthers := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
 	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
-	return forOthers || local && outline.ListsFiles()
+	return c.changesForOthers() || local && outline.ListsFiles()
 }
 
 func (c *comparison) warnOfNewWork(steps stepid.Values) {
@@ -184,14 +192,15 @@ func (c *comparison) warnOfNewWork(steps stepid.Values) {
 
 // warnOfUnseenFiles says that there is no new build, unless one follows anyway.
 func (c *comparison) warnOfUnseenFiles() {
-	if len(c.last.Needs()) == 0 && c.mayGetGoSteps() {
+	if len(c.last.Needs()) == 0 && (c.changesForOthers() || program.OutlineOf(c.last.Context()).ListsFiles()) {
 		c.run.events.Warn(warning.LocalFile.Labelf("the recipe does not see the files that stage %s has made, since another build might reset "+
 			"what a function of After has collected; to use them, add a later stage even while they are missing", c.done[c.at].Name))
 	}
 }
 
-func (c *comparison) stepsOf(play *recipes.Play, stage int) []stepid.Step {
-	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return c.newOnly && s.Hidden != nil })
+// stepsOf leaves out the functions of After that are not to get made-up results; see [comparison.verifyLateWork].
+func (c *comparison) stepsOf(play *recipes.Play, stage int, hasRun bool) []stepid.Step {
+	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Hidden != nil && (hasRun || c.newOnly || !s.Harmless) })
 }
 
 // matters reports whether a difference has to be confirmed. One in the changing steps themselves may come from
@@ -229,6 +238,7 @@ func (c *comparison) difference() (d difference, err error) {
 	if err != nil {
 		return d, err
 	}
+	d.play = &sideBuild{Play: play, redo: c.collected.Redo()}
 	unseen, lacking := c.stagesRun(), c.at+1
 	alone := !slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Host != c.changes[0].Host })
 	changed := map[[2]string]bool{} // if several hosts have, one may have outdated the step of another
@@ -238,11 +248,13 @@ func (c *comparison) difference() (d difference, err error) {
 	ran, current, later := stepid.Values{}, stepid.Values{}, stepid.Values{}
 	appended := stepid.Values{} // the later stages that follow all of those that have run
 	for i, s := range play.Stages {
-		steps := c.stepsOf(play, i)
+		steps := c.stepsOf(play, i, unseen[s.Name] > 0)
 		if unseen[s.Name] == 0 {
-			later.Add(steps, c.run.started)
+			values := stepid.Values{}
+			c.collected.Isolate(func() { values.Add(steps, c.run.started) })
+			maps.Copy(later, values)
 			if lacking == 0 {
-				appended.Add(steps, c.run.started)
+				maps.Copy(appended, values)
 			}
 			continue
 		}
@@ -261,9 +273,11 @@ func (c *comparison) difference() (d difference, err error) {
 			return d, &fs.PathError{Op: "open", Path: file, Err: fs.ErrNotExist}
 		}
 	}
-	for _, branch := range c.branches {
-		current.Add(branch.Again(), c.run.started)
-	}
+	c.collected.Isolate(func() {
+		for _, branch := range c.branches {
+			current.Add(branch.Again(), c.run.started)
+		}
+	})
 	d.stale, d.earlier = current.Without(c.all), len(ran.Without(c.all)) > 0
 	all := ran.With(later)
 	switch {
@@ -281,6 +295,7 @@ func (c *comparison) difference() (d difference, err error) {
 		d.stale, d.later = d.stale.FromLinesOf(c.all), d.later.FromLinesOf(c.all).FromLinesOf(all)
 		d.dropped = c.rest.Without(c.rest.FromLinesOf(all))
 		d.earlier = true
+		d.play = nil
 	}
 	return d, nil
 }

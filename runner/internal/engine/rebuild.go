@@ -47,14 +47,20 @@ func (p past) steps() (all []stepid.Step) {
 }
 
 // expanded also returns the steps that the functions of After have added, and that deferred tasks have made.
-func (p past) expanded(known recipes.Facts, answers map[any]any) []stepid.Step {
+// It does not call the functions on the lines that are spared.
+func (p past) expanded(known recipes.Facts, answers map[any]any, spared map[string]bool) []stepid.Step {
 	all := p.steps()
 	for _, s := range all {
-		if s.Added != nil {
+		if s.Added != nil && !spared[s.Line] {
 			all = append(all, s.Added(known)...)
 		}
 	}
-	for _, s := range all {
+	return append(all, madeBy(all, answers)...)
+}
+
+// madeBy returns the tasks that the deferred ones among some steps make from their answers.
+func madeBy(steps []stepid.Step, answers map[any]any) (all []stepid.Step) {
+	for _, s := range steps {
 		if s.Made == nil {
 			continue
 		}
@@ -105,10 +111,23 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	n := min(len(b.past), len(stages))
 	r.start, r.rest = stages[:n], stages[n:]
 	if len(r.rest) > 0 {
-		r.then = b.past.expanded(b.facts, b.answers)
-		r.now = r.start.expanded(b.facts, b.answers)
+		spared := b.spared(r.rest)
+		b.collected.Isolate(func() { r.then = b.past.expanded(b.facts, b.answers, spared) })
+		b.collected.Repeat(func() { r.now = r.start.expanded(b.facts, b.answers, spared) })
 	}
 	return r, nil
+}
+
+// spared returns the lines of the functions of After that need no other call: they have added no
+// work, and either fill a list behind a lock, or no later function can read a variable that they set.
+func (b *builder) spared(rest past) map[string]bool {
+	mayRead := slices.ContainsFunc(rest.steps(), isLate)
+	lines := map[string]bool{}
+	for _, fn := range b.collected.called {
+		idle, seen := lines[fn.Line]
+		lines[fn.Line] = (idle || !seen) && len(fn.Added()) == 0 && (!mayRead || b.collected.unprotected(fn))
+	}
+	return lines
 }
 
 // search looks for builds in which each step that has run gets its own result.

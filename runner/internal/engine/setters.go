@@ -112,7 +112,7 @@ func (b *builder) settersBeforeStages(ctx context.Context) error {
 		return nil
 	}
 	err := b.checkSetters(ctx)
-	b.restoreCollected()
+	b.endComparison()
 	return err
 }
 

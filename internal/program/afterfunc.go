@@ -1,0 +1,52 @@
+package program
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+)
+
+// Calls has the last results that a run has given a function of Host.After.
+type Calls struct {
+	Got    atomic.Pointer[Result] // may be nil
+	Failed atomic.Bool            // the last call, its own or a nested one, has returned an error
+	Nested sync.Map               // those of the functions of After that it has added, by their keys
+}
+
+// AfterFunc is a function of Host.After, on one host.
+type AfterFunc struct {
+	Calls
+	Host, Line string
+	Source     *AfterSource // nil if that was not found
+	Keys       func() AfterKeys
+
+	// Added returns the steps that it has added in the run.
+	Added func() []stepid.Step
+
+	// Repeat calls it with the results that another has had, and returns the steps, which do not run.
+	Repeat func(*Calls) (steps []stepid.Step, failed bool)
+}
+
+// AfterKeys find an [AfterFunc] in another build. They go by its task's content, by its title, and by neither.
+// Several functions may have the same.
+type AfterKeys [3]string
+
+// AfterSource is what the source of an [AfterFunc] seems to show.
+type AfterSource struct {
+	Idle     bool // it adds no work
+	Collects bool // it keeps a result for the program
+	AddsUp   bool // it appends or counts, or only has effects that are not known
+	Reset    Reset
+}
+
+// Reset says what another build does to the results of an [AfterFunc].
+type Reset int
+
+const (
+	ResetNone     Reset = iota
+	ResetAll            // it empties them
+	ResetReplaces       // it gives its own function a new value to fill
+	ResetSome           // it empties some, but leaves a list or a count
+	ResetMaybe          // it empties a list or a count under a condition
+)

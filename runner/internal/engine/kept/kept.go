@@ -1,0 +1,142 @@
+// Package kept protects the results that a program collects in the fields of its recipes.
+//
+// To compare two builds, the engine runs a recipe's code more often than the run itself needs. Build may then
+// reset a map, and a function of Host.After may append to a list twice. A [Guard] sees that in the
+// recipe's memory, so it needs no source, and takes it back.
+package kept
+
+import (
+	"reflect"
+)
+
+// Guard watches the recipes of one run. The zero value watches nothing.
+//
+// No host may be at work during its methods, since a reporter may then write to a recipe. It writes only
+// to memory that has changed during the functions that it was given.
+type Guard struct {
+	recipes []any
+	last    snapshot
+
+	collected values        // what the stages have changed, with its value before them
+	reset     map[cell]bool // those that a build has changed again
+
+	// Since the last call of Keep or Revert:
+	beforeBuild *snapshot // of the latest build; nil if there was none
+	undo        values
+	damaged     bool
+
+	lost, locked bool
+}
+
+// Watch starts to watch recipes, unless the guard already does.
+func (g *Guard) Watch(recipes []any) {
+	if g.recipes == nil {
+		*g = Guard{recipes: recipes, last: take(recipes), collected: values{}, reset: map[cell]bool{}, undo: values{}}
+	}
+}
+
+// Collected reports whether the stages have changed a field that the guard protects.
+func (g *Guard) Collected() bool { return len(g.collected) > 0 }
+
+// Unprotected reports whether they have filled a list or a map behind a lock, which the guard only measures.
+func (g *Guard) Unprotected() bool { return g.locked }
+
+// Lost reports whether a build has reset results, and was not reverted.
+func (g *Guard) Lost() bool { return g.lost }
+
+// Collect takes any change since the last snapshot for a result. The methods that run code begin with it.
+func (g *Guard) Collect() {
+	now := take(g.recipes)
+	g.collected.add(g.last.changed())
+	for c := range now.values {
+		if !g.last.reaches(c) {
+			g.collected[c] = reflect.Value{}
+		}
+	}
+	for c, length := range now.locked {
+		old, known := g.last.locked[c]
+		g.locked = g.locked || known && length > old
+	}
+	g.last = now
+}
+
+// Build runs a build of the recipes. Keep or Revert must follow before the next stage.
+func (g *Guard) Build(build func()) {
+	g.Collect()
+	before := g.last
+	build()
+	g.last = take(g.recipes)
+	g.beforeBuild = &before
+	changed := before.changed()
+	g.undo.add(changed)
+	for c, v := range before.values {
+		if !g.last.reaches(c) { // a list that is cut will overwrite its old items
+			g.undo.add(values{c: v})
+		}
+	}
+	for c, initial := range g.collected {
+		if _, is := changed[c]; is && !longer(c.get(), initial) { // a build may sort a list, or add to it
+			g.reset[c] = true
+			g.damaged = true
+		}
+		g.damaged = g.damaged || before.reaches(c) && !g.last.reaches(c)
+	}
+	for c, length := range g.last.locked {
+		g.lost = g.lost || g.locked && length == 0 && before.locked[c] > 0
+	}
+}
+
+// Repeat runs functions that the run does not need. They may fill in what a build has just made or reset.
+// Their other changes are taken back.
+func (g *Guard) Repeat(calls func()) {
+	g.Collect()
+	calls()
+	for c, old := range g.last.changed() {
+		if g.beforeBuild != nil && (g.reset[c] || !g.beforeBuild.reaches(c)) {
+			g.undo.add(values{c: old})
+			g.damaged = true
+		} else {
+			c.set(old)
+		}
+	}
+	g.last = take(g.recipes)
+}
+
+// Isolate is like Repeat, but takes back all changes.
+func (g *Guard) Isolate(calls func()) {
+	g.Collect()
+	calls()
+	g.last.changed().restore()
+}
+
+// Keep accepts the builds so far, since the run goes on with one of them.
+func (g *Guard) Keep() {
+	g.lost = g.lost || g.damaged
+	g.damaged = false
+	g.beforeBuild = nil
+	clear(g.undo)
+}
+
+// Revert takes back the builds so far, since the run goes on with the one before them.
+func (g *Guard) Revert() {
+	if len(g.undo) > 0 {
+		g.undo.restore()
+		g.last = take(g.recipes)
+	}
+	g.damaged = false
+	g.Keep()
+}
+
+// Redo returns a function that gives the recipes again what the builds so far have set. Call it within Isolate.
+func (g *Guard) Redo() func() {
+	built := values{}
+	for c := range g.undo {
+		built[c] = c.get()
+	}
+	return built.restore
+}
+
+// longer reports whether a value is a list that has more items than another, which may be missing.
+func longer(v, other reflect.Value) bool {
+	return v.Kind() == reflect.Slice && v.Len() > 0 && (!other.IsValid() || v.Len() > other.Len())
+}

@@ -1,0 +1,135 @@
+package runner_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// lateUses are ways to ship a text that no made-up result shows.
+func lateUses() map[string]func(*recipes.Host, file.Content) {
+	return map[string]func(*recipes.Host, file.Content){
+		"without source": shipWithoutSource,
+		"for one output": func(h *recipes.Host, app file.Content) {
+			h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "due" {
+					h.Do(app)
+				}
+				return nil
+			})
+		},
+		"if it differs": func(h *recipes.Host, app file.Content) {
+			h.After(h.Task(command.Read{Name: "installed", Script: "printf old"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout != "" && r.Stdout != app.Body {
+					h.Do(app)
+				}
+				return nil
+			})
+		},
+		"nested": func(h *recipes.Host, app file.Content) {
+			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+				h.After(h.Task(command.Read{Name: "state", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
+					h.Do(app)
+					return nil
+				})
+				return nil
+			})
+		},
+		"deferred": func(h *recipes.Host, app file.Content) {
+			h.Do(recipes.Deferred{Name: "app", From: []inventory.Host{h.Host}, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+				return recipes.Resolved{Task: app}, nil
+			}})
+		},
+	}
+}
+
+func (a *artifact) content() file.Content {
+	return file.Content{Path: a.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))}
+}
+
+// inspect adds a function of After, so that later stages cannot simply come from a new build.
+func (a *artifact) inspect(p *recipes.Play) {
+	p.AddError(a.onWeb(p, func(h *recipes.Host) {
+		h.After(recipes.Step{}, func(*recipes.Host, recipes.Result) error { return nil })
+	}))
+}
+
+func TestLateWorkGetsTheNewLocalFile(t *testing.T) {
+	for name, use := range lateUses() {
+		t.Run(name, func(t *testing.T) {
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.locally(p, "build", a.compile(""))
+				return a.onWeb(p, func(h *recipes.Host) { use(h, a.content()) })
+			})
+			a.write("dist/app", "old")
+			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}
+
+func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {
+	for name, use := range lateUses() {
+		for _, sameStage := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", in the same stage: ", sameStage), func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					if !sameStage {
+						a.inspect(p)
+						a.locally(p, "build", a.compile(""))
+					}
+					return a.onWeb(p, func(h *recipes.Host) {
+						if sameStage {
+							h.Do(a.compile(""))
+						}
+						use(h, a.content())
+					})
+				})
+				a.write("dist/app", "old")
+				_, err := a.client.Apply(t.Context(), a)
+				if !strings.Contains(fmt.Sprint(err), "is out of date") {
+					t.Errorf("error: %v", err)
+				}
+				a.expectShipped(a.client.Apply(t.Context(), a))
+			})
+		}
+	}
+}
+
+func TestLateWorkMayDifferForOtherReasons(t *testing.T) {
+	for name, use := range lateUses() {
+		for reason, role := range map[string]func(*artifact, *recipes.Host){
+			"random": func(a *artifact, h *recipes.Host) {
+				use(h, file.Content{Path: a.dir + "/out/app", Body: a.version + rand.Text()})
+			},
+			"file changes afterwards": func(a *artifact, h *recipes.Host) {
+				use(h, a.content())
+				h.Do(a.run("echo next >dist/app"))
+			},
+		} {
+			t.Run(name+", "+reason, func(t *testing.T) {
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					a.inspect(p)
+					a.locally(p, "touch", a.run("touch other"))
+					return a.onWeb(p, func(h *recipes.Host) { role(a, h) })
+				})
+				a.write("dist/app", a.version)
+				a.expectShipped(a.client.Apply(t.Context(), a))
+			})
+		}
+	}
+}
+
+//line missing.go:200
+func shipWithoutSource(h *recipes.Host, app file.Content) {
+	h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+		h.Do(app)
+		return nil
+	})
+}
