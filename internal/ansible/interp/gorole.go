@@ -104,6 +104,8 @@ func goActions() map[string]action {
 	}
 }
 
+func (r *Run) compiled(dir string) bool { return r.options.GoRoles[paths.Real(dir)] != nil }
+
 func (r *Run) goVariables(dir string) (defaults, vars *value.Node) {
 	r.usesGo.Store(true)
 	if role := r.options.GoRoles[paths.Real(dir)]; role != nil {

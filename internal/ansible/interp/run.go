@@ -183,7 +183,7 @@ func (r *Run) newLoader(read func(string) (value.Node, error), warn func(string)
 	return project.NewLoader(project.Options{
 		RolesPath: r.options.RolesPath, CollectionsPath: r.options.CollectionsPath, Defaults: r.options.Settings.Keywords,
 		PrivateVars: r.options.Settings.PrivateRoleVars != nil && *r.options.Settings.PrivateRoleVars,
-		Read:        read, Warn: warn, Entered: entered, GoVariables: r.goVariables, Replace: r.caller().ReplaceRoles,
+		Read:        read, Warn: warn, Entered: entered, Compiled: r.compiled, GoVariables: r.goVariables, Replace: r.caller().ReplaceRoles,
 		Expand: func(template value.Node, around []value.Node) (string, error) {
 			return r.vars.View("", vars.State{}, vars.Scope{Play: around}).Text(template)
 		},

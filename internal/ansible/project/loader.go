@@ -49,6 +49,9 @@ type Options struct {
 	// may hold plugins. It may be nil.
 	Entered func(dir string, playbook bool)
 
+	// Compiled reports whether the program has a Go role for a directory. It may be nil.
+	Compiled func(dir string) bool
+
 	// GoVariables returns the defaults and the variables of a Go role. It and they may be nil.
 	GoVariables func(dir string) (defaults, vars *value.Node)
 

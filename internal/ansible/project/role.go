@@ -86,6 +86,9 @@ func (ld *load) role(t *Task, u use, s scope) bool {
 	r.Params = u.params
 	r.ByTask = u.included
 	r.Go = IsGoRole(r.Dir)
+	if !r.Go && ld.o.Compiled != nil && ld.o.Compiled(r.Dir) && mainTasks(r.Dir) == "" { // it would run no task
+		ld.fail(t.Place, "the role %s is written in Go, but %s has no Go files; install the role's source with the program", r.Name, ld.Shown(r.Dir))
+	}
 	if r.Go {
 		u.RoleOptions = ld.goOptions(r, u.RoleOptions, t.Place)
 	} else if ignored := ld.IgnoredGo(r.Dir); ignored != "" {
