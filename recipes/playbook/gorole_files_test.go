@@ -55,6 +55,38 @@ func TestGoRoleThatChangesItsLocalFile(t *testing.T) {
 	}
 }
 
+func TestGoRoleWhoseBranchHoldsALocalFile(t *testing.T) {
+	for name, readsInside := range map[string]bool{"read by the role": false, "read by the branch": true} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			path := l.write("built", "old")
+			read := func() string { return recipes.Must(files.RenderFile(path, nil)) }
+			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+				early, prefix := read(), ""
+				h.After(h.Task(command.Read{Name: "prefix", Script: "printf v"}), func(_ *recipes.Host, r recipes.Result) error {
+					prefix = r.Stdout
+					return nil
+				})
+				h.After(h.Task(command.Run{Name: "build", Script: "echo new | " + sh.Cmd("tee", path)}), func(h *recipes.Host, _ recipes.Result) error {
+					text := early
+					if readsInside {
+						text = read()
+					}
+					h.Do(file.Content{Path: s.Dir + "/app", Body: prefix + text}, file.Content{Path: s.Dir + "/id", Body: rand.Text()})
+					return nil
+				})
+				return nil
+			})
+			b := l.play("\nroles: [app]")
+			if !readsInside {
+				l.fails("out of date", b)
+			}
+			l.apply(b)
+			l.expect(l.read("a/app"), "vnew")
+		})
+	}
+}
+
 // otherMachine is a local connection whose shells read their boot ID from a file.
 type otherMachine struct {
 	transport.Conn

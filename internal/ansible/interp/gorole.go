@@ -253,14 +253,7 @@ func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return nil, err
 	}
 	t := c.translator(work, c.scope)
-	sc := c.scope
-	t.built = c.watchFiles(work.Steps, func(a Arrival) ([]*program.Step, error) {
-		again, err := c.build(sc, a)
-		if len(again.Needs) > 0 {
-			return nil, err
-		}
-		return again.Steps, err
-	})
+	t.built = c.watchRole(work.Steps)
 	list := t.tasks(work.Steps, nil)
 	handlers := t.handlers()
 	if t.err != nil {

@@ -1,7 +1,6 @@
 package interp
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -19,26 +18,112 @@ import (
 // builtSteps is what the code of a role, or a function of Host.After, has added.
 type builtSteps struct {
 	steps []*program.Step
-	at    time.Time
-	again func() ([]*program.Step, error)
+	again func() []*program.Step // returns nil if the code fails, as when the role has removed a file
+	role  *builtRole
 
 	counted  int64 // see [walker.countLocalChanges]; as of the build
 	compared int   // [walker.localChanges] as of stale
 	stale    stepid.Values
 }
 
-// watchFiles takes a function that builds the steps again. That sees the variables as they are now, and
-// no lookup has an effect.
-func (c *call) watchFiles(steps []*program.Step, build func(Arrival) ([]*program.Step, error)) *builtSteps {
-	if c.ahead != nil || c.check != nil {
-		return nil
-	}
+// builtRole is one use of a role on one host.
+type builtRole struct {
+	at      time.Time
+	changes int            // [walker.localChanges] at that time
+	again   func() *GoWork // may return nil
+	taken   []takenBranch
+}
+
+// takenBranch is a call of a function of Host.After.
+type takenBranch struct {
+	step    *program.Step
+	result  program.Result
+	arrival Arrival
+}
+
+// quietArrival has the variables as they are now, and no lookup has an effect.
+func (c *call) quietArrival() Arrival {
 	layers := c.layers(c.scope, c.locals)
 	layers.Ahead = true
 	layers.Record = nil
-	a := c.arrival(c.scope, layers)
-	again := func() ([]*program.Step, error) { return build(a) }
-	return &builtSteps{steps: steps, at: time.Now(), counted: c.countLocalChanges(), compared: c.localChanges, again: again}
+	return c.arrival(c.scope, layers)
+}
+
+// watchRole returns nil unless the steps are applied.
+func (c *call) watchRole(steps []*program.Step) *builtSteps {
+	if c.ahead != nil || c.check != nil {
+		return nil
+	}
+	sc, a := c.scope, c.quietArrival()
+	role := &builtRole{at: time.Now(), changes: c.localChanges, again: func() *GoWork {
+		work, err := c.build(sc, a)
+		if err != nil || len(work.Needs) > 0 {
+			return nil
+		}
+		return work
+	}}
+	again := func() []*program.Step { return role.rebuild(nil) }
+	return &builtSteps{steps: steps, again: again, role: role, counted: c.countLocalChanges(), compared: c.localChanges}
+}
+
+// watchBranch is like watchRole. The function may hold a file that the role has read, or read one itself.
+func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step) *builtSteps {
+	if c.ahead != nil || code.of.built == nil {
+		return nil
+	}
+	role, a := code.of.built.role, c.quietArrival()
+	role.taken = append(role.taken, takenBranch{code.Step, r, a})
+	taken := role.taken
+	again := func() []*program.Step {
+		if steps := role.rebuild(taken); steps != nil {
+			return steps
+		}
+		e, _ := code.of.work.Expand(code.Branch, r, a) // it has no steps after an error
+		return e.Steps
+	}
+	return &builtSteps{steps: steps, again: again, role: role, counted: c.countLocalChanges(), compared: role.changes}
+}
+
+// rebuild runs the role's code and then its branches, since one may set a variable for another. It returns
+// the steps of the last, or nil if one fails or is missing.
+func (r *builtRole) rebuild(taken []takenBranch) []*program.Step {
+	work := r.again()
+	if work == nil {
+		return nil
+	}
+	var open []*program.Step
+	steps := work.Steps
+	for _, b := range taken {
+		open = append(slices.Collect(program.Walk(steps...)), open...)
+		step := counterpart(b.step, open)
+		if step == nil {
+			return nil
+		}
+		e, err := work.Expand(step.Branch, b.result, b.arrival)
+		if err != nil {
+			return nil
+		}
+		steps = e.Steps
+	}
+	return steps
+}
+
+// counterpart finds a branch among the steps of another build, or returns nil. Its position only decides between namesakes.
+func counterpart(branch *program.Step, among []*program.Step) *program.Step {
+	var alike []*program.Step
+	for _, s := range among {
+		if s.Branch == nil || s.Caller != branch.Caller || s.Title != branch.Title {
+			continue
+		}
+		if s.ID == branch.ID {
+			return s
+		}
+		alike = append(alike, s)
+	}
+	if len(alike) != 1 {
+		return nil
+	}
+	return alike[0]
 }
 
 // countLocalChanges returns how many steps of the run have changed the control node.
@@ -71,30 +156,41 @@ func checkLocalFiles(c *call) error {
 		return nil
 	}
 	b := code.of.built
-	if b.compared != c.localChanges {
-		b.compared = c.localChanges
-		b.compare(c.ctx)
-	}
+	b.update(c)
 	if len(b.stale) == 0 || len(b.stale.FromLinesOf(b.values([]*program.Step{code.Step}))) == 0 {
 		return nil
 	}
-	return errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
+	return errStaleFile
 }
 
-func (b *builtSteps) compare(ctx context.Context) {
-	old := b.values(b.steps)
-	difference := func() stepid.Values {
-		steps, err := b.again()
-		if err != nil { // the role may have removed a file
-			return nil
-		}
-		return b.values(steps).Without(old)
+var errStaleFile = errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
+
+// checkBranch returns an error if a branch that has just been taken would have other work in a new build
+// of its role. B may be nil.
+func (b *builtSteps) checkBranch(c *call) error {
+	if b == nil {
+		return nil
 	}
+	b.update(c)
+	if len(b.stale) > 0 {
+		return errStaleFile
+	}
+	return nil
+}
+
+// update compares the steps with a new build, once after each change.
+func (b *builtSteps) update(c *call) {
+	if b.compared == c.localChanges {
+		return
+	}
+	b.compared = c.localChanges
+	old := b.values(b.steps)
+	difference := func() stepid.Values { return b.values(b.again()).Without(old) }
 	b.stale = difference()
 	if len(b.stale) == 0 {
 		return
 	}
-	for range stepid.Confirmations(ctx) {
+	for range stepid.Confirmations(c.ctx) {
 		b.stale = b.stale.Within(difference())
 		if len(b.stale) == 0 {
 			return
@@ -110,6 +206,6 @@ func (b *builtSteps) values(steps []*program.Step) stepid.Values {
 		}
 	}
 	v := stepid.Values{}
-	v.Add(typed, b.at)
+	v.Add(typed, b.role.at)
 	return v
 }

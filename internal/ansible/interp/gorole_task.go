@@ -190,10 +190,10 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		for _, text := range e.Warnings {
 			c.notice(text)
 		}
-		t.built = c.watchFiles(e.Steps, func(a Arrival) ([]*program.Step, error) {
-			again, err := t.work.Expand(code.Branch, r, a)
-			return again.Steps, err
-		})
+		t.built = c.watchBranch(code, r, e.Steps)
+		if err := t.built.checkBranch(c); err != nil {
+			return nil, err
+		}
 		list = append(list, t.tasks(e.Steps, code.follow)...)
 	}
 	if t.err != nil && !guesses {
