@@ -12,7 +12,7 @@ import (
 
 // lackingDefaults returns the zero parameters that have a default, unless the inventory has set them to zero.
 func (a *Audit) lackingDefaults(recipe any, given []decode.Parameter) (names []string) {
-	if isBuiltIn(copyOf(recipe).Type()) {
+	if t := copyOf(recipe).Type(); isBuiltIn(t) || !hasDefaults(t) {
 		return nil
 	}
 	hasDefault := map[string]bool{}
