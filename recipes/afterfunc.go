@@ -28,6 +28,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 	}
 	if source.Known() {
 		fn.Source = &program.AfterSource{
+			Pure:     source.None && !source.Acts,
 			Idle:     source.Idle,
 			Collects: source.Collects,
 			Reset:    resetOf(source),

@@ -6,11 +6,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // lateUses are ways to ship a text that no made-up result shows.
@@ -54,10 +56,13 @@ func (a *artifact) content() file.Content {
 	return file.Content{Path: a.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))}
 }
 
-// inspect adds a function of After, so that later stages cannot simply come from a new build.
+// inspect adds work in a function of After, so that later stages cannot simply come from a new build.
 func (a *artifact) inspect(p *recipes.Play) {
 	p.AddError(a.onWeb(p, func(h *recipes.Host) {
-		h.After(recipes.Step{}, func(*recipes.Host, recipes.Result) error { return nil })
+		h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(command.Read{Name: "inspect", Script: "true"})
+			return nil
+		})
 	}))
 }
 
@@ -102,11 +107,70 @@ func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {
 	}
 }
 
+func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
+	use := lateUses()["for one output"]
+	ship := func(a *artifact, h *recipes.Host) { use(h, a.content()) }
+	shipAndRun := func(script sh.Script) func(*artifact, *recipes.Host) {
+		return func(a *artifact, h *recipes.Host) {
+			ship(a, h)
+			h.Do(a.run(script))
+		}
+	}
+	for name, c := range map[string]struct {
+		before, ship func(*artifact, *recipes.Host)
+	}{
+		"by a choice": {func(a *artifact, h *recipes.Host) {
+			if _, err := os.Stat(a.dir + "/key"); err != nil {
+				h.Do(a.run("touch key"))
+			}
+		}, ship},
+		"by a counter": {func(a *artifact, h *recipes.Host) {
+			count, _ := os.ReadFile(a.dir + "/count")
+			h.Do(file.Content{Path: a.dir + "/count", Body: fmt.Sprint(len(count))})
+		}, ship},
+		"by its removal":    {ship: shipAndRun("rm dist/app")},
+		"by another change": {ship: shipAndRun("echo next >dist/app")},
+		"if the new one needs no work": {ship: func(a *artifact, h *recipes.Host) {
+			app := a.content()
+			h.After(h.Task(command.Read{Name: "installed", Script: sh.Cmd("echo", a.text())}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout != "" && r.Stdout != app.Body {
+					h.Do(app)
+				}
+				return nil
+			})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.inspect(p)
+				if c.before != nil {
+					p.AddError(a.onWeb(p, func(h *recipes.Host) { c.before(a, h) }))
+				}
+				a.locally(p, "build", a.compile(""))
+				return a.onWeb(p, func(h *recipes.Host) { c.ship(a, h) })
+			})
+			a.write("dist/app", "old")
+			_, err := a.client.Apply(t.Context(), a)
+			if !strings.Contains(fmt.Sprint(err), "out/app on web is out of date") {
+				t.Errorf("error: %v", err)
+			}
+		})
+	}
+}
+
 func TestLateWorkMayDifferForOtherReasons(t *testing.T) {
 	for name, use := range lateUses() {
 		for reason, role := range map[string]func(*artifact, *recipes.Host){
 			"random": func(a *artifact, h *recipes.Host) {
 				use(h, file.Content{Path: a.dir + "/out/app", Body: a.version + rand.Text()})
+			},
+			"time": func(a *artifact, h *recipes.Host) {
+				use(h, file.Content{Path: a.dir + "/out/app", Body: a.version + time.Now().Format(" "+time.DateTime)})
+			},
+			"random, and the file is removed": func(a *artifact, h *recipes.Host) {
+				use(h, file.Content{Path: a.dir + "/out/app", Body: a.content().Body + rand.Text()})
+				h.Do(a.run("rm dist/app"))
 			},
 			"file changes afterwards": func(a *artifact, h *recipes.Host) {
 				use(h, a.content())

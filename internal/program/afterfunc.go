@@ -34,6 +34,7 @@ type AfterKeys [3]string
 
 // AfterSource is what the source of an [AfterFunc] seems to show.
 type AfterSource struct {
+	Pure     bool // it has no effect besides its work
 	Idle     bool // it adds no work
 	Collects bool // it keeps a result for the program
 	AddsUp   bool // it appends or counts, or only has effects that are not known

@@ -32,6 +32,7 @@ type LocalChange struct {
 
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
+	Line  string
 	Ran   []stepid.Step
 	Again func() []stepid.Step // as it would be built now
 }
@@ -110,7 +111,7 @@ func (f *Fleet) TakeLocalChanges() (changes []LocalChange, branches []LocalBranc
 			from = 0
 		}
 		if from > 0 && (from < len(steps) || !it.step.Branch.Once) || it.expansion.early && !it.onlyCollects() {
-			branches = append(branches, LocalBranch{it.outline(it.expansion.steps), func() []stepid.Step {
+			branches = append(branches, LocalBranch{it.step.Caller.Short(), it.outline(it.expansion.steps), func() []stepid.Step {
 				again := it.outline(it.expandAgain())
 				return again[min(from, len(again)):]
 			}})

@@ -37,9 +37,9 @@ func (c *collected) take(play *recipes.Play, stages int) {
 	}
 }
 
-// unprotected reports whether a function without source seems to fill a list that the guard cannot protect.
-func (c *collected) unprotected(fn *program.AfterFunc) bool {
-	return fn.Source == nil && c.Unprotected() && len(fn.Added()) == 0
+// wouldDouble reports whether another call may add to results that the guard does not protect.
+func (c *collected) wouldDouble(fn *program.AfterFunc) bool {
+	return mayAddUp(fn) && (c.Unprotected() || fn.Source != nil && !c.Collected())
 }
 
 func calledIn(play *recipes.Play, stage int) []*program.AfterFunc {
@@ -79,7 +79,7 @@ func (b *builder) restoreAtEnd() {
 // a stage has removed a file that the recipe reads, the one that has run is called instead.
 func (b *builder) restore(lost bool) {
 	c := &b.collected
-	c.Collect()
+	c.Observe()
 	due := b.toRestore(lost)
 	if len(due) == 0 {
 		return
@@ -91,22 +91,35 @@ func (b *builder) restore(lost bool) {
 		renewed = counterparts(due, play)
 	}
 	guarded := c.Collected()
-	c.Repeat(func() {
+	exact := c.Refill(func() {
 		for _, old := range due {
 			_, failed := cmp.Or(renewed[old], old).Repeat(&old.Calls)
 			s := sourceOf(old)
 			switch {
 			case guarded && !lost: // the guard will revert this build
-			case s.Collects && failed && !old.Failed.Load(),
-				s.Collects && renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces),
-				s.Reset == program.ResetSome && !guarded:
-				b.errAtEnd = cmp.Or(b.errAtEnd, fmt.Errorf("%s: Build has run again, and hrun cannot restore what this function of After has collected; %s", old.Line, resetHint))
+			case s.Collects && failed && !old.Failed.Load(), s.Collects && renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces):
+				b.failToRestore(old)
+			case s.Reset == program.ResetSome && !guarded && !c.Unprotected():
+				b.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun has called this function of After again, so a list or a count may have its result twice; %s", old.Line, resetHint))
 			}
 		}
 	})
+	if i := slices.IndexFunc(due, mayAddUp); i >= 0 && !exact && c.Lost() {
+		b.failToRestore(due[i])
+	}
 }
 
-const resetHint = "make the variable before the run, and do not reset it in Build"
+func mayAddUp(fn *program.AfterFunc) bool { return fn.Source == nil || fn.Source.AddsUp }
+
+// failToRestore lets the hosts finish.
+func (b *builder) failToRestore(fn *program.AfterFunc) {
+	b.errAtEnd = cmp.Or(b.errAtEnd, fmt.Errorf("%s: Build has run again, and hrun cannot restore what this function of After has collected; %s", fn.Line, resetHint))
+}
+
+const (
+	resetHint = "make the variable before the run, and do not reset it in Build"
+	lockHint  = "collect results in fields of a recipe that has no lock"
+)
 
 // toRestore returns the functions whose source shows a reset. If the recipe has lost results, it also returns
 // any other that may have kept them.

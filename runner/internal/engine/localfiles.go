@@ -33,15 +33,21 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.run.fleet.Check() {
 		return false, nil
 	}
+	if len(c.changes) == 0 && c.late.changed == nil {
+		return false, nil
+	}
+	check := c.newLateCheck()
 	if len(c.changes) == 0 {
-		return false, c.verifyLateWork(ctx)
+		return false, check.verify(ctx)
 	}
 	c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	c.branches = slices.DeleteFunc(c.branches, check.spares)
 	outdated, err = c.compare(ctx)
 	if err == nil {
-		err = c.verifyLateWork(ctx)
+		err = check.verify(ctx)
 	}
-	c.late.changed = c.renewed
+	c.late.changed = cmp.Or(c.renewed, c.late.changed)
+	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
@@ -54,8 +60,9 @@ type comparison struct {
 	at       int
 	changes  []converge.LocalChange
 	branches []converge.LocalBranch
-	renewed  *sideBuild // a new build, unless the choices of the running one stand; may be nil
-	newOnly  bool       // no step can be outdated, so no function of After needs a made-up result
+	renewed  *sideBuild    // a new build; may be nil
+	later    stepid.Values // see [difference]
+	newOnly  bool          // no step can be outdated, so no function of After needs a made-up result
 
 	// Of the running play:
 	rest   stepid.Values // the stages that are left
@@ -65,7 +72,7 @@ type comparison struct {
 
 // difference is how a new build differs.
 type difference struct {
-	play    *sideBuild    // nil if it has chosen other tasks
+	play    *sideBuild
 	stale   stepid.Values // new in the stage that has just run
 	later   stepid.Values // new in later stages, or gone from them
 	dropped stepid.Values // of later stages, from lines that add nothing now
@@ -101,8 +108,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if err != nil {
 		return false, c.unbuildable(err)
 	}
+	c.renewed, c.later = d.play, d.later
 	c.rewritten = c.rewritten.With(d.own)
 	if len(c.rewritten) > 0 {
+		c.late.count(c.rewritten, c.all)
 		return false, c.keepValues(d.stale.With(d.later))
 	}
 	if len(d.stale) > 0 {
@@ -114,7 +123,6 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("%s runs with the local files from before stage %s, since with the new ones the recipe leaves it out", d.dropped.Step(), c.done[c.at].Name))
 	}
-	c.renewed = d.play
 	return len(d.later) > 0 || !d.earlier && c.canRenewLateWork(), nil
 }
 
@@ -183,6 +191,10 @@ func (c *comparison) mayGetGoSteps() bool {
 	return c.changesForOthers() || local && outline.ListsFiles()
 }
 
+func (c *comparison) changesForOthers() bool {
+	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary || l.Delegated })
+}
+
 func (c *comparison) warnOfNewWork(steps stepid.Values) {
 	if len(steps) > 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("with the files that stage %s has made, the recipe adds %s, which is left for the next run; "+
@@ -198,7 +210,7 @@ func (c *comparison) warnOfUnseenFiles() {
 	}
 }
 
-// stepsOf leaves out the functions of After that are not to get made-up results; see [comparison.verifyLateWork].
+// stepsOf leaves out the functions of After that are not to get made-up results; see [lateCheck].
 func (c *comparison) stepsOf(play *recipes.Play, stage int, hasRun bool) []stepid.Step {
 	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Hidden != nil && (hasRun || c.newOnly || !s.Harmless) })
 }
@@ -295,7 +307,7 @@ func (c *comparison) difference() (d difference, err error) {
 		d.stale, d.later = d.stale.FromLinesOf(c.all), d.later.FromLinesOf(c.all).FromLinesOf(all)
 		d.dropped = c.rest.Without(c.rest.FromLinesOf(all))
 		d.earlier = true
-		d.play = nil
+		d.play.chose = true
 	}
 	return d, nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
@@ -113,19 +114,24 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	if len(r.rest) > 0 {
 		spared := b.spared(r.rest)
 		b.collected.Isolate(func() { r.then = b.past.expanded(b.facts, b.answers, spared) })
-		b.collected.Repeat(func() { r.now = r.start.expanded(b.facts, b.answers, spared) })
+		b.collected.Refill(func() { r.now = r.start.expanded(b.facts, b.answers, spared) })
 	}
 	return r, nil
 }
 
-// spared returns the lines of the functions of After that need no other call: they have added no
-// work, and either fill a list behind a lock, or no later function can read a variable that they set.
+// spared returns the lines of the functions of After that are not called again. Either they have added no work
+// and set nothing for a later function, or they have no source and may fill a struct with a lock.
 func (b *builder) spared(rest past) map[string]bool {
 	mayRead := slices.ContainsFunc(rest.steps(), isLate)
 	lines := map[string]bool{}
 	for _, fn := range b.collected.called {
-		idle, seen := lines[fn.Line]
-		lines[fn.Line] = (idle || !seen) && len(fn.Added()) == 0 && (!mayRead || b.collected.unprotected(fn))
+		doubles := fn.Source == nil && b.collected.wouldDouble(fn)
+		if doubles && mayRead {
+			b.run.events.Warn(warning.AfterVariable.Labelf("%s: Build has run again, so later stages lack any variable of Build that this function of After has set; %s", fn.Line, lockHint))
+		}
+		needless := len(fn.Added()) == 0 && (!mayRead || sourceOf(fn).Pure)
+		others, seen := lines[fn.Line]
+		lines[fn.Line] = (others || !seen) && (needless || doubles)
 	}
 	return lines
 }

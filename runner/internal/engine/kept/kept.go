@@ -5,9 +5,7 @@
 // recipe's memory, so it needs no source, and takes it back.
 package kept
 
-import (
-	"reflect"
-)
+import "reflect"
 
 // Guard watches the recipes of one run. The zero value watches nothing.
 //
@@ -16,6 +14,7 @@ import (
 type Guard struct {
 	recipes []any
 	last    snapshot
+	sizes   sizes
 
 	collected values        // what the stages have changed, with its value before them
 	reset     map[cell]bool // those that a build has changed again
@@ -25,49 +24,70 @@ type Guard struct {
 	undo        values
 	damaged     bool
 
-	lost, locked bool
+	lost, unprotected bool
 }
 
 // Watch starts to watch recipes, unless the guard already does.
 func (g *Guard) Watch(recipes []any) {
 	if g.recipes == nil {
-		*g = Guard{recipes: recipes, last: take(recipes), collected: values{}, reset: map[cell]bool{}, undo: values{}}
+		*g = Guard{recipes: recipes, last: take(recipes, newTypes()), collected: values{}, reset: map[cell]bool{}, undo: values{}}
+		g.sizes = measure(g.last.shared)
 	}
 }
 
 // Collected reports whether the stages have changed a field that the guard protects.
 func (g *Guard) Collected() bool { return len(g.collected) > 0 }
 
-// Unprotected reports whether they have filled a list or a map behind a lock, which the guard only measures.
-func (g *Guard) Unprotected() bool { return g.locked }
+// Unprotected reports whether they have filled a struct with a lock, which the guard only measures.
+func (g *Guard) Unprotected() bool { return g.unprotected }
 
 // Lost reports whether a build has reset results, and was not reverted.
 func (g *Guard) Lost() bool { return g.lost }
 
-// Collect takes any change since the last snapshot for a result. The methods that run code begin with it.
-func (g *Guard) Collect() {
-	now := take(g.recipes)
-	g.collected.add(g.last.changed())
-	for c := range now.values {
-		if !g.last.reaches(c) {
-			g.collected[c] = reflect.Value{}
+// Observe takes any change since the last snapshot for a result. The methods that run code begin with it.
+func (g *Guard) Observe() {
+	before := g.last
+	changed := g.refresh()
+	g.collected.add(changed)
+	if len(changed) > 0 {
+		for c := range g.last.values {
+			if !before.reaches(c) {
+				g.collected[c] = reflect.Value{}
+			}
 		}
 	}
-	for c, length := range now.locked {
-		old, known := g.last.locked[c]
-		g.locked = g.locked || known && length > old
+	grown := g.remeasure(func(old, now int64) bool { return now > old })
+	g.unprotected = g.unprotected || grown
+}
+
+// refresh takes a new snapshot if anything has changed, and returns the old values of that.
+func (g *Guard) refresh() values {
+	changed := g.last.changed()
+	if len(changed) > 0 {
+		g.last = take(g.recipes, g.last.types)
 	}
-	g.last = now
+	return changed
+}
+
+// remeasure reports whether a field of a struct with a lock has changed in some way.
+func (g *Guard) remeasure(test func(old, now int64) bool) bool {
+	before := g.sizes
+	g.sizes = measure(g.last.shared)
+	return before.has(g.sizes, test)
 }
 
 // Build runs a build of the recipes. Keep or Revert must follow before the next stage.
 func (g *Guard) Build(build func()) {
-	g.Collect()
+	g.Observe()
 	before := g.last
 	build()
-	g.last = take(g.recipes)
 	g.beforeBuild = &before
-	changed := before.changed()
+	changed := g.refresh()
+	emptied := g.remeasure(func(old, now int64) bool { return old > 0 && now == 0 })
+	g.lost = g.lost || g.unprotected && emptied
+	if len(changed) == 0 {
+		return
+	}
 	g.undo.add(changed)
 	for c, v := range before.values {
 		if !g.last.reaches(c) { // a list that is cut will overwrite its old items
@@ -81,15 +101,12 @@ func (g *Guard) Build(build func()) {
 		}
 		g.damaged = g.damaged || before.reaches(c) && !g.last.reaches(c)
 	}
-	for c, length := range g.last.locked {
-		g.lost = g.lost || g.locked && length == 0 && before.locked[c] > 0
-	}
 }
 
-// Repeat runs functions that the run does not need. They may fill in what a build has just made or reset.
-// Their other changes are taken back.
-func (g *Guard) Repeat(calls func()) {
-	g.Collect()
+// Refill runs functions that the run has called before. They may fill in what a build has just made or reset, and
+// their other changes are taken back. It reports false if they have added to results in a struct with a lock.
+func (g *Guard) Refill(calls func()) (exact bool) {
+	g.Observe()
 	calls()
 	for c, old := range g.last.changed() {
 		if g.beforeBuild != nil && (g.reset[c] || !g.beforeBuild.reaches(c)) {
@@ -99,12 +116,14 @@ func (g *Guard) Repeat(calls func()) {
 			c.set(old)
 		}
 	}
-	g.last = take(g.recipes)
+	g.refresh()
+	doubled := g.remeasure(func(old, now int64) bool { return old > 0 && now > old })
+	return !doubled
 }
 
-// Isolate is like Repeat, but takes back all changes.
+// Isolate is like Refill, but takes back all changes.
 func (g *Guard) Isolate(calls func()) {
-	g.Collect()
+	g.Observe()
 	calls()
 	g.last.changed().restore()
 }
@@ -121,7 +140,7 @@ func (g *Guard) Keep() {
 func (g *Guard) Revert() {
 	if len(g.undo) > 0 {
 		g.undo.restore()
-		g.last = take(g.recipes)
+		g.refresh()
 	}
 	g.damaged = false
 	g.Keep()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine/kept"
@@ -21,6 +22,7 @@ type recipe struct {
 	all    []string
 	count  int
 	text   bytes.Buffer
+	at     time.Time
 	other  any
 }
 
@@ -31,10 +33,13 @@ func (r *recipe) collect(result string) {
 	r.rows["a"].seen = append(r.rows["a"].seen, result)
 	r.all = append(r.all, result)
 	r.count++
+	r.at = r.at.AddDate(1, 0, 0)
 	r.text.WriteString(result)
 }
 
-func (r *recipe) String() string { return fmt.Sprint(r.byHost, r.rows["a"], r.all, r.count, &r.text) }
+func (r *recipe) String() string {
+	return fmt.Sprint(r.byHost, r.rows["a"], r.all, r.count, &r.text, r.at)
+}
 
 // afterOneStage returns a recipe that has collected the result "real".
 func afterOneStage() (*recipe, *kept.Guard) {
@@ -55,6 +60,7 @@ func TestResultsSurviveEachKindOfReset(t *testing.T) {
 		"cleared row": func(r *recipe) { *r.rows["a"] = row{} },
 		"nil list":    func(r *recipe) { r.all = nil },
 		"reused list": func(r *recipe) { r.all = r.all[:0] },
+		"time":        func(r *recipe) { r.at = time.Time{} },
 		"count":       func(r *recipe) { r.count = 0 },
 		"buffer":      func(r *recipe) { r.text.Reset() },
 	} {
@@ -70,14 +76,14 @@ func TestResultsSurviveEachKindOfReset(t *testing.T) {
 			expect("after an isolated call", false)
 
 			g.Build(func() { reset(r) })
-			g.Repeat(func() { r.collect("fake") })
+			g.Refill(func() { r.collect("fake") })
 			g.Revert()
 			expect("after a comparison", false)
 
 			g.Build(func() { reset(r) })
 			g.Keep()
 			g.Build(func() { reset(r) })
-			g.Repeat(func() { r.collect("real") })
+			g.Refill(func() { r.collect("real") })
 			expect("after a build that runs", name != "none")
 		})
 	}
@@ -86,7 +92,7 @@ func TestResultsSurviveEachKindOfReset(t *testing.T) {
 func TestCopyOfAListIsNotFilledAgain(t *testing.T) {
 	r, g := afterOneStage()
 	g.Build(func() { r.all = append([]string{"first"}, r.all...) })
-	g.Repeat(func() { r.collect("real") })
+	g.Refill(func() { r.collect("real") })
 	if fmt.Sprint(r.all) != "[first real]" {
 		t.Errorf("got %v", r.all)
 	}
@@ -119,7 +125,7 @@ func TestStateOfOthersIsLeftAlone(t *testing.T) {
 	stream, private := bufio.NewWriter(&strings.Builder{}), list.New()
 	var g kept.Guard
 	g.Watch([]any{&recipe{other: []any{locked, shared, stream, private}}})
-	g.Repeat(func() {
+	g.Refill(func() {
 		locked.all = append(locked.all, 1)
 		shared.n++
 		_ = stream.WriteByte('a')
@@ -127,5 +133,32 @@ func TestStateOfOthersIsLeftAlone(t *testing.T) {
 	})
 	if got := fmt.Sprint(locked.all, shared.n, stream.Buffered(), private.Len()); got != "[1] 1 1 1" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestStructWithALockIsMeasured(t *testing.T) {
+	for _, resetsAll := range []bool{false, true} {
+		var r struct {
+			sync.Mutex
+			all   []int
+			count int
+		}
+		collect := func() {
+			r.all = append(r.all, 1)
+			r.count++
+		}
+		var g kept.Guard
+		g.Watch([]any{&r})
+		collect()
+		g.Build(func() {
+			r.all = nil
+			if resetsAll {
+				r.count = 0
+			}
+		})
+		exact := g.Refill(collect)
+		if !g.Unprotected() || !g.Lost() || exact != resetsAll {
+			t.Errorf("all reset: %v; unprotected: %v; lost: %v; exact: %v", resetsAll, g.Unprotected(), g.Lost(), exact)
+		}
 	}
 }
