@@ -38,10 +38,15 @@ corosync_log=${corosync_log#*' = '}
 ` + findLog + `[ "$log" = closed ] || exit 0
 ` + reopenLog
 
-// printActual prints the lines for [actual.add], given $corosync_log, $corosync_cmap and $corosync_quorum.
+// printActual prints the lines for [actual.add] and [retained], given $corosync_log and $corosync_keys.
 // It leaves out whatever changes by itself, such as whether there is quorum.
 const printActual = findLog + `echo "actual log $log"
-{ printf '%s\n' "$corosync_cmap" "$corosync_quorum"; QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"; } | awk -v net="/proc/$pid/net/" '
+{
+	printf '%s\n' "$corosync_keys"
+	QUOTING_STYLE=literal ls -ln "/proc/$pid/fd/"
+	` + askCounters + `
+	exec timeout 10 corosync-quorumtool -s -i
+} | awk -v net="/proc/$pid/net/" '
 function sockets(table) {
 	while ((getline <table) > 0) {
 		if (("socket:[" $10 "]") in own) { if ($3 ~ /:0000$/) print "actual udp", $2 }
@@ -52,7 +57,7 @@ $1 ~ /mcastport$/ { ports[sprintf("%04X", $NF)] = 1 }
 $NF ~ /^socket:/ { own[$NF] = 1 }
 /^Node ID:/ { id = $3 }
 $1 == "Flags:" { gsub(/Flags:|Quorate|Qdevice/, ""); $1 = $1; print "actual node", id, $0 }
-END { sockets(net "udp"); sockets(net "udp6") }'`
+END { sockets(net "udp"); sockets(net "udp6") }` + retainedRules + `'`
 
 // actual is what corosync really uses of the settings that a reload copies into cmap without
 // applying them; see exec/cfg.c and votequorum_readconfig. Of the others that hrun writes, a reload

@@ -17,11 +17,10 @@ rows 000000FD000000000000000001000000:151E 0000 73 >1/net/udp6`
 	const rest = "\nactual node 2 2Node WaitForAll\nactual udp 0100000A:151D\nactual foreign 00000000:151E\nactual udp 000000FD000000000000000001000000:151E\n"
 	script := sh.Script(strings.NewReplacer("/proc/", "./", pidPath, "pid").Replace(string(printActual)))
 	for _, kind := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, kind, nil)
+		h := taskstest.NewHost(t, kind, map[string]string{"corosync-cmapctl": ":", "corosync-quorumtool": `printf 'Node ID:   2\nFlags:   2Node Quorate WaitForAll \n'`})
 		h.Run(process)
 		for log, state := range map[string]string{"log": "open", "old": "closed", "missing": "closed"} {
-			r := h.Run(`cd "$ROOT"; corosync_quorum=$(printf 'Node ID:   2\nFlags:   2Node Quorate WaitForAll ')
-corosync_cmap='totem.interface.1.mcastport (u16) = 5406' corosync_log=` + sh.Word(log) + "\n" + script)
+			r := h.Run(`cd "$ROOT"; corosync_keys='totem.interface.1.mcastport (u16) = 5406' corosync_log=` + sh.Word(log) + "\n" + script)
 			if r.Stdout != "actual log "+state+rest {
 				t.Errorf("%s, %s: %+v", kind, log, r)
 			}

@@ -23,14 +23,9 @@ const reloadKey = "config.reload_in_progress"
 
 // askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
 // that hrun has written. Only a daemon that was reloaded, or whose votes were changed by hand, is asked
-// for more than cmap and its key.
+// for more than cmap and its key. The members come last and are cut off, since they change by themselves.
 func askDaemon() sh.Script {
-	script := loaded.Ask + loaded.CorosyncKey + `corosync_retained() {
-corosync_quorum=$(exec timeout 10 corosync-quorumtool -s -i)
-` + printRetained + `
-}
-corosync_actual() {
-corosync_retained
+	script := loaded.Ask + loaded.CorosyncKey + `corosync_actual() {
 ` + printActual + `
 }
 corosync_daemon=
@@ -40,8 +35,9 @@ elif ! { read -r corosync_line <` + confPath + `; } 2>/dev/null || [ "${corosync
 elif [ -z "$loaded_pid" ]; then
 	corosync_daemon='` + cmapHeading + loaded.NoPIDFile + `'
 elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum. system. nozzle. resources. nodelist.node. config. \
-	` + grantPrefix + ` ` + expectedKey + ` ` + voteChangesKey + ` ` + recordKey + ` ` + deviceRecordKey + `; then
-	corosync_cmap=$loaded_answer
+	` + grantPrefix + ` ` + expectedKey + ` ` + voteChangesKey + ` ` + recordKey + ` ` + deviceRecordKey + ` \
+	` + tokenKey + ` ` + pingKey + ` ` + membersPrefix + `; then
+	corosync_keys=$loaded_answer corosync_cmap=${loaded_answer%%` + membersPrefix + `*} corosync_log=
 	` + dropReadings + `
 	while IFS= read -r corosync_line || [ -n "$corosync_line" ]; do corosync_daemon="$corosync_daemon$corosync_line
 "; done <` + confPath + `
@@ -59,7 +55,7 @@ $(corosync_actual 2>/dev/null)"
 ` + hooked + `" ;;
 	*` + cancelKey + `*) ;;
 	*'` + voteChangesKey + ` (u64) = '[1-9]*) corosync_daemon="$corosync_daemon
-$(corosync_retained 2>/dev/null)"
+$(corosync_actual 2>/dev/null | grep -v '^actual ')"
 	esac
 elif [ -n "$loaded_answer" ]; then
 	corosync_daemon="` + cmapHeading + `$loaded_answer"

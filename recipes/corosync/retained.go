@@ -15,6 +15,7 @@ import (
 
 // These keys show what corosync retains of an earlier file, or of a command.
 const (
+	membersPrefix  = "runtime.members."
 	tokenKey       = "runtime.config.totem.token"
 	pingKey        = "runtime.config.totem.interface.0.knet_ping_timeout"
 	expectedKey    = "runtime.votequorum.ev_barrier"
@@ -22,23 +23,21 @@ const (
 	cancelKey      = "quorum.cancel_wait_for_all"
 )
 
-// printRetained prints the lines for [retained], given $corosync_quorum. It leaves out counters, and
-// members that have their one vote. knet counts uncompressed packets only while compression is on.
-// Another transport has no such keys, and the tool fails unless one prefix matches.
-const printRetained sh.Script = `{
-	printf '%s\n' "$corosync_quorum"
-	timeout 10 corosync-cmapctl runtime.members. ` + tokenKey + ` ` + pingKey + ` &&
-		timeout 10 corosync-cmapctl -m stats stats.knet.handle.tx_ stats.pg. || echo failed
-} | awk '
-/^Node ID:/ { id = $3 }
+// askCounters includes a prefix that always matches, or the tool would fail without knet.
+const askCounters = `timeout 10 corosync-cmapctl -m stats stats.knet.handle.tx_ stats.pg. || echo failed`
+
+// retainedRules are the part of [printActual] that prints the lines for [retained]. They leave out counters,
+// and members that have their one vote. knet counts uncompressed packets only while compression is on.
+const retainedRules = `
 $1 == "0" && $3 == "Qdevice" { print "retained device", ($4 == "(votes" ? $5 + 0 : $2) }
 $1 ~ /^[1-9][0-9]*$/ && $2 != 1 { print "retained node." $1 ".quorum_votes", $2 }
-$1 == "` + tokenKey + `" || $1 == "` + pingKey + `" { print "retained", $1, $NF }
-$1 == "runtime.members." id ".config_version" && $NF { print "retained totem.config_version", $NF }
+$1 ~ /[.]config_version$/ { version[$1] = $NF }
 $1 ~ /tx_(un)?compressed_packets$/ && $NF && !compresses++ { print "retained totem.knet_compression_model in use" }
-$0 == "failed" { print "` + loaded.CmapFailed + `" }'`
+$0 == "failed" { print "` + loaded.CmapFailed + `" }
+END { own_version = version["` + membersPrefix + `" id ".config_version"]; if (own_version) print "retained totem.config_version", own_version }
+`
 
-// retained has the output of [printRetained], and the keys of cmap that describe the daemon's state.
+// retained has the output of [retainedRules], and the keys of cmap that describe the daemon's state.
 type retained map[string]string
 
 // restore adds the settings that stay in use when a reload removes them. A new process has none.

@@ -27,7 +27,7 @@ func TestProbeFindsWhatReloadsHaveLeft(t *testing.T) {
 	probe := sh.Script(strings.NewReplacer("/proc/", "./", "/run/", "./", directory, ".").Replace(string(current{}.Probe())))
 	for _, shell := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, shell, map[string]string{
-			"corosync-cmapctl":    `echo cmapctl >>calls; printf '^%s\n' "$@" >prefixes; grep -f prefixes answers`,
+			"corosync-cmapctl":    `echo cmapctl >>calls; for prefix; do grep "^$prefix" answers || :; done`,
 			"corosync-quorumtool": `echo quorumtool >>calls; sed -n '/^Quorum information/,$p' answers`,
 		})
 		ask := func(answers string) string {
@@ -61,7 +61,7 @@ func TestProbeFindsWhatReloadsHaveLeft(t *testing.T) {
 				t.Errorf("%s: got %q for %q, %v, want %q for %q", shell, got, fields, d.unreadable, c.kind, c.fields)
 			}
 		}
-		if ask(captured) != ask(strings.NewReplacer("= 6179", "= 7000", "= 156140", "= 156150").Replace(captured)) {
+		if ask(captured) != ask(strings.NewReplacer("= 6179", "= 7000", "= 156140", "= 156150", "joined", "left").Replace(captured)) {
 			t.Errorf("%s: the output changes with time", shell)
 		}
 		ask(edited("config.reload_", "gone.", "tx (u64) = 11", "tx (u64) = 0"))

@@ -45,13 +45,16 @@ func (c current) Probe() sh.Script { return loaded.AskDevice + "\n" + c.answer()
 
 func (c current) answer() sh.Script {
 	pending := loaded.Pending(program.Marker{Name: c.Handler, Action: systemd.Restart(deviceUnit)})
+	var database sh.Script
+	if c.Handler == RestartDevice {
+		database = `if { read -r loaded_pid <` + loaded.DevicePIDFile + `; } 2>/dev/null; then
+` + printReplaced(deviceUnit, deviceDirectory) + "\nfi"
+	}
 	return `if [ -n "$qdevice_status" ] && [ -r ` + sh.Word(c.Path) + ` ] && ! ` + pending + `; then
 	while IFS= read -r qdevice_line; do printf '%s\n' "$qdevice_line"; done <` + sh.Word(c.Path) + `
 	printf '` + statusHeading + `'
 	` + loaded.PrintDevice + `
-	if { read -r loaded_pid </run/corosync-qdevice/corosync-qdevice.pid; } 2>/dev/null; then
-		` + printReplaced(deviceUnit, deviceDirectory) + `
-	fi
+	` + database + `
 fi`
 }
 

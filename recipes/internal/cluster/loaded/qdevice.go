@@ -10,8 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// DevicePIDFile exists while corosync-qdevice runs.
+const DevicePIDFile = "/run/corosync-qdevice/corosync-qdevice.pid"
+
 // AskDevice sets $qdevice_status, which is empty if corosync-qdevice does not run.
-const AskDevice = Ask + `loaded_ask corosync-qdevice /run/corosync-qdevice/corosync-qdevice.pid corosync-qdevice-tool -s -v
+const AskDevice = Ask + `loaded_ask corosync-qdevice ` + DevicePIDFile + ` corosync-qdevice-tool -s -v
 qdevice_status=$loaded_answer`
 
 // PrintDevice prints the lines of that for [CompareDevice] and [Unreadable]. Others change by themselves.
