@@ -22,7 +22,7 @@ const hooked = "started after the hook"
 const reloadKey = "config.reload_in_progress"
 
 // askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
-// that hrun has written. Only a daemon that was reloaded, or whose votes were changed by hand, is asked
+// that hrun has written. Only a daemon that was reloaded, or whose votes may have changed, is asked
 // for more than cmap and its key. The members come last and are cut off, since they change by themselves.
 func askDaemon() sh.Script {
 	script := loaded.Ask + loaded.CorosyncKey + `corosync_actual() {
@@ -53,7 +53,6 @@ $corosync_cmap"
 $(corosync_actual 2>/dev/null)"
 		[ ! -e ` + hookPath + ` ] || [ ! ` + pidPath + ` -nt ` + hookPath + ` ] || corosync_daemon="$corosync_daemon
 ` + hooked + `" ;;
-	*` + cancelKey + `*) ;;
 	*'` + voteChangesKey + ` (u64) = '[1-9]*) corosync_daemon="$corosync_daemon
 $(corosync_actual 2>/dev/null | grep -v '^actual ')"
 	esac

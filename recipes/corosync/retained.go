@@ -19,7 +19,7 @@ const (
 	tokenKey       = "runtime.config.totem.token"
 	pingKey        = "runtime.config.totem.interface.0.knet_ping_timeout"
 	expectedKey    = "runtime.votequorum.ev_barrier"
-	voteChangesKey = "runtime.services.votequorum.1.tx" // counts the node's requests to change votes, or to cancel the wait
+	voteChangesKey = "runtime.services.votequorum.1.rx" // counts the requests of all nodes to change votes, or to cancel the wait
 	cancelKey      = "quorum.cancel_wait_for_all"
 )
 

@@ -48,7 +48,7 @@ func TestProbeFindsWhatReloadsHaveLeft(t *testing.T) {
 			{edited("config.reload_", "gone.", "_reload_in_progress (u8) = 0", "_reload_in_progress (u8) = 1"), tuning, []string{"last reload"}},
 			{edited("barrier (u32) = 2", "barrier (u32) = 3"), tuning, []string{"expected votes"}},
 			{edited("barrier (u32) = 2", "barrier (u32) = 1"), "", nil},
-			{edited("config.reload_", "gone.", "2          1 ", "2          3 "), tuning, []string{"node.2.quorum_votes"}},
+			{edited("config.reload_", "gone.", "2          1 ", "2          3 ") + cancelKey + " (u8) = 0\n", tuning, []string{"node.2.quorum_votes"}},
 			{clean + "0 0 Qdevice (votes 2)\n", tuning, []string{"votes of the arbiter"}},
 		} {
 			d := parseDaemon(ask(c.answers))
@@ -64,7 +64,7 @@ func TestProbeFindsWhatReloadsHaveLeft(t *testing.T) {
 		if ask(captured) != ask(strings.NewReplacer("= 6179", "= 7000", "= 156140", "= 156150", "joined", "left").Replace(captured)) {
 			t.Errorf("%s: the output changes with time", shell)
 		}
-		ask(edited("config.reload_", "gone.", "tx (u64) = 11", "tx (u64) = 0"))
+		ask(edited("config.reload_", "gone.", "rx (u64) = 11", "rx (u64) = 0"))
 		calls := h.Run(`cat "$ROOT/calls"`).Stdout
 		if calls != "cmapctl\n" {
 			t.Errorf("%s: without a reload, the probe runs %q", shell, calls)

@@ -45,7 +45,7 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 			present = append(present, f[0])
 			votes, err := strconv.Atoi(f[1])
 			if err == nil && votes != 1 && f[0] != "0" { // 0 is the arbiter
-				faults.Add(fmt.Sprintf("the node with the id %s has %d votes, want 1", f[0], votes), apply+"; if that changes nothing, run on a node: corosync-cfgtool -R")
+				faults.Add(fmt.Sprintf("the node with the id %s has %d votes, want 1", f[0], votes), "once all nodes are online, "+apply)
 			}
 		}
 		if ok {
