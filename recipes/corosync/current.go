@@ -2,6 +2,7 @@ package corosync
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -45,6 +46,9 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 	d := parseDaemon(got)
 	if d.unreadable != nil {
 		return change, d.unreadable
+	}
+	if d.unresolved != "" { // after a failed reload, votequorum would even ignore cancel_wait_for_all
+		return change, fmt.Errorf("%s, which is unknown, so corosync can neither reload nor start: create the account, or remove the entry", d.unresolved)
 	}
 	want := parse(c.Body)
 	k, steps := d.behind(want)

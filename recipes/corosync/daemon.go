@@ -79,6 +79,7 @@ type daemon struct {
 	otherKey      bool     // than its file has
 	unknownKey    bool     // see [loaded.KeyUnknown]
 	unchecked     string   // settings that may not be in use, with the reason
+	unresolved    string   // an entry of uidgid.d that has no ID
 	pending       []string // handlers
 }
 
@@ -112,6 +113,8 @@ func parseDaemon(printed string) daemon {
 			admitted = append(admitted, strings.TrimPrefix(key, grantPrefix))
 		case key == "granted":
 			granted = append(granted, rest)
+		case key == "unresolved":
+			d.unresolved = rest
 		case key == "retained":
 			key, value, _ = strings.Cut(rest, " ")
 			state[key] = value

@@ -48,3 +48,15 @@ func TestProbeFindsSectionsThatTheFileNoLongerHas(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownUserCausesNoReload(t *testing.T) {
+	for _, shell := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, shell, map[string]string{"getent": "exit 2"})
+		r := h.Run(sh.Lines(`cd "$ROOT"`, "mkdir uidgid.d", "echo 'uid: gone' >uidgid.d/own", "corosync_daemon=",
+			sh.Group(sh.Script(strings.ReplaceAll(string(askGrants), directory, "."))), printDaemon))
+		_, err := current{Kind: tuning}.Plan(cmapHeading + r.Stdout)
+		if err == nil || !strings.Contains(err.Error(), "uidgid.d/own names the uid gone") {
+			t.Errorf("%s: %+v, %v", shell, r, err)
+		}
+	}
+}

@@ -14,8 +14,8 @@ const (
 	grantDirectory = directory + "/uidgid.d"
 )
 
-// askGrants adds a line such as "granted uid.7" to $corosync_daemon for each entry of uidgid.d.
-// It starts no process if that is empty.
+// askGrants adds a line such as "granted uid.7" to $corosync_daemon for each entry of uidgid.d,
+// or one that begins with "unresolved". It starts no process if the directory is empty.
 const askGrants sh.Script = `corosync_flags=$-
 set +f
 for corosync_file in ` + grantDirectory + `/* ` + grantDirectory + `/.*; do
@@ -25,7 +25,7 @@ $(LC_ALL=C sed -n 's/[[:space:]]*$//; s/^[[:space:]]*\([ug]id\)[[:space:]]*:/\1 
 		id=$name database=group
 		[ "$kind" = gid ] || database=passwd
 		case $name in (*[!0-9]*) id=$(exec timeout 10 getent $database "$name") id=${id#*:*:} id=${id%%:*} ;; esac
-		printf 'granted %s.%s\n' "$kind" "${id:-$name}"
+		if [ -n "$id" ]; then echo "granted $kind.$id"; else printf 'unresolved %s names the %s %s\n' "$corosync_file" "$kind" "$name"; fi
 	done)"
 done
 case $corosync_flags in *f*) set -f ;; esac`
