@@ -51,10 +51,11 @@ func (loadedOptions) Plan(got string) (change tasks.Change, err error) {
 	}
 	packaged := strings.Contains(unit, arbiterUnit+" -f $"+optionsVariable+" ;") &&
 		strings.Count(unit, "EnvironmentFiles=") == 1 && strings.Contains(unit, "/"+arbiterUnit+" (")
+	asInUnit := strings.Contains(strings.ReplaceAll(unit, "$"+optionsVariable, optionsValue), arbiterUnit+" "+has+" ;")
 	switch {
 	case packaged:
 		change.Add(loaded.Setting("arguments", has, arguments))
-	case !strings.Contains(unit, " "+strings.Replace(has, optionsValue, "$"+optionsVariable, 1)+" ;") || !strings.Contains(has, optionsValue):
+	case !asInUnit || !strings.Contains(has, optionsValue):
 		err = fmt.Errorf("%s runs with %q, and its unit is overridden: make it pass on $%s, which is %q, and restart it", arbiterUnit, has, optionsVariable, optionsValue)
 	}
 	return change, err

@@ -21,6 +21,7 @@ EnvironmentFiles=/etc/default/corosync-qnetd (ignore_errors=yes)
 		"more options":         {got: "-f -s req -c on -m 2 " + unit, restarts: true},
 		"other certificates":   {got: "-f -s req -c on \n" + replacedDatabase, restarts: true},
 		"added by the unit":    {got: "-f -d -s req -c on " + debug},
+		"spelled out":          {got: "-f -d -s req -c on " + strings.Replace(debug, "$"+optionsVariable, optionsValue, 1)},
 		"overridden, and old":  {got: "-f -d -s on " + debug, fails: true},
 		"another file applies": {got: "-f " + unit + "EnvironmentFiles=/etc/own (ignore_errors=no)\n", fails: true},
 	} {

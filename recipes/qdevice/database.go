@@ -111,7 +111,7 @@ done
 case $qdevice_flags in *f*) set -f ;; esac
 if [ -z "$qdevice_open" ] && ! grep -qis nss_db_dir "/proc/$loaded_pid/cmdline" &&
 	ls -ln "/proc/$loaded_pid/fd/" 2>/dev/null | grep -q '/cert9\.db'; then echo '` + replacedDatabase + `'; fi
-find ` + sh.Word(directory+"/cert9.db") + ` -cnewer ` + sh.Word("/run/"+unit+"/"+unit+".pid") + ` -exec echo '` + touchedDatabase + `' ';' 2>/dev/null || :`
+find ` + sh.Word(directory+"/cert9.db") + " " + sh.Word(directory+"/key4.db") + ` -cnewer ` + sh.Word("/run/"+unit+"/"+unit+".pid") + ` -printf '` + touchedDatabase + `\n' 2>/dev/null || :`
 }
 
 // entry is a line of certutil's list.
