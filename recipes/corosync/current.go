@@ -63,6 +63,9 @@ func (c current) Plan(got string) (change tasks.Change, err error) {
 	case c.Kind == startup && d.unrecorded() && k != transport && !d.restarts():
 		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded before hrun could record its settings, so it may still use one that was removed from " + confPath +
 			" by hand. If so, restart corosync in maintenance mode. Any restart ends this warning")
+	case c.Kind == startup && d.unknownDevice && d.inUse.reloaded && k != transport && !d.restarts():
+		change.Warning = warning.UncheckedDaemon.Label("corosync was reloaded, and hrun has no record of the wait_for_all that corosync-qdevice has started with. " +
+			"After an apply, run \"systemctl restart corosync-qdevice\" on one node at a time, while all are online")
 	case c.Kind == startup && d.foreignFile:
 		change.Warning = warning.UncheckedDaemon.Label("hrun has not written " + confPath + ", and cannot tell what corosync has loaded. Once it has replaced the file, apply again")
 	}

@@ -45,6 +45,7 @@ elif loaded_ask corosync ` + pidPath + ` corosync-cmapctl logging. totem. quorum
 	corosync_daemon="$corosync_daemon` + cmapHeading + `$corosync_key_state
 $corosync_cmap"
 	` + askGrants + `
+	` + askDevicePID + `
 	case $corosync_cmap in *` + reloadKey + `*)
 		corosync_log=${corosync_cmap#*'` + logSetting + ` (str) = '}
 		corosync_log=${corosync_log%%'
@@ -78,6 +79,7 @@ type daemon struct {
 	foreignFile   bool
 	otherKey      bool     // than its file has
 	unknownKey    bool     // see [loaded.KeyUnknown]
+	unknownDevice bool     // see [retained.deviceWaits]
 	unchecked     string   // settings that may not be in use, with the reason
 	unresolved    string   // an entry of uidgid.d that has no ID
 	pending       []string // handlers
@@ -149,6 +151,7 @@ func parseDaemon(printed string) daemon {
 	c.Add(loaded.Setting("uidgid", admitted.String(), granted.String()))
 	d.untilReload = c.Steps
 	state.restore(d.running)
+	_, d.unknownDevice = state.deviceWaits(d.running)
 	d.unchecked = d.inUse.correct(d.running)
 	d.restoreRemoved()
 	if !d.restarts() {

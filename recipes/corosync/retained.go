@@ -47,10 +47,22 @@ func (r retained) restore(shown configuration) {
 			shown.settings[name] = r[name]
 		}
 	}
-	waits := r[deviceRecordKey]
-	if waits != "" && shown.settings["quorum.device.net.algorithm"] == "lms" && waits != cmp.Or(shown.settings["quorum.wait_for_all"], "0") {
+	waits, _ := r.deviceWaits(shown)
+	if waits != "" && waits != cmp.Or(shown.settings["quorum.wait_for_all"], "0") {
 		shown.settings["wait_for_all of corosync-qdevice"] = waits
 	}
+}
+
+// deviceWaits returns the recorded wait_for_all of a device that runs with lms, or whether it lacks a record.
+func (r retained) deviceWaits(shown configuration) (value string, unrecorded bool) {
+	if r["device.pid"] == "" || shown.settings["quorum.device.net.algorithm"] != "lms" {
+		return "", false
+	}
+	value, found := strings.CutPrefix(r[deviceRecordKey], r["device.pid"]+" ")
+	if !found {
+		return "", true
+	}
+	return value, false
 }
 
 // untilReload returns how corosync differs from the settings in cmap, where a reload corrects that.

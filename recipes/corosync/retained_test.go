@@ -81,9 +81,41 @@ func TestDeviceKeepsTheWaitForAllOfItsStart(t *testing.T) {
 		{"lms", "0", "", ""}, {"lms", "1", "1", ""}, {"lms", "", "1", ""}, {"ffsplit", "1", "", ""},
 	} {
 		cmap := cmapHeading + "nodelist.node.0.nodeid (u32) = 1\nquorum.device.net.algorithm (str) = " + c.algorithm + "\nquorum.wait_for_all (u8) = " + c.now
-		got, _ := parseDaemon(cmap + "\n" + deviceRecordKey + " (u8) = " + c.recorded).behind(parseDaemon(cmap).running)
+		got, _ := parseDaemon(cmap + "\nretained device.pid 7\n" + deviceRecordKey + " (str) = 7 " + c.recorded).behind(parseDaemon(cmap).running)
 		if got != c.want {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestUnrecordedDeviceWarnsAfterAReload(t *testing.T) {
+	const lms, runs, reloaded = "quorum.device.net.algorithm (str) = lms\n", "retained device.pid 7\n", "actual node 1\n"
+	const all = lms + runs + reloaded
+	for lines, warns := range map[string]bool{
+		all:                                     true,
+		all + deviceRecordKey + " (str) = 71 0": true,
+		all + deviceRecordKey + " (str) = 7 0":  false,
+		all + "pending " + Restart:              false,
+		lms + runs:                              false,
+		lms + reloaded:                          false,
+		runs + reloaded:                         false,
+	} {
+		change, err := current{Kind: startup}.Plan(cmapHeading + recordKey + " (str) = totem.token\n" + lines)
+		if err != nil || !change.Empty() || strings.Contains(change.Warning, "corosync-qdevice") != warns {
+			t.Errorf("%q: %+v, %v", lines, change, err)
+		}
+	}
+}
+
+func TestRunningDeviceIsRecordedOnlyBeforeAReload(t *testing.T) {
+	script := sh.Script(strings.ReplaceAll(string(recordDevice{}.Do()), "/run/corosync-qdevice/", "./"))
+	for _, shell := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, shell, map[string]string{"systemctl": ":", "corosync-cmapctl": `if [ "$1" = -s ]; then echo "$4"; else cat cmap; fi`})
+		for cmap, want := range map[string]string{"": "7 0\n", "quorum.wait_for_all (u8) = 1": "7 1\n", reloadKey: "", deviceRecordKey: ""} {
+			r := h.Run(sh.Lines(`cd "$ROOT"`, "echo 7 >corosync-qdevice.pid", sh.Cmd("echo", cmap)+" >cmap", script))
+			if r.Status != 0 || r.Stdout != want {
+				t.Errorf("%s, %q: %+v", shell, cmap, r)
+			}
 		}
 	}
 }

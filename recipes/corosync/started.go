@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/cluster/loaded"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -24,16 +25,26 @@ ExecStartPost=-` + recorderPath + ` now
 `
 
 // With the algorithm lms, corosync-qdevice reads wait_for_all from cmap when it starts, and never shows it.
-// So its unit records that, too. Restarting corosync also restarts the device.
+// So its unit records that, too. The record has the process ID, since it outlasts the device.
+// Restarting corosync also restarts the device.
 const (
 	deviceRecordKey = "hrun.device_wait_for_all"
 	deviceHookPath  = "/etc/systemd/system/corosync-qdevice.service.d/10-hrun.conf"
 )
 
-const deviceHook = `# Written by hrun; changes are lost.
+// deviceRecorder has no single quotes, for the sake of the unit.
+const deviceRecorder = `read -r p <` + loaded.DevicePIDFile + ` && q=$(timeout 10 corosync-cmapctl quorum.) || exit; ` +
+	`case $q in *".wait_for_all (u8) = "[1-9]*) w=1 ;; *) w=0 ;; esac; timeout 10 corosync-cmapctl -s ` + deviceRecordKey + ` str "$p $w"`
+
+func deviceHook() string {
+	return `# Written by hrun; changes are lost.
 [Service]
-ExecStartPost=-/bin/sh -c 'q=$$(timeout 10 corosync-cmapctl quorum.) || exit; case $$q in *".wait_for_all (u8) = "[1-9]*) w=1 ;; *) w=0 ;; esac; timeout 10 corosync-cmapctl -s ` + deviceRecordKey + ` u8 $$w'
-`
+ExecStartPost=-/bin/sh -c '` + strings.ReplaceAll(deviceRecorder, "$", "$$") + "'\n"
+}
+
+// askDevicePID adds the line for [retained.deviceWaits] to $corosync_daemon.
+const askDevicePID sh.Script = `if { read -r corosync_line <` + loaded.DevicePIDFile + `; } 2>/dev/null; then corosync_daemon="$corosync_daemon
+retained device.pid $corosync_line"; fi`
 
 // recorder gives the names the form that [parse] does.
 const recorder = `#!/bin/sh
@@ -66,8 +77,9 @@ func (m Member) installRecorder(h *recipes.Host) {
 	h.Do(file.Directory{Path: path.Dir(hookPath), Mode: 0o755, Owner: "root:root"})
 	h.DoThen(file.Content{Path: hookPath, Body: hook, Mode: 0o644, Owner: "root:root"}, adopt)
 	if m.Device != nil && m.Device.Algorithm(len(m.Nodes)) == "lms" {
+		adopt = h.Handler("record the settings of corosync-qdevice", recordDevice{})
 		h.Do(file.Directory{Path: path.Dir(deviceHookPath), Mode: 0o755, Owner: "root:root"})
-		h.DoThen(file.Content{Path: deviceHookPath, Body: deviceHook, Mode: 0o644, Owner: "root:root"}, adopt)
+		h.DoThen(file.Content{Path: deviceHookPath, Body: deviceHook(), Mode: 0o644, Owner: "root:root"}, adopt)
 	}
 }
 
@@ -79,6 +91,19 @@ func (record) Paid() sh.Script { return "" }
 
 // Housekeeping is true, because no daemon's behavior changes.
 func (record) Housekeeping() bool { return true }
+
+// recordDevice records a device that is already running. Until the first reload, cmap has what it has read.
+type recordDevice struct{}
+
+func (recordDevice) Do() sh.Script {
+	return `systemctl daemon-reload && { (
+q=$(timeout 10 corosync-cmapctl quorum. ` + reloadKey + ` ` + deviceRecordKey + `) || exit
+case $q in *` + reloadKey + `* | *` + deviceRecordKey + `*) exit ;; esac
+` + deviceRecorder + `
+) 2>/dev/null || :; }`
+}
+func (recordDevice) Paid() sh.Script    { return "" }
+func (recordDevice) Housekeeping() bool { return true }
 
 // restoreRemoved adds the settings of the start that neither cmap nor the file shows any longer, unless a
 // reload resets them. A new process has none, so a restart never leads to another.
