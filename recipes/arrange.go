@@ -125,7 +125,7 @@ func (h *Host) arrange(scope string) {
 	for i, c := range calls {
 		// Only their functions differ. This play will run, so made-up results must not set anything.
 		if c.branch != nil && count[ids[i]] > 1 && canExpand && c.branch.effects.None {
-			ids[i] += stepid.SumOfSet(h.likelyWork(c.branch).Texts)
+			ids[i] += stepid.SumOfSet(h.likelyContent(c.branch).Texts)
 		}
 	}
 	if ambiguous(calls, ids) {

@@ -88,3 +88,8 @@ func (h *Host) Barrier(name string) {
 	}
 	h.append(Work{Task: Message{Name: title}, barrier: true})
 }
+
+// cleansUp reports whether the section is, at any depth, in another part of a block than its body.
+func (s section) cleansUp() bool {
+	return s.block != nil && (s.part != body || s.block.outer.cleansUp())
+}

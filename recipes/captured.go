@@ -104,7 +104,7 @@ func (h *Host) checkCaptured(b *branch) {
 	outline := program.OutlineOf(h.play.Context())
 	outline.MayReset = outline.MayReset || !fn.Untouched
 	b.function = h.newAfterFunc(b, fn.Function)
-	b.harmless = fn.None && !fn.Idle
+	b.previews = fn.Known() && !fn.Idle && !fn.Collects && !fn.SetsLocal && !b.function.CleansUp
 	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call
 	if fn.Field != "" {
 		b.setter = &program.Setter{Key: stepid.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}

@@ -187,7 +187,8 @@ func (l *lowering) delegate(s *program.Step, to inventory.Host) {
 func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	inner := *l.below(s)
 	inner.dynamic = true
-	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Expand: func(r program.Result) (program.Expansion, error) {
+	samples := b.function != nil && b.function.Source != nil && b.function.Source.Samples
+	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Samples: samples, Expand: func(r program.Result) (program.Expansion, error) {
 		l := inner
 		result, err := resultOf(b.of, r)
 		if err != nil {

@@ -83,7 +83,6 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
-		s.Harmless = w.branch != nil && w.branch.harmless
 		if o := w.options; o != nil {
 			s.Name = o.name
 			s.Tags = fmt.Sprint(stageTags, w.tags)
@@ -100,7 +99,10 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 			}
 		}
 		if w.branch != nil && h.frame == nil {
-			s.Hidden = func() stepid.Content { return h.likelyWork(w.branch) }
+			s.Hidden = func() stepid.Content { return h.likelyContent(w.branch) }
+		}
+		if s.Hidden != nil && w.branch.previews {
+			s.Likely = func() []stepid.Step { return h.stepsAdded(w.branch, h.likelyWork(w.branch)) }
 		}
 		steps = append(steps, s)
 	}
@@ -135,16 +137,21 @@ func (h *Host) madeBy(w Work) func(map[any]any) (stepid.Content, bool) {
 }
 
 // likelyWork returns what a branch adds for the usual results, or nothing if its function would keep them.
-func (h *Host) likelyWork(b *branch) (all stepid.Content) {
+func (h *Host) likelyWork(b *branch) (all []Work) {
 	if b.effects.Collects {
 		return all
 	}
 	defer func() { _ = recover() }() // the function may need real output
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
-		for _, w := range work {
-			all.Texts = append(all.Texts, w.content().Texts...)
-		}
+		all = append(all, work...)
+	}
+	return all
+}
+
+func (h *Host) likelyContent(b *branch) (all stepid.Content) {
+	for _, w := range h.likelyWork(b) {
+		all.Texts = append(all.Texts, w.content().Texts...)
 	}
 	return all
 }

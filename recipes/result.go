@@ -104,7 +104,7 @@ type branch struct {
 	effects   captured.Effects
 	setter    *program.Setter    // may be nil
 	function  *program.AfterFunc // nil if it is nested
-	harmless  bool               // see [stepid.Step.Harmless]
+	previews  bool               // see [stepid.Step.Likely]
 	stageTags []string           // for [Host.callAgain]
 	added     []Work             // by the last call of the run
 

@@ -56,26 +56,26 @@ func (a *artifact) content() file.Content {
 	return file.Content{Path: a.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))}
 }
 
-// inspect adds work in a function of After, so that later stages cannot simply come from a new build.
-func (a *artifact) inspect(p *recipes.Play) {
-	p.AddError(a.onWeb(p, func(h *recipes.Host) {
-		h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
-			h.Do(command.Read{Name: "inspect", Script: "true"})
-			return nil
-		})
-	}))
-}
-
-func TestLateWorkGetsTheNewLocalFile(t *testing.T) {
-	for name, use := range lateUses() {
-		t.Run(name, func(t *testing.T) {
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				a.locally(p, "build", a.compile(""))
-				return a.onWeb(p, func(h *recipes.Host) { use(h, a.content()) })
+func TestLateWorkKeepsTheFirstChoice(t *testing.T) {
+	for _, output := range []string{"", "due"} { // a made-up result has the first
+		a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+			_, missing := os.Stat(a.dir + "/key")
+			a.locally(p, "key", a.run("touch key"))
+			return a.onWeb(p, func(h *recipes.Host) {
+				h.After(h.Task(command.Read{Name: "state", Script: sh.Cmd("printf", output)}), func(h *recipes.Host, r recipes.Result) error {
+					h.Do(command.Read{Name: "always", Script: "true"})
+					if missing != nil && r.Stdout == output {
+						h.Do(file.Content{Path: a.dir + "/out/app", Body: a.version})
+					}
+					return nil
+				})
 			})
-			a.write("dist/app", "old")
-			a.expectShipped(a.client.Apply(t.Context(), a))
 		})
+		result, err := a.client.Apply(t.Context(), a)
+		a.expectShipped(result, err)
+		if !strings.Contains(fmt.Sprint(result.Warnings), "leaves it out") {
+			t.Errorf("warnings: %q", result.Warnings)
+		}
 	}
 }
 
@@ -86,7 +86,6 @@ func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {
 				t.Parallel()
 				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 					if !sameStage {
-						a.inspect(p)
 						a.locally(p, "build", a.compile(""))
 					}
 					return a.onWeb(p, func(h *recipes.Host) {
@@ -143,7 +142,6 @@ func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				a.inspect(p)
 				if c.before != nil {
 					p.AddError(a.onWeb(p, func(h *recipes.Host) { c.before(a, h) }))
 				}
@@ -179,7 +177,6 @@ func TestLateWorkMayDifferForOtherReasons(t *testing.T) {
 		} {
 			t.Run(name+", "+reason, func(t *testing.T) {
 				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-					a.inspect(p)
 					a.locally(p, "touch", a.run("touch other"))
 					return a.onWeb(p, func(h *recipes.Host) { role(a, h) })
 				})

@@ -18,6 +18,7 @@ type Calls struct {
 type AfterFunc struct {
 	Calls
 	Host, Line string
+	CleansUp   bool         // it is in Rescue, Rollback or Always, and so may want an old file
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
@@ -36,6 +37,7 @@ type AfterKeys [3]string
 type AfterSource struct {
 	Pure     bool // it has no effect besides its work
 	Idle     bool // it adds no work
+	Samples  bool // it sets a variable for later functions, to a value that another call may not give
 	Collects bool // it keeps a result for the program
 	AddsUp   bool // it appends or counts, or only has effects that are not known
 	Reset    Reset

@@ -60,3 +60,9 @@ func ParseResult(fact string) (r Result, err error) {
 	}
 	return r, nil
 }
+
+// WithOtherOutput returns a result whose output differs from this one, but has the same form.
+func (r Result) WithOtherOutput() Result {
+	r.Stdout = "1" + r.Stdout
+	return r
+}

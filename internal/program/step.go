@@ -190,6 +190,7 @@ type Block struct {
 type Branch struct {
 	Of, OfTitle string // the name and the title of that step
 	Once        bool   // it adds to a list or a count of the program
+	Samples     bool   // see [AfterSource]
 
 	// Expand is pure: the engine also calls it with results that it only expects.
 	Expand func(Result) (Expansion, error)

@@ -87,6 +87,25 @@ func TestGoRoleWhoseBranchHoldsALocalFile(t *testing.T) {
 	}
 }
 
+func TestGoRoleThatNotesAFileBeforeItChanges(t *testing.T) {
+	l := newLab(t, "a")
+	path := l.write("built", "old")
+	l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+		var previous string
+		h.After(s.log(h, "first"), func(*recipes.Host, recipes.Result) error {
+			previous = recipes.Must(files.RenderFile(path, nil))
+			return nil
+		})
+		h.After(h.Task(command.Run{Name: "build", Script: "echo new | " + sh.Cmd("tee", path)}), func(h *recipes.Host, _ recipes.Result) error {
+			h.Do(file.Content{Path: s.Dir + "/previous", Body: previous})
+			return nil
+		})
+		return nil
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/previous"), "old")
+}
+
 // otherMachine is a local connection whose shells read their boot ID from a file.
 type otherMachine struct {
 	transport.Conn

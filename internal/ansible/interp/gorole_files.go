@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -17,9 +18,10 @@ import (
 
 // builtSteps is what the code of a role, or a function of Host.After, has added.
 type builtSteps struct {
-	steps []*program.Step
-	again func() []*program.Step // returns nil if the code fails, as when the role has removed a file
-	role  *builtRole
+	steps   []*program.Step
+	role    *builtRole
+	branch  *takenBranch // nil for those of the role
+	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
 	counted  int64 // see [walker.countLocalChanges]; as of the build
 	compared int   // [walker.localChanges] as of stale
@@ -30,13 +32,15 @@ type builtSteps struct {
 type builtRole struct {
 	at      time.Time
 	changes int            // [walker.localChanges] at that time
-	again   func() *GoWork // may return nil
-	taken   []takenBranch
+	again   func() *GoWork // returns nil if the code fails, as when the role has removed a file
+	taken   []*takenBranch
+	own     *builtSteps
 }
 
 // takenBranch is a call of a function of Host.After.
 type takenBranch struct {
-	step    *program.Step
+	step    *goStep
+	added   *builtSteps
 	result  program.Result
 	arrival Arrival
 }
@@ -62,8 +66,8 @@ func (c *call) watchRole(steps []*program.Step) *builtSteps {
 		}
 		return work
 	}}
-	again := func() []*program.Step { return role.rebuild(nil) }
-	return &builtSteps{steps: steps, again: again, role: role, counted: c.countLocalChanges(), compared: c.localChanges}
+	role.own = &builtSteps{steps: steps, role: role, counted: c.countLocalChanges(), compared: c.localChanges}
+	return role.own
 }
 
 // watchBranch is like watchRole. The function may hold a file that the role has read, or read one itself.
@@ -71,59 +75,72 @@ func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step
 	if c.ahead != nil || code.of.built == nil {
 		return nil
 	}
-	role, a := code.of.built.role, c.quietArrival()
-	role.taken = append(role.taken, takenBranch{code.Step, r, a})
-	taken := role.taken
-	again := func() []*program.Step {
-		if steps := role.rebuild(taken); steps != nil {
-			return steps
-		}
-		e, _ := code.of.work.Expand(code.Branch, r, a) // it has no steps after an error
-		return e.Steps
-	}
-	return &builtSteps{steps: steps, again: again, role: role, counted: c.countLocalChanges(), compared: role.changes}
+	role := code.of.built.role
+	b := &builtSteps{steps: steps, role: role, counted: c.countLocalChanges(), compared: role.changes}
+	b.branch = &takenBranch{code, b, r, c.quietArrival()}
+	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Samples })
+	role.taken = append(role.taken, b.branch)
+	return b
 }
 
-// rebuild runs the role's code and then its branches, since one may set a variable for another. It returns
-// the steps of the last, or nil if one fails or is missing.
-func (r *builtRole) rebuild(taken []takenBranch) []*program.Step {
-	work := r.again()
-	if work == nil {
+// callAgain returns what the same function adds now, or nil for the steps of a role.
+func (b *builtSteps) callAgain() []*program.Step {
+	if b.branch == nil {
 		return nil
 	}
-	var open []*program.Step
-	steps := work.Steps
-	for _, b := range taken {
-		open = append(slices.Collect(program.Walk(steps...)), open...)
-		step := counterpart(b.step, open)
-		if step == nil {
-			return nil
-		}
-		e, err := work.Expand(step.Branch, b.result, b.arrival)
-		if err != nil {
-			return nil
-		}
-		steps = e.Steps
-	}
-	return steps
+	e, _ := b.branch.step.of.work.Expand(b.branch.step.Branch, b.branch.result, b.branch.arrival) // it has no steps after an error
+	return e.Steps
 }
 
-// counterpart finds a branch among the steps of another build, or returns nil. Its position only decides between namesakes.
-func counterpart(branch *program.Step, among []*program.Step) *program.Step {
-	var alike []*program.Step
-	for _, s := range among {
-		if s.Branch == nil || s.Caller != branch.Caller || s.Title != branch.Title {
+// rebuild returns the steps as a new build of the role has them, or false. That repeats the earlier
+// branches, since one may set a variable for another.
+func (b *builtSteps) rebuild(otherOutput bool) ([]*program.Step, bool) {
+	work := b.role.again()
+	if work == nil {
+		return nil, false
+	}
+	renewed := map[*builtSteps][]*program.Step{b.role.own: work.Steps}
+	for _, t := range b.role.taken[:slices.Index(b.role.taken, b.branch)+1] {
+		outer := t.step.of.built
+		then, now := namesakes(t.step.Step, outer.steps), namesakes(t.step.Step, renewed[outer])
+		i := slices.Index(then, t.step.Step)
+		if i < 0 || len(now) != len(then) {
 			continue
 		}
-		if s.ID == branch.ID {
-			return s
+		r := t.result
+		if otherOutput && t == b.branch {
+			r = r.WithOtherOutput()
 		}
-		alike = append(alike, s)
+		e, err := work.Expand(now[i].Branch, r, t.arrival)
+		if err != nil {
+			return nil, false
+		}
+		renewed[t.added] = e.Steps
 	}
-	if len(alike) != 1 {
-		return nil
+	steps, found := renewed[b]
+	return steps, found
+}
+
+// namesakes returns the branches with the line and the title of one.
+func namesakes(branch *program.Step, among []*program.Step) []*program.Step {
+	return slices.DeleteFunc(slices.Collect(program.Walk(among...)), func(s *program.Step) bool {
+		return s.Branch == nil || s.Caller != branch.Caller || s.Title != branch.Title
+	})
+}
+
+// difference returns the values that are new. If a line is gone for any output, the role's first choice stands.
+func (b *builtSteps) difference() stepid.Values {
+	steps, ok := b.rebuild(false)
+	if !ok {
+		steps = b.callAgain()
 	}
-	return alike[0]
+	old, now := b.values(b.steps), b.values(steps)
+	gone := old.Without(old.FromLinesOf(now))
+	if b.branch != nil && len(gone) > 0 {
+		other, _ := b.rebuild(true)
+		now = now.FromLinesOf(old).With(b.values(other).FromLinesOf(gone))
+	}
+	return now.Without(old)
 }
 
 // countLocalChanges returns how many steps of the run have changed the control node.
@@ -184,17 +201,23 @@ func (b *builtSteps) update(c *call) {
 		return
 	}
 	b.compared = c.localChanges
-	old := b.values(b.steps)
-	difference := func() stepid.Values { return b.values(b.again()).Without(old) }
-	b.stale = difference()
+	b.stale = b.difference()
 	if len(b.stale) == 0 {
 		return
 	}
+	steady := b.values(b.callAgain()).Within(b.values(b.callAgain()))
 	for range stepid.Confirmations(c.ctx) {
-		b.stale = b.stale.Within(difference())
+		b.stale = b.stale.Within(b.difference())
 		if len(b.stale) == 0 {
 			return
 		}
+	}
+	after := b.values(b.callAgain())
+	aged := b.stale.FromLinesOf(steady.Without(after)).Without(after) // such as the time since the build
+	b.stale = b.stale.Without(aged)
+	if b.sampled && len(b.stale.Without(after)) > 0 {
+		c.notice(warning.LocalFile.Labelf("%s: this function of After uses a local file as it was before the role changed it", b.branch.step.Caller.Short()))
+		b.stale = b.stale.Within(after)
 	}
 }
 

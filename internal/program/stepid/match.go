@@ -18,13 +18,15 @@ type Step struct {
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
 	Late        bool     // that function is the user's, so it may hold what the build has read
-	Harmless    bool     // its source shows that it only adds work
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.
 	Unmatched bool
 
 	// Hidden returns what a function of Host.After may add. It is nil for other steps.
 	Hidden func() Content
+
+	// Likely returns that as steps. It is nil unless the source shows that the function only adds work.
+	Likely func() []Step
 
 	// Added returns what that function adds for the real result, if the facts have it.
 	Added func(facts map[string]map[string]string) []Step

@@ -37,6 +37,9 @@ type Function struct {
 
 	Idle bool // it adds no work
 
+	// Samples says that it sets a variable of the build, and reads something besides its result, such as a file.
+	Samples bool
+
 	// Untouched says that it collects nothing, or that the build alters nothing. Lasts says that another build
 	// seems to leave what it has collected, and MayLast that it does so if its conditions are false.
 	Untouched, Lasts, MayLast bool
@@ -116,6 +119,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.MayLast = b.lasts(build.unguarded())
 	fn.Acts = b.acts || b.callsBack || b.aliases
 	fn.SetsLocal = len(b.localNames()) > 0
+	fn.Samples = fn.SetsLocal && b.samples
 	fn.FillsKept = b.keeps(b.localNames())
 	fn.AddsUp = b.addsUp()
 	fn.Doubles = !fn.FillsKept && slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp && !build.resets(t) })
@@ -146,6 +150,7 @@ type body struct {
 	setsLocal bool              // a variable of the build
 	aliases   bool              // it alters a part of its own variable, which may point to anything
 	usesHost  bool
+	samples   bool // it assigns a value that another call may not give
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
 	passesOn  bool // it gives unknown code such a variable, and a value of its own
@@ -186,6 +191,8 @@ func (b *body) read(f *ast.FuncLit) {
 			b.aliases = b.aliases || b.isAlias(w.to, f)
 		}
 		switch n := n.(type) {
+		case *ast.AssignStmt:
+			b.samples = b.samples || slices.ContainsFunc(n.Rhs, b.isSample)
 		case *ast.ExprStmt:
 			b.acts = b.acts || !usesAny(n, b.hosts)
 			if call, ok := n.X.(*ast.CallExpr); ok && !usesAny(n, b.hosts) {
@@ -208,6 +215,16 @@ func (b *body) read(f *ast.FuncLit) {
 	for _, call := range calls {
 		b.noteReceiver(call)
 	}
+}
+
+// isSample reports whether an expression reads a file, or has a call that does not depend on the function's own values.
+func (b *body) isSample(e ast.Expr) bool {
+	for n := range ast.Preorder(e) {
+		if call, ok := n.(*ast.CallExpr); ok && (!b.usesOwn(call) || nameOf(call.Fun) == "ReadFile") {
+			return true
+		}
+	}
+	return false
 }
 
 func (b *body) isAlias(e ast.Expr, in *ast.FuncLit) bool {

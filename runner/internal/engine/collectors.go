@@ -137,10 +137,10 @@ func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
 	return due
 }
 
-// sourceOf takes a function without source for one that collects, unless it has added work.
+// sourceOf takes a function without source for one that samples, and that collects unless it has added work.
 func sourceOf(fn *program.AfterFunc) program.AfterSource {
 	if fn.Source == nil {
-		return program.AfterSource{Collects: len(fn.Added()) == 0}
+		return program.AfterSource{Samples: true, Collects: len(fn.Added()) == 0}
 	}
 	return *fn.Source
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,25 +10,19 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
-// lateCheck gives the results of a stage to the functions of other builds. The spare build has the old files, and is
-// treated like the new ones. So a difference from both it and the run has no other cause than the files.
+// lateCheck gives the results of a stage to the functions of other builds. The spare build has the old files, so
+// only what differs from both it and the run counts.
 type lateCheck struct {
 	*comparison
 	called       []*program.AfterFunc
 	asked        map[any]any   // see [program.Outline.Answers]
 	suspect, own map[site]bool // see [lateCheck.suspects]
+	dropped      stepid.Values // of lines that a new build leaves out, whatever the result
 	ran, old     work          // in the run, and in the spare build
 }
-
-// site is a line of a recipe, on one host.
-type site struct{ host, line string }
-
-// work has the steps that the functions at some sites add. It lacks the sites that a build does not have.
-type work map[site][]stepid.Step
 
 // newLateCheck must precede any other build, and any other call of the stage's functions.
 func (c *comparison) newLateCheck() *lateCheck {
@@ -38,16 +33,37 @@ func (c *comparison) newLateCheck() *lateCheck {
 		at := site{fn.Host, fn.Line}
 		l.ran[at] = append(l.ran[at], fn.Added()...)
 	}
-	if c.spare != nil {
-		l.suspect, l.own = l.suspects()
-		c.collected.Isolate(func() { l.addDeferred(l.ran, c.last, l.suspect) })
-		l.old = l.workOf(c.late.spare, l.suspect)
+	if c.spare == nil {
+		return l
 	}
+	if slices.ContainsFunc(c.collected.called, func(fn *program.AfterFunc) bool { return sourceOf(fn).Samples }) {
+		c.late.spare.stages = 0 // it must take its samples when the new builds do
+	}
+	l.suspect, l.own = l.suspects()
+	c.collected.Isolate(func() {
+		for at := range l.suspect {
+			l.ran[at] = append(l.ran[at], madeBy(l.ran[at], l.asked)...)
+		}
+		l.addDeferred(l.ran, c.last, l.suspect)
+	})
+	l.old = l.workOf(c.late.spare, l.suspect, sameResults)
+	l.dropUnrepeatable()
 	return l
 }
 
-// spares reports whether a branch must not be called again.
-func (l *lateCheck) spares(b converge.LocalBranch) bool {
+// dropUnrepeatable gives up on a function whose second call has another number of steps, even with the old files.
+func (l *lateCheck) dropUnrepeatable() {
+	lines := map[string]bool{}
+	for at, steps := range l.old {
+		lines[at.line] = lines[at.line] || len(steps) != len(l.ran[at])
+	}
+	for _, sites := range []map[site]bool{l.suspect, l.own} {
+		maps.DeleteFunc(sites, func(at site, _ bool) bool { return lines[at.line] })
+	}
+}
+
+// skips reports whether a branch must not be called again.
+func (l *lateCheck) skips(b converge.LocalBranch) bool {
 	return slices.ContainsFunc(l.called, func(fn *program.AfterFunc) bool { return fn.Line == b.Line && l.collected.wouldDouble(fn) })
 }
 
@@ -61,6 +77,9 @@ func (l *lateCheck) verify(ctx context.Context) error {
 	ownAdded, ownGone := l.ownDifference(added)
 	added, gone = added.With(ownAdded), gone.With(ownGone)
 	stale := l.confirm(ctx, added.With(gone))
+	if len(l.dropped) > 0 {
+		l.run.events.Warn(warning.LocalFile.Labelf("%s has run with the old local files; with the new ones, the recipe leaves it out", l.dropped.Step()))
+	}
 	counted := len(stale.Within(gone)) == 0 && l.late.onlyCounts(stale, l.values(l.old))
 	if len(stale) == 0 || counted || ctx.Err() != nil {
 		return nil
@@ -94,7 +113,7 @@ func (l *lateCheck) suspects() (all, own map[site]bool) {
 		at := site{fn.Host, fn.Line}
 		hasWork := len(l.ran[at]) > 0
 		switch {
-		case sourceOf(fn).Idle:
+		case sourceOf(fn).Idle, fn.CleansUp:
 		case !l.collected.wouldDouble(fn):
 			mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers()
 			add(at, follows[at] && !mayOnlyCollect || len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host)
@@ -127,26 +146,30 @@ func (l *lateCheck) ownDifference(earlier stepid.Values) (added, gone stepid.Val
 	return added.Without(rewritten), gone.Without(gone.FromLinesOf(l.values(all)))
 }
 
-// confirm returns the differences on the same lines that every new build has.
+// confirm returns the differences that every new build has, and that do not grow with the age of a build.
 func (l *lateCheck) confirm(ctx context.Context, stale stepid.Values) stepid.Values {
 	if len(stale) == 0 {
 		return nil
 	}
-	for n := range stepid.Confirmations(ctx) {
+	var first *sideBuild
+	for range stepid.Confirmations(ctx) {
 		play, err := l.buildToCompare(l.facts)
 		if err != nil || len(play.Stages) <= l.at { // the stage has removed a file
 			return stale.Without(stale.FromLinesOf(l.varying()))
 		}
-		added, gone := l.differ(&sideBuild{Play: play}, l.suspect)
-		if n == 0 { // the stage may have changed the file once more
+		b := &sideBuild{Play: play, redo: l.collected.Redo()}
+		added, gone := l.differ(b, l.suspect)
+		if first == nil && len(l.changes) > 0 { // the stage may have changed the file once more
 			stale = added.With(gone).FromLinesOf(stale)
 		}
+		first = cmp.Or(first, b)
 		stale = stale.Within(added.With(gone))
 		if len(stale) == 0 {
-			break
+			return nil
 		}
 	}
-	return stale
+	added, gone := l.differ(first, l.suspect)
+	return stale.Within(added.With(gone))
 }
 
 // varying has values for the lines that are known to differ in each build.
@@ -161,69 +184,18 @@ func (l *lateCheck) varying() stepid.Values {
 // differ returns the new values of a build, which may be nil, and the steps that it lacks. Those are only
 // counted, since no build has the time of the old ones.
 func (l *lateCheck) differ(b *sideBuild, of map[site]bool) (added, gone stepid.Values) {
-	now := l.workOf(b, of)
+	now := l.workOf(b, of, sameResults)
 	known := l.values(l.ran).With(l.values(l.old))
 	added = l.values(now).Without(known)
-	if b != nil && b.chose {
-		return added.FromLinesOf(known), nil
+	gone = l.values(l.ran.numbered(now)).Within(l.values(l.old.numbered(now))).Without(l.values(now.numbered(now)))
+	dropped := gone.Without(gone.FromLinesOf(l.values(now)))
+	if len(dropped) > 0 { // if another output brings a line back, the function compares its result with the file
+		dropped = dropped.Without(dropped.FromLinesOf(l.values(l.workOf(b, of, otherOutput))))
+		l.workOf(b, of, sameResults) // a map outside the recipe must end up with the real results
 	}
-	return added, l.values(l.ran.numbered(now)).Within(l.values(l.old.numbered(now))).Without(l.values(now.numbered(now)))
-}
-
-// numbered returns the steps at the sites that other has, each with its number on its line for content.
-func (w work) numbered(other work) work {
-	numbered := work{}
-	for at := range other {
-		count := map[string]int{}
-		for _, s := range w[at] {
-			count[s.Line]++
-			s.Content = stepid.Of(count[s.Line])
-			numbered[at] = append(numbered[at], s)
-		}
+	if len(dropped) > 0 || b != nil && b.chose { // as for listed steps, the recipe's first choice stands
+		l.dropped = l.dropped.With(dropped)
+		return added.FromLinesOf(known), gone.Without(dropped)
 	}
-	return numbered
-}
-
-func (l *lateCheck) values(w work) stepid.Values {
-	values := stepid.Values{}
-	values.Add(slices.Concat(slices.Collect(maps.Values(w))...), l.run.started)
-	return values
-}
-
-// workOf gives the functions of a build all results that it has not had, since one may set a variable for another.
-func (l *lateCheck) workOf(b *sideBuild, of map[site]bool) work {
-	found := work{}
-	if b == nil || len(of) == 0 {
-		return found
-	}
-	renewed := counterparts(l.collected.called, b.Play)
-	l.collected.Isolate(func() {
-		if b.redo != nil {
-			b.redo()
-		}
-		for b.stages = max(b.stages, l.late.first); b.stages <= l.at; b.stages++ {
-			for _, fn := range calledIn(l.last, b.stages) {
-				if renewed[fn] == nil || l.collected.wouldDouble(fn) || sourceOf(fn).Idle && mayAddUp(fn) {
-					continue
-				}
-				steps, _ := renewed[fn].Repeat(&fn.Calls) // after an error, its steps are missing
-				if at := (site{fn.Host, fn.Line}); b.stages == l.at && of[at] {
-					found[at] = slices.Concat(found[at], steps, madeBy(steps, l.asked))
-				}
-			}
-		}
-		l.addDeferred(found, b.Play, of)
-	})
-	return found
-}
-
-func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
-	if len(of) == 0 || len(l.asked) == 0 {
-		return
-	}
-	for _, s := range stagesOf(play, 0, len(play.Stages)).steps() {
-		if at := (site{s.Host, s.Line}); of[at] && s.Made != nil {
-			to[at] = append(to[at], madeBy([]stepid.Step{s}, l.asked)...)
-		}
-	}
+	return added, gone
 }

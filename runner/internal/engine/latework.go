@@ -2,18 +2,17 @@ package engine
 
 import (
 	"maps"
-	"slices"
 
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
 // A function of After or a deferred task may hold a local file that the build has read, and use it only for
-// some results. No comparison shows that before the function has run.
+// some results. No comparison shows that before the function has run. Nor can it always come from a new build,
+// which may choose other work, or have another time.
 //
-// Invariant: after a change of the control node, such a function is from a new build. Otherwise that of a new
-// build gets the same result afterwards, and the run fails if it adds other work; see [lateCheck].
+// Invariant: after a change of the control node, the function of a new build gets the same result, and the run
+// fails if that adds other work; see [lateCheck].
 
 // lateWork is what a run knows of those functions in the running build.
 type lateWork struct {
@@ -33,19 +32,6 @@ type sideBuild struct {
 }
 
 func isLate(s stepid.Step) bool { return s.Late }
-
-// canRenewLateWork reports whether later stages have such functions, and can safely come from a new build. That
-// would lack what an earlier function has set, and have another time.
-func (c *comparison) canRenewLateWork() bool {
-	if c.run.engine.share != nil || c.spare == nil {
-		return false
-	}
-	stepBinds := func(s stepid.Step) bool { return s.Late && s.Made != nil || s.HasTime() }
-	funcBinds := func(fn *program.AfterFunc) bool { return !sourceOf(fn).Pure || len(fn.Added()) > 0 }
-	return slices.ContainsFunc(stagesOf(c.last, c.at+1, len(c.done)).steps(), isLate) &&
-		!slices.ContainsFunc(stagesOf(c.last, 0, c.at+1).steps(), stepBinds) &&
-		!slices.ContainsFunc(c.collected.called, funcBinds)
-}
 
 // count takes the new values of a step that has rewritten a file; see [comparison.keepValues].
 func (l *lateWork) count(values, old stepid.Values) {

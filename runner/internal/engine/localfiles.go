@@ -41,7 +41,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, check.verify(ctx)
 	}
 	c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
-	c.branches = slices.DeleteFunc(c.branches, check.spares)
+	c.branches = slices.DeleteFunc(c.branches, check.skips)
 	outdated, err = c.compare(ctx)
 	if err == nil {
 		err = check.verify(ctx)
@@ -90,11 +90,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		c.warnOfUnseenFiles()
 		return false, nil
 	}
-	c.all, c.rest = stepid.Values{}, stepid.Values{}
-	c.addBaseline(c.last, false)
-	if c.spare != nil {
-		c.collected.Isolate(func() { c.addBaseline(c.spare, true) })
-	}
+	c.readBaseline()
 	c.listed = c.all.With(c.rest)
 	c.all = maps.Clone(c.listed)
 	for _, branch := range c.branches {
@@ -123,7 +119,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("%s runs with the local files from before stage %s, since with the new ones the recipe leaves it out", d.dropped.Step(), c.done[c.at].Name))
 	}
-	return len(d.later) > 0 || !d.earlier && c.canRenewLateWork(), nil
+	return len(d.later) > 0, nil
 }
 
 // needsSpare reports whether the play may be compared, and has functions that run late. The comparison calls
@@ -134,16 +130,25 @@ func (b *builder) needsSpare(play *recipes.Play) bool {
 	return !b.run.fleet.Check() && !program.BuildOf(ctx).Simulation.Active && program.OutlineOf(ctx).Hides()
 }
 
-// addBaseline adds either the hidden steps of a play, or the others.
-func (c *comparison) addBaseline(play *recipes.Play, hidden bool) {
-	unseen := c.stagesRun()
-	for i, s := range play.Stages {
-		to, hasRun := c.rest, unseen[s.Name] > 0
-		if hasRun {
+// readBaseline takes the listed steps from the running play, and the likely ones from the spare build.
+func (c *comparison) readBaseline() {
+	c.all, c.rest = stepid.Values{}, stepid.Values{}
+	for i := range c.last.Stages {
+		to := c.rest
+		if i <= c.at {
 			to = c.all
 		}
+		to.Add(listedSteps(c.last, i), c.run.started)
+	}
+	if c.spare == nil {
+		return
+	}
+	unseen := c.stagesRun()
+	for i, s := range c.spare.Stages {
+		if unseen[s.Name] <= 0 {
+			c.rest.Add(c.likelySteps(c.spare, i), c.run.started)
+		}
 		unseen[s.Name]--
-		to.Add(slices.DeleteFunc(c.stepsOf(play, i, hasRun), func(s stepid.Step) bool { return (s.Hidden != nil) != hidden }), c.run.started)
 	}
 }
 
@@ -210,9 +215,23 @@ func (c *comparison) warnOfUnseenFiles() {
 	}
 }
 
-// stepsOf leaves out the functions of After that are not to get made-up results; see [lateCheck].
-func (c *comparison) stepsOf(play *recipes.Play, stage int, hasRun bool) []stepid.Step {
-	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Hidden != nil && (hasRun || c.newOnly || !s.Harmless) })
+// listedSteps leaves out the functions of After.
+func listedSteps(play *recipes.Play, stage int) []stepid.Step {
+	return slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Hidden != nil })
+}
+
+// likelySteps returns what those add for made-up results. The rest is left to [lateCheck].
+func (c *comparison) likelySteps(play *recipes.Play, stage int) (all []stepid.Step) {
+	steps := slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Likely == nil })
+	if c.newOnly || len(steps) == 0 {
+		return nil
+	}
+	c.collected.Isolate(func() {
+		for _, s := range steps {
+			all = append(all, s.Likely()...)
+		}
+	})
+	return all
 }
 
 // matters reports whether a difference has to be confirmed. One in the changing steps themselves may come from
@@ -260,13 +279,12 @@ func (c *comparison) difference() (d difference, err error) {
 	ran, current, later := stepid.Values{}, stepid.Values{}, stepid.Values{}
 	appended := stepid.Values{} // the later stages that follow all of those that have run
 	for i, s := range play.Stages {
-		steps := c.stepsOf(play, i, unseen[s.Name] > 0)
+		steps := listedSteps(play, i)
 		if unseen[s.Name] == 0 {
-			values := stepid.Values{}
-			c.collected.Isolate(func() { values.Add(steps, c.run.started) })
-			maps.Copy(later, values)
+			steps = append(steps, c.likelySteps(play, i)...)
+			later.Add(steps, c.run.started)
 			if lacking == 0 {
-				maps.Copy(appended, values)
+				appended.Add(steps, c.run.started)
 			}
 			continue
 		}
@@ -344,10 +362,11 @@ func (c *comparison) unbuildable(err error) error {
 	rest := c.done[c.at+1:]
 	work, inWork := errors.AsType[*program.HostWorkError](err)
 	needed := inWork && !slices.ContainsFunc(c.done[:c.at+1], func(s *recipes.Stage) bool { return s.Name == work.Stage })
+	mayHaveMade := c.changes[0].Script && len(c.afterChanges(stepsOf(c.last, c.at))) > len(c.done[c.at].Hosts) // more than the removal
 	switch {
 	case len(rest) > 0 && (needed || !removed):
 		return err
-	case len(rest) > 0 || !removed:
+	case len(rest) > 0 || !removed || mayHaveMade:
 		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, cmp.Or(errors.Unwrap(err), err)))
 	}
 	return nil

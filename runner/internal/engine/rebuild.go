@@ -48,11 +48,11 @@ func (p past) steps() (all []stepid.Step) {
 }
 
 // expanded also returns the steps that the functions of After have added, and that deferred tasks have made.
-// It does not call the functions on the lines that are spared.
-func (p past) expanded(known recipes.Facts, answers map[any]any, spared map[string]bool) []stepid.Step {
+// It does not call the functions on the lines that are skipped.
+func (p past) expanded(known recipes.Facts, answers map[any]any, skipped map[string]bool) []stepid.Step {
 	all := p.steps()
 	for _, s := range all {
-		if s.Added != nil && !spared[s.Line] {
+		if s.Added != nil && !skipped[s.Line] {
 			all = append(all, s.Added(known)...)
 		}
 	}
@@ -112,16 +112,16 @@ func (b *builder) rebuild() (r rebuilt, err error) {
 	n := min(len(b.past), len(stages))
 	r.start, r.rest = stages[:n], stages[n:]
 	if len(r.rest) > 0 {
-		spared := b.spared(r.rest)
-		b.collected.Isolate(func() { r.then = b.past.expanded(b.facts, b.answers, spared) })
-		b.collected.Refill(func() { r.now = r.start.expanded(b.facts, b.answers, spared) })
+		skipped := b.skippedLines(r.rest)
+		b.collected.Isolate(func() { r.then = b.past.expanded(b.facts, b.answers, skipped) })
+		b.collected.Refill(func() { r.now = r.start.expanded(b.facts, b.answers, skipped) })
 	}
 	return r, nil
 }
 
-// spared returns the lines of the functions of After that are not called again. Either they have added no work
+// skippedLines returns the lines of the functions of After that are not called again. Either they have added no work
 // and set nothing for a later function, or they have no source and may fill a struct with a lock.
-func (b *builder) spared(rest past) map[string]bool {
+func (b *builder) skippedLines(rest past) map[string]bool {
 	mayRead := slices.ContainsFunc(rest.steps(), isLate)
 	lines := map[string]bool{}
 	for _, fn := range b.collected.called {

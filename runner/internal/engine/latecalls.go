@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// This file calls the functions of other builds for a [lateCheck].
+
+// site is a line of a recipe, on one host.
+type site struct{ host, line string }
+
+// work has the steps that the functions at some sites add. It lacks the sites that a build does not have.
+type work map[site][]stepid.Step
+
+func sameResults(fn *program.AfterFunc) *program.Calls { return &fn.Calls }
+
+// otherOutput alters the result of a function that has added work.
+func otherOutput(fn *program.AfterFunc) *program.Calls {
+	if len(fn.Added()) == 0 {
+		return &fn.Calls
+	}
+	other := &program.Calls{}
+	other.Got.Store(new(fn.Got.Load().WithOtherOutput()))
+	return other
+}
+
+// numbered returns the steps at the sites that other has, each with its number on its line for content.
+func (w work) numbered(other work) work {
+	numbered := work{}
+	for at := range other {
+		count := map[string]int{}
+		for _, s := range w[at] {
+			count[s.Line]++
+			s.Content = stepid.Of(count[s.Line])
+			numbered[at] = append(numbered[at], s)
+		}
+	}
+	return numbered
+}
+
+func (l *lateCheck) values(w work) stepid.Values {
+	values := stepid.Values{}
+	values.Add(slices.Concat(slices.Collect(maps.Values(w))...), l.run.started)
+	return values
+}
+
+// workOf gives the functions of a build the results of the stage. First they get any earlier ones that
+// they lack, since one function may set a variable for another.
+func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program.AfterFunc) *program.Calls) work {
+	found := work{}
+	if b == nil || len(of) == 0 {
+		return found
+	}
+	renewed := counterparts(l.collected.called, b.Play)
+	l.collected.Isolate(func() {
+		if b.redo != nil {
+			b.redo()
+		}
+		for b.stages = min(max(b.stages, l.late.first), l.at); b.stages <= l.at; b.stages++ {
+			for _, fn := range calledIn(l.last, b.stages) {
+				if renewed[fn] == nil || l.collected.wouldDouble(fn) || sourceOf(fn).Idle && mayAddUp(fn) {
+					continue
+				}
+				calls := results(fn)
+				steps, failed := renewed[fn].Repeat(calls)
+				if failed && calls == &fn.Calls && !fn.Failed.Load() { // it rejects the new file
+					steps = rejected(fn.Added())
+				}
+				if at := (site{fn.Host, fn.Line}); b.stages == l.at && of[at] {
+					found[at] = slices.Concat(found[at], steps, madeBy(steps, l.asked))
+				}
+			}
+		}
+		l.addDeferred(found, b.Play, of)
+	})
+	return found
+}
+
+func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
+	if len(of) == 0 || len(l.asked) == 0 {
+		return
+	}
+	for _, s := range stagesOf(play, 0, len(play.Stages)).steps() {
+		if at := (site{s.Host, s.Line}); of[at] && s.Made != nil {
+			to[at] = append(to[at], madeBy([]stepid.Step{s}, l.asked)...)
+		}
+	}
+}
+
+// rejected returns steps that differ from all real ones on their lines.
+func rejected(steps []stepid.Step) []stepid.Step {
+	for i := range steps {
+		steps[i].Content = stepid.Of("rejected")
+	}
+	return steps
+}
