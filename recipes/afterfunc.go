@@ -14,7 +14,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		Line:     b.caller.Short(),
 		CleansUp: h.section.cleansUp(),
 		Keys:     sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
-		Added:    func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) },
+		Added:    sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
 		Repeat: func(calls *program.Calls) ([]stepid.Step, bool) {
 			work, failed := h.callAgain(b, *calls.Got.Load(), func(nested *branch) (program.Result, bool) {
 				for _, key := range h.branchKeys(nested) {

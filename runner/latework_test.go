@@ -157,6 +157,35 @@ func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
 	}
 }
 
+// release keeps a file in a field, and ships it unless the host has that version.
+type release struct {
+	*artifact
+	app file.Content
+}
+
+func (r *release) Build(p *recipes.Play) error {
+	r.locally(p, "build", r.compile(""))
+	r.app = r.content()
+	return r.onWeb(p, func(h *recipes.Host) {
+		h.After(h.Task(command.Read{Name: "installed", Script: sh.Cmd("echo", r.text())}), func(h *recipes.Host, got recipes.Result) error {
+			if got.Stdout != "" && got.Stdout != r.app.Body {
+				h.Do(r.app)
+			}
+			return nil
+		})
+	})
+}
+
+func TestLateWorkWithAnOldFileInAFieldFails(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, nil)
+	a.write("dist/app", "old")
+	_, err := a.client.Apply(t.Context(), &release{artifact: a})
+	if !strings.Contains(fmt.Sprint(err), "is out of date") {
+		t.Errorf("error: %v", err)
+	}
+}
+
 func TestLateWorkMayDifferForOtherReasons(t *testing.T) {
 	for name, use := range lateUses() {
 		for reason, role := range map[string]func(*artifact, *recipes.Host){

@@ -22,7 +22,8 @@ type AfterFunc struct {
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
-	// Added returns the steps that it has added in the run.
+	// Added returns the steps that it has added in the run. The first answer stands, so ask once its stage has
+	// ended, and before a comparison calls it again.
 	Added func() []stepid.Step
 
 	// Repeat calls it with the results that another has had, and returns the steps, which do not run.

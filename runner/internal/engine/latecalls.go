@@ -94,6 +94,7 @@ func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
 
 // rejected returns steps that differ from all real ones on their lines.
 func rejected(steps []stepid.Step) []stepid.Step {
+	steps = slices.Clone(steps)
 	for i := range steps {
 		steps[i].Content = stepid.Of("rejected")
 	}
