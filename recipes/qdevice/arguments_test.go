@@ -1,8 +1,12 @@
 package qdevice
 
 import (
+	"errors"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestArbiterRestartsOnlyIfThatLoadsItsOptions(t *testing.T) {
@@ -28,6 +32,24 @@ EnvironmentFiles=/etc/default/corosync-qnetd (ignore_errors=yes)
 		change, err := loadedOptions{}.Plan(c.got)
 		if change.Empty() == c.restarts || (err != nil) != c.fails {
 			t.Errorf("%s: %+v, %v", name, change, err)
+		}
+	}
+}
+
+func TestDatabaseThatChangedAfterTheStartIsFound(t *testing.T) {
+	dir := t.TempDir()
+	for _, prelude := range []string{"", "find() { return 1; }\n"} {
+		for age, want := range map[time.Duration]bool{time.Hour: true, -time.Hour: false} {
+			started := time.Now().Add(-age)
+			create := func(name string) error { return os.WriteFile(dir+name, nil, 0o600) }
+			err := errors.Join(create("/cert9.db"), create("/key4.db"), create("/pid"), os.Chtimes(dir+"/pid", started, started))
+			if err != nil {
+				t.Fatal(err)
+			}
+			out, err := exec.Command("sh", "-c", prelude+string(printTouched(dir, dir+"/pid"))).Output()
+			if err != nil || strings.Contains(string(out), touchedDatabase) != want {
+				t.Errorf("with %q, started %v ago: got %q; error: %v", prelude, age, out, err)
+			}
 		}
 	}
 }

@@ -111,7 +111,15 @@ done
 case $qdevice_flags in *f*) set -f ;; esac
 if [ -z "$qdevice_open" ] && ! grep -qis nss_db_dir "/proc/$loaded_pid/cmdline" &&
 	ls -ln "/proc/$loaded_pid/fd/" 2>/dev/null | grep -q '/cert9\.db'; then echo '` + replacedDatabase + `'; fi
-find ` + sh.Word(directory+"/cert9.db") + " " + sh.Word(directory+"/key4.db") + ` -cnewer ` + sh.Word("/run/"+unit+"/"+unit+".pid") + ` -printf '` + touchedDatabase + `\n' 2>/dev/null || :`
+` + printTouched(directory, "/run/"+unit+"/"+unit+".pid")
+}
+
+// printTouched compares the times of the database with that of the PID file. If find cannot do that, as
+// in BusyBox, the shell compares the modification times.
+func printTouched(directory, pidFile string) sh.Script {
+	certificates, keys, started := sh.Word(directory+"/cert9.db"), sh.Word(directory+"/key4.db"), sh.Word(pidFile)
+	return `find ` + certificates + " " + keys + ` -cnewer ` + started + ` -printf '` + touchedDatabase + `\n' 2>/dev/null ||
+if [ -e ` + started + ` ] && { [ ` + certificates + ` -nt ` + started + ` ] || [ ` + keys + ` -nt ` + started + ` ]; }; then echo '` + touchedDatabase + `'; fi`
 }
 
 // entry is a line of certutil's list.
