@@ -115,6 +115,27 @@ func TestFieldsOfARecipeGetEachResultOnce(t *testing.T) {
 	}
 }
 
+// inquiry takes its result in Build, as the manual advises.
+type inquiry struct{ version string }
+
+func (i *inquiry) Build(p *recipes.Play) error {
+	var step recipes.Step
+	err := p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		step = h.Task(command.Run{Name: "version", Script: "printf 1.2"})
+		return nil
+	}))
+	result, _ := p.Result(step)
+	i.version = result.Stdout
+	return err
+}
+
+func TestResultThatBuildAssignsIsKept(t *testing.T) {
+	eachCauseOfABuild(t, "1.2", func() (recipes.Recipe, func() string) {
+		i := &inquiry{}
+		return i, func() string { return i.version }
+	})
+}
+
 type lockedList struct {
 	resets bool
 

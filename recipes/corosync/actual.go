@@ -39,7 +39,7 @@ corosync_log=${corosync_log#*' = '}
 ` + reopenLog
 
 // printActual prints the lines for [actual.add] and [retained], given $corosync_log and $corosync_keys.
-// It leaves out whatever changes by itself, such as whether there is quorum.
+// It leaves out volatile state, such as whether there is quorum.
 const printActual = findLog + `echo "actual log $log"
 {
 	printf '%s\n' "$corosync_keys"

@@ -23,7 +23,7 @@ const reloadKey = "config.reload_in_progress"
 
 // askDaemon sets $corosync_daemon, which is empty unless corosync runs. It is asked only about a file
 // that hrun has written. Only a daemon that was reloaded, or whose votes may have changed, is asked
-// for more than cmap and its key. The members come last and are cut off, since they change by themselves.
+// for more than cmap and its key. The members come last and are cut off, since they are volatile.
 func askDaemon() sh.Script {
 	script := loaded.Ask + loaded.CorosyncKey + `corosync_actual() {
 ` + printActual + `

@@ -109,7 +109,7 @@ var ownResource = lazyregexp.New(`^resources\.(watchdog_timeout \S+ = 6$|system\
 
 const changingResource = `process\.[0-9]+\.|[^ ]*\.(current|last_updated|state) `
 
-// dropReadings keeps $corosync_cmap from changing by itself. It starts no process unless something is monitored.
+// dropReadings removes volatile values from $corosync_cmap. It starts no process unless something is monitored.
 const dropReadings sh.Script = `case $corosync_cmap in *'.last_updated (u64) = '[1-9]* | *.recovery\ * | *.max\ *)
 	corosync_cmap=$(printf '%s\n' "$corosync_cmap" | grep -Ev '^resources\.(` + changingResource + `)')
 esac`

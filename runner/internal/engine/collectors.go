@@ -95,9 +95,11 @@ func (b *builder) restore(lost bool) {
 		for _, old := range due {
 			_, failed := cmp.Or(renewed[old], old).Repeat(&old.Calls)
 			s := sourceOf(old)
+			failsNow := failed && !old.Failed.Load()
+			fillsOldValue := renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces)
 			switch {
 			case guarded && !lost: // the guard will revert this build
-			case s.Collects && failed && !old.Failed.Load(), s.Collects && renewed[old] == nil && (guarded || s.Reset == program.ResetReplaces):
+			case s.Collects && (failsNow || fillsOldValue):
 				b.failToRestore(old)
 			case s.Reset == program.ResetSome && !guarded && !c.Unprotected():
 				b.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun has called this function of After again, so a list or a count may have its result twice; %s", old.Line, resetHint))
@@ -137,7 +139,7 @@ func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
 	return due
 }
 
-// sourceOf takes a function without source for one that samples, and that collects unless it has added work.
+// sourceOf fills in cautious assumptions if the source is missing.
 func sourceOf(fn *program.AfterFunc) program.AfterSource {
 	if fn.Source == nil {
 		return program.AfterSource{Samples: true, Collects: len(fn.Added()) == 0}

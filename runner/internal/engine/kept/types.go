@@ -19,7 +19,7 @@ const (
 	plain   class = iota // field by field
 	whole                // as one value, like a time
 	shared               // other goroutines may use it, so it is only measured
-	private              // not at all: the state of a stream or of another package is not valid by itself
+	private              // not at all: restoring it could corrupt a stream or another package's state
 )
 
 // types classifies structs.
