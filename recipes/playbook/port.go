@@ -1,6 +1,7 @@
 package playbook
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -27,18 +28,25 @@ func portOf(r *goRole, role any) *port {
 	if source == nil && !decode.IsExact(reflect.TypeOf(role)) {
 		return nil
 	}
-	if source == nil {
-		source = portsource.Of(r.outer.Context(), filepath.Join(r.Dir, "role.go"))
-	}
 	return &port{role: r, source: source, rendered: map[string]bool{}}
 }
 
 // nameFirstTask gives the step at which the run starts, if it is one of the port's, the name of its task.
 func (p *port) nameFirstTask(a interp.Arrival, work *interp.GoWork) {
-	if a.StartsAt == nil || p.source == nil {
+	if a.StartsAt == nil {
 		return
 	}
-	named := slices.DeleteFunc(slices.Clone(p.source.Tasks), func(t portsource.Task) bool { return !a.StartsAt(t.Name) })
+	source := cmp.Or(p.source, portsource.Of(p.role.outer.Context(), filepath.Join(p.role.Dir, "role.go")))
+	for s := range program.Walk(work.Steps...) { // the file may have another name, or be in another package
+		if source == nil {
+			source = portsource.Of(p.role.outer.Context(), work.Place(s).File)
+		}
+	}
+	if source == nil {
+		work.CannotStart = errors.New("--start-at-task needs the names of the role's tasks; install the role's source with the program")
+		return
+	}
+	named := slices.DeleteFunc(slices.Clone(source.Tasks), func(t portsource.Task) bool { return !a.StartsAt(t.Name) })
 	for s := range program.Walk(work.Steps...) {
 		at := work.Place(s)
 		if s.Flow != nil && work.YAML(s) != nil {

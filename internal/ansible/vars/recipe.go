@@ -102,6 +102,16 @@ func (v *View) Outranked(name string) (value.Node, bool) {
 // IsSetting reports whether a variable configures a connection or a plugin, and so is never a fact.
 func (r *Run) IsSetting(name string) bool { return r.isSetting(name) }
 
+// Access says that a template in some file has read a variable.
+type Access struct {
+	Name, File string
+	Missing    bool // nothing defines it
+}
+
+// Observe reports each variable that a template reads from now on, after those that its own value
+// reads. It leaves out those in hostvars.
+func (v *View) Observe(tell func(Access)) { v.task.observe = tell }
+
 // Final returns a node of a variable with its templates evaluated, and without what they omit.
 // Encrypted values and value sources are left for the caller to read. With an error, it returns
 // the template that failed, and the error has neither its place nor the variable's name.

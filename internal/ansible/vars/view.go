@@ -105,6 +105,7 @@ type evaluation struct {
 	unsafe  []string // the texts tagged !unsafe that it has read, if it vouches
 
 	printed map[printout]bool
+	observe func(Access) // see [View.Observe]; may be nil
 
 	readings *[]jinja.Reading // of the condition that is being evaluated; may be nil
 	marks    Marks            // see [View.Marks]
@@ -284,6 +285,14 @@ func (v *View) All() jinja.Mapping { return variables{v} }
 
 // variable returns a variable, whose parts may still be lazy, or [jinja.Undefined].
 func (v *View) variable(name string) (any, error) {
+	got, err := v.resolveVariable(name)
+	if tell := v.task.observe; tell != nil && v.at != nil && !v.foreign {
+		tell(Access{Name: name, File: v.at.File, Missing: err == nil && isMissing(got)})
+	}
+	return got, err
+}
+
+func (v *View) resolveVariable(name string) (any, error) {
 	if s := v.run.analysis; s != nil {
 		s.noteRead(v, name)
 	}

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // use is a place that names a field or a method.
@@ -53,14 +54,36 @@ func loopVariables(loop *ast.RangeStmt) (names []string) {
 		}
 	}
 	if loop.Value == nil { // the converter leaves out one that is not used
-		names = append(names, "item")
+		names = append(names, unnamed)
 	}
 	return names
 }
 
+// Loops has the Go names of the variables of some loops.
+type Loops []string
+
+const unnamed = "_"
+
+// HasUnnamed reports whether one of the loops does not show what its variable was called.
+func (l Loops) HasUnnamed() bool { return slices.Contains(l, unnamed) }
+
+// Has reports whether one of the names stands for a variable of the original role. If a name was
+// taken, the converter has added "Item" to it, and then a number. So userItem was user_item or user,
+// and counts for user only if that is undefined.
+func (l Loops) Has(variable string, undefined bool) bool {
+	if !undefined && strings.HasPrefix(variable, "_") { // the Go name does not show the underscore either
+		return false
+	}
+	variable = strings.ReplaceAll(variable, "_", "")
+	return slices.ContainsFunc(l, func(name string) bool {
+		name = strings.ReplaceAll(name, "_", "")
+		return strings.EqualFold(name, variable) || undefined && strings.EqualFold(strings.TrimRight(name, "0123456789"), variable+"Item")
+	})
+}
+
 // Reach reports whether Go code may get to read a field, and returns the variables of the loops that
 // it then is in. Values has the booleans and strings of the fields that are known.
-func (s *Source) Reach(field string, values map[string]any) (loops []string, reached bool) {
+func (s *Source) Reach(field string, values map[string]any) (loops Loops, reached bool) {
 	return s.reach(field, values, nil)
 }
 

@@ -36,9 +36,9 @@ type binding struct {
 	declaration
 	old *portsource.Source // see [port]
 
-	deferred []error    // what is wrong with the variable, for [Scope.Need]
-	inexact  bool       // its only fault is that the field cannot have its value
-	loop     *loopWatch // may be nil
+	deferred []error        // what is wrong with the variable, for [Scope.Need]
+	inexact  bool           // its only fault is that the field cannot have its value
+	loop     []decode.Fault // its value may depend on a loop, which evaluating it again does not repair
 
 	found  bool       // the variable is set, if only by the field
 	value  value.Node // of the variable, evaluated
@@ -86,11 +86,13 @@ func (s *Scope) Bind(fields []decode.FlatField) error {
 	}
 	bindAll := func() (faults []error) {
 		view := s.View(r)
+		var read []vars.Access
+		view.Observe(func(a vars.Access) { read = append(read, a) })
 		found := make([][]decode.Fault, len(all))
 		for i, b := range all {
 			found[i] = s.bind(view, b, others)
 		}
-		s.judgeByReads(r, all, found)
+		s.judgeByReads(r, all, found, read)
 		for i, b := range all {
 			faults = append(faults, b.report(found[i])...)
 		}
@@ -134,6 +136,7 @@ func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 
 // report returns the faults of the variable as errors, or keeps them if the field is deferred.
 func (b *binding) report(faults []decode.Fault) []error {
+	faults = slices.Concat(faults, b.loop)
 	if !b.field.Deferred() {
 		return b.errors(faults)
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -69,8 +68,7 @@ func (s *Scope) Need(names []string) error {
 		if len(bound) == 0 {
 			return fmt.Errorf("vars.Need: no field with a Go type is bound to %s", name)
 		}
-		b := bound[len(bound)-1]
-		faults = slices.Concat(faults, b.deferred, s.neededInLoop(b))
+		faults = append(faults, bound[len(bound)-1].deferred...)
 	}
 	return errors.Join(faults...)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -16,32 +17,48 @@ import (
 func TestTemplateThatReadsTheItem(t *testing.T) {
 	type role struct {
 		vars.Flat `hrun:"exact"`
-		Owner     string `hrun:"deferred"`
 		Group     string
+		Owner     string `hrun:"deferred"`
+		Unused    string `hrun:"deferred"`
+		Home      string `default:"{{ base | default('/srv') }}"`
+		Shell     *string
 	}
-	need := func(s *scope.Scope) error { return s.Need([]string{"owner"}) }
-	never := func(*scope.Scope) error { return nil }
-	twice := func(s *scope.Scope) error { return errors.Join(need(s), need(s)) }
-	loop := func(s *scope.Scope) (err error) {
-		for range 2 {
-			err = errors.Join(err, need(s))
-		}
-		return err
+	type untagged struct {
+		vars.Flat
+		Owner string
 	}
-	const ofItem = `="{{ item | default('x') }}"`
+	reads := func(field, name string) string { return fmt.Sprintf(` %s="{{ %s | default('x') }}"`, field, name) }
+	loop := func(name string) string { return "for _, " + name + " := range all { use(r.Owner, r.Home) }" }
+	const noSource, before = "install the role's source", "before the loop"
 	for name, c := range map[string]struct {
-		set, source string // the source lacks the converter's comment
-		run         func(*scope.Scope) error
-		want        string
+		role              any
+		set, source, want string // the source lacks the converter's comment
 	}{
-		"in a loop":            {"owner" + ofItem, "", loop, "refused"},
-		"in two tasks":         {"owner" + ofItem, "", twice, "warned"},
-		"not reached":          {"owner" + ofItem, "", never, ""},
-		"not deferred":         {"group" + ofItem, "", never, "warned"},
-		"item is defined":      {"item=y owner" + ofItem, "", loop, ""},
-		"another variable":     {`owner="{{ other | default('x') }}"`, "", loop, ""},
-		"source with a loop":   {"owner" + ofItem, "for _, item := range all { use(item, r.Owner) }", need, "refused"},
-		"source without loops": {"owner" + ofItem, "use(r.Owner)", need, ""},
+		"item":                     {&role{}, reads("owner", "item"), "", noSource},
+		"another loop_var":         {&role{}, reads("owner", "who"), "", noSource},
+		"item of an outer loop":    {&role{}, "item=y" + reads("owner", "item"), "", noSource},
+		"not deferred":             {&role{}, reads("group", "who"), "", noSource},
+		"in a lookup":              {&role{}, reads("owner", "lookup('vars', 'who', default='')"), "", noSource},
+		"not needed":               {&role{}, reads("unused", "item"), "", ""},
+		"not evaluated":            {&role{}, reads("owner", "'a' if true else item"), "", ""},
+		"defined":                  {&role{}, "who=y" + reads("owner", "who"), "", ""},
+		"defined for another host": {&role{}, reads("owner", "who") + "\n[db]\ndb1 who=y", "", ""},
+		"a variable of the role":   {&role{}, reads("owner", "shell"), "", ""},
+		"hostvars":                 {&role{}, reads("owner", "hostvars.web1.who"), "", ""},
+		"functions":                {&role{}, reads("owner", "range(2) | join ~ lookup('env', 'HOME')"), "", ""},
+		"untagged":                 {&untagged{}, reads("owner", "item"), "", noSource},
+		"untagged, other name":     {&untagged{}, reads("owner", "who"), "", ""},
+		"written in Go":            {&untagged{}, reads("owner", "item"), loop("item"), ""},
+
+		"source with a loop":       {&role{}, reads("owner", "item"), loop("item"), before},
+		"source without loops":     {&role{}, reads("owner", "item"), "use(r.Owner)", ""},
+		"source with another loop": {&role{}, reads("owner", "who"), loop("item"), ""},
+		"unnamed variable":         {&role{}, reads("owner", "who"), "for range all { use(r.Owner) }", before},
+		"renamed variable":         {&role{}, reads("owner", "file"), loop("fileItem"), before},
+		"similar variable":         {&role{}, "user=y" + reads("owner", "user"), loop("userItem"), ""},
+		"underscores":              {&role{}, reads("owner", "_app_user"), loop("appUser"), before},
+		"through a default":        {&role{}, reads("base", "item"), loop("item"), before},
+		"shared by two fields":     {&role{}, reads("a", "item") + reads("group", "a") + reads("owner", "a"), loop("item"), before},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := t.TempDir() + "/role.go"
@@ -51,25 +68,16 @@ func TestTemplateThatReadsTheItem(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			inv := recipestest.Inventory(t, "web[1:2] "+c.set+"\n")
-			p, err := recipes.BuildContext(t.Context(), nil, inv, nil, onAll(func(h *recipes.Host) error {
-				s, r := recipes.Must(scope.Of(h)), &role{}
+			inv := recipestest.Inventory(t, "web1 "+c.set+"\n")
+			_, err := recipes.BuildContext(t.Context(), nil, inv, nil, onAll(func(h *recipes.Host) error {
+				s, r := recipes.Must(scope.Of(h)), reflect.New(reflect.TypeOf(c.role).Elem()).Interface()
 				s.From(file, 1)
 				scope.For(s, r)
 				err := s.Bind(scope.Fields(r))
-				return errors.Join(err, c.run(s))
+				return errors.Join(err, s.Need([]string{"owner"}))
 			}))
-			got := ""
-			switch {
-			case strings.Contains(fmt.Sprint(err), "before the loop"):
-				got = "refused"
-			case err != nil:
-				t.Fatal(err)
-			case strings.Contains(fmt.Sprint(p.Warnings), "reads item"):
-				got = "warned"
-			}
-			if got != c.want {
-				t.Errorf("got %q, want %q", got, c.want)
+			if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("got %v, want %q", err, c.want)
 			}
 		})
 	}
