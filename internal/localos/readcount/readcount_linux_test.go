@@ -1,0 +1,45 @@
+package readcount
+
+import (
+	"os"
+	"os/exec"
+	"runtime"
+	"sync"
+	"testing"
+)
+
+func TestMayRead(t *testing.T) {
+	dir := t.TempDir()
+	check := func(_ []byte, err error) {
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	check(nil, os.WriteFile(dir+"/empty", nil, 0o600))
+	check(nil, os.WriteFile(dir+"/small", make([]byte, 2*wakeupSize), 0o600))
+	read := func() { check(os.ReadFile(dir + "/small")) }
+	for name, c := range map[string]struct {
+		fn   func()
+		want bool
+	}{
+		"nothing":             {func() {}, false},
+		"garbage collection":  {runtime.GC, false},
+		"a write":             {func() { check(nil, os.WriteFile(dir+"/log", []byte("line"), 0o600)) }, false},
+		"as much as a wakeup": {read, true},
+		"an empty file":       {func() { check(os.ReadFile(dir + "/empty")) }, true},
+		"in a child":          {func() { check(nil, exec.Command("cat", dir+"/small").Run()) }, true},
+		"in a goroutine": {func() {
+			var others sync.WaitGroup
+			others.Go(read)
+			others.Wait()
+		}, true},
+	} {
+		always := true
+		for range 10 { // the runtime reads its CPU limit now and then
+			always = always && MayRead(c.fn)
+		}
+		if always != c.want {
+			t.Errorf("%s: got %v", name, always)
+		}
+	}
+}
