@@ -10,11 +10,10 @@ import (
 
 func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterFunc {
 	fn := &program.AfterFunc{
-		Host:     h.Name,
-		Line:     b.caller.Short(),
-		CleansUp: h.section.cleansUp(),
-		Keys:     sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
-		Added:    sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
+		Host:  h.Name,
+		Line:  b.caller.Short(),
+		Keys:  sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
+		Added: sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
 		Repeat: func(calls *program.Calls) ([]stepid.Step, bool) {
 			work, failed := h.callAgain(b, *calls.Got.Load(), func(nested *branch) (program.Result, bool) {
 				for _, key := range h.branchKeys(nested) {
@@ -28,13 +27,16 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		},
 	}
 	if source.Known() {
+		file, _ := b.caller.Position()
 		fn.Source = &program.AfterSource{
-			Pure:     source.None && !source.Acts,
-			Idle:     source.Idle,
-			Samples:  source.Samples,
-			Collects: source.Collects,
-			Reset:    resetOf(source),
-			AddsUp:   source.AddsUp || source.Acts && source.Idle,
+			Lists:      h.play.sourceFile(file).lists,
+			Pure:       source.None && !source.Acts,
+			Idle:       source.Idle,
+			Samples:    source.Samples,
+			KeepsState: !source.Idle && (source.SetsLocal || source.Collects),
+			Collects:   source.Collects,
+			Reset:      resetOf(source),
+			AddsUp:     source.AddsUp || source.Acts && source.Idle,
 		}
 	}
 	return fn

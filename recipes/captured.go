@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -19,19 +20,30 @@ type sourceFile struct {
 	*captured.File
 	reads     map[int]captured.Read
 	functions map[int]captured.Function
+	lists     bool // a directory
 }
 
 func (p *Play) sourceFile(file string) sourceFile {
 	return program.PerBuild(p.Context(), file, func() sourceFile {
-		f := captured.Parse(p.readSource(file))
-		return sourceFile{f, f.Reads(), f.Functions()}
+		text := p.readSource(file)
+		f := captured.Parse(text.own, text.siblings)
+		return sourceFile{f, f.Reads(), f.Functions(), directoryListing().Match(text.own)}
 	})
 }
 
-func (p *Play) readSource(file string) (source []byte, siblings func() [][]byte) {
-	dir := program.SourceDir(p.Context(), p.Inventory, file)
-	source, _ = os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
-	return source, func() [][]byte { return siblingsOf(dir, filepath.Base(file)) }
+// sourceText is a Go file, and the others of its package.
+type sourceText struct {
+	own      []byte
+	siblings func() [][]byte
+}
+
+// readSource reads each file once for a job, since the run would take that for a read of the recipe.
+func (p *Play) readSource(file string) sourceText {
+	return program.PerJob(p.Context(), file, func() sourceText {
+		dir := program.SourceDir(p.Context(), p.Inventory, file)
+		own, _ := os.ReadFile(filepath.Join(dir, filepath.Base(file))) // a program may run without its source
+		return sourceText{own, sync.OnceValue(func() [][]byte { return siblingsOf(dir, filepath.Base(file)) })}
+	})
 }
 
 // afterFunction is a function of [Host.After], and the call that has given it what it sets.
@@ -104,7 +116,7 @@ func (h *Host) checkCaptured(b *branch) {
 	outline := program.OutlineOf(h.play.Context())
 	outline.MayReset = outline.MayReset || !fn.Untouched
 	b.function = h.newAfterFunc(b, fn.Function)
-	b.previews = fn.Known() && !fn.Idle && !fn.Collects && !fn.SetsLocal && !b.function.CleansUp
+	b.previews = fn.Known() && !fn.Idle && !fn.Collects && !fn.SetsLocal && !h.section.cleansUp()
 	fn.Field = cmp.Or(fn.Field, fn.Late) // a value that outlives the build shows without another call
 	if fn.Field != "" {
 		b.setter = &program.Setter{Key: stepid.Sum(h.setterKey(b), fn.caller.Short()), Caller: fn.caller, Field: fn.Field, Repeatable: compared}

@@ -83,7 +83,10 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	})
 }
 
-var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
+var (
+	listing          = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
+	directoryListing = lazyregexp.New(`\.(Glob|ReadDir|Walk|WalkDir)\(`)
+)
 
 // listsFiles implements [program.Outline.ListsFiles].
 func (p *Play) listsFiles() bool {
@@ -100,8 +103,8 @@ func (p *Play) listsFiles() bool {
 		if !known {
 			continue
 		}
-		source, siblings := p.readSource(file)
-		if slices.ContainsFunc(append(siblings(), source), listing().Match) {
+		text := p.readSource(file)
+		if listing().Match(text.own) || slices.ContainsFunc(text.siblings(), listing().Match) {
 			return true
 		}
 	}

@@ -187,8 +187,11 @@ func (l *lowering) delegate(s *program.Step, to inventory.Host) {
 func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	inner := *l.below(s)
 	inner.dynamic = true
-	samples := b.function != nil && b.function.Source != nil && b.function.Source.Samples
-	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Samples: samples, Expand: func(r program.Result) (program.Expansion, error) {
+	var source program.AfterSource
+	if b.function != nil && b.function.Source != nil {
+		source = *b.function.Source
+	}
+	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Once: b.effects.Once, Source: source, Expand: func(r program.Result) (program.Expansion, error) {
 		l := inner
 		result, err := resultOf(b.of, r)
 		if err != nil {

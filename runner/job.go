@@ -6,6 +6,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
@@ -41,6 +42,7 @@ type Job struct {
 
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
+	values   sync.Map          // see [program.PerJob]
 	book     planinput.Book    // of what they read, for a plan
 
 	delegates delegates // of its last check
@@ -330,6 +332,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 		b.Roles = slices.Concat(b.Roles, roles)
 		b.Limit = j.request.includes
 		b.Answers = &j.answers
+		b.JobValues = &j.values
 		b.Cleanups = j.cleanups
 		b.AwaitsLocalFiles = durable.ClientOf(ctx) == nil && durable.WorkerOf(ctx) == nil
 		b.LocalChanges = known[program.PastHost][program.LocalChangesFact]

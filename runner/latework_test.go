@@ -35,6 +35,26 @@ func lateUses() map[string]func(*recipes.Host, file.Content) {
 				return nil
 			})
 		},
+		"if it differs, without source": shipIfDifferentWithoutSource,
+		"in Always": func(h *recipes.Host, app file.Content) {
+			h.Try(func(h *recipes.Host) error {
+				h.Do(command.Read{Name: "state", Script: "true"})
+				return nil
+			}).Always(func(h *recipes.Host) error {
+				shipWithoutSource(h, app)
+				return nil
+			})
+		},
+		"only once": func(h *recipes.Host, app file.Content) {
+			shipped := false
+			h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, r recipes.Result) error {
+				if r.Stdout == "due" && !shipped {
+					shipped = true
+					h.Do(app)
+				}
+				return nil
+			})
+		},
 		"nested": func(h *recipes.Host, app file.Content) {
 			h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
 				h.After(h.Task(command.Read{Name: "state", Script: "true"}), func(h *recipes.Host, _ recipes.Result) error {
@@ -109,6 +129,11 @@ func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {
 func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
 	use := lateUses()["for one output"]
 	ship := func(a *artifact, h *recipes.Host) { use(h, a.content()) }
+	makeKey := func(a *artifact, h *recipes.Host) {
+		if _, err := os.Stat(a.dir + "/key"); err != nil {
+			h.Do(a.run("touch key"))
+		}
+	}
 	shipAndRun := func(script sh.Script) func(*artifact, *recipes.Host) {
 		return func(a *artifact, h *recipes.Host) {
 			ship(a, h)
@@ -118,11 +143,22 @@ func TestOldLocalFileInLateWorkIsNotHidden(t *testing.T) {
 	for name, c := range map[string]struct {
 		before, ship func(*artifact, *recipes.Host)
 	}{
-		"by a choice": {func(a *artifact, h *recipes.Host) {
-			if _, err := os.Stat(a.dir + "/key"); err != nil {
-				h.Do(a.run("touch key"))
+		"by a choice": {makeKey, ship},
+		"by a choice, if the old one needs no work": {makeKey, func(a *artifact, h *recipes.Host) {
+			shipIfDifferentWithoutSource(h, a.content())
+		}},
+		"if only the old one is an upgrade": {ship: func(a *artifact, h *recipes.Host) {
+			app, wanted := a.content(), "v1"
+			if app.Body == "old" {
+				wanted = "v3"
 			}
-		}, ship},
+			h.After(h.Task(command.Read{Name: "installed", Script: "printf v2"}), func(h *recipes.Host, r recipes.Result) error {
+				if strings.HasPrefix(r.Stdout, "v") && r.Stdout < wanted {
+					h.Do(app)
+				}
+				return nil
+			})
+		}},
 		"by a counter": {func(a *artifact, h *recipes.Host) {
 			count, _ := os.ReadFile(a.dir + "/count")
 			h.Do(file.Content{Path: a.dir + "/count", Body: fmt.Sprint(len(count))})
@@ -220,6 +256,15 @@ func TestLateWorkMayDifferForOtherReasons(t *testing.T) {
 func shipWithoutSource(h *recipes.Host, app file.Content) {
 	h.After(recipes.Step{}, func(h *recipes.Host, _ recipes.Result) error {
 		h.Do(app)
+		return nil
+	})
+}
+
+func shipIfDifferentWithoutSource(h *recipes.Host, app file.Content) {
+	h.After(h.Task(command.Read{Name: "installed", Script: "printf old"}), func(h *recipes.Host, r recipes.Result) error {
+		if r.Stdout != "" && r.Stdout != app.Body {
+			h.Do(app)
+		}
 		return nil
 	})
 }

@@ -18,7 +18,6 @@ type Calls struct {
 type AfterFunc struct {
 	Calls
 	Host, Line string
-	CleansUp   bool         // it is in Rescue, Rollback or Always, and so may want an old file
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
@@ -36,12 +35,14 @@ type AfterKeys [3]string
 
 // AfterSource is what the source of an [AfterFunc] seems to show.
 type AfterSource struct {
-	Pure     bool // it has no effect besides its work
-	Idle     bool // it adds no work
-	Samples  bool // it sets a variable for later functions, to a value that another call may not give
-	Collects bool // it keeps a result for the program
-	AddsUp   bool // it appends or counts, or only has effects that are not known
-	Reset    Reset
+	Pure       bool // it has no effect besides its work
+	Idle       bool // it adds no work
+	Samples    bool // it sets a variable for later functions, to a value that another call may not give
+	KeepsState bool // it may add work, and sets a variable or a field
+	Collects   bool // it keeps a result for the program
+	AddsUp     bool // it appends or counts, or only has effects that are not known
+	Lists      bool // its file has code that lists a directory
+	Reset      Reset
 }
 
 // Reset says what another build does to the results of an [AfterFunc].

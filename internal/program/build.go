@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/hostrecord"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -14,9 +15,10 @@ type Build struct {
 	Options
 
 	// A job sets these for each build. Any may be nil.
-	Limit    func(host string) bool // see [Build.Selects]
-	Answers  *Answers               // see [AskOnce]
-	Cleanups *Cleanups              // see [AtEnd]
+	Limit     func(host string) bool // see [Build.Selects]
+	Answers   *Answers               // see [AskOnce]
+	Cleanups  *Cleanups              // see [AtEnd]
+	JobValues *sync.Map              // see [PerJob]
 
 	// AuditsParameters says that the recipes come from a program, which may not have bound them.
 	AuditsParameters bool

@@ -57,6 +57,19 @@ func PerBuild[T any, K comparable](ctx context.Context, key K, create func() T) 
 	if !ok {
 		return create()
 	}
+	return once(all, key, create)
+}
+
+// PerJob is like [PerBuild], but the builds of a job share the value.
+func PerJob[T any, K comparable](ctx context.Context, key K, create func() T) T {
+	all := BuildOf(ctx).JobValues
+	if all == nil {
+		return PerBuild(ctx, key, create)
+	}
+	return once(all, key, create)
+}
+
+func once[T any, K comparable](all *sync.Map, key K, create func() T) T {
 	type typed struct {
 		key K
 		_   *T

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode"
 )
 
 // Result is how a step has turned out; recipes.Result documents the fields.
@@ -61,8 +62,20 @@ func ParseResult(fact string) (r Result, err error) {
 	return r, nil
 }
 
-// WithOtherOutput returns a result whose output differs from this one, but has the same form.
-func (r Result) WithOtherOutput() Result {
-	r.Stdout = "1" + r.Stdout
-	return r
+// OtherOutput makes an output of the same form, to find out whether a function compares it with something.
+type OtherOutput func(string) string
+
+// OtherOutputs give one that differs, and ones with the lowest and the highest digits, as for a version.
+func OtherOutputs() []OtherOutput {
+	allDigits := func(digit rune) OtherOutput {
+		return func(output string) string {
+			return strings.Map(func(r rune) rune {
+				if unicode.IsDigit(r) {
+					return digit
+				}
+				return r
+			}, output)
+		}
+	}
+	return []OtherOutput{func(output string) string { return "1" + output }, allDigits('0'), allDigits('9')}
 }

@@ -20,7 +20,7 @@ func SourceDir(ctx context.Context, inv *inventory.Inventory, source string) str
 		}
 	}
 	type key string
-	return PerBuild(ctx, key(source), func() string { return findSource(inv, source) })
+	return PerJob(ctx, key(source), func() string { return findSource(inv, source) })
 }
 
 func findSource(inv *inventory.Inventory, source string) string {

@@ -188,9 +188,9 @@ type Block struct {
 
 // Branch is work that depends on the result of an earlier step.
 type Branch struct {
-	Of, OfTitle string // the name and the title of that step
-	Once        bool   // it adds to a list or a count of the program
-	Samples     bool   // see [AfterSource]
+	Of, OfTitle string      // the name and the title of that step
+	Once        bool        // it adds to a list or a count of the program
+	Source      AfterSource // zero if that was not found
 
 	// Expand is pure: the engine also calls it with results that it only expects.
 	Expand func(Result) (Expansion, error)

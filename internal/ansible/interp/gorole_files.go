@@ -78,7 +78,7 @@ func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step
 	role := code.of.built.role
 	b := &builtSteps{steps: steps, role: role, counted: c.countLocalChanges(), compared: role.changes}
 	b.branch = &takenBranch{code, b, r, c.quietArrival()}
-	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Samples })
+	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	return b
 }
@@ -93,8 +93,8 @@ func (b *builtSteps) callAgain() []*program.Step {
 }
 
 // rebuild returns the steps as a new build of the role has them, or false. That repeats the earlier
-// branches, since one may set a variable for another.
-func (b *builtSteps) rebuild(otherOutput bool) ([]*program.Step, bool) {
+// branches, since one may set a variable for another. OtherOutput may be nil.
+func (b *builtSteps) rebuild(otherOutput program.OtherOutput) ([]*program.Step, bool) {
 	work := b.role.again()
 	if work == nil {
 		return nil, false
@@ -108,8 +108,8 @@ func (b *builtSteps) rebuild(otherOutput bool) ([]*program.Step, bool) {
 			continue
 		}
 		r := t.result
-		if otherOutput && t == b.branch {
-			r = r.WithOtherOutput()
+		if otherOutput != nil && t == b.branch {
+			r.Stdout = otherOutput(r.Stdout)
 		}
 		e, err := work.Expand(now[i].Branch, r, t.arrival)
 		if err != nil {
@@ -130,15 +130,18 @@ func namesakes(branch *program.Step, among []*program.Step) []*program.Step {
 
 // difference returns the values that are new. If a line is gone for any output, the role's first choice stands.
 func (b *builtSteps) difference() stepid.Values {
-	steps, ok := b.rebuild(false)
+	steps, ok := b.rebuild(nil)
 	if !ok {
 		steps = b.callAgain()
 	}
 	old, now := b.values(b.steps), b.values(steps)
-	gone := old.Without(old.FromLinesOf(now))
+	gone := old.OutsideLinesOf(now)
 	if b.branch != nil && len(gone) > 0 {
-		other, _ := b.rebuild(true)
-		now = now.FromLinesOf(old).With(b.values(other).FromLinesOf(gone))
+		now = now.FromLinesOf(old)
+		for _, output := range program.OtherOutputs() {
+			other, _ := b.rebuild(output)
+			now = now.With(b.values(other).FromLinesOf(gone))
+		}
 	}
 	return now.Without(old)
 }

@@ -31,6 +31,13 @@ func In(dir, script string) effect.Effects {
 	return e
 }
 
+// MayWrite reports false if a script only reads, prints, removes files and makes directories.
+func MayWrite(script string) bool {
+	f := finder{onlyContent: true}
+	f.script(script, maxNesting)
+	return f.opaque || slices.ContainsFunc(f.alters, func(r effect.Resource) bool { return r.Kind != effect.Mentioned })
+}
+
 // maxNesting is how deep the scripts of sh -c are followed.
 const maxNesting = 3
 
@@ -39,6 +46,7 @@ type finder struct {
 	reads, alters []effect.Resource
 	added         []string // the files that it creates or appends to
 	claiming      bool     // see [finder.claim]
+	onlyContent   bool     // see [MayWrite]
 	opaque        bool
 	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
 }
@@ -95,6 +103,9 @@ func (f *finder) call(argv []string, depth int) {
 	program, args := path.Base(argv[0]), argv[1:]
 	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
 	if f.claiming && f.claim(program, args, operands, depth) {
+		return
+	}
+	if f.onlyContent && slices.Contains([]string{"rm", "rmdir", "unlink", "mkdir"}, program) {
 		return
 	}
 	has := func(prefixes ...string) bool {

@@ -35,7 +35,18 @@ type Step struct {
 	// or false. It is nil for other steps.
 	Made func(answers map[any]any) (Content, bool)
 
+	// MaySend reports whether its host may get the content of a local file. Nil stands for false.
+	MaySend func() bool
+
 	sums *[4]string // see [Print.Sums]
+}
+
+// Describe names the step, its host and its line.
+func (s Step) Describe() string {
+	if s.Line == "" {
+		return s.Title + " on " + s.Host
+	}
+	return s.Line + ": " + s.Title + " on " + s.Host
 }
 
 // sumsOf computes them once, since a build compares its steps again for each result.

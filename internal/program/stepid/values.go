@@ -27,10 +27,7 @@ func (v Values) Add(steps []Step, since time.Time) {
 		if s.Hidden != nil {
 			s.Content = s.Hidden()
 		}
-		description := s.Title + " on " + s.Host
-		if s.Line != "" {
-			description = s.Line + ": " + description
-		}
+		description := s.Describe()
 		content := s.rewritten(clock.Replace)
 		for _, text := range slices.Concat(content.Texts, s.Timeless().rewritten(clock.Replace).Texts) {
 			v[datum{s.Host, s.Line, text, false}] = description
@@ -67,6 +64,9 @@ func (v Values) FromLinesOf(other Values) Values {
 	maps.DeleteFunc(left, func(key datum, _ string) bool { return !lines[[2]string{key.host, key.line}] })
 	return left
 }
+
+// OutsideLinesOf returns the values that FromLinesOf leaves out.
+func (v Values) OutsideLinesOf(other Values) Values { return v.Without(v.FromLinesOf(other)) }
 
 // Step describes one of the steps. There must be one.
 func (v Values) Step() string { return slices.Min(slices.Collect(maps.Values(v))) }

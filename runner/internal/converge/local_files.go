@@ -8,8 +8,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localos/bootid"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -27,8 +29,12 @@ type LocalChange struct {
 	Script           bool // it may have altered anything
 
 	step      *program.Step
-	forOthers bool // the control node is not just one of the managed hosts
+	task      tasks.Task // may be nil
+	forOthers bool       // the control node is not just one of the managed hosts
 }
+
+// MayWrite reports whether a file may have other content now. A removal does not count.
+func (c LocalChange) MayWrite() bool { return localuse.MayWrite(innermost(c.task)) }
 
 // LocalBranch is the work of a branch that has run after a [LocalChange], but was built before it.
 type LocalBranch struct {
@@ -65,7 +71,7 @@ func (it *item) noteChangeOf(machine string) {
 	if machine != controlNode || it.silent() || it.endsUpdate() {
 		return
 	}
-	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step}
+	c := LocalChange{Host: it.owner.Name, Task: it.step.Title, Line: it.step.Caller.Short(), Script: true, step: it.step, task: it.task}
 	c.Auxiliary = program.IsAuxiliary(it.owner.inventory)
 	c.Delegated = it.step.Delegated
 	c.forOthers = it.step.On != nil || program.IsAuxiliary(it.host.inventory)
@@ -197,25 +203,32 @@ func (it *item) expandedTooEarly() bool {
 	return e.err != nil || hidesWork || !stepid.Same(it.outline(e.steps), it.outline(it.expandAgain()))
 }
 
-// followLocalChanges ends the chain before a branch if the chain may change the control node. Many
-// branches would then take a round trip each, so it goes on after their own changes, except scripts.
-// It always goes on if the connection is not local. Such an expansion is compared at the end of the stage.
-func (w *remainingWork) followLocalChanges(e *expansion) {
-	if w.cut || w.host.fleet.cfg.Check || !w.host.sharesKernel() {
-		return
+// localChangeAhead reports whether the chain may change the control node, and whether a branch waits for that.
+// Many branches would take a round trip each, so they do not wait for their own changes, except scripts. Nor do
+// they if the connection is not local. Such an expansion is compared at the end of the stage.
+func (w *remainingWork) localChangeAhead() (ahead, wait bool) {
+	if w.host.fleet.cfg.Check || !w.host.sharesKernel() {
+		return false, false
 	}
-	early := false
 	for _, it := range w.chain {
 		switch {
 		case w.host.seen.valid(it) && it.planTask().inSync():
 		case it.dynamic && !it.runsScript(), w.host.machine() != controlNode:
-			early = true
+			ahead = true
 		default:
-			w.cut = true
-			return
+			return true, true
 		}
 	}
-	e.early = e.early || early
+	return ahead, false
+}
+
+// mustReach reports whether a branch is not expanded in advance. A change of the control node would make
+// the run call its function again, which may add its work only once.
+func (w *remainingWork) mustReach(b *program.Branch, waitsForChange bool) bool {
+	if waitsForChange {
+		return !b.Source.Pure
+	}
+	return b.Source.KeepsState && w.next != nil && !w.host.fleet.cfg.Check && w.host.sharesKernel()
 }
 
 func (it *item) runsScript() bool { return has(it.effects("").Alters, effect.Anything) }

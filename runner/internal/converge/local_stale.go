@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localos/localfile"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -36,10 +37,7 @@ func localOrigin(t tasks.Task) localfile.Origin {
 	case *file.Upload:
 		return localOrigin(*t)
 	case file.Upload:
-		if large := t.Source.File; large.Path != "" {
-			return localfile.Origin{Path: large.Path, SHA256: large.SHA256}
-		}
-		return localfile.OriginOf(t.Source)
+		return localuse.OriginOf(t)
 	}
 	return localfile.Origin{}
 }

@@ -153,8 +153,14 @@ func (w *remainingWork) branch(it *item) []*item {
 
 // enter visits the work of a branch.
 func (w *remainingWork) enter(it *item, r program.Result) []*item {
+	ahead, wait := w.localChangeAhead()
+	if w.mustReach(it.step.Branch, wait) {
+		w.cut = true
+		return nil
+	}
+	w.cut = w.cut || wait
 	e := it.expand(r)
-	w.followLocalChanges(e)
+	e.early = e.early || ahead && !w.cut
 	if e.err != nil {
 		w.stopAt([]*item{it})
 		return nil

@@ -30,7 +30,11 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 			return play, err
 		}
 		b.spare = play
-		return b.build(b.facts)
+		play, err = b.build(b.facts)
+		if err == nil && b.reading.undecided() && mayCollect(play) {
+			return b.build(b.facts)
+		}
+		return play, err
 	}
 	s := search{builder: b}
 	first, err := s.find(ctx)

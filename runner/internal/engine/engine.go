@@ -96,7 +96,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 	}
 	b.restoreAtEnd()
-	err = cmp.Or(err, b.errAtEnd)
+	err = cmp.Or(err, b.errAtEnd, b.uncompared.err)
 	if err != nil {
 		return b.done, err
 	}

@@ -19,14 +19,33 @@ type work map[site][]stepid.Step
 
 func sameResults(fn *program.AfterFunc) *program.Calls { return &fn.Calls }
 
-// otherOutput alters the result of a function that has added work.
-func otherOutput(fn *program.AfterFunc) *program.Calls {
-	if len(fn.Added()) == 0 {
-		return &fn.Calls
+func addedBy(called []*program.AfterFunc) work {
+	added := work{}
+	for _, fn := range called {
+		at := site{fn.Host, fn.Line}
+		added[at] = append(added[at], fn.Added()...)
 	}
-	other := &program.Calls{}
-	other.Got.Store(new(fn.Got.Load().WithOtherOutput()))
-	return other
+	return added
+}
+
+// forOtherOutputs returns what the functions of a build add for results that no host has given. Only those
+// functions get such results that have some work in w.
+func (l *lateCheck) forOtherOutputs(b *sideBuild, of map[site]bool, w work) (all stepid.Values) {
+	for _, output := range program.OtherOutputs() {
+		found := l.workOf(b, of, func(fn *program.AfterFunc) *program.Calls {
+			if len(w[site{fn.Host, fn.Line}]) == 0 {
+				return &fn.Calls
+			}
+			r := *fn.Got.Load()
+			r.Stdout = output(r.Stdout)
+			other := &program.Calls{}
+			other.Got.Store(&r)
+			return other
+		})
+		all = all.With(l.values(found))
+	}
+	l.workOf(b, of, sameResults) // a map outside the recipe must end up with the real results
+	return all
 }
 
 // numbered returns the steps at the sites that other has, each with its number on its line for content.
@@ -58,12 +77,17 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 	}
 	renewed := counterparts(l.collected.called, b.Play)
 	l.collected.Isolate(func() {
+		if l.rewinds {
+			l.collected.Rewind()
+		}
 		if b.redo != nil {
 			b.redo()
 		}
 		for b.stages = min(max(b.stages, l.late.first), l.at); b.stages <= l.at; b.stages++ {
 			for _, fn := range calledIn(l.last, b.stages) {
-				if renewed[fn] == nil || l.collected.wouldDouble(fn) || sourceOf(fn).Idle && mayAddUp(fn) {
+				at := site{fn.Host, fn.Line}
+				tested := b.stages == l.at && of[at]
+				if renewed[fn] == nil || l.collected.wouldDouble(fn) && !tested || sourceOf(fn).Idle && mayAddUp(fn) {
 					continue
 				}
 				calls := results(fn)
@@ -71,7 +95,7 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 				if failed && calls == &fn.Calls && !fn.Failed.Load() { // it rejects the new file
 					steps = rejected(fn.Added())
 				}
-				if at := (site{fn.Host, fn.Line}); b.stages == l.at && of[at] {
+				if tested {
 					found[at] = slices.Concat(found[at], steps, madeBy(steps, l.asked))
 				}
 			}

@@ -19,47 +19,23 @@ type lateCheck struct {
 	*comparison
 	called       []*program.AfterFunc
 	asked        map[any]any   // see [program.Outline.Answers]
-	suspect, own map[site]bool // see [lateCheck.suspects]
+	follows      map[site]bool // the steps after a change in this stage
+	suspect, own map[site]bool // the functions that any change concerns, and those that one in their own stage does
 	dropped      stepid.Values // of lines that a new build leaves out, whatever the result
+	ignored      stepid.Values // of lines that only a new build has, after another choice
 	ran, old     work          // in the run, and in the spare build
+
+	spared       bool               // a function is left out, since it may only collect results, and no build is known to read files
+	rewinds      bool               // the functions need the recipe's fields as they were before the stage
+	unrepeatable *program.AfterFunc // one whose work no other call gives; may be nil
 }
 
 // newLateCheck must precede any other build, and any other call of the stage's functions.
 func (c *comparison) newLateCheck() *lateCheck {
-	c.collected.Observe()
-	l := &lateCheck{comparison: c, called: calledIn(c.last, c.at), ran: work{}}
+	l := &lateCheck{comparison: c, called: calledIn(c.last, c.at)}
 	l.asked = maps.Collect(program.OutlineOf(c.last.Context()).Answers.Range)
-	for _, fn := range l.called {
-		at := site{fn.Host, fn.Line}
-		l.ran[at] = append(l.ran[at], fn.Added()...)
-	}
-	if c.spare == nil {
-		return l
-	}
-	if slices.ContainsFunc(c.collected.called, func(fn *program.AfterFunc) bool { return sourceOf(fn).Samples }) {
-		c.late.spare.stages = 0 // it must take its samples when the new builds do
-	}
-	l.suspect, l.own = l.suspects()
-	c.collected.Isolate(func() {
-		for at := range l.suspect {
-			l.ran[at] = append(l.ran[at], madeBy(l.ran[at], l.asked)...)
-		}
-		l.addDeferred(l.ran, c.last, l.suspect)
-	})
-	l.old = l.workOf(c.late.spare, l.suspect, sameResults)
-	l.dropUnrepeatable()
+	l.takeBaseline()
 	return l
-}
-
-// dropUnrepeatable gives up on a function whose second call has another number of steps, even with the old files.
-func (l *lateCheck) dropUnrepeatable() {
-	lines := map[string]bool{}
-	for at, steps := range l.old {
-		lines[at.line] = lines[at.line] || len(steps) != len(l.ran[at])
-	}
-	for _, sites := range []map[site]bool{l.suspect, l.own} {
-		maps.DeleteFunc(sites, func(at site, _ bool) bool { return lines[at.line] })
-	}
 }
 
 // skips reports whether a branch must not be called again.
@@ -69,10 +45,18 @@ func (l *lateCheck) skips(b converge.LocalBranch) bool {
 
 // verify returns an error if a function has used an outdated file.
 func (l *lateCheck) verify(ctx context.Context) error {
-	if len(l.suspect) == 0 {
-		return nil
+	reads := false
+	if l.spared || l.unrepeatable != nil {
+		reads = l.readsFiles()
 	}
 	l.collected.Revert()
+	if reads && l.spared {
+		l.takeBaseline()
+	}
+	if reads && l.unrepeatable != nil { // the hosts finish, since the file may well be current
+		l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s: this function of After adds less work when it is called again, so hrun cannot test whether "+
+			"it has used an old local file; let it depend only on its result and on variables of Build", l.unrepeatable.Line))
+	}
 	added, gone := l.differ(l.late.changed, l.suspect)
 	ownAdded, ownGone := l.ownDifference(added)
 	added, gone = added.With(ownAdded), gone.With(ownGone)
@@ -80,49 +64,13 @@ func (l *lateCheck) verify(ctx context.Context) error {
 	if len(l.dropped) > 0 {
 		l.run.events.Warn(warning.LocalFile.Labelf("%s has run with the old local files; with the new ones, the recipe leaves it out", l.dropped.Step()))
 	}
+	l.warnOfIgnored(l.ignored)
 	counted := len(stale.Within(gone)) == 0 && l.late.onlyCounts(stale, l.values(l.old))
 	if len(stale) == 0 || counted || ctx.Err() != nil {
 		return nil
 	}
 	return fmt.Errorf("%s is out of date: the run has changed a local file after the recipe read it; "+
 		"read the file inside the function that adds this task; to use the old content, read it outside Build", stale.Step())
-}
-
-// suspects returns the functions that any change concerns, and those that a change in their own stage does.
-func (l *lateCheck) suspects() (all, own map[site]bool) {
-	steps := stepsOf(l.last, l.at)
-	follows := map[site]bool{}
-	for _, s := range l.afterChanges(steps) {
-		follows[site{s.Host, s.Line}] = true
-	}
-	all, own = map[site]bool{}, map[site]bool{}
-	add := func(at site, inStage bool) {
-		if inStage && len(l.changes) > 0 {
-			own[at] = true
-		}
-		if own[at] || l.late.changed != nil {
-			all[at] = true
-		}
-	}
-	for _, s := range steps {
-		if at := (site{s.Host, s.Line}); s.Late && s.Made != nil {
-			add(at, follows[at])
-		}
-	}
-	for _, fn := range l.called {
-		at := site{fn.Host, fn.Line}
-		hasWork := len(l.ran[at]) > 0
-		switch {
-		case sourceOf(fn).Idle, fn.CleansUp:
-		case !l.collected.wouldDouble(fn):
-			mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers()
-			add(at, follows[at] && !mayOnlyCollect || len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host)
-		case hasWork && (l.late.changed != nil || follows[at]):
-			l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After has the local files as Build has read them, "+
-				"and hrun cannot test whether they have changed; %s", fn.Line, lockHint))
-		}
-	}
-	return all, own
 }
 
 // ownDifference returns what the changes of the stage itself have outdated. A host's first change cannot
@@ -143,7 +91,7 @@ func (l *lateCheck) ownDifference(earlier stepid.Values) (added, gone stepid.Val
 	if len(l.changes) == 1 && len(rewritten) > 0 {
 		l.late.count(rewritten, l.values(l.old))
 	}
-	return added.Without(rewritten), gone.Without(gone.FromLinesOf(l.values(all)))
+	return added.Without(rewritten), gone.OutsideLinesOf(l.values(all))
 }
 
 // confirm returns the differences that every new build has, and that do not grow with the age of a build.
@@ -155,7 +103,7 @@ func (l *lateCheck) confirm(ctx context.Context, stale stepid.Values) stepid.Val
 	for range stepid.Confirmations(ctx) {
 		play, err := l.buildToCompare(l.facts)
 		if err != nil || len(play.Stages) <= l.at { // the stage has removed a file
-			return stale.Without(stale.FromLinesOf(l.varying()))
+			return stale.OutsideLinesOf(l.varying())
 		}
 		b := &sideBuild{Play: play, redo: l.collected.Redo()}
 		added, gone := l.differ(b, l.suspect)
@@ -169,7 +117,8 @@ func (l *lateCheck) confirm(ctx context.Context, stale stepid.Values) stepid.Val
 		}
 	}
 	added, gone := l.differ(first, l.suspect)
-	return stale.Within(added.With(gone))
+	onlyOnce := stale.FromLinesOf(l.values(l.old)).OutsideLinesOf(l.values(l.workOf(first, l.suspect, sameResults)))
+	return stale.Within(added.With(gone)).With(onlyOnce)
 }
 
 // varying has values for the lines that are known to differ in each build.
@@ -188,14 +137,18 @@ func (l *lateCheck) differ(b *sideBuild, of map[site]bool) (added, gone stepid.V
 	known := l.values(l.ran).With(l.values(l.old))
 	added = l.values(now).Without(known)
 	gone = l.values(l.ran.numbered(now)).Within(l.values(l.old.numbered(now))).Without(l.values(now.numbered(now)))
-	dropped := gone.Without(gone.FromLinesOf(l.values(now)))
+	dropped := gone.OutsideLinesOf(l.values(now))
 	if len(dropped) > 0 { // if another output brings a line back, the function compares its result with the file
-		dropped = dropped.Without(dropped.FromLinesOf(l.values(l.workOf(b, of, otherOutput))))
-		l.workOf(b, of, sameResults) // a map outside the recipe must end up with the real results
+		dropped = dropped.OutsideLinesOf(l.forOtherOutputs(b, of, l.ran))
 	}
-	if len(dropped) > 0 || b != nil && b.chose { // as for listed steps, the recipe's first choice stands
-		l.dropped = l.dropped.With(dropped)
-		return added.FromLinesOf(known), gone.Without(dropped)
+	if len(dropped) == 0 && (b == nil || !b.chose) {
+		return added, gone
 	}
-	return added, gone
+	// As for listed steps, the recipe's first choice stands.
+	ignored := added.OutsideLinesOf(known)
+	if len(ignored) > 0 {
+		ignored = ignored.OutsideLinesOf(l.forOtherOutputs(l.late.spare, of, now))
+	}
+	l.dropped, l.ignored = l.dropped.With(dropped), l.ignored.With(ignored)
+	return added.Without(ignored), gone.Without(dropped)
 }

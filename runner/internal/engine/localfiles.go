@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -33,9 +32,14 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.run.fleet.Check() {
 		return false, nil
 	}
+	if c.uncompared.cause != nil {
+		c.noteUncompared(c.stepsRun())
+	}
+	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil {
 		return false, nil
 	}
+	c.late.written = c.late.written || slices.ContainsFunc(c.changes, converge.LocalChange.MayWrite)
 	check := c.newLateCheck()
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
@@ -76,6 +80,7 @@ type difference struct {
 	stale   stepid.Values // new in the stage that has just run
 	later   stepid.Values // new in later stages, or gone from them
 	dropped stepid.Values // of later stages, from lines that add nothing now
+	ignored stepid.Values // from new lines, which the recipe's first choice leaves out
 	own     stepid.Values // new in the very steps that have changed the control node
 	earlier bool          // anything that has run is built differently
 }
@@ -105,6 +110,10 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, c.unbuildable(err)
 	}
 	c.renewed, c.later = d.play, d.later
+	c.uncompared.cause = nil
+	if !d.earlier {
+		c.uncompared.err = nil
+	}
 	c.rewritten = c.rewritten.With(d.own)
 	if len(c.rewritten) > 0 {
 		c.late.count(c.rewritten, c.all)
@@ -119,7 +128,16 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.dropped) > 0 && len(c.last.Needs()) == 0 {
 		c.run.events.Warn(warning.LocalFile.Labelf("%s runs with the local files from before stage %s, since with the new ones the recipe leaves it out", d.dropped.Step(), c.done[c.at].Name))
 	}
+	if len(d.later) == 0 && len(c.last.Needs()) == 0 {
+		c.warnOfIgnored(d.ignored)
+	}
 	return len(d.later) > 0, nil
+}
+
+func (c *comparison) warnOfIgnored(steps stepid.Values) {
+	if len(steps) > 0 {
+		c.run.events.Warn(warning.LocalFile.Labelf("%s is left for the next run, since the recipe has chosen its tasks by the old local files", steps.Step()))
+	}
 }
 
 // needsSpare reports whether the play may be compared, and has functions that run late. The comparison calls
@@ -185,7 +203,7 @@ func inGo(s *recipes.Stage) bool {
 
 // hasGoSteps reports whether a stage or a step of a Go recipe comes after a change.
 func (c *comparison) hasGoSteps() bool {
-	return slices.ContainsFunc(c.done[c.at+1:], inGo) || inGo(c.done[c.at]) && len(c.afterChanges(stepsOf(c.last, c.at))) > 0
+	return slices.ContainsFunc(c.done[c.at+1:], inGo) || inGo(c.done[c.at]) && len(c.after(c.changes, stepsOf(c.last, c.at))) > 0
 }
 
 // mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
@@ -292,7 +310,7 @@ func (c *comparison) difference() (d difference, err error) {
 		lacking--
 		ran.Add(steps, c.run.started)
 		if s.Name == c.done[c.at].Name && unseen[s.Name] == 0 {
-			current.Add(c.afterChanges(steps), c.run.started)
+			current.Add(c.after(c.changes, steps), c.run.started)
 			changers := stepid.Values{}
 			changers.Add(slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !changed[[2]string{s.Host, s.Line}] }), c.run.started)
 			d.own = changers.Without(current).Without(c.all)
@@ -322,31 +340,32 @@ func (c *comparison) difference() (d difference, err error) {
 		return !slices.ContainsFunc(c.last.Needs(), func(old recipes.Need) bool { return old.Name == n.Name })
 	})
 	if !needsMore && len(c.listed.FromLinesOf(all)) < len(c.listed) {
+		d.ignored = d.stale.With(d.later).OutsideLinesOf(c.all)
 		d.stale, d.later = d.stale.FromLinesOf(c.all), d.later.FromLinesOf(c.all).FromLinesOf(all)
-		d.dropped = c.rest.Without(c.rest.FromLinesOf(all))
+		d.dropped = c.rest.OutsideLinesOf(all)
 		d.earlier = true
 		d.play.chose = true
 	}
 	return d, nil
 }
 
-// afterChanges returns the steps of the stage that a change may have outdated. The control node's own
+// after returns the steps of the stage that some changes may have outdated. The control node's own
 // steps count only from its first script on, since one of them may write the very file that it has read.
-func (c *comparison) afterChanges(steps []stepid.Step) (after []stepid.Step) {
+func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) (after []stepid.Step) {
 	byHost := map[string][]stepid.Step{}
 	for _, s := range steps {
 		byHost[s.Host] = append(byHost[s.Host], s)
 	}
-	byControlNode := slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Auxiliary })
+	byControlNode := slices.ContainsFunc(changes, func(l converge.LocalChange) bool { return l.Auxiliary })
 	for _, h := range c.done[c.at].Hosts {
 		auxiliary := program.IsAuxiliary(h.Host)
-		first := slices.IndexFunc(c.changes, func(l converge.LocalChange) bool { return l.Host == h.Name && (l.Script || !auxiliary) })
+		first := slices.IndexFunc(changes, func(l converge.LocalChange) bool { return l.Host == h.Name && (l.Script || !auxiliary) })
 		own := byHost[h.Name]
 		switch {
 		case first >= 0 && (auxiliary || !byControlNode):
-			at := slices.IndexFunc(own, func(s stepid.Step) bool { return s.Title == c.changes[first].Task })
+			at := slices.IndexFunc(own, func(s stepid.Step) bool { return s.Title == changes[first].Task })
 			if at < 0 { // its name has changed
-				at = slices.IndexFunc(own, func(s stepid.Step) bool { return s.Line == c.changes[first].Line })
+				at = slices.IndexFunc(own, func(s stepid.Step) bool { return s.Line == changes[first].Line })
 			}
 			after = append(after, own[at+1:]...)
 		case !auxiliary && c.run.fleet.Selected(h.Name):
@@ -354,22 +373,6 @@ func (c *comparison) afterChanges(steps []stepid.Step) (after []stepid.Step) {
 		}
 	}
 	return after
-}
-
-// unbuildable decides about an error of the new build. A recipe may remove a file that it has uploaded.
-func (c *comparison) unbuildable(err error) error {
-	removed := errors.Is(err, fs.ErrNotExist)
-	rest := c.done[c.at+1:]
-	work, inWork := errors.AsType[*program.HostWorkError](err)
-	needed := inWork && !slices.ContainsFunc(c.done[:c.at+1], func(s *recipes.Stage) bool { return s.Name == work.Stage })
-	mayHaveMade := c.changes[0].Script && len(c.afterChanges(stepsOf(c.last, c.at))) > len(c.done[c.at].Hosts) // more than the removal
-	switch {
-	case len(rest) > 0 && (needed || !removed):
-		return err
-	case len(rest) > 0 || !removed || mayHaveMade:
-		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, cmp.Or(errors.Unwrap(err), err)))
-	}
-	return nil
 }
 
 // stepsOf returns the steps of a stage, including those around its rolling updates.

@@ -17,6 +17,7 @@ type Guard struct {
 	sizes   sizes
 
 	collected values        // what the stages have changed, with its value before them
+	inStage   values        // what the last of them has changed, with its value before that
 	reset     map[cell]bool // those that a build has changed again
 
 	// Since the last call of Keep or Revert:
@@ -58,6 +59,21 @@ func (g *Guard) Observe() {
 	}
 	grown := g.remeasure(func(old, now int64) bool { return now > old })
 	g.unprotected = g.unprotected || grown
+}
+
+// EndStage is like Observe, and must come first after each stage.
+func (g *Guard) EndStage() {
+	g.inStage = g.last.changed()
+	g.Observe()
+}
+
+// Rewind gives the recipes their values from before the last stage. Call it within Isolate.
+func (g *Guard) Rewind() {
+	for c, old := range g.inStage {
+		if g.last.reaches(c) { // Isolate restores no others
+			c.set(old)
+		}
+	}
 }
 
 // refresh takes a new snapshot if anything has changed, and returns the old values of that.

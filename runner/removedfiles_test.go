@@ -1,0 +1,69 @@
+package runner_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+func TestRecipeThatRemovesALocalFile(t *testing.T) {
+	for _, c := range []struct {
+		stages string // separated by commas
+		fails  bool
+	}{
+		{"compile ship remove", true},
+		{"compile late remove", true},
+		{"compile remove, ship", true},
+		{"remove, compile, ship", true},
+		{"ship remove", false},
+		{"late remove", false},
+		{"remove, ship", false},
+		{"compile, ship, remove", false},
+		{"compile, touch upload remove", false},
+		{"compile, ship, touch remove", false},
+		{"touch remove, restore compile, ship", false},
+	} {
+		t.Run(c.stages, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.read("input")
+				app := a.content()
+				steps := map[string]tasks.Task{
+					"compile": a.compile(""),
+					"touch":   a.run("touch other"),
+					"remove":  file.Absent{Path: a.dir + "/input"},
+					"restore": a.run("touch input"),
+					"ship":    app,
+					"upload":  a.upload(nil),
+				}
+				for stage := range strings.SplitSeq(c.stages, ",") {
+					p.AddError(a.onWeb(p, func(h *recipes.Host) {
+						for name := range strings.FieldsSeq(stage) {
+							if name == "late" {
+								shipWithoutSource(h, app)
+								continue
+							}
+							h.Task(steps[name])
+						}
+					}))
+				}
+				return nil
+			})
+			a.write("input", "")
+			a.write("dist/app", a.version)
+			if strings.Contains(c.stages, "compile") {
+				a.version = "two"
+			}
+			result, err := a.client.Apply(t.Context(), a)
+			if !c.fails {
+				a.expectShipped(result, err)
+			} else if !strings.Contains(fmt.Sprint(err), "out/app on web has run, but may be out of date") {
+				t.Errorf("error: %v", err)
+			}
+		})
+	}
+}
