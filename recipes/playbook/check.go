@@ -2,7 +2,6 @@ package playbook
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -125,9 +124,11 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 			p.Warn("%s", warning.NoMatch.Labelf("no task of the playbook has the tag %q%s", tag, spelling.Suggestion(spelling.Nearest(tag, f.tags))))
 		}
 	}
+	if startAt != "" && f.run.UsesGo() {
+		f.checkStart(p, startAt)
+	}
 	if startAt != "" && !f.opaque && !slices.ContainsFunc(f.names, func(name string) bool {
-		matches, _ := path.Match(startAt, name) // a name need not be a valid pattern
-		return matches || name == startAt || jinja.IsTemplate(name)
+		return matchesName(startAt, name) || jinja.IsTemplate(name)
 	}) {
 		return fmt.Errorf("no task is named %q%s, so none would run", startAt, spelling.Suggestion(spelling.Nearest(startAt, f.names)))
 	}

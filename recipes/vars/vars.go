@@ -64,6 +64,9 @@ import (
 //	hrun:"bool"    any scalar for a bool, as the filter bool does
 //	hrun:"split"   text such as "a,b" for a list, as a module does
 //
+// A port's field with the tag `hrun:"loop=item"` is read in a loop, so its template must not read item.
+// The tag `hrun:"loops"` on Flat says that all such fields are marked.
+//
 // "hrun recipes" lists the variables if the struct is the recipe, or one of its fields.
 type Flat struct{ _ decode.FlatMarker }
 

@@ -42,6 +42,7 @@ type Play struct {
 	unlogged map[string]bool               // see [unloggedVariables]; nil unless callbacks run
 	selects  func(tags []string) bool      // see [Play.Adopt]; nil selects all tasks
 	skipped  bool                          // the run leaves out the whole play
+	notFound error                         // see [Play.FailUnlessStarted]
 
 	// Set by any host's [batch], and reset by [Play.matchAgain]:
 	outdated atomic.Bool // the inventory has changed since the pattern was matched
@@ -207,6 +208,9 @@ func (p *Play) Role(params value.Node) program.Flow {
 	return f
 }
 
+// FailUnlessStarted sets the error of a host that gets to the play's end without reaching [Options.StartAt].
+func (p *Play) FailUnlessStarted(err error) { p.notFound = err }
+
 // start runs the play on one host.
 func (p *Play) start(ctx context.Context, d program.Driver) error {
 	return p.walk(ctx, d, func(w *walker) error { return w.play(p.scope()) })
@@ -231,6 +235,9 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 	}
 	describerOf(w).startPlay()
 	err := work(w)
+	if err == nil && !w.started {
+		err = p.notFound
+	}
 	describerOf(w).endPlay(err)
 	if err == errEndHost {
 		reportUnreached(w)

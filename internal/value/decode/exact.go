@@ -15,7 +15,20 @@ import (
 // refuse what a hand-written role's would convert.
 
 // IsExact reports whether a struct has a vars.Flat with the tag `hrun:"exact"`, at any depth of embedding.
-func IsExact(t reflect.Type) bool {
+func IsExact(t reflect.Type) bool { return markerHas(t, "exact") }
+
+// Loops returns the variables of the loops in which a port reads the field, from tags such as
+// `hrun:"loop=item"`. They are complete if its vars.Flat has the tag `hrun:"loops"`.
+func (f FlatField) Loops() (variables []string, complete bool) {
+	for option := range strings.SplitSeq(f.Field.Tag.Get("hrun"), ",") {
+		if name, ok := strings.CutPrefix(option, "loop="); ok {
+			variables = append(variables, name)
+		}
+	}
+	return variables, f.Struct != nil && markerHas(f.Struct, "loops")
+}
+
+func markerHas(t reflect.Type, option string) bool {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -23,7 +36,7 @@ func IsExact(t reflect.Type) bool {
 		return false
 	}
 	for f := range t.Fields() {
-		if isMarker(f) && hasOption(f, "exact") || f.Anonymous && f.Type.Kind() == reflect.Struct && IsExact(f.Type) {
+		if isMarker(f) && hasOption(f, option) || f.Anonymous && f.Type.Kind() == reflect.Struct && markerHas(f.Type, option) {
 			return true
 		}
 	}

@@ -13,6 +13,7 @@ type use struct {
 	method     string      // that it is in; empty in any other function
 	conditions []condition // under which it is reached
 	loops      []string    // the variables of the loops around it
+	foreign    bool        // it belongs to something other than the role, as in item.Name
 }
 
 // condition is that of an if statement, with the value that it must have.
@@ -21,12 +22,13 @@ type condition struct {
 	holds bool
 }
 
-func useAt(n ast.Node, around []ast.Node) (u use) {
+func useAt(n *ast.SelectorExpr, around []ast.Node) (u use) {
 	path := append(slices.Clip(around), n)
 	for i, outer := range around {
 		inner := path[i+1]
 		switch outer := outer.(type) {
 		case *ast.FuncDecl:
+			u.foreign = outer.Recv != nil && !isRole(n.X, outer.Recv)
 			if outer.Recv != nil && !outer.Name.IsExported() {
 				u.method = outer.Name.Name
 			}
@@ -38,6 +40,10 @@ func useAt(n ast.Node, around []ast.Node) (u use) {
 			if inner == outer.Y && (outer.Op == token.LAND || outer.Op == token.LOR) {
 				u.conditions = append(u.conditions, condition{outer.X, outer.Op == token.LAND})
 			}
+		case *ast.ForStmt:
+			if inner == outer.Body {
+				u.loops = append(u.loops, unnamed)
+			}
 		case *ast.RangeStmt:
 			if inner == outer.Body {
 				u.loops = append(u.loops, loopVariables(outer)...)
@@ -45,6 +51,15 @@ func useAt(n ast.Node, around []ast.Node) (u use) {
 		}
 	}
 	return u
+}
+
+// isRole reports whether an expression in a method stands for the role or its state.
+func isRole(x ast.Expr, receiver *ast.FieldList) bool {
+	name, ok := x.(*ast.Ident)
+	if !ok {
+		return fieldOf(x) == "Role"
+	}
+	return name.Name == "r" || slices.ContainsFunc(receiver.List, func(f *ast.Field) bool { return len(f.Names) == 1 && f.Names[0].Name == name.Name })
 }
 
 func loopVariables(loop *ast.RangeStmt) (names []string) {
@@ -81,6 +96,13 @@ func (l Loops) Has(variable string, undefined bool) bool {
 	})
 }
 
+// Without returns the names that stand for none of some variables of the original role.
+func (l Loops) Without(variables []string) Loops {
+	return slices.DeleteFunc(slices.Clone(l), func(name string) bool {
+		return slices.ContainsFunc(variables, func(v string) bool { return Loops{name}.Has(v, true) })
+	})
+}
+
 // Reach reports whether Go code may get to read a field, and returns the variables of the loops that
 // it then is in. Values has the booleans and strings of the fields that are known.
 func (s *Source) Reach(field string, values map[string]any) (loops Loops, reached bool) {
@@ -93,15 +115,14 @@ func (s *Source) reach(name string, values map[string]any, callees []string) (lo
 		if ruledOut || slices.Contains(callees, u.method) {
 			continue
 		}
+		outer, called := []string(nil), true
 		if u.method != "" {
-			outer, called := s.reach(u.method, values, append(slices.Clip(callees), u.method))
-			if !called {
-				continue
-			}
-			loops = append(loops, outer...)
+			outer, called = s.reach(u.method, values, append(slices.Clip(callees), u.method))
 		}
-		loops = append(loops, u.loops...)
-		reached = true
+		if called && !u.foreign {
+			loops = slices.Concat(loops, outer, u.loops)
+		}
+		reached = reached || called
 	}
 	return loops, reached
 }

@@ -38,7 +38,8 @@ type binding struct {
 
 	deferred []error        // what is wrong with the variable, for [Scope.Need]
 	inexact  bool           // its only fault is that the field cannot have its value
-	loop     []decode.Fault // its value may depend on a loop, which evaluating it again does not repair
+	loop     []decode.Fault // its value depends on a loop, which evaluating it again does not repair
+	doubt    string         // the warning that it may depend on one
 
 	found  bool       // the variable is set, if only by the field
 	value  value.Node // of the variable, evaluated
@@ -124,7 +125,7 @@ func (s *Scope) Rebind(view *vars.View, fields []decode.FlatField) error {
 		if n, found, err := view.Declaration(f.Name); err == nil && (!found || !n.HasTemplate()) {
 			continue
 		}
-		b := &binding{field: f, declaration: old.declaration, old: old.old, loop: old.loop}
+		b := &binding{field: f, declaration: old.declaration, old: old.old, loop: old.loop, doubt: old.doubt}
 		f.Value.SetZero()
 		faults = append(faults, b.report(s.bind(view, b, func() []string { return nil }))...)
 		b.left, _ = decode.Encode(f.Value, value.Node{}) // as in Bind

@@ -68,7 +68,9 @@ func (s *Scope) Need(names []string) error {
 		if len(bound) == 0 {
 			return fmt.Errorf("vars.Need: no field with a Go type is bound to %s", name)
 		}
-		faults = append(faults, bound[len(bound)-1].deferred...)
+		b := bound[len(bound)-1]
+		s.warnOfLoop(b)
+		faults = append(faults, b.deferred...)
 	}
 	return errors.Join(faults...)
 }

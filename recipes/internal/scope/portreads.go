@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/recipes/internal/portsource"
 )
@@ -17,33 +19,32 @@ import (
 // judgeByReads corrects the faults of each binding by where the port reads its field. Read is what
 // the templates of all of them have read.
 func (s *Scope) judgeByReads(r vars.Ranked, all []*binding, faults [][]decode.Fault, read []vars.Access) {
-	isMissingItem := func(a vars.Access) bool { return a.Missing && a.Name == "item" }
 	if s.Incomplete || !s.exact && !slices.ContainsFunc(read, isMissingItem) {
 		return
 	}
-	// refuse gives a binding a fault if its value has read a loop variable.
-	refuse := func(i int, ofLoop func(vars.Access) bool, format string) {
-		if faults[i] == nil && slices.ContainsFunc(read, ofLoop) { // otherwise no lookup has to run again
-			all[i].loop = s.readsLoopVariable(r, all[i], ofLoop, format)
-		}
-	}
-	// An unknown loop variable is item, or shows by being undefined before its loop.
-	mayBeOfLoop := func(a vars.Access) bool {
-		isField := func(b *binding) bool { return b.field.Name == a.Name }
-		return a.Name == "item" || a.Missing && !strings.HasPrefix(a.Name, "ansible_") && !slices.ContainsFunc(all, isField) && !s.isInInventory(a.Name)
-	}
 	source := portsource.Of(s.build, s.at.File)
-	if source == nil {
-		if !s.exact { // it may be an old port, but is more likely to have been written in Go
-			mayBeOfLoop = isMissingItem
-		}
-		for i := range all {
-			refuse(i, mayBeOfLoop, withoutSource)
-		}
-	}
-	if source == nil || !s.exact {
+	if source != nil && !s.exact {
 		return
 	}
+	var values map[string]any
+	if source != nil {
+		values = s.constants(r, source, all, faults)
+	}
+	for i, b := range all {
+		if faults[i] == nil {
+			s.judgeLoops(r, b, loopsAround(b.field, source, values), all, read)
+		} else if s.old != nil && b.inexact { // newer ports have deferred fields for this
+			if _, reached := s.old.Reach(b.field.Field.Name, values); !reached {
+				faults[i] = nil
+			}
+		}
+	}
+}
+
+func isMissingItem(a vars.Access) bool { return a.Missing && a.Name == "item" }
+
+// constants returns the values for [portsource.Source.Reach].
+func (s *Scope) constants(r vars.Ranked, source *portsource.Source, all []*binding, faults [][]decode.Fault) map[string]any {
 	view := s.View(r)
 	values := map[string]any{}
 	for i, b := range all {
@@ -53,46 +54,92 @@ func (s *Scope) judgeByReads(r vars.Ranked, all []*binding, faults [][]decode.Fa
 			values[b.field.Field.Name] = b.field.Value.Interface()
 		}
 	}
-	for i, b := range all {
-		loops, reached := source.Reach(b.field.Field.Name, values)
+	return values
+}
+
+// loops is what is known about the variables of the loops in which Go reads a field.
+type loops struct {
+	tagged []string
+	named  portsource.Loops // those that only the source shows
+	remedy string           // how to let hrun know the others; empty if there are none
+}
+
+// loopsAround combines the tags of a field with the source, which may be nil or have been edited.
+func loopsAround(f decode.FlatField, source *portsource.Source, values map[string]any) loops {
+	tagged, complete := f.Loops()
+	switch {
+	case source == nil && complete:
+		return loops{tagged: tagged}
+	case source == nil:
+		return loops{tagged: tagged, remedy: "deploy the role's source with the program, or convert the role again"}
+	case tagged != nil:
+		values = nil // tags have no conditions, and the result must be the same without the source
+	}
+	named, _ := source.Reach(f.Field.Name, values)
+	switch {
+	case len(named) == 0:
+		return loops{}
+	case tagged == nil && named.HasUnnamed():
+		return loops{named: named, remedy: "name the variable in the for statement, or convert the role again"}
+	}
+	return loops{tagged: tagged, named: named.Without(tagged)}
+}
+
+// judgeLoops gives a binding a fault if its value has read a loop variable, and a warning if it may have.
+func (s *Scope) judgeLoops(r vars.Ranked, b *binding, l loops, all []*binding, read []vars.Access) {
+	isOfLoop := func(a vars.Access) bool { return slices.Contains(l.tagged, a.Name) || l.named.Has(a.Name, a.Missing) }
+	// An unknown loop variable is item, or shows by being undefined before its loop.
+	mayBeOfLoop := func(a vars.Access) bool {
 		switch {
-		case faults[i] == nil && loops != nil:
-			refuse(i, func(a vars.Access) bool { return loops.Has(a.Name, a.Missing) }, beforeLoop)
-			if b.loop == nil && loops.HasUnnamed() {
-				refuse(i, mayBeOfLoop, beforeUnnamedLoop)
-			}
-		case s.old != nil && !reached && b.inexact: // newer ports have deferred fields for this
-			faults[i] = nil
+		case l.remedy == "":
+			return false
+		case !s.exact: // it may be an old port, but is more likely to have been written in Go
+			return isMissingItem(a)
 		}
+		isField := func(b *binding) bool { return b.field.Name == a.Name }
+		return a.Name == "item" || a.Missing && !strings.HasPrefix(a.Name, "ansible_") && !slices.ContainsFunc(all, isField) && !s.isInInventory(a.Name)
+	}
+	if !slices.ContainsFunc(read, isOfLoop) && !slices.ContainsFunc(read, mayBeOfLoop) { // then no lookup has to run again
+		return
+	}
+	const (
+		beforeLoop = "its template reads %s, but the Go code evaluates it before the loop; run the tasks that read it with playbook.Task"
+		unknown    = "its template reads %s, so its value is wrong if that is the variable of a loop in the role; %s"
+	)
+	at, own := s.readsOf(r, b.field)
+	switch certain, possible := slices.IndexFunc(own, isOfLoop), slices.IndexFunc(own, mayBeOfLoop); {
+	case certain >= 0:
+		b.loop = []decode.Fault{{Place: at, Cause: fmt.Errorf(beforeLoop, own[certain].Name)}}
+	case possible >= 0 && s.exact && slices.ContainsFunc(own, isMissingItem):
+		b.loop = []decode.Fault{{Place: at, Cause: fmt.Errorf(unknown, "item", l.remedy)}}
+	case possible >= 0:
+		b.doubt = warning.AnsibleDifference.Labelf("%s: "+unknown, b.field.Name, own[possible].Name, l.remedy)
+	}
+	if !b.field.Deferred() {
+		s.warnOfLoop(b)
 	}
 }
 
-// The reasons to refuse a template, as formats for the variable that it reads.
-const (
-	beforeLoop        = "its template reads %s, but the Go code evaluates it before the loop; run the tasks that read it with playbook.Task"
-	beforeUnnamedLoop = "its template reads %s, which may be the variable of a loop, but the Go code evaluates it before the loop; " +
-		"name the variable in the for statement, or run the tasks that read it with playbook.Task"
-	withoutSource = "its template reads %s, which may be the variable of a loop in the role; " +
-		"install the role's source with the program, so that hrun can tell"
-)
-
-// readsLoopVariable returns a fault if the value of a field depends on a loop variable by way of a
-// template of the site's. The converter has taken care of the role's own.
-func (s *Scope) readsLoopVariable(r vars.Ranked, b *binding, ofLoop func(vars.Access) bool, format string) []decode.Fault {
-	f := b.field
-	if decode.IsYAML(f.Value.Type()) || f.Assigned() {
-		return nil
+func (s *Scope) warnOfLoop(b *binding) {
+	if b.doubt != "" {
+		program.PlayOf(s.host).Warn("%s", b.doubt)
 	}
-	var read []vars.Access
+}
+
+// readsOf returns the place of a field's value, and what that reads if a template of the site's is
+// involved. The converter has taken care of the role's own.
+func (s *Scope) readsOf(r vars.Ranked, f decode.FlatField) (at value.Place, read []vars.Access) {
+	if decode.IsYAML(f.Value.Type()) || f.Assigned() {
+		return at, nil
+	}
 	view := s.View(r) // a view computes a variable only once, so each field needs its own
 	view.Observe(func(a vars.Access) { read = append(read, a) })
 	n, _, _ := view.Declaration(f.Name) // it has just been bound
 	_, _ = view.Final(f.Name, n)        // likewise
-	i := slices.IndexFunc(read, ofLoop)
-	if i < 0 || !slices.ContainsFunc(read, func(a vars.Access) bool { return a.File != s.at.File }) {
-		return nil
+	if !slices.ContainsFunc(read, func(a vars.Access) bool { return a.File != s.at.File }) {
+		return at, nil
 	}
-	return []decode.Fault{{Place: n.Place, Cause: fmt.Errorf(format, read[i].Name)}}
+	return n.Place, read
 }
 
 // isInInventory reports whether any host has a variable.

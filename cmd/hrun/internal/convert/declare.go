@@ -55,6 +55,11 @@ func (u *unit) field(v *variable, prefix string) (f field) {
 	if typ != "vars.YAML" && u.isDeferred(v.Name) {
 		options = append(options, "deferred")
 	}
+	for _, read := range u.log.loops {
+		if option := "loop=" + read.loopVariable; typ != "vars.YAML" && read.name == v.Name && !slices.Contains(options, option) {
+			options = append(options, option)
+		}
+	}
 	switch {
 	case v.written == nil || isTyped && v.isSecret() && !v.Null:
 	case !isTyped:
@@ -126,7 +131,7 @@ func (u *unit) self() string {
 // declarations returns the unit's types, and its defaults.
 func (u *unit) declarations() string {
 	lines, values := u.fieldsOf(true)
-	tag, subject, about := `hrun:"exact"`, "the role", "holds the role's variables. Their defaults are those of [Defaults]"
+	tag, subject, about := `hrun:"exact,loops"`, "the role", "holds the role's variables. Their defaults are those of [Defaults]"
 	if u.prefix != "" {
 		tag = fmt.Sprintf("prefix:%q %s", u.prefix, tag)
 	}

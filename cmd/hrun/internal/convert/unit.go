@@ -65,14 +65,18 @@ func newPass() *pass { return &pass{tainted: map[string]bool{}, inputsOf: map[*v
 // log is what a failed attempt rolls back.
 type log struct {
 	notes []Note
-	reads []string        // variables, by Go code
-	open  []string        // those of them that no condition guards so far; see [unit.needing]
+	reads []string // variables, by Go code
+	open  []string // those of them that no condition guards so far; see [unit.needing]
+	loops []loopRead
 	used  []*project.Task // handlers, by Go code
 	tasks []counted
 	yaml  []*project.Task
 	jinja []uses
 	keep  []string // directories
 }
+
+// loopRead says that Go code reads a variable where that of a loop is in scope.
+type loopRead struct{ name, loopVariable string }
 
 type counted struct {
 	task  *project.Task

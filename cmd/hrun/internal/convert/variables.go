@@ -181,6 +181,11 @@ func (u *unit) read(c context, name string) (expr.Value, error) {
 		return expr.Value{}, fmt.Errorf("%s is %s", name, v.Type.Kind)
 	}
 	u.log.reads, u.log.open = append(u.log.reads, name), append(u.log.open, name)
+	for _, l := range c.locals {
+		if l.node == nil && !v.fact {
+			u.log.loops = append(u.log.loops, loopRead{name, l.name})
+		}
+	}
 	read := expr.Read(v.code(), name, v.Slot, 0)
 	read.Secret = v.isSecret()
 	return read, nil

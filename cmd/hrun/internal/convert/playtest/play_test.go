@@ -67,8 +67,7 @@ func TestPortsDoInAPlayWhatTheirRolesDo(t *testing.T) {
 		}
 	})
 	for _, s := range sites {
-		t.Run(s.name, func(t *testing.T) {
-			t.Parallel()
+		compare := func(t *testing.T) {
 			for _, r := range s.runs {
 				role := apply(t, program, filepath.Join(dir, s.name, "yaml"), r)
 				port := apply(t, program, filepath.Join(dir, s.name, "go"), r)
@@ -82,6 +81,16 @@ func TestPortsDoInAPlayWhatTheirRolesDo(t *testing.T) {
 				default:
 					t.Errorf("%s: the role has left\n%s%s\nand the port\n%s%s\n%s", r.args, role.files, role.output, port.files, port.output, s)
 				}
+			}
+		}
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			compare(t)
+			if s.name == "loops" {
+				port := filepath.Join(dir, s.name, "go/roles/app")
+				must(t, os.RemoveAll(port))
+				write(t, port+"/doc.go", "package app\n") // a playbook needs some Go file
+				t.Run("without source", compare)
 			}
 		})
 	}
