@@ -248,12 +248,13 @@ func becomes(work *GoWork) *value.Node {
 }
 
 func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
+	seen := c.countLocalChanges()
 	work, err := c.buildKnowing()
 	if err != nil {
 		return nil, err
 	}
 	t := c.translator(work, c.scope)
-	t.built = c.watchRole(work.Steps)
+	t.built = c.watchRole(work, seen)
 	list := t.tasks(work.Steps, nil)
 	handlers := t.handlers()
 	if t.err != nil {

@@ -2,39 +2,51 @@ package interp
 
 import (
 	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/diag/warning"
-	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-// A Go role reads local files when a host reaches it, and one of its own steps may then change them. So
-// its code runs again after such a step, and a later step fails if it would be built differently now.
+// A Go role reads local files when a host reaches it, and the run may then change them. So its code runs
+// again after a change of the control node, and a later step fails if it would be built differently now.
 
 // builtSteps is what the code of a role, or a function of Host.After, has added.
 type builtSteps struct {
-	steps   []*program.Step
+	stepList
 	role    *builtRole
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
-	counted  int64 // see [walker.countLocalChanges]; as of the build
-	compared int   // [walker.localChanges] as of stale
-	stale    stepid.Values
+	compared int      // [builtRole.changes] as of the last new build
+	latest   stepList // from the last one that has succeeded
+	buildErr error    // of the last one
+	untested bool     // a step may have written a file since latest
+
+	suspect  stepid.Values // new in latest, perhaps only because of the clock or by chance
+	stale    stepid.Values // those that further builds have confirmed
+	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
+	accepted stepid.Values // new because the role has counted, or removed a file
 }
 
 // builtRole is one use of a role on one host.
 type builtRole struct {
-	at      time.Time
-	changes int            // [walker.localChanges] at that time
-	again   func() *GoWork // returns nil if the code fails, as when the role has removed a file
-	taken   []*takenBranch
-	own     *builtSteps
+	at    time.Time
+	again func() (*GoWork, error) // the work is nil if the build fails, or cannot be repeated
+	spare *GoWork                 // see [builtRole.keepSpare]
+	taken []*takenBranch
+	own   *builtSteps
+
+	seen     int64           // the last result of [walker.countLocalChanges]
+	changes  int             // how often local files may have changed
+	scripted bool            // one of its own steps with [fileUse.anyFile] was the cause
+	awaits   bool            // it has skipped a delegated step, which another host may be running
+	counts   map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
 // takenBranch is a call of a function of Host.After.
@@ -53,20 +65,23 @@ func (c *call) quietArrival() Arrival {
 	return c.arrival(c.scope, layers)
 }
 
-// watchRole returns nil unless the steps are applied.
-func (c *call) watchRole(steps []*program.Step) *builtSteps {
+// watchRole returns nil unless the steps are applied. Seen is the count of local changes before the build.
+func (c *call) watchRole(work *GoWork, seen int64) *builtSteps {
 	if c.ahead != nil || c.check != nil {
 		return nil
 	}
 	sc, a := c.scope, c.quietArrival()
-	role := &builtRole{at: time.Now(), changes: c.localChanges, again: func() *GoWork {
+	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, again: func() (*GoWork, error) {
 		work, err := c.build(sc, a)
-		if err != nil || len(work.Needs) > 0 {
-			return nil
+		switch {
+		case len(work.Needs) > 0, isUnknown(err): // as for a lookup that would have an effect
+			return nil, nil
+		case err != nil:
+			return nil, err
 		}
-		return work
+		return work, nil
 	}}
-	role.own = &builtSteps{steps: steps, role: role, counted: c.countLocalChanges(), compared: c.localChanges}
+	role.own = &builtSteps{stepList: stepListOf(work), role: role}
 	return role.own
 }
 
@@ -76,74 +91,11 @@ func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step
 		return nil
 	}
 	role := code.of.built.role
-	b := &builtSteps{steps: steps, role: role, counted: c.countLocalChanges(), compared: role.changes}
+	b := &builtSteps{stepList: stepList{code.of.work, steps}, role: role}
 	b.branch = &takenBranch{code, b, r, c.quietArrival()}
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	return b
-}
-
-// callAgain returns what the same function adds now, or nil for the steps of a role.
-func (b *builtSteps) callAgain() []*program.Step {
-	if b.branch == nil {
-		return nil
-	}
-	e, _ := b.branch.step.of.work.Expand(b.branch.step.Branch, b.branch.result, b.branch.arrival) // it has no steps after an error
-	return e.Steps
-}
-
-// rebuild returns the steps as a new build of the role has them, or false. That repeats the earlier
-// branches, since one may set a variable for another. OtherOutput may be nil.
-func (b *builtSteps) rebuild(otherOutput program.OtherOutput) ([]*program.Step, bool) {
-	work := b.role.again()
-	if work == nil {
-		return nil, false
-	}
-	renewed := map[*builtSteps][]*program.Step{b.role.own: work.Steps}
-	for _, t := range b.role.taken[:slices.Index(b.role.taken, b.branch)+1] {
-		outer := t.step.of.built
-		then, now := namesakes(t.step.Step, outer.steps), namesakes(t.step.Step, renewed[outer])
-		i := slices.Index(then, t.step.Step)
-		if i < 0 || len(now) != len(then) {
-			continue
-		}
-		r := t.result
-		if otherOutput != nil && t == b.branch {
-			r.Stdout = otherOutput(r.Stdout)
-		}
-		e, err := work.Expand(now[i].Branch, r, t.arrival)
-		if err != nil {
-			return nil, false
-		}
-		renewed[t.added] = e.Steps
-	}
-	steps, found := renewed[b]
-	return steps, found
-}
-
-// namesakes returns the branches with the line and the title of one.
-func namesakes(branch *program.Step, among []*program.Step) []*program.Step {
-	return slices.DeleteFunc(slices.Collect(program.Walk(among...)), func(s *program.Step) bool {
-		return s.Branch == nil || s.Caller != branch.Caller || s.Title != branch.Title
-	})
-}
-
-// difference returns the values that are new. If a line is gone for any output, the role's first choice stands.
-func (b *builtSteps) difference() stepid.Values {
-	steps, ok := b.rebuild(nil)
-	if !ok {
-		steps = b.callAgain()
-	}
-	old, now := b.values(b.steps), b.values(steps)
-	gone := old.OutsideLinesOf(now)
-	if b.branch != nil && len(gone) > 0 {
-		now = now.FromLinesOf(old)
-		for _, output := range program.OtherOutputs() {
-			other, _ := b.rebuild(output)
-			now = now.With(b.values(other).FromLinesOf(gone))
-		}
-	}
-	return now.Without(old)
 }
 
 // countLocalChanges returns how many steps of the run have changed the control node.
@@ -154,84 +106,168 @@ func (w *walker) countLocalChanges() int64 {
 	return 0
 }
 
-// mayChangeLocalFiles reports whether the step of a task is delegated, is in YAML, or is a script. Unless it
-// copies files from a host, the run must have changed the control node: anything else is the user's own edit.
-func (w *walker) mayChangeLocalFiles(t *project.Task, sc *scope) bool {
-	s := sc.steps[len(sc.steps)-1]
-	copies := strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")
-	if !copies && s.of != nil && s.of.built != nil && s.of.built.counted == w.countLocalChanges() {
+// noteCount reports whether the count of local changes is a new one.
+func (r *builtRole) noteCount(count int64) bool {
+	if count == r.seen {
 		return false
 	}
-	if sc.keywords.DelegateTo != nil || s.Kind != program.Task {
-		return true
-	}
-	e, _ := effect.Of(s.Task, "")
-	return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
+	r.seen = count
+	r.changes++
+	return true
 }
 
-// checkLocalFiles returns an error if the call's typed step is out of date.
-func checkLocalFiles(c *call) error {
-	code := c.task.Code.(*goStep)
-	if code.of == nil || code.of.built == nil || c.ahead != nil {
-		return nil
+// watchedSteps returns the steps around a scope that are compared with new builds, the innermost first.
+func watchedSteps(sc *scope) (all []*goStep) {
+	for _, s := range slices.Backward(sc.steps) {
+		if s.of != nil && s.of.built != nil {
+			all = append(all, s.goStep)
+		}
 	}
-	b := code.of.built
-	b.update(c)
-	if len(b.stale) == 0 || len(b.stale.FromLinesOf(b.values([]*program.Step{code.Step}))) == 0 {
-		return nil
+	return all
+}
+
+// followLocalFiles builds a role again right after a task, so that a difference can be put down to it. Unless
+// it copies files from a host, the run must have changed the control node: anything else is the user's own edit.
+func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
+	steps := watchedSteps(sc)
+	if len(steps) == 0 || w.ahead != nil || w.includes(t) {
+		return
 	}
-	return errStaleFile
+	use, role := fileUseOf(w, t, sc), steps[0].of.built.role
+	changed := o.changed || len(t.ChangedWhen) > 0 && !o.skipped
+	role.awaits = role.awaits || o.skipped && sc.keywords.DelegateTo != nil
+	moved := role.noteCount(w.countLocalChanges())
+	if changed && use.fetches {
+		role.changes++
+	} else if !moved {
+		return
+	}
+	role.awaits = o.skipped && role.awaits
+	role.scripted = role.scripted || changed && use.anyFile
+	for _, s := range steps {
+		b := s.of.built
+		before, couldBuild := b.suspect, b.buildErr == nil
+		b.compare(w)
+		if o.skipped {
+			continue
+		}
+		if changed && use.anyFile {
+			b.scripted = b.suspect
+		}
+		if b.buildErr != nil {
+			brokeBuild := couldBuild && !errors.Is(b.buildErr, fs.ErrNotExist)
+			b.untested = b.untested || use.writes && (use.anyFile || brokeBuild)
+			continue
+		}
+		counts := b.noteRewrite(w, s.Step, before)
+		if !use.anyFile && (counts || changed && !use.writes) {
+			b.accept(b.suspect.Without(before))
+		}
+	}
+}
+
+// noteRewrite reports whether a step that has just run has changed a file that it was built from.
+func (b *builtSteps) noteRewrite(w *walker, s *program.Step, before stepid.Values) bool {
+	if len(b.suspect) == 0 {
+		return false
+	}
+	own := b.values(b.counterparts(s)).Within(b.suspect).Without(before)
+	if len(own) == 0 {
+		return false
+	}
+	b.confirm(w)
+	own = own.Within(b.stale)
+	maps.Copy(b.role.counts, own.NewWords(b.values(b.stepList)))
+	return len(own) > 0
+}
+
+func (b *builtSteps) accept(v stepid.Values) {
+	b.accepted = b.accepted.With(v)
+	b.suspect, b.stale = b.suspect.Without(v), b.stale.Without(v)
 }
 
 var errStaleFile = errors.New("the task is out of date: a local file has changed since the role read it; make the file before the role, or read it in Host.After")
 
-// checkBranch returns an error if a branch that has just been taken would have other work in a new build
-// of its role. B may be nil.
-func (b *builtSteps) checkBranch(c *call) error {
-	if b == nil {
+// checkLocalFiles returns an error if the call belongs to a step that is out of date, or cannot be tested.
+func checkLocalFiles(c *call) error {
+	steps := watchedSteps(c.scope)
+	if len(steps) == 0 || c.includes(c.task) || c.task.Module == "debug" || c.task.Module == "assert" {
 		return nil
 	}
-	b.update(c)
-	if len(b.stale) > 0 {
+	if c.ahead != nil {
+		if hasLocalConnection(c) { // a chain would change files before the earlier steps are compared
+			c.endChain()
+		}
+		return nil
+	}
+	code, b := steps[0], steps[0].of.built
+	local := hasLocalConnection(c)
+	if !local || b.role.awaits || c.scope.handler { // otherwise another host may just have counted with this step
+		b.role.noteCount(c.countLocalChanges())
+	}
+	use := fileUseOf(c.walker, c.task, c.scope)
+	if local && use.alwaysRuns && use.writes {
+		b.role.keepSpare()
+	}
+	b.compare(c.walker)
+	if b.outdates(c.walker, code) {
 		return errStaleFile
+	}
+	staysHere := local && c.scope.keywords.DelegateTo != nil
+	for _, s := range steps {
+		around := s.of.built
+		if use.anyFile || !use.writes { // there may be no new build after this step
+			around.confirm(c.walker)
+		}
+		if around.untested && use.sends && !staysHere && !code.restores {
+			return fmt.Errorf("the task may be out of date: the role may have changed a local file, and cannot read its files again: %v; "+
+				"clean up in its last step, or after the role", around.buildErr)
+		}
 	}
 	return nil
 }
 
-// update compares the steps with a new build, once after each change.
-func (b *builtSteps) update(c *call) {
-	if b.compared == c.localChanges {
-		return
+// outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
+// differs. Otherwise the step itself must differ, and by more than what the role counts.
+func (b *builtSteps) outdates(w *walker, s *goStep) bool {
+	if len(b.suspect) == 0 {
+		return false
 	}
-	b.compared = c.localChanges
-	b.stale = b.difference()
-	if len(b.stale) == 0 {
-		return
+	own := b.values(stepList{b.work, []*program.Step{s.Step}})
+	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
+		return true
 	}
-	steady := b.values(b.callAgain()).Within(b.values(b.callAgain()))
-	for range stepid.Confirmations(c.ctx) {
-		b.stale = b.stale.Within(b.difference())
-		if len(b.stale) == 0 {
-			return
+	if s.restores {
+		return false
+	}
+	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
+	words := stale.NewWords(b.values(b.stepList))
+	for word := range words {
+		if !b.role.counts[word] {
+			return true
 		}
 	}
-	after := b.values(b.callAgain())
-	aged := b.stale.FromLinesOf(steady.Without(after)).Without(after) // such as the time since the build
-	b.stale = b.stale.Without(aged)
-	if b.sampled && len(b.stale.Without(after)) > 0 {
-		c.notice(warning.LocalFile.Labelf("%s: this function of After uses a local file as it was before the role changed it", b.branch.step.Caller.Short()))
-		b.stale = b.stale.Within(after)
-	}
+	return len(stale) > 0 && len(words) == 0
 }
 
-func (b *builtSteps) values(steps []*program.Step) stepid.Values {
-	var typed []stepid.Step
-	for s := range program.Walk(steps...) {
-		if s.Kind == program.Task {
-			typed = append(typed, stepid.Step{Line: s.Caller.Short(), Content: stepid.Of(s.Task)})
-		}
+// staleAmong spends time on a confirmation only if one of the values is suspect.
+func (b *builtSteps) staleAmong(w *walker, v stepid.Values) stepid.Values {
+	if len(v.Within(b.suspect)) > 0 {
+		b.confirm(w)
 	}
-	v := stepid.Values{}
-	v.Add(typed, b.role.at)
-	return v
+	return v.Within(b.stale)
+}
+
+// checkBranch returns an error if a branch that has just been taken would have other typed tasks in a
+// new build of its role. B may be nil.
+func (b *builtSteps) checkBranch(c *call) error {
+	if b == nil || !b.role.scripted {
+		return nil
+	}
+	b.compare(c.walker)
+	typed := b.latest.only(func(s *program.Step) bool { return s.Kind == program.Task })
+	if len(b.staleAmong(c.walker, b.values(typed))) > 0 {
+		return errStaleFile
+	}
+	return nil
 }

@@ -29,6 +29,7 @@ type goStep struct {
 	*program.Step
 	of       *translator
 	assigned *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
+	restores bool         // it is in Rescue, Rollback or Always
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
 	own    *vars.Ranked // the variables of a step in YAML; nil for others
@@ -47,6 +48,7 @@ type translator struct {
 	at      string                   // the role's position
 	built   *builtSteps              // nil unless the steps are applied
 
+	restores   bool // see [goStep]
 	seen       map[value.Place]*turns
 	conditions []*project.Task  // see [translator.condition]
 	imported   project.Included // the handlers and the roles that steps in YAML bring
@@ -116,7 +118,7 @@ func (t *translator) tasks(steps []*program.Step, follow [][]string) (list []*pr
 // start returns a task with the keywords that stand for a step's options.
 func (t *translator) start(s *program.Step, follow [][]string) *project.Task {
 	task := &project.Task{}
-	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s]}
+	code := &goStep{Step: s, of: t, follow: follow, assigned: t.work.AssignedBefore[s], restores: t.restores}
 	task.Name = cmp.Or(t.work.Names[s], plain(s.Title))
 	task.Place = t.work.Place(s)
 	task.Code = code
@@ -179,6 +181,8 @@ func (t *translator) block(task *project.Task, b *program.Block, follow [][]stri
 			follow = extend(follow, t.work.Tags(s)...)
 		}
 	}
+	defer func(outer bool) { t.restores = outer }(t.restores)
+	t.restores = true
 	rescue := t.tasks(b.Rescue, follow)
 	if len(rescue) == 0 && b.Recovers {
 		rescue = []*project.Task{{Block: &project.Block{}}}

@@ -25,10 +25,11 @@ func (c *call) typedStep() *program.Step {
 
 // dispatchGo is [call.dispatch] for what a Go role has led to. It reports false for other tasks.
 func (c *call) dispatchGo() (_ module.Result, ok bool, err error) {
+	err = checkLocalFiles(c)
+	if err != nil {
+		return nil, true, invalidError{err}
+	}
 	if s := c.typedStep(); s != nil {
-		if err := checkLocalFiles(c); err != nil {
-			return nil, true, err
-		}
 		t, err := c.withBoot(s.Task)
 		if err != nil {
 			return nil, true, err
@@ -116,9 +117,7 @@ func (w *walker) noteOutcome(t *project.Task, sc *scope, o *outcome) {
 	if len(sc.steps) == 0 || o.result == nil {
 		return
 	}
-	if (o.changed || len(t.ChangedWhen) > 0) && w.mayChangeLocalFiles(t, sc) {
-		w.localChanges++
-	}
+	followLocalFiles(w, t, sc, o)
 	failed, mayFail := o.result.Get("failed")
 	r := stepResult{Result: program.Result{Changed: o.changed, Skipped: o.skipped}, unknown: o.waits}
 	switch {
@@ -174,6 +173,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	}
 	t := *code.of // a lookahead may expand it too
 	t.at = code.key
+	t.restores = code.restores
 	t.seen = map[value.Place]*turns{}
 	t.conditions = nil
 	t.imported = project.Included{}

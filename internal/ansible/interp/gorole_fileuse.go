@@ -1,0 +1,70 @@
+package interp
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/keyword"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/effect/footprint"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks/command"
+)
+
+// fileUse is what a task of a Go role may have to do with the local files that the role has read.
+type fileUse struct {
+	writes, sends bool // see package localuse
+	anyFile       bool // it is delegated, in YAML or a script, as a step that builds something is
+	fetches       bool // it copies files from a host
+	alwaysRuns    bool
+}
+
+func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
+	s := sc.steps[len(sc.steps)-1]
+	if s.Kind == program.Task {
+		e, _ := effect.Of(s.Task, "")
+		script := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
+		_, always := s.Task.(command.Run)
+		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.MaySend(s.Task), anyFile: script || sc.keywords.DelegateTo != nil, alwaysRuns: always}
+	}
+	use := fileUse{anyFile: true, fetches: strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")}
+	switch m := w.run.modules[t.Module]; {
+	case m.Command:
+		script := writtenArgument(t, project.FreeForm) + writtenArgument(t, "cmd")
+		use.writes = script == "" || footprint.MayWrite(script)
+		use.sends = use.writes
+		use.alwaysRuns = writtenArgument(t, "creates")+writtenArgument(t, "removes") == ""
+	case t.Module != "file" && !m.Reports && w.run.actions[t.Module].run == nil:
+		use.writes = true
+		use.sends = writtenArgument(t, "content")+writtenArgument(t, "line")+writtenArgument(t, "block") != "" // a module reads its src late
+	}
+	use.sends = use.sends && !sc.handler // a role cannot clean up after its handlers
+	return use
+}
+
+// writtenArgument returns the text of an argument before its evaluation, or "".
+func writtenArgument(t *project.Task, name string) string {
+	for _, args := range t.Args {
+		if n, ok := args.Get(name); ok {
+			return n.Text
+		}
+	}
+	return ""
+}
+
+// hasLocalConnection reports whether the call runs on a local host or delegate. No lookup has an effect.
+func hasLocalConnection(c *call) bool {
+	if c.run.actions[c.task.Module].run != nil {
+		return false
+	}
+	k := &keyword.Evaluator{View: c.quietView()}
+	name := cmp.Or(k.Text(c.scope.keywords.DelegateTo), c.host)
+	layers := c.delegateLayers(c.scope, c.locals)
+	layers.Ahead = true
+	l, err := c.login(name, c.scope, k, layers)
+	return err == nil && l.Host.Connection.Kind == inventory.Local
+}

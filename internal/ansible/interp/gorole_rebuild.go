@@ -1,0 +1,249 @@
+package interp
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+)
+
+// This file compares the steps of a Go role with those of a new build; see gorole_files.go.
+
+// stepList is some steps of one build. The zero value stands for a build that could not be made.
+type stepList struct {
+	work  *GoWork
+	steps []*program.Step
+}
+
+func stepListOf(work *GoWork) stepList {
+	return stepList{work, slices.Concat(work.Steps, work.Handlers)}
+}
+
+// only also looks into blocks.
+func (l stepList) only(keep func(*program.Step) bool) stepList {
+	all := slices.Collect(program.Walk(l.steps...))
+	return stepList{l.work, slices.DeleteFunc(all, func(s *program.Step) bool { return s.Kind == program.Try || !keep(s) })}
+}
+
+func (l stepList) size() int { return len(slices.Collect(program.Walk(l.steps...))) }
+
+// callAgain returns what the same function adds now, or nothing for the steps of a role.
+func (b *builtSteps) callAgain() stepList {
+	if b.branch == nil {
+		return stepList{}
+	}
+	e, err := b.work.Expand(b.branch.step.Branch, b.branch.result, b.branch.arrival)
+	if err != nil {
+		return stepList{}
+	}
+	return stepList{b.work, e.Steps}
+}
+
+// rebuild returns the steps as a new build of the role has them. OtherOutput may be nil.
+func (b *builtSteps) rebuild(otherOutput program.OtherOutput) (stepList, error) {
+	work, err := b.role.again()
+	if work == nil {
+		return stepList{}, err
+	}
+	return b.replay(work, otherOutput)
+}
+
+// replay returns the steps as another build has them. That repeats the earlier branches, since one may
+// set a variable for another. The error is that of b's own function.
+func (b *builtSteps) replay(work *GoWork, otherOutput program.OtherOutput) (stepList, error) {
+	renewed := map[*builtSteps]stepList{b.role.own: stepListOf(work)}
+	for _, t := range b.role.taken[:slices.Index(b.role.taken, b.branch)+1] {
+		outer := t.step.of.built
+		then, now := namesakes(t.step.Step, outer.steps), namesakes(t.step.Step, renewed[outer].steps)
+		i := slices.Index(then, t.step.Step)
+		if i < 0 || len(now) != len(then) {
+			continue
+		}
+		r := t.result
+		if otherOutput != nil && t == b.branch {
+			r.Stdout = otherOutput(r.Stdout)
+		}
+		e, err := work.Expand(now[i].Branch, r, t.arrival)
+		switch {
+		case err == nil:
+			renewed[t.added] = stepList{work, e.Steps}
+		case t == b.branch && !isUnknown(err):
+			return stepList{}, err
+		default:
+			return stepList{}, nil
+		}
+	}
+	return renewed[b], nil
+}
+
+// namesakes returns the branches with the line and the title of one.
+func namesakes(branch *program.Step, among []*program.Step) []*program.Step {
+	return slices.DeleteFunc(slices.Collect(program.Walk(among...)), func(s *program.Step) bool {
+		return s.Branch == nil || s.Caller != branch.Caller || s.Title != branch.Title
+	})
+}
+
+// counterparts returns what a step has become in the latest build: those of its line with its title or a new one.
+func (b *builtSteps) counterparts(s *program.Step) stepList {
+	others := map[string]bool{}
+	for other := range program.Walk(b.steps...) {
+		if other.Caller == s.Caller && other.Kind != program.Handler {
+			others[other.Title] = other.Title != s.Title
+		}
+	}
+	return b.latest.only(func(now *program.Step) bool { return lineOfStep(now) == lineOfStep(s) && !others[now.Title] })
+}
+
+// difference returns the values that are new. If a line is gone for any output, the role's first choice stands.
+// With an error, a branch may still have the steps from another call of its function.
+func (b *builtSteps) difference() (stepid.Values, stepList, error) {
+	list, err := b.rebuild(nil)
+	if list.work == nil {
+		list = b.callAgain()
+	}
+	old, now := b.values(b.stepList), b.values(list)
+	gone := old.OutsideLinesOf(now)
+	if b.branch != nil && len(gone) > 0 {
+		now = now.FromLinesOf(old)
+		for _, output := range program.OtherOutputs() {
+			other, _ := b.rebuild(output)
+			now = now.With(b.values(other).FromLinesOf(gone))
+		}
+	}
+	return now.Without(old).Without(b.accepted), list, err
+}
+
+// compare makes a new build, once after each change. If that fails, what is known to be stale remains so.
+func (b *builtSteps) compare(w *walker) {
+	if b.compared == b.role.changes {
+		return
+	}
+	b.compared = b.role.changes
+	suspect, list, err := b.difference()
+	b.buildErr = err
+	if err != nil {
+		b.suspect = suspect.With(b.stale)
+		if len(b.stale) == 0 {
+			b.latest = list
+		}
+		return
+	}
+	b.latest, b.suspect, b.stale = list, suspect, b.stale.Within(suspect)
+	b.untested = false
+	if b.branch == nil && list.work != nil && list.size() != b.size() {
+		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.steps[0].Caller.Short()))
+	}
+}
+
+// confirm keeps the suspect values that last. That takes a second if a new one does.
+func (b *builtSteps) confirm(w *walker) {
+	fresh := b.suspect.Without(b.stale)
+	if len(fresh) > 0 {
+		b.stale = b.stale.With(b.lasting(w, fresh))
+		b.suspect = b.stale
+	}
+}
+
+func (b *builtSteps) lasting(w *walker, v stepid.Values) stepid.Values {
+	steady := b.values(b.callAgain()).Within(b.values(b.callAgain()))
+	for range stepid.Confirmations(w.ctx) {
+		again, _, _ := b.difference() // a failed build confirms nothing
+		v = v.Within(again)
+		if len(v) == 0 {
+			return nil
+		}
+	}
+	after := b.values(b.callAgain())
+	aged := v.FromLinesOf(steady.Without(after)).Without(after) // such as the time since the build
+	v = v.Without(aged)
+	sampled := b.fromSamples(v.Without(after))
+	if len(sampled) > 0 {
+		w.notice(warning.LocalFile.Labelf("%s: this function of After uses a local file as it was before the role changed it", b.branch.step.Caller.Short()))
+	}
+	return v.Without(sampled)
+}
+
+// keepSpare precedes a change of the control node. If a branch takes a sample, it makes a build that has the
+// old files, and will take its samples when the new builds do. It then differs from those only by the files.
+func (r *builtRole) keepSpare() {
+	samples := func(s *program.Step) bool { return s.Branch != nil && s.Branch.Source.Samples }
+	if r.spare == nil && len(r.own.only(samples).steps) > 0 {
+		r.spare, _ = r.again() // see fromSamples for a role without one
+	}
+}
+
+// fromSamples returns the new values that the sample of an earlier branch may explain.
+func (b *builtSteps) fromSamples(v stepid.Values) stepid.Values {
+	if !b.sampled {
+		return nil
+	}
+	addsUp := slices.ContainsFunc(b.role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.AddsUp })
+	if b.role.spare == nil || addsUp {
+		return v
+	}
+	list, _ := b.replay(b.role.spare, nil)
+	if list.work == nil {
+		return v
+	}
+	return v.Within(b.values(list))
+}
+
+func (b *builtSteps) values(l stepList) stepid.Values {
+	var all []stepid.Step
+	for s := range program.Walk(l.steps...) {
+		if data := l.dataOf(s); data != nil {
+			all = append(all, stepid.Step{Line: lineOfStep(s), Content: stepid.Of(data)})
+		}
+	}
+	v := stepid.Values{}
+	v.Add(all, b.role.at)
+	return v
+}
+
+func lineOfStep(s *program.Step) string {
+	if s.Kind == program.Handler {
+		return s.Marker.Name
+	}
+	return s.Caller.Short()
+}
+
+// dataOf returns what the Go code has put into a step, or nil.
+func (l stepList) dataOf(s *program.Step) any {
+	switch {
+	case s.Kind == program.Task:
+		return s.Task
+	case s.Kind != program.Stream && s.Kind != program.Handler:
+		return nil
+	case l.work.YAML(s) != nil:
+		return dataOfYAML(s, l.work.YAML(s))
+	case s.Kind == program.Stream:
+		return nil
+	}
+	return s.Marker.Action.Do()
+}
+
+// dataOfYAML returns the text or the arguments of a step, and the variables that it names. A role
+// usually passes all of its variables to each task, so the others show nothing.
+func dataOfYAML(s *program.Step, y *GoYAML) []any {
+	var source any
+	if s.Kind == program.Handler {
+		source = s.Marker.Action
+	} else if data, ok := callData(s).([]any); ok {
+		source = data[0] // the variables follow
+	}
+	text := strings.Join(stepid.Of(source).Texts, " ")
+	words := strings.FieldsFunc(text, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	named := map[string]any{}
+	for _, e := range slices.Concat(y.Vars.Defaults.Pairs, y.Vars.Vars.Pairs, y.Vars.Included.Pairs) {
+		named[e.Key] = e.Value
+	}
+	for name, v := range withLocals(y.Vars.Set, y.Vars.Locals).All {
+		named[name.(string)] = v
+	}
+	maps.DeleteFunc(named, func(name string, _ any) bool { return !slices.Contains(words, name) })
+	return []any{source, named}
+}

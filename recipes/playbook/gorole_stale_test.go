@@ -1,0 +1,242 @@
+package playbook_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// shipper is one build of a role that reads the local files "built" and "count".
+type shipper struct {
+	*recipes.Host
+	state *appState
+	dir   string
+	text  string
+	count int
+}
+
+func newShipperLab(t *testing.T, work func(shipper), hosts ...string) *lab {
+	l := newLab(t, hosts...)
+	l.write("built", "old")
+	l.write("count", "1")
+	l.goRole("roles/app", func(h *recipes.Host, state *appState) (err error) {
+		s := shipper{Host: h, state: state, dir: l.dir}
+		s.text = s.read("built")
+		s.count, err = strconv.Atoi(s.read("count"))
+		if err == nil {
+			work(s)
+		}
+		return err
+	})
+	return l
+}
+
+func (s shipper) read(name string) string {
+	return strings.TrimSpace(string(recipes.Must(os.ReadFile(s.dir + "/" + name))))
+}
+
+func (s shipper) run(script sh.Script) command.Run {
+	return command.Run{Name: string(script), Script: script, Directory: s.dir}
+}
+
+func (s shipper) build() command.Run { return s.run("echo new >built") }
+
+func (s shipper) write(name string, body any) file.Content {
+	return file.Content{Path: s.dir + "/" + name, Body: fmt.Sprint(body)}
+}
+
+func (s shipper) ship(body any) file.Content { return s.write(s.Name+"/app", body) }
+
+func (s shipper) shell(script string) string {
+	return fmt.Sprintf("{shell: %q, args: {chdir: %q}}", script, s.dir)
+}
+
+func TestGoRoleDoesNotShipAnOldFile(t *testing.T) {
+	for name, work := range map[string]func(shipper){
+		"input removed by the build":     func(s shipper) { s.Do(s.run("echo new >built; rm count"), s.ship(s.text)) },
+		"input removed before the build": func(s shipper) { s.Do(s.run("rm count"), s.build(), s.ship(s.text)) },
+		"input removed after the build": func(s shipper) {
+			s.Do(s.build())
+			s.Do(s.run("rm count"))
+			s.Do(s.ship(s.text))
+		},
+		"invalid input":  func(s shipper) { s.Do(s.write("count", "many"), s.ship(s.count)) },
+		"typed step":     func(s shipper) { s.Do(s.write("built", "new"), s.ship(s.text)) },
+		"random content": func(s shipper) { s.Do(s.write("built", rand.Text()), s.ship(s.text)) },
+		"after a count":  func(s shipper) { s.Do(s.write("count", s.count+1), s.write("built", "new"), s.ship(s.text)) },
+		"before a count": func(s shipper) { s.Do(s.write("built", "new"), s.write("count", s.count+1), s.ship(s.text)) },
+		"longer loop": func(s shipper) {
+			s.Do(s.write("built", "old new"))
+			for word := range strings.FieldsSeq(s.text) {
+				s.Do(s.write(word, word))
+			}
+		},
+		"YAML": func(s shipper) {
+			playbook.Task(s.Host, s.shell("echo new >built"))
+			playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+		},
+		"variable": func(s shipper) {
+			s.state.Conf = s.text
+			s.Do(s.build())
+			playbook.Task(s.Host, s.shell("echo {{ app_conf }} >a/app"), s.state)
+		},
+		"module": func(s shipper) {
+			s.Do(s.build())
+			playbook.Call(s.Host, "copy", fmt.Sprintf("{content: %s, dest: %s/a/app}", s.text, s.dir))
+		},
+		"handler": func(s shipper) { s.Task(s.build()).Notify(s.Handler("ship", s.state.logs(s.text))) },
+		"handler in YAML": func(s shipper) {
+			s.Task(s.build()).Notify(playbook.Handler(s.Host, "{name: ship, shell: echo "+s.text+" >"+s.dir+"/a/app}"))
+		},
+		"unrelated sample": func(s shipper) {
+			var previous []byte
+			s.After(s.Task(command.Read{Name: "ask", Script: "true"}), func(*recipes.Host, recipes.Result) error {
+				previous, _ = os.ReadFile(s.dir + "/built")
+				return nil
+			})
+			s.After(s.Task(s.build()), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(s.ship(s.text + string(previous)))
+				return nil
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, work, "a")
+			l.fails("out of date", l.play("\nroles: [app]"))
+			l.expect(l.read("a/app")+l.read("a/log"), "")
+		})
+	}
+}
+
+func TestGoRoleWhoseFileAnotherHostMakes(t *testing.T) {
+	for name, keyword := range map[string]string{"once": "run_once: true", "by the first": "when: inventory_hostname == 'a'"} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				playbook.Task(s.Host, "{shell: echo new >"+s.dir+"/built, delegate_to: localhost, "+keyword+"}")
+				s.Do(s.ship(s.text))
+			}, "a", "b")
+			l.fails("out of date", l.play("\nroles: [app]"))
+			l.expect(l.read("a/app")+l.read("b/app"), "")
+		})
+	}
+}
+
+func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
+	for name, c := range map[string]struct {
+		want string
+		work func(shipper)
+	}{
+		"ship and remove": {"old", func(s shipper) {
+			s.Do(s.ship(s.text), s.run("rm built"), s.write("id", rand.Text()), s.write("done", "yes"))
+		}},
+		"remove in YAML": {"old", func(s shipper) {
+			playbook.Task(s.Host, s.shell("rm built"))
+			playbook.Call(s.Host, "file", "{state: absent, path: "+s.dir+"/count}")
+			s.Do(s.ship(s.text))
+		}},
+		"count": {"20", func(s shipper) { s.Do(s.write("count", s.count+1), s.write("done", "yes"), s.ship(10*(s.count+1))) }},
+		"count for a branch": {"2", func(s shipper) {
+			s.After(s.Task(s.write("count", s.count+1)), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(s.ship(s.count + 1))
+				return nil
+			})
+		}},
+		"count in YAML": {"2", func(s shipper) {
+			playbook.Task(s.Host, s.shell("touch started"))
+			playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >count", s.count+1)))
+			playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >a/app", s.count+1)))
+		}},
+		"lookup in a module call": {"piped", func(s shipper) {
+			s.Do(s.build())
+			playbook.Call(s.Host, "copy", `{content: "{{ lookup('pipe', 'echo piped') }}", dest: `+s.dir+"/a/app}")
+		}},
+		"random value and time": {"done", func(s shipper) {
+			s.Do(s.build())
+			playbook.Call(s.Host, "copy", `{content: "{{ 9999 | random }} {{ now() }}", dest: `+s.dir+"/id}")
+			s.Do(s.ship("done"))
+		}},
+		"backup": {"old", func(s shipper) { s.Do(s.ship(s.text), s.write("built", "new"), s.write("done", "yes")) }},
+		"unused variable": {"one", func(s shipper) {
+			s.state.Conf = s.text
+			s.Do(s.build())
+			playbook.Task(s.Host, "debug: {var: app_conf}", s.state)
+			playbook.Task(s.Host, s.shell("echo {{ app_name }} >a/app"), s.state)
+		}},
+		"rescue": {"old", func(s shipper) {
+			s.Try(func(h *recipes.Host) error {
+				h.Do(s.write("built", "new"), s.run("false"))
+				return nil
+			}).Rescue(func(h *recipes.Host) error {
+				h.Do(s.ship(s.text))
+				return nil
+			})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, c.work, "a")
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), c.want)
+		})
+	}
+}
+
+func TestGoRoleThatCountsOnTwoHosts(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		s.Do(s.write(s.Name+"/started", "yes"), s.write("count", s.count+1), s.ship(s.count+1))
+	}, "a", "b")
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app")+l.read("b/app"), "22")
+}
+
+func TestGoRoleWhoseLookupCannotBeRepeated(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
+	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ lookup('pipe', 'echo piped') }}\"}]"))
+	l.expect(l.read("a/app"), "piped")
+}
+
+func TestGoRoleWarnsOfItsFirstChoice(t *testing.T) {
+	for _, count := range []int{0, 2} {
+		t.Run(strconv.Itoa(count), func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				s.Do(s.run("echo 1 >count"))
+				for i := range s.count {
+					s.Do(s.write(strconv.Itoa(i), i))
+				}
+			}, "a")
+			l.write("count", strconv.Itoa(count))
+			l.apply(l.play("\nroles: [app]"))
+			if got := strings.Join(l.warnings(), "\n"); !strings.Contains(got, "has chosen its tasks") {
+				t.Errorf("the warnings are %q", got)
+			}
+		})
+	}
+}
+
+func TestGoRoleInSyncIsNotBuiltAgain(t *testing.T) {
+	var builds atomic.Int64
+	steps := 5
+	l := newShipperLab(t, func(s shipper) {
+		builds.Add(1)
+		for i := range steps {
+			s.Do(s.write(strconv.Itoa(i), s.text))
+		}
+	}, "a")
+	countBuilds := func() string {
+		l.apply(l.play("\nroles: [app]"))
+		return fmt.Sprint(builds.Swap(0))
+	}
+	countBuilds()
+	inSync := countBuilds()
+	steps = 0
+	l.expect(inSync, countBuilds())
+}
