@@ -30,11 +30,7 @@ func (b *builder) continuation(ctx context.Context) (*recipes.Play, error) {
 			return play, err
 		}
 		b.spare = play
-		play, err = b.build(b.facts)
-		if err == nil && b.reading.undecided() && mayCollect(play) {
-			return b.build(b.facts)
-		}
-		return play, err
+		return b.build(b.facts)
 	}
 	s := search{builder: b}
 	first, err := s.find(ctx)
