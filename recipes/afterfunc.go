@@ -10,10 +10,12 @@ import (
 
 func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterFunc {
 	fn := &program.AfterFunc{
-		Host:  h.Name,
-		Line:  b.caller.Short(),
-		Keys:  sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
-		Added: sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
+		Host:      h.Name,
+		Line:      b.caller.Short(),
+		Rescues:   h.section.rescues(),
+		HoldsFile: func() bool { return h.play.passesFile(b.caller) },
+		Keys:      sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
+		Added:     sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),
 		Repeat: func(calls *program.Calls) ([]stepid.Step, bool) {
 			work, failed := h.callAgain(b, *calls.Got.Load(), func(nested *branch) (program.Result, bool) {
 				for _, key := range h.branchKeys(nested) {
@@ -27,13 +29,12 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 		},
 	}
 	if source.Known() {
-		file, _ := b.caller.Position()
 		fn.Source = &program.AfterSource{
-			Lists:      h.play.sourceFile(file).lists,
 			Pure:       source.None && !source.Acts,
 			Idle:       source.Idle,
 			Samples:    source.Samples,
 			KeepsState: !source.Idle && (source.SetsLocal || source.Collects),
+			MayRead:    source.MayRead,
 			Collects:   source.Collects,
 			Reset:      resetOf(source),
 			AddsUp:     source.AddsUp || source.Acts && source.Idle,
@@ -85,6 +86,7 @@ func (h *Host) noteCall(b *branch, r program.Result, work []Work, failed bool) {
 		calls.Failed.Store(failed)
 		if outermost == b {
 			calls.Got.Store(&r)
+			calls.Order.CompareAndSwap(0, program.OutlineOf(h.play.Context()).Called.Add(1))
 			return
 		}
 		keys := h.branchKeys(b)

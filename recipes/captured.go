@@ -20,14 +20,13 @@ type sourceFile struct {
 	*captured.File
 	reads     map[int]captured.Read
 	functions map[int]captured.Function
-	lists     bool // a directory
 }
 
 func (p *Play) sourceFile(file string) sourceFile {
 	return program.PerBuild(p.Context(), file, func() sourceFile {
 		text := p.readSource(file)
 		f := captured.Parse(text.own, text.siblings)
-		return sourceFile{f, f.Reads(), f.Functions(), directoryListing().Match(text.own)}
+		return sourceFile{f, f.Reads(), f.Functions()}
 	})
 }
 

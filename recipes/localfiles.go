@@ -9,8 +9,11 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // awaitLocalFile handles a recipe that has failed for lack of a file which one of its stages may yet
@@ -83,10 +86,7 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	})
 }
 
-var (
-	listing          = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
-	directoryListing = lazyregexp.New(`\.(Glob|ReadDir|Walk|WalkDir)\(`)
-)
+var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
 
 // listsFiles implements [program.Outline.ListsFiles].
 func (p *Play) listsFiles() bool {
@@ -109,4 +109,30 @@ func (p *Play) listsFiles() bool {
 		}
 	}
 	return false
+}
+
+// passesFile reports whether the source shows that a call gets a value which the build has read from a local file.
+func (p *Play) passesFile(call program.Caller) bool {
+	if call.InHrun() {
+		return false
+	}
+	file, line := call.Position()
+	text := p.readSource(file)
+	lines := program.PerJob(p.Context(), file, func() map[int]bool { return filetrace.Lines(text.own, text.siblings()) })
+	return lines[line]
+}
+
+// fileUse implements [stepid.Step.FileUse]. The task may be nil.
+func (p *Play) fileUse(task tasks.Task, call program.Caller) stepid.FileUse {
+	if delegated, ok := task.(Delegated); ok {
+		task = delegated.Task
+	}
+	return stepid.FileUse{Task: task, InSource: func() bool { return p.passesFile(call) }}
+}
+
+func (p *Play) fileUseOf(w Work) stepid.FileUse {
+	if w.branch != nil {
+		return p.fileUse(nil, w.caller)
+	}
+	return p.fileUse(w.Task, w.caller)
 }

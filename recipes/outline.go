@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -84,7 +83,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
-		s.MaySend = maySend(w.Task, w.branch)
+		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
 			s.Name = o.name
 			s.Tags = fmt.Sprint(stageTags, w.tags)
@@ -111,9 +110,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 	for _, hd := range h.Handlers {
 		s := stepid.Step{Host: h.Name, Stage: h.within, Title: hd.marker().String(), Line: h.callerOf(hd).Short()}
 		s.Content = stepid.Of(hd.Name, hd.Action)
-		if t, isTask := hd.Action.(tasks.Task); isTask {
-			s.MaySend = maySend(t, nil)
-		}
+		s.FileUse = h.play.fileUse(nil, h.callerOf(hd))
 		steps = append(steps, s)
 	}
 	return steps, named
@@ -167,17 +164,6 @@ func isLate(w Work) bool {
 	return w.branch != nil || deferred && !w.caller.InHrun()
 }
 
-// maySend implements [stepid.Step.MaySend]. The branch is nil for a task.
-func maySend(t tasks.Task, b *branch) func() bool {
-	if b != nil {
-		return func() bool { return b.function == nil || b.function.Source == nil || !b.function.Source.Idle }
-	}
-	if delegated, ok := t.(Delegated); ok {
-		return maySend(delegated.Task, nil)
-	}
-	return func() bool { return localuse.MaySend(t) }
-}
-
 // hides implements [program.Outline.Hides].
 func (p *Play) hides() bool {
 	for _, s := range p.Stages {
@@ -211,7 +197,7 @@ func (h *Host) stepsAdded(b *branch, work []Work) (all []stepid.Step) {
 		if isTask(w) && !w.debug && !w.repeat {
 			all = append(all, stepid.Step{
 				Host: h.Name, Title: w.title(), Line: w.caller.Short(), Content: w.content(),
-				Follows: []string{name}, Made: h.madeBy(w), MaySend: maySend(w.Task, w.branch),
+				Follows: []string{name}, Made: h.madeBy(w), FileUse: h.play.fileUseOf(w),
 			})
 		}
 	}

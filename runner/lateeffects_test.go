@@ -2,7 +2,6 @@ package runner_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -10,15 +9,16 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // auditedRelease ships a file from a function of After, which also adds to a list behind a lock.
 type auditedRelease struct {
 	*artifact
-	sameStage, reads bool
+	sameStage bool
+	role      func(*auditedRelease, *recipes.Host)
 
 	mu      sync.Mutex
-	body    []byte
 	shipped []string
 }
 
@@ -26,50 +26,68 @@ func (r *auditedRelease) Build(p *recipes.Play) error {
 	if !r.sameStage {
 		r.locally(p, "build", r.compile(""))
 	}
-	if r.reads {
-		r.body, _ = os.ReadFile(r.dir + "/dist/app") // it may be missing
-	}
-	app := file.Content{Path: r.dir + "/out/app", Body: string(r.body)}
 	return r.onWeb(p, func(h *recipes.Host) {
 		if r.sameStage {
 			h.Do(r.compile(""))
 		}
-		h.After(h.Task(command.Run{Name: "stop", Script: "printf stopped"}), func(h *recipes.Host, _ recipes.Result) error {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.shipped = append(r.shipped, h.Name)
-			h.Do(app)
-			return nil
-		})
+		r.role(r, h)
 	})
 }
 
-func TestLateWorkThatFillsAListIsTested(t *testing.T) {
-	for _, sameStage := range []bool{false, true} {
-		for _, exists := range []bool{false, true} {
-			a := newArtifact(t, nil)
-			if exists {
-				a.write("dist/app", "old")
-			}
-			a.expectStale(a.client.Apply(t.Context(), &auditedRelease{artifact: a, sameStage: sameStage, reads: true}))
-
-			result, err := a.client.Apply(t.Context(), &auditedRelease{artifact: a, sameStage: sameStage, reads: true})
-			a.expectShipped(result, err)
-			if !strings.Contains(fmt.Sprint(result.Warnings), "more than once") {
-				t.Errorf("warnings: %q", result.Warnings)
-			}
-		}
-	}
+func (r *auditedRelease) audit(host string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.shipped = append(r.shipped, host)
 }
 
+func (r *auditedRelease) readInBuild(h *recipes.Host) {
+	text := r.read("dist/app")
+	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+		r.audit(h.Name)
+		h.Do(file.Content{Path: r.dir + "/out/app", Body: text})
+		return nil
+	})
+}
+
+func (r *auditedRelease) readInside(h *recipes.Host) {
+	r.read("dist/app") // as for another task
+	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+		r.audit(h.Name)
+		h.Do(file.Content{Path: r.dir + "/out/app", Body: r.read("dist/app")})
+		return nil
+	})
+}
+
+const untestable = "has side effects, so hrun cannot call it again"
+
 // It must not run in parallel, since the reads of other tests would count.
-func TestLateWorkThatFillsAListIsCalledOnceIfNoFileIsRead(t *testing.T) {
-	for _, sameStage := range []bool{false, true} {
-		r := &auditedRelease{artifact: newArtifact(t, nil), sameStage: sameStage, body: []byte("one")}
-		result, err := r.client.Apply(t.Context(), r)
-		r.expectShipped(result, err)
-		if len(r.shipped) != 1 || len(result.Warnings) > 0 {
-			t.Errorf("shipped to %q; warnings: %q", r.shipped, result.Warnings)
+func TestLateWorkThatFillsAList(t *testing.T) {
+	for name, c := range map[string]struct {
+		role  func(*auditedRelease, *recipes.Host)
+		fails bool
+	}{
+		"read in Build": {(*auditedRelease).readInBuild, true},
+		"read inside":   {(*auditedRelease).readInside, false},
+		"read in Build, without source": {func(r *auditedRelease, h *recipes.Host) {
+			app := r.content()
+			r.withoutSource(h, func() file.Content { return app })
+		}, true},
+		"read inside, without source": {func(r *auditedRelease, h *recipes.Host) { r.withoutSource(h, r.content) }, false},
+	} {
+		for _, sameStage := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", in the same stage: ", sameStage), func(t *testing.T) {
+				r := &auditedRelease{artifact: newArtifact(t, nil), sameStage: sameStage, role: c.role}
+				r.write("dist/app", "old")
+				result, err := r.client.Apply(t.Context(), r)
+				if !c.fails {
+					r.expectShipped(result, err)
+				} else if !strings.Contains(fmt.Sprint(err), untestable) {
+					t.Errorf("error: %v", err)
+				}
+				if len(r.shipped) != 1 {
+					t.Errorf("shipped to %q", r.shipped)
+				}
+			})
 		}
 	}
 }
@@ -83,7 +101,7 @@ type singleRelease struct {
 
 func (r *singleRelease) Build(p *recipes.Play) error {
 	r.locally(p, "build", r.compile(""))
-	app := r.content()
+	app := file.Content{Path: r.dir + "/out/app", Body: r.read("dist/app")}
 	return r.onWeb(p, func(h *recipes.Host) {
 		h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, got recipes.Result) error {
 			switch {
@@ -93,6 +111,8 @@ func (r *singleRelease) Build(p *recipes.Play) error {
 			case !r.done:
 				r.done = true
 				h.Do(app)
+			default:
+				h.Do(command.Read{Name: "join", Script: "true"})
 			}
 			return nil
 		})
@@ -112,7 +132,41 @@ func TestLateWorkThatIsAddedOnce(t *testing.T) {
 
 	a.write("dist/app", "old")
 	_, err := a.client.Apply(t.Context(), &singleRelease{artifact: a, once: new(sync.Once).Do})
-	if !strings.Contains(fmt.Sprint(err), "adds less work when it is called again") {
+	if !strings.Contains(fmt.Sprint(err), untestable) {
 		t.Errorf("error: %v", err)
 	}
+}
+
+func TestLateWorkFillsAListForALaterStage(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		var peers []string
+		a.locally(p, "touch", a.run("touch other"))
+		p.AddError(p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			turn := map[string]sh.Script{"control": "until test -e web; do sleep 0.1; done", "web": "true"}
+			h.After(h.Task(a.run(turn[h.Name])), func(h *recipes.Host, _ recipes.Result) error {
+				peers = append(peers, h.Name)
+				h.Task(a.run(sh.Cmd("touch", h.Name)))
+				return nil
+			})
+			return nil
+		})))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(file.Content{Path: a.dir + "/out/app", Body: fmt.Sprint(peers)})
+				return nil
+			})
+		})
+	})
+	a.version = "[web control]"
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+//line missing.go:300
+func (r *auditedRelease) withoutSource(h *recipes.Host, app func() file.Content) {
+	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+		r.audit(h.Name)
+		h.Do(app())
+		return nil
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func TestRecipeThatRemovesALocalFile(t *testing.T) {
@@ -19,6 +20,8 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 		{"compile late remove", true},
 		{"compile remove, ship", true},
 		{"remove, compile, ship", true},
+		{"compile remove, script", true},
+		{"ship, touch remove, touch", false},
 		{"ship remove", false},
 		{"late remove", false},
 		{"remove, ship", false},
@@ -31,23 +34,27 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				a.read("input")
-				app := a.content()
+				app, text := a.content(), a.read("dist/app")
 				steps := map[string]tasks.Task{
 					"compile": a.compile(""),
 					"touch":   a.run("touch other"),
 					"remove":  file.Absent{Path: a.dir + "/input"},
 					"restore": a.run("touch input"),
-					"ship":    app,
 					"upload":  a.upload(nil),
 				}
 				for stage := range strings.SplitSeq(c.stages, ",") {
 					p.AddError(a.onWeb(p, func(h *recipes.Host) {
 						for name := range strings.FieldsSeq(stage) {
-							if name == "late" {
+							switch name {
+							case "ship":
+								h.Task(app)
+							case "late":
 								shipWithoutSource(h, app)
-								continue
+							case "script":
+								h.Task(a.run(sh.Cmd("touch", "out/app", text)))
+							default:
+								h.Task(steps[name])
 							}
-							h.Task(steps[name])
 						}
 					}))
 				}
@@ -61,7 +68,7 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 			result, err := a.client.Apply(t.Context(), a)
 			if !c.fails {
 				a.expectShipped(result, err)
-			} else if !strings.Contains(fmt.Sprint(err), "out/app on web has run, but may be out of date") {
+			} else if !strings.Contains(fmt.Sprint(err), " on web may be out of date") {
 				t.Errorf("error: %v", err)
 			}
 		})

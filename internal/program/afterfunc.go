@@ -10,6 +10,7 @@ import (
 // Calls has the last results that a run has given a function of Host.After.
 type Calls struct {
 	Got    atomic.Pointer[Result] // may be nil
+	Order  atomic.Int64           // of its first call among those of its build, from 1
 	Failed atomic.Bool            // the last call, its own or a nested one, has returned an error
 	Nested sync.Map               // those of the functions of After that it has added, by their keys
 }
@@ -18,6 +19,8 @@ type Calls struct {
 type AfterFunc struct {
 	Calls
 	Host, Line string
+	Rescues    bool         // it is in Rescue or Rollback, which are there to put back old content
+	HoldsFile  func() bool  // reports whether its source uses a value that the build has read from a file
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys
 
@@ -39,9 +42,9 @@ type AfterSource struct {
 	Idle       bool // it adds no work
 	Samples    bool // it sets a variable for later functions, to a value that another call may not give
 	KeepsState bool // it may add work, and sets a variable or a field
+	MayRead    bool // it may read a file itself
 	Collects   bool // it keeps a result for the program
 	AddsUp     bool // it appends or counts, or only has effects that are not known
-	Lists      bool // its file has code that lists a directory
 	Reset      Reset
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -26,7 +27,8 @@ type Outline struct {
 	Repeats bool // it has a step with [Step.Repeat]
 
 	Setters []*Setter
-	Answers sync.Map // of the deferred tasks that a run has reached, for [stepid.Step.Made]
+	Called  atomic.Int64 // the last [Calls.Order]
+	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.

@@ -105,8 +105,11 @@ func (f *finder) call(argv []string, depth int) {
 	if f.claiming && f.claim(program, args, operands, depth) {
 		return
 	}
-	if f.onlyContent && slices.Contains([]string{"rm", "rmdir", "unlink", "mkdir"}, program) {
+	if f.onlyContent && (program == "mkdir" || onlyRemoves(program, args)) {
 		return
+	}
+	if f.onlyContent && slices.Contains([]string{"awk", "sed", "uniq"}, program) { // an argument may name their output
+		f.opaque = true
 	}
 	has := func(prefixes ...string) bool {
 		return slices.ContainsFunc(args, func(arg string) bool {
@@ -204,9 +207,20 @@ func (f *finder) call(argv []string, depth int) {
 }
 
 var (
+	findActs     = lazyregexp.New(`^-(exec|ok|fprint|fls)`)
 	awkReadsMore = lazyregexp.New(`\b(getline|system)\b`)
 	variable     = lazyregexp.New(`\$([A-Z_][A-Z0-9_]*|\{\w+\})`)
 )
+
+func onlyRemoves(program string, args []string) bool {
+	switch program {
+	case "shred":
+		return hasOption(args, "u")
+	case "find":
+		return !slices.ContainsFunc(args, findActs().MatchString)
+	}
+	return program == "rm" || program == "rmdir" || program == "unlink"
+}
 
 // asksVersion reports whether a program is only asked for its version. To most, -v means verbose.
 func asksVersion(program string, args []string) bool {

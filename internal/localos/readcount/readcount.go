@@ -7,12 +7,12 @@ import (
 )
 
 // counts are those of all threads, and of the children that have ended.
-type counts struct{ bytesRead, bytesWritten, reads int64 }
+type counts struct{ bytesRead, bytesWritten, writes int64 }
 
 // wakeupSize is what Go's scheduler writes and then reads, in bytes, to wake one of its threads.
 const wakeupSize = 8
 
-// MayRead calls a function, and reports false if the process has read nothing meanwhile. Listing a directory is
+// MayRead calls a function, and reports false if the process has read no data meanwhile. Listing a directory is
 // not a read. It reports true on other systems, and if any goroutine has read from a connection.
 func MayRead(fn func()) bool {
 	before, size := current()
@@ -22,9 +22,8 @@ func MayRead(fn func()) bool {
 		return true
 	}
 	bytes := after.bytesRead - before.bytesRead - size // a kernel that does not count gives a negative number
-	reads := after.reads - before.reads - 1
-	onlyWakeups := bytes == wakeupSize*reads && bytes == after.bytesWritten-before.bytesWritten
-	return reads != 0 && !onlyWakeups
+	onlyWakeups := bytes == wakeupSize*(after.writes-before.writes) && bytes == after.bytesWritten-before.bytesWritten
+	return bytes != 0 && !onlyWakeups
 }
 
 // current makes exactly one read, which the counts do not include yet, and returns its size, or 0 on failure.
@@ -39,7 +38,7 @@ func current() (c counts, size int64) {
 	if err != nil {
 		return c, 0
 	}
-	_, err = fmt.Sscanf(string(text[:n]), "rchar: %d\nwchar: %d\nsyscr: %d", &c.bytesRead, &c.bytesWritten, &c.reads)
+	_, err = fmt.Sscanf(string(text[:n]), "rchar: %d\nwchar: %d\nsyscr: %d\nsyscw: %d", &c.bytesRead, &c.bytesWritten, new(int64), &c.writes)
 	if err != nil {
 		return c, 0
 	}

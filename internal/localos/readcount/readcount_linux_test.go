@@ -26,7 +26,7 @@ func TestMayRead(t *testing.T) {
 		"garbage collection":  {runtime.GC, false},
 		"a write":             {func() { check(nil, os.WriteFile(dir+"/log", []byte("line"), 0o600)) }, false},
 		"as much as a wakeup": {read, true},
-		"an empty file":       {func() { check(os.ReadFile(dir + "/empty")) }, true},
+		"an empty file":       {func() { check(os.ReadFile(dir + "/empty")) }, false},
 		"in a child":          {func() { check(nil, exec.Command("cat", dir+"/small").Run()) }, true},
 		"in a goroutine": {func() {
 			var others sync.WaitGroup

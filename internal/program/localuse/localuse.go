@@ -35,7 +35,7 @@ func MayWrite(t tasks.Task) bool {
 }
 
 // MaySend reports whether a task may leave the old content of a local file on its host. An upload
-// that knows its local path cannot, since the run tests that path.
+// that knows its local path does not count, since the run tests that path.
 func MaySend(t tasks.Task) bool {
 	switch t := t.(type) {
 	case file.Upload:
@@ -45,6 +45,15 @@ func MaySend(t tasks.Task) bool {
 	}
 	e, _ := effect.Of(t, "")
 	return MayWrite(t) && slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind != effect.Unit })
+}
+
+// SendsFile is like MaySend, but only counts the tasks that write whole files.
+func SendsFile(t tasks.Task) bool {
+	switch t.(type) {
+	case file.Content, file.Secret, file.Tree, file.Upload:
+		return MaySend(t)
+	}
+	return false
 }
 
 // OriginOf returns the local file that an upload was read from, or the zero value.

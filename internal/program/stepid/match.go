@@ -35,10 +35,15 @@ type Step struct {
 	// or false. It is nil for other steps.
 	Made func(answers map[any]any) (Content, bool)
 
-	// MaySend reports whether its host may get the content of a local file. Nil stands for false.
-	MaySend func() bool
+	FileUse FileUse
 
 	sums *[4]string // see [Print.Sums]
+}
+
+// FileUse tells whether a step may have the content of a local file. The zero value is for one that has none.
+type FileUse struct {
+	Task     any         // nil for a handler, or a function of Host.After
+	InSource func() bool // reports whether the source gives it a value that the build has read from a file
 }
 
 // Describe names the step, its host and its line.

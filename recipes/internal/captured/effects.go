@@ -6,6 +6,8 @@ import (
 	"go/token"
 	"maps"
 	"slices"
+
+	"github.com/hrun-dev/hrun/recipes/internal/filetrace"
 )
 
 // Effects is what a function of Host.After does besides adding work, as far as the source shows.
@@ -49,6 +51,7 @@ type Function struct {
 
 	Acts      bool // it may have effects that are not known
 	SetsLocal bool // it alters a variable of the build
+	MayRead   bool // a file, by itself
 	FillsKept bool // the build keeps such a variable for the program
 
 	body  *body
@@ -120,6 +123,7 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.Acts = b.acts || b.callsBack || b.aliases
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
+	fn.MayRead = b.samples || b.reads
 	fn.FillsKept = b.keeps(b.localNames())
 	fn.AddsUp = b.addsUp()
 	fn.Doubles = !fn.FillsKept && slices.ContainsFunc(b.targets, func(t target) bool { return t.addsUp && !build.resets(t) })
@@ -151,6 +155,7 @@ type body struct {
 	aliases   bool              // it alters a part of its own variable, which may point to anything
 	usesHost  bool
 	samples   bool // it assigns a value that another call may not give
+	reads     bool // a file
 	acts      bool // it has a statement without the host
 	callsBack bool // it calls unknown code through a variable from outside it
 	passesOn  bool // it gives unknown code such a variable, and a value of its own
@@ -199,6 +204,7 @@ func (b *body) read(f *ast.FuncLit) {
 				b.noteStatement(call)
 			}
 		case *ast.CallExpr:
+			b.reads = b.reads || filetrace.IsRead(n)
 			local, plain := n.Fun.(*ast.Ident)
 			b.usesHost = b.usesHost || plain && b.ofBuild[local.Name] // a closure may have it
 			if !plain && !usesAny(n, b.hosts) && b.usesOwn(n) {
@@ -220,7 +226,11 @@ func (b *body) read(f *ast.FuncLit) {
 // isSample reports whether an expression reads a file, or has a call that does not depend on the function's own values.
 func (b *body) isSample(e ast.Expr) bool {
 	for n := range ast.Preorder(e) {
-		if call, ok := n.(*ast.CallExpr); ok && (!b.usesOwn(call) || nameOf(call.Fun) == "ReadFile") {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || slices.Contains([]string{"append", "len", "string", "fmt", "strings", "strconv"}, rootOf(call.Fun)) { // these only compute
+			continue
+		}
+		if !b.usesOwn(call) || nameOf(call.Fun) == "ReadFile" {
 			return true
 		}
 	}

@@ -222,9 +222,9 @@ func (w *remainingWork) localChangeAhead() (ahead, wait bool) {
 	return ahead, false
 }
 
-// mustReach reports whether a branch is not expanded in advance. A change of the control node would make
+// expandsOnlyWhenReached reports whether a branch is not expanded in advance. A change of the control node would make
 // the run call its function again, which may add its work only once.
-func (w *remainingWork) mustReach(b *program.Branch, waitsForChange bool) bool {
+func (w *remainingWork) expandsOnlyWhenReached(b *program.Branch, waitsForChange bool) bool {
 	if waitsForChange {
 		return !b.Source.Pure
 	}

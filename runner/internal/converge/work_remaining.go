@@ -154,7 +154,7 @@ func (w *remainingWork) branch(it *item) []*item {
 // enter visits the work of a branch.
 func (w *remainingWork) enter(it *item, r program.Result) []*item {
 	ahead, wait := w.localChangeAhead()
-	if w.mustReach(it.step.Branch, wait) {
+	if w.expandsOnlyWhenReached(it.step.Branch, wait) {
 		w.cut = true
 		return nil
 	}

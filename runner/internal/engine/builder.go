@@ -50,8 +50,8 @@ type builder struct {
 	stale, errAtEnd error
 	spare           *recipes.Play // see [builder.needsSpare]; may be nil
 	late            lateWork
-	reading         readingBuilds
-	uncompared      uncompared
+	readingBuilds   int           // in a row; see reads.go
+	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
 
 	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
@@ -66,7 +66,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 	b.build = func(known recipes.Facts) (play *recipes.Play, err error) {
 		b.collected.intact = false
 		b.collected.Build(func() {
-			b.reading.observe(func() { play, err = build(known) })
+			b.countReads(func() { play, err = build(known) })
 		})
 		return play, err
 	}
@@ -84,8 +84,8 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
 	b.last = play
-	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}, reads: b.reading.confirmed()}
-	b.uncompared.cause = nil
+	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}}
+	b.uncompared = nil
 	b.collected.Keep()
 	if outline := program.OutlineOf(play.Context()); outline.Hides() {
 		b.collected.Watch(outline.Recipes)

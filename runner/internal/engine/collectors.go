@@ -142,7 +142,7 @@ func (b *builder) toRestore(lost bool) (due []*program.AfterFunc) {
 // sourceOf fills in cautious assumptions if the source is missing.
 func sourceOf(fn *program.AfterFunc) program.AfterSource {
 	if fn.Source == nil {
-		return program.AfterSource{Samples: true, Collects: len(fn.Added()) == 0}
+		return program.AfterSource{Samples: true, MayRead: true, Collects: len(fn.Added()) == 0}
 	}
 	return *fn.Source
 }

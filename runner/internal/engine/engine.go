@@ -96,7 +96,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 	}
 	b.restoreAtEnd()
-	err = cmp.Or(err, b.errAtEnd, b.uncompared.err)
+	err = cmp.Or(err, b.errAtEnd)
 	if err != nil {
 		return b.done, err
 	}

@@ -1,7 +1,8 @@
 package engine
 
 import (
-	"maps"
+	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -25,29 +26,43 @@ func (l *lateCheck) takeBaseline() {
 		l.addDeferred(l.ran, l.last, l.suspect)
 	})
 	l.old = l.workOf(l.late.spare, l.suspect, sameResults)
-	if len(l.missingSteps()) > 0 && l.collected.Collected() {
+	if len(l.unrepeatable()) > 0 && l.collected.Collected() {
 		l.rewinds = true
 		l.old = l.workOf(l.late.spare, l.suspect, sameResults)
 	}
-	missing, sends := l.missingSteps(), l.sender()
-	i := slices.IndexFunc(l.called, func(fn *program.AfterFunc) bool {
-		afterChange := l.late.changed != nil || l.follows[site{fn.Host, fn.Line}]
-		return missing[fn.Line] > 0 && afterChange && slices.ContainsFunc(fn.Added(), sends)
-	})
-	if i >= 0 && l.late.written {
-		l.unrepeatable = l.called[i]
+	lines := l.unrepeatable()
+	for _, fn := range l.called {
+		failsAgain := !sourceOf(fn).MayRead && slices.ContainsFunc(l.old[site{fn.Host, fn.Line}], isRejected)
+		if (lines[fn.Line] || failsAgain) && l.followsChange(fn) {
+			l.untestable = append(l.untestable, fn)
+		}
 	}
 }
 
-// missingSteps returns, by line, how many fewer steps the functions add when they are called again with the old
+// unrepeatable returns the lines of the functions that leave out a step when they are called again with the old
 // files. It sums up the hosts, since a function may add work only for the first that arrives.
-func (l *lateCheck) missingSteps() map[string]int {
-	missing := map[string]int{}
+func (l *lateCheck) unrepeatable() map[string]bool {
+	type step struct{ function, line string }
+	missing := map[step]int{}
 	for at, steps := range l.old {
-		missing[at.line] += len(l.ran[at]) - len(steps)
+		for _, s := range l.ran[at] {
+			missing[step{at.line, s.Line}]++
+		}
+		for _, s := range steps {
+			missing[step{at.line, s.Line}]--
+		}
 	}
-	maps.DeleteFunc(missing, func(_ string, n int) bool { return n <= 0 })
-	return missing
+	lines := map[string]bool{}
+	for s, n := range missing {
+		if n > 0 {
+			lines[s.function] = true
+		}
+	}
+	return lines
+}
+
+func (l *lateCheck) followsChange(fn *program.AfterFunc) bool {
+	return l.late.changed != nil || l.follows[site{fn.Host, fn.Line}]
 }
 
 func (l *lateCheck) findSuspects() {
@@ -56,6 +71,7 @@ func (l *lateCheck) findSuspects() {
 	for _, s := range l.after(l.changes, steps) {
 		l.follows[site{s.Host, s.Line}] = len(l.changes) > 0
 	}
+	l.untestable = nil
 	l.suspect, l.own = map[site]bool{}, map[site]bool{}
 	add := func(at site, inStage bool) {
 		if inStage {
@@ -73,22 +89,34 @@ func (l *lateCheck) findSuspects() {
 	for _, fn := range l.called {
 		at := site{fn.Host, fn.Line}
 		hasWork := len(l.ran[at]) > 0
-		doubles := l.collected.wouldDouble(fn)
-		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host && !doubles // see [lateWork.count]
 		mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers() && l.late.changed == nil
-		inStage := l.follows[at] || mayCount
-		if sourceOf(fn).Idle || !inStage && l.late.changed == nil {
-			continue
+		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host // see [lateWork.count]
+		switch {
+		case sourceOf(fn).Idle, fn.Rescues:
+		case l.collected.wouldDouble(fn):
+			if l.followsChange(fn) {
+				l.untestable = append(l.untestable, fn)
+			}
+		case mayOnlyCollect && !l.reads:
+			l.skipped = l.skipped || l.follows[at]
+		default:
+			add(at, l.follows[at] || mayCount)
 		}
-		mayBeStale := l.late.written && l.knownToRead() || sourceOf(fn).Lists
-		if (doubles || mayOnlyCollect) && !mayBeStale {
-			l.spared = l.late.written
-			continue
+	}
+}
+
+// reportUntestable fails the run if such a function seems to use a file that a step may have written. The hosts
+// finish first, since the file may well be current.
+func (l *lateCheck) reportUntestable() {
+	for _, fn := range l.untestable {
+		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file; " +
+			"read the file inside the function, or keep its state in fields of a recipe that has no lock"
+		uses := fn.HoldsFile() || fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
+		switch {
+		case uses && l.late.written:
+			l.errAtEnd = cmp.Or(l.errAtEnd, errors.New(problem))
+		case uses, len(fn.Added()) > 0, l.reads:
+			l.run.events.Warn(warning.LocalFile.Labelf("%s", problem))
 		}
-		if doubles {
-			l.run.events.Warn(warning.AfterVariable.Labelf("%s: hrun calls this function of After again to test its local files, "+
-				"so a list or a count may get its result more than once; %s", fn.Line, lockHint))
-		}
-		add(at, inStage)
 	}
 }

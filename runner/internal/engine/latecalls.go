@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -84,10 +85,8 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 			b.redo()
 		}
 		for b.stages = min(max(b.stages, l.late.first), l.at); b.stages <= l.at; b.stages++ {
-			for _, fn := range calledIn(l.last, b.stages) {
-				at := site{fn.Host, fn.Line}
-				tested := b.stages == l.at && of[at]
-				if renewed[fn] == nil || l.collected.wouldDouble(fn) && !tested || sourceOf(fn).Idle && mayAddUp(fn) {
+			for _, fn := range inOrderOfCalls(calledIn(l.last, b.stages)) {
+				if renewed[fn] == nil || l.collected.wouldDouble(fn) || sourceOf(fn).Idle && mayAddUp(fn) {
 					continue
 				}
 				calls := results(fn)
@@ -95,7 +94,7 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 				if failed && calls == &fn.Calls && !fn.Failed.Load() { // it rejects the new file
 					steps = rejected(fn.Added())
 				}
-				if tested {
+				if at := (site{fn.Host, fn.Line}); b.stages == l.at && of[at] {
 					found[at] = slices.Concat(found[at], steps, madeBy(steps, l.asked))
 				}
 			}
@@ -103,6 +102,12 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 		l.addDeferred(found, b.Play, of)
 	})
 	return found
+}
+
+// inOrderOfCalls sorts functions as the hosts have reached them, since they may fill a list for a later one.
+func inOrderOfCalls(all []*program.AfterFunc) []*program.AfterFunc {
+	slices.SortFunc(all, func(a, b *program.AfterFunc) int { return cmp.Compare(a.Order.Load(), b.Order.Load()) })
+	return all
 }
 
 func (l *lateCheck) addDeferred(to work, play *recipes.Play, of map[site]bool) {
@@ -124,3 +129,5 @@ func rejected(steps []stepid.Step) []stepid.Step {
 	}
 	return steps
 }
+
+func isRejected(s stepid.Step) bool { return s.Sum() == stepid.Of("rejected").Sum() }

@@ -25,9 +25,10 @@ type lateCheck struct {
 	ignored      stepid.Values // of lines that only a new build has, after another choice
 	ran, old     work          // in the run, and in the spare build
 
-	spared       bool               // a function is left out, since it may only collect results, and no build is known to read files
-	rewinds      bool               // the functions need the recipe's fields as they were before the stage
-	unrepeatable *program.AfterFunc // one whose work no other call gives; may be nil
+	untestable []*program.AfterFunc // another call would add to a list, or gives less work
+	skipped    bool                 // a function without source was left out, since it may only collect results
+	reads      bool                 // a build was seen to read files, so no such function is left out
+	rewinds    bool                 // the functions need the recipe's fields as they were before the stage
 }
 
 // newLateCheck must precede any other build, and any other call of the stage's functions.
@@ -40,23 +41,23 @@ func (c *comparison) newLateCheck() *lateCheck {
 
 // skips reports whether a branch must not be called again.
 func (l *lateCheck) skips(b converge.LocalBranch) bool {
-	return slices.ContainsFunc(l.called, func(fn *program.AfterFunc) bool { return fn.Line == b.Line && l.collected.wouldDouble(fn) })
+	return slices.ContainsFunc(l.called, func(fn *program.AfterFunc) bool {
+		s := sourceOf(fn)
+		return fn.Line == b.Line && (l.collected.wouldDouble(fn) || s.KeepsState && !s.MayRead)
+	})
 }
 
 // verify returns an error if a function has used an outdated file.
 func (l *lateCheck) verify(ctx context.Context) error {
-	reads := false
-	if l.spared || l.unrepeatable != nil {
-		reads = l.readsFiles()
+	lacksSource := l.skipped || slices.ContainsFunc(l.untestable, func(fn *program.AfterFunc) bool { return fn.Source == nil })
+	if lacksSource && l.late.written {
+		l.reads = l.probeForReads()
 	}
 	l.collected.Revert()
-	if reads && l.spared {
+	if l.reads && l.skipped {
 		l.takeBaseline()
 	}
-	if reads && l.unrepeatable != nil { // the hosts finish, since the file may well be current
-		l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s: this function of After adds less work when it is called again, so hrun cannot test whether "+
-			"it has used an old local file; let it depend only on its result and on variables of Build", l.unrepeatable.Line))
-	}
+	l.reportUntestable()
 	added, gone := l.differ(l.late.changed, l.suspect)
 	ownAdded, ownGone := l.ownDifference(added)
 	added, gone = added.With(ownAdded), gone.With(ownGone)

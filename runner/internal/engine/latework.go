@@ -17,8 +17,7 @@ import (
 // lateWork is what a run knows of those functions in the running build.
 type lateWork struct {
 	first   int        // the index of the build's first stage
-	reads   bool       // it may have read a file
-	written bool       // a change since then may have written a local file
+	written bool       // a step since then may have made a file for the recipe; see [mayMakeInput]
 	spare   *sideBuild // see [builder.needsSpare]
 	changed *sideBuild // from after the last change in an earlier stage; may be nil
 

@@ -32,14 +32,14 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if c.run.fleet.Check() {
 		return false, nil
 	}
-	if c.uncompared.cause != nil {
+	if c.uncompared != nil {
 		c.noteUncompared(c.stepsRun())
 	}
 	c.collected.EndStage()
 	if len(c.changes) == 0 && c.late.changed == nil {
 		return false, nil
 	}
-	c.late.written = c.late.written || slices.ContainsFunc(c.changes, converge.LocalChange.MayWrite)
+	c.late.written = c.late.written || slices.ContainsFunc(c.changes, mayMakeInput)
 	check := c.newLateCheck()
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
@@ -110,10 +110,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 		return false, c.unbuildable(err)
 	}
 	c.renewed, c.later = d.play, d.later
-	c.uncompared.cause = nil
-	if !d.earlier {
-		c.uncompared.err = nil
-	}
+	c.uncompared = nil
 	c.rewritten = c.rewritten.With(d.own)
 	if len(c.rewritten) > 0 {
 		c.late.count(c.rewritten, c.all)
@@ -212,6 +209,11 @@ func (c *comparison) mayGetGoSteps() bool {
 	outline := program.OutlineOf(c.last.Context())
 	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
 	return c.changesForOthers() || local && outline.ListsFiles()
+}
+
+// mayMakeInput leaves out the files that a local host gets like any other host.
+func mayMakeInput(l converge.LocalChange) bool {
+	return l.Auxiliary || l.Delegated || l.Script && l.MayWrite()
 }
 
 func (c *comparison) changesForOthers() bool {

@@ -1,48 +1,25 @@
 package engine
 
-import (
-	"slices"
+import "github.com/hrun-dev/hrun/internal/localos/readcount"
 
-	"github.com/hrun-dev/hrun/internal/localos/readcount"
-	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/recipes"
-)
+// Without a recipe's source, only the system can tell whether its build reads files.
 
-// A build that reads no file cannot hold an old one. The run then needs no tests that may disturb the program.
+// enoughReadingBuilds must come in a row, since one may only fill a cache, or overlap with a read of the runtime.
+const enoughReadingBuilds = 3
 
-// readingBuilds is how many builds in a row may have read a file. One is not enough, since it may only
-// have filled a cache, or overlapped with a read of the runtime.
-type readingBuilds int
-
-func (n readingBuilds) undecided() bool { return n == 1 }
-func (n readingBuilds) confirmed() bool { return n > 1 }
-
-func (n *readingBuilds) observe(build func()) {
-	*n++
+// countReads runs a build.
+func (b *builder) countReads(build func()) {
+	b.readingBuilds++
 	read := readcount.MayRead(build)
 	if !read {
-		*n = 0
+		b.readingBuilds = 0
 	}
 }
 
-// readsFiles reports whether the running build or a new one may read a file. [builder.endComparison] must follow.
-func (b *builder) readsFiles() bool {
-	if !b.late.reads && b.reading.undecided() {
+// probeForReads reports whether the play reads files, and may build it to find out. [builder.endComparison] must follow.
+func (b *builder) probeForReads() bool {
+	for b.readingBuilds > 0 && b.readingBuilds < enoughReadingBuilds {
 		_, _ = b.buildToCompare(b.facts) // only its reads matter
 	}
-	return b.knownToRead()
-}
-
-// knownToRead is like readsFiles, but makes no build.
-func (b *builder) knownToRead() bool { return b.late.reads || b.reading.confirmed() }
-
-// mayCollect reports whether a play has a function of After that is only tested if the build reads files.
-func mayCollect(play *recipes.Play) bool {
-	for stage := range play.Stages {
-		all := program.OutlineOf(play.Context()).AfterFuncs(stage)
-		if slices.ContainsFunc(all, func(fn *program.AfterFunc) bool { return mayAddUp(fn) && !sourceOf(fn).Idle }) {
-			return true
-		}
-	}
-	return false
+	return b.readingBuilds > 0
 }

@@ -9,21 +9,17 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // A recipe may remove a file that it has uploaded. Its play then cannot be built again, or compared.
 //
-// Invariant: if a step may send a local file after a change that was not compared, the run fails. The
+// Invariant: the run fails if a step that [maySend] a file follows a write that was not compared. The
 // hosts finish first, since the file may well be current.
-
-// uncompared is what a run knows of such changes. The zero value is for none.
-type uncompared struct {
-	cause error // of the failed build
-	err   error // that the run ends with, unless a later build has the same steps
-}
 
 // unbuildable decides about an error of the new build.
 func (c *comparison) unbuildable(err error) error {
@@ -34,38 +30,49 @@ func (c *comparison) unbuildable(err error) error {
 	if more && (needed || !removed) {
 		return err
 	}
-	cause := fmt.Errorf("after stage %s, hrun cannot read the recipe's local files again: %w", c.done[c.at].Name, cmp.Or(errors.Unwrap(err), err))
-	writes := slices.DeleteFunc(slices.Clone(c.changes), func(l converge.LocalChange) bool { return !l.MayWrite() })
-	exposed := c.after(writes, c.stepsRun())
-	if more || !removed || len(writes) > 0 && slices.ContainsFunc(exposed, maySend) {
-		c.run.events.Warn(warning.LocalFile.Labelf("%v", cause))
+	if _, namesFile := err.(*fs.PathError); !namesFile {
+		err = cmp.Or(errors.Unwrap(err), err)
 	}
-	if len(writes) > 0 && (removed || c.readsFiles()) {
-		c.uncompared.cause = cause
+	writes := slices.DeleteFunc(slices.Clone(c.changes), func(l converge.LocalChange) bool { return !l.MayWrite() })
+	if !slices.ContainsFunc(c.done[c.at].Hosts, func(h *recipes.Host) bool { return program.IsAuxiliary(h.Host) }) {
+		for i := range writes {
+			writes[i].Auxiliary = false // the control node of an earlier stage is a managed host here
+		}
+	}
+	var exposed []stepid.Step
+	if len(writes) > 0 {
+		exposed = c.after(writes, c.stepsRun())
+	}
+	if more || !removed || len(exposed) > len(c.done[c.at].Hosts) { // more than the removal
+		c.run.events.Warn(warning.LocalFile.Labelf("after stage %s, hrun cannot read the recipe's local files again, and keeps them as they were: %v", c.done[c.at].Name, err))
+	}
+	if len(writes) == 0 {
+		return nil
+	}
+	reads := removed || c.probeForReads()
+	if reads {
+		c.uncompared = fmt.Errorf("%s may have changed a local file, and hrun cannot build the recipe again: %w", writes[0].Task, err)
 		c.noteUncompared(exposed)
 	}
 	return nil
 }
 
-// noteUncompared takes steps that have run after such a change.
+// noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
-	i := slices.IndexFunc(steps, c.sender())
-	if i < 0 || c.uncompared.err != nil {
-		return
+	i := slices.IndexFunc(steps, func(s stepid.Step) bool { return c.run.fleet.Selected(s.Host) && maySend(s) })
+	if i >= 0 {
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w; remove local files in a stage after this task", steps[i].Describe(), c.uncompared))
 	}
-	c.uncompared.err = fmt.Errorf("%s has run, but may be out of date: %w; clean up in a separate last stage, or read the file outside Build", steps[i].Describe(), c.uncompared.cause)
 }
 
-// sender returns a test for the steps that may send a local file to a managed host of the stage.
-func (c *comparison) sender() func(stepid.Step) bool {
-	managed := map[string]bool{}
-	for _, h := range c.done[c.at].Hosts {
-		managed[h.Name] = !program.IsAuxiliary(h.Host) && c.run.fleet.Selected(h.Name)
+// maySend reports whether a step writes a whole file, or its source shows that it passes one on.
+func maySend(s stepid.Step) bool {
+	task, isTask := s.FileUse.Task.(tasks.Task)
+	if s.FileUse.InSource == nil || isTask && !localuse.MaySend(task) {
+		return false
 	}
-	return func(s stepid.Step) bool { return managed[s.Host] && maySend(s) }
+	return localuse.SendsFile(task) || s.FileUse.InSource()
 }
-
-func maySend(s stepid.Step) bool { return s.MaySend != nil && s.MaySend() }
 
 // stepsRun returns the steps of the stage, with each function of After replaced by the work that it has added, if any.
 func (c *comparison) stepsRun() (all []stepid.Step) {
