@@ -76,10 +76,7 @@ func loopsAround(f decode.FlatField, source *portsource.Source, values map[strin
 		values = nil // tags have no conditions, and the result must be the same without the source
 	}
 	named, _ := source.Reach(f.Field.Name, values)
-	switch {
-	case len(named) == 0:
-		return loops{}
-	case tagged == nil && named.HasUnnamed():
+	if tagged == nil && named.HasUnnamed() {
 		return loops{named: named, remedy: "name the variable in the for statement, or convert the role again"}
 	}
 	return loops{tagged: tagged, named: named.Without(tagged)}

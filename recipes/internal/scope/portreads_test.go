@@ -73,7 +73,7 @@ func TestTemplateThatReadsTheItem(t *testing.T) {
 		"through a default":        {&role{}, reads("base", "item"), loop("item"), before},
 		"shared by two fields":     {&role{}, reads("a", "item") + reads("group", "a") + reads("owner", "a"), loop("item"), before},
 
-		"loop removed":      {&marked{}, reads("owner", "app_user"), "use(r.Owner)", ""},
+		"around the loop":   {&marked{}, reads("owner", "app_user"), "use(r.Owner)", before},
 		"loop renamed":      {&marked{}, reads("owner", "app_user"), loop("u"), before},
 		"loop rewritten":    {&marked{}, reads("owner", "app_user"), "for i := 0; i < n; i++ { use(r.Owner) }", before},
 		"loop added":        {&marked{}, reads("group", "who"), "for _, who := range all { use(r.Group) }", before},

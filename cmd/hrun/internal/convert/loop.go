@@ -57,7 +57,7 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 			outside = i
 		}
 	}
-	condition, err := u.conditions(c, when[:outside])
+	condition, err := u.conditionsAround(c, when[:outside], loopVariables(loop))
 	if err != nil {
 		return statement{}, err
 	}
@@ -71,6 +71,20 @@ func (u *unit) repeated(c context, loop *project.Loop, when []value.Node, write 
 		s.condition = gocode.Expr{}
 	}
 	return s, err
+}
+
+// conditionsAround translates conditions that Go tests once, but Ansible for each value of some loop variables.
+func (u *unit) conditionsAround(c context, when []value.Node, variables []string) (expr.Value, error) {
+	earlier := len(u.log.reads)
+	condition, err := u.conditions(c, when)
+	for _, name := range u.log.reads[earlier:] {
+		for _, variable := range variables {
+			if !u.variable(name).fact {
+				u.log.loops = append(u.log.loops, loopRead{name, variable})
+			}
+		}
+	}
+	return condition, err
 }
 
 func (u *unit) loop(c context, loop *project.Loop, write func(context) (statement, error)) (statement, error) {

@@ -211,7 +211,9 @@ func (u *unit) group(c context, t *project.Task) (statement, error) {
 		if varies {
 			return errors.ErrUnsupported
 		}
-		condition, err = u.conditions(c, when)
+		var variables []string
+		u.within(func(t *project.Task) { variables = append(variables, loopVariables(t.Loop)...) }, t)
+		condition, err = u.conditionsAround(c, when, variables)
 		return err
 	})
 	c.when, c.outer = nil, with(c.outer, t.Keywords)
