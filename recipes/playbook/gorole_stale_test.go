@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -26,7 +27,10 @@ type shipper struct {
 }
 
 func newShipperLab(t *testing.T, work func(shipper), hosts ...string) *lab {
-	l := newLab(t, hosts...)
+	return withShipper(newLab(t, hosts...), work)
+}
+
+func withShipper(l *lab, work func(shipper)) *lab {
 	l.write("built", "old")
 	l.write("count", "1")
 	l.goRole("roles/app", func(h *recipes.Host, state *appState) (err error) {
@@ -98,6 +102,16 @@ func TestGoRoleDoesNotShipAnOldFile(t *testing.T) {
 		"handler in YAML": func(s shipper) {
 			s.Task(s.build()).Notify(playbook.Handler(s.Host, "{name: ship, shell: echo "+s.text+" >"+s.dir+"/a/app}"))
 		},
+		"time in the file": func(s shipper) {
+			s.Do(s.write("stamp", time.Now()), s.run("date +%T >built"), s.ship(s.text))
+		},
+		"YAML in a branch": func(s shipper) {
+			ship := s.shell("echo " + s.text + " >a/app")
+			s.After(s.Task(s.build()), func(h *recipes.Host, _ recipes.Result) error {
+				playbook.Task(h, ship)
+				return nil
+			})
+		},
 		"unrelated sample": func(s shipper) {
 			var previous []byte
 			s.After(s.Task(command.Read{Name: "ask", Script: "true"}), func(*recipes.Host, recipes.Result) error {
@@ -138,6 +152,10 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 	}{
 		"ship and remove": {"old", func(s shipper) {
 			s.Do(s.ship(s.text), s.run("rm built"), s.write("id", rand.Text()), s.write("done", "yes"))
+		}},
+		"scripts after a removal": {"old", func(s shipper) {
+			s.Do(s.ship(s.text), s.run("mv built sent"), s.run("echo yes >done"))
+			playbook.Task(s.Host, s.shell("echo again >done"))
 		}},
 		"remove in YAML": {"old", func(s shipper) {
 			playbook.Task(s.Host, s.shell("rm built"))
@@ -187,6 +205,95 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 			l.apply(l.play("\nroles: [app]"))
 			l.expect(l.read("a/app"), c.want)
 		})
+	}
+}
+
+func TestGoRoleWhoseCommandsFormAChain(t *testing.T) {
+	l := withShipper(newSeriesLab(t, "a"), func(s shipper) {
+		for _, script := range []string{"touch first", "touch second", "echo " + s.text + " >a/app", "echo new >built"} {
+			playbook.Task(s.Host, s.shell(script))
+		}
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app"), "old")
+}
+
+func TestGoRoleWhoseHostvarsChange(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		playbook.Task(s.Host, "set_fact: {mark: later}")
+		s.Do(s.write(s.Name+"/started", "yes"), s.ship(s.state.Name))
+	}, "a", "b")
+	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ hostvars.a.mark | default('first') }}\"}]"))
+	l.expect(l.read("b/app"), "first")
+}
+
+func TestGoRoleWhoseGroupGrows(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		playbook.Task(s.Host, "group_by: {key: ready}")
+		s.Do(s.write("started", "yes"), s.ship(s.state.Name))
+	}, "a")
+	l.apply(l.play("\nroles: [{role: app, app_name: 'n{{ groups.ready | default([]) | length }}'}]"))
+	l.expect(l.read("a/app"), "n0")
+}
+
+func TestGoRoleMasksTheErrorOfANewBuild(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		path, build, ship := s.dir+"/built", s.run("echo hunter$((1+1))secret >built"), s.ship("done")
+		s.After(s.Task(s.write("started", "yes")), func(h *recipes.Host, _ recipes.Result) error {
+			token := strings.TrimSpace(string(recipes.Must(os.ReadFile(path))))
+			if token != "old" {
+				h.Conceal(sh.NewSecret(token))
+				return fmt.Errorf("bad token %s", token)
+			}
+			h.Do(build, ship)
+			return nil
+		})
+	}, "a")
+	_, err := l.client().Apply(l.Context(), l.play("\nroles: [app]"))
+	if text := fmt.Sprint(err); !strings.Contains(text, "bad token") || strings.Contains(text, "hunter2secret") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestGoRoleWhoseFirstHostCounts(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) {
+		playbook.Task(s.Host, fmt.Sprintf("{shell: echo %d >%s/count, delegate_to: localhost, when: inventory_hostname == 'a'}", s.count+1, s.dir))
+		playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >%s/app", s.count+1, s.Name)))
+	}, "a", "b")
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app")+l.read("b/app"), "22")
+}
+
+func TestGoRoleDoesNotRepeatASideEffectForEachStep(t *testing.T) {
+	const steps = 8
+	var calls atomic.Int64
+	l := newShipperLab(t, func(s shipper) {
+		s.After(s.Task(s.write("started", "yes")), func(h *recipes.Host, _ recipes.Result) error {
+			calls.Add(1)
+			for i := range steps {
+				h.Do(s.write(strconv.Itoa(i), i))
+			}
+			return nil
+		})
+	}, "a")
+	l.apply(l.play("\nroles: [app]"))
+	if calls.Load() >= steps {
+		t.Errorf("the function was called %d times", calls.Load())
+	}
+}
+
+func TestGoRoleWaitsForTheClockOnce(t *testing.T) {
+	const steps = 20
+	var builds atomic.Int64
+	l := newShipperLab(t, func(s shipper) {
+		now := time.Unix(builds.Add(1), 0).Format(time.TimeOnly)
+		for i := range steps {
+			s.Do(s.write(strconv.Itoa(i), now))
+		}
+	}, "a")
+	l.apply(l.play("\nroles: [app]"))
+	if builds.Load() >= 2*steps {
+		t.Errorf("the role was built %d times", builds.Load())
 	}
 }
 

@@ -23,6 +23,10 @@ type builtSteps struct {
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
+	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script.
+	hasEffects bool
+	scripts    int // [builtRole.scripts] as of the last new build
+
 	compared int      // [builtRole.changes] as of the last new build
 	latest   stepList // from the last one that has succeeded
 	buildErr error    // of the last one
@@ -32,6 +36,9 @@ type builtSteps struct {
 	stale    stepid.Values // those that further builds have confirmed
 	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
 	accepted stepid.Values // new because the role has counted, or removed a file
+	chained  stepid.Values // new after a step that may have run in one chain with later ones
+
+	clocked map[string]bool // the steps that have differed only by the clock, by [stepList.timelessKey]
 }
 
 // builtRole is one use of a role on one host.
@@ -42,10 +49,14 @@ type builtRole struct {
 	taken []*takenBranch
 	own   *builtSteps
 
+	conceal    func(string)
+	readsHosts bool // a new build has read hostvars or a list of hosts, which change without any file
+
 	seen     int64           // the last result of [walker.countLocalChanges]
 	changes  int             // how often local files may have changed
-	scripted bool            // one of its own steps with [fileUse.anyFile] was the cause
-	awaits   bool            // it has skipped a delegated step, which another host may be running
+	scripts  int             // how often one of its own steps with [fileUse.anyFile] was the cause
+	awaited  *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
+	mayChain bool            // later tasks may run together with the current one
 	counts   map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
@@ -58,11 +69,27 @@ type takenBranch struct {
 }
 
 // quietArrival has the variables as they are now, and no lookup has an effect.
-func (c *call) quietArrival() Arrival {
+func (c *call) quietArrival(role *builtRole) Arrival {
 	layers := c.layers(c.scope, c.locals)
 	layers.Ahead = true
+	layers.Magic = watchedMagic{magic{c.walker, c.scope, c.locals}, role}
+	layers.Foreign = func() { role.readsHosts = true }
 	layers.Record = nil
 	return c.arrival(c.scope, layers)
+}
+
+// watchedMagic sets [builtRole.readsHosts].
+type watchedMagic struct {
+	magic
+	of *builtRole
+}
+
+func (m watchedMagic) Get(key any) (any, error) {
+	switch key {
+	case "groups", "group_names", "ansible_play_hosts", "ansible_play_batch", "play_hosts":
+		m.of.readsHosts = true
+	}
+	return m.magic.Get(key)
 }
 
 // watchRole returns nil unless the steps are applied. Seen is the count of local changes before the build.
@@ -70,8 +97,9 @@ func (c *call) watchRole(work *GoWork, seen int64) *builtSteps {
 	if c.ahead != nil || c.check != nil {
 		return nil
 	}
-	sc, a := c.scope, c.quietArrival()
-	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, again: func() (*GoWork, error) {
+	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
+	sc, a := c.scope, c.quietArrival(role)
+	role.again = func() (*GoWork, error) {
 		work, err := c.build(sc, a)
 		switch {
 		case len(work.Needs) > 0, isUnknown(err): // as for a lookup that would have an effect
@@ -80,8 +108,8 @@ func (c *call) watchRole(work *GoWork, seen int64) *builtSteps {
 			return nil, err
 		}
 		return work, nil
-	}}
-	role.own = &builtSteps{stepList: stepListOf(work), role: role}
+	}
+	role.own = &builtSteps{stepList: stepListOf(work), role: role, clocked: map[string]bool{}}
 	return role.own
 }
 
@@ -91,11 +119,18 @@ func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step
 		return nil
 	}
 	role := code.of.built.role
-	b := &builtSteps{stepList: stepList{code.of.work, steps}, role: role}
-	b.branch = &takenBranch{code, b, r, c.quietArrival()}
+	b := &builtSteps{stepList: stepList{code.of.work, steps}, role: role, clocked: map[string]bool{}}
+	b.branch = &takenBranch{code, b, r, c.quietArrival(role)}
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
+	b.hasEffects = slices.ContainsFunc(role.taken, (*takenBranch).hasEffects)
 	return b
+}
+
+// hasEffects reports whether another call may do more than add work, or set a variable again.
+func (t *takenBranch) hasEffects() bool {
+	source := t.step.Branch.Source
+	return !source.Pure && (!source.Idle || source.AddsUp)
 }
 
 // countLocalChanges returns how many steps of the run have changed the control node.
@@ -135,17 +170,28 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	}
 	use, role := fileUseOf(w, t, sc), steps[0].of.built.role
 	changed := o.changed || len(t.ChangedWhen) > 0 && !o.skipped
-	role.awaits = role.awaits || o.skipped && sc.keywords.DelegateTo != nil
+	if o.skipped && sc.keywords.DelegateTo != nil {
+		role.awaited = steps[0]
+	}
+	mayChain := role.mayChain
+	role.mayChain = false // another host may run the next task for this one
 	moved := role.noteCount(w.countLocalChanges())
 	if changed && use.fetches {
 		role.changes++
 	} else if !moved {
 		return
 	}
-	role.awaits = o.skipped && role.awaits
-	role.scripted = role.scripted || changed && use.anyFile
+	if !o.skipped {
+		role.awaited = nil
+	}
+	if changed && use.anyFile {
+		role.scripts++
+	}
 	for _, s := range steps {
 		b := s.of.built
+		if b.hasEffects {
+			continue
+		}
 		before, couldBuild := b.suspect, b.buildErr == nil
 		b.compare(w)
 		if o.skipped {
@@ -153,6 +199,9 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 		}
 		if changed && use.anyFile {
 			b.scripted = b.suspect
+		}
+		if mayChain {
+			b.chained = b.chained.With(b.suspect.Without(before))
 		}
 		if b.buildErr != nil {
 			brokeBuild := couldBuild && !errors.Is(b.buildErr, fs.ErrNotExist)
@@ -202,21 +251,32 @@ func checkLocalFiles(c *call) error {
 	}
 	code, b := steps[0], steps[0].of.built
 	local := hasLocalConnection(c)
-	if !local || b.role.awaits || c.scope.handler { // otherwise another host may just have counted with this step
+	if !local || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())
 	}
 	use := fileUseOf(c.walker, c.task, c.scope)
 	if local && use.alwaysRuns && use.writes {
 		b.role.keepSpare()
 	}
-	b.compare(c.walker)
+	b.role.mayChain = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
+	switch {
+	case !b.hasEffects:
+		b.compare(c.walker)
+	case code.Kind == program.Task && b.scripts != b.role.scripts:
+		b.compare(c.walker)
+		b.scripted = b.suspect
+		b.confirm(c.walker)
+	}
+	if awaited := b.role.awaited; awaited != nil { // another host may have counted for all
+		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
+	}
 	if b.outdates(c.walker, code) {
 		return errStaleFile
 	}
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
 		around := s.of.built
-		if use.anyFile || !use.writes { // there may be no new build after this step
+		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
 		if around.untested && use.sends && !staysHere && !code.restores {
@@ -237,17 +297,24 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if s.restores {
+	if s.restores || b.hasEffects || b.role.readsHosts {
 		return false
 	}
-	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
+	now := b.values(b.counterparts(s.Step))
+	if s.Kind != program.Task { // it may have run before the change
+		now = now.Without(b.chained)
+	}
+	stale := b.staleAmong(w, now)
+	if len(stale) == 0 {
+		return false
+	}
 	words := stale.NewWords(b.values(b.stepList))
 	for word := range words {
 		if !b.role.counts[word] {
 			return true
 		}
 	}
-	return len(stale) > 0 && len(words) == 0
+	return len(words) == 0
 }
 
 // staleAmong spends time on a confirmation only if one of the values is suspect.
@@ -261,7 +328,7 @@ func (b *builtSteps) staleAmong(w *walker, v stepid.Values) stepid.Values {
 // checkBranch returns an error if a branch that has just been taken would have other typed tasks in a
 // new build of its role. B may be nil.
 func (b *builtSteps) checkBranch(c *call) error {
-	if b == nil || !b.role.scripted {
+	if b == nil || b.role.scripts == 0 {
 		return nil
 	}
 	b.compare(c.walker)

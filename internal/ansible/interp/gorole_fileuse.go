@@ -29,18 +29,17 @@ func fileUseOf(w *walker, t *project.Task, sc *scope) fileUse {
 		e, _ := effect.Of(s.Task, "")
 		script := slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == effect.Anything })
 		_, always := s.Task.(command.Run)
-		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.MaySend(s.Task), anyFile: script || sc.keywords.DelegateTo != nil, alwaysRuns: always}
+		return fileUse{writes: localuse.MayWrite(s.Task), sends: localuse.SendsFile(s.Task), anyFile: script || sc.keywords.DelegateTo != nil, alwaysRuns: always}
 	}
 	use := fileUse{anyFile: true, fetches: strings.HasSuffix(t.Module, "fetch") || strings.HasSuffix(t.Module, "synchronize")}
 	switch m := w.run.modules[t.Module]; {
 	case m.Command:
 		script := writtenArgument(t, project.FreeForm) + writtenArgument(t, "cmd")
 		use.writes = script == "" || footprint.MayWrite(script)
-		use.sends = use.writes
 		use.alwaysRuns = writtenArgument(t, "creates")+writtenArgument(t, "removes") == ""
 	case t.Module != "file" && !m.Reports && w.run.actions[t.Module].run == nil:
 		use.writes = true
-		use.sends = writtenArgument(t, "content")+writtenArgument(t, "line")+writtenArgument(t, "block") != "" // a module reads its src late
+		use.sends = writtenArgument(t, "content") != "" // a module reads its src late
 	}
 	use.sends = use.sends && !sc.handler // a role cannot clean up after its handlers
 	return use

@@ -31,6 +31,21 @@ func (l stepList) only(keep func(*program.Step) bool) stepList {
 
 func (l stepList) size() int { return len(slices.Collect(program.Walk(l.steps...))) }
 
+// textsByLine returns the data of the steps of each line.
+func (l stepList) textsByLine() map[string][][]string {
+	texts := map[string][][]string{}
+	for s := range program.Walk(l.steps...) {
+		line := lineOfStep(s)
+		texts[line] = append(texts[line], stepid.Of(l.dataOf(s)).Texts)
+	}
+	return texts
+}
+
+// timelessKey is the same for steps that differ only in their times.
+func (l stepList) timelessKey(s *program.Step) string {
+	return lineOfStep(s) + stepid.Of(l.dataOf(s)).Timeless().Sum()
+}
+
 // callAgain returns what the same function adds now, or nothing for the steps of a role.
 func (b *builtSteps) callAgain() stepList {
 	if b.branch == nil {
@@ -68,6 +83,9 @@ func (b *builtSteps) replay(work *GoWork, otherOutput program.OtherOutput) (step
 			r.Stdout = otherOutput(r.Stdout)
 		}
 		e, err := work.Expand(now[i].Branch, r, t.arrival)
+		for _, secret := range e.Secrets { // the error may be shown
+			b.role.conceal(secret.Reveal())
+		}
 		switch {
 		case err == nil:
 			renewed[t.added] = stepList{work, e.Steps}
@@ -105,7 +123,13 @@ func (b *builtSteps) difference() (stepid.Values, stepList, error) {
 	if list.work == nil {
 		list = b.callAgain()
 	}
-	old, now := b.values(b.stepList), b.values(list)
+	oldTexts, newTexts := b.textsByLine(), list.textsByLine()
+	same := map[string]bool{} // most lines are, and their values would be slow to make
+	for line, texts := range oldTexts {
+		same[line] = slices.EqualFunc(texts, newTexts[line], slices.Equal)
+	}
+	differs := func(s *program.Step) bool { return !same[lineOfStep(s)] }
+	old, now := b.values(b.only(differs)), b.values(list.only(differs))
 	gone := old.OutsideLinesOf(now)
 	if b.branch != nil && len(gone) > 0 {
 		now = now.FromLinesOf(old)
@@ -114,7 +138,8 @@ func (b *builtSteps) difference() (stepid.Values, stepList, error) {
 			now = now.With(b.values(other).FromLinesOf(gone))
 		}
 	}
-	return now.Without(old).Without(b.accepted), list, err
+	clocked := list.only(func(s *program.Step) bool { return differs(s) && b.clocked[list.timelessKey(s)] })
+	return now.Without(old).Without(b.accepted).Without(b.values(clocked)), list, err
 }
 
 // compare makes a new build, once after each change. If that fails, what is known to be stale remains so.
@@ -122,7 +147,7 @@ func (b *builtSteps) compare(w *walker) {
 	if b.compared == b.role.changes {
 		return
 	}
-	b.compared = b.role.changes
+	b.compared, b.scripts = b.role.changes, b.role.scripts
 	suspect, list, err := b.difference()
 	b.buildErr = err
 	if err != nil {
@@ -142,9 +167,19 @@ func (b *builtSteps) compare(w *walker) {
 // confirm keeps the suspect values that last. That takes a second if a new one does.
 func (b *builtSteps) confirm(w *walker) {
 	fresh := b.suspect.Without(b.stale)
-	if len(fresh) > 0 {
-		b.stale = b.stale.With(b.lasting(w, fresh))
-		b.suspect = b.stale
+	if len(fresh) == 0 {
+		return
+	}
+	b.stale = b.stale.With(b.lasting(w, fresh))
+	b.suspect = b.stale
+	for s := range program.Walk(b.latest.steps...) { // so that it waits for the clock only once
+		if !stepid.Of(b.latest.dataOf(s)).HasTime() {
+			continue
+		}
+		own := b.values(stepList{b.latest.work, []*program.Step{s}})
+		if len(own.Within(fresh)) > 0 && len(own.Within(b.stale)) == 0 {
+			b.clocked[b.latest.timelessKey(s)] = true
+		}
 	}
 }
 
