@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -41,7 +42,7 @@ func (r *auditedRelease) audit(host string) {
 }
 
 func (r *auditedRelease) readInBuild(h *recipes.Host) {
-	text := r.read("dist/app")
+	text := string(recipes.Must(os.ReadFile(r.dir + "/dist/app")))
 	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
 		r.audit(h.Name)
 		h.Do(file.Content{Path: r.dir + "/out/app", Body: text})
@@ -53,7 +54,7 @@ func (r *auditedRelease) readInside(h *recipes.Host) {
 	r.read("dist/app") // as for another task
 	h.After(h.Task(r.run("true")), func(h *recipes.Host, _ recipes.Result) error {
 		r.audit(h.Name)
-		h.Do(file.Content{Path: r.dir + "/out/app", Body: r.read("dist/app")})
+		h.Do(file.Content{Path: r.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(r.dir + "/dist/app")))})
 		return nil
 	})
 }
@@ -101,7 +102,7 @@ type singleRelease struct {
 
 func (r *singleRelease) Build(p *recipes.Play) error {
 	r.locally(p, "build", r.compile(""))
-	app := file.Content{Path: r.dir + "/out/app", Body: r.read("dist/app")}
+	app := file.Content{Path: r.dir + "/out/app", Body: string(recipes.Must(os.ReadFile(r.dir + "/dist/app")))}
 	return r.onWeb(p, func(h *recipes.Host) {
 		h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, got recipes.Result) error {
 			switch {

@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -34,7 +35,8 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				a.read("input")
-				app, text := a.content(), a.read("dist/app")
+				app := a.content()
+				text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
 				steps := map[string]tasks.Task{
 					"compile": a.compile(""),
 					"touch":   a.run("touch other"),

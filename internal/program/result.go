@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Result is how a step has turned out; recipes.Result documents the fields.
@@ -65,8 +67,10 @@ func ParseResult(fact string) (r Result, err error) {
 // OtherOutput makes an output of the same form, to find out whether a function compares it with something.
 type OtherOutput func(string) string
 
-// OtherOutputs give one that differs, and ones with the lowest and the highest digits, as for a version.
-func OtherOutputs() []OtherOutput {
+// ComparedWithOutput is for a function that adds some lines in one build, and lacks them in another. It returns
+// the values of those that depend on a comparison of its result with a local file. Each argument calls the
+// function of one build with another output.
+func ComparedWithOutput(adding, lacking func(OtherOutput) stepid.Values) stepid.Values {
 	allDigits := func(digit rune) OtherOutput {
 		return func(output string) string {
 			return strings.Map(func(r rune) rune {
@@ -77,5 +81,8 @@ func OtherOutputs() []OtherOutput {
 			}, output)
 		}
 	}
-	return []OtherOutput{func(output string) string { return "1" + output }, allDigits('0'), allDigits('9')}
+	low, high := allDigits('0'), allDigits('9') // as for a version
+	found := lacking(func(output string) string { return "1" + output })
+	found = found.With(lacking(low).OutsideLinesOf(adding(high)))
+	return found.With(lacking(high).OutsideLinesOf(adding(low)))
 }

@@ -51,7 +51,11 @@ func (b *builtSteps) callAgain() stepList {
 	if b.branch == nil {
 		return stepList{}
 	}
-	e, err := b.work.Expand(b.branch.step.Branch, b.branch.result, b.branch.arrival)
+	return b.callWith(b.branch.result)
+}
+
+func (b *builtSteps) callWith(r program.Result) stepList {
+	e, err := b.work.Expand(b.branch.step.Branch, r, b.branch.arrival)
 	if err != nil {
 		return stepList{}
 	}
@@ -132,14 +136,26 @@ func (b *builtSteps) difference() (stepid.Values, stepList, error) {
 	old, now := b.values(b.only(differs)), b.values(list.only(differs))
 	gone := old.OutsideLinesOf(now)
 	if b.branch != nil && len(gone) > 0 {
-		now = now.FromLinesOf(old)
-		for _, output := range program.OtherOutputs() {
-			other, _ := b.rebuild(output)
-			now = now.With(b.values(other).FromLinesOf(gone))
-		}
+		now = now.FromLinesOf(old).With(b.comparedWithOutput().FromLinesOf(gone))
 	}
 	clocked := list.only(func(s *program.Step) bool { return differs(s) && b.clocked[list.timelessKey(s)] })
 	return now.Without(old).Without(b.accepted).Without(b.values(clocked)), list, err
+}
+
+// comparedWithOutput is like [program.ComparedWithOutput], for the lines of a branch that a new build lacks.
+func (b *builtSteps) comparedWithOutput() stepid.Values {
+	running := func(output program.OtherOutput) stepid.Values {
+		if !b.branch.step.Branch.Source.Pure { // it must not get a made-up result
+			return b.values(b.stepList)
+		}
+		r := b.branch.result
+		r.Stdout = output(r.Stdout)
+		return b.values(b.callWith(r))
+	}
+	return program.ComparedWithOutput(running, func(output program.OtherOutput) stepid.Values {
+		list, _ := b.rebuild(output) // it has no steps after an error
+		return b.values(list)
+	})
 }
 
 // compare makes a new build, once after each change. If that fails, what is known to be stale remains so.

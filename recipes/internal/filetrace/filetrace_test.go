@@ -9,7 +9,11 @@ const sibling = `package app
 
 func version() string { return string(must(os.ReadFile("VERSION"))) }
 
-func main() {
+var templates embed.FS
+
+func render(port int) string { return fmt.Sprint(port) }
+
+func New() {
 	text, _ := os.ReadFile("input")
 	run(App{Input: text})
 }
@@ -27,19 +31,20 @@ func (a *App) Build(p *recipes.Play) error {
 	h.Do(version()) // yes
 	h.Do(file.Local("app")) // no
 	h.Do(command.Local("app.sh")) // yes
-	h.Do(a.count.Load(), ready("web")) // no
+	h.Do(a.cache.Load("key"), render(80), templates.ReadFile("conf"), files.RenderFS(templates, "conf")) // no
 	json.Unmarshal(raw, &settings)
 	for _, user := range settings.Users {
 		h.Do(user) // yes
 	}
+	current := func() []byte { return must(os.ReadFile("conf")) }
 	var step = h.Task(raw)
 	h.After(step, func(h *recipes.Host, r recipes.Result) error { // no
-		fresh, _ := os.ReadFile("conf")
-		h.Do(fresh, version()) // no
+		raw, _ := os.ReadFile("conf")
+		h.Do(raw, version(), current(), h.Name) // no
 	})
 	h.After(other, a.then) // yes
 	install("app", raw)
-	p.On("web", role{Text: raw})
+	p.On("web", role{Text: raw, Name: raw})
 }
 
 func (a *App) then(h *recipes.Host, r recipes.Result) error { return use(a.body) }

@@ -2,7 +2,7 @@ package engine
 
 import (
 	"cmp"
-	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -108,15 +108,25 @@ func (l *lateCheck) findSuspects() {
 // reportUntestable fails the run if such a function seems to use a file that a step may have written. The hosts
 // finish first, since the file may well be current.
 func (l *lateCheck) reportUntestable() {
+	if len(l.untestable) == 0 {
+		return
+	}
+	followsWrite := map[site]bool{}
+	if writes := l.inputWrites(); len(writes) > 0 {
+		for _, s := range l.after(writes, stepsOf(l.last, l.at)) {
+			followsWrite[site{s.Host, s.Line}] = true
+		}
+	}
 	for _, fn := range l.untestable {
-		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file; " +
-			"read the file inside the function, or keep its state in fields of a recipe that has no lock"
-		uses := fn.HoldsFile() || fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
+		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
+		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]
 		switch {
-		case uses && l.late.written:
-			l.errAtEnd = cmp.Or(l.errAtEnd, errors.New(problem))
-		case uses, len(fn.Added()) > 0, l.reads:
-			l.run.events.Warn(warning.LocalFile.Labelf("%s", problem))
+		case written && fn.HoldsFile():
+			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; read the file inside the function, or %s", problem, lockHint))
+		case written && fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend):
+			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; deploy the source with the program, or %s", problem, lockHint))
+		case len(fn.Added()) > 0, l.reads, fn.HoldsFile():
+			l.run.events.Warn(warning.LocalFile.Labelf("%s; %s", problem, lockHint))
 		}
 	}
 }

@@ -29,24 +29,30 @@ func addedBy(called []*program.AfterFunc) work {
 	return added
 }
 
-// forOtherOutputs returns what the functions of a build add for results that no host has given. Only those
-// functions get such results that have some work in w.
-func (l *lateCheck) forOtherOutputs(b *sideBuild, of map[site]bool, w work) (all stepid.Values) {
-	for _, output := range program.OtherOutputs() {
-		found := l.workOf(b, of, func(fn *program.AfterFunc) *program.Calls {
-			if len(w[site{fn.Host, fn.Line}]) == 0 {
-				return &fn.Calls
-			}
-			r := *fn.Got.Load()
-			r.Stdout = output(r.Stdout)
-			other := &program.Calls{}
-			other.Got.Store(&r)
-			return other
-		})
-		all = all.With(l.values(found))
+// comparedWithOutput is like [program.ComparedWithOutput]. Only the functions that have some work in w get another output.
+func (l *lateCheck) comparedWithOutput(adding, lacking *sideBuild, of map[site]bool, w work) stepid.Values {
+	call := func(b *sideBuild) func(program.OtherOutput) stepid.Values {
+		return func(output program.OtherOutput) stepid.Values {
+			return l.values(l.workOf(b, of, withOutput(output, w)))
+		}
 	}
-	l.workOf(b, of, sameResults) // a map outside the recipe must end up with the real results
-	return all
+	found := program.ComparedWithOutput(call(adding), call(lacking))
+	l.workOf(adding, of, sameResults) // maps and variables must end up with the real results
+	l.workOf(lacking, of, sameResults)
+	return found
+}
+
+func withOutput(output program.OtherOutput, w work) func(*program.AfterFunc) *program.Calls {
+	return func(fn *program.AfterFunc) *program.Calls {
+		if len(w[site{fn.Host, fn.Line}]) == 0 {
+			return &fn.Calls
+		}
+		r := *fn.Got.Load()
+		r.Stdout = output(r.Stdout)
+		other := &program.Calls{}
+		other.Got.Store(&r)
+		return other
+	}
 }
 
 // numbered returns the steps at the sites that other has, each with its number on its line for content.

@@ -50,7 +50,7 @@ func (l *lateCheck) skips(b converge.LocalBranch) bool {
 // verify returns an error if a function has used an outdated file.
 func (l *lateCheck) verify(ctx context.Context) error {
 	lacksSource := l.skipped || slices.ContainsFunc(l.untestable, func(fn *program.AfterFunc) bool { return fn.Source == nil })
-	if lacksSource && l.late.written {
+	if lacksSource && (l.late.written || len(l.inputWrites()) > 0) {
 		l.reads = l.probeForReads()
 	}
 	l.collected.Revert()
@@ -140,7 +140,7 @@ func (l *lateCheck) differ(b *sideBuild, of map[site]bool) (added, gone stepid.V
 	gone = l.values(l.ran.numbered(now)).Within(l.values(l.old.numbered(now))).Without(l.values(now.numbered(now)))
 	dropped := gone.OutsideLinesOf(l.values(now))
 	if len(dropped) > 0 { // if another output brings a line back, the function compares its result with the file
-		dropped = dropped.OutsideLinesOf(l.forOtherOutputs(b, of, l.ran))
+		dropped = dropped.OutsideLinesOf(l.comparedWithOutput(l.late.spare, b, of, l.ran))
 	}
 	if len(dropped) == 0 && (b == nil || !b.chose) {
 		return added, gone
@@ -148,7 +148,7 @@ func (l *lateCheck) differ(b *sideBuild, of map[site]bool) (added, gone stepid.V
 	// As for listed steps, the recipe's first choice stands.
 	ignored := added.OutsideLinesOf(known)
 	if len(ignored) > 0 {
-		ignored = ignored.OutsideLinesOf(l.forOtherOutputs(l.late.spare, of, now))
+		ignored = ignored.OutsideLinesOf(l.comparedWithOutput(b, l.late.spare, of, now))
 	}
 	l.dropped, l.ignored = l.dropped.With(dropped), l.ignored.With(ignored)
 	return added.Without(ignored), gone.Without(dropped)

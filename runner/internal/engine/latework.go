@@ -17,7 +17,7 @@ import (
 // lateWork is what a run knows of those functions in the running build.
 type lateWork struct {
 	first   int        // the index of the build's first stage
-	written bool       // a step since then may have made a file for the recipe; see [mayMakeInput]
+	written bool       // an earlier stage of it has [comparison.inputWrites]
 	spare   *sideBuild // see [builder.needsSpare]
 	changed *sideBuild // from after the last change in an earlier stage; may be nil
 

@@ -39,7 +39,6 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if len(c.changes) == 0 && c.late.changed == nil {
 		return false, nil
 	}
-	c.late.written = c.late.written || slices.ContainsFunc(c.changes, mayMakeInput)
 	check := c.newLateCheck()
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
@@ -50,6 +49,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if err == nil {
 		err = check.verify(ctx)
 	}
+	c.late.written = c.late.written || len(c.inputWrites()) > 0
 	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
@@ -209,11 +209,6 @@ func (c *comparison) mayGetGoSteps() bool {
 	outline := program.OutlineOf(c.last.Context())
 	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
 	return c.changesForOthers() || local && outline.ListsFiles()
-}
-
-// mayMakeInput leaves out the files that a local host gets like any other host.
-func mayMakeInput(l converge.LocalChange) bool {
-	return l.Auxiliary || l.Delegated || l.Script && l.MayWrite()
 }
 
 func (c *comparison) changesForOthers() bool {

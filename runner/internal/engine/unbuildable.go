@@ -33,12 +33,7 @@ func (c *comparison) unbuildable(err error) error {
 	if _, namesFile := err.(*fs.PathError); !namesFile {
 		err = cmp.Or(errors.Unwrap(err), err)
 	}
-	writes := slices.DeleteFunc(slices.Clone(c.changes), func(l converge.LocalChange) bool { return !l.MayWrite() })
-	if !slices.ContainsFunc(c.done[c.at].Hosts, func(h *recipes.Host) bool { return program.IsAuxiliary(h.Host) }) {
-		for i := range writes {
-			writes[i].Auxiliary = false // the control node of an earlier stage is a managed host here
-		}
-	}
+	writes := c.writes()
 	var exposed []stepid.Step
 	if len(writes) > 0 {
 		exposed = c.after(writes, c.stepsRun())
@@ -50,18 +45,40 @@ func (c *comparison) unbuildable(err error) error {
 		return nil
 	}
 	reads := removed || c.probeForReads()
-	if reads {
-		c.uncompared = fmt.Errorf("%s may have changed a local file, and hrun cannot build the recipe again: %w", writes[0].Task, err)
-		c.noteUncompared(exposed)
+	if !reads {
+		return nil
 	}
+	if removed {
+		err = fmt.Errorf("%w; remove local files in a later stage", err)
+	}
+	c.uncompared = fmt.Errorf("%s may have changed a local file, and hrun cannot build the recipe again: %w", writes[0].Task, err)
+	c.noteUncompared(exposed)
 	return nil
+}
+
+// writes returns the changes of the stage that may have given a file other content.
+func (c *comparison) writes() (all []converge.LocalChange) {
+	// The control node of an earlier stage may be a managed host in this one.
+	auxiliary := slices.ContainsFunc(c.done[c.at].Hosts, func(h *recipes.Host) bool { return program.IsAuxiliary(h.Host) })
+	for _, l := range c.changes {
+		if l.MayWrite() {
+			l.Auxiliary = l.Auxiliary && auxiliary
+			all = append(all, l)
+		}
+	}
+	return all
+}
+
+// inputWrites is like writes, but leaves out the files that a local host gets like any other host.
+func (c *comparison) inputWrites() []converge.LocalChange {
+	return slices.DeleteFunc(c.writes(), func(l converge.LocalChange) bool { return !l.Auxiliary && !l.Delegated && !l.Script })
 }
 
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool { return c.run.fleet.Selected(s.Host) && maySend(s) })
 	if i >= 0 {
-		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w; remove local files in a stage after this task", steps[i].Describe(), c.uncompared))
+		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w", steps[i].Describe(), c.uncompared))
 	}
 }
 
