@@ -145,6 +145,20 @@ func TestGoRoleWhoseFileAnotherHostMakes(t *testing.T) {
 	}
 }
 
+func TestGoRoleThatRefusesASecondRun(t *testing.T) {
+	l := newSerialLab(t, "a") // the reads of other tests would count
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		if _, err := os.Stat(l.dir + "/done"); err == nil {
+			return os.ErrExist
+		}
+		s := shipper{Host: h, dir: l.dir}
+		s.Do(s.run("touch done"), s.ship("one"))
+		return nil
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app"), "one")
+}
+
 func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 	for name, c := range map[string]struct {
 		want string

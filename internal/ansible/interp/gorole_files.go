@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
@@ -204,8 +205,10 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			b.chained = b.chained.With(b.suspect.Without(before))
 		}
 		if b.buildErr != nil {
-			brokeBuild := couldBuild && !errors.Is(b.buildErr, fs.ErrNotExist)
-			b.untested = b.untested || use.writes && (use.anyFile || brokeBuild)
+			removed := errors.Is(b.buildErr, fs.ErrNotExist)
+			if !b.untested && use.writes && (use.anyFile || couldBuild && !removed) {
+				b.untested = removed || role.probeForReads()
+			}
 			continue
 		}
 		counts := b.noteRewrite(w, s.Step, before)
@@ -213,6 +216,18 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			b.accept(b.suspect.Without(before))
 		}
 	}
+}
+
+// probeForReads builds the role, and reports whether that reads a file. If not, it has failed for another
+// reason, such as a marker that says that it has run.
+func (r *builtRole) probeForReads() bool {
+	for range 10 { // the output of other hosts counts too
+		read := readcount.MayRead(func() { _, _ = r.again() })
+		if !read {
+			return false
+		}
+	}
+	return true
 }
 
 // noteRewrite reports whether a step that has just run has changed a file that it was built from.

@@ -36,9 +36,9 @@ type Task struct {
 var heading = lazyregexp.New(`(?m)^// Package \w+ is a (role|recipe), converted from `)
 
 // In returns the port in a directory, or nil if its package does not have the converter's comment.
-// The directory is read once in a build.
+// The directory is read once for a job.
 func In(ctx context.Context, dir string) *Source {
-	return program.PerBuild(ctx, dir, func() *Source {
+	return program.PerJob(ctx, dir, func() *Source {
 		for _, name := range []string{"role.go", "recipe.go"} {
 			text, _ := os.ReadFile(filepath.Join(dir, name)) // most packages have at most one
 			if heading().Match(text) {
@@ -51,7 +51,7 @@ func In(ctx context.Context, dir string) *Source {
 
 // Of is like [In] for a Go file that is known to be part of a port, so it does not need the comment.
 func Of(ctx context.Context, file string) *Source {
-	return program.PerBuild(ctx, file, func() *Source {
+	return program.PerJob(ctx, file, func() *Source {
 		dir := filepath.Dir(file)
 		if s := In(ctx, dir); s != nil {
 			return s
