@@ -12,7 +12,7 @@ func (h *Host) newAfterFunc(b *branch, source captured.Function) *program.AfterF
 	fn := &program.AfterFunc{
 		Host:      h.Name,
 		Line:      b.caller.Short(),
-		Rescues:   h.section.rescues(),
+		CleansUp:  h.section.cleansUp(),
 		HoldsFile: func() bool { return h.play.passesFile(b.caller) },
 		Keys:      sync.OnceValue(func() program.AfterKeys { return h.branchKeys(b) }),
 		Added:     sync.OnceValue(func() []stepid.Step { return h.stepsAdded(b, b.allAdded()) }),

@@ -93,8 +93,3 @@ func (h *Host) Barrier(name string) {
 func (s section) cleansUp() bool {
 	return s.block != nil && (s.part != body || s.block.outer.cleansUp())
 }
-
-// rescues is like cleansUp, but does not count Always.
-func (s section) rescues() bool {
-	return s.block != nil && (s.part == rescue || s.block.outer.rescues())
-}

@@ -36,15 +36,6 @@ func lateUses() map[string]func(*recipes.Host, file.Content) {
 			})
 		},
 		"if it differs, without source": shipIfDifferentWithoutSource,
-		"in Always": func(h *recipes.Host, app file.Content) {
-			h.Try(func(h *recipes.Host) error {
-				h.Do(command.Read{Name: "state", Script: "true"})
-				return nil
-			}).Always(func(h *recipes.Host) error {
-				shipWithoutSource(h, app)
-				return nil
-			})
-		},
 		"only once": func(h *recipes.Host, app file.Content) {
 			shipped := false
 			h.After(h.Task(command.Read{Name: "state", Script: "printf due"}), func(h *recipes.Host, r recipes.Result) error {
@@ -97,6 +88,25 @@ func TestLateWorkKeepsTheFirstChoice(t *testing.T) {
 			t.Errorf("warnings: %q", result.Warnings)
 		}
 	}
+}
+
+func TestLateWorkInAlwaysRestoresOldContent(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		previous := a.content()
+		a.locally(p, "build", a.run("echo next >dist/app"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Try(func(h *recipes.Host) error {
+				h.Do(a.run("cp dist/app out/app"))
+				return nil
+			}).Always(func(h *recipes.Host) error {
+				shipWithoutSource(h, previous)
+				return nil
+			})
+		})
+	})
+	a.write("dist/app", a.version)
+	a.expectShipped(a.client.Apply(t.Context(), a))
 }
 
 func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {

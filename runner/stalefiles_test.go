@@ -160,6 +160,25 @@ func TestLocalFileThatChoosesTheTasks(t *testing.T) {
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
 
+func TestWorkThatAFirstChoiceLeavesOutIsNamed(t *testing.T) {
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		_, missing := os.Stat(a.dir + "/key")
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Task(a.run("touch key"))
+			if missing != nil {
+				h.Do(file.Content{Path: a.dir + "/out/app", Body: a.version})
+			} else {
+				h.Do(file.Content{Path: a.dir + "/out/update"})
+			}
+		})
+	})
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	if !strings.Contains(fmt.Sprint(result.Warnings), "out/update on web is left for the next run") {
+		t.Errorf("warnings: %q", result.Warnings)
+	}
+}
+
 func TestLocalFilesThatALoopDoesNotFindAtFirst(t *testing.T) {
 	built := func(a *artifact) []string { return recipes.Must(filepath.Glob(a.dir + "/dist/*")) }
 	uploadAll := func(a *artifact, h *recipes.Host) {

@@ -19,7 +19,7 @@ type Calls struct {
 type AfterFunc struct {
 	Calls
 	Host, Line string
-	Rescues    bool         // it is in Rescue or Rollback, which are there to put back old content
+	CleansUp   bool         // it is in Rescue, Rollback or Always, and so may put back old content
 	HoldsFile  func() bool  // reports whether its source uses a value that the build has read from a file
 	Source     *AfterSource // nil if that was not found
 	Keys       func() AfterKeys

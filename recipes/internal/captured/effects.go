@@ -51,7 +51,7 @@ type Function struct {
 
 	Acts      bool // it may have effects that are not known
 	SetsLocal bool // it alters a variable of the build
-	MayRead   bool // a file, by itself
+	MayRead   bool // its own code may read a file
 	FillsKept bool // the build keeps such a variable for the program
 
 	body  *body

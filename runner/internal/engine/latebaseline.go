@@ -92,7 +92,7 @@ func (l *lateCheck) findSuspects() {
 		mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers() && l.late.changed == nil
 		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host // see [lateWork.count]
 		switch {
-		case sourceOf(fn).Idle, fn.Rescues:
+		case sourceOf(fn).Idle, fn.CleansUp:
 		case l.collected.wouldDouble(fn):
 			if l.followsChange(fn) {
 				l.untestable = append(l.untestable, fn)

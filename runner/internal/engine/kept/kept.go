@@ -10,7 +10,7 @@ import "reflect"
 // Guard watches the recipes of one run. The zero value watches nothing.
 //
 // No host may be at work during its methods, since a reporter may then write to a recipe. It writes only
-// to memory that has changed during the functions that it was given.
+// to memory that has changed during the functions that it was given or, in Rewind, during the last stage.
 type Guard struct {
 	recipes []any
 	last    snapshot
