@@ -132,6 +132,40 @@ func TestGoRoleDoesNotShipAnOldFile(t *testing.T) {
 	}
 }
 
+func TestGoRoleWithChangingVariablesDoesNotShipAnOldFile(t *testing.T) {
+	for _, expression := range []string{
+		"lookup('pipe', 'echo piped')",
+		"lookup('pipe', 'exit 1', errors='ignore') or 'none'",
+		"lookup('password', '/dev/null') ~ lookup('password', '/dev/null')",
+		"hostvars.b.mark | default('first')",
+		"hostvars | join",
+		"groups.ready | default([]) | join",
+		"groups | join",
+		"group_names | join",
+		"query('inventory_hostnames', 'all') | join",
+		"ansible_play_hosts | join",
+	} {
+		t.Run(expression, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				playbook.Task(s.Host, "set_fact: {mark: later}")
+				playbook.Task(s.Host, "group_by: {key: ready}")
+				playbook.Task(s.Host, "add_host: {name: added}")
+				playbook.Task(s.Host, "{meta: end_host, when: inventory_hostname == 'b'}")
+				s.Do(s.build())
+				s.Do(s.write("name", "is "+s.state.Name))
+				playbook.Call(s.Host, "copy", fmt.Sprintf("{content: %s, dest: %s/a/app}", s.text, s.dir))
+			}, "a", "b")
+			play := "\nroles: [{role: app, app_name: \"x{{ " + expression + " }}\"}]"
+			l.fails("out of date", l.play(play))
+			if !strings.HasPrefix(l.read("name"), "is x") {
+				t.Error("the step with the variable has not run")
+			}
+			l.apply(l.play(play))
+			l.expect(l.read("a/app"), "new")
+		})
+	}
+}
+
 func TestGoRoleWhoseFileAnotherHostMakes(t *testing.T) {
 	for name, keyword := range map[string]string{"once": "run_once: true", "by the first": "when: inventory_hostname == 'a'"} {
 		t.Run(name, func(t *testing.T) {

@@ -49,6 +49,8 @@ type Arrival struct {
 
 	Position string // of this use in the run
 
+	frozen *vars.Frozen // of its views; may be nil
+
 	Read func(task value.Node, handler bool) (*project.Included, error) // as if it were in the role's files
 
 	// StartsAt reports whether the run starts at a task of some name. It is nil once the host has started.
@@ -116,7 +118,7 @@ func (r *Run) goVariables(dir string) (defaults, vars *value.Node) {
 
 // arrival returns the host's place in a scope. Layers is [walker.layers], or like it.
 func (w *walker) arrival(sc *scope, layers vars.Scope) Arrival {
-	a := Arrival{Name: w.handlers.useName(sc.role()), Host: w.run.vars.Host(w.host), Vars: w.run.vars}
+	a := Arrival{Name: w.handlers.useName(sc.role()), Host: w.run.vars.Host(w.host), Vars: w.run.vars, frozen: layers.Frozen}
 	a.Host.Connection.Become.Enabled = false // so that it shows if the role asks for it
 	w.run.with(w.host, func(h *hostState) { a.Facts = maps.Clone(h.goFacts) })
 	state := w.state
@@ -172,9 +174,9 @@ func (w *walker) buildLeniently(sc *scope) (*GoWork, error) {
 }
 
 // buildKnowing builds the call's role until it has the facts that it asks for.
-func (c *call) buildKnowing() (*GoWork, error) {
-	a := c.arrival(c.scope, c.layers(c.scope, c.locals))
+func (c *call) buildKnowing(a Arrival) (*GoWork, error) {
 	for range maxFactRounds {
+		a.frozen.Reset()
 		work, err := c.build(c.scope, a)
 		if err != nil {
 			noteFailedBuild(c, work)
@@ -249,12 +251,13 @@ func becomes(work *GoWork) *value.Node {
 
 func runGoRole(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	seen := c.countLocalChanges()
-	work, err := c.buildKnowing()
+	a := c.firstArrival()
+	work, err := c.buildKnowing(a)
 	if err != nil {
 		return nil, err
 	}
 	t := c.translator(work, c.scope)
-	t.built = c.watchRole(work, seen)
+	t.built = c.watchRole(work, a, seen)
 	list := t.tasks(work.Steps, nil)
 	handlers := t.handlers()
 	if t.err != nil {

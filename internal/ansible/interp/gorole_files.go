@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -50,8 +51,7 @@ type builtRole struct {
 	taken []*takenBranch
 	own   *builtSteps
 
-	conceal    func(string)
-	readsHosts bool // a new build has read hostvars or a list of hosts, which change without any file
+	conceal func(string)
 
 	seen     int64           // the last result of [walker.countLocalChanges]
 	changes  int             // how often local files may have changed
@@ -69,41 +69,42 @@ type takenBranch struct {
 	arrival Arrival
 }
 
-// quietArrival has the variables as they are now, and no lookup has an effect.
-func (c *call) quietArrival(role *builtRole) Arrival {
+// expand calls the function as some build has it.
+func (t *takenBranch) expand(work *GoWork, branch *program.Branch, r program.Result) (program.Expansion, error) {
+	t.arrival.frozen.Rewind()
+	return work.Expand(branch, r, t.arrival)
+}
+
+// firstArrival keeps what the role's variables are made of, if its steps will be applied.
+func (c *call) firstArrival() Arrival {
+	layers := c.layers(c.scope, c.locals)
+	if c.ahead == nil && c.check == nil {
+		layers.Frozen = &vars.Frozen{}
+	}
+	return c.arrival(c.scope, layers)
+}
+
+// repeatedArrival has the same variables as the first, except for those from local files. No lookup has an effect.
+func (c *call) repeatedArrival(first Arrival) Arrival {
 	layers := c.layers(c.scope, c.locals)
 	layers.Ahead = true
-	layers.Magic = watchedMagic{magic{c.walker, c.scope, c.locals}, role}
-	layers.Foreign = func() { role.readsHosts = true }
+	layers.Frozen = first.frozen
 	layers.Record = nil
 	return c.arrival(c.scope, layers)
 }
 
-// watchedMagic sets [builtRole.readsHosts].
-type watchedMagic struct {
-	magic
-	of *builtRole
-}
-
-func (m watchedMagic) Get(key any) (any, error) {
-	switch key {
-	case "groups", "group_names", "ansible_play_hosts", "ansible_play_batch", "play_hosts":
-		m.of.readsHosts = true
-	}
-	return m.magic.Get(key)
-}
-
 // watchRole returns nil unless the steps are applied. Seen is the count of local changes before the build.
-func (c *call) watchRole(work *GoWork, seen int64) *builtSteps {
-	if c.ahead != nil || c.check != nil {
+func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
+	if first.frozen == nil {
 		return nil
 	}
 	role := &builtRole{at: time.Now(), seen: seen, counts: map[string]bool{}, conceal: c.run.conceal}
-	sc, a := c.scope, c.quietArrival(role)
+	sc, a := c.scope, c.repeatedArrival(first)
 	role.again = func() (*GoWork, error) {
+		a.frozen.Rewind()
 		work, err := c.build(sc, a)
 		switch {
-		case len(work.Needs) > 0, isUnknown(err): // as for a lookup that would have an effect
+		case len(work.Needs) > 0, isUnknown(err): // as for a lookup with effects that has other terms now
 			return nil, nil
 		case err != nil:
 			return nil, err
@@ -115,13 +116,13 @@ func (c *call) watchRole(work *GoWork, seen int64) *builtSteps {
 }
 
 // watchBranch is like watchRole. The function may hold a file that the role has read, or read one itself.
-func (c *call) watchBranch(code *goStep, r program.Result, steps []*program.Step) *builtSteps {
-	if c.ahead != nil || code.of.built == nil {
+func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps []*program.Step) *builtSteps {
+	if first.frozen == nil || code.of.built == nil {
 		return nil
 	}
 	role := code.of.built.role
 	b := &builtSteps{stepList: stepList{code.of.work, steps}, role: role, clocked: map[string]bool{}}
-	b.branch = &takenBranch{code, b, r, c.quietArrival(role)}
+	b.branch = &takenBranch{code, b, r, c.repeatedArrival(first)}
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	b.hasEffects = slices.ContainsFunc(role.taken, (*takenBranch).hasEffects)
@@ -312,7 +313,7 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if s.restores || b.hasEffects || b.role.readsHosts {
+	if s.restores || b.hasEffects {
 		return false
 	}
 	now := b.values(b.counterparts(s.Step))

@@ -208,7 +208,7 @@ func (w *walker) addGoHandlerNames() {
 
 // runGoHandlerByName includes the handler as the role declares it now.
 func runGoHandlerByName(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
-	work, err := c.buildKnowing()
+	work, err := c.buildKnowing(c.firstArrival())
 	if err != nil {
 		return nil, err
 	}

@@ -55,7 +55,7 @@ func (b *builtSteps) callAgain() stepList {
 }
 
 func (b *builtSteps) callWith(r program.Result) stepList {
-	e, err := b.work.Expand(b.branch.step.Branch, r, b.branch.arrival)
+	e, err := b.branch.expand(b.work, b.branch.step.Branch, r)
 	if err != nil {
 		return stepList{}
 	}
@@ -86,7 +86,7 @@ func (b *builtSteps) replay(work *GoWork, otherOutput program.OtherOutput) (step
 		if otherOutput != nil && t == b.branch {
 			r.Stdout = otherOutput(r.Stdout)
 		}
-		e, err := work.Expand(now[i].Branch, r, t.arrival)
+		e, err := t.expand(work, now[i].Branch, r)
 		for _, secret := range e.Secrets { // the error may be shown
 			b.role.conceal(secret.Reveal())
 		}

@@ -180,7 +180,8 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 	t.err = nil
 	var list []*project.Task
 	for _, r := range results {
-		e, err := t.work.Expand(code.Branch, r, c.arrival(c.scope, c.layers(c.scope, c.locals)))
+		a := c.firstArrival()
+		e, err := t.work.Expand(code.Branch, r, a)
 		for _, secret := range e.Secrets {
 			c.run.conceal(secret.Reveal())
 		}
@@ -190,7 +191,7 @@ func runBranch(c *call, _ *module.Args, _ *jinja.Dict) (module.Result, error) {
 		for _, text := range e.Warnings {
 			c.notice(text)
 		}
-		t.built = c.watchBranch(code, r, e.Steps)
+		t.built = c.watchBranch(code, r, a, e.Steps)
 		if err := t.built.checkBranch(c); err != nil {
 			return nil, err
 		}

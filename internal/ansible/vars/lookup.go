@@ -90,9 +90,12 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		if tell := v.root.scope.Acts; tell != nil && (bridged || lookup.Acts(plugin)) {
 			tell()
 		}
-		return nil, jinja.Unknown{Cause: "the lookup " + plugin}
+		kept, err := v.root.scope.Frozen.nextAnswer(key, "the lookup "+plugin)
+		found, _ = kept.([]any)
+		return found, err
 	}
 	found, err := run()
+	v.root.scope.Frozen.keepAnswer(key, found, err)
 	if err == nil && v.answers != nil {
 		v.answers[key] = found
 	}

@@ -32,7 +32,7 @@ func (v *View) magic(name string) (any, error) {
 		if got, err := v.scope.Magic.Get(name); err != nil {
 			return nil, err
 		} else if !isMissing(got) {
-			return known(got)
+			return known(v.scope.Frozen.magicValue(name, got))
 		}
 	}
 	if v.foreign && slices.Contains(ofTheRun(), name) {
@@ -199,7 +199,7 @@ func (e *evaluation) other(host *inventory.Host) *View {
 	}
 	v := &View{evaluation: e, host: host, state: e.root.state, scope: Scope{Search: e.root.scope.Search}, foreign: true}
 	if host.Name != e.root.host.Name {
-		v.state = e.run.StateAt(e.moment(), host.Name)
+		v.state = e.root.scope.Frozen.state(host.Name, e.run.StateAt(e.moment(), host.Name))
 		if vary := e.root.scope.vary; vary != nil {
 			v.state = vary(v.state)
 		}

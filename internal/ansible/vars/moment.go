@@ -86,7 +86,9 @@ func (e *evaluation) moment() *Moment {
 	return nil
 }
 
-func (e *evaluation) roster() roster.Roster[inventory.Host] { return e.run.rosterAt(e.moment()) }
+func (e *evaluation) roster() roster.Roster[inventory.Host] {
+	return e.root.scope.Frozen.roster(e.run.rosterAt(e.moment()))
+}
 
 // Reverted returns the state with the variables that the edits define as they are in an earlier one.
 func (s State) Reverted(earlier State, edits []Edit) State {

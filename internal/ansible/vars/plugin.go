@@ -37,19 +37,27 @@ func (v *View) plugin(at value.Place, name string, isTest, builtin bool) (jinja.
 		return nil, err
 	}
 	return func(subject any, positional []any, named *jinja.Dict) (any, error) {
+		title := "the " + string(k) + " " + name
+		text, _ := asText(subject) // other values may be lazy, so only the order tells their calls apart
+		call := title + " " + text
 		if v.ahead {
-			return nil, jinja.Unknown{Cause: "the " + string(k) + " " + name}
+			return v.root.scope.Frozen.nextAnswer(call, title)
 		}
 		if v.wary {
 			return nil, errDeferred
 		}
-		e := bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named}
-		if record := v.volatiles(at); record != nil && strings.Contains(name, "random") { // such as random_mac
-			v.read.data = true
-			return record(name, func() (any, error) { return v.unrecorded().bridged(at, e) })
-		}
-		return v.bridged(at, e)
+		got, err := v.callPlugin(at, bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named})
+		v.root.scope.Frozen.keepAnswer(call, got, err)
+		return got, err
 	}, nil
+}
+
+func (v *View) callPlugin(at value.Place, e bridge.Evaluation) (any, error) {
+	if record := v.volatiles(at); record != nil && strings.Contains(e.Name, "random") { // such as random_mac
+		v.read.data = true
+		return record(e.Name, func() (any, error) { return v.unrecorded().bridged(at, e) })
+	}
+	return v.bridged(at, e)
 }
 
 // bridgesLookup reports whether a lookup is one in Python. The error says why it cannot be.

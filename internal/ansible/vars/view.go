@@ -34,6 +34,8 @@ type Scope struct {
 	// there are no warnings.
 	Ahead bool
 
+	Frozen *Frozen // may be nil
+
 	// Volatile is called when a value is unknown or may differ the next time, as that of a
 	// lookup may. It may be nil.
 	Volatile func()
@@ -128,7 +130,7 @@ type provenance struct {
 
 // View returns the variables of a task. The host "" has none of its own.
 func (r *Run) View(host string, st State, sc Scope) *View {
-	h, _ := r.roster.Host(host)
+	h, _ := sc.Frozen.roster(r.roster).Host(host)
 	sc.Ahead = sc.Ahead || r.analysis != nil
 	v := &View{host: h, state: st, scope: sc}
 	v.evaluation = &evaluation{run: r, root: v, legacy: r.options.Legacy, quiet: sc.Ahead, ahead: sc.Ahead}

@@ -1,0 +1,141 @@
+package vars
+
+import (
+	"unique"
+
+	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Frozen keeps what some views have read of the inventory and of other hosts, and the answers of the plugins that
+// may have effects. Later views that look ahead get the same, but read local files again.
+//
+// The zero value is ready, and nil keeps nothing. It is not safe for concurrent use.
+type Frozen struct {
+	magic   firsts[any]
+	hosts   firsts[frozenHost]
+	states  firsts[unique.Handle[State]] // shared, since each host may read those of all others
+	lists   firsts[frozenList]
+	matches firsts[frozenMatch]
+
+	answers  map[string][]frozenAnswer // in the order of their calls
+	repeated map[string]int            // how many of them, since Rewind
+}
+
+type (
+	frozenHost struct {
+		host   *inventory.Host
+		listed bool
+	}
+	frozenList struct {
+		names  []any
+		exists bool
+	}
+	frozenMatch struct {
+		hosts, unmatched []string
+		err              error
+	}
+	frozenAnswer struct {
+		value any
+		err   error
+	}
+)
+
+// firsts has the first value that was seen for each key.
+type firsts[T any] map[string]T
+
+func (f *firsts[T]) keep(key string, now T) T {
+	if first, seen := (*f)[key]; seen {
+		return first
+	}
+	if *f == nil {
+		*f = firsts[T]{}
+	}
+	(*f)[key] = now
+	return now
+}
+
+// Reset forgets everything.
+func (f *Frozen) Reset() {
+	if f != nil {
+		*f = Frozen{}
+	}
+}
+
+// Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
+func (f *Frozen) Rewind() { clear(f.repeated) }
+
+func (f *Frozen) keepAnswer(call string, value any, err error) {
+	if f == nil {
+		return
+	}
+	if f.answers == nil {
+		f.answers = map[string][]frozenAnswer{}
+		f.repeated = map[string]int{}
+	}
+	f.answers[call] = append(f.answers[call], frozenAnswer{value, err})
+}
+
+// nextAnswer returns a [jinja.Unknown] that names the plugin if there was no such call.
+func (f *Frozen) nextAnswer(call, plugin string) (any, error) {
+	if f == nil || f.repeated[call] == len(f.answers[call]) {
+		return nil, jinja.Unknown{Cause: plugin}
+	}
+	a := f.answers[call][f.repeated[call]]
+	f.repeated[call]++
+	return a.value, a.err
+}
+
+func (f *Frozen) magicValue(name string, now any) any {
+	if f == nil {
+		return now
+	}
+	return f.magic.keep(name, now)
+}
+
+func (f *Frozen) state(host string, now State) State {
+	if f == nil {
+		return now
+	}
+	return f.states.keep(host, unique.Make(now)).Value()
+}
+
+func (f *Frozen) roster(now roster.Roster[inventory.Host]) roster.Roster[inventory.Host] {
+	if f == nil {
+		return now
+	}
+	return frozenRoster{now, f}
+}
+
+// frozenRoster keeps only what is asked for, since a snapshot for each host would take too much memory.
+type frozenRoster struct {
+	roster.Roster[inventory.Host]
+	frozen *Frozen
+}
+
+func (r frozenRoster) Host(name string) (*inventory.Host, bool) {
+	host, listed := r.Roster.Host(name)
+	first := r.frozen.hosts.keep(name, frozenHost{host, listed})
+	return first.host, first.listed
+}
+
+func (r frozenRoster) Names() []any {
+	return r.frozen.lists.keep("hosts", frozenList{names: r.Roster.Names()}).names
+}
+
+func (r frozenRoster) Groups() []any {
+	return r.frozen.lists.keep("groups", frozenList{names: r.Roster.Groups()}).names
+}
+
+func (r frozenRoster) Members(group string) ([]any, bool) {
+	names, exists := r.Roster.Members(group)
+	first := r.frozen.lists.keep("group "+group, frozenList{names, exists})
+	return first.names, first.exists
+}
+
+func (r frozenRoster) Match(pattern string) (hosts, unmatched []string, err error) {
+	hosts, unmatched, err = r.Roster.Match(pattern)
+	first := r.frozen.matches.keep(pattern, frozenMatch{hosts, unmatched, err})
+	return first.hosts, first.unmatched, first.err
+}
