@@ -166,6 +166,33 @@ func TestGoRoleWithChangingVariablesDoesNotShipAnOldFile(t *testing.T) {
 	}
 }
 
+func TestGoRoleWhoseTemplateFileUsesAnOldFile(t *testing.T) {
+	for name, text := range map[string]string{
+		"directly":            "{{ app_conf }}",
+		"in another variable": "{{ alias }}",
+		"in an included file": "{% include 'inner.j2' %}",
+		"not at all":          "app_conf {{ app_name }}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) {
+				s.state.Conf = s.text
+				s.Do(s.build())
+				playbook.Task(s.Host, "{template: {src: '{{ item }}', dest: "+s.dir+"/a/app}, loop: [outer.j2]}", s.state)
+			}, "a")
+			l.write("roles/app/templates/outer.j2", text)
+			l.write("roles/app/templates/inner.j2", "{{ app_conf }}")
+			play := l.play("\nvars: {alias: '{{ app_conf }}'}\nroles: [app]")
+			want := "app_conf one"
+			if name != "not at all" {
+				l.fails("out of date", play)
+				want = "new"
+			}
+			l.apply(play)
+			l.expect(l.read("a/app"), want)
+		})
+	}
+}
+
 func TestGoRoleWhoseFileAnotherHostMakes(t *testing.T) {
 	for name, keyword := range map[string]string{"once": "run_once: true", "by the first": "when: inventory_hostname == 'a'"} {
 		t.Run(name, func(t *testing.T) {
@@ -222,6 +249,11 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 			playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >count", s.count+1)))
 			playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >a/app", s.count+1)))
 		}},
+		"count in a template file": {"2", func(s shipper) {
+			s.state.Conf = strconv.Itoa(s.count + 1)
+			s.Do(s.write("app.j2", "{{ app_conf }}"), s.write("count", s.count+1))
+			playbook.Task(s.Host, "template: {src: app.j2, dest: "+s.dir+"/a/app}", s.state)
+		}},
 		"lookup in a module call": {"piped", func(s shipper) {
 			s.Do(s.build())
 			playbook.Call(s.Host, "copy", `{content: "{{ lookup('pipe', 'echo piped') }}", dest: `+s.dir+"/a/app}")
@@ -252,6 +284,9 @@ func TestGoRoleThatRightlyKeepsItsValues(t *testing.T) {
 			l := newShipperLab(t, c.work, "a")
 			l.apply(l.play("\nroles: [app]"))
 			l.expect(l.read("a/app"), c.want)
+			if got := fmt.Sprint(l.warnings()); strings.Contains(got, "may use a local file") != (name == "rescue") {
+				t.Errorf("the warnings are %q", got)
+			}
 		})
 	}
 }
@@ -353,10 +388,28 @@ func TestGoRoleThatCountsOnTwoHosts(t *testing.T) {
 	l.expect(l.read("a/app")+l.read("b/app"), "22")
 }
 
+func TestGoRoleRunsItsLookupOnce(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
+	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ lookup('pipe', 'echo piped | tee -a calls') }}\"}]"))
+	l.expect(l.read("a/app"), "piped")
+	l.expect(l.read("calls"), "piped")
+}
+
 func TestGoRoleWhoseLookupCannotBeRepeated(t *testing.T) {
 	l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
-	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ lookup('pipe', 'echo piped') }}\"}]"))
+	l.apply(l.play("\nroles: [{role: app, app_name: \"{{ lookup('pipe', 'echo piped #' ~ lookup('file', 'built')) }}\"}]"))
 	l.expect(l.read("a/app"), "piped")
+	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, "needs a new fact or lookup") {
+		t.Errorf("the warnings are %q", got)
+	}
+}
+
+func TestGoRoleWithAFilterInPythonDoesNotShipAnOldFile(t *testing.T) {
+	l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name+s.text)) }, "a")
+	needAnsible(l)
+	l.write("filter_plugins/own.py", "class FilterModule:\n    def filters(self):\n        return {'twice': lambda s: s + s}\n")
+	l.fails("out of date", l.play("\nroles: [{role: app, app_name: \"{{ 'a' | twice }}\"}]"))
+	l.expect(l.read("a/app"), "")
 }
 
 func TestGoRoleWarnsOfItsFirstChoice(t *testing.T) {

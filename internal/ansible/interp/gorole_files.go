@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -38,9 +39,15 @@ type builtSteps struct {
 	stale    stepid.Values // those that further builds have confirmed
 	scripted stepid.Values // those that were suspect after a step with [fileUse.anyFile]
 	accepted stepid.Values // new because the role has counted, or removed a file
-	chained  stepid.Values // new after a step that may have run in one chain with later ones
+	unsure   stepid.Values // new after a step that may have run in one chain with later ones
+	excused  stepList      // latest, as of the last step whose new values were accepted or unsure
 
-	clocked map[string]bool // the steps that have differed only by the clock, by [stepList.timelessKey]
+	indirect map[variableUse]bool // see [builtSteps.noteIndirectUses]
+	clocked  map[string]bool      // the steps that have differed only by the clock, by [builtSteps.timelessKey]
+}
+
+func newBuiltSteps(list stepList, role *builtRole) *builtSteps {
+	return &builtSteps{stepList: list, role: role, indirect: map[variableUse]bool{}, clocked: map[string]bool{}}
 }
 
 // builtRole is one use of a role on one host.
@@ -111,7 +118,7 @@ func (c *call) watchRole(work *GoWork, first Arrival, seen int64) *builtSteps {
 		}
 		return work, nil
 	}
-	role.own = &builtSteps{stepList: stepListOf(work), role: role, clocked: map[string]bool{}}
+	role.own = newBuiltSteps(stepListOf(work), role)
 	return role.own
 }
 
@@ -121,7 +128,7 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 		return nil
 	}
 	role := code.of.built.role
-	b := &builtSteps{stepList: stepList{code.of.work, steps}, role: role, clocked: map[string]bool{}}
+	b := newBuiltSteps(stepList{code.of.work, steps}, role)
 	b.branch = &takenBranch{code, b, r, c.repeatedArrival(first)}
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
@@ -203,7 +210,8 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			b.scripted = b.suspect
 		}
 		if mayChain {
-			b.chained = b.chained.With(b.suspect.Without(before))
+			b.unsure = b.unsure.With(b.suspect.Without(before))
+			b.excused = b.latest
 		}
 		if b.buildErr != nil {
 			removed := errors.Is(b.buildErr, fs.ErrNotExist)
@@ -248,6 +256,7 @@ func (b *builtSteps) noteRewrite(w *walker, s *program.Step, before stepid.Value
 
 func (b *builtSteps) accept(v stepid.Values) {
 	b.accepted = b.accepted.With(v)
+	b.excused = b.latest
 	b.suspect, b.stale = b.suspect.Without(v), b.stale.Without(v)
 }
 
@@ -275,6 +284,12 @@ func checkLocalFiles(c *call) error {
 		b.role.keepSpare()
 	}
 	b.role.mayChain = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
+	if !b.hasEffects && (local || b.role.changes > 0) {
+		usesMore := b.noteIndirectUses(c, code.Step)
+		if usesMore {
+			b.widen()
+		}
+	}
 	switch {
 	case !b.hasEffects:
 		b.compare(c.walker)
@@ -304,7 +319,8 @@ func checkLocalFiles(c *call) error {
 }
 
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
-// differs. Otherwise the step itself must differ, and by more than what the role counts.
+// differs. Otherwise the step itself must differ, and by more than what the role counts. If the old content may be
+// right, it only warns.
 func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if len(b.suspect) == 0 {
 		return false
@@ -313,14 +329,25 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if s.restores || b.hasEffects {
+	if b.hasEffects { // a confirmation would repeat them
 		return false
 	}
-	now := b.values(b.counterparts(s.Step))
+	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
+	certain := stale
 	if s.Kind != program.Task { // it may have run before the change
-		now = now.Without(b.chained)
+		certain = stale.Without(b.unsure)
 	}
-	stale := b.staleAmong(w, now)
+	if !s.restores && b.exceedCounts(certain) {
+		return true
+	}
+	if b.exceedCounts(stale) {
+		w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", lineOfStep(s.Step)))
+	}
+	return false
+}
+
+// exceedCounts reports whether some new values differ by more than what the role counts.
+func (b *builtSteps) exceedCounts(stale stepid.Values) bool {
 	if len(stale) == 0 {
 		return false
 	}

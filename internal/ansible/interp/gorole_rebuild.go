@@ -1,10 +1,7 @@
 package interp
 
 import (
-	"maps"
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -32,18 +29,18 @@ func (l stepList) only(keep func(*program.Step) bool) stepList {
 func (l stepList) size() int { return len(slices.Collect(program.Walk(l.steps...))) }
 
 // textsByLine returns the data of the steps of each line.
-func (l stepList) textsByLine() map[string][][]string {
+func (b *builtSteps) textsByLine(l stepList) map[string][][]string {
 	texts := map[string][][]string{}
 	for s := range program.Walk(l.steps...) {
 		line := lineOfStep(s)
-		texts[line] = append(texts[line], stepid.Of(l.dataOf(s)).Texts)
+		texts[line] = append(texts[line], stepid.Of(b.dataOf(l.work, s)).Texts)
 	}
 	return texts
 }
 
 // timelessKey is the same for steps that differ only in their times.
-func (l stepList) timelessKey(s *program.Step) string {
-	return lineOfStep(s) + stepid.Of(l.dataOf(s)).Timeless().Sum()
+func (b *builtSteps) timelessKey(l stepList, s *program.Step) string {
+	return lineOfStep(s) + stepid.Of(b.dataOf(l.work, s)).Timeless().Sum()
 }
 
 // callAgain returns what the same function adds now, or nothing for the steps of a role.
@@ -127,7 +124,11 @@ func (b *builtSteps) difference() (stepid.Values, stepList, error) {
 	if list.work == nil {
 		list = b.callAgain()
 	}
-	oldTexts, newTexts := b.textsByLine(), list.textsByLine()
+	return b.newIn(list), list, err
+}
+
+func (b *builtSteps) newIn(list stepList) stepid.Values {
+	oldTexts, newTexts := b.textsByLine(b.stepList), b.textsByLine(list)
 	same := map[string]bool{} // most lines are, and their values would be slow to make
 	for line, texts := range oldTexts {
 		same[line] = slices.EqualFunc(texts, newTexts[line], slices.Equal)
@@ -138,8 +139,8 @@ func (b *builtSteps) difference() (stepid.Values, stepList, error) {
 	if b.branch != nil && len(gone) > 0 {
 		now = now.FromLinesOf(old).With(b.comparedWithOutput().FromLinesOf(gone))
 	}
-	clocked := list.only(func(s *program.Step) bool { return differs(s) && b.clocked[list.timelessKey(s)] })
-	return now.Without(old).Without(b.accepted).Without(b.values(clocked)), list, err
+	clocked := list.only(func(s *program.Step) bool { return differs(s) && b.clocked[b.timelessKey(list, s)] })
+	return now.Without(old).Without(b.accepted).Without(b.values(clocked))
 }
 
 // comparedWithOutput is like [program.ComparedWithOutput], for the lines of a branch that a new build lacks.
@@ -175,9 +176,23 @@ func (b *builtSteps) compare(w *walker) {
 	}
 	b.latest, b.suspect, b.stale = list, suspect, b.stale.Within(suspect)
 	b.untested = false
-	if b.branch == nil && list.work != nil && list.size() != b.size() {
+	switch {
+	case b.branch != nil || len(b.steps) == 0:
+	case list.work == nil:
+		w.notice(warning.LocalFile.Labelf("%s: the role keeps its local files as it has read them, since another build needs a new fact or lookup", b.steps[0].Caller.Short()))
+	case list.size() != b.size():
 		w.notice(warning.LocalFile.Labelf("%s: the role has chosen its tasks by a local file that has changed since; that choice stands for this run", b.steps[0].Caller.Short()))
 	}
+}
+
+// widen repeats the last comparison, now that more variables count.
+func (b *builtSteps) widen() {
+	if b.latest.work == nil {
+		return
+	}
+	added := b.newIn(b.latest).Without(b.suspect)
+	b.suspect = b.suspect.With(added)
+	b.unsure = b.unsure.With(added.Within(b.values(b.excused)))
 }
 
 // confirm keeps the suspect values that last. That takes a second if a new one does.
@@ -189,12 +204,12 @@ func (b *builtSteps) confirm(w *walker) {
 	b.stale = b.stale.With(b.lasting(w, fresh))
 	b.suspect = b.stale
 	for s := range program.Walk(b.latest.steps...) { // so that it waits for the clock only once
-		if !stepid.Of(b.latest.dataOf(s)).HasTime() {
+		if !stepid.Of(b.dataOf(b.latest.work, s)).HasTime() {
 			continue
 		}
 		own := b.values(stepList{b.latest.work, []*program.Step{s}})
 		if len(own.Within(fresh)) > 0 && len(own.Within(b.stale)) == 0 {
-			b.clocked[b.latest.timelessKey(s)] = true
+			b.clocked[b.timelessKey(b.latest, s)] = true
 		}
 	}
 }
@@ -246,7 +261,7 @@ func (b *builtSteps) fromSamples(v stepid.Values) stepid.Values {
 func (b *builtSteps) values(l stepList) stepid.Values {
 	var all []stepid.Step
 	for s := range program.Walk(l.steps...) {
-		if data := l.dataOf(s); data != nil {
+		if data := b.dataOf(l.work, s); data != nil {
 			all = append(all, stepid.Step{Line: lineOfStep(s), Content: stepid.Of(data)})
 		}
 	}
@@ -260,41 +275,4 @@ func lineOfStep(s *program.Step) string {
 		return s.Marker.Name
 	}
 	return s.Caller.Short()
-}
-
-// dataOf returns what the Go code has put into a step, or nil.
-func (l stepList) dataOf(s *program.Step) any {
-	switch {
-	case s.Kind == program.Task:
-		return s.Task
-	case s.Kind != program.Stream && s.Kind != program.Handler:
-		return nil
-	case l.work.YAML(s) != nil:
-		return dataOfYAML(s, l.work.YAML(s))
-	case s.Kind == program.Stream:
-		return nil
-	}
-	return s.Marker.Action.Do()
-}
-
-// dataOfYAML returns the text or the arguments of a step, and the variables that it names. A role
-// usually passes all of its variables to each task, so the others show nothing.
-func dataOfYAML(s *program.Step, y *GoYAML) []any {
-	var source any
-	if s.Kind == program.Handler {
-		source = s.Marker.Action
-	} else if data, ok := callData(s).([]any); ok {
-		source = data[0] // the variables follow
-	}
-	text := strings.Join(stepid.Of(source).Texts, " ")
-	words := strings.FieldsFunc(text, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	named := map[string]any{}
-	for _, e := range slices.Concat(y.Vars.Defaults.Pairs, y.Vars.Vars.Pairs, y.Vars.Included.Pairs) {
-		named[e.Key] = e.Value
-	}
-	for name, v := range withLocals(y.Vars.Set, y.Vars.Locals).All {
-		named[name.(string)] = v
-	}
-	maps.DeleteFunc(named, func(name string, _ any) bool { return !slices.Contains(words, name) })
-	return []any{source, named}
 }

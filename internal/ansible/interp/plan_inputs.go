@@ -83,12 +83,18 @@ func (c *call) traceReads() {
 			}
 		}
 	}
-	nodes := slices.Concat(c.task.Args, c.scope.keywords.Environment, c.scope.keywords.ModuleDefaults)
+	nodes := valuesOfCall(c)
 	for _, condition := range c.scope.keywords.When {
 		nodes = append(nodes, value.Node{Kind: value.Text, Text: "{{ " + condition.Text + " }}"})
 	}
+	view.Trace(nodes, templates...)
+}
+
+// valuesOfCall returns the templates whose values may reach a call's module.
+func valuesOfCall(c *call) []value.Node {
+	nodes := slices.Concat(c.task.Args, c.scope.keywords.Environment, c.scope.keywords.ModuleDefaults)
 	if c.task.Loop != nil {
 		nodes = append(nodes, c.task.Loop.Items)
 	}
-	view.Trace(nodes, templates...)
+	return nodes
 }

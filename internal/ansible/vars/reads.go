@@ -58,13 +58,15 @@ func (v *View) noteLookup(q request, found []any) {
 
 // Trace tells [Scope.Reads] what some templates would read, although evaluating them stops at a value
 // that is not known. It follows their variables and includes by their text, and runs only the lookups
-// that read the control node. The view must be one that looks ahead.
-func (v *View) Trace(nodes []value.Node, templateFiles ...string) {
+// that read the control node. The view must be one that looks ahead. It returns the names and the paths
+// that it has followed.
+func (v *View) Trace(nodes []value.Node, templateFiles ...string) map[string]bool {
 	t := tracer{v, map[string]bool{}}
 	t.nodes(nodes...)
 	for _, path := range templateFiles {
 		t.file(path)
 	}
+	return t.seen
 }
 
 type tracer struct {
