@@ -71,17 +71,22 @@ func (f *preflight) checkStart(p *recipes.Play, startAt string) {
 	var notFound error
 	found := false
 	for i, tree := range f.plays {
-		if len(f.hosts[tree]) == 0 {
+		hasHosts := len(f.hosts[tree]) > 0
+		mayGetHosts := tree.Hosts != nil && tree.Hosts.HasTemplate() // from facts, since no task runs before the first
+		if hasHosts {
+			last = f.running[i]
+		} else if !mayGetHosts {
 			continue
 		}
-		last = f.running[i]
 		f.walker.Walk(tree, func(v walk.Visit) {
 			switch {
 			case found || v.Handler || v.Block != nil || len(v.Includes) > 0: // a run cannot start there
 			case !v.IsGo():
-				found = matchesName(startAt, v.Name) || v.In != nil && matchesName(startAt, v.In.Name+" : "+v.Name)
+				if matchesName(startAt, v.Name) || v.In != nil && matchesName(startAt, v.In.Name+" : "+v.Name) {
+					last, found = f.running[i], hasHosts
+				}
 			case qualified && !matchesName(ofRole, v.In.Name) && !matchesName(ofRole, v.In.Collection+"."+v.In.Name):
-			case f.lacksSource(p, tree, v.In):
+			case hasHosts && f.lacksSource(p, tree, v.In):
 				p.Warn("%s", warning.AnsibleDifference.Labelf("--start-at-task may skip a task %q in the role %s; %s", startAt, v.In.Name, remedy))
 				notFound = fmt.Errorf("no task %q was found, but the role %s may have one; %s", startAt, v.In.Name, remedy)
 			}

@@ -1,12 +1,14 @@
 package playbook_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/durable/durabletest"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/recipes/vars"
@@ -18,10 +20,14 @@ type converted struct {
 
 func (converted) On(*recipes.Host) error { return nil }
 
-func TestRunStartsAfterAPortWithoutItsSource(t *testing.T) {
-	l := newLab(t, "a")
+func (l *lab) portWithoutSource() {
 	dir := filepath.Dir(l.write("roles/app/doc.go", "package app\n"))
 	l.roles = append(l.roles, program.CompiledRole{Dir: paths.Real(dir), New: func() any { return &converted{} }})
+}
+
+func TestRunStartsAfterAPortWithoutItsSource(t *testing.T) {
+	l := newLab(t, "a")
+	l.portWithoutSource()
 	l.write("roles/other/tasks/main.yml", "- {name: last, "+echo("last")+"}")
 	b := playbook.Playbook{Files: []string{l.write("site.yml", `
 - hosts: all
@@ -50,4 +56,57 @@ func TestRunStartsAfterAPortWithoutItsSource(t *testing.T) {
 	}
 	l.write("roles/app/role.go", "package app\n")
 	startAt("later", "later last", false)
+}
+
+func TestRunStartsOnAnotherHostAfterAPortWithoutItsSource(t *testing.T) {
+	for name, plays := range map[string]string{
+		"linear": "- {hosts: all, gather_facts: false, roles: [app, other]}",
+		"free":   "- {hosts: all, gather_facts: false, roles: [app, other], strategy: free}",
+		"serial": "- {hosts: all, gather_facts: false, roles: [app, other], serial: 1, order: reverse_sorted}",
+		"hosts from facts": `
+- {hosts: a, roles: [app]}
+- hosts: "{{ 'b' if hostvars.a.ansible_system is defined else '!all' }}"
+  gather_facts: false
+  tasks: [{name: later, ` + echo("later") + `}]`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a", "b", "c")
+			l.portWithoutSource()
+			l.goRole("roles/other", func(h *recipes.Host, s *appState) error {
+				if h.Name == "b" {
+					s.log(h, "later")
+				}
+				return nil
+			})
+			b := playbook.Playbook{Files: []string{l.write("site.yml", plays)}, StartAt: "*later"}
+			l.apply(b)
+			l.expect(l.read("b/log"), "later")
+			b.StartAt = "inside"
+			l.fails("the role app may have one", b)
+		})
+	}
+}
+
+func TestRunStartsOnAnotherWorkerAfterAPortWithoutItsSource(t *testing.T) {
+	for _, keyword := range []string{"strategy: linear", "strategy: free", "serial: 1"} {
+		t.Run(keyword, func(t *testing.T) {
+			f := newFleet(t, map[string]string{"site.yml": site("- hosts: all\n  roles: [../roles/app, ../roles/other]\n  " + keyword)})
+			f.portWithoutSource()
+			f.goRole("roles/other", func(h *recipes.Host, s *appState) error {
+				if h.Name == "b1" {
+					s.log(h, "later")
+				}
+				return nil
+			})
+			for name, fails := range map[string]bool{"*later": false, "inside": true} {
+				f.recipe = func(checkout string) recipes.Recipe {
+					return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, StartAt: name}
+				}
+				got, err := f.transcript(&durabletest.Engine{})
+				if fails && !strings.Contains(fmt.Sprint(err), "may have one") || !fails && (err != nil || f.read("hosts.d/b1/log") != "later") {
+					t.Errorf("%s: %v\n%s", name, err, got)
+				}
+			}
+		})
+	}
 }

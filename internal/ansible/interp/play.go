@@ -208,8 +208,24 @@ func (p *Play) Role(params value.Node) program.Flow {
 	return f
 }
 
-// FailUnlessStarted sets the error of a host that gets to the play's end without reaching [Options.StartAt].
+// FailUnlessStarted sets the error of the play's last batch if no host has reached [Options.StartAt] by its end.
 func (p *Play) FailUnlessStarted(err error) { p.notFound = err }
+
+// endUnstarted ends the play for a host that has not reached [Options.StartAt]. A Go role may have that
+// task only for other hosts, so it waits for them.
+func endUnstarted(w *walker) error {
+	hosts := w.candidates()
+	if len(hosts) > 0 && !slices.Contains(w.batch.Hosts, hosts[len(hosts)-1]) {
+		return nil // a later batch decides
+	}
+	err := w.wait(w.scope().below(len(sectionNames)*2+2), true)
+	w.run.with(w.host, func(*hostState) {
+		if err == nil && w.run.startedIn == 0 {
+			err = w.notFound
+		}
+	})
+	return err
+}
 
 // start runs the play on one host.
 func (p *Play) start(ctx context.Context, d program.Driver) error {
@@ -235,8 +251,8 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 	}
 	describerOf(w).startPlay()
 	err := work(w)
-	if err == nil && !w.started {
-		err = p.notFound
+	if err == nil && !w.started && p.notFound != nil {
+		err = endUnstarted(w)
 	}
 	describerOf(w).endPlay(err)
 	if err == errEndHost {
