@@ -5,25 +5,47 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/config/roster"
+	"github.com/hrun-dev/hrun/internal/localos/paths"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
 // SourceDir returns the directory of a recipe's Go file, which -trimpath names by its import path,
 // or else that of the executable. The inventory, which may be nil, knows where the project is.
 func SourceDir(ctx context.Context, inv *inventory.Inventory, source string) string {
+	return locate(ctx, inv, source).dir
+}
+
+// SourceName returns the name of the directory of a recipe's Go file, even if that is missing. If the
+// program does not record the name, it is that of [SourceDir].
+func SourceName(ctx context.Context, inv *inventory.Inventory, source string) string {
+	at := locate(ctx, inv, source)
+	if at.missing != "" {
+		return at.missing
+	}
+	return filepath.Base(paths.Abs(at.dir))
+}
+
+type location struct {
+	dir     string
+	missing string // the name of the directory that dir replaces; may be empty
+}
+
+func locate(ctx context.Context, inv *inventory.Inventory, source string) location {
 	for _, r := range BuildOf(ctx).Roles { // it may have no go.mod
 		if r.Package == path.Dir(withoutVersion(source)) {
-			return r.Dir
+			return location{dir: r.Dir}
 		}
 	}
 	type key string
-	return PerJob(ctx, key(source), func() string { return findSource(inv, source) })
+	return PerJob(ctx, key(source), func() location { return findSource(inv, source) })
 }
 
-func findSource(inv *inventory.Inventory, source string) string {
+func findSource(inv *inventory.Inventory, source string) location {
 	executable, _ := os.Executable()
 	candidates := []string{source}
 	if !filepath.IsAbs(source) {
@@ -38,10 +60,25 @@ func findSource(inv *inventory.Inventory, source string) string {
 	}
 	for _, file := range candidates {
 		if _, err := os.Stat(file); err == nil {
-			return filepath.Dir(file)
+			return location{dir: filepath.Dir(file)}
 		}
 	}
-	return filepath.Dir(executable)
+	return location{dir: filepath.Dir(executable), missing: compiledDirName(source)}
+}
+
+// compiledDirName returns the name of the directory that a file was compiled in, or "". For the root
+// of a module, -trimpath replaces that name.
+func compiledDirName(source string) string {
+	if filepath.IsAbs(source) {
+		return filepath.Base(filepath.Dir(source))
+	}
+	dir := path.Dir(withoutVersion(source))
+	isRoot := func(m *debug.Module) bool { return m.Path == dir }
+	info, ok := debug.ReadBuildInfo()
+	if !ok || dir == "." || isRoot(&info.Main) || slices.ContainsFunc(info.Deps, isRoot) {
+		return ""
+	}
+	return path.Base(dir)
 }
 
 // inModulesAround returns where a file with that import path would be in the modules that contain

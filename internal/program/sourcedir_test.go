@@ -35,3 +35,18 @@ func TestSourceIsFoundByItsImportPath(t *testing.T) {
 		}
 	}
 }
+
+func TestNameOfAMissingSource(t *testing.T) {
+	executable, _ := os.Executable()
+	unknown := filepath.Base(filepath.Dir(executable))
+	for source, want := range map[string]string{
+		t.TempDir() + "/my-app/role.go":        "my-app",
+		"example.com/shared@v1.0.0/ntp/ntp.go": "ntp",
+		"github.com/hrun-dev/hrun/gone.go":     unknown,
+		"./gone.go":                            unknown,
+	} {
+		if got := SourceName(t.Context(), nil, source); got != want {
+			t.Errorf("%s: got %s, want %s", source, got, want)
+		}
+	}
+}

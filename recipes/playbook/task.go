@@ -182,7 +182,7 @@ func (in *interpreter) parse(p *recipes.Play, at source) (*interp.Written, error
 	if err != nil {
 		return nil, err
 	}
-	written, err := in.play.Read(n, at.handler, program.Built(p.Context()))
+	written, err := in.play.Read(n, program.SourceName(p.Context(), p.Inventory, at.file), at.handler, program.Built(p.Context()))
 	if err != nil {
 		return nil, err
 	}

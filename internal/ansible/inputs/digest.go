@@ -142,7 +142,7 @@ func PortableName(path, playDir string, role *project.Role) string {
 	path = paths.Abs(path)
 	if role != nil {
 		if rest, ok := strings.CutPrefix(path, paths.Abs(role.Dir)+"/"); ok {
-			return filepath.Base(role.Name) + ":" + rest
+			return role.StoredName() + ":" + rest
 		}
 	}
 	if rest, ok := strings.CutPrefix(path, paths.Abs(playDir)+"/"); ok {

@@ -80,7 +80,7 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 		}
 		if t.Role != nil {
 			s.lookups(search, present(t.Role.Defaults, t.Role.Vars)...)
-			s.role(filepath.Base(t.Role.Name), t.Role.Dir)
+			s.role(t.Role.StoredName(), t.Role.Dir)
 		}
 		if v.Opaque { // it may lead to any role
 			s.hostVars = s.hostVars || t.Module == "include_role"

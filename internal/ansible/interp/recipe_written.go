@@ -2,7 +2,6 @@ package interp
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -32,9 +31,9 @@ type Written struct {
 
 // recipe is the play of all the tasks in YAML that a Go recipe has.
 type recipe struct {
-	roles   map[string]*project.Role // by directory
-	hosts   map[int][]string         // by stage
-	singles []*Single                // except those that are added during the run
+	roles   map[[2]string]*project.Role // by directory and name, since those without their source share a directory
+	hosts   map[int][]string            // by stage
+	singles []*Single                   // except those that are added during the run
 	syncOrder
 }
 
@@ -42,19 +41,20 @@ type recipe struct {
 func (r *Run) Recipe(dir string) (*Play, error) {
 	p, err := r.Play(r.Loader.Bare(dir))
 	if err == nil {
-		p.recipe = &recipe{roles: map[string]*project.Role{}, hosts: map[int][]string{}}
+		p.recipe = &recipe{roles: map[[2]string]*project.Role{}, hosts: map[int][]string{}}
 	}
 	return p, err
 }
 
 // Read parses a task or a handler of the role whose directory is the node's base. Late says that hosts
 // are already running, so it is not part of the run's digest.
-func (p *Play) Read(n value.Node, handler, late bool) (*Written, error) {
+func (p *Play) Read(n value.Node, roleName string, handler, late bool) (*Written, error) {
 	dir := n.Place.Base
-	role := p.recipe.roles[dir]
+	key := [2]string{dir, roleName}
+	role := p.recipe.roles[key]
 	if role == nil {
-		role = &project.Role{Name: filepath.Base(dir), Dir: dir, Recipe: true}
-		p.recipe.roles[dir] = role
+		role = &project.Role{Name: roleName, Dir: dir, Recipe: true}
+		p.recipe.roles[key] = role
 		p.run.bridge.Add(dir, false)
 	}
 	read, err := p.run.Loader.Written(n, project.Origin{Play: p.tree, Role: role, File: n.Place.File, Handlers: handler})

@@ -61,7 +61,7 @@ func (d describer) taskKeys(t *project.Task, sc *scope) (own prune.Key, like []p
 	play, _ := playKeys(d.walker.tree)
 	role := ""
 	if r := sc.role(); r != nil {
-		role = filepath.Base(r.Name)
+		role = r.StoredName()
 	}
 	like = []prune.Key{writtenKey(t)}
 	if t.Name != "" {

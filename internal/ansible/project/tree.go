@@ -3,7 +3,11 @@
 // and their dependencies. It evaluates nothing else, and the tree is never modified.
 package project
 
-import "github.com/hrun-dev/hrun/internal/value"
+import (
+	"path/filepath"
+
+	"github.com/hrun-dev/hrun/internal/value"
+)
 
 // Play is one play of a playbook. A keyword that is not written is nil.
 type Play struct {
@@ -134,4 +138,13 @@ type Role struct {
 	Private bool // the play lists it among its roles, but does not see its variables
 
 	collections []string // where the roles that it uses are looked for
+}
+
+// StoredName returns the name of the role in saved plans and on hosts. For that of a Go recipe, those
+// have the name of its directory, even if that is the program's because the source is missing.
+func (r *Role) StoredName() string {
+	if r.Recipe {
+		return filepath.Base(r.Dir)
+	}
+	return filepath.Base(r.Name)
 }

@@ -67,7 +67,8 @@ type Scope struct {
 	source
 	port
 	host *recipes.Host
-	Walk *Walk // nil unless a playbook has called the role
+	role string // its name; see [Scope.From]
+	Walk *Walk  // nil unless a playbook has called the role
 
 	// Incomplete says that a fact was not known, so that no result or error can be trusted.
 	Incomplete bool
@@ -99,6 +100,7 @@ func (s *Scope) From(file string, line int) {
 	p := program.PlayOf(s.host)
 	dir := paths.Abs(program.SourceDir(p.Context(), p.Inventory, file))
 	s.at = value.Place{File: filepath.Join(dir, filepath.Base(file)), Line: line, Base: dir}
+	s.role = program.SourceName(p.Context(), p.Inventory, file)
 	if s.python != nil {
 		type role struct {
 			*shared
@@ -118,8 +120,8 @@ func (s *Scope) View(r vars.Ranked) *vars.View {
 	if dir := s.at.Base; dir != "" {
 		sc.Search = append([]string{dir}, s.dirs...)
 		magic.Set("role_path", dir)
-		magic.Set("role_name", filepath.Base(dir))
-		magic.Set("ansible_role_name", filepath.Base(dir))
+		magic.Set("role_name", s.role)
+		magic.Set("ansible_role_name", s.role)
 	}
 	sc.Magic = magic
 	return s.run.ViewOf(&s.host.Host, r.Assign(vars.State{}), r.Over(sc))
