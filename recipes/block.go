@@ -93,3 +93,8 @@ func (h *Host) Barrier(name string) {
 func (s section) cleansUp() bool {
 	return s.block != nil && (s.part != body || s.block.outer.cleansUp())
 }
+
+// rescues is like cleansUp, but Always does not count.
+func (s section) rescues() bool {
+	return s.block != nil && (s.part == rescue || s.block.outer.rescues())
+}

@@ -55,6 +55,7 @@ func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
+	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
 	program.OutlineOf(p.ctx).ListsFiles = p.listsFiles
 	for _, r := range rs {
 		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)

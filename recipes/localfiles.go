@@ -86,6 +86,23 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	})
 }
 
+// localTasks implements [program.Outline.LocalTasks].
+func (p *Play) localTasks(stage int) (all []program.LocalTask) {
+	hosts := p.Stages[stage].Hosts
+	for _, h := range hosts {
+		for i, w := range h.Work {
+			local := h.Connection.Kind == inventory.Local && (len(hosts) == 1 || program.IsAuxiliary(h.Host))
+			if w.options != nil && w.options.on != nil {
+				local = w.options.on.Connection.Kind == inventory.Local
+			}
+			if local {
+				all = append(all, program.LocalTask{Host: h.Name, Caller: w.caller, Task: &h.Work[i].Task})
+			}
+		}
+	}
+	return all
+}
+
 var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)
 
 // listsFiles implements [program.Outline.ListsFiles].

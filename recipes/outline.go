@@ -83,6 +83,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 		s.Made = h.madeBy(w)
 		s.Opaque = s.Made != nil || w.branch != nil
 		s.Late = isLate(w)
+		s.Rescues = w.section.rescues()
 		s.FileUse = h.play.fileUseOf(w)
 		if o := w.options; o != nil {
 			s.Name = o.name

@@ -106,7 +106,9 @@ func TestLateWorkInAlwaysRestoresOldContent(t *testing.T) {
 		})
 	})
 	a.write("dist/app", a.version)
-	a.expectShipped(a.client.Apply(t.Context(), a))
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	a.expectWarning(result, "as it was before a change")
 }
 
 func TestLateWorkWithAnOldLocalFileFails(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Outline gives the runner the work of a play as data, so that it can compare two builds.
@@ -20,6 +21,8 @@ type Outline struct {
 
 	AfterFuncs func(stage int) []*AfterFunc
 
+	LocalTasks func(stage int) []LocalTask
+
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
 	MayReset bool // another build may reset what a function of After has collected
@@ -31,6 +34,13 @@ type Outline struct {
 	Answers sync.Map     // of the deferred tasks that a run has reached, for [stepid.Step.Made]
 }
 
+// LocalTask is work that is meant for the control node, rather than for one of several hosts.
+type LocalTask struct {
+	Host   string // that has the step
+	Caller Caller
+	Task   *tasks.Task // may be replaced until its stage starts
+}
+
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
@@ -39,6 +49,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Hides:      func() bool { return false },
 			ListsFiles: func() bool { return false },
 			AfterFuncs: func(int) []*AfterFunc { return nil },
+			LocalTasks: func(int) []LocalTask { return nil },
 		}
 	})
 }

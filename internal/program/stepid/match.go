@@ -17,6 +17,7 @@ type Step struct {
 	Follows     []string // the names of the results that lead to it
 	Used        bool     // the recipe uses its result in a later stage
 	Opaque      bool     // a function makes its work during the run
+	Rescues     bool     // it is in Rescue or Rollback
 	Late        bool     // that function is the user's, so it may hold what the build has read
 
 	// Unmatched says that the recipe uses its result, but that it is not known to be a step that has run.

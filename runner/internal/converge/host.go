@@ -30,7 +30,8 @@ type Host struct {
 	mirror  *mirror // nil unless the run is distributed
 
 	// Written when it is given steps: by [Host.Add], and later by branches, flows and hosts that delegate to it.
-	items  []*item          // the tasks and handlers of all stages, indexed by ID
+	items  []*item // the tasks and handlers of all stages, indexed by ID
+	parts  []*Part
 	named  map[string]*item // by the name of their result
 	probes *probeIndex      // nil if the host has no flow
 	eager  bool             // a stage has given it a task that is worth probing ahead of time

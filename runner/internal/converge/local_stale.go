@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/localos/localfile"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
@@ -62,10 +63,19 @@ func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
 	}
 }
 
-// staleError says that the task's local path has changed, or is nil. A rollback may want the old
-// content, and a large file is verified while it is sent.
+// checkOrigin is like [plan.staleError], but only warns in Rescue or Always, which may put back old content.
+func (p plan) checkOrigin() error {
+	err := p.staleError()
+	if err == nil || !p.item.cleansUp {
+		return err
+	}
+	p.item.host.fleet.cfg.Events.Warn(warning.LocalFile.Labelf("%s: %s sends a local file as it was before a change", p.item.step.Caller.Short(), p.item.step.Title))
+	return nil
+}
+
+// staleError says that the task's local path has changed, or is nil. A large file is verified while it is sent.
 func (p plan) staleError() error {
-	if p.skipped || p.item.cleansUp {
+	if p.skipped {
 		return nil
 	}
 	o, known := localOrigin(p.item.task), &p.item.host.fleet.origins

@@ -200,7 +200,8 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 				return err
 			}
 		}
-		if err := plans[0].staleError(); err != nil {
+		err := plans[0].checkOrigin()
+		if err != nil {
 			plans[0] = plan{item: plans[0].item, err: err}
 		}
 		if !plans[0].settled() || plans[0].inDoubt() {

@@ -84,6 +84,7 @@ type scope struct {
 	inBlock    bool
 	handled    bool // a failure is ignored, or a block recovers from it
 	cleansUp   bool // it is in the Rescue or Always of a block
+	rescues    bool // it is in the Rescue of a block
 	final      bool // its recipe is not to be undone
 	resultUsed bool // the recipe may read its result
 	dynamic    bool // it is added while hosts are at work
@@ -151,6 +152,7 @@ func (h *Host) addBlock(it *item, in scope) {
 	body.handled = in.handled || b.Recovers
 	rescue.lazy = true
 	rescue.cleansUp = true
+	rescue.rescues = true
 	always.cleansUp = true
 	it.body = h.add(b.Body, body)
 	it.rescue = h.add(b.Rescue, rescue)

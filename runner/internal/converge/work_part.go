@@ -33,6 +33,7 @@ func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
 		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),
 		gate: add(of.Gate, true), marker: add(of.End, standby),
 	}
+	h.parts = append(h.parts, p)
 	h.description.add(p)
 	return p
 }

@@ -92,8 +92,8 @@ func (l *lateCheck) findSuspects() {
 		mayOnlyCollect := fn.Source == nil && !hasWork && !l.changesForOthers() && l.late.changed == nil
 		mayCount := len(l.changes) == 1 && hasWork && fn.Host == l.changes[0].Host // see [lateWork.count]
 		switch {
-		case sourceOf(fn).Idle, fn.CleansUp:
-		case l.collected.wouldDouble(fn):
+		case sourceOf(fn).Idle:
+		case fn.CleansUp, l.collected.wouldDouble(fn):
 			if l.followsChange(fn) {
 				l.untestable = append(l.untestable, fn)
 			}
@@ -120,10 +120,15 @@ func (l *lateCheck) reportUntestable() {
 	for _, fn := range l.untestable {
 		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
 		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]
+		sendsUnseen := fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)
 		switch {
+		case fn.CleansUp: // it may put back old content
+			if written && (fn.HoldsFile() || sendsUnseen) {
+				l.run.events.Warn(warning.LocalFile.Labelf("%s: this function of After may have used a local file as it was before a change", fn.Line))
+			}
 		case written && fn.HoldsFile():
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; read the file inside the function, or %s", problem, lockHint))
-		case written && fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend):
+		case written && sendsUnseen:
 			l.errAtEnd = cmp.Or(l.errAtEnd, fmt.Errorf("%s; deploy the source with the program, or %s", problem, lockHint))
 		case len(fn.Added()) > 0, l.reads, fn.HoldsFile():
 			l.run.events.Warn(warning.LocalFile.Labelf("%s; %s", problem, lockHint))

@@ -25,7 +25,7 @@ type lateCheck struct {
 	ignored      stepid.Values // of lines that only a new build has, after another choice
 	ran, old     work          // in the run, and in the spare build
 
-	untestable []*program.AfterFunc // another call would add to a list, or gives less work
+	untestable []*program.AfterFunc // it cleans up, or another call would add to a list or gives less work
 	skipped    bool                 // a function without source was left out, since it may only collect results
 	reads      bool                 // a build was seen to read files, so no such function is left out
 	rewinds    bool                 // the functions need the recipe's fields as they were before the stage

@@ -68,6 +68,8 @@ type comparison struct {
 	later    stepid.Values // see [difference]
 	newOnly  bool          // no step can be outdated, so no function of After needs a made-up result
 
+	use map[string]converge.StepUse // by host; see [comparison.used]
+
 	// Of the running play:
 	rest   stepid.Values // the stages that are left
 	listed stepid.Values // all stages
@@ -128,7 +130,11 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.later) == 0 && len(c.last.Needs()) == 0 {
 		c.warnOfIgnored(d.ignored)
 	}
-	return len(d.later) > 0, nil
+	if len(d.later) == 0 {
+		return false, nil
+	}
+	onlyRescues := c.noteRescues(d)
+	return !onlyRescues, nil
 }
 
 func (c *comparison) warnOfIgnored(steps stepid.Values) {
@@ -307,7 +313,7 @@ func (c *comparison) difference() (d difference, err error) {
 		lacking--
 		ran.Add(steps, c.run.started)
 		if s.Name == c.done[c.at].Name && unseen[s.Name] == 0 {
-			current.Add(c.after(c.changes, steps), c.run.started)
+			current.Add(c.used(c.after(c.changes, steps)), c.run.started)
 			changers := stepid.Values{}
 			changers.Add(slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return !changed[[2]string{s.Host, s.Line}] }), c.run.started)
 			d.own = changers.Without(current).Without(c.all)
@@ -370,6 +376,20 @@ func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) 
 		}
 	}
 	return after
+}
+
+// used leaves out the steps that the stage has had no need for. A worker does not know that of the others' hosts.
+func (c *comparison) used(steps []stepid.Step) []stepid.Step {
+	if c.run.engine.share != nil {
+		return steps
+	}
+	if c.use == nil {
+		c.use = map[string]converge.StepUse{}
+		for _, h := range c.run.fleet.Hosts() {
+			c.use[h.Name] = h.StepUse(c.done[c.at].Name)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(steps), func(s stepid.Step) bool { return c.use[s.Host].Unused(s) })
 }
 
 // stepsOf returns the steps of a stage, including those around its rolling updates.

@@ -76,6 +76,7 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
+	steps = c.used(steps)
 	i := slices.IndexFunc(steps, func(s stepid.Step) bool { return c.run.fleet.Selected(s.Host) && maySend(s) })
 	if i >= 0 {
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w", steps[i].Describe(), c.uncompared))

@@ -1,0 +1,171 @@
+package runner_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func (a *artifact) expectWarning(result runner.Result, text string) {
+	a.t.Helper()
+	if !strings.Contains(fmt.Sprint(result.Warnings), text) {
+		a.t.Errorf("the warnings are %q, want one with %q", result.Warnings, text)
+	}
+}
+
+func (a *artifact) expectFile(name, want string) {
+	a.t.Helper()
+	if got := a.read(name); got != want {
+		a.t.Errorf("%s has %q, want %q", name, got, want)
+	}
+}
+
+func adding(all ...tasks.Task) recipes.RoleFunc {
+	return func(h *recipes.Host) error {
+		for _, t := range all {
+			h.Task(t)
+		}
+		return nil
+	}
+}
+
+func TestOldLocalFileCountsOnlyIfItsStepIsNeeded(t *testing.T) {
+	trigger := func(a *artifact) tasks.Task { return file.Content{Path: a.dir + "/quiet"} }
+	for name, role := range map[string]func(*artifact, *recipes.Host){
+		"Rescue": func(a *artifact, h *recipes.Host) {
+			h.Try(adding(command.Run{Name: "test", Script: "test -e quiet", Directory: a.dir})).Rescue(adding(a.content()))
+		},
+		"IfChanged": func(a *artifact, h *recipes.Host) {
+			cause := h.Task(trigger(a))
+			h.Task(a.content()).IfChanged(cause)
+		},
+		"handler": func(a *artifact, h *recipes.Host) {
+			h.Task(trigger(a)).Notify(h.Handler("announce", command.Action{Script: sh.Cmd("echo", a.read("dist/app"))}))
+		},
+	} {
+		for _, needed := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", needed: ", needed), func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					return a.onWeb(p, func(h *recipes.Host) {
+						h.Do(a.compile("cp dist/app out/app"))
+						role(a, h)
+					})
+				})
+				a.write("dist/app", "old")
+				expect := a.expectStale
+				if !needed {
+					a.write("quiet", "")
+					expect = a.expectShipped
+				}
+				expect(a.client.Apply(t.Context(), a))
+			})
+		}
+	}
+}
+
+func TestLocalFileIsRestoredInALaterStage(t *testing.T) {
+	for name, restore := range map[string]func(a *artifact, path string) tasks.Task{
+		"Content": func(a *artifact, path string) tasks.Task { return file.Content{Path: path, Body: a.read("config")} },
+		"Secret": func(a *artifact, path string) tasks.Task {
+			return file.Secret{Path: path, Body: sh.NewSecret(a.read("config"))}
+		},
+		"Upload": func(_ *artifact, path string) tasks.Task {
+			return file.Upload{Path: path, Source: recipes.Must(file.Local(path))}
+		},
+	} {
+		for _, delegated := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", delegated: ", delegated), func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					original := restore(a, a.dir+"/config")
+					a.locally(p, "patch", a.run("echo patched >config"))
+					a.locally(p, "build", a.compile(""))
+					p.AddError(a.ship(p))
+					if delegated {
+						return a.onWeb(p, func(h *recipes.Host) { h.Task(original).On(recipes.ControlNode(p.Inventory)) })
+					}
+					a.locally(p, "restore", original)
+					return nil
+				})
+				a.write("config", "original")
+				a.write("dist/app", "old")
+				for range 2 { // only the first replaces its stages
+					a.expectShipped(a.client.Apply(t.Context(), a))
+					a.expectFile("config", "original")
+				}
+			})
+		}
+	}
+}
+
+func TestLocalFileThatAllHostsGetAtItsOwnPathIsNotRestored(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.run("printf new >dist/app"))
+		return p.On("all", adding(file.Content{Path: a.dir + "/dist/app", Body: a.read("dist/app")}))
+	})
+	a.write("dist/app", "old")
+	recipes.Must(a.client.Apply(t.Context(), a))
+	a.expectFile("dist/app", "new")
+}
+
+func TestLocalFileInARescueOfALaterStage(t *testing.T) {
+	read := func(a *artifact) string { return a.read("dist/app") }
+	given := func(*artifact) string { return "new" }
+	for name, c := range map[string]struct {
+		release, previous  func(*artifact) string
+		health             sh.Script
+		want, err, warning string
+	}{
+		"not needed":       {release: given, previous: read, health: "true", want: "new"},
+		"needed":           {release: given, previous: read, health: "false", want: "old", err: "from before stage note"},
+		"also in the body": {release: read, previous: read, health: "false", want: "new", warning: "from after stage note"},
+		"only random":      {release: given, previous: func(*artifact) string { return "old " + rand.Text() }, health: "false", want: "old"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				deploy := func(version string) tasks.Task { return file.Content{Path: a.dir + "/out/app", Body: version} }
+				a.locally(p, "note", a.run("printf new >dist/app"))
+				return a.onWeb(p, func(h *recipes.Host) {
+					h.Try(adding(deploy(c.release(a)), command.Read{Name: "health", Script: c.health})).Rescue(adding(deploy(c.previous(a))))
+				})
+			})
+			a.write("dist/app", "old")
+			result, err := a.client.Apply(t.Context(), a)
+			if (err == nil) != (c.err == "") || !strings.Contains(fmt.Sprint(err), c.err) {
+				t.Errorf("error: %v", err)
+			}
+			if got := a.read("out/app"); !strings.HasPrefix(got, c.want) {
+				t.Errorf("the host has %q, want %q", got, c.want)
+			}
+			if c.warning != "" {
+				a.expectWarning(result, c.warning)
+			} else if len(result.Warnings) > 0 {
+				t.Errorf("warnings: %q", result.Warnings)
+			}
+		})
+	}
+}
+
+func TestOldLocalFileInAlwaysIsNamed(t *testing.T) {
+	t.Parallel()
+	var previous tasks.Task
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		return a.onWeb(p, func(h *recipes.Host) { h.Try(adding(a.run("echo next >dist/app"))).Always(adding(previous)) })
+	})
+	a.write("dist/app", a.version)
+	previous = a.upload(nil)
+	result, err := a.client.Apply(t.Context(), a)
+	a.expectShipped(result, err)
+	a.expectWarning(result, "out/app sends a local file as it was")
+}
