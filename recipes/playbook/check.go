@@ -127,10 +127,13 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	if startAt != "" && f.run.UsesGo() {
 		f.checkStart(p, startAt)
 	}
-	if startAt != "" && !f.opaque && !slices.ContainsFunc(f.names, func(name string) bool {
-		return matchesName(startAt, name) || jinja.IsTemplate(name)
-	}) {
+	mayMatch := func(name string) bool { return matchesName(startAt, name) || jinja.IsTemplate(name) }
+	switch {
+	case startAt == "" || slices.ContainsFunc(f.names, mayMatch):
+	case !f.opaque:
 		return fmt.Errorf("no task is named %q%s, so none would run", startAt, spelling.Suggestion(spelling.Nearest(startAt, f.names)))
+	case !f.run.UsesGo():
+		p.Warn("%s", warning.NoMatch.Labelf("no selected task is named %q; a run cannot start inside a dynamic include", startAt))
 	}
 	return err
 }

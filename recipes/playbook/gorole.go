@@ -242,7 +242,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	work.AssignedBefore = b.assignments.before(work.Steps)
-	if b.port != nil && b.ended == nil {
+	if b.port != nil && (b.ended == nil || a.Lenient) {
 		b.port.nameFirstTask(a, work)
 	}
 	if a.Lenient {

@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -108,5 +109,51 @@ func TestRunStartsOnAnotherWorkerAfterAPortWithoutItsSource(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestRunStartsInAGoRoleThatAHostSkips(t *testing.T) {
+	const source = "// Package app is a role, converted from YAML.\npackage app\n\nfunc on() {\n\t// first\n\tstep()\n}\n"
+	for name, c := range map[string]struct {
+		port bool
+		err  error // of the role's code
+	}{
+		"written in Go":   {},
+		"port":            {port: true},
+		"port that fails": {port: true, err: os.ErrInvalid},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.goRole("roles/app", func(h *recipes.Host, s *appState) error {
+				if !c.port {
+					s.log(h, "first")
+				}
+				return c.err
+			})
+			if c.port {
+				l.write("roles/app/role.go", source)
+			}
+			b := l.play("\nroles: [{role: app, when: false}]\ntasks: [{name: second, " + echo("second") + "}, {name: third, " + echo("third") + "}]")
+			b.StartAt = "third"
+			l.apply(b)
+			b.StartAt = "*first"
+			l.apply(b)
+			l.expect(l.read("a/log"), "third second third")
+		})
+	}
+}
+
+func TestRunDoesNotStartAtATaskThatItsTagsLeaveOut(t *testing.T) {
+	l := newLab(t, "a")
+	b := l.play("\ntasks: [{name: here, tags: never, " + echo("first") + "}, {" + echo("second") + "}, {name: here, " + echo("third") + "}]")
+	b.StartAt = "here"
+	l.apply(b)
+	l.expect(l.read("a/log"), "third")
+
+	b = l.play("\ntasks: [{name: here, tags: never, " + echo("first") + "}, {name: own, include_tasks: '{{ inventory_hostname }}.yml'}]")
+	b.StartAt = "here"
+	l.apply(b)
+	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, `no selected task is named "here"`) {
+		t.Errorf("the warnings are %q", got)
 	}
 }

@@ -315,6 +315,13 @@ func (w *walker) selectsGoRole(sc *scope, k *keyword.Evaluator) bool {
 	return false
 }
 
+// hasFirstTask reports whether the run starts in the scope's role.
+func hasFirstTask(w *walker, sc *scope) bool {
+	work, _ := w.buildLeniently(sc) // a role that is skipped may lack its variables
+	trial := *w
+	return work.CannotStart != nil || trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc)
+}
+
 func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {
 	return slices.ContainsFunc(list, func(t *project.Task) bool {
 		sc := outer.enterBlock(t)

@@ -89,6 +89,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	default:
 		o = once.follow(w, t, sc)
 	}
+	if o.skipped && !w.started && t.Module == project.GoRole {
+		w.started = hasFirstTask(w, sc)
+	}
 	if sc.rescues(o.err) && !w.free && o.fatal == nil && fatal {
 		w.others.failTogether(w, w.taskKey(t, sc), sc, o)
 	}
@@ -110,10 +113,8 @@ func (w *walker) selects(t *project.Task, sc *scope, k *keyword.Evaluator) bool 
 		return w.selectsGoRole(sc, k)
 	}
 	if !w.started && t != w.gather {
-		w.started = isFirstTask(w.run.options.StartAt, t.Name, sc)
-		if !w.started {
-			return false
-		}
+		w.started = isFirstTask(w.run.options.StartAt, t.Name, sc) && w.filter.Selects(k.Tags(sc.keywords.Tags))
+		return w.started
 	}
 	if sc.handler {
 		return true
