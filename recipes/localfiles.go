@@ -2,6 +2,7 @@ package recipes
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -35,7 +36,8 @@ func (p *Play) awaitLocalFile(from int) bool {
 			continue
 		}
 		need := Need{Host: maker.Host, Name: program.LocalFileName(file, "stage "+strconv.Itoa(i+1)), All: true, Before: i + 1}
-		if _, ran := p.known.Fact(maker.Name, need.Name); ran {
+		if awaited := p.awaitedBefore(need); awaited != "" {
+			p.hintAtVaryingName(awaited, file)
 			return false
 		}
 		p.Stages, p.faults = p.Stages[:end], nil
@@ -44,6 +46,24 @@ func (p *Play) awaitLocalFile(from int) bool {
 		return true
 	}
 	return false
+}
+
+// awaitedBefore returns the file for which the stage of a need has already run, or "".
+func (p *Play) awaitedBefore(need Need) string {
+	for fact := range p.known[need.Host.Name] {
+		if program.AwaitSameStage(fact, need.Name) {
+			return program.AwaitedFile(fact)
+		}
+	}
+	return ""
+}
+
+func (p *Play) hintAtVaryingName(awaited, missing string) {
+	if awaited == missing {
+		return
+	}
+	last := &p.faults.Errors[len(p.faults.Errors)-1]
+	*last = fmt.Errorf("%w; if that is meant to be %s, give it a name without a time or a random value, since Build runs several times", *last, awaited)
 }
 
 // missingFile returns the file that an error is about, if that does not exist, or "".

@@ -3,6 +3,7 @@ package runner_test
 import (
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"regexp"
@@ -206,6 +207,29 @@ func TestLocalFileThatNoStageMakes(t *testing.T) {
 	}
 	if _, err := a.client.Check(t.Context(), a); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("check: %v", err)
+	}
+}
+
+func TestLocalFileWhoseNameVaries(t *testing.T) {
+	builds := 0
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		builds++
+		if builds > 1000 {
+			return errors.New("the run does not end")
+		}
+		path := fmt.Sprint(a.dir, "/app-", builds)
+		a.locally(p, "build", a.run(sh.Cmd("touch", path)))
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.Do(file.Upload{Path: a.dir + "/out/app", Source: recipes.Must(file.Local(path))})
+		})
+	})
+	_, err := a.client.Check(t.Context(), a)
+	if err != nil {
+		t.Errorf("check: %v", err)
+	}
+	_, err = a.client.Apply(t.Context(), a)
+	if text := fmt.Sprint(err); !strings.Contains(text, "localfiles_test.go:") || !strings.Contains(text, "without a time or a random value") {
+		t.Errorf("apply: %v", err)
 	}
 }
 

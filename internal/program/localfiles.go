@@ -20,6 +20,13 @@ func AwaitedFile(fact string) string {
 	return rest[:max(0, strings.LastIndex(rest, " ("))]
 }
 
+// AwaitSameStage reports whether two facts are from [LocalFileName], with the same place. Their files may
+// differ, as when each build makes up another name.
+func AwaitSameStage(a, b string) bool {
+	place := func(fact string) string { return strings.TrimPrefix(fact, localFile+AwaitedFile(fact)) }
+	return AwaitedFile(a) != "" && AwaitedFile(b) != "" && place(a) == place(b)
+}
+
 // LocalWatcher is a [Driver] that counts the steps of the run that have changed the control node, or a
 // container on it.
 type LocalWatcher interface{ LocalChanges() int64 }

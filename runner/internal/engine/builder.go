@@ -99,7 +99,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	end := len(play.Stages)
 	for _, n := range play.Needs() {
 		if program.IsResult(n.Name) {
-			if !b.postponed[[2]string{n.Host.Name, n.Name}] {
+			if !b.isPostponed(n) {
 				b.results, end = append(b.results, n), min(end, max(n.Before, len(b.done)))
 			}
 		} else if creator, ok := b.awaited[n.Host.Name]; ok {
@@ -123,6 +123,19 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		b.idle++
 	}
 	return now, play.Stages[end:], b.failure(b.settersBeforeStages(ctx))
+}
+
+// isPostponed reports whether a result has been reported as waiting.
+func (b *builder) isPostponed(n recipes.Need) bool {
+	if program.AwaitedFile(n.Name) == "" {
+		return b.postponed[[2]string{n.Host.Name, n.Name}]
+	}
+	for key := range b.postponed {
+		if program.AwaitSameStage(key[1], n.Name) {
+			return true
+		}
+	}
+	return false
 }
 
 // afterStage implements [schedule.Scheduler.Proceed].
