@@ -88,8 +88,8 @@ func (s *Stage) makerOf(file string) *Host {
 	return nil
 }
 
-// mayMake compares only the last names of paths, since the file's may be relative to anything.
-func (w Work) mayMake(on inventory.Host, file string) bool {
+// target returns the task of a host's work, and where that runs.
+func (w Work) target(on inventory.Host) (tasks.Task, inventory.Host) {
 	task := w.Task
 	if delegated, ok := task.(Delegated); ok {
 		task, on = delegated.Task, delegated.Host
@@ -97,6 +97,12 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 	if w.options != nil && w.options.on != nil {
 		on = *w.options.on
 	}
+	return task, on
+}
+
+// mayMake compares only the last names of paths, since the file's may be relative to anything.
+func (w Work) mayMake(host inventory.Host, file string) bool {
+	task, on := w.target(host)
 	if on.Connection.Kind != inventory.Local {
 		return false
 	}
@@ -110,13 +116,11 @@ func (w Work) mayMake(on inventory.Host, file string) bool {
 func (p *Play) localTasks(stage int) (all []program.LocalTask) {
 	hosts := p.Stages[stage].Hosts
 	for _, h := range hosts {
-		for i, w := range h.Work {
-			local := h.Connection.Kind == inventory.Local && (len(hosts) == 1 || program.IsAuxiliary(h.Host))
-			if w.options != nil && w.options.on != nil {
-				local = w.options.on.Connection.Kind == inventory.Local
-			}
-			if local {
-				all = append(all, program.LocalTask{Host: h.Name, Caller: w.caller, Task: &h.Work[i].Task})
+		for _, w := range h.Work {
+			task, on := w.target(h.Host)
+			chosen := len(hosts) == 1 || program.IsAuxiliary(on) || on.Name != h.Name
+			if chosen && on.Connection.Kind == inventory.Local {
+				all = append(all, program.LocalTask{Caller: w.caller, Task: task})
 			}
 		}
 	}

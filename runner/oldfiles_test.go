@@ -1,8 +1,8 @@
 package runner_test
 
 import (
-	"crypto/rand"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -47,6 +47,10 @@ func TestOldLocalFileCountsOnlyIfItsStepIsNeeded(t *testing.T) {
 			cause := h.Task(trigger(a))
 			h.Task(a.content()).IfChanged(cause)
 		},
+		"flushed handler": func(a *artifact, h *recipes.Host) {
+			h.Task(trigger(a)).Notify(h.Handler("announce", command.Action{Script: sh.Cmd("echo", a.read("dist/app"))}))
+			h.Flush()
+		},
 		"handler": func(a *artifact, h *recipes.Host) {
 			h.Task(trigger(a)).Notify(h.Handler("announce", command.Action{Script: sh.Cmd("echo", a.read("dist/app"))}))
 		},
@@ -72,7 +76,7 @@ func TestOldLocalFileCountsOnlyIfItsStepIsNeeded(t *testing.T) {
 	}
 }
 
-func TestLocalFileIsRestoredInALaterStage(t *testing.T) {
+func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 	for name, restore := range map[string]func(a *artifact, path string) tasks.Task{
 		"Content": func(a *artifact, path string) tasks.Task { return file.Content{Path: path, Body: a.read("config")} },
 		"Secret": func(a *artifact, path string) tasks.Task {
@@ -96,18 +100,22 @@ func TestLocalFileIsRestoredInALaterStage(t *testing.T) {
 					a.locally(p, "restore", original)
 					return nil
 				})
-				a.write("config", "original")
+				a.write("config", "unpatched")
 				a.write("dist/app", "old")
-				for range 2 { // only the first replaces its stages
-					a.expectShipped(a.client.Apply(t.Context(), a))
-					a.expectFile("config", "original")
+				_, err := a.client.Apply(t.Context(), a)
+				_, saved, _ := strings.Cut(fmt.Sprint(err), "/config is saved in ")
+				saved, _, _ = strings.Cut(saved, ";")
+				defer func() { _ = os.Remove(saved) }() // it may be missing
+				if got, _ := os.ReadFile(saved); string(got) != "unpatched" {
+					t.Errorf("the copy has %q; error: %v", got, err)
 				}
+				a.expectFile("config", "patched\n")
 			})
 		}
 	}
 }
 
-func TestLocalFileThatAllHostsGetAtItsOwnPathIsNotRestored(t *testing.T) {
+func TestLocalFileThatAllHostsGetAtItsOwnPath(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		a.locally(p, "build", a.run("printf new >dist/app"))
@@ -119,41 +127,27 @@ func TestLocalFileThatAllHostsGetAtItsOwnPathIsNotRestored(t *testing.T) {
 }
 
 func TestLocalFileInARescueOfALaterStage(t *testing.T) {
-	read := func(a *artifact) string { return a.read("dist/app") }
-	given := func(*artifact) string { return "new" }
-	for name, c := range map[string]struct {
-		release, previous  func(*artifact) string
-		health             sh.Script
-		want, err, warning string
-	}{
-		"not needed":       {release: given, previous: read, health: "true", want: "new"},
-		"needed":           {release: given, previous: read, health: "false", want: "old", err: "from before stage note"},
-		"also in the body": {release: read, previous: read, health: "false", want: "new", warning: "from after stage note"},
-		"only random":      {release: given, previous: func(*artifact) string { return "old " + rand.Text() }, health: "false", want: "old"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-				deploy := func(version string) tasks.Task { return file.Content{Path: a.dir + "/out/app", Body: version} }
-				a.locally(p, "note", a.run("printf new >dist/app"))
-				return a.onWeb(p, func(h *recipes.Host) {
-					h.Try(adding(deploy(c.release(a)), command.Read{Name: "health", Script: c.health})).Rescue(adding(deploy(c.previous(a))))
+	sections := map[string]func(recipes.Block, recipes.RoleFunc) recipes.Block{"Rescue": recipes.Block.Rescue, "Rollback": recipes.Block.Rollback}
+	for health, runs := range map[sh.Script]bool{"true": false, "false": true} {
+		for name, section := range sections {
+			t.Run(fmt.Sprint(name, " after ", health), func(t *testing.T) {
+				t.Parallel()
+				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+					a.locally(p, "build", a.compile(""))
+					p.AddError(a.onWeb(p, func(h *recipes.Host) {
+						section(h.Try(adding(command.Read{Name: "health", Script: health})), adding(a.content()))
+					}))
+					p.Stages[1].MaxFail = recipes.Hosts(0)
+					return nil
 				})
+				a.write("dist/app", "old")
+				result, err := a.client.Apply(t.Context(), a)
+				fails := runs && name == "Rollback"
+				if (err != nil) != fails || strings.Contains(fmt.Sprint(result.Warnings), "needs their old content") != runs {
+					t.Errorf("warnings: %q; error: %v", result.Warnings, err)
+				}
 			})
-			a.write("dist/app", "old")
-			result, err := a.client.Apply(t.Context(), a)
-			if (err == nil) != (c.err == "") || !strings.Contains(fmt.Sprint(err), c.err) {
-				t.Errorf("error: %v", err)
-			}
-			if got := a.read("out/app"); !strings.HasPrefix(got, c.want) {
-				t.Errorf("the host has %q, want %q", got, c.want)
-			}
-			if c.warning != "" {
-				a.expectWarning(result, c.warning)
-			} else if len(result.Warnings) > 0 {
-				t.Errorf("warnings: %q", result.Warnings)
-			}
-		})
+		}
 	}
 }
 

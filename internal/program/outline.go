@@ -36,9 +36,8 @@ type Outline struct {
 
 // LocalTask is work that is meant for the control node, rather than for one of several hosts.
 type LocalTask struct {
-	Host   string // that has the step
 	Caller Caller
-	Task   *tasks.Task // may be replaced until its stage starts
+	Task   tasks.Task
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.

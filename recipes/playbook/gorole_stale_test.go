@@ -206,6 +206,29 @@ func TestGoRoleWhoseFileAnotherHostMakes(t *testing.T) {
 	}
 }
 
+func TestGoRoleThatWritesALocalFileBack(t *testing.T) {
+	inAlways := true
+	l := newShipperLab(t, func(s shipper) {
+		restore := func(h *recipes.Host) error { h.Do(s.write("built", s.text)); return nil }
+		patch := s.Try(func(h *recipes.Host) error { h.Do(s.run("printf patched >built")); return nil })
+		if inAlways {
+			patch.Always(restore)
+		} else {
+			s.Try(restore)
+		}
+	}, "a")
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("built"), "old")
+
+	inAlways = false
+	_, err := l.client().Apply(l.Context(), l.play("\nroles: [app]"))
+	_, saved, _ := strings.Cut(fmt.Sprint(err), "is saved in ")
+	saved, _, _ = strings.Cut(saved, ";")
+	original, err := os.ReadFile(saved)
+	l.must(err, os.Remove(saved))
+	l.expect(string(original)+" "+l.read("built"), "old patched")
+}
+
 func TestGoRoleThatRefusesASecondRun(t *testing.T) {
 	l := newSerialLab(t, "a") // the reads of other tests would count
 	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/localos/readcount"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
 )
 
 // A Go role reads local files when a host reaches it, and the run may then change them. So its code runs
@@ -302,7 +303,7 @@ func checkLocalFiles(c *call) error {
 		awaited.of.built.noteRewrite(c.walker, awaited.Step, nil)
 	}
 	if b.outdates(c.walker, code) {
-		return errStaleFile
+		return b.refuse(c.walker, code, local)
 	}
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
@@ -316,6 +317,28 @@ func checkLocalFiles(c *call) error {
 		}
 	}
 	return nil
+}
+
+// refuse returns the error of a step that is out of date, or nil if it may restore a local file after a block.
+func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
+	old := writeback.Of(s.Task)
+	if local && s.restores && old.Path != "" {
+		warnOfOldFile(w, s)
+		return nil
+	}
+	writesBack := local && slices.ContainsFunc(b.counterparts(s.Step).steps, func(step *program.Step) bool {
+		now := writeback.Of(step.Task)
+		return now != old && now.Path == old.Path && now.IsCurrent()
+	})
+	if !writesBack {
+		return errStaleFile
+	}
+	saved := old.Save()
+	return fmt.Errorf("%w; %s; to restore it, write it back in Always", errStaleFile, saved)
+}
+
+func warnOfOldFile(w *walker, s *goStep) {
+	w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", lineOfStep(s.Step)))
 }
 
 // outdates reports whether a step is out of date. After a script, a typed task is if anything of its line
@@ -341,7 +364,7 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 		return true
 	}
 	if b.exceedCounts(stale) {
-		w.notice(warning.LocalFile.Labelf("%s: this step may use a local file as it was before the role changed it", lineOfStep(s.Step)))
+		warnOfOldFile(w, s)
 	}
 	return false
 }

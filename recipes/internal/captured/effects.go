@@ -188,6 +188,9 @@ func (b *body) read(f *ast.FuncLit) {
 	defer func() { b.own = outer }()
 	b.own = declaredIn(f)
 	b.hosts = append(b.hosts, parametersIn(f, "Host")...)
+	if own := f.Type.Params.List; len(own) == 2 && nameOf(b.call.Fun) == "After" && slices.Contains(b.call.Args, ast.Expr(f)) {
+		b.hosts = append(b.hosts, parametersIn(f, nameOf(own[0].Type))...) // it may be an alias of Host
+	}
 	b.usesHost = b.usesHost || usesAny(f.Body, b.hosts)
 	var calls []*ast.CallExpr // that get one of its own values, but no host
 	for n := range ast.Preorder(f.Body) {

@@ -54,3 +54,12 @@ func TestEffects(t *testing.T) {
 		}
 	}
 }
+
+func TestHostMayHaveAnAlias(t *testing.T) {
+	for body, idle := range map[string]bool{"host.Do(task)": false, "log.Print(r)": true} {
+		source := "package p; func role(h H) { h.After(step, func(host H, r Result) {" + body + "}) }"
+		if got := captured.Parse([]byte(source), func() [][]byte { return nil }).Functions()[1]; got.Idle != idle {
+			t.Errorf("%s: got %+v", body, got)
+		}
+	}
+}

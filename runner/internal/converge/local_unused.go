@@ -8,47 +8,53 @@ import (
 )
 
 // StepUse says which steps of a stage a host has had no need for, so that their local files do not matter.
-type StepUse struct{ used map[stepKey]bool }
-
-type stepKey struct {
-	line, title string // without a title, it stands for the whole line
-	rescues     bool
+type StepUse struct {
+	used    map[stepKey]bool
+	rescued bool // it has entered a rescue
 }
+
+type stepKey struct{ line, title string }
 
 // StepUse describes the stages of some name that have run. The host must not be at work.
 func (h *Host) StepUse(stage string) StepUse {
-	used := map[stepKey]bool{}
+	u := StepUse{used: map[stepKey]bool{}}
 	for _, p := range h.parts {
 		if p.Stage != stage {
 			continue
 		}
 		for _, it := range descendants(slices.Concat(p.before, p.work, p.after, p.gate, p.marker)) {
-			if !it.reported || it.step.Caller == 0 {
-				continue
-			}
-			for _, title := range []string{it.step.Title, ""} {
-				key := stepKey{it.step.Caller.Short(), title, it.rescues}
-				used[key] = used[key] || !it.wasNeedless()
-			}
+			u.add(it)
 		}
 	}
-	return StepUse{used}
+	return u
 }
 
-// wasNeedless reports whether a handler was not notified, or a conditional task was not due.
+func (u *StepUse) add(it *item) {
+	u.rescued = u.rescued || it.enteredRescue
+	if !it.reported || it.step.Caller == 0 {
+		return
+	}
+	key := stepKey{it.step.Caller.Short(), it.step.Title}
+	if it.step.Kind == program.Handler { // each flush gives it another title
+		key.title = it.marker().String()
+	}
+	u.used[key] = u.used[key] || !it.wasNeedless()
+}
+
+// wasNeedless reports whether a handler was not notified, or a conditional task was not due. A task in YAML may
+// flush handlers, and may be skipped because of an old file.
 func (it *item) wasNeedless() bool {
 	if it.step.Kind == program.Handler {
-		return !it.result.Changed && it.result.Err == nil && it.applied == 0
+		return !it.host.hasFlow() && !it.result.Changed && it.result.Err == nil && it.applied == 0
 	}
-	return it.result.Skipped && (it.when != nil || it.rescues)
+	return it.step.Kind == program.Task && it.when != nil && it.result.Skipped
 }
 
-// Unused takes a step of any build, in which its title may be another.
+// Unused takes a step of any build. It reports false if it cannot tell.
 func (u StepUse) Unused(s stepid.Step) bool {
-	for _, title := range []string{s.Title, ""} {
-		if used, known := u.used[stepKey{s.Line, title, s.Rescues}]; known {
-			return !used
-		}
+	if s.Rescues {
+		return !u.rescued
 	}
-	return s.Rescues
+	used, known := u.used[stepKey{s.Line, s.Title}]
+	return known && !used
 }

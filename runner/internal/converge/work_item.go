@@ -73,7 +73,8 @@ type item struct {
 	// Set when it ends: by [plan.report] for a task, and otherwise by the code of the flow, block or barrier.
 	// [item.delegate] copies it from the other host. The lookahead, an [inspection] and an [Update] also set reported.
 	verdict
-	restored bool // it has its verdict from an earlier worker
+	enteredRescue bool // the body of its block has failed
+	restored      bool // it has its verdict from an earlier worker
 }
 
 // scope is what an item inherits from the work around it.
@@ -84,7 +85,6 @@ type scope struct {
 	inBlock    bool
 	handled    bool // a failure is ignored, or a block recovers from it
 	cleansUp   bool // it is in the Rescue or Always of a block
-	rescues    bool // it is in the Rescue of a block
 	final      bool // its recipe is not to be undone
 	resultUsed bool // the recipe may read its result
 	dynamic    bool // it is added while hosts are at work
@@ -152,7 +152,6 @@ func (h *Host) addBlock(it *item, in scope) {
 	body.handled = in.handled || b.Recovers
 	rescue.lazy = true
 	rescue.cleansUp = true
-	rescue.rescues = true
 	always.cleansUp = true
 	it.body = h.add(b.Body, body)
 	it.rescue = h.add(b.Rescue, rescue)

@@ -111,8 +111,10 @@ func (w *remainingWork) block(it *item) []*item {
 		}
 		failed = append(failed, w.list(conditions(it.rescue))...)
 	case recovers:
+		it.enteredRescue = true
 		failed = w.list(it.rescue)
 	default:
+		it.enteredRescue = true
 		failed = append(failed, w.list(it.rescue)...)
 	}
 	return append(failed, w.list(it.always)...)

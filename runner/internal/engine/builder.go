@@ -50,8 +50,7 @@ type builder struct {
 	stale, errAtEnd error
 	spare           *recipes.Play // see [builder.needsSpare]; may be nil
 	late            lateWork
-	rescues         rescues
-	restores        restores
+	oldContent      oldContent
 	readingBuilds   int           // in a row; see reads.go
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
@@ -70,9 +69,6 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 		b.collected.Build(func() {
 			b.countReads(func() { play, err = build(known) })
 		})
-		if err == nil {
-			b.restores.keepIn(play)
-		}
 		return play, err
 	}
 	return b
@@ -117,7 +113,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	b.run.events.Warn(play.Warnings...)
 	b.results = slices.DeleteFunc(b.results, func(n recipes.Need) bool { return min(n.Before, len(play.Stages)) > end }) // its stage may not be among these
 	b.run.fleet.KeepResults(len(b.results) > 0)
-	b.restores = b.restores.take(play, len(b.done), end)
+	b.oldContent.watch(play, len(b.done), end)
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	if len(now) > 0 {
 		b.idle++
@@ -148,7 +144,6 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	if err == nil {
-		c.checkRescues(ctx)
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()

@@ -5,6 +5,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -92,11 +93,15 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		if err == nil {
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
+			b.warnOfRescues()
 			err = b.stale
 		}
 	}
 	b.restoreAtEnd()
 	err = cmp.Or(err, b.errAtEnd)
+	if b.oldContent.err != nil {
+		err = errors.Join(err, b.oldContent.err)
+	}
 	if err != nil {
 		return b.done, err
 	}

@@ -55,6 +55,10 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
+	if outdated {
+		c.refuseWriteBacks()
+		c.noteRescues()
+	}
 	return outdated, err
 }
 
@@ -130,11 +134,7 @@ func (c *comparison) compare(ctx context.Context) (outdated bool, err error) {
 	if len(d.later) == 0 && len(c.last.Needs()) == 0 {
 		c.warnOfIgnored(d.ignored)
 	}
-	if len(d.later) == 0 {
-		return false, nil
-	}
-	onlyRescues := c.noteRescues(d)
-	return !onlyRescues, nil
+	return len(d.later) > 0, nil
 }
 
 func (c *comparison) warnOfIgnored(steps stepid.Values) {

@@ -1,0 +1,95 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/diag/warning"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/internal/program/writeback"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// Stages that are replaced get the new local files, although some steps may be meant to put back the old ones.
+//
+// Invariant: the run fails at its end if such a step writes a local file back; see package writeback. It warns
+// if one in Rescue or Rollback runs.
+
+// oldContent is what a run knows of those steps.
+type oldContent struct {
+	inSync  map[writeback.Write]bool // the local writes of the running build that would have changed nothing at its start
+	rescues stepid.Values            // that a replacement has changed
+	err     error                    // it names the saved files, so no other error may hide it
+}
+
+// localWrites returns those of the stages from one index up to another, each with its line.
+func localWrites(play *recipes.Play, from, to int) map[writeback.Write]program.Caller {
+	all := map[writeback.Write]program.Caller{}
+	for stage := from; stage < to; stage++ {
+		for _, t := range program.OutlineOf(play.Context()).LocalTasks(stage) {
+			if w := writeback.Of(t.Task); w.Path != "" {
+				all[w] = t.Caller
+			}
+		}
+	}
+	return all
+}
+
+// watch precedes the stages from one index up to another. The first of them cannot be replaced.
+func (o *oldContent) watch(play *recipes.Play, from, to int) {
+	o.inSync = map[writeback.Write]bool{}
+	for w := range localWrites(play, from+1, to) {
+		o.inSync[w] = !w.IsEmpty() && w.IsCurrent()
+	}
+}
+
+// refuseWriteBacks precedes a replacement.
+func (c *comparison) refuseWriteBacks() {
+	now := localWrites(c.renewed.Play, 0, len(c.renewed.Stages))
+	for old, line := range localWrites(c.last, c.at+1, len(c.done)) {
+		if _, remains := now[old]; remains || !c.oldContent.inSync[old] {
+			continue
+		}
+		for w, at := range now {
+			if at == line && w.Path == old.Path && w.IsCurrent() {
+				saved := old.Save()
+				c.oldContent.err = errors.Join(c.oldContent.err, fmt.Errorf("%s: this task writes back a local file that stage %s has changed; %s; "+
+					"to restore the file, read it outside Build; to edit the new one, read it in Host.After", line.Short(), c.done[c.at].Name, saved))
+			}
+		}
+	}
+}
+
+func (c *comparison) rescuesAmong(steps []stepid.Step) stepid.Values {
+	values := stepid.Values{}
+	values.Add(slices.DeleteFunc(steps, func(s stepid.Step) bool { return !s.Rescues }), c.run.started)
+	return values
+}
+
+// noteRescues precedes a replacement.
+func (c *comparison) noteRescues() {
+	var old, now []stepid.Step
+	for stage := c.at + 1; stage < len(c.done); stage++ {
+		old = append(old, listedSteps(c.last, stage)...)
+	}
+	for stage := range c.renewed.Stages {
+		now = append(now, listedSteps(c.renewed.Play, stage)...)
+	}
+	c.oldContent.rescues = c.oldContent.rescues.With(c.rescuesAmong(old).Without(c.rescuesAmong(now)))
+}
+
+// warnOfRescues follows the stages of a build, even if a rollback has stopped them.
+func (b *builder) warnOfRescues() {
+	if len(b.oldContent.rescues) == 0 {
+		return
+	}
+	for at := b.late.first; at < len(b.done); at++ {
+		c := comparison{builder: b, at: at}
+		ran := c.rescuesAmong(c.used(listedSteps(b.last, at))).FromLinesOf(b.oldContent.rescues)
+		if len(ran) > 0 {
+			b.run.events.Warn(warning.LocalFile.Labelf("%s was built after the run had changed local files; if it needs their old content, read them outside Build", ran.Step()))
+		}
+	}
+}
