@@ -115,6 +115,28 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 	}
 }
 
+func TestLocalFileThatIsWrittenBackAsTheErrorAdvises(t *testing.T) {
+	t.Parallel()
+	var original file.Content
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "build", a.compile("printf patched >config; printf ' new ' >key"))
+		a.locally(p, "restore", original)
+		return a.onWeb(p, func(h *recipes.Host) {
+			h.After(h.Task(a.upload(h)), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(file.Content{Path: a.dir + "/key", Body: strings.TrimSpace(a.read("key"))})
+				return nil
+			})
+		})
+	})
+	for _, name := range []string{"config", "key", "dist/app"} {
+		a.write(name, "old")
+	}
+	original = file.Content{Path: a.dir + "/config", Body: a.read("config")}
+	a.expectShipped(a.client.Apply(t.Context(), a))
+	a.expectFile("config", "old")
+	a.expectFile("key", "new")
+}
+
 func TestLocalFileThatAllHostsGetAtItsOwnPath(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
