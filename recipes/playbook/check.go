@@ -127,15 +127,25 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	if startAt != "" && f.run.UsesGo() {
 		f.checkStart(p, startAt)
 	}
-	mayMatch := func(name string) bool { return matchesName(startAt, name) || jinja.IsTemplate(name) }
-	switch {
-	case startAt == "" || slices.ContainsFunc(f.names, mayMatch):
-	case !f.opaque:
+	if startAt != "" && !f.opaque && !slices.ContainsFunc(f.names, func(name string) bool {
+		return matchesName(startAt, name) || jinja.IsTemplate(name)
+	}) {
 		return fmt.Errorf("no task is named %q%s, so none would run", startAt, spelling.Suggestion(spelling.Nearest(startAt, f.names)))
-	case !f.run.UsesGo():
-		p.Warn("%s", warning.NoMatch.Labelf("no selected task is named %q; a run cannot start inside a dynamic include", startAt))
+	}
+	if startAt != "" {
+		f.warnUnlessStarted()
 	}
 	return err
+}
+
+// warnUnlessStarted leaves that to the last play that has hosts, or may get some.
+func (f *preflight) warnUnlessStarted() {
+	for i, tree := range slices.Backward(f.plays) {
+		if len(f.hosts[tree]) > 0 || tree.Hosts != nil && tree.Hosts.HasTemplate() {
+			f.running[i].WarnUnlessStarted()
+			return
+		}
+	}
 }
 
 func (f *preflight) reviewer(p *recipes.Play, startAt string) lint.Reviewer {

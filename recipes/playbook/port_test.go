@@ -150,7 +150,7 @@ func TestRunDoesNotStartAtATaskThatItsTagsLeaveOut(t *testing.T) {
 	l.apply(b)
 	l.expect(l.read("a/log"), "third")
 
-	b = l.play("\ntasks: [{name: here, tags: never, " + echo("first") + "}, {name: own, include_tasks: '{{ inventory_hostname }}.yml'}]")
+	b = l.play("\ntasks: [{name: here, tags: never, " + echo("first") + "}, {include_tasks: '{{ inventory_hostname }}.yml'}]")
 	b.StartAt = "here"
 	l.apply(b)
 	if got := fmt.Sprint(l.warnings()); !strings.Contains(got, `no selected task is named "here"`) {

@@ -319,7 +319,8 @@ func (w *walker) selectsGoRole(sc *scope, k *keyword.Evaluator) bool {
 func hasFirstTask(w *walker, sc *scope) bool {
 	work, _ := w.buildLeniently(sc) // a role that is skipped may lack its variables
 	trial := *w
-	return work.CannotStart != nil || trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc)
+	k := keyword.Evaluator{View: w.quietVariables(sc, nil)}
+	return work.CannotStart != nil && w.filter.Selects(k.Tags(sc.keywords.Tags)) || trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc)
 }
 
 func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {

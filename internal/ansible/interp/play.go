@@ -35,14 +35,15 @@ type Play struct {
 	prompted          func() ([]value.Node, error) // asks for vars_prompt once, for all hosts
 
 	// Written without a lock, before any host runs the play:
-	params   []value.Node                  // see [Play.Role]
-	single   *Invocation                   // nil unless it is from [Run.Invoke]
-	recipe   *recipe                       // nil unless it is from [Run.Recipe]
-	outlines map[string][2][]*project.Task // see [Play.GoTasks]
-	unlogged map[string]bool               // see [unloggedVariables]; nil unless callbacks run
-	selects  func(tags []string) bool      // see [Play.Adopt]; nil selects all tasks
-	skipped  bool                          // the run leaves out the whole play
-	notFound error                         // see [Play.FailUnlessStarted]
+	params       []value.Node                  // see [Play.Role]
+	single       *Invocation                   // nil unless it is from [Run.Invoke]
+	recipe       *recipe                       // nil unless it is from [Run.Recipe]
+	outlines     map[string][2][]*project.Task // see [Play.GoTasks]
+	unlogged     map[string]bool               // see [unloggedVariables]; nil unless callbacks run
+	selects      func(tags []string) bool      // see [Play.Adopt]; nil selects all tasks
+	skipped      bool                          // the run leaves out the whole play
+	expectsStart bool                          // see [Play.WarnUnlessStarted]
+	notFound     error                         // see [Play.FailUnlessStarted]
 
 	// Set by any host's [batch], and reset by [Play.matchAgain]:
 	outdated atomic.Bool // the inventory has changed since the pattern was matched
@@ -209,7 +210,13 @@ func (p *Play) Role(params value.Node) program.Flow {
 }
 
 // FailUnlessStarted sets the error of the play's last batch if no host has reached [Options.StartAt] by its end.
-func (p *Play) FailUnlessStarted(err error) { p.notFound = err }
+func (p *Play) FailUnlessStarted(err error) {
+	p.expectsStart = true
+	p.notFound = err
+}
+
+// WarnUnlessStarted is like FailUnlessStarted, with a warning.
+func (p *Play) WarnUnlessStarted() { p.expectsStart = true }
 
 // endUnstarted ends the play for a host that has not reached [Options.StartAt]. A Go role may have that
 // task only for other hosts, so it waits for them.
@@ -219,12 +226,15 @@ func endUnstarted(w *walker) error {
 		return nil // a later batch decides
 	}
 	err := w.wait(w.scope().below(len(sectionNames)*2+2), true)
-	w.run.with(w.host, func(*hostState) {
-		if err == nil && w.run.startedIn == 0 {
-			err = w.notFound
-		}
-	})
-	return err
+	started := false
+	w.run.with(w.host, func(*hostState) { started = w.run.startedIn != 0 })
+	if err != nil || started {
+		return err
+	}
+	if w.notFound == nil {
+		w.run.warn(warning.NoMatch.Labelf("no selected task is named %q, so none has run; a run cannot start inside a dynamic include", w.run.options.StartAt))
+	}
+	return w.notFound
 }
 
 // start runs the play on one host.
@@ -251,7 +261,7 @@ func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) er
 	}
 	describerOf(w).startPlay()
 	err := work(w)
-	if err == nil && !w.started && p.notFound != nil {
+	if err == nil && !w.started && p.expectsStart {
 		err = endUnstarted(w)
 	}
 	describerOf(w).endPlay(err)
