@@ -63,7 +63,7 @@ func (p *Play) hintAtVaryingName(awaited, missing string) {
 		return
 	}
 	last := &p.faults.Errors[len(p.faults.Errors)-1]
-	*last = fmt.Errorf("%w; if that is meant to be %s, give it a name without a time or a random value, since Build runs several times", *last, awaited)
+	*last = fmt.Errorf("%w; no stage has made it; if each Build gives the file another name, choose one without a time or a random value", *last)
 }
 
 // missingFile returns the file that an error is about, if that does not exist, or "".

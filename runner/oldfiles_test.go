@@ -115,6 +115,17 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 	}
 }
 
+func TestLocalFileThatNoRollbackWritesBack(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		original := file.Content{Path: a.dir + "/dist/app", Body: a.read("dist/app")}
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) { h.Try(adding(a.upload(h))).Rollback(adding(original)) })
+	})
+	a.write("dist/app", "old")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
 func TestLocalFileThatIsWrittenBackAsTheErrorAdvises(t *testing.T) {
 	t.Parallel()
 	var original file.Content

@@ -79,6 +79,10 @@ func TestGoRoleDoesNotShipAnOldFile(t *testing.T) {
 		"random content": func(s shipper) { s.Do(s.write("built", rand.Text()), s.ship(s.text)) },
 		"after a count":  func(s shipper) { s.Do(s.write("count", s.count+1), s.write("built", "new"), s.ship(s.text)) },
 		"before a count": func(s shipper) { s.Do(s.write("built", "new"), s.write("count", s.count+1), s.ship(s.text)) },
+		"in Always": func(s shipper) {
+			s.Try(func(h *recipes.Host) error { h.Do(s.build()); return nil }).
+				Always(func(h *recipes.Host) error { h.Do(s.ship(s.text)); return nil })
+		},
 		"longer loop": func(s shipper) {
 			s.Do(s.write("built", "old new"))
 			for word := range strings.FieldsSeq(s.text) {

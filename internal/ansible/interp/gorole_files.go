@@ -322,16 +322,16 @@ func checkLocalFiles(c *call) error {
 // refuse returns the error of a step that is out of date, or nil if it may restore a local file after a block.
 func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
 	old := writeback.Of(s.Task)
-	if local && s.restores && old.Path != "" {
-		warnOfOldFile(w, s)
-		return nil
-	}
 	writesBack := local && slices.ContainsFunc(b.counterparts(s.Step).steps, func(step *program.Step) bool {
 		now := writeback.Of(step.Task)
 		return now != old && now.Path == old.Path && now.IsCurrent()
 	})
 	if !writesBack {
 		return errStaleFile
+	}
+	if s.restores {
+		warnOfOldFile(w, s)
+		return nil
 	}
 	saved := old.Save()
 	return fmt.Errorf("%w; %s; to restore it, write it back in Always", errStaleFile, saved)

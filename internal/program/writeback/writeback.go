@@ -8,10 +8,14 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
+
+// maxTrimmed is in bytes.
+const maxTrimmed = 64
 
 // Write is the file that a task writes.
 type Write struct{ Path, body string }
@@ -34,17 +38,18 @@ func Of(t tasks.Task) Write {
 // IsEmpty reports whether there is no content to lose.
 func (w Write) IsEmpty() bool { return w.body == "" }
 
-// IsCurrent reports whether the local file has that content. A missing one counts as empty.
+// IsCurrent reports whether the local file has that content, apart from the white space around it, which
+// recipes often trim. A missing file counts as empty.
 func (w Write) IsCurrent() bool {
 	info, err := os.Stat(w.Path)
 	if err != nil {
 		return w.Path != "" && w.body == "" && errors.Is(err, fs.ErrNotExist)
 	}
-	if !info.Mode().IsRegular() || info.Size() != int64(len(w.body)) {
+	if !info.Mode().IsRegular() || info.Size() > int64(len(w.body))+maxTrimmed {
 		return false
 	}
 	content, err := os.ReadFile(w.Path)
-	return err == nil && string(content) == w.body
+	return err == nil && strings.TrimSpace(string(content)) == strings.TrimSpace(w.body)
 }
 
 // Save copies the content to a temporary file that only the user can read. It returns a clause for the run's error.

@@ -14,7 +14,7 @@ import (
 func TestSave(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	w := writeback.Of(file.Secret{Path: "/srv/key", Body: sh.NewSecret("one")})
+	w := writeback.Of(file.Secret{Path: "/srv/key", Body: sh.NewSecret("one\n")})
 	_, saved, _ := strings.Cut(w.Save(), "/srv/key is saved in ")
 	info, err := os.Stat(saved)
 	if err != nil || info.Mode() != 0o600 {

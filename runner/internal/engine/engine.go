@@ -5,7 +5,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -98,10 +97,7 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		}
 	}
 	b.restoreAtEnd()
-	err = cmp.Or(err, b.errAtEnd)
-	if b.oldContent.err != nil {
-		err = errors.Join(err, b.oldContent.err)
-	}
+	err = b.refuseWriteBacks(cmp.Or(err, b.errAtEnd))
 	if err != nil {
 		return b.done, err
 	}

@@ -56,7 +56,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
 	if outdated {
-		c.refuseWriteBacks()
+		c.noteWriteBacks()
 		c.noteRescues()
 	}
 	return outdated, err

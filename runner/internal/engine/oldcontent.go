@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Stages that are replaced get the new local files, although some steps may be meant to put back the old ones.
@@ -19,9 +20,16 @@ import (
 
 // oldContent is what a run knows of those steps.
 type oldContent struct {
-	inSync  map[writeback.Write]bool // the local writes of the running build that would have changed nothing at its start
-	rescues stepid.Values            // that a replacement has changed
-	err     error                    // it names the saved files, so no other error may hide it
+	inSync     map[writeback.Write]bool // the local writes of the running build that would have changed nothing at its start
+	rescues    stepid.Values            // that a replacement has changed
+	writeBacks []writeBack
+}
+
+// writeBack is such a step as it was before its replacement.
+type writeBack struct {
+	stepid.Step
+	original         writeback.Write
+	stage, changedBy string
 }
 
 // localWrites returns those of the stages from one index up to another, each with its line.
@@ -45,8 +53,8 @@ func (o *oldContent) watch(play *recipes.Play, from, to int) {
 	}
 }
 
-// refuseWriteBacks precedes a replacement.
-func (c *comparison) refuseWriteBacks() {
+// noteWriteBacks precedes a replacement.
+func (c *comparison) noteWriteBacks() {
 	now := localWrites(c.renewed.Play, 0, len(c.renewed.Stages))
 	for old, line := range localWrites(c.last, c.at+1, len(c.done)) {
 		if _, remains := now[old]; remains || !c.oldContent.inSync[old] {
@@ -54,12 +62,37 @@ func (c *comparison) refuseWriteBacks() {
 		}
 		for w, at := range now {
 			if at == line && w.Path == old.Path && w.IsCurrent() {
-				saved := old.Save()
-				c.oldContent.err = errors.Join(c.oldContent.err, fmt.Errorf("%s: this task writes back a local file that stage %s has changed; %s; "+
-					"to restore the file, read it outside Build; to edit the new one, read it in Host.After", line.Short(), c.done[c.at].Name, saved))
+				c.noteStepsWith(old)
 			}
 		}
 	}
+}
+
+func (c *comparison) noteStepsWith(original writeback.Write) {
+	for stage := c.at + 1; stage < len(c.done); stage++ {
+		for _, s := range listedSteps(c.last, stage) {
+			task, _ := s.FileUse.Task.(tasks.Task)
+			if writeback.Of(task) == original && c.run.fleet.Selected(s.Host) {
+				c.oldContent.writeBacks = append(c.oldContent.writeBacks, writeBack{s, original, c.done[stage].Name, c.done[c.at].Name})
+			}
+		}
+	}
+}
+
+// refuseWriteBacks saves the originals of those that the run has needed, and adds their names to its error, which may be nil.
+func (b *builder) refuseWriteBacks(err error) error {
+	seen := map[string]bool{}
+	for _, w := range b.oldContent.writeBacks {
+		h := b.run.fleet.Lookup(w.Host)
+		if seen[w.original.Path] || h != nil && h.StepUse(w.stage).Unused(w.Step) {
+			continue
+		}
+		seen[w.original.Path] = true
+		saved := w.original.Save()
+		err = errors.Join(err, fmt.Errorf("%s writes back a local file that stage %s has changed; %s; "+
+			"to restore the file, read it outside Build; to edit the new one, read it in Host.After", w.Describe(), w.changedBy, saved))
+	}
+	return err
 }
 
 func (c *comparison) rescuesAmong(steps []stepid.Step) stepid.Values {
