@@ -118,9 +118,15 @@ func (p *Play) localTasks(stage int) (all []program.LocalTask) {
 	for _, h := range hosts {
 		for _, w := range h.Work {
 			task, on := w.target(h.Host)
-			chosen := len(hosts) == 1 || program.IsAuxiliary(on) || on.Name != h.Name
-			if chosen && on.Connection.Kind == inventory.Local {
-				all = append(all, program.LocalTask{Caller: w.caller, Task: task})
+			if on.Connection.Kind != inventory.Local || !isTask(w) {
+				continue
+			}
+			hasItToo := func(other *Host) bool {
+				return other != h && slices.ContainsFunc(other.Work, func(o Work) bool { return o.caller == w.caller })
+			}
+			if program.IsAuxiliary(on) || on.Name != h.Name || !slices.ContainsFunc(hosts, hasItToo) {
+				step := stepid.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Rescues: w.section.rescues()}
+				all = append(all, program.LocalTask{Step: step, Task: task})
 			}
 		}
 	}

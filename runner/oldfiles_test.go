@@ -85,33 +85,100 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 		"Upload": func(_ *artifact, path string) tasks.Task {
 			return file.Upload{Path: path, Source: recipes.Must(file.Local(path))}
 		},
+		"Tree": func(a *artifact, _ string) tasks.Task {
+			return file.Tree{Path: a.dir, Entries: []file.Entry{{Name: "config", Body: a.read("config")}}}
+		},
+		"Line": func(a *artifact, path string) tasks.Task {
+			return file.Line{Path: path, Match: "patched", Line: strings.TrimSpace(a.read("config"))}
+		},
+		"script": func(a *artifact, _ string) tasks.Task {
+			return a.run(sh.Cmd("printf", "%s", a.read("config")) + " >next; mv next config")
+		},
+		"script with a guard": func(a *artifact, _ string) tasks.Task {
+			text := sh.Cmd("printf", "%s", a.read("config"))
+			return command.Command{Name: "restore", Directory: a.dir, Script: text + " >config", Unless: text + " | cmp - config"}
+		},
 	} {
-		for _, delegated := range []bool{false, true} {
-			t.Run(fmt.Sprint(name, ", delegated: ", delegated), func(t *testing.T) {
+		for _, where := range []string{"own stage", "delegated", "one of two hosts"} {
+			t.Run(name+", "+where, func(t *testing.T) {
 				t.Parallel()
 				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 					original := restore(a, a.dir+"/config")
 					a.locally(p, "patch", a.run("echo patched >config"))
-					a.locally(p, "build", a.compile(""))
+					a.locally(p, "build", a.compile("echo patched twice >config"))
 					p.AddError(a.ship(p))
-					if delegated {
+					switch where {
+					case "delegated":
 						return a.onWeb(p, func(h *recipes.Host) { h.Task(original).On(recipes.ControlNode(p.Inventory)) })
+					case "one of two hosts":
+						return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+							if h.Name == "web" {
+								h.Do(original)
+							}
+							return nil
+						}))
 					}
 					a.locally(p, "restore", original)
 					return nil
 				})
 				a.write("config", "unpatched")
 				a.write("dist/app", "old")
-				_, err := a.client.Apply(t.Context(), a)
-				_, saved, _ := strings.Cut(fmt.Sprint(err), "/config is saved in ")
-				saved, _, _ = strings.Cut(saved, ";")
-				defer func() { _ = os.Remove(saved) }() // it may be missing
-				if got, _ := os.ReadFile(saved); string(got) != "unpatched" {
-					t.Errorf("the copy has %q; error: %v", got, err)
-				}
-				a.expectFile("config", "patched\n")
+				a.expectSaved("unpatched")
+				a.expectFile("config", "patched twice\n")
 			})
 		}
+	}
+}
+
+// expectSaved applies a recipe that writes its config back.
+func (a *artifact) expectSaved(want string) {
+	a.t.Helper()
+	_, err := a.client.Apply(a.t.Context(), a)
+	_, saved, _ := strings.Cut(fmt.Sprint(err), "/config is saved in ")
+	saved, _, _ = strings.Cut(saved, ";")
+	defer func() { _ = os.Remove(saved) }() // it may be missing
+	if got, _ := os.ReadFile(saved); string(got) != want {
+		a.t.Errorf("the copy has %q; error: %v", got, err)
+	}
+}
+
+func TestLocalFileThatARollbackWritesBackIsSaved(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		restore := a.run(sh.Cmd("echo", a.read("config")) + " >config")
+		a.locally(p, "patch", a.run("echo patched >config"))
+		p.AddError(a.onWeb(p, func(h *recipes.Host) { h.Try(adding(a.run("false"))).Rollback(adding(restore)) }))
+		p.Stages[1].MaxFail = recipes.Hosts(0)
+		return nil
+	})
+	a.write("config", "unpatched")
+	a.expectSaved("unpatched")
+}
+
+func TestLocalFileThatAScriptOnlyUses(t *testing.T) {
+	for script, fails := range map[sh.Script]bool{
+		"chmod 600 config":        false,
+		": >config":               false,
+		"rm config":               false,
+		"echo more >>config":      false,
+		"sed -i s/e/x/ config":    false,
+		"exit 1; echo no >config": true,
+	} {
+		t.Run(string(script), func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				a.locally(p, "build", a.run("echo new >config"))
+				a.locally(p, "publish", a.run(sh.Cmd("printf", a.read("config"))+" >out/app; "+script))
+				return nil
+			})
+			a.write("config", "old")
+			a.write("out/app", "old")
+			_, err := a.client.Apply(t.Context(), a)
+			if (err != nil) != fails || strings.Contains(fmt.Sprint(err), "writes back") {
+				t.Errorf("error: %v", err)
+			}
+			a.expectFile("out/app", "new\n")
+		})
 	}
 }
 

@@ -36,8 +36,8 @@ type Outline struct {
 
 // LocalTask is work that is meant for the control node, rather than for one of several hosts.
 type LocalTask struct {
-	Caller Caller
-	Task   tasks.Task
+	Step stepid.Step // without its content
+	Task tasks.Task
 }
 
 // OutlineOf returns the outline of the play that has a context. It has no steps unless the play has set them.

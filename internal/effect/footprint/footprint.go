@@ -47,6 +47,7 @@ type finder struct {
 	added         []string // the files that it creates or appends to
 	claiming      bool     // see [finder.claim]
 	onlyContent   bool     // see [MayWrite]
+	overwriting   bool     // see [Overwrites]
 	opaque        bool
 	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
 }
@@ -102,6 +103,9 @@ func (f *finder) call(argv []string, depth int) {
 	}
 	program, args := path.Base(argv[0]), argv[1:]
 	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	if f.overwriting && f.overwrite(program, args, operands) {
+		return
+	}
 	if f.claiming && f.claim(program, args, operands, depth) {
 		return
 	}
@@ -280,6 +284,9 @@ func (f *finder) write(kind effect.Kind, names []string) {
 }
 
 func (f *finder) add(names []string) {
+	if f.overwriting {
+		return
+	}
 	f.write(effect.Path, names)
 	f.added = append(f.added, f.resolve(names)...)
 }

@@ -111,3 +111,20 @@ func TestScriptsThatEditOneFileConflict(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatAScriptOverwrites(t *testing.T) {
+	for script, want := range map[string]string{
+		"cat a >b; echo x >b":               "/srv/b",
+		"echo x | sudo tee a >/dev/null":    "/srv/a",
+		"cd /etc; mv a b; cp c d":           "/etc/b /etc/d",
+		"sed -i s/x/y/ a; dd if=b of=c":     "/srv/a /srv/c",
+		"echo x >>a; tee -a b; touch c":     "",
+		"chmod +x a; ln -s a b; rm c":       "",
+		"cp -t out a; sort -o b a":          "",
+		`echo x >"$out"; git add ./VERSION`: "",
+	} {
+		if got := strings.Join(Overwrites("/srv", script), " "); got != want {
+			t.Errorf("%s overwrites %q, want %q", script, got, want)
+		}
+	}
+}

@@ -3,6 +3,8 @@
 package localuse
 
 import (
+	"cmp"
+	"path"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -18,20 +20,53 @@ import (
 // MayWrite reports whether a file may have other content once a task has made its change. A removal does
 // not count. It is true for nil.
 func MayWrite(t tasks.Task) bool {
-	switch t := t.(type) {
+	switch t.(type) {
 	case file.Absent, file.Directory:
 		return false
+	}
+	_, script, isScript := scriptOf(t)
+	return !isScript || footprint.MayWrite(script)
+}
+
+// scriptOf returns the script of a command, and the directory that it starts in. That is empty if it is not known.
+func scriptOf(t tasks.Task) (dir, script string, ok bool) {
+	switch t := t.(type) {
 	case command.Run:
-		return footprint.MayWrite(string(t.Script))
+		return cmp.Or(t.Directory, "/"), string(t.Script), true
 	case command.Command:
-		return footprint.MayWrite(string(t.Script))
+		return cmp.Or(t.Directory, "/"), string(t.Script), true
 	case command.Exec:
 		if len(t.Args) > 0 {
-			return footprint.MayWrite(string(sh.Cmd(t.Args[0], t.Args[1:]...)))
+			return t.Directory, string(sh.Cmd(t.Args[0], t.Args[1:]...)), true
 		}
-		return footprint.MayWrite(t.Line)
+		return t.Directory, t.Line, true
 	}
-	return true
+	return "", "", false
+}
+
+// Overwrites returns the absolute paths of the files whose content a task replaces or edits, as far as it names them.
+func Overwrites(t tasks.Task) (names []string) {
+	if dir, script, ok := scriptOf(t); ok {
+		return slices.DeleteFunc(footprint.Overwrites(dir, script), func(name string) bool { return !path.IsAbs(name) })
+	}
+	switch t := t.(type) {
+	case file.Absent, file.Attributes, file.Directory, file.Link:
+		return nil
+	case file.Tree:
+		for _, e := range t.Entries {
+			if e.Mode.IsRegular() {
+				names = append(names, path.Join(t.Path, e.Name))
+			}
+		}
+		return names
+	}
+	e, _ := effect.Of(t, "")
+	for _, r := range e.Alters {
+		if r.Kind == effect.Path && path.IsAbs(r.Name) {
+			names = append(names, r.Name)
+		}
+	}
+	return names
 }
 
 // MaySend reports whether a task may leave the old content of a local file on its host. An upload

@@ -14,53 +14,66 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// maxTrimmed is in bytes.
-const maxTrimmed = 64
+// maxSize is in bytes. The originals are kept in memory.
+const maxSize = 16 << 20
 
-// Write is the file that a task writes.
-type Write struct{ Path, body string }
+// File is a local path with some content.
+type File struct{ Path, body string }
+
+// Read returns a file as it is now. A missing one is empty. It returns the zero value for one that
+// cannot be read, is not regular or is too large.
+func Read(path string) File {
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return File{Path: path}
+	case err != nil, !info.Mode().IsRegular(), info.Size() > maxSize:
+		return File{}
+	case info.Size() == 0: // reading one in /proc may block
+		return File{Path: path}
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return File{}
+	}
+	return File{path, string(content)}
+}
 
 // Of returns the zero value unless a task writes a whole file from memory.
-func Of(t tasks.Task) Write {
+func Of(t tasks.Task) File {
 	switch t := t.(type) {
 	case file.Content:
-		return Write{t.Path, t.Body}
+		return File{t.Path, t.Body}
 	case file.Secret:
-		return Write{t.Path, t.Body.Reveal()}
+		return File{t.Path, t.Body.Reveal()}
 	case file.Upload:
 		if t.Source.File.Path == "" {
-			return Write{t.Path, t.Source.Text}
+			return File{t.Path, t.Source.Text}
 		}
 	}
-	return Write{}
+	return File{}
 }
 
 // IsEmpty reports whether there is no content to lose.
-func (w Write) IsEmpty() bool { return w.body == "" }
+func (f File) IsEmpty() bool { return f.body == "" }
 
-// IsCurrent reports whether the local file has that content, apart from the white space around it, which
-// recipes often trim. A missing file counts as empty.
-func (w Write) IsCurrent() bool {
-	info, err := os.Stat(w.Path)
-	if err != nil {
-		return w.Path != "" && w.body == "" && errors.Is(err, fs.ErrNotExist)
-	}
-	if !info.Mode().IsRegular() || info.Size() > int64(len(w.body))+maxTrimmed {
-		return false
-	}
-	content, err := os.ReadFile(w.Path)
-	return err == nil && strings.TrimSpace(string(content)) == strings.TrimSpace(w.body)
+// Equal ignores the white space around the content, which recipes often trim. The zero value equals nothing.
+func (f File) Equal(other File) bool {
+	return f.Path != "" && f.Path == other.Path && strings.TrimSpace(f.body) == strings.TrimSpace(other.body)
 }
 
+// IsCurrent reports whether the local file has that content.
+func (f File) IsCurrent() bool { return f.Equal(Read(f.Path)) }
+
 // Save copies the content to a temporary file that only the user can read. It returns a clause for the run's error.
-func (w Write) Save() string {
-	f, err := os.CreateTemp("", "hrun-original-")
+func (f File) Save() string {
+	saved, err := os.CreateTemp("", "hrun-original-")
 	if err == nil {
-		_, err = f.WriteString(w.body)
-		err = errors.Join(err, f.Close())
+		_, err = saved.WriteString(f.body)
+		err = errors.Join(err, saved.Close())
 	}
 	if err != nil {
-		return fmt.Sprintf("the old content of %s could not be saved (%v)", w.Path, err)
+		return fmt.Sprintf("the old content of %s could not be saved (%v)", f.Path, err)
 	}
-	return fmt.Sprintf("the old content of %s is saved in %s", w.Path, f.Name())
+	return fmt.Sprintf("the old content of %s is saved in %s", f.Path, saved.Name())
 }

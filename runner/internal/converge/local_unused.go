@@ -9,15 +9,16 @@ import (
 
 // StepUse says which steps of a stage a host has had no need for, so that their local files do not matter.
 type StepUse struct {
-	used    map[stepKey]bool
-	rescued bool // it has entered a rescue
+	used      map[stepKey]bool
+	succeeded map[string]bool // by line
+	rescued   bool            // it has entered a rescue
 }
 
 type stepKey struct{ line, title string }
 
 // StepUse describes the stages of some name that have run. The host must not be at work.
 func (h *Host) StepUse(stage string) StepUse {
-	u := StepUse{used: map[stepKey]bool{}}
+	u := StepUse{used: map[stepKey]bool{}, succeeded: map[string]bool{}}
 	for _, p := range h.parts {
 		if p.Stage != stage {
 			continue
@@ -39,6 +40,7 @@ func (u *StepUse) add(it *item) {
 		key.title = it.marker().String()
 	}
 	u.used[key] = u.used[key] || !it.wasNeedless()
+	u.succeeded[key.line] = u.succeeded[key.line] || it.result.Err == nil && !it.result.Skipped
 }
 
 // wasNeedless reports whether a handler was not notified, or a conditional task was not due. A task in YAML may
@@ -58,3 +60,6 @@ func (u StepUse) Unused(s stepid.Step) bool {
 	used, known := u.used[stepKey{s.Line, s.Title}]
 	return known && !used
 }
+
+// Succeeded reports whether the host has needed a step, and a task of its line has run or was in sync.
+func (u StepUse) Succeeded(s stepid.Step) bool { return !u.Unused(s) && u.succeeded[s.Line] }

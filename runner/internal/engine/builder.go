@@ -50,7 +50,8 @@ type builder struct {
 	stale, errAtEnd error
 	spare           *recipes.Play // see [builder.needsSpare]; may be nil
 	late            lateWork
-	oldContent      oldContent
+	writeBacks      writeBacks
+	changedRescues  stepid.Values // see rescues.go
 	readingBuilds   int           // in a row; see reads.go
 	uncompared      error         // why the running build was not compared after a write; see unbuildable.go
 	rewritten       stepid.Values // see [comparison.keepValues]
@@ -64,6 +65,7 @@ type builder struct {
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	b.writeBacks.found = map[string]writeBack{}
 	b.build = func(known recipes.Facts) (play *recipes.Play, err error) {
 		b.collected.intact = false
 		b.collected.Build(func() {
@@ -113,7 +115,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	b.run.events.Warn(play.Warnings...)
 	b.results = slices.DeleteFunc(b.results, func(n recipes.Need) bool { return min(n.Before, len(play.Stages)) > end }) // its stage may not be among these
 	b.run.fleet.KeepResults(len(b.results) > 0)
-	b.oldContent.watch(play, len(b.done), end)
+	if b.changesLocalFiles(play) {
+		b.writeBacks.watch(play, len(b.done))
+	}
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	if len(now) > 0 {
 		b.idle++
@@ -141,6 +145,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 		return true
 	}
 	b.collected.take(b.last, c.at+1)
+	b.noteWriteBacks(c.at + 1)
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	if err == nil {

@@ -92,12 +92,13 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		if err == nil {
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
+			b.noteWriteBacks(len(b.done))
 			b.warnOfRescues()
 			err = b.stale
 		}
 	}
 	b.restoreAtEnd()
-	err = b.refuseWriteBacks(cmp.Or(err, b.errAtEnd))
+	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd))
 	if err != nil {
 		return b.done, err
 	}

@@ -56,7 +56,7 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
 	if outdated {
-		c.noteWriteBacks()
+		c.writeBacks.replacedAfter = c.done[c.at].Name
 		c.noteRescues()
 	}
 	return outdated, err
@@ -147,8 +147,12 @@ func (c *comparison) warnOfIgnored(steps stepid.Values) {
 // those, so it takes them from a spare build that has read the same files. That is made before the build
 // that runs, since a recipe may keep its latest steps and handlers in its own fields.
 func (b *builder) needsSpare(play *recipes.Play) bool {
-	ctx := play.Context()
-	return !b.run.fleet.Check() && !program.BuildOf(ctx).Simulation.Active && program.OutlineOf(ctx).Hides()
+	return b.changesLocalFiles(play) && program.OutlineOf(play.Context()).Hides()
+}
+
+// changesLocalFiles reports false for a check or a simulation.
+func (b *builder) changesLocalFiles(play *recipes.Play) bool {
+	return !b.run.fleet.Check() && !program.BuildOf(play.Context()).Simulation.Active
 }
 
 // readBaseline takes the listed steps from the running play, and the likely ones from the spare build.
