@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"testing"
@@ -48,16 +49,18 @@ func TestRerunOfAnImportingProgram(t *testing.T) {
 		file, hint string
 		mounted    bool
 		readOnly   bool
+		hosts      string // the first is the control node
 		want       string
 	}{
-		"whole":       {file: "hosts", want: "\n  corp apply half -i "},
-		"mounted":     {file: "hosts", mounted: true, want: "add to the command: --limit b\n"},
-		"unprintable": {file: "ho\tsts", want: "add to the command: --limit b\n"},
-		"read-only":   {file: "hosts", readOnly: true},
-		"hint":        {file: "hosts", hint: "apply again without --limit"},
+		"whole":        {file: "hosts", want: "\n  corp apply half -i "},
+		"mounted":      {file: "hosts", mounted: true, want: "add to the command: --limit b\n"},
+		"unprintable":  {file: "ho\tsts", want: "add to the command: --limit b\n"},
+		"read-only":    {file: "hosts", readOnly: true},
+		"control node": {file: "hosts", hosts: "b\na"},
+		"hint":         {file: "hosts", hint: "apply again without --limit"},
 	} {
 		hosts := t.TempDir() + "/" + c.file
-		err := os.WriteFile(hosts, []byte("a\nb\n[all:vars]\nansible_connection=local\nansible_become=false\n"), 0o600)
+		err := os.WriteFile(hosts, []byte(cmp.Or(c.hosts, "a\nb")+"\n[all:vars]\nansible_connection=local\nansible_become=false\n"), 0o600)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/durable"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -26,6 +27,9 @@ func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *a
 	hosts := unfinished(w.result, err)
 	outside := slices.ContainsFunc(hosts, func(host string) bool { return !w.Includes(host) })
 	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || durable.WorkerOf(ctx) != nil {
+		return
+	}
+	if w.result.Hosts[recipes.ControlNode(w.inv).Name].Err != nil { // the others may have finished with the files of an old build
 		return
 	}
 	limit := limitFor(w.inv, hosts)
