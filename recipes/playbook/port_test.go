@@ -157,3 +157,17 @@ func TestRunDoesNotStartAtATaskThatItsTagsLeaveOut(t *testing.T) {
 		t.Errorf("the warnings are %q", got)
 	}
 }
+
+func TestRunThatNeverStartsWarnsIfItsLastPlayHasNoHosts(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("a.yml", "- ping:")
+	for first, warns := range map[string]bool{"here": false, "elsewhere": true} {
+		b := l.play("\ntasks: [{name: here, " + echo("first") + "}, {include_tasks: '{{ inventory_hostname }}.yml'}]")
+		b.Files = append(b.Files, l.write("last.yml", `- {hosts: "{{ target | default('nobody') }}", tasks: [ping: ]}`))
+		b.StartAt = first
+		l.apply(b)
+		if got := fmt.Sprint(l.warnings()); strings.Contains(got, "no selected task") != warns {
+			t.Errorf("from %s, the warnings are %q", first, got)
+		}
+	}
+}

@@ -156,6 +156,9 @@ func (p *Play) match() ([]string, error) {
 	}
 	if len(names) == 0 && p.run.engine() != nil && !p.run.hostsPending.Load() {
 		p.run.warn(warning.NoMatch.Labelf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
+		if p.expectsStart && !hasStarted(p.run) {
+			warnOfNoStart(p.run)
+		}
 	}
 	p.mu.Lock()
 	p.pattern = pattern
@@ -226,15 +229,24 @@ func endUnstarted(w *walker) error {
 		return nil // a later batch decides
 	}
 	err := w.wait(w.scope().below(len(sectionNames)*2+2), true)
-	started := false
-	w.run.with(w.host, func(*hostState) { started = w.run.startedIn != 0 })
-	if err != nil || started {
+	if err != nil || hasStarted(w.run) {
 		return err
 	}
 	if w.notFound == nil {
-		w.run.warn(warning.NoMatch.Labelf("no selected task is named %q, so none has run; a run cannot start inside a dynamic include", w.run.options.StartAt))
+		warnOfNoStart(w.run)
 	}
 	return w.notFound
+}
+
+// hasStarted reports whether any host has reached [Options.StartAt].
+func hasStarted(r *Run) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.startedIn != 0
+}
+
+func warnOfNoStart(r *Run) {
+	r.warn(warning.NoMatch.Labelf("no selected task is named %q, so none has run; a run cannot start inside a dynamic include", r.options.StartAt))
 }
 
 // start runs the play on one host.
