@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -115,22 +116,39 @@ func (w Work) mayMake(host inventory.Host, file string) bool {
 // localTasks implements [program.Outline.LocalTasks].
 func (p *Play) localTasks(stage int) (all []program.LocalTask) {
 	hosts := p.Stages[stage].Hosts
+	owners := sync.OnceValue(func() map[string]*Host { return soleOwners(hosts) })
 	for _, h := range hosts {
 		for _, w := range h.Work {
 			task, on := w.target(h.Host)
 			if on.Connection.Kind != inventory.Local || !isTask(w) {
 				continue
 			}
-			hasItToo := func(other *Host) bool {
-				return other != h && slices.ContainsFunc(other.Work, func(o Work) bool { return o.caller == w.caller })
-			}
-			if program.IsAuxiliary(on) || on.Name != h.Name || !slices.ContainsFunc(hosts, hasItToo) {
+			if program.IsAuxiliary(on) || on.Name != h.Name || owners()[w.title()] == h {
 				step := stepid.Step{Host: h.Name, Title: w.title(), Line: w.caller.Short(), Rescues: w.section.rescues()}
 				all = append(all, program.LocalTask{Step: step, Task: task})
 			}
 		}
 	}
 	return all
+}
+
+// soleOwners returns the host of each task by its title, or nil if several have it.
+func soleOwners(hosts []*Host) map[string]*Host {
+	owners := map[string]*Host{}
+	for _, h := range hosts {
+		for _, w := range h.Work {
+			if !isTask(w) {
+				continue
+			}
+			title := w.title()
+			other, seen := owners[title]
+			owners[title] = h
+			if seen && other != h {
+				owners[title] = nil
+			}
+		}
+	}
+	return owners
 }
 
 var listing = lazyregexp.New(`\.(Glob|ReadDir|ReadFile|Open|Walk|WalkDir|Entries)\(`)

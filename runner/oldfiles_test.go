@@ -112,9 +112,7 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 						return a.onWeb(p, func(h *recipes.Host) { h.Task(original).On(recipes.ControlNode(p.Inventory)) })
 					case "one of two hosts":
 						return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
-							if h.Name == "web" {
-								h.Do(original)
-							}
+							h.Do(map[string]tasks.Task{"web": original, "control": file.Directory{Path: a.dir + "/out"}}[h.Name])
 							return nil
 						}))
 					}
@@ -149,6 +147,18 @@ func TestLocalFileThatARollbackWritesBackIsSaved(t *testing.T) {
 		a.locally(p, "patch", a.run("echo patched >config"))
 		p.AddError(a.onWeb(p, func(h *recipes.Host) { h.Try(adding(a.run("false"))).Rollback(adding(restore)) }))
 		p.Stages[1].MaxFail = recipes.Hosts(0)
+		return nil
+	})
+	a.write("config", "unpatched")
+	a.expectSaved("unpatched")
+}
+
+func TestLocalFileIsSavedIfTheRunFailsBeforeItsWriteBack(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		a.locally(p, "patch", a.run("echo patched >config"))
+		a.locally(p, "build", a.run("false"))
+		a.locally(p, "restore", file.Content{Path: a.dir + "/config", Body: a.read("config")})
 		return nil
 	})
 	a.write("config", "unpatched")

@@ -333,6 +333,9 @@ func (b *builtSteps) refuse(w *walker, s *goStep, local bool) error {
 		warnOfOldFile(w, s)
 		return nil
 	}
+	if old.IsEmpty() {
+		return errStaleFile
+	}
 	saved := old.Save()
 	return fmt.Errorf("%w; %s; to restore it, write it back in Always", errStaleFile, saved)
 }

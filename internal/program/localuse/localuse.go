@@ -49,16 +49,9 @@ func Overwrites(t tasks.Task) (names []string) {
 	if dir, script, ok := scriptOf(t); ok {
 		return slices.DeleteFunc(footprint.Overwrites(dir, script), func(name string) bool { return !path.IsAbs(name) })
 	}
-	switch t := t.(type) {
+	switch t.(type) {
 	case file.Absent, file.Attributes, file.Directory, file.Link:
 		return nil
-	case file.Tree:
-		for _, e := range t.Entries {
-			if e.Mode.IsRegular() {
-				names = append(names, path.Join(t.Path, e.Name))
-			}
-		}
-		return names
 	}
 	e, _ := effect.Of(t, "")
 	for _, r := range e.Alters {
@@ -83,10 +76,13 @@ func MaySend(t tasks.Task) bool {
 }
 
 // SendsFile is like MaySend, but only counts the tasks that write whole files.
-func SendsFile(t tasks.Task) bool {
+func SendsFile(t tasks.Task) bool { return WritesWholeFiles(t) && MaySend(t) }
+
+// WritesWholeFiles reports whether a task brings all the content of its files.
+func WritesWholeFiles(t tasks.Task) bool {
 	switch t.(type) {
 	case file.Content, file.Secret, file.Tree, file.Upload:
-		return MaySend(t)
+		return true
 	}
 	return false
 }

@@ -96,6 +96,18 @@ func (c Content) shape() Content {
 	return c.Timeless().rewritten(func(text string) string { return randomLike().ReplaceAllString(text, " ") })
 }
 
+// ChangedWords returns how much more often each word occurs than in an older content. It leaves out the present time.
+func (c Content) ChangedWords(old Content) map[string]int {
+	counts := map[string]int{}
+	for _, word := range wordsOf(strings.Join(c.Timeless().Texts, " ")) {
+		counts[word]++
+	}
+	for _, word := range wordsOf(strings.Join(old.Timeless().Texts, " ")) {
+		counts[word]--
+	}
+	return counts
+}
+
 func wordsOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }

@@ -14,20 +14,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// maxSize is in bytes. The originals are kept in memory.
-const maxSize = 16 << 20
+// maxSize is in bytes. The originals are kept in memory, so a larger one is read only for a task that is as large.
+const maxSize = 1 << 20
+
+// maxTrimmed is in bytes.
+const maxTrimmed = 64
 
 // File is a local path with some content.
 type File struct{ Path, body string }
 
 // Read returns a file as it is now. A missing one is empty. It returns the zero value for one that
 // cannot be read, is not regular or is too large.
-func Read(path string) File {
+func Read(path string) File { return read(path, maxSize) }
+
+func read(path string, limit int) File {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return File{Path: path}
-	case err != nil, !info.Mode().IsRegular(), info.Size() > maxSize:
+	case err != nil, !info.Mode().IsRegular(), info.Size() > int64(limit):
 		return File{}
 	case info.Size() == 0: // reading one in /proc may block
 		return File{Path: path}
@@ -63,7 +68,7 @@ func (f File) Equal(other File) bool {
 }
 
 // IsCurrent reports whether the local file has that content.
-func (f File) IsCurrent() bool { return f.Equal(Read(f.Path)) }
+func (f File) IsCurrent() bool { return f.Equal(read(f.Path, len(f.body)+maxTrimmed)) }
 
 // Save copies the content to a temporary file that only the user can read. It returns a clause for the run's error.
 func (f File) Save() string {

@@ -1,12 +1,17 @@
 package writeback_test
 
 import (
+	"crypto/rand"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program/writeback"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,5 +33,40 @@ func TestSave(t *testing.T) {
 	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
 	if got := w.Save(); !strings.Contains(got, "could not be saved") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestTaskFollowsItsFile(t *testing.T) {
+	dir := t.TempDir()
+	run := func(script sh.Script) tasks.Task { return command.Run{Directory: dir, Script: script} }
+	printed := func(text string) tasks.Task { return run(sh.Cmd("printf", text) + " >./config") }
+	firstLine := func(text string) tasks.Task {
+		line, _, _ := strings.Cut(text, "\n")
+		return file.Line{Path: dir + "/config", Line: line}
+	}
+	now := time.Now().Unix()
+	for name, c := range map[string]struct {
+		old, new string
+		task     func(text string) tasks.Task
+		want     bool
+	}{
+		"the same words": {"it's on", "#it's on", printed, true},
+		"a time":         {fmt.Sprint(now - 20), fmt.Sprint(now), printed, true},
+		"no change":      {"on", "on", printed, false},
+		"its line":       {"a=0\nb=0\nc=1", "a=1\nb=0\nc=1", firstLine, true},
+		"another line":   {"a=0\nb=0", "a=0\nb=1", firstLine, false},
+		"a random value": {"old", "new", func(string) tasks.Task { return run(sh.Cmd("mv", rand.Text(), "config")) }, false},
+	} {
+		var writes []writeback.Write
+		for _, text := range []string{c.old, c.new} {
+			err := os.WriteFile(dir+"/config", []byte(text), 0o600)
+			if err != nil {
+				t.Fatal(err)
+			}
+			writes = append(writes, writeback.Reader{}.WritesOf(c.task(text))...)
+		}
+		if len(writes) != 2 || writes[1].Follows(writes[0]) != c.want {
+			t.Errorf("%s: Follows is not %v for %v", name, c.want, writes)
+		}
 	}
 }

@@ -65,7 +65,7 @@ type builder struct {
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
 	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
-	b.writeBacks.found = map[string]writeBack{}
+	b.writeBacks.found = map[string]localWrite{}
 	b.build = func(known recipes.Facts) (play *recipes.Play, err error) {
 		b.collected.intact = false
 		b.collected.Build(func() {

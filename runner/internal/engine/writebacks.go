@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/program/writeback"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
 
 // A step of a replaced stage writes a local file back if it has changed along with that file, overwrites
@@ -20,115 +20,87 @@ import (
 
 // writeBacks follows the local files that later stages overwrite.
 type writeBacks struct {
-	replacedAfter string                    // the stage that has outdated the running build, or ""
-	watched       map[localWrite]*overwrite // of the running build
-	noted         int                       // how many stages found covers
-	found         map[string]writeBack      // by path
+	replacedAfter string                // the stage that has outdated the running build, or ""
+	pending       []localWrite          // of that build's stages that have yet to run, in their order
+	found         map[string]localWrite // by path
 }
 
-// localWrite finds the same steps in another build.
-type localWrite struct{ line, path string }
+type localWrite struct {
+	writeback.Write
+	step      stepid.Step
+	stage     int
+	stageName string
 
-type overwrite struct {
-	tasks map[string]bool // the sums of their content
-	read  writeback.File  // as of the running build
-
-	// Once the tasks and the file have changed together:
+	// Once the step and the file have changed together:
 	original  writeback.File
 	changedBy string
 }
 
-type writeBack struct {
-	*overwrite
-	step string
-}
+// key finds the same write in another build.
+func (l localWrite) key() [3]string { return [...]string{l.step.Host, l.step.Line, l.Path} }
 
 // watch takes a new running build, and the index of its next stage.
 func (w *writeBacks) watch(play *recipes.Play, from int) {
-	earlier := w.watched
-	w.watched = map[localWrite]*overwrite{}
+	earlier := map[[3]string][]localWrite{}
+	for _, old := range w.pending {
+		earlier[old.key()] = append(earlier[old.key()], old)
+	}
+	w.pending = nil
+	files := writeback.Reader{}
 	for stage := max(from, 1); stage < len(play.Stages); stage++ { // the first cannot be replaced
 		for _, t := range program.OutlineOf(play.Context()).LocalTasks(stage) {
-			w.add(t)
-		}
-	}
-	for key, now := range w.watched {
-		old := earlier[key]
-		switch {
-		case old == nil:
-		case !old.original.IsEmpty():
-			now.original, now.changedBy = old.original, old.changedBy
-		case w.replacedAfter != "" && now.differsFrom(old):
-			now.original, now.changedBy = old.read, w.replacedAfter
+			for _, write := range files.WritesOf(t.Task) {
+				now := localWrite{Write: write, step: t.Step, stage: stage, stageName: play.Stages[stage].Name}
+				now.original, now.changedBy = w.originalOf(write, earlier[now.key()])
+				w.pending = append(w.pending, now)
+			}
 		}
 	}
 	w.replacedAfter = ""
 }
 
-func (w *writeBacks) add(t program.LocalTask) {
-	paths := localuse.Overwrites(t.Task)
-	if len(paths) == 0 {
-		return
+// originalOf takes the writes of the same line in the previous build. It returns zero values if there is no original to lose.
+func (w *writeBacks) originalOf(now writeback.Write, earlier []localWrite) (original writeback.File, changedBy string) {
+	if i := slices.IndexFunc(earlier, func(old localWrite) bool { return now.HasTaskOf(old.Write) }); i >= 0 {
+		return earlier[i].original, earlier[i].changedBy
 	}
-	sum := stepid.Of(t.Task).Timeless().Sum()
-	for _, path := range paths {
-		key := localWrite{t.Step.Line, path}
-		if w.watched[key] == nil {
-			w.watched[key] = &overwrite{tasks: map[string]bool{}, read: writeback.Read(path)}
-		}
-		w.watched[key].tasks[sum] = true
-	}
-}
-
-// differsFrom reports whether both the file and a task have changed.
-func (o *overwrite) differsFrom(old *overwrite) bool {
-	for sum := range o.tasks {
-		if !old.tasks[sum] {
-			return !o.read.Equal(old.read)
+	for _, old := range earlier {
+		if !old.original.IsEmpty() {
+			return old.original, old.changedBy
 		}
 	}
-	return false
+	for _, old := range earlier {
+		if w.replacedAfter != "" && now.Follows(old.Write) {
+			return old.File, w.replacedAfter
+		}
+	}
+	return writeback.File{}, ""
 }
 
 // noteWriteBacks takes the number of stages that have run, or will not run any more.
 func (b *builder) noteWriteBacks(stages int) {
-	for stage := b.writeBacks.noted; stage < stages && b.writeBacks.hasOriginals(); stage++ {
-		b.noteWriteBacksOf(stage)
-	}
-	b.writeBacks.noted = stages
-}
-
-func (b *builder) noteWriteBacksOf(stage int) {
-	for _, t := range program.OutlineOf(b.last.Context()).LocalTasks(stage) {
-		for _, path := range localuse.Overwrites(t.Task) {
-			o := b.writeBacks.watched[localWrite{t.Step.Line, path}]
-			_, known := b.writeBacks.found[path]
-			if known || o == nil || !o.isLostBy(t) {
-				continue
-			}
-			if h := b.run.fleet.Lookup(t.Step.Host); h != nil && h.StepUse(b.done[stage].Name).Succeeded(t.Step) {
-				b.writeBacks.found[path] = writeBack{o, t.Step.Describe()}
-			}
+	w := &b.writeBacks
+	for len(w.pending) > 0 && w.pending[0].stage < stages {
+		next := w.pending[0]
+		w.pending = w.pending[1:]
+		if _, known := w.found[next.Path]; !known && b.losesOriginal(next) {
+			w.found[next.Path] = next
 		}
 	}
 }
 
-func (w *writeBacks) hasOriginals() bool {
-	for _, o := range w.watched {
-		if !o.original.IsEmpty() {
-			return true
-		}
-	}
-	return false
-}
-
-// isLostBy reports whether a task has left the new content in place of the original. A task with the whole
-// content shows that even if its stage has edited the file since.
-func (o *overwrite) isLostBy(t program.LocalTask) bool {
-	if o.original.IsEmpty() || o.original.Equal(o.read) {
+func (b *builder) losesOriginal(l localWrite) bool {
+	if l.original.IsEmpty() || l.original.Equal(l.File) || !b.run.fleet.Selected(l.step.Host) {
 		return false
 	}
-	return writeback.Of(t.Task).Equal(o.read) || o.read.IsCurrent()
+	var use converge.StepUse
+	if h := b.run.fleet.Lookup(l.step.Host); h != nil {
+		use = h.StepUse(l.stageName)
+	}
+	if l.Whole { // also if the run has failed earlier, since the next one would take the new file for the original
+		return !use.Unused(l.step)
+	}
+	return use.Succeeded(l.step) && l.IsCurrent()
 }
 
 // refuse saves the originals, and adds their names to the error of the run, which may be nil.
@@ -137,7 +109,7 @@ func (w *writeBacks) refuse(err error) error {
 		found := w.found[path]
 		saved := found.original.Save()
 		err = errors.Join(err, fmt.Errorf("%s writes back a local file that stage %s has changed; %s; "+
-			"to restore the file, read it outside Build; to edit the new one, read it in Host.After", found.step, found.changedBy, saved))
+			"to restore the file, read it outside Build; to edit the new one, read it in Host.After", found.step.Describe(), found.changedBy, saved))
 	}
 	return err
 }

@@ -1,0 +1,96 @@
+package writeback
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// Write is a local file that a task may write back, as it was when that task was built.
+type Write struct {
+	File
+
+	// Whole says that the task writes exactly this content. Otherwise it is a script or an edit, and only
+	// running it shows what it leaves.
+	Whole bool
+
+	task stepid.Content // unless it is Whole
+}
+
+// Reader reads each local file for scripts and edits only once.
+type Reader map[string]File
+
+// WritesOf takes a task that was just built. It leaves out the files that the task is known to change.
+func (r Reader) WritesOf(t tasks.Task) (all []Write) {
+	if localuse.WritesWholeFiles(t) {
+		for _, f := range wholeFiles(t) {
+			if f.IsCurrent() {
+				all = append(all, Write{File: f, Whole: true})
+			}
+		}
+		return all
+	}
+	for _, name := range localuse.Overwrites(t) {
+		name = path.Clean(name)
+		if _, known := r[name]; !known {
+			r[name] = Read(name)
+		}
+		if r[name].Path != "" {
+			all = append(all, Write{File: r[name], task: stepid.Of(t)})
+		}
+	}
+	return all
+}
+
+func wholeFiles(t tasks.Task) (all []File) {
+	tree, isTree := t.(file.Tree)
+	if !isTree {
+		return []File{Of(t)}
+	}
+	for _, e := range tree.Entries {
+		if e.Mode.IsRegular() {
+			all = append(all, File{path.Join(tree.Path, e.Name), e.Body})
+		}
+	}
+	return all
+}
+
+// HasTaskOf reports whether a new build has left the task as it was.
+func (w Write) HasTaskOf(old Write) bool {
+	if w.Whole || old.Whole {
+		return w.Whole && old.Whole && w.Equal(old.File)
+	}
+	return slices.Equal(w.task.Texts, old.task.Texts)
+}
+
+// Follows reports whether the file has changed since an earlier build, and the task in the same way.
+func (w Write) Follows(old Write) bool {
+	if w.Equal(old.File) || w.HasTaskOf(old) {
+		return false
+	}
+	if w.Whole || old.Whole {
+		return w.Whole && old.Whole
+	}
+	if w.isIn(w.task) && old.isIn(old.task) {
+		return true
+	}
+	inFile := stepid.Of(w.body).ChangedWords(stepid.Of(old.body))
+	for word, inTask := range w.task.ChangedWords(old.task) {
+		if inTask*inFile[word] > 0 { // both have gained it, or both have lost it
+			return true
+		}
+	}
+	return false
+}
+
+// isIn ignores the characters that a script adds to quote a text.
+func (f File) isIn(task stepid.Content) bool {
+	unquote := strings.NewReplacer(`'`, "", `"`, "", `\`, "").Replace
+	body := unquote(strings.TrimSpace(f.body))
+	return slices.ContainsFunc(task.Texts, func(text string) bool { return strings.Contains(unquote(text), body) })
+}
