@@ -4,7 +4,8 @@ import "github.com/hrun-dev/hrun/internal/effect"
 
 // Declarer is a task that says what it reads and what it alters. Check mode then reports it as
 // waiting if an earlier planned change alters something that it reads, and lets its own change
-// hold up only the tasks that read what it alters. Apply does not use the declaration.
+// hold up only the tasks that read what it alters. Apply also uses the declaration: to repeat a
+// state that other work may have changed, and to follow the files of the control node.
 //
 // A task without one is taken to manage a single thing, which its name identifies, and to have
 // side effects that nothing describes. Once it is planned, later tasks on all hosts are provisional.
