@@ -29,7 +29,8 @@ func (w *work) suggestRerun(ctx context.Context, in *invocation.Invocation, f *a
 	if len(hosts) == 0 || outside || len(hosts) >= len(w.Hosts()) || durable.WorkerOf(ctx) != nil {
 		return
 	}
-	if w.result.Hosts[recipes.ControlNode(w.inv).Name].Err != nil { // the others may have finished with the files of an old build
+	control := w.result.Hosts[recipes.ControlNode(w.inv).Name]
+	if control.Failed > 0 || control.Unreachable { // the others may have finished with the files of an old build
 		return
 	}
 	limit := limitFor(w.inv, hosts)
