@@ -171,3 +171,15 @@ func TestRunThatNeverStartsWarnsIfItsLastPlayHasNoHosts(t *testing.T) {
 		}
 	}
 }
+
+func TestRunCannotStartInASkippedPlayAfterAPortWithoutItsSource(t *testing.T) {
+	l := newLab(t, "a", "b")
+	l.portWithoutSource()
+	l.options.Limit = "a"
+	for _, pattern := range []string{"nobody", "b"} {
+		site := l.write("site.yml", `
+- {hosts: all, gather_facts: false, roles: [app]}
+- {hosts: "{{ '`+pattern+`' }}", tasks: [{name: later, ping: }]}`)
+		l.fails("the role app may have one", playbook.Playbook{Files: []string{site}, StartAt: "later"})
+	}
+}

@@ -112,6 +112,12 @@ func (p *Play) Hosts() ([]inventory.Host, error) {
 	if err != nil {
 		return nil, err
 	}
+	if p.expectsStart && selectsNone(p.run, names) {
+		err = checkStarted(p)
+		if err != nil {
+			return nil, err
+		}
+	}
 	p.mu.Lock()
 	p.hostsMu.Lock()
 	p.hosts = names
@@ -156,9 +162,6 @@ func (p *Play) match() ([]string, error) {
 	}
 	if len(names) == 0 && p.run.engine() != nil && !p.run.hostsPending.Load() {
 		p.run.warn(warning.NoMatch.Labelf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
-		if p.expectsStart && !hasStarted(p.run) {
-			warnOfNoStart(p.run)
-		}
 	}
 	p.mu.Lock()
 	p.pattern = pattern
@@ -229,24 +232,30 @@ func endUnstarted(w *walker) error {
 		return nil // a later batch decides
 	}
 	err := w.wait(w.scope().below(len(sectionNames)*2+2), true)
-	if err != nil || hasStarted(w.run) {
+	if err != nil {
 		return err
 	}
-	if w.notFound == nil {
-		warnOfNoStart(w.run)
+	return checkStarted(w.Play)
+}
+
+// selectsNone reports whether a run that is under way will skip a play with these hosts.
+func selectsNone(r *Run, hosts []string) bool {
+	d := r.engine()
+	return d != nil && !r.hostsPending.Load() && !slices.ContainsFunc(hosts, d.Selected)
+}
+
+// checkStarted fails or warns if no host has reached [Options.StartAt].
+func checkStarted(p *Play) error {
+	p.run.mu.Lock()
+	started := p.run.startedIn != 0
+	p.run.mu.Unlock()
+	if started {
+		return nil
 	}
-	return w.notFound
-}
-
-// hasStarted reports whether any host has reached [Options.StartAt].
-func hasStarted(r *Run) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.startedIn != 0
-}
-
-func warnOfNoStart(r *Run) {
-	r.warn(warning.NoMatch.Labelf("no selected task is named %q, so none has run; a run cannot start inside a dynamic include", r.options.StartAt))
+	if p.notFound == nil {
+		p.run.warn(warning.NoMatch.Labelf("no selected task is named %q, so none has run; a run cannot start inside a dynamic include", p.run.options.StartAt))
+	}
+	return p.notFound
 }
 
 // start runs the play on one host.
