@@ -167,7 +167,7 @@ func TestPlayThatIsAnotherOneOnceFactsAreKnown(t *testing.T) {
 		}
 		return nil
 	})
-	if err == nil || !strings.Contains(err.Error(), "stage first boot has run, but is no longer part of the play") || changes(sum) != 2 {
+	if err == nil || !strings.Contains(err.Error(), "stage first boot has run, but a later Build has dropped or moved it") || changes(sum) != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }

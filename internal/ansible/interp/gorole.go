@@ -318,9 +318,12 @@ func (w *walker) selectsGoRole(sc *scope, k *keyword.Evaluator) bool {
 // hasFirstTask reports whether the run starts in the scope's role.
 func hasFirstTask(w *walker, sc *scope) bool {
 	work, _ := w.buildLeniently(sc) // a role that is skipped may lack its variables
-	trial := *w
 	k := keyword.Evaluator{View: w.quietVariables(sc, nil)}
-	return work.CannotStart != nil && w.filter.Selects(k.Tags(sc.keywords.Tags)) || trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc)
+	if work.CannotStart != nil && w.filter.Selects(k.Tags(sc.keywords.Tags)) {
+		return true
+	}
+	trial := *w // a copy, since selectsAny marks it as started
+	return trial.selectsAny(w.translator(work, sc).tasks(work.Steps, nil), sc)
 }
 
 func (w *walker) selectsAny(list []*project.Task, outer *scope) bool {

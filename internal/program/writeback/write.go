@@ -25,7 +25,7 @@ type Write struct {
 // Reader reads each local file for scripts and edits only once.
 type Reader map[string]File
 
-// WritesOf takes a task that was just built. It leaves out the files that the task is known to change.
+// WritesOf returns the files that a task may write back. Call it right after the build, before they change.
 func (r Reader) WritesOf(t tasks.Task) (all []Write) {
 	if localuse.WritesWholeFiles(t) {
 		for _, f := range wholeFiles(t) {
@@ -38,7 +38,7 @@ func (r Reader) WritesOf(t tasks.Task) (all []Write) {
 	for _, name := range localuse.Overwrites(t) {
 		name = path.Clean(name)
 		if _, known := r[name]; !known {
-			r[name] = Read(name)
+			r[name] = read(name, maxSize)
 		}
 		if r[name].Path != "" {
 			all = append(all, Write{File: r[name], task: stepid.Of(t)})

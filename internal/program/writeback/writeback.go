@@ -17,16 +17,14 @@ import (
 // maxSize is in bytes. The originals are kept in memory, so a larger one is read only for a task that is as large.
 const maxSize = 1 << 20
 
-// maxTrimmed is in bytes.
+// maxTrimmed is how many bytes of white space a recipe may have trimmed from a file.
 const maxTrimmed = 64
 
 // File is a local path with some content.
 type File struct{ Path, body string }
 
-// Read returns a file as it is now. A missing one is empty. It returns the zero value for one that
-// cannot be read, is not regular or is too large.
-func Read(path string) File { return read(path, maxSize) }
-
+// read returns a file as it is now. A missing one is empty. It returns the zero value for one that
+// cannot be read, is not regular or has more than limit bytes.
 func read(path string, limit int) File {
 	info, err := os.Stat(path)
 	switch {
@@ -59,7 +57,7 @@ func Of(t tasks.Task) File {
 	return File{}
 }
 
-// IsEmpty reports whether there is no content to lose.
+// IsEmpty reports whether the content is empty.
 func (f File) IsEmpty() bool { return f.body == "" }
 
 // Equal ignores the white space around the content, which recipes often trim. The zero value equals nothing.

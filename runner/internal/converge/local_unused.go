@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-// StepUse says which steps of a stage a host has had no need for, so that their local files do not matter.
+// StepUse records which steps of a stage a host needed. A stale local file in an unused step is harmless.
 type StepUse struct {
 	used      map[stepKey]bool
 	succeeded map[string]bool // by line

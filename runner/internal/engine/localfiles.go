@@ -382,7 +382,7 @@ func (c *comparison) after(changes []converge.LocalChange, steps []stepid.Step) 
 	return after
 }
 
-// used leaves out the steps that the stage has had no need for. A worker does not know that of the others' hosts.
+// used drops the steps that the stage did not need. A worker keeps all, since it sees only its own hosts.
 func (c *comparison) used(steps []stepid.Step) []stepid.Step {
 	if c.run.engine.share != nil {
 		return steps

@@ -253,8 +253,8 @@ func (s pastStage) lines() map[string]bool {
 }
 
 func (s pastStage) missing() error {
-	err := fmt.Errorf("stage %s has run, but is no longer part of the play now that all facts are known, or comes later; %s; "+
-		"if a local file decides, always add the stage, and choose its tasks instead", s.name, steadyHint)
+	err := fmt.Errorf("stage %s has run, but a later Build has dropped or moved it; %s; "+
+		"if the stage depends on a fact or a local file, always add it, and make its tasks conditional", s.name, steadyHint)
 	if len(s.steps) == 0 || s.steps[0].Line == "" {
 		return err
 	}

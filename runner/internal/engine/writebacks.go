@@ -59,7 +59,8 @@ func (w *writeBacks) watch(play *recipes.Play, from int) {
 	w.replacedAfter = ""
 }
 
-// originalOf takes the writes of the same line in the previous build. It returns zero values if there is no original to lose.
+// originalOf returns the content that a write may have been meant to restore, and the stage that changed it, or
+// zero values. Earlier has the writes of the same line in the previous build.
 func (w *writeBacks) originalOf(now writeback.Write, earlier []localWrite) (original writeback.File, changedBy string) {
 	if i := slices.IndexFunc(earlier, func(old localWrite) bool { return now.HasTaskOf(old.Write) }); i >= 0 {
 		return earlier[i].original, earlier[i].changedBy
