@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -52,16 +53,19 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
 	p := &Play{ctx: program.StartBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
 	p.past = program.PastOf(known)
+	p.paused = pausedbuild.Of(ctx, known)
 	program.OutlineOf(p.ctx).Steps = p.outline
 	program.OutlineOf(p.ctx).Hides = p.hides
 	program.OutlineOf(p.ctx).AfterFuncs = p.afterFuncs
 	program.OutlineOf(p.ctx).LocalTasks = p.localTasks
+	program.OutlineOf(p.ctx).Targets = p.targets
 	program.OutlineOf(p.ctx).ListsFiles = p.listsFiles
 	for _, r := range rs {
 		program.OutlineOf(p.ctx).Recipes = append(program.OutlineOf(p.ctx).Recipes, r)
 	}
 	err := p.build(rs)
 	program.EndBuild(p.ctx)
+	p.paused.AfterRecipes()
 	if err != nil {
 		return nil, err
 	}

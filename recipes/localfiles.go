@@ -113,6 +113,23 @@ func (w Work) mayMake(host inventory.Host, file string) bool {
 	})
 }
 
+// targets implements [program.Outline.Targets].
+func (p *Play) targets(stage int) (all []inventory.Host) {
+	build := program.BuildOf(p.Context())
+	for _, h := range p.Stages[stage].Hosts {
+		if !build.Selects(h.Name) {
+			continue
+		}
+		all = append(all, h.Host)
+		for _, w := range h.Work {
+			if _, on := w.target(h.Host); on.Name != h.Name {
+				all = append(all, on)
+			}
+		}
+	}
+	return all
+}
+
 // localTasks implements [program.Outline.LocalTasks].
 func (p *Play) localTasks(stage int) (all []program.LocalTask) {
 	hosts := p.Stages[stage].Hosts

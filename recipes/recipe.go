@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -57,6 +58,7 @@ type Play struct {
 	faults   *multierror.Error
 	known    Facts
 	past     program.Past
+	paused   *pausedbuild.Build    // nil for an ordinary build
 	outlines map[*Host]hostOutline // see [Play.recognize]
 	asked    asked
 	filter   Filter

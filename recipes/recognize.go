@@ -102,8 +102,12 @@ func (p *Play) recognize(stages []hostOutline) {
 	}
 }
 
-// pauseIfAsked follows each stage; see [program.Past].
+// pauseIfAsked follows each stage; see [program.Past] and package pausedbuild.
 func (p *Play) pauseIfAsked() {
+	if p.paused != nil {
+		last := len(p.Stages) - 1
+		p.ctx = p.paused.AfterStage(p.ctx, p.Stages[last].Name, func() []stepid.Step { return p.outline(last) })
+	}
 	if len(p.Stages) != p.past.PauseAfter {
 		return
 	}

@@ -103,10 +103,10 @@ func TestLocalFileThatALaterStageWritesBackIsSaved(t *testing.T) {
 			t.Run(name+", "+where, func(t *testing.T) {
 				t.Parallel()
 				a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-					original := restore(a, a.dir+"/config")
 					a.locally(p, "patch", a.run("echo patched >config"))
 					a.locally(p, "build", a.compile("echo patched twice >config"))
 					p.AddError(a.ship(p))
+					original := restore(a, a.dir+"/config")
 					switch where {
 					case "delegated":
 						return a.onWeb(p, func(h *recipes.Host) { h.Task(original).On(recipes.ControlNode(p.Inventory)) })
@@ -143,8 +143,8 @@ func (a *artifact) expectSaved(want string) {
 func TestLocalFileThatARollbackWritesBackIsSaved(t *testing.T) {
 	t.Parallel()
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
-		restore := a.run(sh.Cmd("echo", a.read("config")) + " >config")
 		a.locally(p, "patch", a.run("echo patched >config"))
+		restore := a.run(sh.Cmd("echo", a.read("config")) + " >config")
 		p.AddError(a.onWeb(p, func(h *recipes.Host) { h.Try(adding(a.run("false"))).Rollback(adding(restore)) }))
 		p.Stages[1].MaxFail = recipes.Hosts(0)
 		return nil

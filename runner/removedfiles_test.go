@@ -29,22 +29,22 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 		{"compile, ship, remove", false},
 		{"compile, touch upload remove", false},
 		{"compile, ship, touch remove", false},
-		{"touch remove, restore compile, ship", false},
+		{"touch remove, restore compile, upload", false},
 	} {
 		t.Run(c.stages, func(t *testing.T) {
 			t.Parallel()
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 				a.read("input")
-				app := a.content()
-				text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
-				steps := map[string]tasks.Task{
-					"compile": a.compile(""),
-					"touch":   a.run("touch other"),
-					"remove":  file.Absent{Path: a.dir + "/input"},
-					"restore": a.run("touch input"),
-					"upload":  a.upload(nil),
-				}
 				for stage := range strings.SplitSeq(c.stages, ",") {
+					app := a.content()
+					text := string(recipes.Must(os.ReadFile(a.dir + "/dist/app")))
+					steps := map[string]tasks.Task{
+						"compile": a.compile(""),
+						"touch":   a.run("touch other"),
+						"remove":  file.Absent{Path: a.dir + "/input"},
+						"restore": a.run("touch input"),
+						"upload":  a.upload(nil),
+					}
 					p.AddError(a.onWeb(p, func(h *recipes.Host) {
 						for name := range strings.FieldsSeq(stage) {
 							switch name {

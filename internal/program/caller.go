@@ -30,7 +30,7 @@ func UserSite() Caller {
 	var stack [32]uintptr
 	for _, pc := range stack[:runtime.Callers(2, stack[:])] {
 		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-		if !isOwn(frame.Function) && !isStandard(frame.Function) {
+		if !IsOwn(frame.Function) && !isStandard(frame.Function) {
 			return callerAt(pc)
 		}
 	}
@@ -46,7 +46,7 @@ func UserStack() (calls [16]Caller) {
 		if n == len(calls) || strings.HasSuffix(frame.Function, "/recipes.(*Play).build") {
 			break
 		}
-		if !isOwn(frame.Function) && !isStandard(frame.Function) {
+		if !IsOwn(frame.Function) && !isStandard(frame.Function) {
 			calls[n] = callerAt(pc)
 			n++
 		}
@@ -83,7 +83,7 @@ func (c Caller) frame() runtime.Frame {
 }
 
 // InHrun reports whether the place is in a built-in recipe, or unknown.
-func (c Caller) InHrun() bool { return c == 0 || isOwn(c.frame().Function) }
+func (c Caller) InHrun() bool { return c == 0 || IsOwn(c.frame().Function) }
 
 // Short is like [Caller.String], with only the last directory of the file.
 func (c Caller) Short() string {

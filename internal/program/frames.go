@@ -15,7 +15,7 @@ func RecipeFrames(stack string) string {
 	for lines := range slices.Chunk(slices.Collect(strings.Lines(stack)), 2) {
 		function, frame := lines[0], strings.Join(lines, "")
 		switch {
-		case !isOwn(function):
+		case !IsOwn(function):
 			kept += frame
 			found = found || !isStandard(function)
 		case kept == "":
@@ -27,8 +27,8 @@ func RecipeFrames(stack string) string {
 	return own
 }
 
-// isOwn reports whether a frame is from hrun, but not from an example or a test.
-func isOwn(function string) bool {
+// IsOwn reports whether a frame is from hrun, but not from an example or a test.
+func IsOwn(function string) bool {
 	name, inModule := strings.CutPrefix(function, module)
 	return inModule && !strings.HasPrefix(name, "examples/") && !strings.Contains(name, "_test.")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -22,6 +23,8 @@ type Outline struct {
 	AfterFuncs func(stage int) []*AfterFunc
 
 	LocalTasks func(stage int) []LocalTask
+
+	Targets func(stage int) []inventory.Host // where its listed work runs, for the hosts within the limit
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
@@ -48,6 +51,7 @@ func OutlineOf(ctx context.Context) *Outline {
 			Hides:      func() bool { return false },
 			ListsFiles: func() bool { return false },
 			AfterFuncs: func(int) []*AfterFunc { return nil },
+			Targets:    func(int) []inventory.Host { return nil },
 			LocalTasks: func(int) []LocalTask { return nil },
 		}
 	})

@@ -34,7 +34,8 @@ type Source struct {
 // An [Upload] fails if the file has other content by the time that it is reached.
 //
 // Call it while the play is built. hrun builds that again after a stage has
-// changed the control node, so an earlier stage can make the file.
+// changed the control node, so a stage that was added before the call can make
+// the file.
 //
 // It returns an [*io/fs.PathError] if the file cannot be read.
 func Local(path string) (Source, error) {

@@ -87,6 +87,18 @@ func WritesWholeFiles(t tasks.Task) bool {
 	return false
 }
 
+// CopiesLocalFiles reports whether a task is a tree, or an upload that knows its local path.
+func CopiesLocalFiles(t tasks.Task) bool {
+	_, isTree := t.(file.Tree)
+	return isTree || TestsOrigin(t)
+}
+
+// TestsOrigin reports whether a task is an upload that fails if its local file has changed.
+func TestsOrigin(t tasks.Task) bool {
+	u, isUpload := t.(file.Upload)
+	return isUpload && OriginOf(u).Path != ""
+}
+
 // OriginOf returns the local file that an upload was read from, or the zero value.
 func OriginOf(u file.Upload) localfile.Origin {
 	if large := u.Source.File; large.Path != "" {

@@ -36,6 +36,25 @@ func (v Values) Add(steps []Step, since time.Time) {
 	}
 }
 
+// AddWithPhrases is like Add, but also takes each pair of words, so that a random value hides no other in its text.
+func (v Values) AddWithPhrases(steps []Step, since time.Time) {
+	v.Add(steps, since)
+	clock := minutes(since)
+	for _, s := range steps {
+		description := s.Describe()
+		for _, text := range s.Timeless().rewritten(clock.Replace).Texts {
+			if len(text) > longText {
+				continue
+			}
+			previous := ""
+			for word := range strings.FieldsSeq(text) {
+				v[datum{s.Host, s.Line, previous + " " + word, false}] = description
+				previous = word
+			}
+		}
+	}
+}
+
 // Without returns the values that other lacks.
 func (v Values) Without(other Values) Values {
 	left := maps.Clone(v)
@@ -56,13 +75,24 @@ func (v Values) With(other Values) Values {
 
 // FromLinesOf returns the values of the lines that also have some in other, for the same host.
 func (v Values) FromLinesOf(other Values) Values {
-	lines := map[[2]string]bool{}
-	for key := range other {
-		lines[[2]string{key.host, key.line}] = true
-	}
+	lines := other.lines()
 	left := maps.Clone(v)
 	maps.DeleteFunc(left, func(key datum, _ string) bool { return !lines[[2]string{key.host, key.line}] })
 	return left
+}
+
+// OnLines returns the steps whose lines have values, for the same host.
+func (v Values) OnLines(steps []Step) []Step {
+	lines := v.lines()
+	return slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return !lines[[2]string{s.Host, s.Line}] })
+}
+
+func (v Values) lines() map[[2]string]bool {
+	lines := map[[2]string]bool{}
+	for key := range v {
+		lines[[2]string{key.host, key.line}] = true
+	}
+	return lines
 }
 
 // OutsideLinesOf returns the values that FromLinesOf leaves out.

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
@@ -79,4 +81,19 @@ func (f File) Save() string {
 		return fmt.Sprintf("the old content of %s could not be saved (%v)", f.Path, err)
 	}
 	return fmt.Sprintf("the old content of %s is saved in %s", f.Path, saved.Name())
+}
+
+// Has reports whether the file has a text, in the sense of [File.Equal].
+func (f File) Has(text string) bool { return f.Equal(File{f.Path, text}) }
+
+// SaveTexts is like [File.Save] for content whose path is not known. Each text gets a numbered file in one directory.
+func SaveTexts(texts []string) string {
+	dir, err := os.MkdirTemp("", "hrun-original-")
+	for i := 0; i < len(texts) && err == nil; i++ {
+		err = os.WriteFile(filepath.Join(dir, strconv.Itoa(i+1)), []byte(texts[i]), 0o600)
+	}
+	if err != nil {
+		return fmt.Sprintf("the old values could not be saved (%v)", err)
+	}
+	return "the old values are saved in " + dir
 }

@@ -68,7 +68,7 @@ func (c *chain) handle(r session.Result) {
 func (c *chain) ran(i int, r session.Result) {
 	p := &c.plans[i]
 	c.host.seen.touch()
-	if c.host.sharesKernel() { // even a wait counts, since it may be for another program's build
+	if c.host.SharesKernel() { // even a wait counts, since it may be for another program's build
 		p.item.noteChangeOf(controlNode)
 	}
 	c.applied = r

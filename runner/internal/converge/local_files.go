@@ -58,9 +58,9 @@ type localChanges struct {
 	planned, forOthers, scriptForOthers string
 }
 
-// sharesKernel reports whether the host is the control node under any name, or a container that may
+// SharesKernel reports whether the host is the control node under any name, or a container that may
 // have its files.
-func (h *Host) sharesKernel() bool {
+func (h *Host) SharesKernel() bool {
 	l := &h.fleet.local
 	l.readBoot.Do(func() { l.boot = bootid.ID() })
 	return h.machine() == controlNode || l.boot != "" && l.boot == h.handlers.leftover.dir.boot
@@ -207,7 +207,7 @@ func (it *item) expandedTooEarly() bool {
 // Many branches would take a round trip each, so they do not wait for their own changes, except scripts. Nor do
 // they if the connection is not local. Such an expansion is compared at the end of the stage.
 func (w *remainingWork) localChangeAhead() (ahead, wait bool) {
-	if w.host.fleet.cfg.Check || !w.host.sharesKernel() {
+	if w.host.fleet.cfg.Check || !w.host.SharesKernel() {
 		return false, false
 	}
 	for _, it := range w.chain {
@@ -228,7 +228,7 @@ func (w *remainingWork) expandsOnlyWhenReached(b *program.Branch, waitsForChange
 	if waitsForChange {
 		return !b.Source.Pure
 	}
-	return b.Source.KeepsState && w.next != nil && !w.host.fleet.cfg.Check && w.host.sharesKernel()
+	return b.Source.KeepsState && w.next != nil && !w.host.fleet.cfg.Check && w.host.SharesKernel()
 }
 
 func (it *item) runsScript() bool { return has(it.effects("").Alters, effect.Anything) }

@@ -33,13 +33,13 @@ func (e *TooEarlyError) Error() string {
 
 // builder builds a play again and again, with more facts each time.
 type builder struct {
-	run   *run
-	build func(recipes.Facts) (*recipes.Play, error)
-	facts recipes.Facts
-	done  []*recipes.Stage // that next has returned so far
-	last  *recipes.Play    // that they are from
-	past  past
-	told  program.Past // what builds know of it
+	run        *run
+	plainBuild func(recipes.Facts) (*recipes.Play, error) // see [builder.build]
+	facts      recipes.Facts
+	done       []*recipes.Stage // that next has returned so far
+	last       *recipes.Play    // that they are from
+	past       past
+	told       program.Past // what builds know of it
 
 	answers   map[any]any // see [program.Outline.Answers]
 	setters   setters
@@ -50,6 +50,8 @@ type builder struct {
 	stale, errAtEnd error
 	spare           *recipes.Play // see [builder.needsSpare]; may be nil
 	late            lateWork
+	paused          pausedBuilds
+	early           earlyReads
 	writeBacks      writeBacks
 	changedRescues  stepid.Values // see rescues.go
 	readingBuilds   int           // in a row; see reads.go
@@ -64,16 +66,22 @@ type builder struct {
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
-	b := &builder{run: r, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+	b := &builder{run: r, plainBuild: build, facts: recipes.Facts{}, answers: map[any]any{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
 	b.writeBacks.found = map[string]localWrite{}
-	b.build = func(known recipes.Facts) (play *recipes.Play, err error) {
-		b.collected.intact = false
-		b.collected.Build(func() {
-			b.countReads(func() { play, err = build(known) })
-		})
-		return play, err
-	}
 	return b
+}
+
+func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
+	b.guarded(func() {
+		b.countReads(func() { play, err = b.plainBuild(known) })
+	})
+	return play, err
+}
+
+// guarded runs a build, or a part of one.
+func (b *builder) guarded(build func()) {
+	b.collected.intact = false
+	b.collected.Build(func() { b.paused.alongside(build) })
 }
 
 // next returns the stages that can run with the facts that are available, and those
@@ -149,6 +157,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	if err == nil {
+		c.checkAwaited(ctx)
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()
@@ -175,6 +184,9 @@ func (b *builder) advance(ctx context.Context) bool {
 	b.usesResults = b.usesResults || len(b.results) > 0
 	if len(b.results) > 0 || more && program.OutlineOf(b.last.Context()).Hides() { // one After may set a variable for another
 		b.learnResults()
+	}
+	if !b.outdated && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
+		b.early.compared = nil
 	}
 	clear(b.awaited)
 	b.outdated = false

@@ -82,6 +82,7 @@ func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Pla
 // buildAndRun returns the stages that it has run, and what has ended the run early.
 func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) ([]*recipes.Stage, error) {
 	b := newBuilder(r, build)
+	r.scheduler.Starting = b.beforeStage
 	r.scheduler.Proceed = b.afterStage
 	err := r.follow(nil, nil)
 	for more := true; more && err == nil; more = b.advance(ctx) {
@@ -93,14 +94,17 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		if err == nil {
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
+			b.finishOfStage()
 			b.noteWriteBacks(len(b.done))
 			b.warnOfRescues()
 			err = b.stale
 		}
 	}
+	b.finishAll()
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd))
+	err = b.refuseReplaced(err)
 	if err != nil {
 		return b.done, err
 	}

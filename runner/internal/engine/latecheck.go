@@ -102,11 +102,10 @@ func (l *lateCheck) confirm(ctx context.Context, stale stepid.Values) stepid.Val
 	}
 	var first *sideBuild
 	for range stepid.Confirmations(ctx) {
-		play, err := l.buildToCompare(l.facts)
-		if err != nil || len(play.Stages) <= l.at { // the stage has removed a file
+		b, err := l.sideBuild()
+		if err != nil || len(b.Stages) <= l.at { // the stage has removed a file
 			return stale.OutsideLinesOf(l.varying())
 		}
-		b := &sideBuild{Play: play, redo: l.collected.Redo()}
 		added, gone := l.differ(b, l.suspect)
 		if first == nil && len(l.changes) > 0 { // the stage may have changed the file once more
 			stale = added.With(gone).FromLinesOf(stale)

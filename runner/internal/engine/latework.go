@@ -32,6 +32,15 @@ type sideBuild struct {
 	chose  bool   // it has other tasks, and the choice of the running build stands
 }
 
+// sideBuild is like [builder.buildToCompare].
+func (b *builder) sideBuild() (*sideBuild, error) {
+	play, err := b.buildToCompare(b.facts)
+	if err != nil {
+		return nil, err
+	}
+	return &sideBuild{Play: play, redo: b.collected.Redo()}, nil
+}
+
 func isLate(s stepid.Step) bool { return s.Late }
 
 // count takes the new values of a step that has rewritten a file; see [comparison.keepValues].

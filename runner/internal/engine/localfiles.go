@@ -20,8 +20,8 @@ import (
 // Go code can read a local file in many ways, and hrun sees none of them. So after a stage has changed
 // the control node, the play is built again, and compared with the one that is running.
 //
-// Invariant: later stages run as they are built now. If a step of the stage itself has come after the
-// change, and is built differently now, the run fails.
+// Invariant: later stages run as they are built now, except as earlyreads.go describes. If a step of the stage
+// itself has come after the change, and is built differently now, the run fails.
 
 // followLocalFiles is like [comparison.compare], if the stage has changed the control node.
 func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err error) {
@@ -36,24 +36,35 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 		c.noteUncompared(c.stepsRun())
 	}
 	c.collected.EndStage()
-	if len(c.changes) == 0 && c.late.changed == nil {
+	if len(c.changes) == 0 && c.late.changed == nil && !c.hasReplacedPair() {
+		c.finishOfStage()
 		return false, nil
 	}
 	check := c.newLateCheck()
+	if len(c.changes) > 0 {
+		c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
+	}
+	paused := c.finishOfStage()
+	c.checkKept()
+	check.findEarlyReads(ctx)
 	if len(c.changes) == 0 {
 		return false, check.verify(ctx)
 	}
-	c.facts.Add(program.PastHost, program.LocalChangesFact, rand.Text())
 	c.branches = slices.DeleteFunc(c.branches, check.skips)
 	outdated, err = c.compare(ctx)
 	if err == nil {
 		err = check.verify(ctx)
 	}
+	c.notePair(c.done[c.at].Name, paused, c.renewed)
 	c.late.written = c.late.written || len(c.inputWrites()) > 0
 	c.late.changed = cmp.Or(c.renewed, c.late.changed)
 	outdated = outdated && !c.late.onlyCounts(c.later, c.all)
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
+	}
+	if outdated && err == nil {
+		kept := c.keepEarlyReads(ctx, paused)
+		outdated = !kept
 	}
 	if outdated {
 		c.writeBacks.replacedAfter = c.done[c.at].Name
@@ -246,12 +257,19 @@ func listedSteps(play *recipes.Play, stage int) []stepid.Step {
 }
 
 // likelySteps returns what those add for made-up results. The rest is left to [lateCheck].
-func (c *comparison) likelySteps(play *recipes.Play, stage int) (all []stepid.Step) {
-	steps := slices.DeleteFunc(stepsOf(play, stage), func(s stepid.Step) bool { return s.Likely == nil })
+func (c *comparison) likelySteps(play *recipes.Play, stage int) []stepid.Step {
+	return c.likelyStepsOf(&sideBuild{Play: play}, stage)
+}
+
+func (c *comparison) likelyStepsOf(b *sideBuild, stage int) (all []stepid.Step) {
+	steps := slices.DeleteFunc(stepsOf(b.Play, stage), func(s stepid.Step) bool { return s.Likely == nil })
 	if c.newOnly || len(steps) == 0 {
 		return nil
 	}
 	c.collected.Isolate(func() {
+		if b.redo != nil {
+			b.redo()
+		}
 		for _, s := range steps {
 			all = append(all, s.Likely()...)
 		}
@@ -290,11 +308,11 @@ func (c *comparison) lastingDifference(ctx context.Context) (difference, error) 
 
 // difference builds the play once more. It knows stages by their names, since their order may vary.
 func (c *comparison) difference() (d difference, err error) {
-	play, err := c.buildToCompare(c.facts)
+	d.play, err = c.sideBuild()
 	if err != nil {
 		return d, err
 	}
-	d.play = &sideBuild{Play: play, redo: c.collected.Redo()}
+	play := d.play.Play
 	unseen, lacking := c.stagesRun(), c.at+1
 	alone := !slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Host != c.changes[0].Host })
 	changed := map[[2]string]bool{} // if several hosts have, one may have outdated the step of another

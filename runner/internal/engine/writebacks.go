@@ -104,6 +104,11 @@ func (b *builder) losesOriginal(l localWrite) bool {
 	return use.Succeeded(l.step) && l.IsCurrent()
 }
 
+// saves reports whether a text is one of the originals.
+func (w *writeBacks) saves(text string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(w.found)), func(l localWrite) bool { return l.original.Has(text) })
+}
+
 // refuse saves the originals, and adds their names to the error of the run, which may be nil.
 func (w *writeBacks) refuse(err error) error {
 	for _, path := range slices.Sorted(maps.Keys(w.found)) {

@@ -20,6 +20,9 @@ type Scheduler struct {
 	MaxFail  recipes.Size
 	LockWait time.Duration
 
+	// Starting, if not nil, is called before each stage unless the run has stopped.
+	Starting func(*recipes.Stage)
+
 	// Proceed, if not nil, is called after each stage unless the run has stopped. If it returns false,
 	// Run withdraws the stages that are left, whose hosts keep their locks.
 	Proceed func(context.Context, *recipes.Stage) bool
@@ -54,6 +57,9 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 		}
 		if !s.Fleet.ConfirmsEachBatch() {
 			st.confirmedLater = s.requiredBy(stages[i+1:], later)
+		}
+		if s.Starting != nil && !s.stopped && ctx.Err() == nil {
+			s.Starting(st.spec)
 		}
 		s.runStage(ctx, st)
 		if len(st.creates) > 0 && !s.stopped {

@@ -1,0 +1,247 @@
+package runner_test
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+func (a *artifact) expectError(text string) error {
+	a.t.Helper()
+	_, err := a.client.Apply(a.t.Context(), a)
+	if !strings.Contains(fmt.Sprint(err), text) {
+		a.t.Fatalf("error: %v; want one with %q", err, text)
+	}
+	return err
+}
+
+// expectSavedValue applies a recipe that cannot keep a value which it has read early.
+func (a *artifact) expectSavedValue(want string) {
+	a.t.Helper()
+	const clause = "the old values are saved in "
+	_, dir, _ := strings.Cut(a.expectError(clause).Error(), clause)
+	dir, _, _ = strings.Cut(dir, ";")
+	defer func() { _ = os.RemoveAll(dir) }() // it is only temporary
+	has := func(path string) bool { return strings.Contains(string(recipes.Must(os.ReadFile(path))), want) }
+	if saved := recipes.Must(filepath.Glob(dir + "/*")); !slices.ContainsFunc(saved, has) {
+		a.t.Errorf("none of %q has %q", saved, want)
+	}
+}
+
+func (a *artifact) restoreScript(old string) sh.Script {
+	return "dir=" + sh.Word(a.dir) + "; " + sh.Cmd("printf", old) + ` >"$dir/con"fig`
+}
+
+func TestEarlyReadRestoresALocalFile(t *testing.T) {
+	for name, restore := range map[string]func(a *artifact, h *recipes.Host, old string){
+		"Content": func(a *artifact, h *recipes.Host, old string) { h.Do(file.Content{Path: a.dir + "/config", Body: old}) },
+		"two steps": func(a *artifact, h *recipes.Host, old string) {
+			h.Do(file.Content{Path: a.dir + "/next", Body: old}, a.run("mv next config"))
+		},
+		"computed path": func(a *artifact, h *recipes.Host, old string) { h.Do(a.run(a.restoreScript(old))) },
+		"encoded": func(a *artifact, h *recipes.Host, old string) {
+			h.Do(a.run(sh.Cmd("echo", base64.StdEncoding.EncodeToString([]byte(old))) + " | base64 -d >config"))
+		},
+		"beside a random value": func(a *artifact, h *recipes.Host, old string) {
+			h.Do(a.run(a.restoreScript(old)))
+			h.Do(file.Content{Path: a.dir + "/id", Body: rand.Text()})
+		},
+		"handler": func(a *artifact, h *recipes.Host, old string) {
+			h.Task(a.run("true")).Notify(h.Handler("restore", command.Action{Script: a.restoreScript(old)}))
+		},
+		"After": func(a *artifact, h *recipes.Host, old string) {
+			h.After(h.Task(a.run("true")), func(h *recipes.Host, _ recipes.Result) error {
+				h.Do(a.run(a.restoreScript(old)))
+				return nil
+			})
+		},
+		"Rescue": func(a *artifact, h *recipes.Host, old string) {
+			h.Try(adding(a.run("false"))).Rescue(adding(a.run(a.restoreScript(old))))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				old := a.read("config")
+				a.locally(p, "patch", a.run("echo patched >config"))
+				a.locally(p, "test", a.run("cp config out/app"))
+				return a.onWeb(p, func(h *recipes.Host) { restore(a, h, old) })
+			})
+			a.write("config", "original")
+			a.version = "patched"
+			a.expectShipped(a.client.Apply(t.Context(), a))
+			a.expectFile("config", "original")
+		})
+	}
+}
+
+func TestEarlyReadsInALoopOverAMap(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"a": "first", "b": "second", "c": "third"}
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		for name := range files {
+			old := a.read(name)
+			a.locally(p, "patch "+name, a.run("echo patched >"+sh.Word(name)))
+			a.locally(p, "restore "+name, file.Content{Path: a.dir + "/" + name, Body: old})
+		}
+		return nil
+	})
+	for name, text := range files {
+		a.write(name, text)
+	}
+	recipes.Must(a.client.Apply(t.Context(), a))
+	for name, text := range files {
+		a.expectFile(name, text)
+	}
+}
+
+func TestEarlyReadThatIsSentFailsTheRun(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		app := a.content()
+		a.locally(p, "build", a.compile(""))
+		return p.On("web", adding(app))
+	})
+	a.write("dist/app", "old")
+	a.expectStale(a.client.Apply(t.Context(), a))
+	a.expectFile("out/app", "old")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestEarlyListingGetsNoNewFiles(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		previous := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+		a.locally(p, "build", a.run("printf new >dist/two"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			for _, path := range previous {
+				h.Do(file.Absent{Path: path})
+			}
+		})
+	})
+	a.write("dist/one", "old")
+	_, _ = a.client.Apply(t.Context(), a) // hrun cannot tell whether the new file was meant too
+	a.expectFile("dist/two", "new")
+}
+
+func TestEarlyListingThatMissesAFileFailsTheRun(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		built := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+		a.locally(p, "build", a.compile(""))
+		return a.onWeb(p, func(h *recipes.Host) {
+			for _, path := range built {
+				h.Do(a.run(sh.Cmd("cp", path, "out")))
+			}
+		})
+	})
+	_ = a.expectError("was left out")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestEarlyReadIsSavedIfAnotherStepNeedsANewBuild(t *testing.T) {
+	for name, c := range map[string]struct {
+		patch          sh.Script
+		missing, after bool
+	}{
+		"the artifact exists":     {},
+		"the artifact is missing": {missing: true},
+		"the patch removes it":    {patch: "rm -r dist"},
+		"only for a real result":  {after: true},
+		"one stage changes both":  {patch: "echo other >dist/app"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				restore := a.run(a.restoreScript(a.read("config")))
+				a.locally(p, "patch", a.run("echo patched >config\n"+c.patch))
+				a.locally(p, "build", a.compile(""))
+				p.AddError(p.On("web", adding(a.upload(nil))))
+				return a.onWeb(p, func(h *recipes.Host) {
+					if !c.after {
+						h.Do(restore)
+						return
+					}
+					h.After(h.Task(command.Read{Name: "ask", Script: "printf yes"}), func(h *recipes.Host, r recipes.Result) error {
+						if r.Stdout == "yes" {
+							h.Do(restore)
+						}
+						return nil
+					})
+				})
+			})
+			a.write("config", "original")
+			if !c.missing {
+				a.write("dist/app", "old")
+			}
+			a.expectSavedValue("original")
+			a.expectFile("out/app", a.text()+"\n")
+		})
+	}
+}
+
+func TestEarlyUploadGetsTheNewFileAndFailsTheRun(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		upload := a.upload(nil)
+		a.locally(p, "build", a.compile(""))
+		return p.On("web", adding(upload))
+	})
+	a.write("dist/app", "previous")
+	a.expectSavedValue("previous")
+	a.expectFile("out/app", a.text()+"\n")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestEarlyValuesThatVaryAreNoReads(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		stamp := fmt.Sprintln(time.Now().Format(time.DateTime), time.Now().Unix(), rand.Text())
+		a.locally(p, "build", a.compile("sleep 1"))
+		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: stamp + a.read("dist/app")}))
+	})
+	for _, a.version = range []string{"one", "two"} {
+		a.expectShipped(a.client.Apply(t.Context(), a))
+	}
+}
+
+func TestEarlyReadIsNotRuledOutIfBuildHoldsALock(t *testing.T) {
+	for _, uploads := range []bool{false, true} {
+		t.Run(fmt.Sprint("upload: ", uploads), func(t *testing.T) {
+			// Not parallel, since a blocked function releases the paused builds of all runs.
+			var mu sync.Mutex
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				mu.Lock()
+				defer mu.Unlock()
+				p.AddError(a.onWeb(p, func(h *recipes.Host) {
+					h.After(h.Task(command.Read{Name: "ask", Script: "echo yes"}), func(h *recipes.Host, _ recipes.Result) error {
+						mu.Lock()
+						defer mu.Unlock()
+						h.Do(a.run("echo new >dist/app"))
+						return nil
+					})
+				}))
+				return p.On("control", adding(map[bool]tasks.Task{true: a.upload(nil), false: a.content()}[uploads]))
+			})
+			a.write("dist/app", "previous")
+			a.version = "new"
+			if !uploads {
+				a.expectSavedValue("previous")
+			}
+			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}

@@ -1,0 +1,123 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// stepList has the steps of a build, each with the name of its stage.
+type stepList struct {
+	all   []stepid.Step
+	later []stepid.Step // of the stages that have not run
+}
+
+// listOf takes the likely steps from the build itself, which must not be the running one.
+func (c *comparison) listOf(b *sideBuild) (l stepList) {
+	c.addSteps(&l, b.Play, func(stage int, later bool) []stepid.Step {
+		steps := listedSteps(b.Play, stage)
+		if later {
+			steps = append(steps, c.likelyStepsOf(b, stage)...)
+		}
+		return steps
+	})
+	return l
+}
+
+// runningList takes the likely steps from the spare build, which needs the fields of the running one.
+func (c *comparison) runningList() (l stepList) {
+	c.collected.Revert()
+	c.addSteps(&l, c.last, func(stage int, _ bool) []stepid.Step { return listedSteps(c.last, stage) })
+	if c.spare == nil {
+		return l
+	}
+	c.addSteps(&l, c.spare, func(stage int, later bool) []stepid.Step {
+		if !later {
+			return nil
+		}
+		return c.likelySteps(c.spare, stage)
+	})
+	return l
+}
+
+// addSteps leaves out the stages that wait for a result, since those always come from a new build.
+func (c *comparison) addSteps(to *stepList, play *recipes.Play, steps func(stage int, later bool) []stepid.Step) {
+	end := len(play.Stages)
+	for _, n := range play.Needs() {
+		if _, awaited := c.awaited[n.Host.Name]; awaited || program.IsResult(n.Name) && program.AwaitedFile(n.Name) == "" {
+			end = min(end, n.Before)
+		}
+	}
+	unseen := c.stagesRun()
+	for i, stage := range play.Stages[:end] {
+		later := unseen[stage.Name] <= 0
+		unseen[stage.Name]--
+		for _, s := range steps(i, later) {
+			s.Stage = stage.Name
+			to.all = append(to.all, s)
+			if later && c.run.fleet.Selected(s.Host) {
+				to.later = append(to.later, s)
+			}
+		}
+	}
+}
+
+// changedValues returns the values that are new in the later steps, and those of the steps that a loop has lost.
+// It leaves out the known ones.
+func (c *comparison) changedValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
+	added := c.lasting(ctx, c.addedValues(old, now).Without(known), func(b *sideBuild) []stepid.Step {
+		return stepid.Except(c.listOf(b).all, old.all)
+	})
+	return added.With(c.phrases(old.surplus(now)).Without(known))
+}
+
+func (c *comparison) addedValues(old, now stepList) stepid.Values {
+	return c.phrases(stepid.Except(now.later, old.all)).Without(c.phrases(stepid.Except(old.all, now.all)))
+}
+
+// lasting returns the values that some steps have in every new build, unlike a time or a random value.
+func (c *comparison) lasting(ctx context.Context, values stepid.Values, steps func(*sideBuild) []stepid.Step) stepid.Values {
+	if len(values) == 0 {
+		return nil
+	}
+	for range stepid.Confirmations(ctx) {
+		again, err := c.sideBuild()
+		if err != nil {
+			break
+		}
+		values = values.Within(c.phrases(steps(again)))
+		if len(values) == 0 {
+			break
+		}
+	}
+	return values
+}
+
+// surplus returns the later steps that another build lacks, on the lines where it has fewer.
+func (l stepList) surplus(other stepList) []stepid.Step {
+	inAll, inLater := excess(l.all, other.all), excess(l.later, other.later)
+	return slices.DeleteFunc(stepid.Except(l.later, other.all), func(s stepid.Step) bool {
+		at := site{s.Host, s.Line}
+		return inAll[at] <= 0 || inLater[at] <= 0
+	})
+}
+
+func excess(steps, others []stepid.Step) map[site]int {
+	count := map[site]int{}
+	for _, s := range steps {
+		count[site{s.Host, s.Line}]++
+	}
+	for _, s := range others {
+		count[site{s.Host, s.Line}]--
+	}
+	return count
+}
+
+func (c *comparison) phrases(steps []stepid.Step) stepid.Values {
+	values := stepid.Values{}
+	values.AddWithPhrases(steps, c.run.started)
+	return values
+}
