@@ -185,7 +185,7 @@ func (b *builder) advance(ctx context.Context) bool {
 	if len(b.results) > 0 || more && program.OutlineOf(b.last.Context()).Hides() { // one After may set a variable for another
 		b.learnResults()
 	}
-	if !b.outdated && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
+	if more && !b.outdated && b.last != nil && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
 		b.early.compared = nil
 	}
 	clear(b.awaited)
