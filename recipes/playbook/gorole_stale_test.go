@@ -439,6 +439,23 @@ func TestGoRoleWithAFilterInPythonDoesNotShipAnOldFile(t *testing.T) {
 	l.expect(l.read("a/app"), "")
 }
 
+func TestGoRoleWhoseFileGoesThroughAFilterInPython(t *testing.T) {
+	for _, expression := range []string{"built | show", "'a' | show(built)", "[{'key': built}] | show", "'a' | show(named=built)"} {
+		t.Run(expression, func(t *testing.T) {
+			l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
+			needAnsible(l)
+			l.write("filter_plugins/own.py", "class FilterModule:\n    def filters(self):\n        return {'show': lambda *a, **k: 'is %s %s' % (a, k)}\n")
+			play := "\nvars: {built: \"{{ lookup('file', '" + l.dir + "/built') }}\"}\nroles: [{role: app, app_name: \"{{ " + expression + " }}\"}]"
+			l.fails("out of date", l.play(play))
+			l.expect(l.read("a/app"), "")
+			l.apply(l.play(play))
+			if got := l.read("a/app"); !strings.Contains(got, "new") {
+				t.Errorf("the host has %q", got)
+			}
+		})
+	}
+}
+
 func TestGoRoleWarnsOfItsFirstChoice(t *testing.T) {
 	for _, count := range []int{0, 2} {
 		t.Run(strconv.Itoa(count), func(t *testing.T) {

@@ -77,6 +77,17 @@ func (f *Frozen) keepAnswer(call string, value any, err error) {
 	f.answers[call] = append(f.answers[call], frozenAnswer{value, err})
 }
 
+// answer is for a filter or a test. A repetition evaluates it only for new arguments, as from a file that has changed.
+func (f *Frozen) answer(call string, repeats bool, evaluate func() (any, error)) (any, error) {
+	if repeats && f.repeated[call] < len(f.answers[call]) {
+		return f.nextAnswer(call, "")
+	}
+	value, err := evaluate()
+	f.keepAnswer(call, value, err)
+	f.repeated[call] = len(f.answers[call])
+	return value, err
+}
+
 // nextAnswer returns a [jinja.Unknown] that names the plugin if there was no such call.
 func (f *Frozen) nextAnswer(call, plugin string) (any, error) {
 	if f == nil || f.repeated[call] == len(f.answers[call]) {

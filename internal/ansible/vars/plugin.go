@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
@@ -37,18 +38,13 @@ func (v *View) plugin(at value.Place, name string, isTest, builtin bool) (jinja.
 		return nil, err
 	}
 	return func(subject any, positional []any, named *jinja.Dict) (any, error) {
-		title := "the " + string(k) + " " + name
-		text, _ := asText(subject) // other values may be lazy, so only the order tells their calls apart
-		call := title + " " + text
-		if v.ahead {
-			return v.root.scope.Frozen.nextAnswer(call, title)
+		if v.ahead && v.root.scope.Frozen == nil {
+			return nil, jinja.Unknown{Cause: "the " + string(k) + " " + name}
 		}
 		if v.wary {
 			return nil, errDeferred
 		}
-		got, err := v.callPlugin(at, bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named})
-		v.root.scope.Frozen.keepAnswer(call, got, err)
-		return got, err
+		return v.callPlugin(at, bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named})
 	}, nil
 }
 
@@ -112,7 +108,33 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 		o := v.run.Origin(text)
 		e.Secrets = slices.Concat(o.Secrets, o.Generated, o.Inferred)
 	}
-	return v.run.options.Bridge.Evaluate(v.run.options.Context, e, PluginScope{View: v, Place: at})
+	evaluate := func() (any, error) {
+		return v.run.options.Bridge.Evaluate(v.run.options.Context, e, PluginScope{View: v, Place: at})
+	}
+	frozen := v.root.scope.Frozen
+	if frozen == nil || e.Kind == plugins.Lookup {
+		return evaluate()
+	}
+	return frozen.answer(string(e.Kind)+" "+e.Name+" "+argumentKey(parts), v.ahead, evaluate)
+}
+
+// argumentKey is equal for equal arguments of a plugin. It does not read the lazy ones.
+func argumentKey(v any) string {
+	switch v := v.(type) {
+	case bridge.Lazy:
+		return "lazy"
+	case *jinja.Dict:
+		keys, _ := v.Keys() // those of a Dict never fail
+		return argumentKey(keys) + argumentKey(v.Values())
+	case []any:
+		items := make([]string, len(v))
+		for i, item := range v {
+			items[i] = argumentKey(item)
+		}
+		return "[" + strings.Join(items, " ") + "]"
+	}
+	text, _ := jinja.String(v) // the plugin reports a value that has none
+	return strconv.Quote(text)
 }
 
 // PluginScope is a view as a plugin in Python sees it. It implements [bridge.Scope].
