@@ -76,3 +76,27 @@ func TestRecipeThatRemovesALocalFile(t *testing.T) {
 		})
 	}
 }
+
+func TestUploadWhoseLocalFileIsGone(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, after sh.Script
+		fails         bool
+	}{
+		"changed and moved before it": {"echo two >dist/app; mv dist/app archive", "true", true},
+		"only removed before it":      {"rm dist/app", "true", false},
+		"removed after it":            {"echo two >other", "rm dist/app", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				return p.On("web", adding(a.run(c.before), a.upload(nil), a.run(c.after)))
+			})
+			a.write("dist/app", a.version)
+			if c.fails {
+				_ = a.expectError("out/app on web may be out of date")
+				return
+			}
+			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}

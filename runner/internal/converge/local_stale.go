@@ -2,8 +2,10 @@ package converge
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -23,6 +25,7 @@ import (
 // localOrigins is what a run knows of those paths.
 type localOrigins struct {
 	digests localfile.Digests
+	gone    sync.Map                  // the origins whose path was missing when a task was reached
 	reused  map[localfile.Origin]bool // the recipe has read several versions at once, as from a temporary file
 
 	// See local_staletree.go.
@@ -65,12 +68,30 @@ func (f *Fleet) NoteOrigins(stages []*recipes.Stage) {
 
 // checkOrigin is like [plan.staleError], but only warns in Rescue or Always, which may put back old content.
 func (p plan) checkOrigin() error {
+	p.noteIfGone()
 	err := p.staleError()
 	if err == nil || !p.item.cleansUp {
 		return err
 	}
 	p.item.host.fleet.cfg.Events.Warn(warning.LocalFile.Labelf("%s: %s sends a local file as it was before a change", p.item.step.Caller.Short(), p.item.step.Title))
 	return nil
+}
+
+func (p plan) noteIfGone() {
+	o := localOrigin(p.item.task)
+	if o.Path == "" || p.skipped || p.item.cleansUp {
+		return
+	}
+	_, err := os.Stat(o.Path)
+	if err != nil {
+		p.item.host.fleet.origins.gone.Store(o, true)
+	}
+}
+
+// OriginWasGone reports whether a task is an upload whose local path could not be tested. The task may be nil.
+func (f *Fleet) OriginWasGone(t tasks.Task) bool {
+	_, gone := f.origins.gone.Load(localOrigin(t))
+	return gone
 }
 
 // staleError says that the task's local path has changed, or is nil. A large file is verified while it is sent.

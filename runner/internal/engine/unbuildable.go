@@ -77,7 +77,10 @@ func (c *comparison) inputWrites() []converge.LocalChange {
 // noteUncompared takes steps that have run after such a write.
 func (c *comparison) noteUncompared(steps []stepid.Step) {
 	steps = c.used(steps)
-	i := slices.IndexFunc(steps, func(s stepid.Step) bool { return c.run.fleet.Selected(s.Host) && maySend(s) })
+	i := slices.IndexFunc(steps, func(s stepid.Step) bool {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		return c.run.fleet.Selected(s.Host) && (maySend(s) || c.run.fleet.OriginWasGone(task))
+	})
 	if i >= 0 {
 		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s may be out of date: %w", steps[i].Describe(), c.uncompared))
 	}
