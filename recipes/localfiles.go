@@ -11,6 +11,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/program/localuse"
+	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 	"github.com/hrun-dev/hrun/inventory"
@@ -113,6 +115,17 @@ func (w Work) mayMake(host inventory.Host, file string) bool {
 	})
 }
 
+// pauseDuringStage follows each stage. All variants of a recipe get that far before the build pauses.
+func (p *Play) pauseDuringStage() {
+	if p.paused == nil {
+		return
+	}
+	changes, resumed := p.paused.AfterStage(pausedbuild.Stages{Names: stageNames(p.Stages), Steps: p.outline}, p.otherVariants)
+	if resumed {
+		p.ctx = program.WithBuild(p.ctx, func(b *program.Build) { b.LocalChanges = changes })
+	}
+}
+
 // targets implements [program.Outline.Targets].
 func (p *Play) targets(stage int) (all []inventory.Host) {
 	build := program.BuildOf(p.Context())
@@ -120,11 +133,18 @@ func (p *Play) targets(stage int) (all []inventory.Host) {
 		if !build.Selects(h.Name) {
 			continue
 		}
-		all = append(all, h.Host)
+		changes := len(h.Handlers) > 0
 		for _, w := range h.Work {
-			if _, on := w.target(h.Host); on.Name != h.Name {
+			task, on := w.target(h.Host)
+			switch {
+			case on.Name == h.Name:
+				changes = changes || !w.debug && localuse.MayChange(task)
+			case localuse.MayChange(task):
 				all = append(all, on)
 			}
+		}
+		if changes {
+			all = append(all, h.Host)
 		}
 	}
 	return all

@@ -54,18 +54,19 @@ type Play struct {
 	// stage can override it.
 	Unreachable Unreachable
 
-	ctx      context.Context
-	faults   *multierror.Error
-	known    Facts
-	past     program.Past
-	paused   *pausedbuild.Build    // nil for an ordinary build
-	outlines map[*Host]hostOutline // see [Play.recognize]
-	asked    asked
-	filter   Filter
-	tags     []string   // sorted
-	moreTags bool       // a flow may have tags that only the run will show
-	aside    *aside     // while a variant of a recipe is being built
-	given    secret.Set // secrets in parameters and variables
+	ctx           context.Context
+	faults        *multierror.Error
+	known         Facts
+	past          program.Past
+	paused        *pausedbuild.Build    // nil for an ordinary build
+	outlines      map[*Host]hostOutline // see [Play.recognize]
+	asked         asked
+	filter        Filter
+	tags          []string   // sorted
+	moreTags      bool       // a flow may have tags that only the run will show
+	aside         *aside     // while a variant of a recipe is being built
+	otherVariants func()     // builds those that are left; see [Play.pauseDuringStage]
+	given         secret.Set // secrets in parameters and variables
 
 	recipe Recipe // that is being built, as the run has got it
 	final  bool   // see [Play.RefuseUndo]

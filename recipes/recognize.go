@@ -102,12 +102,8 @@ func (p *Play) recognize(stages []hostOutline) {
 	}
 }
 
-// pauseIfAsked follows each stage; see [program.Past] and package pausedbuild.
+// pauseIfAsked follows each stage; see [program.Past].
 func (p *Play) pauseIfAsked() {
-	if p.paused != nil {
-		last := len(p.Stages) - 1
-		p.ctx = p.paused.AfterStage(p.ctx, p.Stages[last].Name, func() []stepid.Step { return p.outline(last) })
-	}
 	if len(p.Stages) != p.past.PauseAfter {
 		return
 	}

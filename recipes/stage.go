@@ -103,6 +103,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	}
 	p.Stages = append(p.Stages, s)
 	p.pauseIfAsked()
+	p.pauseDuringStage()
 	return s
 }
 

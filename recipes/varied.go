@@ -80,11 +80,7 @@ type builds struct {
 
 func (v varied) build(p *Play) error {
 	all := builds{v, p, map[string]bool{}, map[string]bool{}, map[string]*Host{}}
-	var each []*built
-	for _, one := range v.variants {
-		each = append(each, all.build(one))
-	}
-	used, err := all.relevant(each)
+	used, err := all.relevant(all.buildEach())
 	if err != nil {
 		return err
 	}
@@ -102,6 +98,28 @@ func (v varied) build(p *Play) error {
 	}
 	p.Stages = append(p.Stages, stages...)
 	return all.checkUnset(stages)
+}
+
+// buildEach builds the variants in order. In a build that pauses, each starts the next from within its own call.
+func (all builds) buildEach() []*built {
+	p, each, started := all.play, make([]*built, len(all.variants)), 0
+	buildRest := func() {
+		for started < len(each) {
+			i := started
+			started++
+			each[i] = all.build(all.variants[i])
+		}
+	}
+	earlier, outer := p.Stages, p.otherVariants
+	p.otherVariants = func() {
+		stages, aside, unreachable := p.Stages, p.aside, p.Unreachable
+		p.Stages, p.Unreachable = earlier, Unreachable{}
+		buildRest()
+		p.Stages, p.aside, p.Unreachable = stages, aside, unreachable
+	}
+	buildRest()
+	p.otherVariants = outer
+	return each
 }
 
 // build builds one variant. It leaves the play's stages, warnings and errors as they were.

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -154,11 +156,12 @@ func TestEarlyListingThatMissesAFileFailsTheRun(t *testing.T) {
 
 func TestEarlyReadIsSavedIfAnotherStepNeedsANewBuild(t *testing.T) {
 	for name, c := range map[string]struct {
-		patch          sh.Script
-		missing, after bool
+		patch                sh.Script
+		missing, after, fact bool
 	}{
 		"the artifact exists":     {},
 		"the artifact is missing": {missing: true},
+		"a fact follows it":       {missing: true, fact: true},
 		"the patch removes it":    {patch: "rm -r dist"},
 		"only for a real result":  {after: true},
 		"one stage changes both":  {patch: "echo other >dist/app"},
@@ -171,6 +174,9 @@ func TestEarlyReadIsSavedIfAnotherStepNeedsANewBuild(t *testing.T) {
 				a.locally(p, "build", a.compile(""))
 				p.AddError(p.On("web", adding(a.upload(nil))))
 				return a.onWeb(p, func(h *recipes.Host) {
+					if c.fact {
+						h.Fact("kernel", "uname")
+					}
 					if !c.after {
 						h.Do(restore)
 						return
@@ -219,29 +225,108 @@ func TestEarlyValuesThatVaryAreNoReads(t *testing.T) {
 }
 
 func TestEarlyReadIsNotRuledOutIfBuildHoldsALock(t *testing.T) {
-	for _, uploads := range []bool{false, true} {
-		t.Run(fmt.Sprint("upload: ", uploads), func(t *testing.T) {
-			// Not parallel, since a blocked function releases the paused builds of all runs.
-			var mu sync.Mutex
+	var mu sync.RWMutex
+	// Not parallel, since a blocked reporter releases the paused builds of all runs.
+	for name, lock := range map[string]sync.Locker{"exclusive": &mu, "shared": mu.RLocker()} {
+		t.Run(name, func(t *testing.T) {
 			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				lock.Lock()
+				defer lock.Unlock()
+				a.locally(p, "build", a.compile(""))
+				return p.On("web", adding(a.content()))
+			})
+			a.client = runner.New(clientHosts(t, "control", "web"), runner.Options{Reporter: report.Func(func(report.Event) {
 				mu.Lock()
 				defer mu.Unlock()
-				p.AddError(a.onWeb(p, func(h *recipes.Host) {
-					h.After(h.Task(command.Read{Name: "ask", Script: "echo yes"}), func(h *recipes.Host, _ recipes.Result) error {
-						mu.Lock()
-						defer mu.Unlock()
-						h.Do(a.run("echo new >dist/app"))
-						return nil
-					})
-				}))
-				return p.On("control", adding(map[bool]tasks.Task{true: a.upload(nil), false: a.content()}[uploads]))
-			})
+			})})
 			a.write("dist/app", "previous")
-			a.version = "new"
-			if !uploads {
-				a.expectSavedValue("previous")
+			a.expectSavedValue("previous")
+			a.expectFile("out/app", a.text()+"\n")
+		})
+	}
+}
+
+func TestEarlyReadIsNotRuledOutIfItsStageHasAfter(t *testing.T) {
+	t.Parallel()
+	var handler *recipes.Handler // a paused build would replace it
+	uploads := true
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		p.AddError(a.onWeb(p, func(h *recipes.Host) {
+			handler = h.Handler("announce", command.Action{Script: "true"})
+			h.After(h.Task(command.Read{Name: "ask", Script: "echo yes"}), func(h *recipes.Host, _ recipes.Result) error {
+				h.Task(a.compile("")).Notify(handler)
+				return nil
+			})
+		}))
+		return p.On("control", adding(map[bool]tasks.Task{true: a.upload(nil), false: a.content()}[uploads]))
+	})
+	a.write("dist/app", "previous")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+	uploads = false
+	a.write("dist/app", "previous")
+	a.expectSavedValue("previous")
+}
+
+func TestEarlyReadIsSavedIfTheRunFailsBeforeItsStep(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		old := a.read("config")
+		a.locally(p, "patch", a.run("echo patched >config"))
+		a.locally(p, "test", a.run("false"))
+		a.locally(p, "restore", a.run(a.restoreScript(old)))
+		return nil
+	})
+	a.write("config", "original")
+	a.expectSavedValue("original")
+}
+
+func TestEarlyReadInOneTextWithARandomValue(t *testing.T) {
+	for _, padding := range []int{0, 20 << 10} {
+		t.Run(fmt.Sprint(padding), func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+				body := fmt.Sprintf(`{"key":%q,"id":%q}%*s`, a.read("key"), rand.Text(), padding, "")
+				a.locally(p, "rotate", a.run("printf new >key"))
+				return p.On("web", adding(file.Content{Path: a.dir + "/out/backup", Body: body}))
+			})
+			a.write("key", "old")
+			a.expectStale(a.client.Apply(t.Context(), a))
+			if got := a.read("out/backup"); !strings.Contains(got, `"old"`) {
+				t.Errorf("the backup has %.40q", got)
 			}
-			a.expectShipped(a.client.Apply(t.Context(), a))
+		})
+	}
+}
+
+// rotation replaces a local key, and gives each host the old or the new one.
+type rotation struct {
+	Dir, Name string
+	Old       bool
+}
+
+func (r rotation) Build(p *recipes.Play) error {
+	a := artifact{dir: r.Dir}
+	key := a.read("key")
+	a.locally(p, "rotate", a.run("printf new >key"))
+	if !r.Old {
+		key = a.read("key")
+	}
+	return p.On("a,b", adding(file.Content{Path: r.Dir + "/out/" + r.Name, Body: key}))
+}
+
+func TestEarlyReadInEachVariantOfARecipe(t *testing.T) {
+	for old, want := range map[bool]string{true: "old", false: "new"} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			a := newArtifact(t, nil)
+			a.write("key", "old")
+			hosts := clientHosts(t, "control", `a rotation="{'name': 'a'}"`, `b rotation="{'name': 'b'}"`)
+			_, err := runner.New(hosts, runner.Options{}).Apply(t.Context(), recipes.Bind("rotation", rotation{Dir: a.dir, Old: old}))
+			if (err != nil) != old {
+				t.Errorf("error: %v", err)
+			}
+			a.expectFile("out/a", want)
+			a.expectFile("out/b", want)
 		})
 	}
 }

@@ -24,7 +24,7 @@ type Outline struct {
 
 	LocalTasks func(stage int) []LocalTask
 
-	Targets func(stage int) []inventory.Host // where its listed work runs, for the hosts within the limit
+	Targets func(stage int) []inventory.Host // those that its listed work may change, within the limit
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 

@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// A recipe may hold a mutex during Build that its reporter or one of its tasks also takes. Go does not tell who
-// holds a mutex, so the build is released if a call from hrun waits for any of the program's own.
+// [Spec.Try] cannot find a read lock, which blocks the run once the program wants to write. Go does not tell
+// who holds a lock, so the build is released if a call from hrun waits for any RWMutex of the program.
 
 const sampleInterval = time.Second
 
@@ -49,12 +49,10 @@ func waitsForMutex(stack []uintptr) bool {
 		var frame runtime.Frame
 		frame, more = frames.Next()
 		switch name := frame.Function; {
-		case strings.HasPrefix(name, "sync.") && strings.HasSuffix(name, "Lock"):
+		case strings.HasPrefix(name, "sync.(*RWMutex)."):
 			locks = true
 		case program.IsOwn(name):
 			return byProgram
-		case strings.HasPrefix(name, "golang.org/x/crypto/"), strings.HasPrefix(name, "github.com/pkg/sftp"): // a slow connection
-			return false
 		default:
 			byProgram = locks
 		}

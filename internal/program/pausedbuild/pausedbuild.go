@@ -7,9 +7,9 @@ import (
 	"crypto/rand"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
 // Fact has the ID of a [Build], among the facts of [program.PastHost].
@@ -17,13 +17,19 @@ const Fact = "paused build"
 
 type key string
 
-// Match is called for each stage that a recipe adds, until it reports the one to pause after.
-type Match func(name string, steps []stepid.Step) bool
+// Spec says how to start a build.
+type Spec struct {
+	Job   context.Context // of an earlier build
+	Match Matcher
+	Run   func(id string) // builds the play, with that ID for [Fact]
+
+	trial bool // see [Spec.Try]
+}
 
 // Build runs in its own goroutine, but only during Start and Finish, unless it is released.
 type Build struct {
-	match   Match
-	matched bool
+	spec   Spec
+	paused bool
 
 	arrive    func()
 	released  chan struct{}
@@ -35,17 +41,16 @@ type Build struct {
 	panicked     any
 }
 
-// Start calls build with an ID for [Fact], and returns once that has paused. Job is the context of an earlier
-// build. Start returns nil if no stage has matched, or if the builds are not those of a job. Otherwise
-// [Build.Finish] must follow.
-func Start(job context.Context, match Match, build func(id string)) *Build {
-	shared := program.BuildOf(job).JobValues
+// Start returns once the build has paused, and [Build.Finish] must follow. It returns nil if no stage has
+// matched, or if the builds are not those of a job. [Spec.Try] must have succeeded.
+func (s Spec) Start() *Build {
+	shared := program.BuildOf(s.Job).JobValues
 	if shared == nil {
 		return nil
 	}
 	arrived := make(chan struct{})
 	b := &Build{
-		match:     match,
+		spec:      s,
 		arrive:    sync.OnceFunc(func() { close(arrived) }),
 		released:  make(chan struct{}),
 		finishing: make(chan struct{}),
@@ -60,15 +65,37 @@ func Start(job context.Context, match Match, build func(id string)) *Build {
 			close(b.done)
 			b.arrive()
 		}()
-		build(id)
+		s.Run(id)
 	}()
 	<-arrived
-	if !b.matched {
+	if !b.paused {
 		b.Finish("")
 		return nil
 	}
 	go b.releaseIfBlocking()
 	return b
+}
+
+// Try pauses two builds at once, and finishes them. It reports whether a stage matches, and whether a pause there
+// is safe. It is not if the recipe holds a lock or changes the [processState]. The second build counts as blocked
+// once it has taken ten times as long as the first, plus the patience.
+func (s Spec) Try(patience time.Duration, localChanges string) (matches, safe bool) {
+	s.trial = true
+	before := currentState()
+	started := time.Now()
+	first := s.Start()
+	if first == nil {
+		return false, false
+	}
+	defer first.Finish(localChanges)
+	timer := time.AfterFunc(patience+10*time.Since(started), first.Release)
+	second := s.Start()
+	inTime := timer.Stop()
+	if second == nil { // the first may have matched by chance
+		return !inTime, false
+	}
+	defer second.Finish(localChanges)
+	return true, inTime && !first.Released() && !currentState().heldByTwoBuilds(before)
 }
 
 // Finish runs the second part with a new [program.Build.LocalChanges].
@@ -81,9 +108,6 @@ func (b *Build) Finish(localChanges string) {
 	}
 }
 
-// Released reports whether the second part may have run too early.
-func (b *Build) Released() bool { return b.early.Load() }
-
 // Release lets the recipes return now, since they may hold a lock. It is safe for concurrent use.
 func (b *Build) Release() {
 	already := b.early.Swap(true)
@@ -91,6 +115,9 @@ func (b *Build) Release() {
 		close(b.released)
 	}
 }
+
+// Released reports whether the second part may have run too early.
+func (b *Build) Released() bool { return b.early.Load() }
 
 // Of returns the build that has a context and some facts, or nil for an ordinary one.
 func Of(ctx context.Context, facts map[string]map[string]string) *Build {
@@ -103,24 +130,31 @@ func Of(ctx context.Context, facts map[string]map[string]string) *Build {
 	return b
 }
 
-// AfterStage pauses if the stage matches, and returns the context for the rest of the build.
-func (b *Build) AfterStage(ctx context.Context, name string, steps func() []stepid.Step) context.Context {
-	if b.matched || !b.match(name, steps()) {
-		return ctx
+// AfterStage pauses if the last stage matches, and then returns the new [program.Build.LocalChanges]. Before that it
+// calls others, which may be nil, to build the remaining variants of the recipe. One of those may pause instead.
+func (b *Build) AfterStage(stages Stages, others func()) (localChanges string, resumed bool) {
+	if b.paused || !b.spec.Match(stages) {
+		return "", false
 	}
-	b.matched = true
+	if others != nil && !b.spec.trial {
+		others()
+	}
+	if b.paused {
+		return "", false
+	}
+	b.paused = true
 	b.arrive()
 	select {
 	case <-b.released:
-		return ctx
+		return "", false
 	case <-b.finishing:
-		return program.WithBuild(ctx, func(rest *program.Build) { rest.LocalChanges = b.localChanges })
+		return b.localChanges, true
 	}
 }
 
-// AfterRecipes keeps a released build from changing its job while hosts are at work. The receiver may be nil.
+// AfterRecipes keeps a released build from changing its job while that is in use. The receiver may be nil.
 func (b *Build) AfterRecipes() {
-	if b != nil && b.matched {
+	if b != nil && b.paused {
 		<-b.finishing
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
@@ -36,20 +37,27 @@ func (v Values) Add(steps []Step, since time.Time) {
 	}
 }
 
-// AddWithPhrases is like Add, but also takes each pair of words, so that a random value hides no other in its text.
+// wordOrSign keeps a time such as "12-30-05" whole, so that its minute does not outlast [Confirmations].
+var wordOrSign = lazyregexp.New(`[\pL\d]+([-:._]\d+)*|\S`)
+
+// AddWithPhrases is like Add, but also takes each pair of words or signs, so that a random value hides no other in its
+// text. A long text that several hosts share is taken apart only for the first.
 func (v Values) AddWithPhrases(steps []Step, since time.Time) {
 	v.Add(steps, since)
 	clock := minutes(since)
+	seen := map[[2]string]bool{}
 	for _, s := range steps {
 		description := s.Describe()
 		for _, text := range s.Timeless().rewritten(clock.Replace).Texts {
-			if len(text) > longText {
+			key := [2]string{s.Line, text}
+			if len(text) > longText && (seen[key] || !utf8.ValidString(text)) {
 				continue
 			}
+			seen[key] = true
 			previous := ""
-			for word := range strings.FieldsSeq(text) {
-				v[datum{s.Host, s.Line, previous + " " + word, false}] = description
-				previous = word
+			for _, next := range wordOrSign().FindAllString(text, -1) {
+				v[datum{s.Host, s.Line, previous + " " + next, false}] = description
+				previous = next
 			}
 		}
 	}

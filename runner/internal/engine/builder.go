@@ -81,13 +81,17 @@ func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 // guarded runs a build, or a part of one.
 func (b *builder) guarded(build func()) {
 	b.collected.intact = false
-	b.collected.Build(func() { b.paused.alongside(build) })
+	b.collected.Build(build)
 }
 
 // next returns the stages that can run with the facts that are available, and those
 // that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
 	play, err := b.play(ctx)
+	if err == nil && len(b.paused.awaiting) > 0 && !awaitsFile(play) {
+		b.checkAwaited(ctx)
+		play, err = b.play(ctx) // the running build has to be the latest
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -97,6 +101,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	b.last = play
 	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}}
 	b.uncompared = nil
+	b.early.forget()
 	b.collected.Keep()
 	if outline := program.OutlineOf(play.Context()); outline.Hides() {
 		b.collected.Watch(outline.Recipes)
@@ -157,7 +162,6 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
 	if err == nil {
-		c.checkAwaited(ctx)
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}
 	b.endComparison()
@@ -187,6 +191,7 @@ func (b *builder) advance(ctx context.Context) bool {
 	}
 	if more && !b.outdated && b.last != nil && !awaitsFile(b.last) { // the recipe has asked for the next build, which reads all files again
 		b.early.compared = nil
+		b.dropAwaiting()
 	}
 	clear(b.awaited)
 	b.outdated = false

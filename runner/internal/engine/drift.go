@@ -91,8 +91,12 @@ func (s *search) judge(ctx context.Context, first rebuilt, trials []stepid.Trial
 		link = stepid.SharedAlways(trials)
 	}
 	if link != nil {
+		hint := steadyHint
+		if s.localChanges() != "" {
+			hint += "; if the first task needs the old content of a local file, read that outside Build"
+		}
 		return fmt.Errorf("%s: %s has run with other values than the recipe gives it now, and %s (%s) would use the new ones; %s",
-			link.Source.Line, link.Source.Title, link.User.Title, link.User.Line, steadyHint)
+			link.Source.Line, link.Source.Title, link.User.Title, link.User.Line, hint)
 	}
 	if len(suspects) > 0 {
 		s.run.events.Warn(warning.VaryingTask.Labelf(

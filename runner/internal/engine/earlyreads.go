@@ -3,14 +3,11 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/internal/program/writeback"
-	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -24,6 +21,7 @@ import (
 
 const (
 	earlyHint   = "for the new content, read the file after you have added that stage; for the old content, read it outside Build"
+	dueHint     = "the next run will read the new content"
 	unknownHint = "for the new content, call Play.Result for the task that makes the file before you read it; for the old content, read it outside Build"
 )
 
@@ -31,44 +29,56 @@ const (
 type earlyReads struct {
 	withheld  stepid.Values // how a new build differs from the running one, which stands
 	changedBy string        // the first stage that has caused that
-	kept      []stepid.Step // of the running build, that have not run yet
+	kept      []stepid.Step // of the running build
 	leftOut   []stepid.Step // that only a new build has
 
-	replaced []replacedSteps
+	replaced []oldAndNew // that did not get the old content
+	due      []oldAndNew // that were kept, in case the run fails before them
 	compared []buildPair // see earlyafter.go
-}
-
-// replacedSteps may have needed old content, but did not get it.
-type replacedSteps struct {
-	old, now     []stepid.Step
-	reason, hint string
 }
 
 // keepEarlyReads reports whether the running build stands, although a new one differs. Paused may be nil.
 func (c *comparison) keepEarlyReads(ctx context.Context, paused *sideBuild) bool {
 	e, stage := &c.early, c.done[c.at].Name
 	now := c.listOf(c.renewed)
-	if paused == nil {
-		c.replaceKept(now)
-		c.replaceInUnknownOrder(ctx, now)
-		return false
+	var inOrder stepList
+	var early stepid.Values
+	if paused != nil {
+		inOrder = c.listOf(paused)
+		early = c.changedValues(ctx, inOrder, now, nil)
 	}
-	inOrder := c.listOf(paused)
-	early := c.changedValues(ctx, inOrder, now, nil)
-	withheld := early.With(e.withheld)
-	if len(withheld) == 0 {
+	kept := c.withhold(ctx, early.With(e.withheld), now)
+	if kept {
+		return true
+	}
+	c.replaceKept(now)
+	if paused == nil {
+		c.replaceInUnknownOrder(ctx, now)
+	} else {
+		e.replaceEarly(stage, early, inOrder, now)
+	}
+	return false
+}
+
+// withhold keeps the running build and reports true, if a new one differs only by the values of early reads.
+func (c *comparison) withhold(ctx context.Context, early stepid.Values, now stepList) bool {
+	if len(early) == 0 {
 		return false
 	}
 	running := c.runningList()
-	kept := withheld.OnLines(stepid.Except(running.later, now.all))
-	late := c.changedValues(ctx, running, now, withheld)
-	if len(late) > 0 || slices.ContainsFunc(kept, refusesOldContent) {
-		c.replaceKept(now)
-		e.replaceEarly(stage, early, inOrder, now)
+	kept := early.OnLines(stepid.Except(running.later, now.all))
+	if slices.ContainsFunc(kept, refusesOldContent) {
 		return false
 	}
-	e.withheld, e.kept, e.leftOut = withheld, kept, now.surplus(running)
-	e.changedBy = cmp.Or(e.changedBy, stage)
+	late := c.changedValues(ctx, running, now, early)
+	if len(late) > 0 {
+		return false
+	}
+	e := &c.early
+	e.changedBy = cmp.Or(e.changedBy, c.done[c.at].Name)
+	e.withheld, e.kept = early, kept
+	e.leftOut = append(e.leftOut, now.surplus(running)...)
+	e.due = append(e.due, oldAndNew{kept, now.later, "has not run, and has a local file from before stage " + e.changedBy, dueHint})
 	return true
 }
 
@@ -84,17 +94,22 @@ func (c *comparison) replaceKept(now stepList) {
 	if len(e.withheld) > 0 {
 		e.replaceEarly(e.changedBy, e.withheld, c.runningList(), now)
 	}
-	e.forget()
 }
 
-func (e *earlyReads) forget() { *e = earlyReads{replaced: e.replaced, compared: e.compared} }
+// forget drops what belongs to the running build.
+func (e *earlyReads) forget() {
+	*e = earlyReads{replaced: e.replaced, due: e.due, compared: e.compared}
+}
 
 func (e *earlyReads) replaceEarly(stage string, changed stepid.Values, old, now stepList) {
-	e.replace(changed, old, now, "was built with a local file as stage "+stage+" has left it, but the recipe reads that file before it adds the stage", earlyHint)
+	e.replace(changed, old, now, "got a local file that stage "+stage+" has changed, although the recipe reads it before it adds that stage", earlyHint)
 }
 
 func (e *earlyReads) replace(changed stepid.Values, old, now stepList, reason, hint string) {
-	e.replaced = append(e.replaced, replacedSteps{
+	if len(changed) == 0 {
+		return
+	}
+	e.replaced = append(e.replaced, oldAndNew{
 		old:    changed.OnLines(stepid.Except(old.later, now.all)),
 		now:    changed.OnLines(stepid.Except(now.later, old.all)),
 		reason: reason,
@@ -114,31 +129,34 @@ func (c *comparison) replaceInUnknownOrder(ctx context.Context, now stepList) {
 		return
 	}
 	changed := c.changedValues(ctx, running, now, nil)
-	c.early.replace(changed, running, now, "was built with a local file as stage "+c.done[c.at].Name+" has left it, and hrun cannot tell whether the recipe means that", unknownHint)
+	reason := "got a local file that stage " + c.done[c.at].Name + " has changed, and hrun cannot tell whether it needs the old content"
+	if obstacle := c.obstacleToPause(c.at); obstacle != "" {
+		reason += ", since " + obstacle
+	}
+	c.early.replace(changed, running, now, reason, unknownHint)
 }
 
 // checkAwaited looks for early reads in the stages that the play gets once its missing files exist.
-func (c *comparison) checkAwaited(ctx context.Context) {
-	if len(c.paused.awaiting) == 0 || c.at+1 < len(c.done) && !c.outdated {
+func (b *builder) checkAwaited(ctx context.Context) {
+	b.collected.Revert()
+	defer b.collected.Revert()
+	awaiting := b.paused.awaiting
+	b.paused.awaiting = nil
+	finished := b.finishReserves(awaiting)
+	renewed, err := b.sideBuild()
+	if err != nil {
 		return
 	}
-	renewed, err := c.sideBuild()
-	if err != nil || awaitsFile(renewed.Play) {
-		return
-	}
+	c := comparison{builder: b, at: len(b.done) - 1}
 	now := c.listOf(renewed)
-	awaiting := c.paused.awaiting
-	c.paused.awaiting = nil
-	finished := make([]*sideBuild, len(awaiting))
-	for i, paused := range slices.Backward(awaiting) {
-		finished[i] = c.finish(paused)
-	}
-	for i, b := range finished {
-		if b != nil && len(b.Needs()) == len(renewed.Needs()) && !awaitsFile(b.Play) { // otherwise it lacks later facts
-			c.notePair(awaiting[i].stage, b, renewed)
-			inOrder := c.listOf(b)
-			c.early.replaceEarly(awaiting[i].stage, c.changedValues(ctx, inOrder, now, nil), inOrder, now)
+	for i, paused := range finished {
+		if paused == nil || awaitsFile(paused.Play) || len(paused.Needs()) != len(renewed.Needs()) {
+			continue
 		}
+		c.notePair(awaiting[i].stage, paused, renewed)
+		inOrder := c.listOf(paused)
+		early := c.changedValues(ctx, inOrder, now, nil)
+		b.early.replaceEarly(awaiting[i].stage, early, inOrder, now)
 	}
 }
 
@@ -149,15 +167,14 @@ func (c *comparison) checkKept() {
 	if len(e.withheld) == 0 {
 		return
 	}
-	steps := listedSteps(c.last, c.at)
-	ran := stepid.Common(steps, e.kept)
-	e.kept = stepid.Except(e.kept, stepid.Except(steps, c.runningList().later))
-	ran = slices.DeleteFunc(c.used(ran), func(s stepid.Step) bool { return s.Rescues })
+	ran := slices.DeleteFunc(c.used(stepid.Common(listedSteps(c.last, c.at), e.kept)), func(s stepid.Step) bool {
+		h := c.run.fleet.Lookup(s.Host)
+		return s.Rescues || h != nil && h.Failed() && !c.use[s.Host].Succeeded(s)
+	})
 	var leftOut []stepid.Step
 	stage := e.changedBy
 	if c.at+1 == len(c.done) {
 		leftOut = e.leftOut
-		e.forget()
 	}
 	if len(ran)+len(leftOut) == 0 {
 		return
@@ -180,40 +197,4 @@ func (c *comparison) checkKept() {
 func (c *comparison) lacksNoneLike(other []stepid.Step) func(stepid.Step) bool {
 	more := excess(other, c.runningList().all)
 	return func(s stepid.Step) bool { return more[site{s.Host, s.Line}] <= 0 }
-}
-
-// refuseReplaced saves the old content of the replaced steps that were needed, and adds its place to the error of
-// the run, which may be nil.
-func (b *builder) refuseReplaced(err error) error {
-	if b.stale != nil { // hrun itself has kept these from running
-		b.early.replaced = append(b.early.replaced, replacedSteps{old: b.early.kept, reason: "has not run, and has a local file from before stage " + b.early.changedBy, hint: earlyHint})
-	}
-	uses := map[[2]string]converge.StepUse{}
-	needless := func(s stepid.Step) bool {
-		key := [2]string{s.Host, s.Stage}
-		_, known := uses[key]
-		if h := b.run.fleet.Lookup(s.Host); h != nil && !known {
-			uses[key] = h.StepUse(s.Stage)
-		}
-		return uses[key].Unused(s)
-	}
-	var first *replacedSteps
-	var texts []string
-	for _, r := range b.early.replaced {
-		r.old, r.now = slices.DeleteFunc(r.old, needless), slices.DeleteFunc(r.now, needless)
-		lost := stepid.LostTexts(r.old, r.now)
-		unsaved := slices.DeleteFunc(slices.Clone(lost), b.writeBacks.saves)
-		if len(r.old)+len(r.now) > 0 && (len(lost) == 0 || len(unsaved) > 0) {
-			first = cmp.Or(first, &r)
-			texts = append(texts, unsaved...)
-		}
-	}
-	if first == nil {
-		return err
-	}
-	problem := slices.Concat(first.old, first.now)[0].Describe() + " " + first.reason
-	if len(texts) > 0 {
-		problem += "; " + writeback.SaveTexts(texts)
-	}
-	return errors.Join(err, fmt.Errorf("%s; %s", problem, first.hint))
 }

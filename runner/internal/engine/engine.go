@@ -100,11 +100,11 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 			err = b.stale
 		}
 	}
-	b.finishAll()
+	b.dropAwaiting()
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)
 	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd))
-	err = b.refuseReplaced(err)
+	err = b.saveEarlyReads(ctx, err)
 	if err != nil {
 		return b.done, err
 	}

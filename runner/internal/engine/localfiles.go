@@ -351,7 +351,8 @@ func (c *comparison) difference() (d difference, err error) {
 			current.Add(branch.Again(), c.run.started)
 		}
 	})
-	d.stale, d.earlier = current.Without(c.all), len(ran.Without(c.all)) > 0
+	d.own = d.own.Without(c.early.withheld)
+	d.stale, d.earlier = current.Without(c.all).Without(c.early.withheld), len(ran.Without(c.all)) > 0
 	all := ran.With(later)
 	switch {
 	case c.at+1 < len(c.done):

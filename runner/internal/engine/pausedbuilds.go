@@ -7,15 +7,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
-	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
 // This file runs the builds that show which files a recipe reads before it adds a stage; see earlyreads.go.
 
-// maxBlockedBuild is how long a build may take before the paused ones are released, whose lock it may need.
-const maxBlockedBuild = 30 * time.Second
+// lockPatience is for [pausedbuild.Spec.Try].
+const lockPatience = 5 * time.Second
 
 // pausedBuilds are those that have yet to finish.
 type pausedBuilds struct {
@@ -23,28 +22,15 @@ type pausedBuilds struct {
 	reserve  *pausedBuild   // in case those need a file that is missing after it; may be nil
 	awaiting []*pausedBuild // the reserves of earlier stages, until the files exist
 
-	exclusive bool // one had to be released, so there are no more reserves
-	blocking  bool // it has blocked its stage, so there are no more at all
+	unsafe bool // a pause would affect the stages, so no more are started
 }
 
 type pausedBuild struct {
 	*pausedbuild.Build
 	stage string
+	facts recipes.Facts
 	redo  func()        // sets the recipe's fields as the first part has
 	play  *recipes.Play // nil if the build has failed
-}
-
-func (p *pausedBuilds) all() []*pausedBuild {
-	all := append(slices.Clone(p.awaiting), p.reserve, p.ofStage)
-	return slices.DeleteFunc(all, func(b *pausedBuild) bool { return b == nil })
-}
-
-// alongside runs another build.
-func (p *pausedBuilds) alongside(build func()) {
-	for _, paused := range p.all() {
-		defer time.AfterFunc(maxBlockedBuild, paused.Release).Stop()
-	}
-	build()
 }
 
 // beforeStage implements [schedule.Scheduler.Starting].
@@ -54,20 +40,47 @@ func (b *builder) beforeStage(s *recipes.Stage) {
 		return
 	}
 	goesOn, awaits := slices.ContainsFunc(b.done[at+1:], inGo), awaitsFile(b.last)
-	if !goesOn && !awaits || !b.worksLocally(at) || !b.mayPause() {
+	if !goesOn && !awaits || b.obstacleToPause(at) != "" {
 		return
 	}
-	if (awaits || b.mayRemake(at)) && !b.paused.exclusive {
-		b.paused.reserve = b.pauseAfter(at)
+	needsReserve := awaits || b.mayRemake(at)
+	if awaits { // other builds will run between the parts of the reserve
+		b.collected.Watch(program.OutlineOf(b.last.Context()).Recipes)
+	}
+	b.collected.compared = true
+	matchers := b.tryPause(at)
+	if needsReserve {
+		b.paused.reserve = b.pause(s.Name, matchers)
 	}
 	if goesOn {
-		b.paused.ofStage = b.pauseAfter(at)
+		b.paused.ofStage = b.pause(s.Name, matchers)
 	}
 }
 
 func awaitsFile(play *recipes.Play) bool {
 	return slices.ContainsFunc(play.Needs(), func(n recipes.Need) bool { return program.AwaitedFile(n.Name) != "" })
 }
+
+// obstacleToPause says why no build is paused during a stage, or is "".
+func (b *builder) obstacleToPause(at int) string {
+	outline := program.OutlineOf(b.last.Context())
+	switch s := b.done[at]; {
+	case s.ReadOnly(), inGo(s) && !slices.ContainsFunc(outline.Targets(at), b.isLocal): // a playbook may always delegate
+		return "the stage lists no change of this machine"
+	case b.paused.unsafe:
+		return "Build holds a lock, or changes the directory or the environment"
+	case outline.Hides() && slices.ContainsFunc(outline.Steps(at), isLate): // it may use what the latest build has set
+		return "the stage has a function of After or a deferred task"
+	}
+	return ""
+}
+
+func (b *builder) isLocal(host inventory.Host) bool {
+	h := b.run.fleet.Lookup(host.Name)
+	return hasLocalConnection(host) || h != nil && h.SharesKernel()
+}
+
+func hasLocalConnection(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
 
 // mayRemake reports whether a later stage may make a file that this one removes, for yet another.
 func (b *builder) mayRemake(at int) bool {
@@ -79,38 +92,51 @@ func (b *builder) mayRemake(at int) bool {
 	return false
 }
 
-func hasLocalConnection(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
-
-// worksLocally reports whether a stage lists work for this machine. A playbook may always delegate some.
-func (b *builder) worksLocally(at int) bool {
-	s := b.done[at]
-	return !s.ReadOnly() && (!inGo(s) || slices.ContainsFunc(program.OutlineOf(b.last.Context()).Targets(at), b.isLocal))
+// tryPause returns the ways in which another build may recognize a stage, or nil if it cannot pause there.
+func (b *builder) tryPause(at int) []pausedbuild.Matcher {
+	defer b.collected.Revert()
+	running := pausedbuild.Stages{Steps: program.OutlineOf(b.last.Context()).Steps}
+	for _, s := range b.done[:at+1] {
+		running.Names = append(running.Names, s.Name)
+	}
+	matchers := running.Matchers()
+	for i, match := range matchers {
+		var matches, safe bool
+		b.guarded(func() { matches, safe = b.spec(&pausedBuild{}, match).Try(lockPatience, b.localChanges()) })
+		if safe {
+			return matchers[i:]
+		}
+		if matches {
+			b.paused.unsafe = true
+			break
+		}
+	}
+	b.buildWhole()
+	return nil
 }
 
-func (b *builder) isLocal(host inventory.Host) bool {
-	h := b.run.fleet.Lookup(host.Name)
-	return hasLocalConnection(host) || h != nil && h.SharesKernel()
+func (b *builder) localChanges() string { return b.facts[program.PastHost][program.LocalChangesFact] }
+
+func (b *builder) spec(into *pausedBuild, match pausedbuild.Matcher) pausedbuild.Spec {
+	return pausedbuild.Spec{Job: b.last.Context(), Match: match, Run: func(id string) {
+		into.facts = recipes.Facts{}
+		b.copyFacts(into.facts)
+		into.facts.Add(program.PastHost, pausedbuild.Fact, id)
+		into.play, _ = b.plainBuild(into.facts) // a new build reports an error that is real
+	}}
 }
 
-// mayPause reports false if another build might reset results that hrun cannot restore.
-func (b *builder) mayPause() bool {
-	unguarded := slices.ContainsFunc(b.collected.called, func(fn *program.AfterFunc) bool {
-		s := sourceOf(fn)
-		return s.Collects && (fn.Source == nil || s.Reset != program.ResetNone)
-	})
-	return !b.paused.blocking && (!unguarded || b.collected.Collected())
+func (b *builder) copyFacts(to recipes.Facts) {
+	for host, facts := range b.facts {
+		to[host] = maps.Clone(facts)
+	}
 }
 
-// pauseAfter finds a stage by its work, since a loop over a map may move it, or else by its name. It may return nil.
-func (b *builder) pauseAfter(at int) *pausedBuild {
-	for _, id := range []func(pastStage) string{pastStage.sum, func(s pastStage) string { return s.name }} {
-		paused := &pausedBuild{stage: b.done[at].Name}
-		b.collected.compared = true
-		b.guarded(func() {
-			paused.Build = pausedbuild.Start(b.last.Context(), matchLast(b.last, at, id), func(id string) {
-				paused.play, _ = b.plainBuild(b.factsWith(pausedbuild.Fact, id)) // a new build reports an error that is real
-			})
-		})
+// pause may return nil.
+func (b *builder) pause(stage string, matchers []pausedbuild.Matcher) *pausedBuild {
+	for _, match := range matchers {
+		paused := &pausedBuild{stage: stage}
+		b.guarded(func() { paused.Build = b.spec(paused, match).Start() })
 		paused.redo = b.collected.Redo()
 		b.collected.Revert()
 		if paused.Build != nil {
@@ -120,35 +146,6 @@ func (b *builder) pauseAfter(at int) *pausedBuild {
 	return nil
 }
 
-// matchLast matches the stage of a play at an index, after any others with the same ID.
-func matchLast(play *recipes.Play, at int, id func(pastStage) string) pausedbuild.Match {
-	idAt := func(i int) string {
-		return id(pastStage{play.Stages[i].Name, program.OutlineOf(play.Context()).Steps(i)})
-	}
-	wanted, left := idAt(at), 0
-	for i, s := range play.Stages[:at+1] {
-		if s.Name == play.Stages[at].Name && idAt(i) == wanted {
-			left++
-		}
-	}
-	return func(name string, steps []stepid.Step) bool {
-		if id(pastStage{name, steps}) == wanted {
-			left--
-		}
-		return left == 0
-	}
-}
-
-// factsWith returns a copy of the facts, with one more of [program.PastHost].
-func (b *builder) factsWith(name, fact string) recipes.Facts {
-	known := recipes.Facts{}
-	for host, facts := range b.facts {
-		known[host] = maps.Clone(facts)
-	}
-	known.Add(program.PastHost, name, fact)
-	return known
-}
-
 // finish returns nil if there is no such build, or if it has failed or was released.
 func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	if paused == nil {
@@ -156,10 +153,13 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	}
 	defer b.collected.Revert()
 	b.guarded(func() {
-		paused.redo()
-		paused.Finish(b.facts[program.PastHost][program.LocalChangesFact])
+		if !paused.Released() {
+			b.copyFacts(paused.facts)
+			paused.redo()
+		}
+		paused.Finish(b.localChanges())
 	})
-	b.paused.exclusive = b.paused.exclusive || paused.Released()
+	b.paused.unsafe = b.paused.unsafe || paused.Released()
 	if paused.Released() || paused.play == nil {
 		return nil
 	}
@@ -172,21 +172,37 @@ func (b *builder) finishOfStage() *sideBuild {
 	paused, reserve := p.ofStage, p.reserve
 	p.ofStage, p.reserve = nil, nil
 	finished := b.finish(paused)
-	p.blocking = p.blocking || paused != nil && paused.Released()
 	switch {
+	case reserve == nil:
 	case finished != nil && !awaitsFile(finished.Play):
-		b.finish(reserve)
-	case reserve != nil:
+		b.finishReserves([]*pausedBuild{reserve})
+	default:
 		p.awaiting = append(p.awaiting, reserve)
 	}
 	return finished
 }
 
-// finishAll is for the end of a run.
-func (b *builder) finishAll() {
-	all := b.paused.all()
-	b.paused = pausedBuilds{}
-	for _, paused := range slices.Backward(all) {
-		b.finish(paused)
+// finishReserves is like finish.
+func (b *builder) finishReserves(all []*pausedBuild) []*sideBuild {
+	if len(all) == 0 {
+		return nil
 	}
+	finished := make([]*sideBuild, len(all))
+	for i, paused := range slices.Backward(all) {
+		finished[i] = b.finish(paused)
+	}
+	b.buildWhole()
+	return finished
+}
+
+// buildWhole follows builds that have overlapped, since their parts may have mixed in the recipe's variables.
+func (b *builder) buildWhole() {
+	_, _ = b.buildToCompare(b.facts) // only its effects matter
+	b.collected.Revert()
+}
+
+// dropAwaiting ends the reserves that no comparison will use.
+func (b *builder) dropAwaiting() {
+	b.finishReserves(b.paused.awaiting)
+	b.paused.awaiting = nil
 }
