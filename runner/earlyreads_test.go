@@ -298,6 +298,21 @@ func TestEarlyReadInOneTextWithARandomValue(t *testing.T) {
 	}
 }
 
+func TestEarlyReadThatIsComparedWithALaterOne(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		old := a.read("key")
+		a.locally(p, "rotate", a.run("printf new >key"))
+		return a.onWeb(p, func(h *recipes.Host) {
+			if old != a.read("key") {
+				h.Do(file.Content{Path: a.dir + "/out/revoked", Body: old})
+			}
+		})
+	})
+	a.write("key", "previous")
+	a.expectSavedValue("previous")
+}
+
 // rotation replaces a local key, and gives each host the old or the new one.
 type rotation struct {
 	Dir, Name string

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
 )
@@ -18,6 +17,7 @@ type Values map[datum]string
 type datum struct {
 	host, line, text string
 	sum              bool // of all fields
+	detail           bool // see [Detailed]
 }
 
 // Add takes each field apart, and also without times, so that one that follows the clock hides no other.
@@ -31,35 +31,9 @@ func (v Values) Add(steps []Step, since time.Time) {
 		description := s.Describe()
 		content := s.rewritten(clock.Replace)
 		for _, text := range slices.Concat(content.Texts, s.Timeless().rewritten(clock.Replace).Texts) {
-			v[datum{s.Host, s.Line, text, false}] = description
+			v[datum{host: s.Host, line: s.Line, text: text}] = description
 		}
-		v[datum{s.Host, s.Line, content.Sum(), true}] = description
-	}
-}
-
-// wordOrSign keeps a time such as "12-30-05" whole, so that its minute does not outlast [Confirmations].
-var wordOrSign = lazyregexp.New(`[\pL\d]+([-:._]\d+)*|\S`)
-
-// AddWithPhrases is like Add, but also takes each pair of words or signs, so that a random value hides no other in its
-// text. A long text that several hosts share is taken apart only for the first.
-func (v Values) AddWithPhrases(steps []Step, since time.Time) {
-	v.Add(steps, since)
-	clock := minutes(since)
-	seen := map[[2]string]bool{}
-	for _, s := range steps {
-		description := s.Describe()
-		for _, text := range s.Timeless().rewritten(clock.Replace).Texts {
-			key := [2]string{s.Line, text}
-			if len(text) > longText && (seen[key] || !utf8.ValidString(text)) {
-				continue
-			}
-			seen[key] = true
-			previous := ""
-			for _, next := range wordOrSign().FindAllString(text, -1) {
-				v[datum{s.Host, s.Line, previous + " " + next, false}] = description
-				previous = next
-			}
-		}
+		v[datum{host: s.Host, line: s.Line, text: content.Sum(), sum: true}] = description
 	}
 }
 

@@ -52,7 +52,7 @@ func (l *lateCheck) findEarlyReads(ctx context.Context) {
 		}
 		inOrder, renewed := stepsIn(r.paused), stepsIn(r.renewed)
 		old, now := stepList{inOrder, inOrder}, stepList{renewed, renewed}
-		added := l.lasting(ctx, l.addedValues(old, now), stepsIn)
+		added := l.addedValues(ctx, old, now, nil, stepsIn)
 		l.early.replaceEarly(r.stage, added, old, now)
 	}
 }
@@ -60,9 +60,9 @@ func (l *lateCheck) findEarlyReads(ctx context.Context) {
 // sitesWithWork returns those of the stage's deferred tasks, and of its functions that have added work.
 func (l *lateCheck) sitesWithWork() map[site]bool {
 	sites := map[site]bool{}
-	for at, steps := range l.ran {
-		if len(steps) > 0 {
-			sites[at] = true
+	for _, fn := range l.called {
+		if len(fn.Added()) > 0 {
+			sites[site{fn.Host, fn.Line}] = true
 		}
 	}
 	for _, s := range stepsOf(l.last, l.at) {

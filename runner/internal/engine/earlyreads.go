@@ -82,6 +82,17 @@ func (c *comparison) withhold(ctx context.Context, early stepid.Values, now step
 	return true
 }
 
+// checkBothReads finds the steps that depend on how a file differs before and after the stage. Only the paused
+// build has seen that difference, so the running one and a new one agree. Paused may be nil.
+func (c *comparison) checkBothReads(ctx context.Context, paused *sideBuild) {
+	if paused == nil || c.renewed == nil || c.renewed.chose || len(c.early.withheld) > 0 {
+		return
+	}
+	inOrder, now := c.listOf(paused), c.listOf(c.renewed)
+	early := c.changedValues(ctx, inOrder, now, nil)
+	c.early.replaceEarly(c.done[c.at].Name, early, inOrder, now)
+}
+
 // refusesOldContent reports whether a step is an upload that would fail.
 func refusesOldContent(s stepid.Step) bool {
 	task, _ := s.FileUse.Task.(tasks.Task)
@@ -102,7 +113,7 @@ func (e *earlyReads) forget() {
 }
 
 func (e *earlyReads) replaceEarly(stage string, changed stepid.Values, old, now stepList) {
-	e.replace(changed, old, now, "got a local file that stage "+stage+" has changed, although the recipe reads it before it adds that stage", earlyHint)
+	e.replace(changed, old, now, "depends on a local file that the recipe reads before it adds stage "+stage+", but has not run with the old content", earlyHint)
 }
 
 func (e *earlyReads) replace(changed stepid.Values, old, now stepList, reason, hint string) {
@@ -129,10 +140,8 @@ func (c *comparison) replaceInUnknownOrder(ctx context.Context, now stepList) {
 		return
 	}
 	changed := c.changedValues(ctx, running, now, nil)
-	reason := "got a local file that stage " + c.done[c.at].Name + " has changed, and hrun cannot tell whether it needs the old content"
-	if obstacle := c.obstacleToPause(c.at); obstacle != "" {
-		reason += ", since " + obstacle
-	}
+	reason := "depends on a local file that stage " + c.done[c.at].Name + " has changed, and hrun cannot tell whether it needs the old content, since " +
+		cmp.Or(c.obstacleToPause(c.at), "no Build could be paused during the stage and then finished")
 	c.early.replace(changed, running, now, reason, unknownHint)
 }
 

@@ -52,11 +52,14 @@ func (l *lateWork) count(values, old stepid.Values) {
 
 // onlyCounts reports whether new values follow from such a file.
 func (l *lateWork) onlyCounts(values, old stepid.Values) bool {
+	if l.counted == nil {
+		return false
+	}
 	words := values.NewWords(old)
 	for word := range words {
 		if !l.counted[word] {
 			return false
 		}
 	}
-	return l.counted != nil && (len(words) > 0 || len(l.counted) == 0)
+	return len(words) > 0 || len(l.counted) == 0
 }

@@ -62,6 +62,9 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
+	if len(c.later) == 0 && err == nil {
+		c.checkBothReads(ctx, paused)
+	}
 	if outdated && err == nil {
 		kept := c.keepEarlyReads(ctx, paused)
 		outdated = !kept

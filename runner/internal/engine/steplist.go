@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
@@ -68,28 +69,35 @@ func (c *comparison) addSteps(to *stepList, play *recipes.Play, steps func(stage
 // changedValues returns the values that are new in the later steps, and those of the steps that a loop has lost.
 // It leaves out the known ones.
 func (c *comparison) changedValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
-	added := c.lasting(ctx, c.addedValues(old, now).Without(known), func(b *sideBuild) []stepid.Step {
-		return stepid.Except(c.listOf(b).all, old.all)
-	})
-	return added.With(c.phrases(old.surplus(now)).Without(known))
+	added := c.addedValues(ctx, old, now, known, func(b *sideBuild) []stepid.Step { return c.listOf(b).all })
+	lost := stepid.Values{}
+	lost.Add(old.surplus(now), c.run.started)
+	return added.With(lost.Without(known))
 }
 
-func (c *comparison) addedValues(old, now stepList) stepid.Values {
-	return c.phrases(stepid.Except(now.later, old.all)).Without(c.phrases(stepid.Except(old.all, now.all)))
-}
+// enoughForAnOrder is how many builds must have a text in one order. A small map keeps its order in 7 of 8.
+const enoughForAnOrder = 100
 
-// lasting returns the values that some steps have in every new build, unlike a time or a random value.
-func (c *comparison) lasting(ctx context.Context, values stepid.Values, steps func(*sideBuild) []stepid.Step) stepid.Values {
-	if len(values) == 0 {
-		return nil
+// addedValues returns the new values that the steps of every new build have, unlike a time or a random value.
+func (c *comparison) addedValues(ctx context.Context, old, now stepList, known stepid.Values, stepsIn func(*sideBuild) []stepid.Step) stepid.Values {
+	clock := stepid.NewClock(c.run.started, time.Now().Add(time.Minute)) // the builds below take some time
+	valuesOf := func(steps, others []stepid.Step) stepid.Values {
+		return stepid.Detailed(stepid.Except(steps, others), others, clock)
 	}
-	for range stepid.Confirmations(ctx) {
-		again, err := c.sideBuild()
-		if err != nil {
-			break
+	values := valuesOf(now.later, old.all).Without(valuesOf(old.all, now.all)).Without(known)
+	for builds := 0; len(values) > 0 && builds < enoughForAnOrder && ctx.Err() == nil; {
+		for range stepid.Confirmations(ctx) {
+			builds++
+			again, err := c.sideBuild()
+			if err != nil {
+				return values
+			}
+			values = values.Within(valuesOf(stepsIn(again), old.all))
+			if len(values) == 0 {
+				return nil
+			}
 		}
-		values = values.Within(c.phrases(steps(again)))
-		if len(values) == 0 {
+		if values.HasDetails() {
 			break
 		}
 	}
@@ -114,10 +122,4 @@ func excess(steps, others []stepid.Step) map[site]int {
 		count[site{s.Host, s.Line}]--
 	}
 	return count
-}
-
-func (c *comparison) phrases(steps []stepid.Step) stepid.Values {
-	values := stepid.Values{}
-	values.AddWithPhrases(steps, c.run.started)
-	return values
 }
