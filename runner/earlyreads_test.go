@@ -154,6 +154,33 @@ func TestEarlyListingThatMissesAFileFailsTheRun(t *testing.T) {
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
 
+func TestEarlyListingFailsTheRunDespiteACleanup(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		built := recipes.Must(filepath.Glob(a.dir + "/dist/*"))
+		a.locally(p, "build", a.compile(""))
+		for _, path := range built {
+			p.AddError(p.On("web", adding(a.run(sh.Cmd("cp", path, "out")))))
+		}
+		a.locally(p, "clean", a.run("rm -r dist"))
+		return nil
+	})
+	_ = a.expectError("was left out")
+}
+
+func TestEarlyReadThatIsSentAfterItsRestore(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		old := a.read("config")
+		a.locally(p, "patch", a.run("echo patched >config"))
+		a.locally(p, "restore", a.run(a.restoreScript(old)))
+		return p.On("web", adding(file.Content{Path: a.dir + "/out/app", Body: old}))
+	})
+	a.write("config", a.version)
+	a.expectShipped(a.client.Apply(t.Context(), a))
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
 func TestEarlyReadIsSavedIfAnotherStepNeedsANewBuild(t *testing.T) {
 	for name, c := range map[string]struct {
 		patch                sh.Script

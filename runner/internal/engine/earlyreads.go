@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -30,7 +31,6 @@ type earlyReads struct {
 	withheld  stepid.Values // how a new build differs from the running one, which stands
 	changedBy string        // the first stage that has caused that
 	kept      []stepid.Step // of the running build
-	leftOut   []stepid.Step // that only a new build has
 
 	replaced []oldAndNew // that did not get the old content
 	due      []oldAndNew // that were kept, in case the run fails before them
@@ -77,7 +77,10 @@ func (c *comparison) withhold(ctx context.Context, early stepid.Values, now step
 	e := &c.early
 	e.changedBy = cmp.Or(e.changedBy, c.done[c.at].Name)
 	e.withheld, e.kept = early, kept
-	e.leftOut = append(e.leftOut, now.surplus(running)...)
+	leftOut := slices.DeleteFunc(now.surplus(running), func(s stepid.Step) bool { return s.Rescues })
+	if len(leftOut) > 0 {
+		c.failAtEnd(leftOut[0], "was left out")
+	}
 	e.due = append(e.due, oldAndNew{kept, now.later, "has not run, and has a local file from before stage " + e.changedBy, dueHint})
 	return true
 }
@@ -85,7 +88,7 @@ func (c *comparison) withhold(ctx context.Context, early stepid.Values, now step
 // checkBothReads finds the steps that depend on how a file differs before and after the stage. Only the paused
 // build has seen that difference, so the running one and a new one agree. Paused may be nil.
 func (c *comparison) checkBothReads(ctx context.Context, paused *sideBuild) {
-	if paused == nil || c.renewed == nil || c.renewed.chose || len(c.early.withheld) > 0 {
+	if paused == nil || c.renewed.chose {
 		return
 	}
 	inOrder, now := c.listOf(paused), c.listOf(c.renewed)
@@ -107,7 +110,7 @@ func (c *comparison) replaceKept(now stepList) {
 	}
 }
 
-// forget drops what belongs to the running build.
+// forget is called once the running build has been replaced, or agrees with a new one again.
 func (e *earlyReads) forget() {
 	*e = earlyReads{replaced: e.replaced, due: e.due, compared: e.compared}
 }
@@ -180,30 +183,34 @@ func (c *comparison) checkKept() {
 		h := c.run.fleet.Lookup(s.Host)
 		return s.Rescues || h != nil && h.Failed() && !c.use[s.Host].Succeeded(s)
 	})
-	var leftOut []stepid.Step
-	stage := e.changedBy
-	if c.at+1 == len(c.done) {
-		leftOut = e.leftOut
+	stale := slices.DeleteFunc(slices.Clone(ran), c.mayHaveRestored)
+	if len(stale) == 0 {
+		stale = c.stillOutdated(ran)
 	}
-	if len(ran)+len(leftOut) == 0 {
-		return
-	}
-	defer c.collected.Revert()
-	renewed, err := c.sideBuild()
-	if err == nil {
-		now := c.listOf(renewed).all
-		ran, leftOut = stepid.Except(ran, now), slices.DeleteFunc(leftOut, c.lacksNoneLike(now))
-	}
-	switch {
-	case len(ran) > 0:
-		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s is out of date: it has run with a local file that the recipe reads before it adds stage %s, which has changed the file; %s", ran[0].Describe(), stage, earlyHint))
-	case len(leftOut) > 0:
-		c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s was left out: it depends on a local file that the recipe reads before it adds stage %s, which has changed the file; %s", leftOut[0].Describe(), stage, earlyHint))
+	if len(stale) > 0 {
+		c.failAtEnd(stale[0], "is out of date")
 	}
 }
 
-// lacksNoneLike returns a test of whether the running build has at least as many steps on a line as another.
-func (c *comparison) lacksNoneLike(other []stepid.Step) func(stepid.Step) bool {
-	more := excess(other, c.runningList().all)
-	return func(s stepid.Step) bool { return more[site{s.Host, s.Line}] <= 0 }
+// mayHaveRestored reports whether a step, or its host, has changed this machine in the stage.
+func (c *comparison) mayHaveRestored(s stepid.Step) bool {
+	return slices.ContainsFunc(c.changes, func(l converge.LocalChange) bool { return l.Line == s.Line || l.Host == s.Host && !l.Delegated })
+}
+
+// stillOutdated returns the steps that a new build lacks, or all if that fails.
+func (c *comparison) stillOutdated(steps []stepid.Step) []stepid.Step {
+	if len(steps) == 0 {
+		return nil
+	}
+	defer c.collected.Revert()
+	renewed, err := c.sideBuild()
+	if err != nil {
+		return steps
+	}
+	return stepid.Except(steps, c.listOf(renewed).all)
+}
+
+func (c *comparison) failAtEnd(s stepid.Step, problem string) {
+	c.errAtEnd = cmp.Or(c.errAtEnd, fmt.Errorf("%s %s: stage %s has changed a local file that the recipe reads before it adds that stage; %s",
+		s.Describe(), problem, c.early.changedBy, earlyHint))
 }

@@ -62,8 +62,11 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if outdated && c.run.engine.share != nil { // one worker cannot change the play
 		return false, fmt.Errorf("stage %s has changed a local file, but the later stages have run with the old one; in a distributed run, make the file beforehand", c.done[c.at].Name)
 	}
-	if len(c.later) == 0 && err == nil {
-		c.checkBothReads(ctx, paused)
+	if c.renewed != nil && len(c.later) == 0 && err == nil {
+		if len(c.early.withheld) == 0 { // after a restore, the paused build has read the file in between
+			c.checkBothReads(ctx, paused)
+		}
+		c.early.forget()
 	}
 	if outdated && err == nil {
 		kept := c.keepEarlyReads(ctx, paused)
