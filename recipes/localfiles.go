@@ -11,7 +11,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/pausedbuild"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/internal/text/lazyregexp"
@@ -138,8 +137,8 @@ func (p *Play) targets(stage int) (all []inventory.Host) {
 			task, on := w.target(h.Host)
 			switch {
 			case on.Name == h.Name:
-				changes = changes || !w.debug && localuse.MayChange(task)
-			case localuse.MayChange(task):
+				changes = changes || !w.debug && mayChange(task)
+			case mayChange(task):
 				all = append(all, on)
 			}
 		}
@@ -148,6 +147,11 @@ func (p *Play) targets(stage int) (all []inventory.Host) {
 		}
 	}
 	return all
+}
+
+func mayChange(t tasks.Task) bool {
+	e, _ := effect.Of(t, "")
+	return len(e.Alters) > 0
 }
 
 // localTasks implements [program.Outline.LocalTasks].

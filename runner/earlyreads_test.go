@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 func (a *artifact) expectError(text string) error {
@@ -236,6 +237,17 @@ func TestEarlyUploadGetsTheNewFileAndFailsTheRun(t *testing.T) {
 	a.write("dist/app", "previous")
 	a.expectSavedValue("previous")
 	a.expectFile("out/app", a.text()+"\n")
+	a.expectShipped(a.client.Apply(t.Context(), a))
+}
+
+func TestEarlyReadIsRuledOutAfterAWait(t *testing.T) {
+	t.Parallel()
+	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
+		built := "cd " + sh.Word(a.dir) + "; echo >>looks; [ $(wc -l <looks) -gt 9 ] && echo one >dist/app"
+		a.locally(p, "wait", wait.Until{Name: "built", Holds: built, Every: 10 * time.Millisecond})
+		return p.On("web", adding(a.content()))
+	})
+	a.write("dist/app", "old")
 	a.expectShipped(a.client.Apply(t.Context(), a))
 }
 

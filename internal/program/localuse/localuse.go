@@ -17,13 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
-// MayChange reports whether a task may alter its machine, or waits for something else to do so.
-func MayChange(t tasks.Task) bool {
-	_, waits := t.(wait.Until)
-	e, _ := effect.Of(t, "")
-	return waits || len(e.Alters) > 0
-}
-
 // MayWrite reports whether a file may have other content once a task has made its change. A removal does
 // not count. It is true for nil.
 func MayWrite(t tasks.Task) bool {

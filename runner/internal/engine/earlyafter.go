@@ -51,7 +51,7 @@ func (l *lateCheck) findEarlyReads(ctx context.Context) {
 			break
 		}
 		inOrder, renewed := stepsIn(r.paused), stepsIn(r.renewed)
-		old, now := stepList{inOrder, inOrder}, stepList{renewed, renewed}
+		old, now := stepList{all: inOrder, later: inOrder}, stepList{all: renewed, later: renewed}
 		added := l.addedValues(ctx, old, now, nil, stepsIn)
 		l.early.replaceEarly(r.stage, added, old, now)
 	}

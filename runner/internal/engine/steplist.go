@@ -14,6 +14,9 @@ import (
 type stepList struct {
 	all   []stepid.Step
 	later []stepid.Step // of the stages that have not run
+
+	stages int
+	waits  bool // more stages may follow a result
 }
 
 // listOf takes the likely steps from the build itself, which must not be the running one.
@@ -50,8 +53,10 @@ func (c *comparison) addSteps(to *stepList, play *recipes.Play, steps func(stage
 	for _, n := range play.Needs() {
 		if _, awaited := c.awaited[n.Host.Name]; awaited || program.IsResult(n.Name) && program.AwaitedFile(n.Name) == "" {
 			end = min(end, n.Before)
+			to.waits = true
 		}
 	}
+	to.stages = max(to.stages, end)
 	unseen := c.stagesRun()
 	for i, stage := range play.Stages[:end] {
 		later := unseen[stage.Name] <= 0
@@ -70,9 +75,29 @@ func (c *comparison) addSteps(to *stepList, play *recipes.Play, steps func(stage
 // It leaves out the known ones.
 func (c *comparison) changedValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
 	added := c.addedValues(ctx, old, now, known, func(b *sideBuild) []stepid.Step { return c.listOf(b).all })
-	lost := stepid.Values{}
-	lost.Add(old.surplus(now), c.run.started)
-	return added.With(lost.Without(known))
+	lost := c.lostValues(ctx, old, now, known)
+	return added.With(lost)
+}
+
+// lostValues returns those of the steps that every new build lacks.
+func (c *comparison) lostValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
+	lostIn := func(l stepList) stepid.Values {
+		values := stepid.Values{}
+		values.Add(old.surplus(l), c.run.started)
+		return values
+	}
+	lost := lostIn(now).Without(known)
+	if len(lost) == 0 {
+		return nil
+	}
+	for range stepid.Confirmations(ctx) {
+		again, err := c.sideBuild()
+		if err != nil || len(lost) == 0 {
+			break
+		}
+		lost = lost.Within(lostIn(c.listOf(again)))
+	}
+	return lost
 }
 
 // enoughForAnOrder is how many builds must have a text in one order. A small map keeps its order in 7 of 8.
@@ -106,6 +131,9 @@ func (c *comparison) addedValues(ctx context.Context, old, now stepList, known s
 
 // surplus returns the later steps that another build lacks, on the lines where it has fewer.
 func (l stepList) surplus(other stepList) []stepid.Step {
+	if other.waits && other.stages < l.stages { // a loop over a map has asked for a result sooner
+		return nil
+	}
 	inAll, inLater := excess(l.all, other.all), excess(l.later, other.later)
 	return slices.DeleteFunc(stepid.Except(l.later, other.all), func(s stepid.Step) bool {
 		at := site{s.Host, s.Line}
