@@ -136,7 +136,7 @@ func TestEarlyListingGetsNoNewFiles(t *testing.T) {
 		})
 	})
 	a.write("dist/one", "old")
-	_, _ = a.client.Apply(t.Context(), a) // hrun cannot tell whether the new file was meant too
+	_ = a.expectError("was left out") // hrun cannot tell whether the new file was meant too
 	a.expectFile("dist/two", "new")
 }
 

@@ -36,6 +36,22 @@ func TestSave(t *testing.T) {
 	}
 }
 
+func TestSaveTexts(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	_, dir, _ := strings.Cut(writeback.SaveTexts([]string{"one", "two"}), "are saved in ")
+	for path, want := range map[string]os.FileMode{dir: 0o700, dir + "/1": 0o600, dir + "/2": 0o600} {
+		info, err := os.Stat(path)
+		if err != nil || info.Mode().Perm() != want {
+			t.Errorf("%s is %v; error: %v", path, info, err)
+		}
+	}
+	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
+	got := writeback.SaveTexts([]string{"one"})
+	if !strings.Contains(got, "could not be saved") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestTaskFollowsItsFile(t *testing.T) {
 	dir := t.TempDir()
 	run := func(script sh.Script) tasks.Task { return command.Run{Directory: dir, Script: script} }

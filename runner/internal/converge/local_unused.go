@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 )
 
-// StepUse records which steps of a stage a host needed. A stale local file in an unused step is harmless.
+// StepUse records which steps of a stage a host ran, so that the engine can ignore stale files in skipped steps.
 type StepUse struct {
 	used      map[stepKey]bool
 	succeeded map[string]bool // by line

@@ -16,7 +16,7 @@ import (
 // the old content, as for a restore or a backup. A build that was paused during the stage has that content, and
 // a new build does not, so their difference shows the steps that use an early read.
 //
-// Invariant: such a step never gets the new content in a run that succeeds. If no other step needs a new build,
+// Invariant: once found, such a step never gets the new content in a green run. If no other step needs a new build,
 // the running one stands, and the run fails unless the file has its old content again after the step's stage.
 // Otherwise the old content is saved, and the run fails.
 

@@ -82,7 +82,8 @@ func (b *builder) isLocal(host inventory.Host) bool {
 
 func hasLocalConnection(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
 
-// mayRemake reports whether a later stage may make a file that this one removes, for yet another.
+// mayRemake reports whether a local stage lies between this one and the last. It may recreate a file that
+// this stage removes.
 func (b *builder) mayRemake(at int) bool {
 	for i := at + 1; i < len(b.done)-1; i++ {
 		if slices.ContainsFunc(program.OutlineOf(b.last.Context()).Targets(i), hasLocalConnection) {
@@ -132,7 +133,7 @@ func (b *builder) copyFacts(to recipes.Facts) {
 	}
 }
 
-// pause may return nil.
+// pause starts a build and pauses it after the stage. It returns nil if no matcher finds the stage.
 func (b *builder) pause(stage string, matchers []pausedbuild.Matcher) *pausedBuild {
 	for _, match := range matchers {
 		paused := &pausedBuild{stage: stage}
@@ -146,7 +147,8 @@ func (b *builder) pause(stage string, matchers []pausedbuild.Matcher) *pausedBui
 	return nil
 }
 
-// finish returns nil if there is no such build, or if it has failed or was released.
+// finish resumes a paused build and returns its play. It returns nil if paused is nil, the build fails,
+// or it was released early.
 func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	if paused == nil {
 		return nil
@@ -182,7 +184,7 @@ func (b *builder) finishOfStage() *sideBuild {
 	return finished
 }
 
-// finishReserves is like finish.
+// finishReserves calls finish for each build, newest first.
 func (b *builder) finishReserves(all []*pausedBuild) []*sideBuild {
 	if len(all) == 0 {
 		return nil

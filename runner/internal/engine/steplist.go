@@ -100,7 +100,8 @@ func (c *comparison) lostValues(ctx context.Context, old, now stepList, known st
 	return lost
 }
 
-// enoughForAnOrder is how many builds must have a text in one order. A small map keeps its order in 7 of 8.
+// enoughForAnOrder is how many builds must agree before a reordered text counts as changed. A loop over a
+// small map repeats its usual order in up to 7 of 8 builds.
 const enoughForAnOrder = 100
 
 // addedValues returns the new values that the steps of every new build have, unlike a time or a random value.
@@ -141,6 +142,7 @@ func (l stepList) surplus(other stepList) []stepid.Step {
 	})
 }
 
+// excess returns how many more steps each site has in steps than in others.
 func excess(steps, others []stepid.Step) map[site]int {
 	count := map[site]int{}
 	for _, s := range steps {
