@@ -239,6 +239,7 @@ func (r *goRole) Build(a interp.Arrival) (*interp.GoWork, error) {
 	}
 	faults := b.run(a, role, r.outer.Secrets)
 	work := &interp.GoWork{Assigned: b.assigned, Warnings: b.play.Warnings, Tags: b.tagsOf, Place: r.placeOf, YAML: b.yamlOf, Expand: b.expand}
+	work.HoldsFile = b.holdsFile
 	work.Secrets = secret.Convert(slices.Concat(b.play.KnownSecrets(), b.play.Concealed()), sh.Secret.Reveal)
 	faults = append(faults, b.needs(work), b.lower(work))
 	work.AssignedBefore = b.assignments.before(work.Steps)
@@ -314,6 +315,15 @@ func (b *building) expand(branch *program.Branch, r program.Result, a interp.Arr
 		err = b.port.applyDefaults(a, e.Steps)
 	}
 	return e, err
+}
+
+func (b *building) holdsFile(s *program.Step) bool {
+	b.role.running.Lock()
+	defer b.role.running.Unlock()
+	line := s.Caller.Short()
+	return slices.ContainsFunc(program.OutlineOf(b.play.Context()).AfterFuncs(0), func(fn *program.AfterFunc) bool {
+		return fn.Line == line && fn.HoldsFile()
+	})
 }
 
 func (b *building) tagsOf(s *program.Step) [][]string {

@@ -83,6 +83,9 @@ type GoWork struct {
 	YAML   func(*program.Step) *GoYAML // of a flow or a handler; nil for others
 	Place  func(*program.Step) value.Place
 	Expand func(*program.Branch, program.Result, Arrival) (program.Expansion, error)
+
+	// HoldsFile reports whether the source shows that a branch among Steps uses a local file which the role has read.
+	HoldsFile func(*program.Step) bool
 }
 
 // NotCompiledError says that a playbook uses a Go role that the program lacks.

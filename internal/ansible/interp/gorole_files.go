@@ -27,9 +27,9 @@ type builtSteps struct {
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
-	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script.
-	hasEffects bool
-	scripts    int // [builtRole.scripts] as of the last new build
+	hasEffects bool // a new build would repeat a side effect of a branch
+	holdsFile  bool // see [GoWork.HoldsFile]; a nested branch has that of the outermost
+	scripts    int  // [builtRole.scripts] as of the last new build
 
 	compared int      // [builtRole.changes] as of the last new build
 	latest   stepList // from the last one that has succeeded
@@ -64,8 +64,10 @@ type builtRole struct {
 	seen     int64           // the last result of [walker.countLocalChanges]
 	changes  int             // how often local files may have changed
 	scripts  int             // how often one of its own steps with [fileUse.anyFile] was the cause
+	written  bool            // one of those may have written a file
 	awaited  *goStep         // a delegated step that it has skipped, and another host may be running; may be nil
 	mayChain bool            // later tasks may run together with the current one
+	inDoubt  bool            // a step of a chain differs now, but may have run before the change, or have made it
 	counts   map[string]bool // the words that a new build has because the role rewrites a file from its content
 }
 
@@ -134,6 +136,7 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 	b.sampled = slices.ContainsFunc(role.taken, func(t *takenBranch) bool { return t.step.Branch.Source.Samples })
 	role.taken = append(role.taken, b.branch)
 	b.hasEffects = slices.ContainsFunc(role.taken, (*takenBranch).hasEffects)
+	b.holdsFile = code.of.built.holdsFile || code.of.work.HoldsFile(code.Step)
 	return b
 }
 
@@ -141,6 +144,12 @@ func (c *call) watchBranch(code *goStep, r program.Result, first Arrival, steps 
 func (t *takenBranch) hasEffects() bool {
 	source := t.step.Branch.Source
 	return !source.Pure && (!source.Idle || source.AddsUp)
+}
+
+// avoidsBuilds reports whether a new build is only made for a typed task that follows a script. Side effects
+// are repeated for other steps too if the function is known to hold a file that a script may have changed.
+func (b *builtSteps) avoidsBuilds() bool {
+	return b.hasEffects && (!b.role.written || !b.holdsFile)
 }
 
 // countLocalChanges returns how many steps of the run have changed the control node.
@@ -196,10 +205,11 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	}
 	if changed && use.anyFile {
 		role.scripts++
+		role.written = role.written || use.writes
 	}
 	for _, s := range steps {
 		b := s.of.built
-		if b.hasEffects {
+		if b.avoidsBuilds() {
 			continue
 		}
 		before, couldBuild := b.suspect, b.buildErr == nil
@@ -222,6 +232,7 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 			continue
 		}
 		counts := b.noteRewrite(w, s.Step, before)
+		role.inDoubt = role.inDoubt || counts && mayChain
 		if !use.anyFile && (counts || changed && !use.writes) {
 			b.accept(b.suspect.Without(before))
 		}
@@ -270,14 +281,12 @@ func checkLocalFiles(c *call) error {
 		return nil
 	}
 	if c.ahead != nil {
-		if hasLocalConnection(c) { // a chain would change files before the earlier steps are compared
-			c.endChain()
-		}
+		limitChain(c, steps)
 		return nil
 	}
 	code, b := steps[0], steps[0].of.built
 	local := hasLocalConnection(c)
-	if !local || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
+	if !local && !code.endsChain || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())
 	}
 	use := fileUseOf(c.walker, c.task, c.scope)
@@ -285,14 +294,14 @@ func checkLocalFiles(c *call) error {
 		b.role.keepSpare()
 	}
 	b.role.mayChain = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
-	if !b.hasEffects && (local || b.role.changes > 0) {
+	if !b.avoidsBuilds() && (local || b.role.changes > 0) {
 		usesMore := b.noteIndirectUses(c, code.Step)
 		if usesMore {
 			b.widen()
 		}
 	}
 	switch {
-	case !b.hasEffects:
+	case !b.avoidsBuilds():
 		b.compare(c.walker)
 	case code.Kind == program.Task && b.scripts != b.role.scripts:
 		b.compare(c.walker)
@@ -305,10 +314,16 @@ func checkLocalFiles(c *call) error {
 	if b.outdates(c.walker, code) {
 		return b.refuse(c.walker, code, local)
 	}
+	if b.hasEffects && b.role.changes > 0 && use.writes {
+		err := b.checkUncompared(c.walker, code)
+		if err != nil {
+			return err
+		}
+	}
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
 		around := s.of.built
-		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
+		if !around.avoidsBuilds() && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
 		if around.untested && use.sends && !staysHere && !code.restores {
@@ -316,6 +331,44 @@ func checkLocalFiles(c *call) error {
 				"clean up in its last step, or after the role", around.buildErr)
 		}
 	}
+	return nil
+}
+
+// limitChain is for a lookahead. A chain on this machine would change files before its steps are compared.
+func limitChain(c *call, steps []*goStep) {
+	if !c.isCertain() {
+		return
+	}
+	to, known := connectionOf(c)
+	if known && mayShareFiles(to) {
+		c.endChain()
+		steps[0].endsChain = true
+		return
+	}
+	for _, s := range steps {
+		s.chained = true
+	}
+}
+
+var errUnrepeatable = errors.New("the task may be out of date: its function of After uses a local file that the role may have changed, " +
+	"and does not add the task when it is called again; read the file inside the function")
+
+// checkUncompared warns of a step of a branch with side effects, unless a new build has shown it to be current.
+// It returns an error instead if the branch holds a file that a script may have changed.
+func (b *builtSteps) checkUncompared(w *walker, s *goStep) error {
+	now := b.counterparts(s.Step)
+	switch {
+	case b.avoidsBuilds():
+		current := b.scripts == b.role.scripts && len(now.steps) > 0 && len(b.values(now).Within(b.suspect)) == 0
+		if current || !b.role.written && !b.holdsFile {
+			return nil
+		}
+	case len(now.steps) > 0, b.buildErr != nil: // see [builtSteps.untested] for the latter
+		return nil
+	case !s.restores:
+		return errUnrepeatable
+	}
+	w.notice(warning.LocalFile.Labelf("%s: this function of After, or an earlier one, may have side effects, so hrun cannot test whether it uses an old local file", b.branch.step.Caller.Short()))
 	return nil
 }
 
@@ -355,12 +408,13 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if b.hasEffects { // a confirmation would repeat them
+	if b.avoidsBuilds() { // a confirmation makes many
 		return false
 	}
 	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))
 	certain := stale
-	if s.Kind != program.Task { // it may have run before the change
+	b.role.inDoubt = b.role.inDoubt || s.chained && len(stale) > 0
+	if s.Kind != program.Task && b.role.inDoubt {
 		certain = stale.Without(b.unsure)
 	}
 	if !s.restores && b.exceedCounts(certain) {

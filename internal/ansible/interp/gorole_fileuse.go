@@ -2,6 +2,7 @@ package interp
 
 import (
 	"cmp"
+	"net"
 	"slices"
 	"strings"
 
@@ -55,15 +56,34 @@ func writtenArgument(t *project.Task, name string) string {
 	return ""
 }
 
-// hasLocalConnection reports whether the call runs on a local host or delegate. No lookup has an effect.
+// hasLocalConnection reports whether the call runs on a local host or delegate.
 func hasLocalConnection(c *call) bool {
+	to, known := connectionOf(c)
+	return known && to.Kind == inventory.Local
+}
+
+// mayShareFiles reports whether a connection visibly leads to this machine or to a container.
+func mayShareFiles(to inventory.Connection) bool {
+	if to.Kind == inventory.SSH {
+		return to.Address == "localhost" || net.ParseIP(to.Address).IsLoopback()
+	}
+	return slices.Contains([]inventory.Kind{inventory.Local, inventory.Chroot, inventory.Docker, inventory.Podman, inventory.Incus, inventory.LXD}, to.Kind)
+}
+
+// connectionOf returns that of the call's host or delegate. No lookup has an effect.
+func connectionOf(c *call) (to inventory.Connection, known bool) {
 	if c.run.actions[c.task.Module].run != nil {
-		return false
+		return to, false
 	}
 	k := &keyword.Evaluator{View: c.quietView()}
 	name := cmp.Or(k.Text(c.scope.keywords.DelegateTo), c.host)
 	layers := c.delegateLayers(c.scope, c.locals)
 	layers.Ahead = true
 	l, err := c.login(name, c.scope, k, layers)
-	return err == nil && l.Host.Connection.Kind == inventory.Local
+	if err != nil {
+		return to, false
+	}
+	to = l.Host.Connection
+	to.Address = cmp.Or(to.Address, name)
+	return to, true
 }

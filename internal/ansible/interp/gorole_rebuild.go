@@ -114,7 +114,17 @@ func (b *builtSteps) counterparts(s *program.Step) stepList {
 			others[other.Title] = other.Title != s.Title
 		}
 	}
-	return b.latest.only(func(now *program.Step) bool { return lineOfStep(now) == lineOfStep(s) && !others[now.Title] })
+	isAlike := func(other *program.Step) bool { return lineOfStep(other) == lineOfStep(s) && !others[other.Title] }
+	alike := b.latest.only(isAlike)
+	if s.Kind != program.Stream || len(alike.steps) > len(b.only(isAlike).steps) {
+		return alike
+	}
+	key := b.timelessKey(b.stepList, s) // tasks in YAML share a line, and often have only their module as a title
+	same := alike.only(func(now *program.Step) bool { return b.timelessKey(alike, now) == key })
+	if len(same.steps) > 0 {
+		return same
+	}
+	return alike
 }
 
 // difference returns the values that are new. If a line is gone for any output, the role's first choice stands.

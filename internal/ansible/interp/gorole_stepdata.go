@@ -84,9 +84,13 @@ func (b *builtSteps) noteIndirectUses(c *call, s *program.Step) bool {
 	return len(b.indirect) > known
 }
 
-// namesReadBy returns the names in the templates of a call's arguments and files.
+// namesReadBy returns the names that the templates of a call's arguments and files contain or compute.
 func namesReadBy(c *call) map[string]bool {
-	view := c.quietView()
+	layers := c.layers(c.scope, c.locals)
+	layers.Ahead = true
+	layers.Record = nil
+	layers.Repeat = nil // a saved plan has its random values only for the task itself
+	view := c.run.vars.View(c.host, c.state, layers)
 	var templates []string
 	kind, sources := inputs.SourcesOf(c.run.modules[c.task.Module], c.task)
 	for _, n := range sources {
@@ -95,5 +99,5 @@ func namesReadBy(c *call) map[string]bool {
 			templates = append(templates, path)
 		}
 	}
-	return view.Trace(valuesOfCall(c), templates...)
+	return view.NamesRead(valuesOfCall(c), templates...)
 }

@@ -27,9 +27,11 @@ const (
 // goStep is the [project.Keywords.Code] of a task that stands for a step of a Go role.
 type goStep struct {
 	*program.Step
-	of       *translator
-	assigned *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
-	restores bool         // it is in Rescue, Rollback or Always
+	of        *translator
+	assigned  *vars.Ranked // see [GoWork.AssignedBefore]; may be nil
+	restores  bool         // it is in Rescue, Rollback or Always
+	chained   bool         // a lookahead was certain of it, so it may run in one chain with earlier steps
+	endsChain bool         // see [limitChain]
 
 	notify []value.Node // besides the handlers that its tasks name or inherit
 	own    *vars.Ranked // the variables of a step in YAML; nil for others

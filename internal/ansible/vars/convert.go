@@ -182,7 +182,7 @@ type finishing struct {
 
 	// onDemand, if set, leaves each part that fails or has effects as a [bridge.Lazy], and also the
 	// variables of hosts, of which a plugin rarely needs more than a few.
-	onDemand *evaluation
+	onDemand *pluginInputs
 
 	budget *jinja.Budget // parts that are shared can grow exponentially
 	depth  int

@@ -3,8 +3,8 @@ package vars
 import (
 	"unique"
 
+	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/config/roster"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -19,8 +19,8 @@ type Frozen struct {
 	lists   firsts[frozenList]
 	matches firsts[frozenMatch]
 
-	answers  map[string][]frozenAnswer // in the order of their calls
-	repeated map[string]int            // how many of them, since Rewind
+	answers  map[string][]*frozenAnswer // in the order of their calls
+	repeated map[string]int             // how many of them, since Rewind
 }
 
 type (
@@ -39,6 +39,8 @@ type (
 	frozenAnswer struct {
 		value any
 		err   error
+		reads []pluginRead      // of a filter or a test
+		files lookup.NamedFiles // of a lookup
 	}
 )
 
@@ -66,36 +68,40 @@ func (f *Frozen) Reset() {
 // Rewind must precede each repetition of the evaluations, since equal calls may have had different answers.
 func (f *Frozen) Rewind() { clear(f.repeated) }
 
-func (f *Frozen) keepAnswer(call string, value any, err error) {
-	if f == nil {
-		return
-	}
+func (f *Frozen) keepAnswer(call string, a *frozenAnswer) {
 	if f.answers == nil {
-		f.answers = map[string][]frozenAnswer{}
+		f.answers = map[string][]*frozenAnswer{}
 		f.repeated = map[string]int{}
 	}
-	f.answers[call] = append(f.answers[call], frozenAnswer{value, err})
+	f.answers[call] = append(f.answers[call], a)
 }
 
-// answer is for a filter or a test. A repetition evaluates it only for new arguments, as from a file that has changed.
-func (f *Frozen) answer(call string, repeats bool, evaluate func() (any, error)) (any, error) {
+// answer is for a filter or a test. A repetition evaluates it only for new inputs, as from a file that has changed.
+func (f *Frozen) answer(call string, repeats bool, inputs *pluginInputs, evaluate func() (any, error)) (any, error) {
+	a := &frozenAnswer{}
 	if repeats && f.repeated[call] < len(f.answers[call]) {
-		return f.nextAnswer(call, "")
+		a = f.nextAnswer(call)
+		same := inputs.repeat(a.reads)
+		if same {
+			return a.value, a.err
+		}
+	} else {
+		f.keepAnswer(call, a) // first, since a lazy argument may lead to an equal call
+		f.repeated[call] = len(f.answers[call])
 	}
-	value, err := evaluate()
-	f.keepAnswer(call, value, err)
-	f.repeated[call] = len(f.answers[call])
-	return value, err
+	a.value, a.err = evaluate()
+	a.reads = inputs.reads
+	return a.value, a.err
 }
 
-// nextAnswer returns a [jinja.Unknown] that names the plugin if there was no such call.
-func (f *Frozen) nextAnswer(call, plugin string) (any, error) {
+// nextAnswer returns nil if there was no such call.
+func (f *Frozen) nextAnswer(call string) *frozenAnswer {
 	if f == nil || f.repeated[call] == len(f.answers[call]) {
-		return nil, jinja.Unknown{Cause: plugin}
+		return nil
 	}
 	a := f.answers[call][f.repeated[call]]
 	f.repeated[call]++
-	return a.value, a.err
+	return a
 }
 
 func (f *Frozen) magicValue(name string, now any) any {

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/controlnode"
 	"github.com/hrun-dev/hrun/internal/ansible/lacking"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
+	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -90,16 +91,33 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		if tell := v.root.scope.Acts; tell != nil && (bridged || lookup.Acts(plugin)) {
 			tell()
 		}
-		kept, err := v.root.scope.Frozen.nextAnswer(key, "the lookup "+plugin)
-		found, _ = kept.([]any)
-		return found, err
+		return v.frozenLookup(at, plugin, key)
 	}
 	found, err := run()
-	v.root.scope.Frozen.keepAnswer(key, found, err)
+	if frozen := v.root.scope.Frozen; frozen != nil {
+		files := lookup.FilesOf(&surroundings{View: v}, plugin, terms, found)
+		frozen.keepAnswer(key, &frozenAnswer{value: found, err: err, files: files})
+	}
 	if err == nil && v.answers != nil {
 		v.answers[key] = found
 	}
 	return found, err
+}
+
+// frozenLookup answers a lookup with effects without running it again.
+func (v *View) frozenLookup(at value.Place, plugin, key string) ([]any, error) {
+	a := v.root.scope.Frozen.nextAnswer(key)
+	if a == nil {
+		return nil, jinja.Unknown{Cause: "the lookup " + plugin}
+	}
+	if found, known := a.files.Answer(); known {
+		return found, a.err
+	}
+	if a.files.Changed() {
+		const text = "the role keeps the first answer of the lookup %s, although its command names a local file that has changed; use the lookup file"
+		v.run.warn(warning.LocalFile.Label(at.Errorf(text, plugin).Error()))
+	}
+	return a.value.([]any), a.err
 }
 
 // request is a call of a lookup plugin, with final terms.

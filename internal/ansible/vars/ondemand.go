@@ -52,7 +52,7 @@ func (f finishing) mappingOnDemand(m jinja.Mapping) (any, error) {
 
 // part returns an item of a collection, or what stands for it if it cannot be read without harm.
 func (f finishing) part(read func() (any, error)) (any, error) {
-	item, err := usable(f.onDemand.warily(read))
+	item, err := usable(f.onDemand.View.warily(read))
 	if err != nil {
 		return f.later(read), nil
 	}
@@ -60,13 +60,13 @@ func (f finishing) part(read func() (any, error)) (any, error) {
 }
 
 func (f finishing) later(read func() (any, error)) bridge.Lazy {
-	return func() (any, error) {
+	return f.onDemand.add(func() (any, error) {
 		item, err := usable(read())
 		if err != nil {
 			return nil, err
 		}
 		return f.finish(item)
-	}
+	})
 }
 
 // usable turns an undefined or unknown value into an error.

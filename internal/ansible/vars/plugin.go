@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
@@ -98,7 +97,9 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 		return nil, source.Untrusted("use a plugin in Python")
 	}
 	v.read.data = true
-	all, err := v.finish([]any{e.Subject, e.Positional, cmp.Or(e.Named, &jinja.Dict{})}, finishing{keepOmit: true, onDemand: v.evaluation})
+	frozen := v.root.scope.Frozen
+	inputs := &pluginInputs{PluginScope: PluginScope{View: v, Place: at}, records: frozen != nil && e.Kind != plugins.Lookup}
+	all, err := v.finish([]any{e.Subject, e.Positional, cmp.Or(e.Named, &jinja.Dict{})}, finishing{keepOmit: true, onDemand: inputs})
 	if err != nil {
 		return nil, err
 	}
@@ -109,32 +110,12 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 		e.Secrets = slices.Concat(o.Secrets, o.Generated, o.Inferred)
 	}
 	evaluate := func() (any, error) {
-		return v.run.options.Bridge.Evaluate(v.run.options.Context, e, PluginScope{View: v, Place: at})
+		return v.run.options.Bridge.Evaluate(v.run.options.Context, e, inputs)
 	}
-	frozen := v.root.scope.Frozen
-	if frozen == nil || e.Kind == plugins.Lookup {
+	if !inputs.records {
 		return evaluate()
 	}
-	return frozen.answer(string(e.Kind)+" "+e.Name+" "+argumentKey(parts), v.ahead, evaluate)
-}
-
-// argumentKey is equal for equal arguments of a plugin. It does not read the lazy ones.
-func argumentKey(v any) string {
-	switch v := v.(type) {
-	case bridge.Lazy:
-		return "lazy"
-	case *jinja.Dict:
-		keys, _ := v.Keys() // those of a Dict never fail
-		return argumentKey(keys) + argumentKey(v.Values())
-	case []any:
-		items := make([]string, len(v))
-		for i, item := range v {
-			items[i] = argumentKey(item)
-		}
-		return "[" + strings.Join(items, " ") + "]"
-	}
-	text, _ := jinja.String(v) // the plugin reports a value that has none
-	return strconv.Quote(text)
+	return frozen.answer(string(e.Kind)+" "+e.Name+" "+argumentKey(parts), v.ahead, inputs, evaluate)
 }
 
 // PluginScope is a view as a plugin in Python sees it. It implements [bridge.Scope].

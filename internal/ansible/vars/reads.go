@@ -61,7 +61,30 @@ func (v *View) noteLookup(q request, found []any) {
 // that read the control node. The view must be one that looks ahead. It returns the names and the paths
 // that it has followed.
 func (v *View) Trace(nodes []value.Node, templateFiles ...string) map[string]bool {
-	t := tracer{v, map[string]bool{}}
+	t := tracer{View: v, seen: map[string]bool{}}
+	return t.all(nodes, templateFiles)
+}
+
+// NamesRead is like [View.Trace], but also finds the names that are computed. For that it evaluates the
+// templates, up to a lookup with effects or a plugin in Python.
+func (v *View) NamesRead(nodes []value.Node, templateFiles ...string) map[string]bool {
+	var read []string
+	v.Observe(func(a Access) { read = append(read, a.Name) })
+	for _, n := range nodes {
+		_, _ = v.Value(n) // the task reports these errors
+	}
+	for _, path := range templateFiles {
+		_, _ = v.Render(path, nil) // likewise
+	}
+	v.Observe(nil)
+	t := tracer{View: v, seen: map[string]bool{}, computesNames: true}
+	for _, name := range read {
+		t.name(name)
+	}
+	return t.all(nodes, templateFiles)
+}
+
+func (t tracer) all(nodes []value.Node, templateFiles []string) map[string]bool {
 	t.nodes(nodes...)
 	for _, path := range templateFiles {
 		t.file(path)
@@ -71,12 +94,14 @@ func (v *View) Trace(nodes []value.Node, templateFiles ...string) map[string]boo
 
 type tracer struct {
 	*View
-	seen map[string]bool // variables and paths
+	seen          map[string]bool // variables and paths
+	computesNames bool
 }
 
 var (
 	tags       = lazyregexp.New(`(?s)\{\{.*?\}\}|\{%.*?%\}`)
 	readers    = lazyregexp.New(`\b(?:lookup|query|q)\(\s*['"](?:\w+\.\w+\.)?(env|file|unvault|template|fileglob|first_found|ini|csvfile)['"]\s*,`)
+	beforeName = lazyregexp.New(`\b(?:(?:lookup|query|q)\(\s*['"](?:\w+\.\w+\.)?vars['"]\s*,|(?:vars|hostvars\[[^]]*\])(?:\[|\.get\())`)
 	includeTag = lazyregexp.New(`(?s)^\{%[-+]?\s*(?:include|import|from|extends)\s+(.*?)(?:\s+(?:as|import|ignore|with|without)\b.*?)?\s*[-+]?%\}$`)
 )
 
@@ -102,11 +127,10 @@ func (t tracer) nodes(nodes ...value.Node) {
 func (t tracer) text(text, dir string) {
 	for _, tag := range tags().FindAllString(text, -1) {
 		for name := range wordscan.Names(tag) {
-			if t.first(name) {
-				for d := range t.declarations(name) {
-					t.nodes(d.node)
-				}
-			}
+			t.name(name)
+		}
+		if t.computesNames {
+			t.computedNames(tag)
 		}
 		for _, at := range readers().FindAllStringSubmatchIndex(tag, -1) {
 			if terms := tag[at[1]:]; tag[at[2]:at[3]] == "template" {
@@ -117,6 +141,26 @@ func (t tracer) text(text, dir string) {
 		}
 		if match := includeTag().FindStringSubmatch(tag); match != nil {
 			t.templates(match[1], dir)
+		}
+	}
+}
+
+// name follows a variable.
+func (t tracer) name(name string) {
+	if t.first(name) {
+		for d := range t.declarations(name) {
+			t.nodes(d.node)
+		}
+	}
+}
+
+// computedNames follows the variables that a tag reads as in vars[name].
+func (t tracer) computedNames(tag string) {
+	for _, at := range beforeName().FindAllStringIndex(tag, -1) {
+		rest := tag[at[1]:]
+		got := t.try(rest[:endOf(rest, ",)]")])
+		if name, ok := asText(got); ok {
+			t.name(name)
 		}
 	}
 }

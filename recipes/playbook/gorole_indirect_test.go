@@ -1,0 +1,294 @@
+package playbook_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+)
+
+// refusesOldFile expects a play to fail before it ships anything, and to ship the new file in its next run.
+func (l *lab) refusesOldFile(play string) {
+	l.Helper()
+	_, err := l.client().Apply(l.Context(), l.play(play))
+	if !strings.Contains(fmt.Sprint(err), "out of date") || l.read("a/app") != "" {
+		l.Fatalf("the host has %q, and the error is %v", l.read("a/app"), err)
+	}
+	l.apply(l.play(play))
+	l.expect(l.read("a/app"), "new")
+}
+
+// ships expects a play to succeed, with or without a warning about a local file.
+func (l *lab) ships(play, want string, warns bool) {
+	l.Helper()
+	l.apply(l.play(play))
+	l.expect(l.read("a/app"), want)
+	if got := fmt.Sprint(l.warnings()); strings.Contains(got, "local file") != warns {
+		l.Errorf("the warnings are %q", got)
+	}
+}
+
+// withVisibleRead is like withShipper. The trace of a test's source does not see the reads in other test files.
+func withVisibleRead(l *lab, work func(shipper)) *lab {
+	path := l.write("built", "old")
+	l.goRole("roles/app", func(h *recipes.Host, _ *appState) error {
+		s := shipper{Host: h, dir: l.dir}
+		s.text = strings.TrimSpace(string(recipes.Must(os.ReadFile(path))))
+		work(s)
+		return nil
+	})
+	return l
+}
+
+func withAppName(expression string) string {
+	return "\nroles: [{role: app, app_name: \"{{ " + expression + " }}\"}]"
+}
+
+func TestGoRoleWhoseFilterReadsOnDemand(t *testing.T) {
+	const filters = `from jinja2 import pass_context
+def logged(value):
+    with open(%q, 'a') as log:
+        log.write('x')
+    return value
+class FilterModule:
+    def filters(self):
+        return {'pick': lambda hosts, name: logged(hosts['a'][name]), 'named': pass_context(lambda c, name: logged(c[name]))}
+`
+	for _, call := range []string{"hostvars | pick('%s')", "'%s' | named"} {
+		for _, name := range []string{"built", "steady"} {
+			expression := fmt.Sprintf(call, name)
+			t.Run(expression, func(t *testing.T) {
+				l := newShipperLab(t, func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }, "a")
+				needAnsible(l)
+				l.write("filter_plugins/own.py", fmt.Sprintf(filters, l.dir+"/calls"))
+				l.write("host_vars/a.yml", `{built: "{{ lookup('file', 'built') }}", steady: "{{ lookup('pipe', 'echo piped') }}"}`)
+				l.load()
+				if name == "built" {
+					l.refusesOldFile(withAppName(expression))
+					l.expect(l.read("calls"), "xxx")
+					return
+				}
+				l.ships(withAppName(expression), "piped", false)
+				l.expect(l.read("calls"), "x")
+			})
+		}
+	}
+}
+
+func TestGoRoleWhoseTaskComputesAName(t *testing.T) {
+	const pipe = "{{ lookup('pipe', 'true') }}"
+	for name, text := range map[string]string{
+		"lookup":              "{{ lookup('vars', 'app_' ~ part) }}",
+		"vars":                "{{ vars['app_' ~ part] }}",
+		"hostvars":            "{{ hostvars[inventory_hostname]['app_' ~ part] | default('one') }}",
+		"template":            "{{ lookup('template', part ~ '.j2') }}",
+		"vars in a loop":      "{% for p in [part] %}{{ vars['app_' ~ p] }}{% endfor %}",
+		"template in a loop":  "{% for p in [part] %}{{ lookup('template', p ~ '.j2') }}{% endfor %}",
+		"lookup after a pipe": pipe + "{{ lookup('vars', 'app_' ~ part) }}",
+	} {
+		for module, source := range map[string]string{"copy": fmt.Sprintf("content: %q", text), "template": "src: outer.j2"} {
+			t.Run(name+" in "+module, func(t *testing.T) {
+				l := newShipperLab(t, func(s shipper) {
+					s.state.Conf = s.text
+					s.Do(s.build())
+					playbook.Task(s.Host, module+": {"+source+", dest: "+s.dir+"/a/app}", s.state)
+				}, "a")
+				l.write("roles/app/templates/outer.j2", text)
+				l.write("roles/app/templates/conf.j2", "{{ app_conf }}")
+				l.write("roles/app/templates/name.j2", "{{ app_name }}")
+				l.refusesOldFile("\nvars: {part: conf}\nroles: [app]")
+				l.write("built", "old")
+				l.ships("\nvars: {part: name}\nroles: [app]", "one", false)
+			})
+		}
+	}
+}
+
+func TestGoRoleWhoseCommandPrintsAFile(t *testing.T) {
+	work := func(s shipper) { s.Do(s.build(), s.ship(s.state.Name)) }
+	for _, expression := range []string{
+		"lookup('pipe', 'cat built')",
+		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
+		"query('lines', 'cat built') | first",
+	} {
+		t.Run(expression, func(t *testing.T) { newShipperLab(t, work, "a").refusesOldFile(withAppName(expression)) })
+	}
+	for command, want := range map[string]string{"cat count": "1", "head -1 count": "1", "wc -c <built": "3"} {
+		t.Run(command, func(t *testing.T) {
+			newShipperLab(t, work, "a").ships(withAppName("lookup('pipe', '"+command+"')"), want, command == "wc -c <built")
+		})
+	}
+	for name, work := range map[string]func(shipper){
+		"used before the change": func(s shipper) {
+			s.Do(s.ship(s.state.Name))
+			s.Do(s.run("echo new >piped"), s.write("done", "yes"))
+		},
+		"removed": func(s shipper) { s.Do(s.run("mv piped sent"), s.ship(s.state.Name)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newShipperLab(t, work, "a")
+			l.write("piped", "old")
+			l.ships(withAppName("lookup('pipe', 'cat piped')"), "old", false)
+		})
+	}
+}
+
+func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
+	const play = "\nroles: [app]"
+	for _, kind := range []string{"built before", "built inside", "added once", "typed change"} {
+		t.Run(kind, func(t *testing.T) {
+			var calls atomic.Int64
+			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
+				switch kind {
+				case "built before", "added once":
+					s.Do(s.build())
+				case "typed change":
+					s.Do(s.write("built", "new"))
+				}
+				s.After(s.Task(s.run("echo real")), func(h *recipes.Host, r recipes.Result) error {
+					if r.Stdout == "" {
+						return nil
+					}
+					n := calls.Add(1)
+					if kind == "built inside" {
+						h.Do(s.build())
+					}
+					if kind != "added once" || n == 1 {
+						playbook.Task(h, s.shell("echo "+s.text+" >a/app"))
+					}
+					return nil
+				})
+			})
+			switch kind {
+			case "added once":
+				l.fails("may be out of date", l.play(play))
+			case "typed change":
+				l.ships(play, "old", true)
+			default:
+				l.refusesOldFile(play)
+			}
+		})
+	}
+}
+
+func TestGoRoleWhoseBranchHasEffectsAndHidesItsFile(t *testing.T) {
+	var calls atomic.Int64
+	l := newLab(t, "a")
+	script := "shell: echo new >" + l.write("built", "old")
+	l.goRole("roles/app", func(h *recipes.Host, bound *appState) error {
+		h.After(playbook.Task(h, script), func(h *recipes.Host, _ recipes.Result) error {
+			calls.Add(1)
+			playbook.Task(h, "shell: echo "+bound.Name+" >{{ dir }}/app")
+			return nil
+		})
+		return nil
+	})
+	l.ships(withAppName("lookup('file', 'count', errors='ignore') or 'none'"), "none", false)
+	l.write("built", "old")
+	l.ships(withAppName("lookup('file', 'built')"), "old", true)
+}
+
+func TestGoRoleThatChangesThisMachineOverSSH(t *testing.T) {
+	for name, work := range map[string]func(shipper){
+		"typed build": func(s shipper) {
+			s.Do(s.build())
+			playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+		},
+		"commands": func(s shipper) {
+			playbook.Task(s.Host, s.shell("touch first"))
+			playbook.Task(s.Host, s.shell("echo new >built"))
+			playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+		},
+		"module": func(s shipper) {
+			playbook.Task(s.Host, s.shell("echo new >built"))
+			playbook.Task(s.Host, "copy: {content: "+s.text+", dest: "+s.dir+"/a/app}")
+		},
+		"handler": func(s shipper) {
+			s.Task(s.build()).Notify(playbook.Handler(s.Host, "{name: ship, shell: echo "+s.text+" >"+s.dir+"/a/app}"))
+		},
+		"branch": func(s shipper) {
+			ship := s.shell("echo " + s.text + " >a/app")
+			s.After(playbook.Task(s.Host, s.shell("echo new >built")), func(h *recipes.Host, _ recipes.Result) error {
+				playbook.Task(h, ship)
+				return nil
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withShipper(newSeriesLab(t, "a"), work).refusesOldFile("\ntasks: [command: 'true', command: 'true', import_role: {name: app}]")
+		})
+	}
+}
+
+func TestGoRoleThatShipsBeforeItsChangeOverSSH(t *testing.T) {
+	withShipper(newSeriesLab(t, "a"), func(s shipper) {
+		playbook.Task(s.Host, s.shell("touch first"))
+		playbook.Task(s.Host, s.shell("touch second"))
+		playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+		playbook.Task(s.Host, s.shell("echo new >built"))
+	}).ships("\nroles: [app]", "old", false)
+}
+
+func TestGoRoleThatCountsOverSSH(t *testing.T) {
+	for earlier := range 4 { // the count starts a chain, or is within one
+		t.Run(fmt.Sprint(earlier), func(t *testing.T) {
+			l := withShipper(newAliasLab(t), func(s shipper) {
+				for range earlier {
+					playbook.Task(s.Host, s.shell("touch started"))
+				}
+				playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >count", s.count+1)))
+				playbook.Task(s.Host, "meta: reset_connection")
+				playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >a/app", 10*(s.count+1))))
+			})
+			l.apply(l.play("\nroles: [app]"))
+			l.expect(l.read("a/app"), "20")
+		})
+	}
+}
+
+func TestGoRoleThatCountsOnTwoHostsOverSSH(t *testing.T) {
+	l := withShipper(newSeriesLab(t, "a", "b"), func(s shipper) {
+		playbook.Task(s.Host, s.shell("touch first"))
+		playbook.Task(s.Host, s.shell("touch second"))
+		playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >%[2]s/next; mv %[2]s/next count", s.count+1, s.Name)))
+		playbook.Task(s.Host, s.shell(fmt.Sprintf("echo %d >%s/app", s.count+1, s.Name)))
+	})
+	l.apply(l.play("\nroles: [app]"))
+	l.expect(l.read("a/app")+l.read("b/app"), "22")
+}
+
+// newAliasLab has a host whose address does not show that it is this machine. Its dialer starts a local shell.
+func newAliasLab(t *testing.T) *lab {
+	l := newSeriesLab(t, "a")
+	l.write("hosts", strings.ReplaceAll(l.text("hosts"), "127.0.0.1", "a.localhost"))
+	l.load()
+	return l
+}
+
+func TestGoRoleWhoseTaskFollowsAChainOverSSH(t *testing.T) {
+	withShipper(newAliasLab(t), func(s shipper) {
+		s.Do(s.build())
+		playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+	}).refusesOldFile("\nroles: [app]")
+}
+
+func TestGoRoleWhoseTasksHaveNoNames(t *testing.T) {
+	const play, build = "\nroles: [app]", "echo NEW | tr A-Z a-z >built"
+	t.Run("ship after the build", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) {
+			playbook.Task(s.Host, s.shell(build))
+			playbook.Task(s.Host, s.shell("echo "+s.text+" >a/app"))
+		}, "a").refusesOldFile(play)
+	})
+	t.Run("ship before it", func(t *testing.T) {
+		newShipperLab(t, func(s shipper) {
+			for _, script := range []string{"echo " + s.text + " >a/app", build, "touch done"} {
+				playbook.Task(s.Host, s.shell(script))
+			}
+		}, "a").ships(play, "old", false)
+	})
+}
