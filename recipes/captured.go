@@ -23,7 +23,7 @@ type sourceFile struct {
 }
 
 func (p *Play) sourceFile(file string) sourceFile {
-	return program.PerBuild(p.Context(), file, func() sourceFile {
+	return program.PerJob(p.Context(), file, func() sourceFile {
 		text := p.readSource(file)
 		f := captured.Parse(text.own, text.siblings)
 		return sourceFile{f, f.Reads(), f.Functions()}
@@ -59,7 +59,7 @@ func (p *Play) afterFunction(caller program.Caller) afterFunction {
 		return fn
 	}
 	stack := program.UserStack()
-	return program.PerBuild(p.Context(), stack, func() afterFunction {
+	return program.PerJob(p.Context(), stack, func() afterFunction {
 		running := map[string][]int{}
 		for _, c := range stack {
 			if c == 0 || !fn.ReachesCallers() {
