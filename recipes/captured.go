@@ -97,9 +97,9 @@ const afterHint = "add that work inside the function, or use Play.Result in a la
 func (h *Host) checkCaptured(b *branch) {
 	fn := h.play.afterFunction(b.caller)
 	fn.Once = fn.Once || pointsTo(h.play.recipe, fn.OnceIn)
-	b.effects = fn.Effects
+	b.effects, b.usesUp = fn.Effects, fn.UsesUp
 	inPlaybook := program.BuildOf(h.play.Context()).OrderScope != ""
-	callable := !inPlaybook && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
+	callable := !inPlaybook && !fn.Waits && (h.frame == nil || fn.Idle) // a frame would keep the tasks in YAML that it adds
 	compared := (fn.Field != "" || fn.Late != "" && (fn.SetsLocal || !fn.Lasts)) && callable && !fn.Once
 
 	file, line := b.caller.Position()

@@ -104,7 +104,7 @@ func (h *Host) outline(stageTags []string) (steps []stepid.Step, named []*option
 			s.Hidden = func() stepid.Content { return h.likelyContent(w.branch) }
 		}
 		if s.Hidden != nil && w.branch.previews {
-			s.Likely = func() []stepid.Step { return h.stepsAdded(w.branch, h.likelyWork(w.branch)) }
+			s.Likely = func() []stepid.Step { return h.stepsAdded(w.branch, h.previewed(w.branch)) }
 		}
 		steps = append(steps, s)
 	}
@@ -141,15 +141,40 @@ func (h *Host) madeBy(w Work) func(map[any]any) (stepid.Content, bool) {
 
 // likelyWork returns what a branch adds for the usual results, or nothing if its function would keep them.
 func (h *Host) likelyWork(b *branch) (all []Work) {
-	if b.effects.Collects {
+	if b.effects.Collects || b.usesUp {
 		return all
 	}
 	defer func() { _ = recover() }() // the function may need real output
 	for _, r := range []Result{{Changed: true}, {}} {
 		work, _, _ := h.expand(b, r, nil) // the run reports an error that is real
 		all = append(all, work...)
+		isNew := h.notePreview(work, true)
+		if isNew {
+			again, _, _ := h.expand(b, r, nil)
+			h.notePreview(again, true)
+		}
 	}
 	return all
+}
+
+// notePreview is like [program.Previews.Note].
+func (h *Host) notePreview(work []Work, madeUp bool) (isNew bool) {
+	steps := map[program.Caller]bool{}
+	for _, w := range work {
+		if !w.debug {
+			steps[w.caller] = true
+		}
+	}
+	return program.PreviewsOf(h.play.Context()).Note(steps, madeUp)
+}
+
+// previewed is like likelyWork, but remembers the work that a function adds only once.
+func (h *Host) previewed(b *branch) []Work {
+	work := h.likelyWork(b)
+	if len(work) >= len(b.likely) {
+		b.likely = work
+	}
+	return b.likely
 }
 
 func (h *Host) likelyContent(b *branch) (all stepid.Content) {

@@ -104,9 +104,11 @@ type branch struct {
 	effects   captured.Effects
 	setter    *program.Setter    // may be nil
 	function  *program.AfterFunc // nil if it is nested
+	usesUp    bool               // see [captured.Function.UsesUp]
 	previews  bool               // see [stepid.Step.Likely]
 	stageTags []string           // for [Host.callAgain]
 	added     []Work             // by the last call of the run
+	likely    []Work             // see [Host.previewed]
 
 	outer     *branch   // that has added it; may be nil
 	namesakes []*branch // see [Host.noteNamesakes]

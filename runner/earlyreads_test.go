@@ -15,7 +15,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -285,10 +284,9 @@ func TestEarlyReadIsNotRuledOutIfBuildHoldsALock(t *testing.T) {
 	}
 }
 
-func TestEarlyReadIsNotRuledOutIfItsStageHasAfter(t *testing.T) {
+func TestEarlyReadIsRuledOutIfItsStageHasAfter(t *testing.T) {
 	t.Parallel()
-	var handler *recipes.Handler // a paused build would replace it
-	uploads := true
+	var handler *recipes.Handler // the running build has to be the latest
 	a := newArtifact(t, func(a *artifact, p *recipes.Play) error {
 		p.AddError(a.onWeb(p, func(h *recipes.Host) {
 			handler = h.Handler("announce", command.Action{Script: "true"})
@@ -297,13 +295,10 @@ func TestEarlyReadIsNotRuledOutIfItsStageHasAfter(t *testing.T) {
 				return nil
 			})
 		}))
-		return p.On("control", adding(map[bool]tasks.Task{true: a.upload(nil), false: a.content()}[uploads]))
+		return p.On("control", adding(a.content()))
 	})
 	a.write("dist/app", "previous")
 	a.expectShipped(a.client.Apply(t.Context(), a))
-	uploads = false
-	a.write("dist/app", "previous")
-	a.expectSavedValue("previous")
 }
 
 func TestEarlyReadIsSavedIfTheRunFailsBeforeItsStep(t *testing.T) {

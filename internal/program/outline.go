@@ -28,6 +28,8 @@ type Outline struct {
 
 	ListsFiles func() bool // reports whether the source of its steps seems to read a directory, or a file that may list others
 
+	Timeline Timeline
+
 	MayReset bool // another build may reset what a function of After has collected
 
 	Repeats bool // it has a step with [Step.Repeat]
@@ -47,6 +49,7 @@ type LocalTask struct {
 func OutlineOf(ctx context.Context) *Outline {
 	return PerBuild(ctx, struct{}{}, func() *Outline {
 		return &Outline{
+			Timeline:   newTimeline(),
 			Steps:      func(int) []stepid.Step { return nil },
 			Hides:      func() bool { return false },
 			ListsFiles: func() bool { return false },

@@ -11,7 +11,7 @@ import (
 
 // Where [Local] and [Entries] have read a value. Comparisons ignore these.
 type (
-	readFrom = localfile.Hook[localfile.Origin]
+	readFrom = localfile.Hook[localfile.Read]
 	listedIn = localfile.Hook[localfile.Tree]
 )
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/localos/localfile"
 	"github.com/hrun-dev/hrun/internal/script/atomicwrite"
@@ -69,9 +70,10 @@ func Local(path string) (Source, error) {
 		return Source{Text: head.String()}, nil
 	case rest == 0:
 		from := localfile.Origin{Path: absolute, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
-		return Source{Text: head.String(), readFrom: localfile.NewHook(&from)}, nil
+		return Source{Text: head.String(), readFrom: localfile.NewHook(&localfile.Read{Origin: from, At: time.Now()})}, nil
 	}
-	return Source{File: tasks.Upload{Path: absolute, Size: n + rest, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}}, nil
+	large := tasks.Upload{Path: absolute, Size: n + rest, SHA256: fmt.Sprintf("%x", sum.Sum(nil))}
+	return Source{File: large, readFrom: localfile.NewHook(&localfile.Read{At: time.Now()})}, nil
 }
 
 var hexDigest = lazyregexp.New(`^[0-9a-f]{64}$`)

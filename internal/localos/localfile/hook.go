@@ -17,12 +17,12 @@ func NewHook[T any](origin *T) Hook[T] {
 
 func (h Hook[T]) hooked() *T { return (*T)(unsafe.Pointer(unsafe.StringData(h.empty))) }
 
-// OriginOf returns the file that a value was read from, or the zero value.
-func OriginOf(v interface{ hooked() *Origin }) Origin {
-	if o := v.hooked(); o != nil {
-		return *o
+// ReadOf returns where and when a value was read, or the zero value.
+func ReadOf(v interface{ hooked() *Read }) Read {
+	if r := v.hooked(); r != nil {
+		return *r
 	}
-	return Origin{}
+	return Read{}
 }
 
 // TreeOf returns the directory that an entry was read from, or nil.

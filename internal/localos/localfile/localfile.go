@@ -7,10 +7,17 @@ import (
 	"io"
 	"os"
 	"sync"
+	"time"
 )
 
 // Origin is a path and what was read from it. The zero value is that of data from anywhere else.
 type Origin struct{ Path, SHA256 string }
+
+// Read is an origin, and the time at which it was read.
+type Read struct {
+	Origin
+	At time.Time
+}
 
 // Digests reads a path only once as long as its metadata stay the same, however many hosts ask.
 // It is safe for concurrent use.

@@ -40,7 +40,7 @@ func TestWhatWasReadEqualsALiteral(t *testing.T) {
 		if from := localfile.TreeOf(entries[0]); from == nil || from.Path != dir {
 			t.Errorf("%#v is from %v", entries[0], from)
 		}
-		if from := localfile.OriginOf(source).Path; from != dir+"/a" {
+		if from := localfile.ReadOf(source).Path; from != dir+"/a" {
 			t.Errorf("%#v is from %q", source, from)
 		}
 	}
@@ -62,7 +62,7 @@ func TestOnlyExportedFieldsArePrinted(t *testing.T) {
 }
 
 func TestLiteralHasNoOrigin(t *testing.T) {
-	source, entry := localfile.OriginOf(file.Source{Text: "a"}), localfile.TreeOf(file.Entry{Name: "a"})
+	source, entry := localfile.ReadOf(file.Source{Text: "a"}).Origin, localfile.TreeOf(file.Entry{Name: "a"})
 	if source.Path != "" || entry != nil {
 		t.Errorf("the origins are %v and %v", source, entry)
 	}

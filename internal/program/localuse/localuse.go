@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/effect/footprint"
@@ -104,5 +105,20 @@ func OriginOf(u file.Upload) localfile.Origin {
 	if large := u.Source.File; large.Path != "" {
 		return localfile.Origin{Path: large.Path, SHA256: large.SHA256}
 	}
-	return localfile.OriginOf(u.Source)
+	return localfile.ReadOf(u.Source).Origin
+}
+
+// ReadAt returns when the first local file of an upload or a tree was read, or the zero time.
+func ReadAt(t tasks.Task) (first time.Time) {
+	switch t := t.(type) {
+	case file.Upload:
+		return localfile.ReadOf(t.Source).At
+	case file.Tree:
+		for _, e := range t.Entries {
+			if from := localfile.TreeOf(e); from != nil && (first.IsZero() || from.ReadAt.Before(first)) {
+				first = from.ReadAt
+			}
+		}
+	}
+	return first
 }

@@ -5,7 +5,6 @@ package pausedbuild
 import (
 	"context"
 	"crypto/rand"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,12 +25,14 @@ type Spec struct {
 	trial bool // see [Spec.Try]
 }
 
-// Build runs in its own goroutine, but only during Start and Finish, unless it is released.
+// Build runs in its own goroutine, but only during Start, Advance and Finish, unless it is released.
 type Build struct {
 	spec   Spec
-	paused bool
+	paused bool // at least once
+	due    bool // a pause
 
-	arrive    func()
+	arrived   chan struct{}
+	advancing chan advance
 	released  chan struct{}
 	early     atomic.Bool // released is closed
 	finishing chan struct{}
@@ -48,10 +49,11 @@ func (s Spec) Start() *Build {
 	if shared == nil {
 		return nil
 	}
-	arrived := make(chan struct{})
 	b := &Build{
 		spec:      s,
-		arrive:    sync.OnceFunc(func() { close(arrived) }),
+		due:       true,
+		arrived:   make(chan struct{}),
+		advancing: make(chan advance),
 		released:  make(chan struct{}),
 		finishing: make(chan struct{}),
 		done:      make(chan struct{}),
@@ -63,11 +65,11 @@ func (s Spec) Start() *Build {
 			b.panicked = recover()
 			shared.Delete(key(id))
 			close(b.done)
-			b.arrive()
+			close(b.arrived)
 		}()
 		s.Run(id)
 	}()
-	<-arrived
+	<-b.arrived
 	if !b.paused {
 		b.Finish("")
 		return nil
@@ -96,6 +98,22 @@ func (s Spec) Try(patience time.Duration, localChanges string) (matches, safe bo
 	}
 	defer second.Finish(localChanges)
 	return true, inTime && !first.Released() && !currentState().heldByTwoBuilds(before)
+}
+
+// Advance runs the build up to a later stage, and reports whether it has paused there. If not, only Finish may follow.
+func (b *Build) Advance(match Matcher, localChanges string) (paused bool) {
+	select {
+	case <-b.released:
+		return false
+	case b.advancing <- advance{match, localChanges}:
+	}
+	<-b.arrived
+	return !b.due
+}
+
+type advance struct {
+	match        Matcher
+	localChanges string
 }
 
 // Finish runs the second part with a new [program.Build.LocalChanges].
@@ -133,18 +151,21 @@ func Of(ctx context.Context, facts map[string]map[string]string) *Build {
 // AfterStage pauses if the last stage matches, and then returns the new [program.Build.LocalChanges]. Before that it
 // calls others, which may be nil, to build the remaining variants of the recipe. One of those may pause instead.
 func (b *Build) AfterStage(stages Stages, others func()) (localChanges string, resumed bool) {
-	if b.paused || !b.spec.Match(stages) {
+	if !b.due || !b.spec.Match(stages) {
 		return "", false
 	}
-	if others != nil && !b.spec.trial {
+	if others != nil && !b.spec.trial && !b.paused {
 		others()
+		if b.paused {
+			return "", false
+		}
 	}
-	if b.paused {
-		return "", false
-	}
-	b.paused = true
-	b.arrive()
+	b.paused, b.due = true, false
+	b.arrived <- struct{}{}
 	select {
+	case next := <-b.advancing:
+		b.spec.Match, b.due = next.match, true
+		return next.localChanges, true
 	case <-b.released:
 		return "", false
 	case <-b.finishing:
@@ -154,7 +175,11 @@ func (b *Build) AfterStage(stages Stages, others func()) (localChanges string, r
 
 // AfterRecipes keeps a released build from changing its job while that is in use. The receiver may be nil.
 func (b *Build) AfterRecipes() {
-	if b != nil && b.paused {
-		<-b.finishing
+	if b == nil || !b.paused {
+		return
 	}
+	if b.due {
+		b.arrived <- struct{}{}
+	}
+	<-b.finishing
 }

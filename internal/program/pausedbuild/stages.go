@@ -21,6 +21,19 @@ func (s Stages) Matchers() []Matcher {
 	}
 }
 
+// MatcherFor returns the best of the matchers that finds a stage in a sample build, or else the first.
+func (s Stages) MatcherFor(sample Stages) Matcher {
+	all := s.Matchers()
+	for _, match := range all {
+		for i := range sample.Names {
+			if match(Stages{sample.Names[:i+1], sample.Steps}) {
+				return match
+			}
+		}
+	}
+	return all[0]
+}
+
 func (s Stages) sum(stage int) string {
 	var sums []string
 	for _, step := range s.Steps(stage) {

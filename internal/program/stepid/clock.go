@@ -50,10 +50,11 @@ func (c Clock) remove(text string) string {
 	})
 }
 
-// shows reports whether a number ends with one of the minutes. Only one with a colon may be from another zone.
+// shows reports whether a number ends with one of the minutes, with or without seconds. Only one with a colon may be
+// from another zone.
 func (c Clock) shows(number string) bool {
 	digits := strings.Join(strings.FieldsFunc(number, func(r rune) bool { return r < '0' || r > '9' }), "")
-	if c.minutes[digits[max(0, len(digits)-4):]] {
+	if c.minutes[digits[max(0, len(digits)-4):]] || len(digits) >= 6 && c.minutes[digits[len(digits)-6:len(digits)-2]] {
 		return true
 	}
 	_, rest, _ := strings.Cut(number, ":")

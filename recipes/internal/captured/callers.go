@@ -40,6 +40,8 @@ func (f *File) Through(fn Function, line int, running []int) Function {
 	outer := b.function(build, run, false)
 	fn.Untouched = fn.Untouched && !build.altersAny()
 	fn.AddsUp = fn.AddsUp || outer.AddsUp
+	fn.UsesUp = fn.UsesUp || outer.UsesUp
+	fn.Waits = fn.Waits || outer.Waits
 	fn.Doubles = fn.Doubles || outer.Doubles
 	fn.Lasts = fn.Lasts && b.lastsThrough(helper, given, build)
 	fn.MayLast = fn.MayLast && b.lastsThrough(helper, given, build.unguarded())

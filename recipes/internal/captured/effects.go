@@ -49,6 +49,9 @@ type Function struct {
 	AddsUp  bool // it adds to a list or a count
 	Doubles bool // another build seems to leave one of those
 
+	UsesUp bool // a call may take what the next one needs, as with a sync.Once outside the build
+	Waits  bool // for a lock that the build holds
+
 	Acts      bool // it may have effects that are not known
 	SetsLocal bool // it alters a variable of the build
 	MayRead   bool // its own code may read a file
@@ -121,6 +124,9 @@ func (b *body) function(build, run uses, resets bool) Function {
 	fn.Lasts = b.lasts(build)
 	fn.MayLast = b.lasts(build.unguarded())
 	fn.Acts = b.acts || b.callsBack || b.aliases
+	fn.UsesUp = b.usesHost && b.usesUp()
+	fn.None = fn.None && !fn.UsesUp
+	fn.Waits = b.waitsForBuild()
 	fn.SetsLocal = len(b.localNames()) > 0
 	fn.Samples = fn.SetsLocal && b.samples
 	fn.MayRead = b.samples || b.reads

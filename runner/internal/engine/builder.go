@@ -52,6 +52,8 @@ type builder struct {
 	late            lateWork
 	paused          pausedBuilds
 	early           earlyReads
+	standing        standing
+	sideBuilt       bool // the running build is not the latest
 	writeBacks      writeBacks
 	changedRescues  stepid.Values // see rescues.go
 	readingBuilds   int           // in a row; see reads.go
@@ -81,6 +83,7 @@ func (b *builder) build(known recipes.Facts) (play *recipes.Play, err error) {
 // guarded runs a build, or a part of one.
 func (b *builder) guarded(build func()) {
 	b.collected.intact = false
+	b.sideBuilt = true
 	b.collected.Build(build)
 }
 
@@ -92,6 +95,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		b.checkAwaited(ctx)
 		play, err = b.play(ctx) // the running build has to be the latest
 	}
+	if err == nil {
+		play, err = b.pauseAhead(ctx, play)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -99,6 +105,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
 	b.last = play
+	b.sideBuilt = false
 	b.late = lateWork{first: len(b.done), spare: &sideBuild{Play: b.spare}}
 	b.uncompared = nil
 	b.early.forget()
@@ -161,6 +168,7 @@ func (b *builder) afterStage(ctx context.Context, s *recipes.Stage) bool {
 	b.noteWriteBacks(c.at + 1)
 	var err error
 	b.outdated, err = c.followLocalFiles(ctx)
+	b.dropReserve()
 	if err == nil {
 		err = b.settersAfterStage(ctx, len(c.changes) > 0)
 	}

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -18,13 +17,22 @@ type buildPair struct {
 	stage           string
 	running         *recipes.Play // at that time
 	paused, renewed *sideBuild
+
+	// If the order is unknown, the spare build takes the place of the paused one.
+	obstacle   string
+	isLateCopy func(stepid.Step) bool
 }
 
-// notePair ignores a pair that lacks a build.
+// notePair takes builds that may be nil.
 func (c *comparison) notePair(stage string, paused, renewed *sideBuild) {
-	if paused != nil && renewed != nil && program.OutlineOf(renewed.Context()).Hides() {
-		c.early.compared = append(c.early.compared, buildPair{stage, c.last, paused, renewed})
+	if renewed == nil || !program.OutlineOf(renewed.Context()).Hides() || paused == nil && c.spare == nil {
+		return
 	}
+	pair := buildPair{stage: stage, running: c.last, paused: paused, renewed: renewed}
+	if paused == nil {
+		pair.paused, pair.obstacle, pair.isLateCopy = c.late.spare, c.whyUnknown(), c.lateCopies()
+	}
+	c.early.compared = append(c.early.compared, pair)
 }
 
 // hasReplacedPair reports whether the running build is newer than a pair.
@@ -38,37 +46,23 @@ func (l *lateCheck) findEarlyReads(ctx context.Context) {
 		return
 	}
 	defer l.collected.Revert()
-	sites := l.sitesWithWork()
-	stepsIn := func(b *sideBuild) []stepid.Step {
-		steps := slices.Concat(slices.Collect(maps.Values(l.workOf(b, sites, sameResults)))...)
-		for i := range steps {
-			steps[i].Stage = l.done[l.at].Name
-		}
-		return steps
+	sites := l.testableSites(func(site) bool { return true })
+	listOf := func(b *sideBuild) stepList {
+		steps := l.stepsOf(l.workOf(b, sites, sameResults))
+		return stepList{all: steps, later: slices.Clone(steps)}
 	}
 	for _, r := range l.early.compared {
 		if r.running == l.last {
 			break
 		}
-		inOrder, renewed := stepsIn(r.paused), stepsIn(r.renewed)
-		old, now := stepList{all: inOrder, later: inOrder}, stepList{all: renewed, later: renewed}
-		added := l.addedValues(ctx, old, now, nil, stepsIn)
-		l.early.replaceEarly(r.stage, added, old, now)
-	}
-}
-
-// sitesWithWork returns those of the stage's deferred tasks, and of its functions that have added work.
-func (l *lateCheck) sitesWithWork() map[site]bool {
-	sites := map[site]bool{}
-	for _, fn := range l.called {
-		if len(fn.Added()) > 0 {
-			sites[site{fn.Host, fn.Line}] = true
+		old, now := listOf(r.paused), listOf(r.renewed)
+		if r.obstacle == "" {
+			changed := l.changedIn(ctx, old, now, nil, listOf)
+			l.early.replaceEarly(r.stage, changed, old, now)
+			continue
 		}
+		old.later, now.later = slices.DeleteFunc(old.later, r.isLateCopy), slices.DeleteFunc(now.later, r.isLateCopy)
+		changed := l.changedIn(ctx, old, now, nil, listOf)
+		l.early.replaceUnknown(r.stage, r.obstacle, changed, old, now)
 	}
-	for _, s := range stepsOf(l.last, l.at) {
-		if s.Late && s.Made != nil {
-			sites[site{s.Host, s.Line}] = true
-		}
-	}
-	return sites
 }

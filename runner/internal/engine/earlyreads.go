@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/localuse"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -88,7 +90,7 @@ func (c *comparison) withhold(ctx context.Context, early stepid.Values, now step
 // checkBothReads finds the steps that depend on how a file differs before and after the stage. Only the paused
 // build has seen that difference, so the running one and a new one agree. Paused may be nil.
 func (c *comparison) checkBothReads(ctx context.Context, paused *sideBuild) {
-	if paused == nil || c.renewed.chose {
+	if paused == nil || c.renewed.chose || len(paused.Stages) <= c.at+1 && len(c.done) == c.at+1 {
 		return
 	}
 	inOrder, now := c.listOf(paused), c.listOf(c.renewed)
@@ -131,21 +133,32 @@ func (e *earlyReads) replace(changed stepid.Values, old, now stepList, reason, h
 	})
 }
 
-// replaceInUnknownOrder trusts only uploads and trees, whose purpose is to copy the present files.
+// replaceInUnknownOrder takes each change for an early read, except that of an upload or a tree from a late one.
 func (c *comparison) replaceInUnknownOrder(ctx context.Context, now stepList) {
-	copies := func(s stepid.Step) bool {
-		task, _ := s.FileUse.Task.(tasks.Task)
-		return localuse.CopiesLocalFiles(task)
-	}
 	running := c.runningList()
-	running.later, now.later = slices.DeleteFunc(running.later, copies), slices.DeleteFunc(now.later, copies)
-	if len(running.later) == 0 {
-		return
-	}
+	isLateCopy := c.lateCopies()
+	running.later, now.later = slices.DeleteFunc(running.later, isLateCopy), slices.DeleteFunc(now.later, isLateCopy)
 	changed := c.changedValues(ctx, running, now, nil)
-	reason := "depends on a local file that stage " + c.done[c.at].Name + " has changed, and hrun cannot tell whether it needs the old content, since " +
-		cmp.Or(c.obstacleToPause(c.at), "no Build could be paused during the stage and then finished")
-	c.early.replace(changed, running, now, reason, unknownHint)
+	c.early.replaceUnknown(c.done[c.at].Name, c.whyUnknown(), changed, running, now)
+}
+
+func (e *earlyReads) replaceUnknown(stage, obstacle string, changed stepid.Values, old, now stepList) {
+	reason := "depends on a local file that stage " + stage + " has changed, and hrun cannot tell whether it needs the old content, since " + obstacle
+	e.replace(changed, old, now, reason, unknownHint)
+}
+
+// lateCopies returns a test for the uploads and trees that no compared build has read before it added the stage.
+func (c *comparison) lateCopies() func(stepid.Step) bool {
+	stage := c.done[c.at].Name
+	number := c.stagesRun()[stage]
+	plays := []*recipes.Play{c.last, cmp.Or(c.spare, c.last), c.renewed.Play}
+	return func(s stepid.Step) bool {
+		task, _ := s.FileUse.Task.(tasks.Task)
+		readEarly := func(play *recipes.Play) bool {
+			return program.OutlineOf(play.Context()).Timeline.Precedes(localuse.ReadAt(task), stage, number)
+		}
+		return localuse.CopiesLocalFiles(task) && !slices.ContainsFunc(plays, readEarly)
+	}
 }
 
 // checkAwaited looks for early reads in the stages that the play gets once its missing files exist.

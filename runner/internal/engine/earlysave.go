@@ -46,16 +46,8 @@ func (b *builder) saveEarlyReads(ctx context.Context, err error) error {
 
 // unmetEarlyReads returns the steps that were needed, and have not run with their old content.
 func (b *builder) unmetEarlyReads(failed bool) (unmet []oldAndNew) {
-	uses := map[[2]string]converge.StepUse{}
-	useOf := func(s stepid.Step) converge.StepUse {
-		key := [2]string{s.Host, s.Stage}
-		_, known := uses[key]
-		if h := b.run.fleet.Lookup(s.Host); h != nil && !known {
-			uses[key] = h.StepUse(s.Stage)
-		}
-		return uses[key]
-	}
-	unused := func(s stepid.Step) bool { return useOf(s).Unused(s) }
+	useOf := b.stepUses()
+	unused := useOf.unused
 	for _, r := range b.early.replaced {
 		r.old, r.now = slices.DeleteFunc(r.old, unused), slices.DeleteFunc(r.now, unused)
 		if len(r.old)+len(r.now) > 0 {
@@ -70,3 +62,20 @@ func (b *builder) unmetEarlyReads(failed bool) (unmet []oldAndNew) {
 	}
 	return unmet
 }
+
+// stepUses returns how a step's host has used its stage.
+type stepUses func(stepid.Step) converge.StepUse
+
+func (b *builder) stepUses() stepUses {
+	uses := map[[2]string]converge.StepUse{}
+	return func(s stepid.Step) converge.StepUse {
+		key := [2]string{s.Host, s.Stage}
+		_, known := uses[key]
+		if h := b.run.fleet.Lookup(s.Host); h != nil && !known {
+			uses[key] = h.StepUse(s.Stage)
+		}
+		return uses[key]
+	}
+}
+
+func (of stepUses) unused(s stepid.Step) bool { return of(s).Unused(s) }

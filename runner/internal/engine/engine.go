@@ -94,16 +94,18 @@ func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recip
 		if err == nil {
 			r.stages(ctx, now, later)
 			b.collected.take(b.last, len(b.done)) // a run that stops has not reported its last stage
-			b.finishOfStage()
+			b.endPauses()
+			b.checkStanding(ctx)
 			b.noteWriteBacks(len(b.done))
 			b.warnOfRescues()
 			err = b.stale
 		}
 	}
+	b.endPauses()
 	b.dropAwaiting()
 	b.restoreAtEnd()
 	b.noteWriteBacks(math.MaxInt)
-	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd))
+	err = b.writeBacks.refuse(cmp.Or(err, b.errAtEnd, b.lostWork()))
 	err = b.saveEarlyReads(ctx, err)
 	if err != nil {
 		return b.done, err

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/diag/warning"
@@ -19,12 +20,7 @@ func (l *lateCheck) takeBaseline() {
 		l.late.spare.stages = 0 // it must take its samples when the new builds do
 	}
 	l.findSuspects()
-	l.collected.Isolate(func() {
-		for at := range l.suspect {
-			l.ran[at] = append(l.ran[at], madeBy(l.ran[at], l.asked)...)
-		}
-		l.addDeferred(l.ran, l.last, l.suspect)
-	})
+	maps.Copy(l.ran, l.workOfRun(l.suspect))
 	l.old = l.workOf(l.late.spare, l.suspect, sameResults)
 	if len(l.unrepeatable()) > 0 && l.collected.Collected() {
 		l.rewinds = true
@@ -118,6 +114,7 @@ func (l *lateCheck) reportUntestable() {
 		}
 	}
 	for _, fn := range l.untestable {
+		l.standing.doubt(site{fn.Host, fn.Line})
 		problem := fn.Line + ": this function of After has side effects, so hrun cannot call it again to test whether it has used an old local file"
 		written := l.late.written || followsWrite[site{fn.Host, fn.Line}]
 		sendsUnseen := fn.Source == nil && l.reads && slices.ContainsFunc(fn.Added(), maySend)

@@ -110,6 +110,44 @@ func (l *lateCheck) workOf(b *sideBuild, of map[site]bool, results func(*program
 	return found
 }
 
+// workOfRun returns what the run itself has added at some sites.
+func (l *lateCheck) workOfRun(of map[site]bool) work {
+	added, found := addedBy(l.called), work{}
+	l.collected.Isolate(func() {
+		for at := range of {
+			found[at] = append(added[at], madeBy(added[at], l.asked)...)
+		}
+		l.addDeferred(found, l.last, of)
+	})
+	return found
+}
+
+// testableSites returns those of the stage's deferred tasks, and of its functions that may add work and be called again.
+func (l *lateCheck) testableSites(wanted func(site) bool) map[site]bool {
+	sites := map[site]bool{}
+	for _, fn := range l.called {
+		if !sourceOf(fn).Idle && !l.collected.wouldDouble(fn) {
+			sites[site{fn.Host, fn.Line}] = true
+		}
+	}
+	for _, s := range stepsOf(l.last, l.at) {
+		if s.Late && s.Made != nil {
+			sites[site{s.Host, s.Line}] = true
+		}
+	}
+	maps.DeleteFunc(sites, func(at site, _ bool) bool { return !wanted(at) })
+	return sites
+}
+
+// stepsOf returns the steps of some work, with the name of the stage.
+func (l *lateCheck) stepsOf(w work) []stepid.Step {
+	steps := slices.Concat(slices.Collect(maps.Values(w))...)
+	for i := range steps {
+		steps[i].Stage = l.done[l.at].Name
+	}
+	return steps
+}
+
 // inOrderOfCalls sorts functions as the hosts have reached them, since they may fill a list for a later one.
 func inOrderOfCalls(all []*program.AfterFunc) []*program.AfterFunc {
 	slices.SortFunc(all, func(a, b *program.AfterFunc) int { return cmp.Compare(a.Order.Load(), b.Order.Load()) })

@@ -33,10 +33,14 @@ type lateCheck struct {
 
 // newLateCheck must precede any other build, and any other call of the stage's functions.
 func (c *comparison) newLateCheck() *lateCheck {
-	l := &lateCheck{comparison: c, called: calledIn(c.last, c.at)}
-	l.asked = maps.Collect(program.OutlineOf(c.last.Context()).Answers.Range)
+	l := c.lateCalls()
 	l.takeBaseline()
 	return l
+}
+
+// lateCalls returns a check that is only for the methods in latecalls.go.
+func (c *comparison) lateCalls() *lateCheck {
+	return &lateCheck{comparison: c, called: calledIn(c.last, c.at), asked: maps.Collect(program.OutlineOf(c.last.Context()).Answers.Range)}
 }
 
 // skips reports whether a branch must not be called again.
@@ -66,6 +70,11 @@ func (l *lateCheck) verify(ctx context.Context) error {
 		l.run.events.Warn(warning.LocalFile.Labelf("%s has run with the old local files; with the new ones, the recipe leaves it out", l.dropped.Step()))
 	}
 	l.warnOfIgnored(l.ignored)
+	if len(l.dropped)+len(l.ignored) > 0 {
+		for at := range l.suspect {
+			l.standing.doubt(at)
+		}
+	}
 	counted := len(stale.Within(gone)) == 0 && l.late.onlyCounts(stale, l.values(l.old))
 	if len(stale) == 0 || counted || ctx.Err() != nil {
 		return nil

@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"fmt"
 	"maps"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -62,4 +64,17 @@ func (l *lateWork) onlyCounts(values, old stepid.Values) bool {
 		}
 	}
 	return len(words) > 0 || len(l.counted) == 0
+}
+
+// lostWork returns an error if a call with a made-up result has cost the run a step.
+func (b *builder) lostWork() error {
+	if b.last == nil {
+		return nil
+	}
+	lost := program.PreviewsOf(b.last.Context()).Lost()
+	if lost == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s: this task has not run: its function of After has added it for a made-up result, and then never again; "+
+		"keep the function's state in a variable of Build, or use Play.StageOnce", lost.Short())
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/diag/warning"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/program/stepid"
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -75,6 +74,8 @@ func (c *comparison) followLocalFiles(ctx context.Context) (outdated bool, err e
 	if outdated {
 		c.writeBacks.replacedAfter = c.done[c.at].Name
 		c.noteRescues()
+	} else {
+		c.noteReference(paused)
 	}
 	return outdated, err
 }
@@ -232,10 +233,7 @@ func (c *comparison) hasGoSteps() bool {
 
 // mayGetGoSteps reports whether a loop over the files that the stage has made may add some.
 func (c *comparison) mayGetGoSteps() bool {
-	s := c.done[c.at]
-	outline := program.OutlineOf(c.last.Context())
-	local := len(s.Hosts) == 1 && s.Hosts[0].Connection.Kind == inventory.Local
-	return c.changesForOthers() || local && outline.ListsFiles()
+	return c.changesForOthers() || isOneLocalHost(c.done[c.at]) && program.OutlineOf(c.last.Context()).ListsFiles()
 }
 
 func (c *comparison) changesForOthers() bool {

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -19,10 +21,13 @@ const lockPatience = 5 * time.Second
 // pausedBuilds are those that have yet to finish.
 type pausedBuilds struct {
 	ofStage  *pausedBuild   // for the stages that follow the running one; may be nil
-	reserve  *pausedBuild   // in case those need a file that is missing after it; may be nil
+	reserve  *pausedBuild   // in case those need a file that is missing after it, or a [reference]; may be nil
+	sample   *sideBuild     // a whole build from just before those two
 	awaiting []*pausedBuild // the reserves of earlier stages, until the files exist
 
-	unsafe bool // a pause would affect the stages, so no more are started
+	obstacle string         // see [builder.obstacleToPause]
+	ahead    *recipes.Stage // may be nil; see [builder.pauseAhead]
+	unsafe   bool           // a pause would affect the stages, so no more are started
 }
 
 type pausedBuild struct {
@@ -36,25 +41,106 @@ type pausedBuild struct {
 // beforeStage implements [schedule.Scheduler.Starting].
 func (b *builder) beforeStage(s *recipes.Stage) {
 	at := slices.Index(b.done, s)
-	if at < 0 || !b.changesLocalFiles(b.last) || b.run.engine.share != nil {
+	if at < 0 || !b.pauses(b.last) {
 		return
 	}
-	goesOn, awaits := slices.ContainsFunc(b.done[at+1:], inGo), awaitsFile(b.last)
-	if !goesOn && !awaits || b.obstacleToPause(at) != "" {
+	if b.mayChangeFiles(b.last, at) {
+		b.advanceFollowers(at)
+	}
+	b.paused.obstacle = b.obstacleToPause(at)
+	if b.paused.ahead == nil && b.paused.obstacle == "" {
+		b.startPauses(b.last, at, b.done[at+1:])
+	}
+}
+
+// startPauses takes the stages that will follow without a new build.
+func (b *builder) startPauses(play *recipes.Play, at int, later []*recipes.Stage) {
+	outline := program.OutlineOf(play.Context())
+	goesOn, awaits := slices.ContainsFunc(later, inGo) || mayGrow(play, at), awaitsFile(play)
+	if !goesOn && !awaits {
 		return
 	}
-	needsReserve := awaits || b.mayRemake(at)
-	if awaits { // other builds will run between the parts of the reserve
-		b.collected.Watch(program.OutlineOf(b.last.Context()).Recipes)
+	needsReserve := awaits || outline.Hides() || b.mayChangeAgain(play, at)
+	if needsReserve { // other builds will run between its parts
+		b.collected.Watch(outline.Recipes)
 	}
 	b.collected.compared = true
-	matchers := b.tryPause(at)
+	matchers := b.tryPause(play, at)
 	if needsReserve {
-		b.paused.reserve = b.pause(s.Name, matchers)
+		b.paused.reserve = b.pause(play, at, matchers)
 	}
 	if goesOn {
-		b.paused.ofStage = b.pause(s.Name, matchers)
+		b.paused.ofStage = b.pause(play, at, matchers)
 	}
+}
+
+// pauseAhead starts the builds for the first local stage, if that has late functions, and returns a newer play to
+// run. Those functions may use what the latest build has set in a package variable.
+func (b *builder) pauseAhead(ctx context.Context, play *recipes.Play) (*recipes.Play, error) {
+	if !b.pauses(play) || b.paused.unsafe || !program.OutlineOf(play.Context()).Hides() {
+		return play, nil
+	}
+	at := len(b.done)
+	for at < len(play.Stages) && !b.mayChangeFiles(play, at) {
+		at++
+	}
+	if at == len(play.Stages) || !hasLate(play, at) || !mayMakeInputs(play, at) {
+		return play, nil
+	}
+	b.collected.Keep()
+	b.sideBuilt = false
+	b.startPauses(play, at, play.Stages[at+1:])
+	if !b.sideBuilt {
+		return play, nil
+	}
+	newer, err := b.play(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if at >= len(newer.Stages) || !matcherFor(play, at, newer)(stagesUpTo(newer, at+1)) { // a loop over a map has moved it
+		b.endPauses()
+		return b.play(ctx)
+	}
+	b.paused.ahead = newer.Stages[at]
+	return newer, nil
+}
+
+// matcherFor recognizes a stage of a play in builds like the sample.
+func matcherFor(play *recipes.Play, at int, sample *recipes.Play) pausedbuild.Matcher {
+	return stagesUpTo(play, at+1).MatcherFor(stagesUpTo(sample, len(sample.Stages)))
+}
+
+func (b *builder) pauses(play *recipes.Play) bool {
+	return b.changesLocalFiles(play) && b.run.engine.share == nil
+}
+
+func hasLate(play *recipes.Play, stage int) bool {
+	outline := program.OutlineOf(play.Context())
+	return outline.Hides() && slices.ContainsFunc(outline.Steps(stage), isLate)
+}
+
+// mayGrow reports whether a loop over the files that a stage makes may add further stages.
+func mayGrow(play *recipes.Play, stage int) bool {
+	outline := program.OutlineOf(play.Context())
+	return len(play.Needs()) == 0 && !outline.MayReset && worksForOthers(play, stage) && outline.ListsFiles()
+}
+
+// mayMakeInputs reports whether a stage seems to make files for its recipe, rather than only to set up hosts.
+func mayMakeInputs(play *recipes.Play, stage int) bool {
+	return worksForOthers(play, stage) || isOneLocalHost(play.Stages[stage]) && program.OutlineOf(play.Context()).ListsFiles()
+}
+
+func isOneLocalHost(s *recipes.Stage) bool {
+	return len(s.Hosts) == 1 && hasLocalConnection(s.Hosts[0].Host)
+}
+
+// worksForOthers reports whether a stage of a Go recipe may change the control node, other than as a managed host.
+func worksForOthers(play *recipes.Play, stage int) bool {
+	s := play.Stages[stage]
+	return !s.ReadOnly() && inGo(s) && slices.ContainsFunc(program.OutlineOf(play.Context()).Targets(stage), func(target inventory.Host) bool {
+		isTarget := func(h *recipes.Host) bool { return h.Name == target.Name }
+		return hasLocalConnection(target) && (program.IsAuxiliary(target) || !slices.ContainsFunc(s.Hosts, isTarget))
+	})
 }
 
 func awaitsFile(play *recipes.Play) bool {
@@ -63,16 +149,26 @@ func awaitsFile(play *recipes.Play) bool {
 
 // obstacleToPause says why no build is paused during a stage, or is "".
 func (b *builder) obstacleToPause(at int) string {
-	outline := program.OutlineOf(b.last.Context())
-	switch s := b.done[at]; {
-	case s.ReadOnly(), inGo(s) && !slices.ContainsFunc(outline.Targets(at), b.isLocal): // a playbook may always delegate
+	switch {
+	case !b.mayChangeFiles(b.last, at):
 		return "the stage lists no change of this machine"
 	case b.paused.unsafe:
 		return "Build holds a lock, or changes the directory or the environment"
-	case outline.Hides() && slices.ContainsFunc(outline.Steps(at), isLate): // it may use what the latest build has set
+	case !b.sideBuilt && b.paused.ahead == nil && hasLate(b.last, at): // see [builder.pauseAhead]
 		return "the stage has a function of After or a deferred task"
 	}
 	return ""
+}
+
+// whyUnknown says why the last stage has no paused build.
+func (b *builder) whyUnknown() string {
+	return cmp.Or(b.paused.obstacle, "no Build could be paused during the stage and then finished, as when it holds a lock")
+}
+
+// mayChangeFiles is true for a playbook, which may always delegate.
+func (b *builder) mayChangeFiles(play *recipes.Play, stage int) bool {
+	s := play.Stages[stage]
+	return !s.ReadOnly() && (!inGo(s) || slices.ContainsFunc(program.OutlineOf(play.Context()).Targets(stage), b.isLocal))
 }
 
 func (b *builder) isLocal(host inventory.Host) bool {
@@ -82,29 +178,38 @@ func (b *builder) isLocal(host inventory.Host) bool {
 
 func hasLocalConnection(host inventory.Host) bool { return host.Connection.Kind == inventory.Local }
 
-// mayRemake reports whether a local stage lies between this one and the last. It may recreate a file that
-// this stage removes.
-func (b *builder) mayRemake(at int) bool {
-	for i := at + 1; i < len(b.done)-1; i++ {
-		if slices.ContainsFunc(program.OutlineOf(b.last.Context()).Targets(i), hasLocalConnection) {
+// mayChangeAgain reports whether a later stage may change files for those that follow it.
+func (b *builder) mayChangeAgain(play *recipes.Play, at int) bool {
+	last := len(play.Stages) - 1
+	for i := at + 1; i < last; i++ {
+		if b.mayChangeFiles(play, i) {
 			return true
 		}
 	}
-	return false
+	return at < last && worksForOthers(play, last)
+}
+
+func stagesUpTo(play *recipes.Play, end int) pausedbuild.Stages {
+	stages := pausedbuild.Stages{Steps: program.OutlineOf(play.Context()).Steps}
+	for _, s := range play.Stages[:end] {
+		stages.Names = append(stages.Names, s.Name)
+	}
+	return stages
 }
 
 // tryPause returns the ways in which another build may recognize a stage, or nil if it cannot pause there.
-func (b *builder) tryPause(at int) []pausedbuild.Matcher {
+func (b *builder) tryPause(play *recipes.Play, at int) []pausedbuild.Matcher {
 	defer b.collected.Revert()
-	running := pausedbuild.Stages{Steps: program.OutlineOf(b.last.Context()).Steps}
-	for _, s := range b.done[:at+1] {
-		running.Names = append(running.Names, s.Name)
-	}
-	matchers := running.Matchers()
+	matchers := stagesUpTo(play, at+1).Matchers()
 	for i, match := range matchers {
 		var matches, safe bool
-		b.guarded(func() { matches, safe = b.spec(&pausedBuild{}, match).Try(lockPatience, b.localChanges()) })
+		trial := &pausedBuild{}
+		b.guarded(func() { matches, safe = b.spec(play, trial, match).Try(lockPatience, b.localChanges()) })
 		if safe {
+			b.paused.sample = nil
+			if trial.play != nil {
+				b.paused.sample = &sideBuild{Play: trial.play, redo: b.collected.Redo()}
+			}
 			return matchers[i:]
 		}
 		if matches {
@@ -118,8 +223,8 @@ func (b *builder) tryPause(at int) []pausedbuild.Matcher {
 
 func (b *builder) localChanges() string { return b.facts[program.PastHost][program.LocalChangesFact] }
 
-func (b *builder) spec(into *pausedBuild, match pausedbuild.Matcher) pausedbuild.Spec {
-	return pausedbuild.Spec{Job: b.last.Context(), Match: match, Run: func(id string) {
+func (b *builder) spec(play *recipes.Play, into *pausedBuild, match pausedbuild.Matcher) pausedbuild.Spec {
+	return pausedbuild.Spec{Job: play.Context(), Match: match, Run: func(id string) {
 		into.facts = recipes.Facts{}
 		b.copyFacts(into.facts)
 		into.facts.Add(program.PastHost, pausedbuild.Fact, id)
@@ -134,10 +239,10 @@ func (b *builder) copyFacts(to recipes.Facts) {
 }
 
 // pause starts a build and pauses it after the stage. It returns nil if no matcher finds the stage.
-func (b *builder) pause(stage string, matchers []pausedbuild.Matcher) *pausedBuild {
+func (b *builder) pause(play *recipes.Play, at int, matchers []pausedbuild.Matcher) *pausedBuild {
 	for _, match := range matchers {
-		paused := &pausedBuild{stage: stage}
-		b.guarded(func() { paused.Build = b.spec(paused, match).Start() })
+		paused := &pausedBuild{stage: play.Stages[at].Name}
+		b.guarded(func() { paused.Build = b.spec(play, paused, match).Start() })
 		paused.redo = b.collected.Redo()
 		b.collected.Revert()
 		if paused.Build != nil {
@@ -145,6 +250,17 @@ func (b *builder) pause(stage string, matchers []pausedbuild.Matcher) *pausedBui
 		}
 	}
 	return nil
+}
+
+// advanceTo is like [pausedbuild.Build.Advance].
+func (b *builder) advanceTo(paused *pausedBuild, match pausedbuild.Matcher) (arrived bool) {
+	defer b.collected.Revert()
+	b.guarded(func() {
+		paused.redo()
+		arrived = paused.Advance(match, b.localChanges())
+	})
+	paused.redo = b.collected.Redo()
+	return arrived
 }
 
 // finish resumes a paused build and returns its play. It returns nil if paused is nil, the build fails,
@@ -168,20 +284,37 @@ func (b *builder) finish(paused *pausedBuild) *sideBuild {
 	return &sideBuild{Play: paused.play, redo: b.collected.Redo()}
 }
 
-// finishOfStage ends the build that was paused for the last stage; see [builder.finish].
-func (b *builder) finishOfStage() *sideBuild {
-	p := &b.paused
-	paused, reserve := p.ofStage, p.reserve
-	p.ofStage, p.reserve = nil, nil
-	finished := b.finish(paused)
-	switch {
-	case reserve == nil:
-	case finished != nil && !awaitsFile(finished.Play):
-		b.finishReserves([]*pausedBuild{reserve})
-	default:
-		p.awaiting = append(p.awaiting, reserve)
+// finishOfStage ends the build that was paused for the last stage; see [builder.finish]. [builder.dropReserve] must follow.
+func (c *comparison) finishOfStage() *sideBuild {
+	p := &c.paused
+	if p.ahead != nil && p.ahead != c.done[c.at] {
+		if len(c.changes) > 0 { // those builds have read their files too soon
+			c.endPauses()
+		}
+		return nil
+	}
+	finished := c.finish(p.ofStage)
+	p.ofStage, p.ahead = nil, nil
+	if p.reserve != nil && (finished == nil || awaitsFile(finished.Play)) {
+		p.awaiting = append(p.awaiting, p.reserve)
+		p.reserve = nil
 	}
 	return finished
+}
+
+// dropReserve ends that of the last stage, unless it has found a use.
+func (b *builder) dropReserve() {
+	if b.paused.reserve != nil && b.paused.ahead == nil {
+		b.finishReserves([]*pausedBuild{b.paused.reserve})
+		b.paused.reserve = nil
+	}
+}
+
+// endPauses ends the builds of a stage that is not compared.
+func (b *builder) endPauses() {
+	b.finish(b.paused.ofStage)
+	b.paused.ofStage, b.paused.ahead = nil, nil
+	b.dropReserve()
 }
 
 // finishReserves calls finish for each build, newest first.

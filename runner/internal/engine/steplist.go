@@ -74,13 +74,18 @@ func (c *comparison) addSteps(to *stepList, play *recipes.Play, steps func(stage
 // changedValues returns the values that are new in the later steps, and those of the steps that a loop has lost.
 // It leaves out the known ones.
 func (c *comparison) changedValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
-	added := c.addedValues(ctx, old, now, known, func(b *sideBuild) []stepid.Step { return c.listOf(b).all })
-	lost := c.lostValues(ctx, old, now, known)
+	return c.changedIn(ctx, old, now, known, c.listOf)
+}
+
+// changedIn is like changedValues, and takes the steps of each new build from a function.
+func (c *comparison) changedIn(ctx context.Context, old, now stepList, known stepid.Values, listOf func(*sideBuild) stepList) stepid.Values {
+	added := c.addedValues(ctx, old, now, known, listOf)
+	lost := c.lostValues(ctx, old, now, known, listOf)
 	return added.With(lost)
 }
 
 // lostValues returns those of the steps that every new build lacks.
-func (c *comparison) lostValues(ctx context.Context, old, now stepList, known stepid.Values) stepid.Values {
+func (c *comparison) lostValues(ctx context.Context, old, now stepList, known stepid.Values, listOf func(*sideBuild) stepList) stepid.Values {
 	lostIn := func(l stepList) stepid.Values {
 		values := stepid.Values{}
 		values.Add(old.surplus(l), c.run.started)
@@ -95,7 +100,7 @@ func (c *comparison) lostValues(ctx context.Context, old, now stepList, known st
 		if err != nil || len(lost) == 0 {
 			break
 		}
-		lost = lost.Within(lostIn(c.listOf(again)))
+		lost = lost.Within(lostIn(listOf(again)))
 	}
 	return lost
 }
@@ -105,7 +110,7 @@ func (c *comparison) lostValues(ctx context.Context, old, now stepList, known st
 const enoughForAnOrder = 100
 
 // addedValues returns the new values that the steps of every new build have, unlike a time or a random value.
-func (c *comparison) addedValues(ctx context.Context, old, now stepList, known stepid.Values, stepsIn func(*sideBuild) []stepid.Step) stepid.Values {
+func (c *comparison) addedValues(ctx context.Context, old, now stepList, known stepid.Values, listOf func(*sideBuild) stepList) stepid.Values {
 	clock := stepid.NewClock(c.run.started, time.Now().Add(time.Minute)) // the builds below take some time
 	valuesOf := func(steps, others []stepid.Step) stepid.Values {
 		return stepid.Detailed(stepid.Except(steps, others), others, clock)
@@ -118,7 +123,7 @@ func (c *comparison) addedValues(ctx context.Context, old, now stepList, known s
 			if err != nil {
 				return values
 			}
-			values = values.Within(valuesOf(stepsIn(again), old.all))
+			values = values.Within(valuesOf(listOf(again).all, old.all))
 			if len(values) == 0 {
 				return nil
 			}

@@ -95,6 +95,12 @@ func maySend(s stepid.Step) bool {
 	return localuse.SendsFile(task) || s.FileUse.InSource()
 }
 
+// mayCopy is like maySend, but counts all uploads.
+func mayCopy(s stepid.Step) bool {
+	task, _ := s.FileUse.Task.(tasks.Task)
+	return localuse.WritesWholeFiles(task) || maySend(s)
+}
+
 // stepsRun returns the steps of the stage, with each function of After replaced by the work that it has added, if any.
 func (c *comparison) stepsRun() (all []stepid.Step) {
 	added := addedBy(calledIn(c.last, c.at))
