@@ -29,4 +29,9 @@ func AwaitSameStage(a, b string) bool {
 
 // LocalWatcher is a [Driver] that counts the steps of the run that have changed the control node, or a
 // container on it.
-type LocalWatcher interface{ LocalChanges() int64 }
+type LocalWatcher interface {
+	LocalChanges() int64
+
+	// SharesKernel reports whether the steps of the driver's own host count. It may be false until the first round trip.
+	SharesKernel() bool
+}

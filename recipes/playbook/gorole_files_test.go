@@ -135,6 +135,19 @@ func (b otherBoot) Write(script []byte) (int, error) {
 	return len(script), err
 }
 
+func TestGoRoleFormsAChainBehindAForwardedPort(t *testing.T) {
+	l := withShipper(newSeriesLab(t, "a"), func(s shipper) {
+		for range 5 {
+			playbook.Task(s.Host, s.shell("echo >>log"))
+		}
+	})
+	l.options.Dialers = transport.ByKind{inventory.SSH: otherMachine{boot: l.write("boot", "0f0f0f0f-0f0f-0f0f-0f0f-0f0f0f0f0f0f\n")}}
+	got := l.apply(l.play("\nroles: [app]")).Hosts["a"]
+	if got.Changed != 5 || got.Trips != 2 { // the lock, and the commands
+		t.Errorf("%+v", got.Counts)
+	}
+}
+
 func TestGoRoleWhoseTemplateIsEditedDuringTheRun(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("host_vars/a.yml", "{ansible_connection: ssh, ansible_host: 127.0.0.1}")

@@ -115,7 +115,7 @@ func TestGoRoleWhoseCommandPrintsAFile(t *testing.T) {
 		"lookup('ansible.builtin.pipe', '/bin/cat ' ~ (playbook_dir ~ '/built') | quote)",
 		"query('lines', 'cat built') | first",
 	} {
-		t.Run(expression, func(t *testing.T) { newShipperLab(t, work, "a").refusesOldFile(withAppName(expression)) })
+		t.Run(expression, func(t *testing.T) { newShipperLab(t, work, "a").ships(withAppName(expression), "old", true) })
 	}
 	for command, want := range map[string]string{"cat count": "1", "head -1 count": "1", "wc -c <built": "3"} {
 		t.Run(command, func(t *testing.T) {
@@ -132,14 +132,22 @@ func TestGoRoleWhoseCommandPrintsAFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newShipperLab(t, work, "a")
 			l.write("piped", "old")
-			l.ships(withAppName("lookup('pipe', 'cat piped')"), "old", false)
+			l.ships(withAppName("lookup('pipe', 'cat piped')"), "old", name != "removed")
 		})
 	}
 }
 
+func TestGoRoleWhoseCommandPrintsACounter(t *testing.T) {
+	newShipperLab(t, func(s shipper) {
+		playbook.Task(s.Host, s.shell("echo "+s.state.Name+" >count"))
+		s.Do(s.ship(s.state.Name))
+	}, "a").ships(withAppName("lookup('pipe', 'cat count') | int + 1"), "2", true)
+}
+
 func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 	const play = "\nroles: [app]"
-	for _, kind := range []string{"built before", "built inside", "added once", "typed change"} {
+	// After a script, further calls look for typed tasks that differ.
+	for kind, maxCalls := range map[string]int64{"built before": 2, "built inside": 2, "added once": 5, "typed change": 2} {
 		t.Run(kind, func(t *testing.T) {
 			var calls atomic.Int64
 			l := withVisibleRead(newLab(t, "a"), func(s shipper) {
@@ -163,13 +171,9 @@ func TestGoRoleWhoseBranchHasEffects(t *testing.T) {
 					return nil
 				})
 			})
-			switch kind {
-			case "added once":
-				l.fails("may be out of date", l.play(play))
-			case "typed change":
-				l.ships(play, "old", true)
-			default:
-				l.refusesOldFile(play)
+			l.ships(play, "old", true)
+			if n := calls.Load(); n > maxCalls {
+				t.Errorf("the function has had %d calls", n)
 			}
 		})
 	}

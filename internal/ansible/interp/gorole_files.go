@@ -27,7 +27,8 @@ type builtSteps struct {
 	branch  *takenBranch // nil for those of the role
 	sampled bool         // it may use a value of an earlier branch, which a new build cannot repeat
 
-	hasEffects bool // a new build would repeat a side effect of a branch
+	// If a new build would repeat a side effect of a branch, it is only made for a typed task that follows a script.
+	hasEffects bool
 	holdsFile  bool // see [GoWork.HoldsFile]; a nested branch has that of the outermost
 	scripts    int  // [builtRole.scripts] as of the last new build
 
@@ -146,12 +147,6 @@ func (t *takenBranch) hasEffects() bool {
 	return !source.Pure && (!source.Idle || source.AddsUp)
 }
 
-// avoidsBuilds reports whether a new build is only made for a typed task that follows a script. Side effects
-// are repeated for other steps too if the function is known to hold a file that a script may have changed.
-func (b *builtSteps) avoidsBuilds() bool {
-	return b.hasEffects && (!b.role.written || !b.holdsFile)
-}
-
 // countLocalChanges returns how many steps of the run have changed the control node.
 func (w *walker) countLocalChanges() int64 {
 	if watcher, ok := w.driver.(program.LocalWatcher); ok {
@@ -209,7 +204,7 @@ func followLocalFiles(w *walker, t *project.Task, sc *scope, o *outcome) {
 	}
 	for _, s := range steps {
 		b := s.of.built
-		if b.avoidsBuilds() {
+		if b.hasEffects {
 			continue
 		}
 		before, couldBuild := b.suspect, b.buildErr == nil
@@ -285,6 +280,7 @@ func checkLocalFiles(c *call) error {
 		return nil
 	}
 	code, b := steps[0], steps[0].of.built
+	code.chained = code.chained && !runsOnThisMachine(c) // a lookahead cannot tell before the first round trip
 	local := hasLocalConnection(c)
 	if !local && !code.endsChain || b.role.awaited != nil || c.scope.handler { // otherwise another host may just have counted with this step
 		b.role.noteCount(c.countLocalChanges())
@@ -294,14 +290,14 @@ func checkLocalFiles(c *call) error {
 		b.role.keepSpare()
 	}
 	b.role.mayChain = !local && !use.fetches && c.run.actions[c.task.Module].run == nil
-	if !b.avoidsBuilds() && (local || b.role.changes > 0) {
+	if !b.hasEffects && (local || b.role.changes > 0) {
 		usesMore := b.noteIndirectUses(c, code.Step)
 		if usesMore {
 			b.widen()
 		}
 	}
 	switch {
-	case !b.avoidsBuilds():
+	case !b.hasEffects:
 		b.compare(c.walker)
 	case code.Kind == program.Task && b.scripts != b.role.scripts:
 		b.compare(c.walker)
@@ -315,15 +311,12 @@ func checkLocalFiles(c *call) error {
 		return b.refuse(c.walker, code, local)
 	}
 	if b.hasEffects && b.role.changes > 0 && use.writes {
-		err := b.checkUncompared(c.walker, code)
-		if err != nil {
-			return err
-		}
+		b.warnUnlessCurrent(c.walker, code)
 	}
 	staysHere := local && c.scope.keywords.DelegateTo != nil
 	for _, s := range steps {
 		around := s.of.built
-		if !around.avoidsBuilds() && (use.anyFile || !use.writes) { // there may be no new build after this step
+		if !around.hasEffects && (use.anyFile || !use.writes) { // there may be no new build after this step
 			around.confirm(c.walker)
 		}
 		if around.untested && use.sends && !staysHere && !code.restores {
@@ -339,8 +332,7 @@ func limitChain(c *call, steps []*goStep) {
 	if !c.isCertain() {
 		return
 	}
-	to, known := connectionOf(c)
-	if known && mayShareFiles(to) {
+	if runsOnThisMachine(c) {
 		c.endChain()
 		steps[0].endsChain = true
 		return
@@ -350,26 +342,14 @@ func limitChain(c *call, steps []*goStep) {
 	}
 }
 
-var errUnrepeatable = errors.New("the task may be out of date: its function of After uses a local file that the role may have changed, " +
-	"and does not add the task when it is called again; read the file inside the function")
-
-// checkUncompared warns of a step of a branch with side effects, unless a new build has shown it to be current.
-// It returns an error instead if the branch holds a file that a script may have changed.
-func (b *builtSteps) checkUncompared(w *walker, s *goStep) error {
+// warnUnlessCurrent is for a step of a branch with side effects. It makes no new build, which would repeat them.
+func (b *builtSteps) warnUnlessCurrent(w *walker, s *goStep) {
 	now := b.counterparts(s.Step)
-	switch {
-	case b.avoidsBuilds():
-		current := b.scripts == b.role.scripts && len(now.steps) > 0 && len(b.values(now).Within(b.suspect)) == 0
-		if current || !b.role.written && !b.holdsFile {
-			return nil
-		}
-	case len(now.steps) > 0, b.buildErr != nil: // see [builtSteps.untested] for the latter
-		return nil
-	case !s.restores:
-		return errUnrepeatable
+	current := b.scripts == b.role.scripts && len(now.steps) > 0 && len(b.values(now).Within(b.suspect)) == 0
+	if current || !b.role.written && !b.holdsFile {
+		return
 	}
 	w.notice(warning.LocalFile.Labelf("%s: this function of After, or an earlier one, may have side effects, so hrun cannot test whether it uses an old local file", b.branch.step.Caller.Short()))
-	return nil
 }
 
 // refuse returns the error of a step that is out of date, or nil if it may restore a local file after a block.
@@ -408,7 +388,7 @@ func (b *builtSteps) outdates(w *walker, s *goStep) bool {
 	if s.Kind == program.Task && len(b.staleAmong(w, b.scripted.FromLinesOf(own))) > 0 {
 		return true
 	}
-	if b.avoidsBuilds() { // a confirmation makes many
+	if b.hasEffects { // a confirmation would repeat them
 		return false
 	}
 	stale := b.staleAmong(w, b.values(b.counterparts(s.Step)))

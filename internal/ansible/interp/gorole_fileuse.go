@@ -62,12 +62,30 @@ func hasLocalConnection(c *call) bool {
 	return known && to.Kind == inventory.Local
 }
 
-// mayShareFiles reports whether a connection visibly leads to this machine or to a container.
-func mayShareFiles(to inventory.Connection) bool {
-	if to.Kind == inventory.SSH {
-		return to.Address == "localhost" || net.ParseIP(to.Address).IsLoopback()
+// runsOnThisMachine reports whether the call's connection visibly leads to this machine or to a container on it.
+// The kernel tells those from a forwarded port, and from a container on another machine.
+func runsOnThisMachine(c *call) bool {
+	to, known := connectionOf(c)
+	if !known {
+		return false
 	}
-	return slices.Contains([]inventory.Kind{inventory.Local, inventory.Chroot, inventory.Docker, inventory.Podman, inventory.Incus, inventory.LXD}, to.Kind)
+	switch to.Kind {
+	case inventory.Local:
+		return true
+	case inventory.SSH:
+		return (to.Address == "localhost" || net.ParseIP(to.Address).IsLoopback()) && sharesKernel(c.driver)
+	case inventory.Chroot, inventory.Docker, inventory.Podman, inventory.Incus, inventory.LXD:
+		return sharesKernel(c.driver)
+	}
+	return false
+}
+
+func sharesKernel(driver program.Status) bool {
+	if idle, ok := driver.(idleDriver); ok {
+		return sharesKernel(idle.Status)
+	}
+	watcher, ok := driver.(program.LocalWatcher)
+	return ok && watcher.SharesKernel()
 }
 
 // connectionOf returns that of the call's host or delegate. No lookup has an effect.

@@ -95,7 +95,7 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	}
 	found, err := run()
 	if frozen := v.root.scope.Frozen; frozen != nil {
-		files := lookup.FilesOf(&surroundings{View: v}, plugin, terms, found)
+		files := lookup.FilesOf(&surroundings{View: v}, plugin, terms)
 		frozen.keepAnswer(key, &frozenAnswer{value: found, err: err, files: files})
 	}
 	if err == nil && v.answers != nil {
@@ -109,9 +109,6 @@ func (v *View) frozenLookup(at value.Place, plugin, key string) ([]any, error) {
 	a := v.root.scope.Frozen.nextAnswer(key)
 	if a == nil {
 		return nil, jinja.Unknown{Cause: "the lookup " + plugin}
-	}
-	if found, known := a.files.Answer(); known {
-		return found, a.err
 	}
 	if a.files.Changed() {
 		const text = "the role keeps the first answer of the lookup %s, although its command names a local file that has changed; use the lookup file"

@@ -62,29 +62,6 @@ func (v *View) noteLookup(q request, found []any) {
 // that it has followed.
 func (v *View) Trace(nodes []value.Node, templateFiles ...string) map[string]bool {
 	t := tracer{View: v, seen: map[string]bool{}}
-	return t.all(nodes, templateFiles)
-}
-
-// NamesRead is like [View.Trace], but also finds the names that are computed. For that it evaluates the
-// templates, up to a lookup with effects or a plugin in Python.
-func (v *View) NamesRead(nodes []value.Node, templateFiles ...string) map[string]bool {
-	var read []string
-	v.Observe(func(a Access) { read = append(read, a.Name) })
-	for _, n := range nodes {
-		_, _ = v.Value(n) // the task reports these errors
-	}
-	for _, path := range templateFiles {
-		_, _ = v.Render(path, nil) // likewise
-	}
-	v.Observe(nil)
-	t := tracer{View: v, seen: map[string]bool{}, computesNames: true}
-	for _, name := range read {
-		t.name(name)
-	}
-	return t.all(nodes, templateFiles)
-}
-
-func (t tracer) all(nodes []value.Node, templateFiles []string) map[string]bool {
 	t.nodes(nodes...)
 	for _, path := range templateFiles {
 		t.file(path)
@@ -92,10 +69,41 @@ func (t tracer) all(nodes []value.Node, templateFiles []string) map[string]bool 
 	return t.seen
 }
 
+// NamesRead is like [View.Trace], but also finds the names that are computed. If one has no value outside its
+// template, as in a loop, it evaluates that template, up to a lookup with effects or a plugin in Python.
+func (v *View) NamesRead(nodes []value.Node, templateFiles ...string) map[string]bool {
+	t := tracer{View: v, seen: map[string]bool{}, computesNames: true}
+	for _, n := range nodes {
+		t.nodes(n)
+		t.findMissed(func() { _, _ = v.Value(n) }) // the task reports these errors
+	}
+	for _, path := range templateFiles {
+		t.file(path)
+		t.findMissed(func() { _, _ = v.Render(path, nil) })
+	}
+	return t.seen
+}
+
+// findMissed follows the variables that an evaluation reads. That may be slow, so it is only made for a missed name.
+func (t *tracer) findMissed(evaluate func()) {
+	if !t.missedName {
+		return
+	}
+	var read []string
+	t.Observe(func(a Access) { read = append(read, a.Name) })
+	evaluate()
+	t.Observe(nil)
+	for _, name := range read {
+		t.name(name)
+	}
+	t.missedName = false
+}
+
 type tracer struct {
 	*View
 	seen          map[string]bool // variables and paths
 	computesNames bool
+	missedName    bool // it could not compute that of a variable or a template
 }
 
 var (
@@ -105,13 +113,13 @@ var (
 	includeTag = lazyregexp.New(`(?s)^\{%[-+]?\s*(?:include|import|from|extends)\s+(.*?)(?:\s+(?:as|import|ignore|with|without)\b.*?)?\s*[-+]?%\}$`)
 )
 
-func (t tracer) first(key string) bool {
+func (t *tracer) first(key string) bool {
 	seen := t.seen[key]
 	t.seen[key] = true
 	return !seen
 }
 
-func (t tracer) nodes(nodes ...value.Node) {
+func (t *tracer) nodes(nodes ...value.Node) {
 	for _, n := range nodes {
 		if n.Kind == value.Text {
 			t.text(n.Text, "")
@@ -124,7 +132,7 @@ func (t tracer) nodes(nodes ...value.Node) {
 }
 
 // text follows a template. Dir is that of its file, or empty.
-func (t tracer) text(text, dir string) {
+func (t *tracer) text(text, dir string) {
 	for _, tag := range tags().FindAllString(text, -1) {
 		for name := range wordscan.Names(tag) {
 			t.name(name)
@@ -146,7 +154,7 @@ func (t tracer) text(text, dir string) {
 }
 
 // name follows a variable.
-func (t tracer) name(name string) {
+func (t *tracer) name(name string) {
 	if t.first(name) {
 		for d := range t.declarations(name) {
 			t.nodes(d.node)
@@ -155,10 +163,11 @@ func (t tracer) name(name string) {
 }
 
 // computedNames follows the variables that a tag reads as in vars[name].
-func (t tracer) computedNames(tag string) {
+func (t *tracer) computedNames(tag string) {
 	for _, at := range beforeName().FindAllStringIndex(tag, -1) {
 		rest := tag[at[1]:]
 		got := t.try(rest[:endOf(rest, ",)]")])
+		t.missedName = t.missedName || got == nil
 		if name, ok := asText(got); ok {
 			t.name(name)
 		}
@@ -166,14 +175,15 @@ func (t tracer) computedNames(tag string) {
 }
 
 // try returns the value of an expression, or nil if it has none yet.
-func (t tracer) try(expression string) any {
+func (t *tracer) try(expression string) any {
 	got, _ := t.Expression(value.Node{Kind: value.Text, Text: expression})
 	return got
 }
 
 // templates follows the template files that an expression names.
-func (t tracer) templates(expression, dir string) {
+func (t *tracer) templates(expression, dir string) {
 	got := t.try(expression)
+	t.missedName = t.missedName || got == nil
 	names, isList := jinja.List(got)
 	if !isList {
 		names = []any{got}
@@ -187,7 +197,7 @@ func (t tracer) templates(expression, dir string) {
 	}
 }
 
-func (t tracer) file(path string) {
+func (t *tracer) file(path string) {
 	if t.first(path) {
 		content, _, _ := t.readTemplate(path) // what cannot be read includes nothing
 		t.text(string(content), filepath.Dir(path))

@@ -92,6 +92,12 @@ func (d *driver) LocalChanges() int64 { return d.host.fleet.local.count.Load() }
 // LocalChanges implements [program.LocalWatcher].
 func (d refusalDriver) LocalChanges() int64 { return d.Driver.(program.LocalWatcher).LocalChanges() }
 
+// SharesKernel implements [program.LocalWatcher].
+func (d *driver) SharesKernel() bool { return d.host.SharesKernel() }
+
+// SharesKernel implements [program.LocalWatcher].
+func (d refusalDriver) SharesKernel() bool { return d.Driver.(program.LocalWatcher).SharesKernel() }
+
 func (l *localChanges) noteBranch(it *item) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
