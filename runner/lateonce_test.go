@@ -1,6 +1,7 @@
 package runner_test
 
 import (
+	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -75,13 +76,17 @@ type semaphored struct {
 func (s semaphored) Build(p *recipes.Play) error {
 	s.turn <- struct{}{}
 	defer func() { <-s.turn }()
-	return p.On("web", asRole(func(h *recipes.Host) {
+	return p.On("web", recipes.RoleFunc(func(h *recipes.Host) error {
+		if s.answers[h.Name] == "no" {
+			return errors.New("the host has refused before")
+		}
 		h.After(h.Task(command.Read{Name: "ask", Script: "printf yes"}), func(h *recipes.Host, r recipes.Result) error {
 			s.turn <- struct{}{}
 			s.answers[h.Name] = r.Stdout
 			<-s.turn
 			return nil
 		})
+		return nil
 	}))
 }
 

@@ -105,3 +105,15 @@ func TestFinishPassesOnAPanic(t *testing.T) {
 	}()
 	b.Finish("")
 }
+
+func TestBuildAdvancesToALaterStage(t *testing.T) {
+	for next, want := range map[string][]string{"b": {"a1", "b2"}, "missing": {"a1", "b"}} {
+		var got []string
+		b := start(t, "a", func(stage string) { got = append(got, stage) })
+		paused := b.Advance(func(s Stages) bool { return s.Names[0] == next }, "1")
+		b.Finish("2")
+		if paused != (next == "b") || !slices.Equal(got, want) {
+			t.Errorf("up to %s: paused is %v, and it has added %q", next, paused, got)
+		}
+	}
+}

@@ -28,11 +28,20 @@ func takenFrom(n ast.Node) ast.Expr {
 		}
 	case *ast.CallExpr:
 		method, ok := n.Fun.(*ast.SelectorExpr)
-		if ok && rootOf(method) != "time" && slices.Contains([]string{"Do", "Add", "Swap", "CompareAndSwap", "LoadOrStore", "LoadAndDelete"}, method.Sel.Name) {
+		if ok && (addsConstant(n) || slices.Contains([]string{"Do", "Swap", "CompareAndSwap", "LoadOrStore", "LoadAndDelete"}, method.Sel.Name)) {
 			return method.X
 		}
 	}
 	return nil
+}
+
+// addsConstant tells the Add of a counter from that of a time.
+func addsConstant(call *ast.CallExpr) bool {
+	isName := func(n ast.Node) bool {
+		_, is := n.(*ast.Ident)
+		return is
+	}
+	return nameOf(call.Fun) == "Add" && len(call.Args) == 1 && !hasNode(call.Args[0], isName)
 }
 
 func (b *body) isHostOfPart(name string) bool {
